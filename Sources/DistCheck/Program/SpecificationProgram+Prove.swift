@@ -3,7 +3,6 @@ import DistCheckEngine
 import DistCheckMessages
 import DistCheckReporting
 import DistCheckSymbolic
-import Foundation
 
 extension Program {
   /// Proves invariants of a model for any number of steps, or compares its formulas with its code.
@@ -47,8 +46,8 @@ extension Program {
       throw failure(error, model)
     }
     if let file = options.questions, let transcript = result.transcript {
-      do { try Data(transcript.utf8).write(to: URL(filePath: file)) } catch {
-        throw Event.Failure(code: 74, message: "cannot write \(file): \(error.localizedDescription)")
+      do { try WholeFile.write(transcript, to: file) } catch {
+        throw Event.Failure(code: 74, message: "cannot write \(file): \(error.reason)")
       }
     }
     var report = ProofReport(

@@ -1,13 +1,5 @@
 internal import CDistCheckEngine
 
-#if canImport(Glibc)
-  import Glibc
-#elseif canImport(Musl)
-  import Musl
-#else
-  import Darwin
-#endif
-
 /// Threads that work on the same thing: all begin it together, and it is done when the last one is.
 ///
 /// The thread that calls `run` is worker 0. The others are made when they are first wanted and wait in between, so that a
@@ -17,11 +9,10 @@ final class WorkerTeam {
   /// What its members work for while they work, see `ce_work_for`.
   var identity: UInt64 = 0
   private let shared: UnsafeMutablePointer<Shared>
-  private var threads: [pthread_t] = []
+  private var threads: [SystemThread] = []
+  private let condition = ConditionVariable()
 
   private struct Shared {
-    var mutex = pthread_mutex_t()
-    var changed = pthread_cond_t()
     /// How many times work was handed out; a worker that sees a new number begins.
     var round = 0
     var working = 0
@@ -33,18 +24,14 @@ final class WorkerTeam {
     self.count = max(1, count)
     shared = .allocate(capacity: 1)
     shared.initialize(to: Shared())
-    pthread_mutex_init(&shared.pointee.mutex, nil)
-    pthread_cond_init(&shared.pointee.changed, nil)
   }
 
   deinit {
     locked {
       shared.pointee.isOver = true
-      pthread_cond_broadcast(&shared.pointee.changed)
+      condition.broadcast()
     }
-    for thread in threads { pthread_join(thread, nil) }
-    pthread_cond_destroy(&shared.pointee.changed)
-    pthread_mutex_destroy(&shared.pointee.mutex)
+    for thread in threads { thread.join() }
     shared.deinitialize(count: 1)
     shared.deallocate()
   }
@@ -68,17 +55,14 @@ final class WorkerTeam {
         shared.pointee.body = body
         shared.pointee.working = count - 1
         shared.pointee.round += 1
-        pthread_cond_broadcast(&shared.pointee.changed)
+        condition.broadcast()
       }
       body(0)
       if let whileWaiting {
-        while isWorking {
-          whileWaiting()
-          usleep(1000)
-        }
+        while !isDone(within: .milliseconds(1)) { whileWaiting() }
       }
       locked {
-        while shared.pointee.working > 0 { pthread_cond_wait(&shared.pointee.changed, &shared.pointee.mutex) }
+        while shared.pointee.working > 0 { condition.wait() }
         shared.pointee.body = nil
       }
     }
@@ -108,55 +92,40 @@ final class WorkerTeam {
 
   private func startThreads() {
     while threads.count < count - 1 {
-      let context = Context(number: threads.count + 1, shared: shared)
-      var thread = pthread_t()
-      let code = pthread_create(&thread, nil, { WorkerTeam.main($0) }, Unmanaged.passRetained(context).toOpaque())
-      precondition(code == 0, "no thread can be made (\(code))")
-      threads.append(thread)
+      let worker = threads.count + 1
+      threads.append(SystemThread { [shared, condition] in WorkerTeam.serve(as: worker, shared, condition) })
     }
   }
 
-  /// What a thread is given.
-  private final class Context {
-    let number: Int
-    let shared: UnsafeMutablePointer<Shared>
-    init(number: Int, shared: UnsafeMutablePointer<Shared>) {
-      self.number = number
-      self.shared = shared
-    }
-  }
-
-  private static func main(_ argument: UnsafeMutableRawPointer?) -> UnsafeMutableRawPointer? {
-    let context = Unmanaged<Context>.fromOpaque(argument!).takeRetainedValue()
-    let shared = context.shared
+  private static func serve(as worker: Int, _ shared: UnsafeMutablePointer<Shared>, _ condition: ConditionVariable) {
     var round = 0
-    pthread_mutex_lock(&shared.pointee.mutex)
+    condition.lock()
     while true {
       while shared.pointee.round == round && !shared.pointee.isOver {
-        pthread_cond_wait(&shared.pointee.changed, &shared.pointee.mutex)
+        condition.wait()
       }
       if shared.pointee.isOver { break }
       round = shared.pointee.round
       let body = shared.pointee.body!
-      pthread_mutex_unlock(&shared.pointee.mutex)
-      body(context.number)
-      pthread_mutex_lock(&shared.pointee.mutex)
+      condition.unlock()
+      body(worker)
+      condition.lock()
       shared.pointee.working -= 1
-      if shared.pointee.working == 0 { pthread_cond_broadcast(&shared.pointee.changed) }
+      if shared.pointee.working == 0 { condition.broadcast() }
     }
-    pthread_mutex_unlock(&shared.pointee.mutex)
-    return nil
+    condition.unlock()
   }
 
-  private var isWorking: Bool {
-    var isWorking = false
-    locked { isWorking = shared.pointee.working > 0 }
-    return isWorking
+  private func isDone(within time: Duration) -> Bool {
+    condition.lock()
+    defer { condition.unlock() }
+    if shared.pointee.working > 0 { _ = condition.wait(atMost: time) }
+    return shared.pointee.working == 0
   }
 
   private func locked(_ body: () -> Void) {
-    pthread_mutex_lock(&shared.pointee.mutex)
+    condition.lock()
     body()
-    pthread_mutex_unlock(&shared.pointee.mutex)
+    condition.unlock()
   }
 }

@@ -29,6 +29,25 @@ extension FileError: CustomStringConvertible {
   public var description: String { "\(path): \(reason)" }
 }
 
+/// Files that are read or written in one piece.
+package enum WholeFile {
+  /// Nil if it cannot be read.
+  package static func read(_ path: String) -> [UInt8]? {
+    guard let file = fopen(path, "rb") else { return nil }
+    defer { fclose(file) }
+    var bytes: [UInt8] = []
+    var buffer = [UInt8](repeating: 0, count: 1 << 16)
+    while case let count = fread(&buffer, 1, buffer.count, file), count > 0 { bytes += buffer[..<count] }
+    return ferror(file) == 0 ? bytes : nil
+  }
+
+  package static func write(_ text: String, to path: String) throws(FileError) {
+    guard let file = fopen(path, "wb") else { throw FileError(path) }
+    let isWritten = fwrite(text, 1, text.utf8.count, file) == text.utf8.count
+    guard fclose(file) == 0, isWritten else { throw FileError(path) }
+  }
+}
+
 public enum Folder {
   /// Makes a folder if it is not there yet.
   ///

@@ -1,5 +1,4 @@
 import DistCheckEngine
-import Foundation
 
 /// Says why an action is not enabled, or a property is false, by the conditions of the source.
 public final class Explainer {
@@ -53,10 +52,10 @@ public final class Explainer {
 
   /// - Parameter specification: The specification's file.
   public init?(_ system: TransitionSystem, _ program: ProgramCode, specification: String) {
-    guard let text = FileManager.default.contents(atPath: specification) else { return nil }
+    guard let text = WholeFile.read(specification) else { return nil }
     (self.system, self.program) = (system, program)
     interpreter = Interpreter(program)
-    source = SpecificationSource([UInt8](text))
+    source = SpecificationSource(text)
     memory = StepMemory(system)
     let start = UInt(bitPattern: memory.source)
     interpreter.watched = start..<start + UInt(memory.size)

@@ -1,8 +1,7 @@
 import DistCheckEngine
-import Foundation
 
 /// The solver's own thread: Z3 reads and simplifies for seconds without a look at whether it was interrupted, and is left behind then.
-final class SolverThread: @unchecked Sendable {
+final class SolverThread {
   private enum State {
     case idle
     case asked(String)
@@ -11,10 +10,10 @@ final class SolverThread: @unchecked Sendable {
     case over
   }
 
-  /// How long a solver that was interrupted may go on, in seconds.
-  private static let patience = 0.5
+  /// How long a solver that was interrupted may go on.
+  private static let patience = Duration.milliseconds(500)
 
-  private let condition = NSCondition()
+  private let condition = ConditionVariable()
   private var state = State.idle
   private let evaluate: (String) -> String
   private let interrupt: () -> Void
@@ -24,7 +23,7 @@ final class SolverThread: @unchecked Sendable {
   ///   - interrupt: Runs in the thread that waits.
   init(evaluate: @escaping (String) -> String, interrupt: @escaping () -> Void) {
     (self.evaluate, self.interrupt) = (evaluate, interrupt)
-    Thread.detachNewThread { [self] in work() }
+    SystemThread { [self] in work() }.detach()
   }
 
   /// Empty once the solver is lost.
@@ -35,7 +34,7 @@ final class SolverThread: @unchecked Sendable {
     defer { condition.unlock() }
     if case .over = state { return "" }
     set(.asked(commands))
-    var end: Date?
+    var end: ContinuousClock.Instant?
     while true {
       switch state {
       case .answered(let answer):
@@ -44,10 +43,10 @@ final class SolverThread: @unchecked Sendable {
       case .over: return ""
       case .idle, .asked: break
       }
-      if condition.wait(until: Date(timeIntervalSinceNow: 0.1)) || !isStopped() { continue }
+      if condition.wait(atMost: .milliseconds(100)) || !isStopped() { continue }
       interrupt()
-      if end == nil { end = Date(timeIntervalSinceNow: Self.patience) }
-      if let end, Date() > end { set(.over) }
+      if end == nil { end = .now + Self.patience }
+      if let end, .now > end { set(.over) }
     }
   }
 

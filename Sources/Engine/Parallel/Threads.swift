@@ -1,0 +1,64 @@
+#if canImport(Glibc)
+  import Glibc
+#elseif canImport(Musl)
+  import Musl
+#else
+  import Darwin
+#endif
+
+// Foundation has both of these, but to load it would double the memory that a small search takes.
+
+/// A lock, under which threads can wait for what it guards to change.
+package final class ConditionVariable {
+  private let mutex = UnsafeMutablePointer<pthread_mutex_t>.allocate(capacity: 1)
+  private let changed = UnsafeMutablePointer<pthread_cond_t>.allocate(capacity: 1)
+
+  package init() {
+    pthread_mutex_init(mutex, nil)
+    pthread_cond_init(changed, nil)
+  }
+
+  deinit {
+    pthread_cond_destroy(changed)
+    pthread_mutex_destroy(mutex)
+    changed.deallocate()
+    mutex.deallocate()
+  }
+
+  package func lock() { pthread_mutex_lock(mutex) }
+  package func unlock() { pthread_mutex_unlock(mutex) }
+  package func broadcast() { pthread_cond_broadcast(changed) }
+  package func wait() { pthread_cond_wait(changed, mutex) }
+
+  /// - Returns: False if the time has run out.
+  package func wait(atMost time: Duration) -> Bool {
+    var now = timespec()
+    clock_gettime(CLOCK_REALTIME, &now)
+    let nanoseconds = now.tv_nsec + Int(time / .nanoseconds(1))
+    var end = timespec(tv_sec: now.tv_sec + nanoseconds / 1_000_000_000, tv_nsec: nanoseconds % 1_000_000_000)
+    return pthread_cond_timedwait(changed, mutex, &end) == 0
+  }
+}
+
+/// A thread of the operating system. It has to be either joined or detached.
+package struct SystemThread {
+  private var thread = pthread_t()
+
+  private final class Body {
+    let run: () -> Void
+    init(_ run: @escaping () -> Void) { self.run = run }
+  }
+
+  package init(running body: @escaping () -> Void) {
+    let code = pthread_create(
+      &thread, nil,
+      {
+        Unmanaged<Body>.fromOpaque($0!).takeRetainedValue().run()
+        return nil
+      }, Unmanaged.passRetained(Body(body)).toOpaque())
+    precondition(code == 0, "no thread can be made (\(code))")
+  }
+
+  package func join() { pthread_join(thread, nil) }
+  package func detach() { pthread_detach(thread) }
+}
