@@ -36,6 +36,7 @@ typedef struct {
 } comparison;
 
 #define FIND_BODY(COMPARE)                                                                        \
+  for (size_t k = 0; k < count && k < DISTANCE; k++) __builtin_prefetch(table + homes[k]);        \
   for (size_t k = 0; k < count; k++) {                                                            \
     if (k + DISTANCE < count) __builtin_prefetch(table + homes[k + DISTANCE]);                    \
     size_t slot = homes[k];                                                                       \

@@ -6,9 +6,16 @@
 #include <stddef.h>
 #include <stdint.h>
 
-// MARK: Memory hints
+// MARK: Hints
 
 static inline void ce_prefetch(const void *address) { __builtin_prefetch(address, 0, 3); }
+
+/// `condition ? yes : no` without a branch, for conditions that cannot be foretold.
+static inline uint64_t ce_choose(bool condition, uint64_t yes, uint64_t no) {
+  uint64_t mask = -(uint64_t)condition;
+  __asm__("" : "+r"(mask));  // or the optimiser makes a branch of it again
+  return (yes & mask) | (no & ~mask);
+}
 
 // MARK: Atomic operations
 
@@ -193,6 +200,18 @@ static inline size_t ce_recent_slot(uint64_t key) { return (size_t)((key * 0x9E3
 /// the bits of `mask`. The table begins at a page.
 void ce_find_entries(const uint64_t *table, size_t slotCount, uint64_t mask, const uint64_t *keys, const size_t *which,
                      const size_t *homes, size_t count, uint64_t *entries);
+
+/// The first of the 16 slots of a cache line that is 0 or has the tag in the bits of `mask`; 16 if there is none.
+static inline ptrdiff_t ce_seek_in_line(const uint32_t *line, uint32_t tag, uint32_t mask) {
+  typedef uint32_t slots __attribute__((ext_vector_type(16)));
+  typedef bool flags __attribute__((ext_vector_type(16)));
+  // Other threads may write meanwhile. Each slot is read in one piece, and is written only while it is 0.
+  const slots entries = *(const volatile slots *)line;
+  const flags stops = __builtin_convertvector(((entries & mask) == tag) | (entries == 0), flags);
+  uint16_t bits;
+  __builtin_memcpy(&bits, &stops, sizeof bits);
+  return __builtin_ctz(bits | 1u << 16);
+}
 
 // MARK: Faults
 

@@ -1,6 +1,6 @@
 extension CompactStore: SavedStore {
   var newEntryCount: Int {
-    entries.reduce(0) { $0 + ($1 != 0 && $1 >> 56 != DepthLabel.duplicate ? 1 : 0) }
+    table.reduce(0) { $0 + ($1 != 0 && $1 >> 56 != DepthLabel.duplicate ? 1 : 0) }
   }
 
   func save(to writer: inout CheckpointWriter) throws(FileError) {
@@ -19,7 +19,7 @@ extension CompactStore: SavedStore {
       if let failure { throw failure }
     }
     try writer.put(entryCount)
-    for entry in entries where entry != 0 { try writer.put(entry) }
+    for entry in table where entry != 0 { try writer.put(entry) }
   }
 
   func restore(from reader: inout CheckpointReader) throws(FileError) {
@@ -52,17 +52,13 @@ extension CompactStore: SavedStore {
     }
     let count = try reader.readCount("the number of states in memory")
     do throws(OutOfMemory) { try reserve(count) } catch { throw noMemory(reader) }
-    let probe = probe(worker: 0)
     for _ in 0..<count {
       let entry = try reader.read()
       let (label, key) = (entry >> 56, entry & (1 << 56 &- 1))
       guard label != 0, check?.isState(key) ?? (key >> UInt64(bits) == 0) else {
         throw reader.damaged("a state is \(entry)")
       }
-      guard withUnsafePointer(to: key, { probe.find(key: key, $0) }) == 0 else {
-        throw reader.damaged("a state is there twice")
-      }
-      probe.enter(entry)
+      guard table.insert(key, label: label) == 0 else { throw reader.damaged("a state is there twice") }
     }
   }
 

@@ -28,9 +28,10 @@ struct SuccessorBlock {
   let runs: UnsafeMutablePointer<SuccessorRun>
   /// Where keys tell states apart: the labels of successors that were met lately, or 0.
   let labels: UnsafeMutablePointer<UInt8>
-  /// The successors that are looked for in the store, their first slots there, and what is found.
+  /// The successors that are looked for in the store, their first slots or lines there, and what is found.
   let unknown: UnsafeMutablePointer<Int>
   let homes: UnsafeMutablePointer<Int>
+  let places: UnsafeMutablePointer<QuotientSlots.Place>
   let entries: UnsafeMutablePointer<UInt64>
   /// For each of these its number among the newcomers, if it is one.
   let numbers: UnsafeMutablePointer<Int32>
@@ -64,6 +65,7 @@ struct SuccessorBlock {
     labels = .allocate(capacity: capacity)
     unknown = .allocate(capacity: capacity + 1)
     homes = .allocate(capacity: capacity)
+    places = .allocate(capacity: capacity)
     entries = .allocate(capacity: capacity)
     numbers = .allocate(capacity: capacity)
     repeats = .allocate(capacity: capacity + 1)
@@ -87,6 +89,7 @@ struct SuccessorBlock {
     labels.deallocate()
     unknown.deallocate()
     homes.deallocate()
+    places.deallocate()
     entries.deallocate()
     numbers.deallocate()
     repeats.deallocate()

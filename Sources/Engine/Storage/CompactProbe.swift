@@ -3,7 +3,6 @@ internal import CDistCheckEngine
 /// Looks up and inserts the 56 bits of states, and makes them, for one worker.
 struct CompactProbe: NumberedProbe {
   static var hasExactKeys: Bool { true }
-  static let keyMask: UInt64 = (1 << 56) - 1
   private static let idMask: UInt64 = (1 << 28) - 1
   /// Of a state with nodes that no state in the table has. Not 56 bits, so in no entry.
   private static let noKey = UInt64.max
@@ -11,13 +10,13 @@ struct CompactProbe: NumberedProbe {
   private let shape: TreeShape
   private let nodes: NodeTable.Probe?
   private let memoWidth: Int
-  private let slots: Slots
+  private let table: KeyTable
 
-  init(shape: TreeShape, nodes: NodeTable.Probe?, table: PagedMemory, memoWidth: Int) {
+  init(shape: TreeShape, nodes: NodeTable.Probe?, table: KeyTable, memoWidth: Int) {
     self.shape = shape
     self.nodes = nodes
     self.memoWidth = memoWidth
-    slots = Slots(table, areLines: true)
+    self.table = table
   }
 
   // MARK: Trees
@@ -136,17 +135,17 @@ struct CompactProbe: NumberedProbe {
 
   /// Calls the body with every entry in a range of slots, and with a function that restores its state.
   func forEachState(slots range: Range<Int>, _ body: (UInt64, () -> UnsafePointer<UInt64>) -> Void) {
-    forEachState(UnsafeBufferPointer(start: slots.base + range.lowerBound, count: range.count), body)
+    forEachState(table[range], body)
   }
 
   func forEachState(
-    _ entries: UnsafeBufferPointer<UInt64>, _ body: (UInt64, () -> UnsafePointer<UInt64>) -> Void
+    _ entries: some Sequence<UInt64>, _ body: (UInt64, () -> UnsafePointer<UInt64>) -> Void
   ) {
     withUnsafeTemporaryAllocation(of: UInt64.self, capacity: shape.width + 1) { packed in
       withUnsafeTemporaryAllocation(of: UInt32.self, capacity: shape.nodeCount + 1) { memo in
         for entry in entries where entry != 0 {
           body(entry) {
-            var key = entry & Self.keyMask
+            var key = entry & KeyTable.keyMask
             load(&key, into: packed.baseAddress!, memo: memo.baseAddress!)
             return UnsafePointer(packed.baseAddress!)
           }
@@ -170,21 +169,15 @@ struct CompactProbe: NumberedProbe {
   // MARK: Table
 
   @inline(__always)
-  func prefetch(key: UInt64) { slots.prefetch(hash(key)) }
+  func prefetch(key: UInt64) { table.prefetch(key) }
 
   @inline(__always)
   func prefetchState(key: UInt64) {}
 
   @inline(__always)
-  func find(key: UInt64, _ packed: UnsafePointer<UInt64>) -> UInt64 {
-    slots.find(hash(key)) { $0 & Self.keyMask == key }.entry &>> 56
-  }
+  func find(key: UInt64, _ packed: UnsafePointer<UInt64>) -> UInt64 { table.find(key).label }
 
-  func findUnknown(_ block: SuccessorBlock, count: Int) {
-    for index in 0..<count { block.homes[index] = slots.home(hash(block.keys[block.unknown[index]])) }
-    ce_find_entries(
-      slots.base, slots.count, Self.keyMask, block.keys, block.unknown, block.homes, count, block.entries)
-  }
+  func findUnknown(_ block: SuccessorBlock, count: Int) { table.findUnknown(block, count: count) }
 
   @inline(__always)
   func insert(
@@ -192,19 +185,18 @@ struct CompactProbe: NumberedProbe {
   ) -> UInt64 {
     let key = key == Self.noKey ? makeKey(packed) : key
     item[0] = key
-    return slots.insert(label &<< 56 | key, hash(key)) { $0 & Self.keyMask == key } &>> 56
+    return table.insert(key, label: label)
   }
 
   @inline(__always)
   func number(key: UInt64, _ packed: UnsafePointer<UInt64>) -> Int {
-    if key == Self.noKey { return -1 }
-    let found = slots.find(hash(key)) { $0 & Self.keyMask == key }
-    return found.entry == 0 ? -1 : found.slot
+    let found = table.find(key)
+    return found.label == 0 ? -1 : found.slot
   }
 
   @inline(__always)
   func restore(_ number: Int, into packed: UnsafeMutablePointer<UInt64>, memo: UnsafeMutablePointer<UInt32>) {
-    var key = slots[number] & Self.keyMask
+    var key = table[number] & KeyTable.keyMask
     load(&key, into: packed, memo: memo)
   }
 
@@ -215,22 +207,16 @@ struct CompactProbe: NumberedProbe {
     let distance = 16
     var marked: UInt64 = 0
     for index in 0..<entries.count {
-      if index &+ distance < entries.count { prefetch(key: entries[index &+ distance] & Self.keyMask) }
-      let key = entries[index] & Self.keyMask
-      let found = slots.find(hash(key)) { $0 & Self.keyMask == key }
-      if found.entry &>> 56 == label {
-        slots.base[found.slot] = DepthLabel.duplicate &<< 56 | key
+      if index &+ distance < entries.count { prefetch(key: entries[index &+ distance] & KeyTable.keyMask) }
+      let key = entries[index] & KeyTable.keyMask
+      let found = table.find(key)
+      if found.label == label {
+        table.setLabel(DepthLabel.duplicate, at: found.slot)
         marked &+= 1
       }
     }
     _ = ce_add(count, marked)
   }
 
-  func isDuplicate(_ key: UInt64) -> Bool {
-    withUnsafePointer(to: key) { find(key: key, $0) } == DepthLabel.duplicate
-  }
-
-  /// Puts an entry of another table where it belongs.
-  @inline(__always)
-  func enter(_ entry: UInt64) { slots.enter(entry, hash(entry & Self.keyMask)) }
+  func isDuplicate(_ key: UInt64) -> Bool { table.find(key).label == DepthLabel.duplicate }
 }

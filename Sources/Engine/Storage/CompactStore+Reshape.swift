@@ -74,7 +74,7 @@ extension CompactStore: AdaptableStore {
   /// States from all over the table.
   private func sampleStates(count: Int) -> [UInt64] {
     let states = max(1, shared.pointee.claims.count)
-    let slotCount = Slots(shared.pointee.table).count
+    let slotCount = table.count
     // Runs of slots, as far from each other as there are states too many.
     let runSlots = 64
     let stride = max(runSlots, slotCount / states * runSlots, runSlots * (states / count))
@@ -94,7 +94,7 @@ extension CompactStore: AdaptableStore {
 ///
 /// The table, its nodes and the items stay as they are until it is done.
 final class TreeConversion {
-  let table: PagedMemory
+  let table: KeyTable
   private(set) var nodes: NodeTable
   private(set) var convertedStates = 0
   private let shape: TreeShape
@@ -116,15 +116,14 @@ final class TreeConversion {
     self.items = items
     self.work = work
     block = store.thresholds.conversionBlock
-    let oldTable = store.shared.pointee.table
-    slotCount = Slots(oldTable).count
+    slotCount = store.table.count
     var first = 0
     firstKeys = items.map { run in
       defer { first += run.count }
       return first
     }
     itemCount = first
-    guard let table = PagedMemory(byteCount: oldTable.byteCount) else { throw OutOfMemory() }
+    let table = try KeyTable(store.table.size, store.thresholds)
     guard let keys = PagedMemory(byteCount: max(1, itemCount) * 8) else {
       table.release()
       throw OutOfMemory()
@@ -192,7 +191,7 @@ final class TreeConversion {
   private func convert(_ range: Range<Int>, from old: CompactProbe, to new: CompactProbe) {
     if range.lowerBound < slotCount {
       old.forEachState(slots: range.clamped(to: 0..<slotCount)) { entry, packed in
-        new.enter(entry & ~CompactProbe.keyMask | new.makeKey(packed()))
+        table.enter(entry & ~KeyTable.keyMask | new.makeKey(packed()))
       }
     }
     guard range.upperBound > slotCount else { return }

@@ -38,15 +38,15 @@ extension CompactStore: SpillableStore {
   /// Is not given up: states would be in the table and on disk.
   func moveStates(to spill: Spill, _ work: StoreWork) throws(FileError) {
     let stripe = thresholds.stripeSlots
-    for first in stride(from: 0, to: entries.count, by: stripe) {
-      for entry in entries[first..<min(first + stripe, entries.count)]
+    for first in stride(from: 0, to: table.count, by: stripe) {
+      for entry in table[first..<min(first + stripe, table.count)]
       where entry != 0 && entry &>> 56 != DepthLabel.duplicate {
         try spill.states.append(entry)
       }
       _ = work.isToStop()
     }
     try spill.states.flush()
-    shared.pointee.table.clear()
+    table.clear(0..<table.count)
     shared.pointee.claims = Claims()
   }
 

@@ -1,6 +1,4 @@
-internal import CDistCheckEngine
-
-/// 56 bits of each state, from which it can be restored, and its depth: eight bytes in an open-addressing table, and
+/// 56 bits of each state, from which it can be restored, and its depth: four or eight bytes in a `KeyTable`, and
 /// nothing else.
 ///
 /// A packed state of at most 56 bits is stored as it is. A larger one becomes a tree: parts of it are numbered by a
@@ -13,7 +11,7 @@ internal import CDistCheckEngine
 /// filled in the order of the smaller one, whose pages are given back on the way: both together never take much more
 /// memory than the larger one alone.
 ///
-/// Insertion and membership take O(1) expected time; 10 to 13.4 bytes a state, and 16 to 24 a node.
+/// Insertion and membership take O(1) expected time; 5 to 6.7 or 10 to 13.4 bytes a state, and 16 to 24 a node.
 struct CompactStore: NumberedStore, RestorableStore {
   /// Bits of a state that is stored as it is.
   static let directBits = 56
@@ -25,9 +23,9 @@ struct CompactStore: NumberedStore, RestorableStore {
   let shared: UnsafeMutablePointer<Shared>
 
   struct Shared {
-    var table: PagedMemory
+    var table: KeyTable
     /// What is left of a smaller table, where its growth was given up: its states are in no other.
-    var unmoved: PagedMemory?
+    var unmoved: KeyTable?
     var claims = Claims()
     var shape: TreeShape
     var nodes: NodeTable?
@@ -52,7 +50,7 @@ struct CompactStore: NumberedStore, RestorableStore {
     let shape = isDirect ? TreeShape(directWidth: width) : TreeShape(width: width, bits: bits)
     let nodes = isDirect ? nil : try Self.nodes(for: shape, workers: workers, thresholds)
     let slots = max(thresholds.tableSlots, 4 * workers * SuccessorBlock.capacity)
-    guard let table = PagedMemory(byteCount: slots * 8) else { throw OutOfMemory() }
+    let table = try KeyTable(KeyTable.Size(keyBits: min(bits, Self.directBits), slots: slots), thresholds)
     shared = .allocate(capacity: 1)
     shared.initialize(
       to: Shared(
@@ -90,7 +88,7 @@ struct CompactStore: NumberedStore, RestorableStore {
   // MARK: Growth
 
   func claim(_ states: Int) -> Bool {
-    let limit = TableGrowth.byThird.threshold(bytes: shared.pointee.table.byteCount)
+    let limit = table.size.capacity
     guard shared.pointee.claims.claim(states, limit: limit) else { return false }
     if shared.pointee.nodes?.claim(states * shared.pointee.shape.nodeCount) ?? true { return true }
     shared.pointee.claims.giveBack(states)
@@ -108,20 +106,18 @@ struct CompactStore: NumberedStore, RestorableStore {
       claim: SuccessorBlock.capacity * shared.pointee.shape.nodeCount,
       mostBytes: work.mostBytes - shared.pointee.table.byteCount, stripe: stripe, work)
     let wanted = shared.pointee.claims.count + workers * SuccessorBlock.capacity
-    var bytes = TableGrowth.byThird.bytes(from: shared.pointee.table.byteCount, entries: wanted)
-    guard bytes > shared.pointee.table.byteCount else { return }
+    let old = table
+    guard wanted > old.size.capacity else { return }
     // The last step takes what is left.
-    bytes = min(bytes, (work.mostBytes - (shared.pointee.nodes?.byteCount ?? 0)) / 8 * 8, thresholds.mostTableSlots * 8)
-    guard TableGrowth.byThird.threshold(bytes: bytes) >= wanted else { throw OutOfMemory() }
-    guard let larger = PagedMemory(byteCount: bytes) else { throw OutOfMemory() }
-    let old = shared.pointee.table
+    let size = old.size.holding(wanted).limited(
+      toBytes: work.mostBytes - (nodes?.byteCount ?? 0), slots: thresholds.mostTableSlots)
+    guard size.capacity >= wanted else { throw OutOfMemory() }
+    let larger = try KeyTable(size, thresholds)
     shared.pointee.table = larger
-    let slots = Slots(old).base
     // What is moved is gone from the old table, so it is empty but for what is left where this is given up.
-    let isDone = work.team.forEachRange(of: old.byteCount / 8, by: stripe) { worker, range in
-      let probe = probe(worker: worker)
-      for slot in range where slots[slot] != 0 { probe.enter(slots[slot]) }
-      old.clear(range.lowerBound * 8..<range.upperBound * 8)
+    let isDone = work.team.forEachRange(of: old.count, by: stripe) { worker, range in
+      larger.enter(range, of: old)
+      old.clear(range)
       return worker > 0 || !work.isToStop()
     }
     guard isDone else {
@@ -136,11 +132,7 @@ struct CompactStore: NumberedStore, RestorableStore {
   func forEachState(label: UInt64, part: Int, of parts: Int, _ body: (UnsafePointer<UInt64>) -> Void) {
     let probe = probe(worker: part)
     for table in [shared.pointee.table, shared.pointee.unmoved].compactMap({ $0 }) {
-      let slots = Slots(table)
-      let share = slots.count / parts
-      let range = share * part..<(part == parts - 1 ? slots.count : share * (part + 1))
-      let entries = UnsafeBufferPointer(start: slots.base, count: slots.count)[range]
-      probe.forEachState(UnsafeBufferPointer(rebasing: entries)) { entry, packed in
+      probe.forEachState(table[table.count * part / parts..<table.count * (part + 1) / parts]) { entry, packed in
         if entry &>> 56 == label { body(packed()) }
       }
     }
@@ -149,17 +141,17 @@ struct CompactStore: NumberedStore, RestorableStore {
   // MARK: Numbers
 
   /// A state's number is its slot.
-  var numberLimit: Int { shared.pointee.table.byteCount / 8 }
+  var numberLimit: Int { table.count }
 
   func forEachNumber(items: [ItemRun], _ body: (Int) -> Bool) {
-    let entries = entries
+    let entries = table
     for slot in 0..<entries.count where entries[slot] != 0 {
       if !body(slot) { return }
     }
   }
 
   func forEachNumber(items: [ItemRun], slice: Int, _ body: (Int) -> Bool) {
-    let entries = entries
+    let entries = table
     let slots = entries.count * slice / Self.numberSlices..<entries.count * (slice + 1) / Self.numberSlices
     for slot in slots where entries[slot] != 0 {
       if !body(slot) { return }
@@ -170,12 +162,8 @@ struct CompactStore: NumberedStore, RestorableStore {
 
   var shapeCuts: [Int] { shared.pointee.shape.cuts }
   var nodes: NodeTable? { shared.pointee.nodes }
-  /// The slots of the table, empty ones too.
-  var entries: UnsafeBufferPointer<UInt64> {
-    let slots = Slots(shared.pointee.table)
-    return UnsafeBufferPointer(start: slots.base, count: slots.count)
-  }
-  var entryCount: Int { entries.reduce(0) { $0 + ($1 != 0 ? 1 : 0) } }
+  var table: KeyTable { shared.pointee.table }
+  var entryCount: Int { table.reduce(0) { $0 + ($1 != 0 ? 1 : 0) } }
 
   /// Takes the cuts of another store over. This one is empty.
   func adopt(cuts: [Int]) throws(OutOfMemory) {
@@ -190,9 +178,9 @@ struct CompactStore: NumberedStore, RestorableStore {
 
   /// Makes room for so many states, which are about to be entered. This store is empty.
   func reserve(_ states: Int) throws(OutOfMemory) {
-    let bytes = TableGrowth.byThird.bytes(
-      from: shared.pointee.table.byteCount, entries: states + workers * SuccessorBlock.capacity)
-    try shared.pointee.table.enlarge(byteCount: bytes)
+    let larger = try KeyTable(table.size.holding(states + workers * SuccessorBlock.capacity), thresholds)
+    table.release()
+    shared.pointee.table = larger
     shared.pointee.claims = Claims(states)
     shared.pointee.choice.skip(to: states)
   }

@@ -26,7 +26,9 @@ struct PagedMemory {
     guard let memory, memory != MAP_FAILED else { return nil }
     #if os(Linux)
       // A random probe of many megabytes misses the TLB nearly always; large pages mend that.
-      if largePages && byteCount >= 4 << 20 { madvise(memory, byteCount, MADV_HUGEPAGE) }
+      // Of a reservation only the beginning may be used, and a large page would be mostly wasted there.
+      let first = sparse ? 4 << 20 : 0
+      if largePages && byteCount - first >= 4 << 20 { madvise(memory + first, byteCount - first, MADV_HUGEPAGE) }
     #endif
     base = memory
     self.byteCount = byteCount

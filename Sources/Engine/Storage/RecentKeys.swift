@@ -24,7 +24,7 @@ struct RecentKeys {
 
   @inline(__always)
   func remember(_ key: UInt64, label: UInt64) {
-    if key <= CompactProbe.keyMask { entries[ce_recent_slot(key)] = label &<< 56 | key }
+    if key <= KeyTable.keyMask { entries[ce_recent_slot(key)] = label &<< 56 | key }
   }
 
   /// Notes the labels of the successors of a block that it remembers, and lists the others: those that are there twice, and those

@@ -36,7 +36,7 @@ struct StateMove {
       level <= DepthLabel.exact ? [] : level <= depth ? kept[level] : next
     }
     var counts = items.map { $0.reduce(0) { $0 + $1.count } }
-    for entry in source.entries where entry != 0 && entry &>> 56 <= DepthLabel.exact { counts[Int(entry &>> 56)] += 1 }
+    for entry in source.table where entry != 0 && entry &>> 56 <= DepthLabel.exact { counts[Int(entry &>> 56)] += 1 }
     self.counts = counts
   }
 
@@ -122,7 +122,7 @@ private struct StateCopy {
   ///
   /// - Parameter level: Some of that depth were copied before.
   func table(labels: Range<Int>, checking level: Int) -> Bool {
-    work.team.forEachRange(of: source.entries.count, by: thresholds.conversionBlock) { worker, range in
+    work.team.forEachRange(of: source.table.count, by: thresholds.conversionBlock) { worker, range in
       let (probe, targetProbe) = (source.probe(worker: worker), target.probe(worker: worker))
       probe.forEachState(slots: range) { entry, packed in
         let depth = Int(entry &>> 56)

@@ -9,8 +9,10 @@ public struct StorageThresholds: Equatable, Sendable {
   public var tableSlots = 1 << 12
   /// Slots that the table of states has at most; what does not fit goes to disk, where there is one.
   public var mostTableSlots = Int.max / 16
+  /// Lines of a table of half words that are tried for a state before it goes to a list, 1 to 8.
+  var lineAttempts = 8
   /// Slots of a table that a worker moves at a time while the table grows.
-  public var stripeSlots = 1 << 18
+  public var stripeSlots = 1 << 16
   /// Words of a chunk of the frontier's items. A chunk holds at least `leastChunkItems`.
   public var chunkWords = 8192
   public var leastChunkItems = 32

@@ -7,8 +7,6 @@ struct TableGrowth {
 
   /// Three quarters full, by half.
   static var byHalf: TableGrowth { TableGrowth(parts: 4, step: 2) }
-  /// Four fifths full, by a third.
-  static var byThird: TableGrowth { TableGrowth(parts: 5, step: 3) }
 
   /// Entries that a table of so many bytes may hold.
   func threshold(bytes: Int) -> Int { bytes / 8 / parts * (parts - 1) }
