@@ -10,12 +10,12 @@ void ce_sort_keys(const uint64_t *keys, size_t count, const uint64_t *recent, ui
     const uint64_t key = keys[k];
     const size_t slot = ce_recent_slot(key);
     const uint64_t entry = recent[slot];
-    const bool isKnown = (entry & mask) == key && entry != 0;
+    const bool isKnown = ((entry & mask) == key) & (entry != 0);
     // What is left of another block is a later place, one with another key, or one with the same indeed.
     const size_t earlier = places[slot];
-    const bool isRepeat = earlier < k && keys[earlier] == key && key <= mask;
-    places[slot] = (uint16_t)(isRepeat ? earlier : k);
-    labels[k] = (uint8_t)(isKnown ? entry >> 56 : 0);
+    const bool isRepeat = (earlier < k) & (keys[earlier < k ? earlier : k] == key) & (key <= mask);
+    places[slot] = (uint16_t)ce_choose(isRepeat, earlier, k);
+    labels[k] = (uint8_t)ce_choose(isKnown, entry >> 56, 0);
     unknown[unknowns] = k;
     unknowns += !isKnown & !isRepeat;
     repeats[repeated] = (ce_repeat){(uint32_t)k, (uint32_t)earlier};

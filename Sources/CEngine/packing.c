@@ -1,6 +1,5 @@
 #include "cengine.h"
 #include "processor.h"
-#include <string.h>
 
 // Packing keeps the bits of a state that can differ between states and drops the rest: padding, and the upper bits of a
 // byte that holds one of four values. One PEXT a word does it (Intel SDM vol. 2; Zen 3 and later run it in one cycle,
@@ -35,24 +34,33 @@ static inline uint64_t deposit(uint64_t value, uint64_t mask) {
   return result;
 }
 
-// Field by field over the whole block, so that mask and shift stay in registers.
-#define PACK_BODY(EXTRACT)                                                                     \
-  memset(packed, 0, count * width * sizeof(uint64_t));                                         \
-  for (size_t k = 0; k < fieldCount; k++) {                                                    \
-    const ce_field field = fields[k];                                                          \
-    const uint64_t *source = states + field.source;                                            \
-    uint64_t *target = packed + field.target;                                                  \
-    if (field.shift + field.bits <= 64) {                                                      \
-      for (size_t n = 0; n < count; n++)                                                       \
-        target[n * width] |= EXTRACT(source[n * stride], field.mask) << field.shift;           \
-    } else {                                                                                   \
-      for (size_t n = 0; n < count; n++) {                                                     \
-        const uint64_t value = EXTRACT(source[n * stride], field.mask);                        \
-        target[n * width] |= value << field.shift;                                             \
-        target[n * width + 1] = value >> (64 - field.shift);                                   \
-      }                                                                                        \
-    }                                                                                          \
+// Several states at a time, so that a field is read once for all of them. Packed words are put together in registers.
+#define PACK_GROUPS(EXTRACT, GROUP)                                                                            \
+  for (; done + GROUP <= count; done += GROUP) {                                                               \
+    const uint64_t *state[GROUP];                                                                              \
+    uint64_t *target[GROUP], word[GROUP];                                                                      \
+    for (int n = 0; n < GROUP; n++) {                                                                          \
+      const size_t place = which == NULL ? done + n : which[done + n];                                         \
+      state[n] = states + place * stride, target[n] = packed + place * width, word[n] = 0;                     \
+    }                                                                                                          \
+    size_t filled = 0;                                                                                         \
+    for (size_t k = 0; k < stride; k++) {                                                                      \
+      const ce_field field = fields[k];                                                                        \
+      for (int n = 0; n < GROUP; n++) word[n] |= EXTRACT(state[n][k], field.mask) << field.shift;              \
+      if (__builtin_expect(field.shift + field.bits < 64, true)) continue;                                     \
+      for (int n = 0; n < GROUP; n++) {                                                                        \
+        target[n][filled] = word[n];                                                                           \
+        word[n] = EXTRACT(state[n][k], field.mask) >> 1 >> (63 - field.shift);                                 \
+      }                                                                                                        \
+      filled++;                                                                                                \
+    }                                                                                                          \
+    for (int n = 0; n < GROUP && filled < width; n++) target[n][filled] = word[n];                             \
   }
+
+#define PACK_BODY(EXTRACT)  \
+  size_t done = 0;          \
+  PACK_GROUPS(EXTRACT, 4)   \
+  PACK_GROUPS(EXTRACT, 1)
 
 // Packing moves bits and changes none, so the difference of two packed states is the packed difference. Which words differ is
 // found out for 64 at a time before any of them is looked at: branches for single words would be foretold wrongly.
@@ -75,17 +83,18 @@ static inline uint64_t deposit(uint64_t value, uint64_t mask) {
     }                                                                                          \
   }
 
-#define UNPACK_BODY(DEPOSIT)                                                                \
-  memset(state, 0, stride * sizeof(uint64_t));                                              \
-  for (size_t k = 0; k < fieldCount; k++) {                                                 \
-    const ce_field field = fields[k];                                                       \
-    uint64_t value = packed[field.target] >> field.shift;                                   \
-    if (field.shift + field.bits > 64) value |= packed[field.target + 1] << (64 - field.shift); \
-    state[field.source] = DEPOSIT(value, field.mask);                                       \
+#define UNPACK_BODY(DEPOSIT)                                                                                   \
+  for (size_t n = 0; n < count; n++, packed += width, states += stride) {                                      \
+    for (size_t k = 0; k < stride; k++) {                                                                      \
+      const ce_field field = fields[k];                                                                        \
+      uint64_t value = packed[field.target] >> field.shift;                                                    \
+      if (field.shift + field.bits > 64) value |= packed[field.target + 1] << (64 - field.shift);              \
+      states[k] = DEPOSIT(value, field.mask);                                                                  \
+    }                                                                                                          \
   }
 
-static void pack_portable(const ce_field *fields, size_t fieldCount, const uint64_t *states, size_t stride,
-                          uint64_t *packed, size_t width, size_t count) {
+static void pack_portable(const ce_field *fields, const uint64_t *states, size_t stride, uint64_t *packed, size_t width,
+                          size_t count, const uint32_t *which) {
   PACK_BODY(extract)
 }
 
@@ -101,17 +110,16 @@ static void pack_successors_portable(const ce_field *fields, const uint64_t *sta
   PACK_SUCCESSORS_BODY(differences, extract)
 }
 
-static void unpack_portable(const ce_field *fields, size_t fieldCount, const uint64_t *packed, uint64_t *state,
-                            size_t stride) {
+static void unpack_portable(const ce_field *fields, const uint64_t *packed, size_t width, uint64_t *states, size_t stride,
+                            size_t count) {
   UNPACK_BODY(deposit)
 }
 
 #if defined(__x86_64__)
 #include <immintrin.h>
 
-__attribute__((target("bmi2"))) static void pack_bmi2(const ce_field *fields, size_t fieldCount,
-                                                      const uint64_t *states, size_t stride, uint64_t *packed,
-                                                      size_t width, size_t count) {
+__attribute__((target("bmi2"))) static void pack_bmi2(const ce_field *fields, const uint64_t *states, size_t stride,
+                                                      uint64_t *packed, size_t width, size_t count, const uint32_t *which) {
   PACK_BODY(_pext_u64)
 }
 
@@ -134,19 +142,37 @@ __attribute__((target("avx2,bmi2"))) static void pack_successors_avx2(const ce_f
   PACK_SUCCESSORS_BODY(differences_avx2, _pext_u64)
 }
 
-__attribute__((target("bmi2"))) static void unpack_bmi2(const ce_field *fields, size_t fieldCount,
-                                                        const uint64_t *packed, uint64_t *state, size_t stride) {
+__attribute__((target("bmi2"))) static void unpack_bmi2(const ce_field *fields, const uint64_t *packed, size_t width,
+                                                        uint64_t *states, size_t stride, size_t count) {
   UNPACK_BODY(_pdep_u64)
 }
 #endif
 
-void ce_pack(const ce_field *fields, size_t fieldCount, const uint64_t *states, size_t stride, uint64_t *packed,
-             size_t width, size_t count) {
+// Packs the states that `which` lists, or without a list the first ones.
+static void pack(const ce_field *fields, const uint64_t *states, size_t stride, uint64_t *packed, size_t width, size_t count,
+                 const uint32_t *which) {
 #if defined(__x86_64__)
-  if (ce_has_fast_bmi2()) return pack_bmi2(fields, fieldCount, states, stride, packed, width, count);
+  if (ce_has_fast_bmi2()) return pack_bmi2(fields, states, stride, packed, width, count, which);
 #endif
-  pack_portable(fields, fieldCount, states, stride, packed, width, count);
+  pack_portable(fields, states, stride, packed, width, count, which);
 }
+
+void ce_pack(const ce_field *fields, const uint64_t *states, size_t stride, uint64_t *packed, size_t width, size_t count,
+             const bool *omitted) {
+  if (omitted == NULL) return pack(fields, states, stride, packed, width, count, NULL);
+  enum { LISTED = 128 };
+  for (size_t n = 0; n < count;) {
+    uint32_t which[LISTED];
+    size_t listed = 0;
+    for (; n < count && listed < LISTED; n++) {
+      which[listed] = (uint32_t)n;
+      listed += !omitted[n];
+    }
+    pack(fields, states, stride, packed, width, listed, which);
+  }
+}
+
+bool ce_prefers_differences(size_t stride) { return stride >= (ce_has_fast_bmi2() ? 64 : 8); }
 
 void ce_pack_successors(const ce_field *fields, const uint64_t *states, size_t stride, uint64_t *packed, size_t width,
                         size_t count, const uint64_t *source, const uint64_t *packedSource, const bool *omitted) {
@@ -158,9 +184,9 @@ void ce_pack_successors(const ce_field *fields, const uint64_t *states, size_t s
   pack_successors_portable(fields, states, stride, packed, width, count, source, packedSource, omitted);
 }
 
-void ce_unpack(const ce_field *fields, size_t fieldCount, const uint64_t *packed, uint64_t *state, size_t stride) {
+void ce_unpack(const ce_field *fields, const uint64_t *packed, size_t width, uint64_t *states, size_t stride, size_t count) {
 #if defined(__x86_64__)
-  if (ce_has_fast_bmi2()) return unpack_bmi2(fields, fieldCount, packed, state, stride);
+  if (ce_has_fast_bmi2()) return unpack_bmi2(fields, packed, width, states, stride, count);
 #endif
-  unpack_portable(fields, fieldCount, packed, state, stride);
+  unpack_portable(fields, packed, width, states, stride, count);
 }

@@ -154,26 +154,28 @@ void ce_work_portably(bool portably);
 
 // MARK: Packing
 
-/// Where the significant bits of one word of an unpacked state go in the packed state.
+/// Where the significant bits of one word of an unpacked state go in the packed state. Each word has a field.
 typedef struct {
-  uint32_t source;  // index of the unpacked word
   uint32_t target;  // index of the packed word that receives its lowest significant bit
   uint32_t shift;   // position of that bit in the packed word
-  uint32_t bits;    // how many significant bits, 1 to 64
+  uint32_t bits;    // how many significant bits, 0 to 64
   uint64_t mask;    // which bits of the unpacked word are significant
 } ce_field;
 
-/// Packs `count` states of `stride` words each into `packed`, `width` words each.
-void ce_pack(const ce_field *fields, size_t fieldCount, const uint64_t *states, size_t stride, uint64_t *packed,
-             size_t width, size_t count);
+/// Packs `count` states of `stride` words each into `packed`, `width` words each. Leaves out those that `omitted` marks, if it
+/// is not NULL.
+void ce_pack(const ce_field *fields, const uint64_t *states, size_t stride, uint64_t *packed, size_t width, size_t count,
+             const bool *omitted);
+
+/// Whether `ce_pack_successors` is faster than `ce_pack` on this processor, for states of `stride` words.
+bool ce_prefers_differences(size_t stride);
 
 /// The same for `count` successors of one state, of which the packed words are known: looks only at words that have changed.
-/// There must be a field for each word. Leaves out the successors that `omitted` marks, if it is not NULL.
 void ce_pack_successors(const ce_field *fields, const uint64_t *states, size_t stride, uint64_t *packed, size_t width,
                         size_t count, const uint64_t *source, const uint64_t *packedSource, const bool *omitted);
 
-/// Restores one state of `stride` words; bits that are not significant become zero.
-void ce_unpack(const ce_field *fields, size_t fieldCount, const uint64_t *packed, uint64_t *state, size_t stride);
+/// Restores `count` states of `stride` words; bits that are not significant become zero.
+void ce_unpack(const ce_field *fields, const uint64_t *packed, size_t width, uint64_t *states, size_t stride, size_t count);
 
 // MARK: Tables
 

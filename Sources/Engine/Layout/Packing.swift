@@ -26,9 +26,7 @@ struct Packing {
       let count = mask[word].nonzeroBitCount
       let place = count == 0 ? 0 : bits
       fields.append(
-        ce_field(
-          source: UInt32(word), target: UInt32(place / 64), shift: UInt32(place % 64), bits: UInt32(count),
-          mask: mask[word]))
+        ce_field(target: UInt32(place / 64), shift: UInt32(place % 64), bits: UInt32(count), mask: mask[word]))
       bits += count
     }
     self.fields = fields
@@ -69,14 +67,18 @@ struct Packing {
   }
 
   /// Packs `count` states without blanks that lie `stateWords` apart.
-  func pack(_ states: UnsafePointer<UInt64>, into packed: UnsafeMutablePointer<UInt64>, count: Int = 1) {
-    fields.withUnsafeBufferPointer {
-      ce_pack($0.baseAddress, $0.count, states, stateWords, packed, width, count)
-    }
+  ///
+  /// - Parameter omitted: Marks those that nobody wants packed.
+  @inline(__always)
+  func pack(
+    _ states: UnsafePointer<UInt64>, into packed: UnsafeMutablePointer<UInt64>, count: Int = 1,
+    omitted: UnsafePointer<Bool>? = nil
+  ) {
+    fields.withUnsafeBufferPointer { ce_pack($0.baseAddress, states, stateWords, packed, width, count, omitted) }
   }
 
   /// Whether states are so large that it pays to look for the words in which successors differ from their source.
-  var packsDifferences: Bool { stateWords >= 8 }
+  var packsDifferences: Bool { ce_prefers_differences(stateWords) }
 
   /// Packs successors of a state, which are like it for the most part.
   ///
@@ -91,8 +93,9 @@ struct Packing {
     }
   }
 
-  func unpack(_ packed: UnsafePointer<UInt64>, into state: UnsafeMutablePointer<UInt64>) {
-    fields.withUnsafeBufferPointer { ce_unpack($0.baseAddress, $0.count, packed, state, stateWords) }
+  @inline(__always)
+  func unpack(_ packed: UnsafePointer<UInt64>, into states: UnsafeMutablePointer<UInt64>, count: Int = 1) {
+    fields.withUnsafeBufferPointer { ce_unpack($0.baseAddress, packed, width, states, stateWords, count) }
   }
 
   func pack(_ state: [UInt64]) -> [UInt64] {

@@ -127,9 +127,8 @@ extension Expander {
         block.leadsOn[block.runs[run].source] = true
       }
     }
-    var run = 0
     for index in 0..<newCount where !block.isOutside[index] {
-      while block.runs[run].end <= block.newcomers[index] { run &+= 1 }
+      let run = Int(block.runOf[block.newcomers[index]])
       block.leadsOn[block.runs[run].source] = true
     }
   }

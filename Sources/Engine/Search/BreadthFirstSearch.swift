@@ -18,7 +18,7 @@ final class BreadthFirstSearch<Store: StateStore> {
   let arena: ItemArena
   let team: WorkerTeam
   let expanders: [Expander<Store>]
-  /// What changes in them. An expander has much to copy, which shows where levels are small.
+  /// What changes in them.
   let lives: [UnsafeMutablePointer<Expander<Store>.Live>]
   let control: UnsafeMutablePointer<SearchControl>
   let bounds: Bounds

@@ -5,7 +5,7 @@ extension Expander {
   func advanceGuarded() {
     while isBusy && !live.pointee.wantsRoom {
       do {
-        try catchingFaults { advance() }
+        try catchingFaults { self.advance() }
       } catch {
         recover(error)
       }
@@ -63,7 +63,7 @@ extension Expander {
       let (count, ordinal) = (live.pointee.count, live.pointee.ordinal)
       live.pointee.ordinal += 1
       do {
-        try catchingFaults {
+        try catchingFaults { [self] in
           // Not captured: a jump would leave Swift's record of exclusive accesses to a captured variable behind.
           var buffer = SuccessorBuffer(
             next: UnsafeMutableRawPointer(block.successors + count * words), room: 1, stride: words * 8,
@@ -95,7 +95,7 @@ extension Expander {
       for goal in live.pointee.goals where evaluate(.property(goal.index), k, { goal.holds(state) }) == true {
         live.pointee.findings.note(property: goal.index, position(ofSuccessor: k))
       }
-      block.isOutside[index] = evaluate(.constraint, k) { system.isWithinConstraint(state) } != true
+      block.isOutside[index] = evaluate(.constraint, k) { self.system.isWithinConstraint(state) } != true
       if block.isOutside[index] { outside += 1 }
     }
     return outside

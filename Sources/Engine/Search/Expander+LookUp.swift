@@ -9,39 +9,36 @@ extension Expander {
   ///
   /// - Returns: How many newcomers there are. What is the same as one of them is among the repeats.
   func lookUpKeys(_ label: UInt64) -> Int {
-    let labels = block.labels
+    let (block, recent, labels) = (block, recent, block.labels)
     let (unknownCount, repeatCount) = recent.sort(block, count: live.pointee.count)
     probe.pointee.findUnknown(block, count: unknownCount)
+    // Without branches: everything is written to the end of a list, which grows only if it belongs there.
     var newCount = 0
     for index in 0..<unknownCount {
       let (k, found) = (block.unknown[index], block.entries[index] &>> 56)
       labels[k] = UInt8(truncatingIfNeeded: found)
-      if found == 0 {
-        block.numbers[k] = Int32(truncatingIfNeeded: newCount)
-        block.newcomers[newCount] = k
-        newCount &+= 1
-      } else {
-        recent.remember(block.keys[k], label: found)
-      }
+      block.numbers[k] = Int32(truncatingIfNeeded: newCount)
+      block.newcomers[newCount] = k
+      newCount &+= found == 0 ? 1 : 0
+      recent.remember(block.keys[k], label: found)
     }
+    var newRepeats = 0
     for index in 0..<repeatCount {
-      let (place, first) = (Int(block.repeats[index].place), Int(block.repeats[index].first))
-      labels[place] = labels[first]
-      if labels[first] == 0 {
-        block.repeats[live.pointee.repeatCount] = ce_repeat(
-          place: UInt32(truncatingIfNeeded: place), first: UInt32(bitPattern: block.numbers[first]))
-        live.pointee.repeatCount &+= 1
-      }
+      let (place, first) = (block.repeats[index].place, Int(block.repeats[index].first))
+      let found = labels[first]
+      labels[Int(place)] = found
+      block.repeats[newRepeats] = ce_repeat(place: place, first: UInt32(bitPattern: block.numbers[first]))
+      newRepeats &+= found == 0 ? 1 : 0
     }
-    var k = 0
+    live.pointee.repeatCount = newRepeats
+    // Each run gets the sum up to its end, and then the difference.
+    var (deeper, before) = (0, 0)
+    for k in 0..<live.pointee.count {
+      deeper &+= UInt64(labels[k]) == label ? 1 : 0
+      block.runs[Int(block.runOf[k])].deeper = deeper
+    }
     for run in 0..<live.pointee.runCount {
-      let end = block.runs[run].end
-      var deeper = 0
-      while k < end {
-        deeper &+= UInt64(labels[k]) == label ? 1 : 0
-        k &+= 1
-      }
-      block.runs[run].deeper = deeper
+      (block.runs[run].deeper, before) = (block.runs[run].deeper &- before, block.runs[run].deeper)
     }
     return newCount
   }
@@ -50,9 +47,9 @@ extension Expander {
   ///
   /// - Returns: How many the constraint excludes.
   func settleRepeats() -> Int {
-    var (outside, run) = (0, 0)
+    var outside = 0
     for index in 0..<live.pointee.repeatCount {
-      while block.runs[run].end <= Int(block.repeats[index].place) { run &+= 1 }
+      let run = Int(block.runOf[Int(block.repeats[index].place)])
       if block.isOutside[Int(block.repeats[index].first)] {
         outside &+= 1
       } else {

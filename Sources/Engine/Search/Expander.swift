@@ -8,10 +8,10 @@ internal import CDistCheckEngine
 ///
 /// Within a block each action is applied to all source states in turn, which keeps its code and its branches warm.
 ///
-/// A fault inside the specification leaves these functions by a jump. So nothing that changes is in the structure itself,
+/// A fault inside the specification leaves these functions by a jump. So nothing that changes is in the object itself,
 /// where the compiler may keep it in registers: it is behind a pointer, and up to date whenever the specification is
 /// called. Work on a block can be left at any call of the specification, and whenever the store is full, and taken up again.
-struct Expander<Store: StateStore> {
+final class Expander<Store: StateStore> {
   let system: TransitionSystem
   let packing: Packing
   let store: Store
@@ -131,6 +131,38 @@ struct Expander<Store: StateStore> {
     probe.initialize(to: store.probe(worker: worker))
   }
 
+  /// Goes on with the block that another expander has in work, in another store.
+  ///
+  /// Relies on `Live` being the same whatever the store is: it is not copied, so that nothing of it can be forgotten. What
+  /// of the block was looked up is looked up once more.
+  ///
+  /// - Parameter depth: Of the successors.
+  init(takingOver other: Expander<CompactStore>, _ store: FullStore, _ arena: ItemArena, depth: Int)
+  where Store == FullStore {
+    system = other.system
+    packing = other.packing
+    self.store = store
+    self.arena = arena
+    worker = other.worker
+    block = other.block
+    canonicalizer = other.canonicalizer
+    symmetryCheck = other.symmetryCheck
+    selection = other.selection
+    control = other.control
+    invariants = other.invariants
+    stepProperties = other.stepProperties
+    determinism = other.determinism
+    sums = other.sums
+    precondition(MemoryLayout<Live>.size == MemoryLayout<Expander<CompactStore>.Live>.size)
+    live = UnsafeMutableRawPointer(other.live).bindMemory(to: Live.self, capacity: 1)
+    live.pointee.cursor = ItemCursor(arena, depth: depth)
+    live.pointee.wantsRoom = false
+    probe = .allocate(capacity: 1)
+    probe.initialize(to: store.probe(worker: other.worker))
+    other.probe.deallocate()
+    other.recent.deallocate()
+  }
+
   func deallocate() {
     live.pointee.coverage.deallocate()
     live.deinitialize(count: 1)
@@ -153,11 +185,11 @@ struct Expander<Store: StateStore> {
       probe.load(
         items + k &* store.itemWords, into: block.packedSources + k &* packing.width,
         memo: block.memos + k &* store.memoWidth)
-      packing.unpack(block.packedSources + k &* packing.width, into: block.sources + k &* packing.stateWords)
       block.successorCounts[k] = 0
       block.isSettled[k] = false
       block.leadsOn[k] = false
     }
+    packing.unpack(block.packedSources, into: block.sources, count: count)
     live.pointee.isSelecting = selection != nil && live.pointee.isReducing
     live.pointee.depth = depth
     live.pointee.sourceCount = count
@@ -247,11 +279,11 @@ struct Expander<Store: StateStore> {
   /// Takes note of successors that were just written behind the others.
   @inline(__always)
   func keep(_ added: Int) {
-    if added == 0 { return }
+    // No branch here and in `finishSource`: whether an action is enabled cannot be foretold.
     live.pointee.count &+= added
     block.runs[live.pointee.runCount] = SuccessorRun(
       end: live.pointee.count, source: live.pointee.source, action: live.pointee.action)
-    live.pointee.runCount &+= 1
+    live.pointee.runCount &+= added > 0 ? 1 : 0
     live.pointee.taken &+= added
   }
 
@@ -259,13 +291,12 @@ struct Expander<Store: StateStore> {
   @inline(__always)
   func finishSource() {
     let taken = live.pointee.taken
-    if taken > 0 {
-      block.successorCounts[live.pointee.source] &+= taken
-      live.pointee.coverage[live.pointee.action].enabled &+= 1
-      live.pointee.coverage[live.pointee.action].taken &+= taken
-      live.pointee.generatedStates &+= taken
-      live.pointee.taken = 0
-    }
+    let coverage = live.pointee.coverage + live.pointee.action
+    block.successorCounts[live.pointee.source] &+= taken
+    coverage.pointee.enabled &+= taken > 0 ? 1 : 0
+    coverage.pointee.taken &+= taken
+    live.pointee.generatedStates &+= taken
+    live.pointee.taken = 0
     live.pointee.ordinal = 0
     live.pointee.source &+= 1
   }
@@ -336,11 +367,10 @@ struct Expander<Store: StateStore> {
     let (width, packed, keys) = (packing.width, block.packed, block.keys)
     let probe = probe.pointee
     let isBounded = control.pointee.maxStates != UInt64.max
-    var run = 0
     var inserted = 0
     for index in 0..<newCount where !block.isOutside[index] {
       let k = block.newcomers[index]
-      while block.runs[run].end <= k { run &+= 1 }
+      let run = Int(block.runOf[k])
       // A lossy store remembers no depths: there, a state of the next level counts once only.
       if !Store.isLossy { block.runs[run].deeper &+= 1 }
       guard live.pointee.cursor.ensurePlace(arena) else {
@@ -387,6 +417,7 @@ struct Expander<Store: StateStore> {
   }
 
   private func prepare() {
+    block.noteRuns(live.pointee.runCount, successors: live.pointee.count)
     if !stepProperties.isEmpty { if live.pointee.isCareful { checkStepsCarefully() } else { checkSteps() } }
     packing.clearBlanks(block.successors, count: live.pointee.count)
     if let canonicalizer {
@@ -395,10 +426,11 @@ struct Expander<Store: StateStore> {
     let excludesMany = SearchCounters.excludesMany(
       live.pointee.statesOutsideConstraint, of: live.pointee.generatedStates)
     if !Store.isLossy && excludesMany && !live.pointee.isCareful { findExcluded() }
-    if canonicalizer == nil && packing.packsDifferences {
-      packDifferences(omitted: live.pointee.knowsExcluded && sums == nil ? block.isExcluded : nil)
+    let omitted = live.pointee.knowsExcluded && sums == nil ? block.isExcluded : nil
+    if packing.packsDifferences && canonicalizer == nil {
+      packDifferences(omitted: omitted)
     } else {
-      packing.pack(block.successors, into: block.packed, count: live.pointee.count)
+      packing.pack(block.successors, into: block.packed, count: live.pointee.count, omitted: omitted)
     }
     live.pointee.isPrepared = true
     sums?.add(block, runCount: live.pointee.runCount)
@@ -477,8 +509,7 @@ struct Expander<Store: StateStore> {
 
   private func lineage(ofSuccessor k: Int) -> Lineage? {
     guard Store.isLossy else { return nil }
-    var run = 0
-    while block.runs[run].end <= k { run += 1 }
+    let run = Int(block.runOf[k])
     return Lineage(
       entry: logEntry(ofSource: block.runs[run].source),
       choice: Path.Choice(action: block.runs[run].action, ordinal: Int(block.ordinals[k])))

@@ -2,11 +2,14 @@ internal import CDistCheckEngine
 
 /// What the workers of a search tell each other while they are at work.
 struct SearchControl {
-  /// The bound on distinct states, and how many are counted against it where there is one.
-  var maxStates = UInt64.max
+  /// How many states are counted against the bound, where there is one.
   var takenStates: UInt64 = 0
   /// The next block of the level that nobody has taken.
   var nextBlock: UInt64 = 0
+  /// What lies above is written for each block; what follows is read for each state, and seldom written.
+  private let gap = CacheLineGap()
+  /// The bound on distinct states.
+  var maxStates = UInt64.max
   /// Not 0 when the workers are to rest once their blocks are done.
   var rest: UInt64 = 0
   private var stop: UInt64 = 0

@@ -26,6 +26,8 @@ struct SuccessorBlock {
   let isExcluded: UnsafeMutablePointer<Bool>
   let keys: UnsafeMutablePointer<UInt64>
   let runs: UnsafeMutablePointer<SuccessorRun>
+  /// For each successor, the number of its run.
+  let runOf: UnsafeMutablePointer<UInt16>
   /// Where keys tell states apart: the labels of successors that were met lately, or 0.
   let labels: UnsafeMutablePointer<UInt8>
   /// The successors that are looked for in the store, their first slots or lines there, and what is found.
@@ -61,7 +63,8 @@ struct SuccessorBlock {
     isExcluded = .allocate(capacity: capacity)
     keys = .allocate(capacity: capacity + Self.slotDistance)
     keys.initialize(repeating: 0, count: capacity + Self.slotDistance)
-    runs = .allocate(capacity: capacity)
+    runs = .allocate(capacity: capacity + 1)
+    runOf = .allocate(capacity: capacity + 1)
     labels = .allocate(capacity: capacity)
     unknown = .allocate(capacity: capacity + 1)
     homes = .allocate(capacity: capacity)
@@ -71,6 +74,18 @@ struct SuccessorBlock {
     repeats = .allocate(capacity: capacity + 1)
     newcomers = .allocate(capacity: capacity)
     isOutside = .allocate(capacity: capacity)
+  }
+
+  /// Fills `runOf`. Runs are short, so the end of a loop over each of them would mostly be foretold wrongly.
+  @inline(__always)
+  func noteRuns(_ runCount: Int, successors count: Int) {
+    runOf.update(repeating: 0, count: count)
+    for run in 0..<runCount { runOf[runs[run].end] = 1 }
+    var run: UInt16 = 0
+    for k in 0..<count {
+      run &+= runOf[k]
+      runOf[k] = run
+    }
   }
 
   func deallocate() {
@@ -86,6 +101,7 @@ struct SuccessorBlock {
     isExcluded.deallocate()
     keys.deallocate()
     runs.deallocate()
+    runOf.deallocate()
     labels.deallocate()
     unknown.deallocate()
     homes.deallocate()

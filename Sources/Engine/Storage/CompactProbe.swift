@@ -78,23 +78,18 @@ struct CompactProbe: NumberedProbe {
           var isKnown = true
           for leaf in 0..<shape.leafCount where isKnown {
             let value = shape.value(leaf, in: packed)
-            if value == shape.value(leaf, in: source) {
-              ids[leaf] = memo[leaf]
-            } else if shape.isDirect(leaf) {
+            if shape.isDirect(leaf) {
               ids[leaf] = UInt32(truncatingIfNeeded: value)
             } else {
-              ids[leaf] = nodes.find(value)
+              ids[leaf] = nodes.find(value, source: (shape.value(leaf, in: source), memo[leaf]))
               isKnown = ids[leaf] != none
             }
           }
           for pair in shape.pairs where isKnown {
-            let (left, right) = (ids[pair.left], ids[pair.right])
-            if left == memo[pair.left] && right == memo[pair.right] {
-              ids[pair.node] = memo[pair.node]
-            } else {
-              ids[pair.node] = nodes.find(UInt64(left) | UInt64(right) &<< 28)
-              isKnown = ids[pair.node] != none
-            }
+            let value = UInt64(ids[pair.left]) | UInt64(ids[pair.right]) &<< 28
+            let before = UInt64(memo[pair.left]) | UInt64(memo[pair.right]) &<< 28
+            ids[pair.node] = nodes.find(value, source: (before, memo[pair.node]))
+            isKnown = ids[pair.node] != none
           }
           keys[k] = isKnown ? UInt64(ids[shape.root.left]) | UInt64(ids[shape.root.right]) &<< 28 : Self.noKey
           k &+= 1

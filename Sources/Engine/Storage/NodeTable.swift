@@ -25,13 +25,23 @@ struct NodeTable {
   private let chunk: Int
   private let limit: Int
 
-  /// The numbers that a worker may give out next.
+  /// What belongs to one worker: above all the numbers that it may give out next.
   struct Cursor {
     var next = 0
     var end = 0
     /// Values numbered since the last claim was settled.
     var made = 0
+    /// Keeps the cursors of two workers apart.
+    private let gap = CacheLineGap()
   }
+
+  /// A value that a worker has found lately. The index would take two misses of the processor's cache to say the same.
+  fileprivate struct Recent {
+    var value: UInt64
+    var id: UInt32
+  }
+  private let recent: UnsafeMutablePointer<Recent>
+  private static var recentCount: Int { Int(CE_RECENT_KEYS) }
 
   /// - Parameters:
   ///   - room: How many values a worker may claim at once.
@@ -50,6 +60,10 @@ struct NodeTable {
     shared.initialize(to: Shared(values: values, index: index))
     cursors = .allocate(capacity: workers)
     cursors.initialize(repeating: Cursor(), count: workers)
+    recent = .allocate(capacity: workers * Self.recentCount)
+    // An empty slot has a value that belongs to another slot.
+    recent.initialize(repeating: Recent(value: 0, id: Probe.none), count: workers * Self.recentCount)
+    for worker in 0..<workers { recent[worker * Self.recentCount + ce_recent_slot(0)].value = 1 }
   }
 
   func deallocate() {
@@ -57,6 +71,7 @@ struct NodeTable {
     shared.pointee.index.release()
     shared.deallocate()
     cursors.deallocate()
+    recent.deallocate()
   }
 
   /// Numbers given out, or about to be.
@@ -67,7 +82,8 @@ struct NodeTable {
     Probe(
       values: shared.pointee.values.base.assumingMemoryBound(to: UInt64.self),
       slots: shared.pointee.index.base.assumingMemoryBound(to: UInt32.self),
-      slotCount: shared.pointee.index.byteCount / 4, nextChunk: nextChunk, chunk: chunk, cursor: cursors + worker)
+      slotCount: shared.pointee.index.byteCount / 4, nextChunk: nextChunk, chunk: chunk, cursor: cursors + worker,
+      recent: recent + worker * Self.recentCount)
   }
 
   private var nextChunk: UnsafeMutablePointer<UInt64> {
@@ -161,6 +177,7 @@ struct NodeTable {
     fileprivate let nextChunk: UnsafeMutablePointer<UInt64>
     fileprivate let chunk: Int
     fileprivate let cursor: UnsafeMutablePointer<Cursor>
+    fileprivate let recent: UnsafeMutablePointer<Recent>
 
     /// The value with a number.
     @inline(__always)
@@ -171,6 +188,19 @@ struct NodeTable {
     /// The number of a value; `none` when it has none.
     @inline(__always)
     func find(_ value: UInt64) -> UInt32 { number(value) { _, _ in Self.none } }
+
+    /// The same for a node of a successor, which mostly has the value that it has in the source, or one that was found lately.
+    @inline(__always)
+    func find(_ value: UInt64, source: (value: UInt64, id: UInt32)) -> UInt32 {
+      let slot = recent + ce_recent_slot(value)
+      let isSame = value == source.value
+      if ce_choose(isSame, value, slot.pointee.value) == value {
+        return UInt32(truncatingIfNeeded: ce_choose(isSame, UInt64(source.id), UInt64(slot.pointee.id)))
+      }
+      let id = find(value)
+      if id != Self.none { slot.pointee = Recent(value: value, id: id) }
+      return id
+    }
 
     /// The number of a value; a new one when it has none. Room has been claimed.
     @inline(__always)

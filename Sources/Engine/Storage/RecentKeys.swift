@@ -22,9 +22,11 @@ struct RecentKeys {
 
   func clear() { entries.initialize(repeating: 0, count: Int(CE_RECENT_KEYS)) }
 
+  /// A label of 0 says that nothing is known of the key.
   @inline(__always)
   func remember(_ key: UInt64, label: UInt64) {
-    if key <= KeyTable.keyMask { entries[ce_recent_slot(key)] = label &<< 56 | key }
+    let entry = entries + ce_recent_slot(key)
+    entry.pointee = ce_choose(label == 0, entry.pointee, label &<< 56 | key)
   }
 
   /// Notes the labels of the successors of a block that it remembers, and lists the others: those that are there twice, and those

@@ -35,7 +35,9 @@ struct TreeShape {
   let pairs: UnsafeBufferPointer<Pair>
   let root: (left: Int, right: Int)
   /// Where ranges of bits are cut, the outermost range first, then what is left of its cut, then what is right.
-  let cuts: [Int]
+  var cuts: [Int] { Array(cutMemory) }
+  /// No array: all workers copy the shape for every block, and would count references to it.
+  private let cutMemory: UnsafeMutableBufferPointer<Int>
 
   /// No shape of states of that width has more nodes.
   static func nodeLimit(width: Int) -> Int { 16 * width }
@@ -89,7 +91,8 @@ struct TreeShape {
   private init(width: Int, leaves: [Leaf], pairs: [Pair], root: (Int, Int), cuts: [Int]) {
     self.width = width
     self.root = root
-    self.cuts = cuts
+    cutMemory = .allocate(capacity: cuts.count)
+    _ = cutMemory.initialize(from: cuts)
     leafCount = leaves.count
     nodeCount = leaves.count + pairs.count
     leafMemory = .allocate(capacity: max(1, leaves.count))
@@ -107,6 +110,7 @@ struct TreeShape {
   func deallocate() {
     leafMemory.deallocate()
     pairs.deallocate()
+    cutMemory.deallocate()
   }
 
   // MARK: Leaves
