@@ -122,6 +122,8 @@ public struct CheckResult {
   public var checkpoint: Checkpoint?
   /// Threads that took part.
   public var threads: Int
+  /// How much the threads were in each other's way; nil if there was only one.
+  public var contention: Contention?
   /// Bits of a state that can differ between states.
   public var stateBits: Int
   public var constants: [(name: String, value: Value)]

@@ -26,6 +26,7 @@ extension Report {
       } ?? .null,
       "stateBits": .integer(stateBits),
       "threads": .integer(threads),
+      "contention": contention?.json ?? .null,
       "strategy": .string(strategy.rawValue),
       "reductions": .array(reductions.map { .string($0) }),
       "lossy": loss?.json ?? .null,
@@ -76,6 +77,7 @@ extension Report {
         isWritten: json["checkpoint"]["written"].boolean ?? false, failure: json["checkpoint"]["failure"].string)
     stateBits = json["stateBits"].integer ?? 0
     threads = json["threads"].integer ?? 1
+    contention = Contention(json["contention"])
     reductions = json["reductions"].array.compactMap(\.string)
     loss = Loss(json["lossy"])
     strategy = json["strategy"].named() ?? .breadthFirst
@@ -359,5 +361,20 @@ extension Report.Trace {
     var copy = self
     for index in steps.indices { copy.steps[index].lines = [] }
     return copy
+  }
+}
+
+extension Contention {
+  fileprivate var json: JSON {
+    .object([
+      "meetings": .integer(meetings), "idleSeconds": .number(idleSeconds), "lostExchanges": .integer(lostExchanges),
+    ])
+  }
+
+  fileprivate init?(_ json: JSON) {
+    guard let meetings = json["meetings"].integer else { return nil }
+    self.init(
+      meetings: meetings, idleSeconds: json["idleSeconds"].number ?? 0,
+      lostExchanges: json["lostExchanges"].integer ?? 0)
   }
 }

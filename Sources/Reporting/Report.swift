@@ -31,6 +31,8 @@ public struct Report: Equatable {
   public var checkpoint: Checkpoint?
   public var stateBits: Int
   public var threads: Int
+  /// How much the threads were in each other's way; nil if there was only one.
+  public var contention: Contention?
   /// By what the states were reduced: `symmetry`, `partial-order`.
   public var reductions: [String]
   public var loss: Loss?
@@ -175,6 +177,7 @@ extension Report {
     seconds = (result.elapsed / .microseconds(1)).rounded() / 1e6
     peakMemory = result.peakMemory
     searchMemory = result.searchMemory
+    contention = result.contention
     spilledBytes = result.spilledBytes
     diskFailure = result.diskFailure?.description
     checkpoint = result.checkpoint.map {

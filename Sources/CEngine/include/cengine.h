@@ -28,13 +28,17 @@ static inline uint32_t ce_load32(const uint32_t *word) { return __atomic_load_n(
 static inline void ce_store(uint64_t *word, uint64_t value) { __atomic_store_n(word, value, __ATOMIC_RELEASE); }
 static inline void ce_store32(uint32_t *word, uint32_t value) { __atomic_store_n(word, value, __ATOMIC_RELEASE); }
 
+/// How many exchanges of this thread have failed since it asked last.
+uint64_t ce_take_lost_exchanges(void);
+__attribute__((cold)) void ce_lose_exchange(void);
+
 /// Writes `desired` where there is `expected`. Returns what was there before: `expected` exactly when it has written.
 static inline uint64_t ce_compare_exchange(uint64_t *word, uint64_t expected, uint64_t desired) {
-  __atomic_compare_exchange_n(word, &expected, desired, false, __ATOMIC_ACQ_REL, __ATOMIC_ACQUIRE);
+  if (!__atomic_compare_exchange_n(word, &expected, desired, false, __ATOMIC_ACQ_REL, __ATOMIC_ACQUIRE)) ce_lose_exchange();
   return expected;
 }
 static inline uint32_t ce_compare_exchange32(uint32_t *word, uint32_t expected, uint32_t desired) {
-  __atomic_compare_exchange_n(word, &expected, desired, false, __ATOMIC_ACQ_REL, __ATOMIC_ACQUIRE);
+  if (!__atomic_compare_exchange_n(word, &expected, desired, false, __ATOMIC_ACQ_REL, __ATOMIC_ACQUIRE)) ce_lose_exchange();
   return expected;
 }
 

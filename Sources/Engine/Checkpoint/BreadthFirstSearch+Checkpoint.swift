@@ -104,29 +104,38 @@ extension BreadthFirstSearch where Store: SavedStore {
     }
     frontier = try frontier(from: &reader, depth: depth)
     next = try frontier(from: &reader, depth: depth + 1)
-    kept = KeptLevels(repeatElement(Frontier(), count: depth + 1))
-    for _ in 0..<(try reader.readCount("the number of deep levels")) {
-      let depth = try reader.readNumber("the depth of a level", atMost: depth)
-      kept[depth] = try frontier(from: &reader, depth: depth)
+    // Without a disk their chunks are never given back, so they can share them. There may be millions of levels.
+    var cursor = ItemCursor(arena)
+    func keep(_ depth: Int) throws(FileError) {
+      cursor = ItemCursor(after: cursor, depth: depth, sharesChunks: spill == nil)
+      let level = try frontier(from: &reader, depth: depth, &cursor)
+      while kept.count < depth { kept.append(Frontier()) }
+      if kept.count == depth { kept.append(level) } else { kept[depth] = level }
     }
-    kept[depth] = try frontier(from: &reader, depth: depth)
+    for _ in 0..<(try reader.readCount("the number of deep levels")) {
+      try keep(try reader.readNumber("the depth of a level", atMost: depth))
+    }
+    try keep(depth)
     try reader.finish()
     resumeWorkers()
   }
 
   private func frontier(from reader: inout CheckpointReader, depth: Int) throws(FileError) -> Frontier {
-    var frontier = Frontier()
-    var rest = try reader.readCount("the number of states of a level")
-    while rest > 0 {
-      guard let chunk = arena.takeChunk() else { throw FileError(reader.path, reason: "there is no memory for it") }
-      let count = min(arena.chunkItems, rest)
-      for k in 0..<count {
-        chunk[k] = try reader.read()
-        guard mayBe(item: chunk[k], ofDepth: depth) else { throw reader.damaged("a state of a level is \(chunk[k])") }
-      }
-      frontier.runs.append(ItemRun(items: chunk, count: count, depth: depth))
-      rest -= count
+    var cursor = ItemCursor(arena, depth: depth)
+    return try frontier(from: &reader, depth: depth, &cursor)
+  }
+
+  private func frontier(
+    from reader: inout CheckpointReader, depth: Int, _ cursor: inout ItemCursor
+  ) throws(FileError) -> Frontier {
+    for _ in 0..<(try reader.readCount("the number of states of a level")) {
+      guard cursor.ensurePlace(arena) else { throw FileError(reader.path, reason: "there is no memory for it") }
+      let item = try reader.read()
+      guard mayBe(item: item, ofDepth: depth) else { throw reader.damaged("a state of a level is \(item)") }
+      cursor.place.pointee = item
+      cursor.commit()
     }
+    var frontier = Frontier(runs: cursor.runs)
     let onDisk = spill?.items.count ?? 0
     for _ in 0..<(try reader.readCount("the number of parts of a level on disk", words: 2)) {
       let first = try reader.readNumber("the place of a part of a level", atMost: onDisk)

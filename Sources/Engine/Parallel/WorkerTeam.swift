@@ -18,7 +18,15 @@ final class WorkerTeam {
     var working = 0
     var isOver = false
     var body: ((Int) -> Void)?
+    var gainedTime = Duration.zero
+    var lostExchanges = 0
   }
+
+  // To be read while no work is handed out; see `Contention`.
+  var meetings: Int { shared.pointee.round }
+  var lostExchanges: Int { shared.pointee.lostExchanges }
+  /// How long the others have worked, less the time that the first worker has waited for them.
+  var gainedTime: Duration { shared.pointee.gainedTime }
 
   init(count: Int) {
     self.count = max(1, count)
@@ -58,12 +66,15 @@ final class WorkerTeam {
         condition.broadcast()
       }
       body(0)
+      let done = ContinuousClock.now
       if let whileWaiting {
         while !isDone(within: .milliseconds(1)) { whileWaiting() }
       }
       locked {
         while shared.pointee.working > 0 { condition.wait() }
         shared.pointee.body = nil
+        shared.pointee.gainedTime -= .now - done
+        shared.pointee.lostExchanges += Int(ce_take_lost_exchanges())
       }
     }
   }
@@ -108,8 +119,10 @@ final class WorkerTeam {
       round = shared.pointee.round
       let body = shared.pointee.body!
       condition.unlock()
-      body(worker)
+      let time = ContinuousClock().measure { body(worker) }
       condition.lock()
+      shared.pointee.gainedTime += time
+      shared.pointee.lostExchanges += Int(ce_take_lost_exchanges())
       shared.pointee.working -= 1
       if shared.pointee.working == 0 { condition.broadcast() }
     }

@@ -19,6 +19,7 @@ extension BreadthFirstSearch {
     result.checkpoint = checkpoints.map { .init(isWritten: $0.isWritten, failure: $0.failure) }
     result.stateBits = packing.bits
     result.threads = team.count
+    result.contention = contention
     result.searchMemory = byteCount
     let lossy = store as? any LossyStore
     result.loss = lossy?.loss

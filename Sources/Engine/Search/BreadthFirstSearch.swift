@@ -31,6 +31,8 @@ final class BreadthFirstSearch<Store: StateStore> {
   private let adaptable: (any AdaptableStore)?
   private let start: ContinuousClock.Instant
   let thresholds: SearchThresholds
+  /// What a state of the last level took.
+  private(set) var workPerState = Duration.zero
   /// How many times the workers have rested.
   private var rests = 0
   /// Whether the search was given up, and nothing is to be done any more.
@@ -45,7 +47,7 @@ final class BreadthFirstSearch<Store: StateStore> {
   /// The states to explore next, those found for the level after, and for each depth, from 1 on, the items that are kept.
   var frontier = Frontier()
   var next = Frontier()
-  var kept = KeptLevels([Frontier()])
+  var kept: KeptLevels
   /// States on the longest shortest path, the initial state being 1; 0 before there is any state.
   var depth = 0
   var findings: Findings
@@ -101,6 +103,7 @@ final class BreadthFirstSearch<Store: StateStore> {
         sumsSteps: sumsSteps, capacity: thresholds.successors)
     }
     lives = expanders.map(\.live)
+    kept = KeptLevels([Frontier()], itemWords: arena.itemWords)
     findings = Findings(propertyCount: system.properties.count)
   }
 
@@ -188,7 +191,8 @@ final class BreadthFirstSearch<Store: StateStore> {
         control.pointee.request(.maxDepth)
         break
       }
-      exploreLevel()
+      passNarrowLevels()
+      if !isOutdone { exploreLevel() }
       if isOutdone { return }
       if isStopped { break }
       endLevel()
@@ -258,12 +262,14 @@ final class BreadthFirstSearch<Store: StateStore> {
     while let segment = loadSegment(), !isStopped {
       let blocks = FrontierBlocks(segment, workers: team.count, most: thresholds.sources)
       control.pointee.nextBlock = 0
-      let isSmall = blocks.count < 4 && !lives.contains { $0.pointee.isBusy }
+      let isSmall = isForOneWorker(blocks)
+      let before = workTime
       repeat {
         team.run(alone: isSmall) { worker in work(expanders[worker], blocks, isFirst: worker == 0) }
         // What nobody has taken yet is what a checkpoint has to hold.
         frontier.segment = blocks.rest(after: Int(control.pointee.nextBlock), itemWords: arena.itemWords)
       } while attend()
+      workPerState = (workTime - before) / max(1, blocks.states)
       if isOutdone { (frontier.runs, frontier.segment) = (frontier.segment + frontier.runs, []) }
       if isStopped || isOutdone { return }
       if !keeps(depth) || isLoaded { arena.recycle(segment) }
@@ -378,7 +384,7 @@ final class BreadthFirstSearch<Store: StateStore> {
   }
 
   /// Whether the items of a level are needed after it is explored.
-  private func keeps(_ depth: Int) -> Bool {
+  func keeps(_ depth: Int) -> Bool {
     store.keepsItems || depth > DepthLabel.exact && !Store.isLossy
   }
 
@@ -434,7 +440,7 @@ final class BreadthFirstSearch<Store: StateStore> {
   /// Does what can only be done while no worker is at work: makes room, moves to disk, writes a checkpoint.
   ///
   /// - Returns: Whether the workers have rested for that, and are to go on.
-  private func attend() -> Bool {
+  func attend() -> Bool {
     guard control.pointee.isResting || lives.contains(where: { $0.pointee.wantsRoom }) else { return false }
     control.pointee.rest = 0
     if lives.contains(where: { $0.pointee.wantsRoom }) {
@@ -567,6 +573,16 @@ final class BreadthFirstSearch<Store: StateStore> {
   // MARK: What was counted
 
   var elapsed: Duration { earlier.elapsed + (ContinuousClock.now - start) }
+
+  /// How long the workers of this process have been at work, all added up.
+  private var workTime: Duration { ContinuousClock.now - start + team.gainedTime }
+
+  /// Nil with one worker.
+  var contention: Contention? {
+    guard team.count > 1 else { return nil }
+    let idle = (ContinuousClock.now - start) * team.count - workTime
+    return Contention(meetings: team.meetings, idleSeconds: idle / .seconds(1), lostExchanges: team.lostExchanges)
+  }
 
   var storedStates: Int { counters.storedStates - duplicates }
 

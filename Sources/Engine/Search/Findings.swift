@@ -55,28 +55,29 @@ struct Findings {
   var fault: Fault?
   /// Something that makes all that was found doubtful.
   var flaw: (Flaw, at: Position)?
-  /// Whether nothing was found yet.
-  private(set) var isEmpty = true
+  /// How often something was found.
+  private(set) var count = 0
+  var isEmpty: Bool { count == 0 }
 
   init(propertyCount: Int) { properties = Array(repeating: nil, count: propertyCount) }
 
   mutating func note(property: Int, _ position: Position) {
-    isEmpty = false
+    count += 1
     if properties[property].map(position.precedes) ?? true { properties[property] = position }
   }
 
   mutating func note(deadlock position: Position) {
-    isEmpty = false
+    count += 1
     if deadlock.map(position.precedes) ?? true { deadlock = position }
   }
 
   mutating func note(_ fault: Fault) {
-    isEmpty = false
+    count += 1
     if self.fault.map({ fault.at.precedes($0.at) }) ?? true { self.fault = fault }
   }
 
   mutating func note(_ flaw: Flaw, at position: Position) {
-    isEmpty = false
+    count += 1
     if self.flaw.map({ position.precedes($0.at) }) ?? true { self.flaw = (flaw, position) }
   }
 

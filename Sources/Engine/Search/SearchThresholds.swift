@@ -5,6 +5,10 @@ struct SearchThresholds: Equatable, Sendable {
   /// than `SuccessorBlock` has by default.
   var sources = SuccessorBlock.sourceLimit
   var successors = SuccessorBlock.capacity
+  /// A deep level of at most so many states is passed without what is otherwise done between levels.
+  var narrowLevel = 24
+  /// A deep level that is expected to take less time than this is not worth waking other workers for.
+  var leastSharedWork = Duration.microseconds(150)
   /// Stored states at which temporal properties are looked at on the way, and by what that number grows.
   var firstLook = 1 << 14
   var lookFactor = 8

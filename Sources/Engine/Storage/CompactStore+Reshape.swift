@@ -198,11 +198,7 @@ final class TreeConversion {
     let wanted = max(0, range.lowerBound - slotCount)..<(range.upperBound - slotCount)
     let keys = keys.base.assumingMemoryBound(to: UInt64.self)
     // The last run that begins at or before the first of them.
-    var (low, high) = (0, items.count)
-    while high - low > 1 {
-      let middle = (low + high) / 2
-      if firstKeys[middle] <= wanted.lowerBound { low = middle } else { high = middle }
-    }
+    var low = firstKeys.lastIndex(ofPrefix: { $0 <= wanted.lowerBound })
     var next = wanted.lowerBound
     while next < wanted.upperBound {
       let run = items[low]

@@ -143,6 +143,9 @@ struct ItemCursor {
     count &+= 1
   }
 
+  /// All that was written since the level began, if that is one run.
+  var onlyRun: ItemRun? { count > 0 && closed.isEmpty ? ItemRun(items: first, count: count, depth: depth) : nil }
+
   /// All that was written since the level began.
   var runs: [ItemRun] { count > 0 ? closed + [ItemRun(items: first, count: count, depth: depth)] : closed }
 }

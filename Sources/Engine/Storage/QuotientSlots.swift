@@ -130,7 +130,8 @@ struct QuotientSlots {
   func insert(_ hash: UInt64, label: UInt64) -> UInt64 {
     var place = home(hash)
     while let slot = seek(&place) {
-      let entry = ce_compare_exchange32(base + slot, 0, UInt32(truncatingIfNeeded: label) &<< 24 | place.tag)
+      var entry = ce_load32(base + slot)
+      if entry == 0 { entry = ce_compare_exchange32(base + slot, 0, UInt32(truncatingIfNeeded: label) &<< 24 | place.tag) }
       if entry == 0 || entry & Self.tagMask == place.tag { return UInt64(entry &>> 24) }
     }
     return insertInList(hash, label: label)

@@ -1,0 +1,44 @@
+/// Deep and narrow graphs. What is done between two levels takes as long as to explore dozens of states, and to wake the other
+/// workers as long as hundreds.
+extension BreadthFirstSearch {
+  /// Every so many levels are explored in the ordinary way, which looks at clock and memory. The powers of two are among them.
+  private static var levelsAtOnce: Int { DepthLabel.exact + 1 }
+
+  /// Has the first worker explore one narrow level after another, as long as nothing else is to be done between them.
+  ///
+  /// The last of these levels is explored but not ended: whatever has happened in it is left to `endLevel`.
+  func passNarrowLevels() {
+    let (expander, live) = (expanders[0], lives[0])
+    let most = min(thresholds.narrowLevel, thresholds.sources)
+    guard depth > DepthLabel.exact, depth % Self.levelsAtOnce != 0, var level = frontier.onlyRun, level.count <= most,
+      keeps(depth), spill == nil, expander.sums == nil, system.relation == nil, next.isEmpty,
+      lives.allSatisfy({ !$0.pointee.isBusy && $0.pointee.cursor.runs.isEmpty })
+    else { return }
+    let lastDepth = min(depth | (Self.levelsAtOnce - 1), (bounds.maxDepth ?? .max) - 1)
+    let (findingCount, nextLook) = (live.pointee.findings.count, liveness?.nextLook ?? .max)
+    var stored = storedStates
+    frontier = Frontier()
+    while true {
+      expander.begin(level.items, count: level.count, depth: depth)
+      expander.checkSymmetry()
+      expander.checkDeterminism()
+      expander.advanceGuarded()
+      guard depth < lastDepth, !expander.isBusy, !isStopped, live.pointee.findings.count == findingCount,
+        let found = live.pointee.cursor.onlyRun, found.count <= most, stored + found.count < nextLook
+      else { break }
+      level = found
+      depth += 1
+      stored += level.count
+      kept.append(level)
+      live.pointee.storedBefore = stored
+      live.pointee.cursor = ItemCursor(after: live.pointee.cursor, depth: depth + 1, sharesChunks: true)
+    }
+    while attend() { expander.advanceGuarded() }
+  }
+
+  /// Whether the first worker is to explore a level, or a part of one, without the others.
+  func isForOneWorker(_ blocks: FrontierBlocks) -> Bool {
+    if lives.contains(where: { $0.pointee.isBusy }) { return false }
+    return blocks.count < 4 || depth > DepthLabel.exact && workPerState * blocks.states < thresholds.leastSharedWork
+  }
+}
