@@ -19,7 +19,7 @@ import TestSupport
         #expect(raw.accepts(word) == holds, "\(formula) on \(word), not simplified")
         // What runs do in the end may be there without what they do before, and not the other way round.
         if holds {
-          let accept = [raw, automaton].allSatisfy { $0.recurring?.accepts(word) ?? true }
+          let accept = [raw, automaton].allSatisfy { $0.recurring()?.accepts(word) ?? true }
           #expect(accept, "\(formula) on \(word), what is done in the end")
         }
         if automaton.accepts(word) == holds && complement.accepts(word) != holds { continue }

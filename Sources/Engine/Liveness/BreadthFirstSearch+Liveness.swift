@@ -23,13 +23,20 @@ extension BreadthFirstSearch {
 extension BreadthFirstSearch where Store: NumberedStore {
   private func check(_ liveness: Liveness, _ isFinal: Bool, _ mostVisits: Int?) {
     if let obstacle = livenessObstacle { return liveness.refuse(obstacle) }
-    let round = LivenessRound(
-      liveness: liveness, isFinal: isFinal, isClosed: isExplored && counters.statesOutsideConstraint == 0,
-      initial: initialNumbers, items: store.keepsItems ? (kept + [next]).flatMap(\.runs) : [],
+    let initial = initialNumbers
+    var round = LivenessRound(
+      liveness: liveness, isFinal: isFinal, isClosed: isExplored && counters.statesOutsideConstraint == initial.outside,
+      initial: initial.numbers, items: store.keepsItems ? (kept + [next]).flatMap(\.runs) : [],
       expansions: (0..<min(team.count, NodeOrder.mostSearches)).map { worker in
-        NumberedExpansion(system.copy(), packing, store, worker: worker, excludesMany: excludesMany)
+        NumberedExpansion(system.copy(), packing, store, worker: worker, excludesMany: excludesMany,
+          oneWayBits: isFinal ? BitChanges.oneWayBits(lives.map(\.pointee.changes)) : [])
       }, results: LivenessResults(count: liveness.properties.count, workers: team.count))
     defer { round.results.deallocate() }
+    if isFinal && !alwaysLeadsOn {
+      let automata = liveness.properties.map { $0.beginsWithEnding(isClosed: round.isClosed) ? $0.ending! : $0.automaton }
+      round.entries = EntryStates.find(for: automata, by: crew(round))
+      round.results.commonBytes = round.entries.reduce(0) { $0 + $1.byteCount }
+    }
     let rest = isFinal ? checkTogether(round) : Array(liveness.properties.indices)
     checkSideBySide(rest, round, mostVisits)
     liveness.current = nil
@@ -43,17 +50,22 @@ extension BreadthFirstSearch where Store: NumberedStore {
     if isFinal { takeBackWithoutBehaviour(liveness, round.initial, round.items) }
   }
 
+  private var sharesProperties: Bool { team.count > 1 && storedStates >= thresholds.leastShared }
+
+  /// All workers, or the first one where there are few states.
+  private func crew(_ round: LivenessRound<Store>) -> LivenessCrew<Store> {
+    let expansions = sharesProperties ? round.expansions : [round.expansions[0]]
+    return LivenessCrew(team, store, round.items, expansions, report: { [self] in pause() }) { [self] in
+      livenessPause(round.results, $0, $1)
+    }
+  }
+
   /// One property after another, each by all workers.
   ///
   /// - Returns: The numbers of those that are left, as one thread can do as much for them.
   private func checkTogether(_ round: LivenessRound<Store>) -> [Int] {
     let properties = round.liveness.properties
-    let isShared = team.count > 1 && storedStates >= thresholds.leastShared
-    let crew =
-      isShared
-      ? LivenessCrew(team, store, round.items, round.expansions, report: { [self] in pause() }) { [self] in
-        livenessPause(round.results, $0, $1)
-      } : nil
+    let crew = sharesProperties ? crew(round) : nil
     var rest: [Int] = []
     team.run(alone: true) { _ in
       var holdByEnds = properties.map { _ in false }
@@ -111,7 +123,7 @@ extension BreadthFirstSearch where Store: NumberedStore {
     let check = LivenessCheck(
       property: liveness.properties[number], explains: liveness.explains,
       expansion: expansion, ends: ends, holdsByEnds: holdsByEnds, stateCount: storedStates, isClosed: round.isClosed,
-      initial: round.initial, items: round.items, crew: crew,
+      initial: round.initial, items: round.items, entries: round.entries, crew: crew,
       pause: { [self] in livenessPause(results, worker, $0) },
       obstacle: { [self] _ in byteCount + results.byteCount > bounds.memory ? .memory : .stopped })
     do throws(SpecificationFault) {
@@ -158,17 +170,19 @@ extension BreadthFirstSearch where Store: NumberedStore {
     SearchCounters.excludesMany(counters.statesOutsideConstraint, of: counters.generatedStates)
   }
 
-  private var initialNumbers: [Int] {
+  /// The initial states that are stored, and how many are not.
+  private var initialNumbers: (numbers: [Int], outside: Int) {
     let expansion = NumberedExpansion(system, packing, store)
     let packer = StatePacker(packing, system.symmetry)
     defer { packer.deallocate() }
     var numbers: [Int] = []
     var known: Set<Int> = []
+    var outside = 0
     for state in system.initialStates {
       let number = expansion.number(of: packer.pack(state))
-      if number >= 0 && known.insert(number).inserted { numbers.append(number) }
+      if number < 0 { outside += 1 } else if known.insert(number).inserted { numbers.append(number) }
     }
-    return numbers
+    return (numbers, outside)
   }
 
   /// Why temporal properties cannot be checked.
@@ -205,7 +219,8 @@ private struct LivenessRound<Store: NumberedStore> {
   let items: [ItemRun]
   /// One for each worker.
   let expansions: [NumberedExpansion<Store>]
-  let results: LivenessResults
+  var results: LivenessResults
+  var entries: [EntryStates] = []
 }
 
 /// A class, because a fault leaves the function that fills it by a jump.
@@ -217,6 +232,8 @@ private struct LivenessResults {
   let outcomes: UnsafeMutablePointer<LivenessOutcome>
   let faults: UnsafeMutablePointer<(fault: SpecificationFault, state: [UInt64])?>
   let bytes: UnsafeMutablePointer<UInt64>
+  /// Bytes in use that belong to no worker.
+  var commonBytes = 0
   private let count: Int
   private let workers: Int
 
@@ -245,5 +262,5 @@ private struct LivenessResults {
   /// No worker has anything in use.
   func forgetBytes() { for worker in 0..<workers { ce_store(bytes + worker, 0) } }
 
-  var byteCount: Int { (0..<workers).reduce(0) { $0 + Int(ce_load(bytes + $1)) } }
+  var byteCount: Int { (0..<workers).reduce(commonBytes) { $0 + Int(ce_load(bytes + $1)) } }
 }

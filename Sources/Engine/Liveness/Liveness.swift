@@ -12,6 +12,14 @@ final class Liveness {
     var hasBeginning: Bool { ending.map { $0.stateCount < automaton.stateCount } ?? false }
     /// Of the whole system, but numbered for this property: which there are becomes known on the way.
     var conditions: FairnessConditions
+
+    /// Whether it pays to look for the end of a violation before the whole product is searched.
+    ///
+    /// - Parameter isClosed: Whether no step leads out of the stored states. Otherwise the report has to say whether the product
+    ///   has such a step. That is known without a search only if every state is in the product.
+    func beginsWithEnding(isClosed: Bool) -> Bool {
+      ending != nil && (hasBeginning && isClosed || automaton.automaton.readsEveryWord)
+    }
   }
 
   let properties: [Property]

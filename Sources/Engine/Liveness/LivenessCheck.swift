@@ -15,6 +15,8 @@ struct LivenessCheck<Store: NumberedStore> {
   /// The initial states, and all states, by number.
   let initial: [Int]
   let items: [ItemRun]
+  /// Where some automata can be entered.
+  var entries: [EntryStates] = []
   /// Who helps; nil for a check by one thread.
   var crew: LivenessCrew<Store>?
   /// Called now and then with the bytes in use; true to give up.
@@ -48,8 +50,9 @@ struct LivenessCheck<Store: NumberedStore> {
         outcome.productStates = stateCount
         return try explained(outcome, strengths)
       }
-      if isClosed, isFinal, let nodes = try holdsHoweverItBegins(strengths) {
-        outcome.productStates = nodes
+      if isFinal, let ending = property.ending, try holdsHoweverItBegins(strengths) {
+        outcome.productStates = stateCount * ending.stateCount
+        outcome.isCut = !isClosed
         return try explained(outcome, strengths)
       }
       let search = try product(strengths, isQuick: false)
@@ -104,15 +107,18 @@ struct LivenessCheck<Store: NumberedStore> {
   /// The property holds where no behaviour can end as a violation does. How it began is not looked at, so this does not always
   /// tell.
   ///
-  /// - Returns: The number of nodes that were visited; nil where some behaviour may violate the property, where there was no time
-  ///   to look, and where the whole search is no dearer.
-  private func holdsHoweverItBegins(_ strengths: [Fairness.Strength?]) throws(OutOfMemory) -> Int? {
-    // A search from the initial states alone cannot be shared. Under less fairness, it mostly ends soon.
-    let isShared = crew != nil && !property.automaton.automaton.pairsAll && strengths == declared
+  /// - Returns: False where some behaviour may violate the property, where there was no time to look, and where the whole
+  ///   search is no dearer.
+  private func holdsHoweverItBegins(_ strengths: [Fairness.Strength?]) throws(OutOfMemory) -> Bool {
+    // A search from the initial states alone cannot be shared.
+    let isShared = crew != nil && isClosed && !property.automaton.automaton.pairsAll
+    // Under less fairness, the whole search mostly ends soon.
+    let pays =
+      strengths == declared ? property.beginsWithEnding(isClosed: isClosed) || isShared : property.hasBeginning && isClosed
     // Where there are no cycles, the end of a violation is that of a behaviour, and `EndSearch` has looked for it.
-    guard ends == nil, property.ending != nil, property.hasBeginning || isShared else { return nil }
+    guard ends == nil, property.ending != nil, pays else { return false }
     let search = try product(strengths, isQuick: true, ofEnding: true)
-    return search.isViolated || search.isGivenUp ? nil : search.visited
+    return !search.isViolated && !search.isGivenUp
   }
 
   /// - Parameters:
@@ -131,8 +137,9 @@ struct LivenessCheck<Store: NumberedStore> {
       automaton, property.conditions, strengths: strengths, expansion, isQuick: isQuick,
       postponed: postponed, pause: pause)
     if automaton.automaton.entersAnywhere {
+      let known = entries.first { $0.automaton === automaton }
       expansion.store.forEachNumber(items: items) {
-        search.enter($0)
+        search.enter($0, known: known)
         return !search.isGivenUp
       }
     } else {
@@ -158,8 +165,9 @@ struct LivenessCheck<Store: NumberedStore> {
           beside: search, number: searches.count, automaton, member.conditions, strengths: strengths, member.expansion,
           pause: member.pause))
     }
+    let known = entries.first { $0.automaton === automaton }
     let isDone = crew.forEachNumber { [searches] worker, number in
-      searches[worker].enter(number)
+      searches[worker].enter(number, known: known)
       return !searches[worker].isGivenUp
     }
     for other in searches.dropFirst() { search.add(other) }
@@ -194,7 +202,7 @@ struct LivenessCheck<Store: NumberedStore> {
         let old = strengths[assumption]
         strengths[assumption] = weaker
         if ends.map({ $0.holding([property.automaton], strengths)[0] }) ?? false { break }
-        if isClosed, try holdsHoweverItBegins(strengths) != nil { break }
+        if try holdsHoweverItBegins(strengths) { break }
         // What violates the property under less fairness does so by not taking these actions.
         let actions = property.conditions.assumptions[assumption].actions.reduce(0 as UInt64) { $0 | 1 << UInt64($1) }
         let search = try product(strengths, isQuick: true, postponed: actions)

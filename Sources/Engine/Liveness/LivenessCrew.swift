@@ -50,7 +50,7 @@ final class LivenessCrew<Store: NumberedStore> {
   /// - Returns: false where the specification failed meanwhile. What it was doing is left as it was then.
   func forEachNumber(_ visit: @escaping (_ worker: Int, _ number: Int) -> Bool) -> Bool {
     for word in [next, isOver, hasFailed] { ce_store(word, 0) }
-    team.run(whileWaiting: report) { [self] worker in
+    team.run(alone: members.count == 1, whileWaiting: report) { [self] worker in
       guard worker < members.count else { return }
       do throws(SpecificationFault) {
         try catchingFaults { [self] in

@@ -21,8 +21,10 @@ final class NumberedExpansion<Store: NumberedStore> {
   private let canonicalizer: Canonicalizer?
   /// Whether there is one: to look at an optional as large as that copies it.
   private let isSymmetric: Bool
-  /// Which of the states that were written the constraint excludes; nil where it is not asked, because it excludes few.
-  private let isExcluded: UnsafeMutablePointer<Bool>?
+  private let asksConstraint: Bool
+  private let oneWayBits: [UInt64]
+  /// Which of the states that were written are not to be looked up.
+  private let isExcluded: UnsafeMutablePointer<Bool>
   private let scratch: UnsafeMutablePointer<UInt64>
   private let words: Int
 
@@ -35,6 +37,7 @@ final class NumberedExpansion<Store: NumberedStore> {
   private let rawOrdinals: UnsafeMutablePointer<UInt32>
   private let packed: UnsafeMutablePointer<UInt64>
   private let keys: UnsafeMutablePointer<UInt64>
+  private let wanted: UnsafeMutablePointer<Int>
   private let run: UnsafeMutablePointer<SuccessorRun>
   private let rawActions: UnsafeMutablePointer<Int32>
   private let place: UnsafeMutablePointer<Place>
@@ -47,16 +50,19 @@ final class NumberedExpansion<Store: NumberedStore> {
     var ordinal = 0
   }
 
-  /// The successors at hand: the number of each, -1 where it is not stored; the action and the instance; and which of the
+  /// The successors at hand: the number of each, -1 where it is not stored or not wanted; the action and the instance; and which of the
   /// states that were written it is.
   let numbers: UnsafeMutablePointer<Int>
   let actions: UnsafeMutablePointer<Int32>
   let ordinals: UnsafeMutablePointer<UInt32>
   private let origins: UnsafeMutablePointer<Int32>
 
-  /// - Parameter excludesMany: Whether it pays to ask the constraint before successors are packed and looked up.
+  /// - Parameters:
+  ///   - excludesMany: Whether it pays to ask the constraint before successors are packed and looked up.
+  ///   - oneWayBits: See `BitChanges`.
   init(
-    _ system: TransitionSystem, _ packing: Packing, _ store: Store, worker: Int = 0, excludesMany: Bool = false
+    _ system: TransitionSystem, _ packing: Packing, _ store: Store, worker: Int = 0, excludesMany: Bool = false,
+    oneWayBits: [UInt64] = []
   ) {
     self.system = system
     functions = system.actions.map { .passRetained(ActionFunction($0.expand)) }
@@ -65,7 +71,9 @@ final class NumberedExpansion<Store: NumberedStore> {
     probe = store.probe(worker: worker)
     canonicalizer = system.symmetry.map { Canonicalizer($0) }
     isSymmetric = canonicalizer != nil
-    isExcluded = excludesMany && !system.isSymmetric ? .allocate(capacity: Self.capacity) : nil
+    asksConstraint = excludesMany && !system.isSymmetric
+    self.oneWayBits = oneWayBits
+    isExcluded = .allocate(capacity: Self.capacity)
     words = packing.stateWords
     scratch = .allocate(capacity: words)
     let capacity = Self.capacity
@@ -80,6 +88,7 @@ final class NumberedExpansion<Store: NumberedStore> {
     rawActions = .allocate(capacity: capacity)
     packed = .allocate(capacity: capacity * packing.width)
     keys = .allocate(capacity: capacity)
+    wanted = .allocate(capacity: capacity)
     run = .allocate(capacity: 1)
     place = .allocate(capacity: 1)
     place.initialize(to: Place())
@@ -92,7 +101,7 @@ final class NumberedExpansion<Store: NumberedStore> {
   deinit {
     functions.forEach { $0.release() }
     canonicalizer?.deallocate()
-    isExcluded?.deallocate()
+    isExcluded.deallocate()
     scratch.deallocate()
     source.deallocate()
     packedSource.deallocate()
@@ -102,6 +111,7 @@ final class NumberedExpansion<Store: NumberedStore> {
     rawActions.deallocate()
     packed.deallocate()
     keys.deallocate()
+    wanted.deallocate()
     run.deallocate()
     place.deallocate()
     numbers.deallocate()
@@ -161,8 +171,32 @@ final class NumberedExpansion<Store: NumberedStore> {
   }
 
   /// Computes the next successors, and says how many that change something are at hand; call it until `isDone`.
-  func advance() -> Int {
-    let width = packing.width
+  ///
+  /// - Parameter automaton: Where only cycles of the product with it matter. A successor is then not looked up if the step is
+  ///   known to lie on none.
+  func advance(onCyclesOf automaton: ProductAutomaton? = nil) -> Int {
+    let written = writeSuccessors()
+    if written == 0 { return 0 }
+    exclude(written, automaton)
+    let count = packChanged(written)
+    // Atoms about steps can fail. Whether that is found must not depend on what is known of bits.
+    if let automaton, !automaton.hasSteps, !oneWayBits.isEmpty { excludeOneWaySteps(count) }
+    run.pointee = SuccessorRun(end: count, source: 0, action: 0)
+    encode(count, excluded: isExcluded)
+    var wantedCount = 0
+    for k in 0..<count {
+      numbers[k] = -1
+      wanted[wantedCount] = k
+      wantedCount &+= isExcluded[k] ? 0 : 1
+    }
+    let wanted = UnsafeBufferPointer(start: wanted, count: wantedCount)
+    for k in wanted { probe.prefetch(key: keys[k]) }
+    for k in wanted { probe.prefetchState(key: keys[k]) }
+    for k in wanted { numbers[k] = probe.number(key: keys[k], packed + k &* packing.width) }
+    return count
+  }
+
+  private func writeSuccessors() -> Int {
     var count = 0
     while place.pointee.action < system.actions.count && count < Self.capacity {
       var buffer = SuccessorBuffer(
@@ -185,31 +219,39 @@ final class NumberedExpansion<Store: NumberedStore> {
       }
       place.pointee = Place(state: place.pointee.state, action: action &+ 1)
     }
-    if count == 0 { return 0 }
-    // What changes nothing is told before the representatives are taken: a step within an orbit changes something.
     packing.clearBlanks(successors, count: count)
-    if let isExcluded {
-      ce_enter()
-      for k in 0..<count { isExcluded[k] = !system.isWithinConstraint(successors + k &* words) }
-      ce_leave()
+    return count
+  }
+
+  private func exclude(_ count: Int, _ automaton: ProductAutomaton?) {
+    ce_enter()
+    for k in 0..<count { isExcluded[k] = asksConstraint && !system.isWithinConstraint(successors + k &* words) }
+    ce_leave()
+    guard let automaton, automaton.dismissesMany else { return }
+    for k in 0..<count where !isExcluded[k] {
+      let letter = automaton.letter(successors + k &* words)
+      isExcluded[k] = !automaton.admitsAny(from: 0..<automaton.stateCount, ofState: letter)
     }
+  }
+
+  /// Drops the successors that change nothing, packs the others, and says how many these are.
+  private func packChanged(_ count: Int) -> Int {
+    let width = packing.width
     if packing.packsDifferences {
       packing.pack(
         successors, into: packed, count: count, successorsOf: source, packed: packedSource, omitted: isExcluded)
     } else {
-      packing.pack(successors, into: packed, count: count)
+      packing.pack(successors, into: packed, count: count, omitted: isExcluded)
     }
     var kept = 0
     for k in 0..<count {
-      var changes = false
-      for word in 0..<width where packed[k &* width &+ word] != packedSource[word] { changes = true }
-      // The state itself is not excluded, and an excluded one may not have been packed.
-      if let isExcluded {
-        if isExcluded[k] { changes = true }
-        isExcluded[kept] = isExcluded[k]
-      }
-      guard changes else { continue }
-      if isSymmetric {
+      // The state itself is not excluded, and an excluded one is not packed. What changes nothing is told before the
+      // representatives are taken: a step within an orbit changes something.
+      var change: UInt64 = isExcluded[k] ? 1 : 0
+      for word in 0..<width { change |= packed[k &* width &+ word] ^ packedSource[word] }
+      if change == 0 { continue }
+      isExcluded[kept] = isExcluded[k]
+      if isSymmetric && !isExcluded[k] {
         scratch.update(from: successors + k &* words, count: words)
         canonicalizer!.canonicalize(scratch)
         packing.pack(scratch, into: packed + kept &* width)
@@ -221,15 +263,16 @@ final class NumberedExpansion<Store: NumberedStore> {
       origins[kept] = Int32(truncatingIfNeeded: k)
       kept &+= 1
     }
-    run.pointee = SuccessorRun(end: kept, source: 0, action: 0)
-    encode(kept, excluded: isExcluded)
-    for k in 0..<kept { probe.prefetch(key: keys[k]) }
-    for k in 0..<kept { probe.prefetchState(key: keys[k]) }
-    for k in 0..<kept {
-      let isExcluded = if let isExcluded { isExcluded[k] } else { false }
-      numbers[k] = isExcluded ? -1 : probe.number(key: keys[k], packed + k &* width)
-    }
     return kept
+  }
+
+  private func excludeOneWaySteps(_ count: Int) {
+    let width = packing.width
+    for k in 0..<count {
+      var change: UInt64 = isExcluded[k] ? 1 : 0
+      for word in 0..<width { change |= (packed[k &* width &+ word] ^ packedSource[word]) & oneWayBits[word] }
+      isExcluded[k] = change != 0
+    }
   }
 }
 

@@ -18,14 +18,20 @@ final class ProductAutomaton {
   private let ofState: (UnsafeRawPointer) -> UInt64
   private let ofStep: (UnsafeRawPointer, UnsafeRawPointer) -> UInt64
   let hasSteps: Bool
+  /// Whether every accepting cycle has an entry, so that steps on no cycle need not be followed.
+  let entersCycles: Bool
+  /// Whether there are states with atoms that admit no transition.
+  let dismissesMany: Bool
 
   /// - Throws: When the formula is too large.
   convenience init(violating property: TemporalProperty) throws(AutomatonError) {
     let automaton = try BuchiAutomaton(property.formula.negated, entryAtoms: property.stateAtoms)
-    self.init(property, automaton)
+    self.init(property, automaton, entersCycles: false)
   }
 
-  private init(_ property: TemporalProperty, _ automaton: BuchiAutomaton) {
+  private init(_ property: TemporalProperty, _ automaton: BuchiAutomaton, entersCycles: Bool) {
+    self.entersCycles = entersCycles
+    dismissesMany = !automaton.isTotal
     self.property = property
     self.automaton = automaton
     stateAtoms = property.stateAtoms
@@ -65,11 +71,11 @@ final class ProductAutomaton {
       case .step(let holds): .step { holds($0, $1) }
       }
     }
-    return ProductAutomaton(property, automaton)
+    return ProductAutomaton(property, automaton, entersCycles: entersCycles)
   }
 
   /// That of `BuchiAutomaton.recurring`.
-  var recurring: ProductAutomaton? { automaton.recurring.map { ProductAutomaton(property, $0) } }
+  var recurring: ProductAutomaton? { automaton.recurring(entryAtoms: stateAtoms).map { ProductAutomaton(property, $0, entersCycles: true) } }
 
   /// The atoms about states that are true in one.
   @inline(__always)
@@ -86,6 +92,19 @@ final class ProductAutomaton {
     ce_enter()
     defer { ce_leave() }
     return ofStep(before, after)
+  }
+
+  /// Whether a transition can be taken in a state with these atoms, as far as they tell.
+  @inline(__always)
+  func admits(_ transition: BuchiAutomaton.Transition, ofState letter: UInt64) -> Bool {
+    let positive = transition.positive & stateAtoms
+    return letter & positive == positive && letter & transition.negative == 0
+  }
+
+  /// The same for any transition of some automaton states.
+  @inline(__always)
+  func admitsAny(from states: Range<Int>, ofState letter: UInt64) -> Bool {
+    (starts[states.lowerBound]..<starts[states.upperBound]).contains { admits(transitions[$0], ofState: letter) }
   }
 
   /// Whether a behaviour that stops with these atoms true is accepted from any automaton state.

@@ -50,7 +50,7 @@ final class ProductSearch<Store: NumberedStore> {
   /// The sets of steps by condition, for automata with few marks.
   private var stepSets: [UInt32] = []
   private let markSpan: Int
-  /// Whether there are states with atoms that admit no transition.
+  /// Whether it pays to ask of each new successor if it admits any transition.
   private let dismissesMany: Bool
   /// Whether stopping is accepted, by the atoms that are true and the automaton state.
   private var stops: [[UInt64]: Bool] = [:]
@@ -64,7 +64,8 @@ final class ProductSearch<Store: NumberedStore> {
   private(set) var visited = 0
   private(set) var hasFairCycle = false
   private(set) var hasFairStop = false
-  /// Whether a step led to a state that is not stored, because a constraint or a bound excludes it.
+  /// Whether a step led to a state that is not stored, because a constraint or a bound excludes it. Means nothing where
+  /// only cycles are followed.
   private(set) var isCut = false
   private(set) var isGivenUp = false
   /// Whether it was given up because a path has more nodes than can be told apart beside other searches.
@@ -132,7 +133,7 @@ final class ProductSearch<Store: NumberedStore> {
     pending = try PagedStack()
     sets = MarkSets(conditions, strengths: strengths, marks: automaton.automaton.markCount)
     admitted = .allocate(capacity: max(1, automaton.degree))
-    dismissesMany = !automaton.automaton.isTotal
+    dismissesMany = automaton.dismissesMany && !(automaton.entersCycles && automaton.stateCount == 1)
     markSpan = automaton.automaton.markCount > 4 ? 0 : 1 << automaton.automaton.markCount
   }
 
@@ -164,9 +165,12 @@ final class ProductSearch<Store: NumberedStore> {
   // MARK: From where
 
   /// Enters the product at a state, where the automaton's entries admit it.
-  func enter(_ number: Int) {
+  ///
+  /// - Parameter known: The states that they admit, if these are known.
+  func enter(_ number: Int, known: EntryStates? = nil) {
     entered &+= 1
     if entered & 0xFFF == 0 && pause(byteCount) { isGivenUp = true }
+    if let known, !known.contains(number) { return }
     for entry in automaton.automaton.entries {
       let node = entry.state * limit + number
       if order[node] != 0 || isGivenUp { continue }
@@ -253,7 +257,7 @@ final class ProductSearch<Store: NumberedStore> {
     sets.beginState()
     var postponedEnd = pending.count
     while !expansion.isDone {
-      let count = expansion.advance()
+      let count = advance()
       let first = admitted[0].target &* limit
       for k in 0..<count where expansion.numbers[k] >= 0 { order.prefetch(first &+ expansion.numbers[k]) }
       for k in 0..<count {
@@ -300,6 +304,8 @@ final class ProductSearch<Store: NumberedStore> {
     }
   }
 
+  private func advance() -> Int { expansion.advance(onCyclesOf: automaton.entersCycles ? automaton : nil) }
+
   /// Of the sets of states, only those of the current path are needed.
   private func forgetSets() {
     sets.forget { keep in
@@ -327,9 +333,7 @@ final class ProductSearch<Store: NumberedStore> {
   @inline(__always)
   private func isDismissed(_ node: Int, _ letter: UInt64) -> Bool {
     let automatonState = node / limit
-    for index in automaton.starts[automatonState]..<automaton.starts[automatonState &+ 1] {
-      if isAdmitted(automaton.transitions[index], ofState: letter) { return false }
-    }
+    if automaton.admitsAny(from: automatonState..<automatonState &+ 1, ofState: letter) { return false }
     if order.dismiss(node) { visited &+= 1 }
     return true
   }
@@ -341,18 +345,12 @@ final class ProductSearch<Store: NumberedStore> {
     var count = 0
     for index in automaton.starts[automatonState]..<automaton.starts[automatonState &+ 1] {
       let transition = automaton.transitions[index]
-      if isAdmitted(transition, ofState: letter) {
+      if automaton.admits(transition, ofState: letter) {
         admitted[count] = transition
         count &+= 1
       }
     }
     return count
-  }
-
-  @inline(__always)
-  private func isAdmitted(_ transition: BuchiAutomaton.Transition, ofState letter: UInt64) -> Bool {
-    let positive = transition.positive & automaton.stateAtoms
-    return letter & positive == positive && letter & transition.negative == 0
   }
 
   /// Whether a step's own atoms admit a transition.
@@ -388,7 +386,7 @@ final class ProductSearch<Store: NumberedStore> {
   private func isForbidden(_ number: Int) -> Bool {
     sets.beginState()
     while !expansion.isDone {
-      for k in 0..<expansion.advance() {
+      for k in 0..<advance() {
         let condition = condition(k)
         if condition >= 0 { sets.enable(condition) }
       }

@@ -153,7 +153,13 @@ final class BreadthFirstSearch<Store: StateStore> {
   /// Has temporal properties checked, too. Nothing was explored yet, but for what a checkpoint has.
   func check(_ liveness: Liveness?) {
     self.liveness = liveness
-    for live in lives { live.pointee.hasLedOn = liveness?.isWanted ?? false }
+    guard let liveness, liveness.isWanted else { return }
+    for live in lives {
+      live.pointee.hasLedOn = true
+      if liveness.properties.contains(where: { $0.beginsWithEnding(isClosed: true) }) {
+        live.pointee.changes = BitChanges(width: packing.width)
+      }
+    }
   }
 
   /// Whether every step so far has led to the next level, or changed nothing.
@@ -249,6 +255,8 @@ final class BreadthFirstSearch<Store: StateStore> {
 
   /// Lets the workers go on with the level that was read from a checkpoint.
   func resumeWorkers() {
+    // A checkpoint does not say how the steps before it have changed bits.
+    for live in lives { live.pointee.changes = nil }
     beginWriting(depth: depth + 1)
     refreshProbes()
   }

@@ -55,6 +55,8 @@ final class Expander<Store: StateStore> {
 
     /// Whether every step so far has led to the next level, or changed nothing; false where nobody wants to know.
     var hasLedOn = false
+    /// How all steps so far have changed bits; nil where nobody wants to know.
+    var changes: BitChanges?
 
     /// What is evaluated while the site is `flushing`: the number of a `StateEvaluation`'s place.
     var place = 0
@@ -432,6 +434,7 @@ final class Expander<Store: StateStore> {
     } else {
       packing.pack(block.successors, into: block.packed, count: live.pointee.count, omitted: omitted)
     }
+    if live.pointee.depth > 0 { live.pointee.changes?.note(block, count: live.pointee.count, omitted: omitted) }
     live.pointee.isPrepared = true
     sums?.add(block, runCount: live.pointee.runCount)
   }

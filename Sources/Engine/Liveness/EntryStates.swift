@@ -1,0 +1,69 @@
+internal import CDistCheckEngine
+
+/// The states at which an automaton can be entered: a bit for each number.
+///
+/// To restore a state takes much longer than to evaluate a few atoms. So one pass over the states serves all properties.
+final class EntryStates {
+  let automaton: ProductAutomaton
+  private let memory: PagedMemory
+
+  private init?(_ automaton: ProductAutomaton, numberLimit: Int) {
+    guard let memory = PagedMemory(byteCount: (numberLimit / 64 + 1) * 8) else { return nil }
+    self.automaton = automaton
+    self.memory = memory
+  }
+
+  deinit { memory.release() }
+
+  private var words: UnsafeMutablePointer<UInt64> { memory.base.assumingMemoryBound(to: UInt64.self) }
+  var byteCount: Int { memory.byteCount }
+
+  @inline(__always)
+  func contains(_ number: Int) -> Bool { words[number &>> 6] &>> UInt64(number & 63) & 1 != 0 }
+
+  /// Finds them for those automata that are entered anywhere, but not everywhere.
+  ///
+  /// - Returns: None if that would save nothing, if the search is to stop, or if the specification fails. The check of each
+  ///   property then finds that out for itself.
+  static func find<Store>(for automata: [ProductAutomaton], by crew: LivenessCrew<Store>) -> [EntryStates] {
+    let limit = crew.members[0].expansion.store.numberLimit
+    // So many take as much memory as the nodes of one product.
+    let all = automata.filter(\.isChoosy).prefix(32).compactMap { EntryStates($0, numberLimit: limit) }
+    guard all.count > 1 else { return [] }
+    let workers = crew.members.map { Worker(all, $0) }
+    let isDone = crew.forEachNumber { worker, number in workers[worker].visit(number) }
+    return isDone && !workers.contains(where: \.isGivenUp) ? all : []
+  }
+
+  private final class Worker<Store: NumberedStore> {
+    private let sets: [(automaton: ProductAutomaton, words: UnsafeMutablePointer<UInt64>)]
+    private let member: LivenessCrew<Store>.Member
+    private var visited = 0
+    private(set) var isGivenUp = false
+
+    init(_ all: [EntryStates], _ member: LivenessCrew<Store>.Member) {
+      sets = all.map { ($0.automaton.copy(), $0.words) }
+      self.member = member
+    }
+
+    /// - Returns: Whether to go on.
+    func visit(_ number: Int) -> Bool {
+      member.expansion.load(number)
+      for (automaton, words) in sets {
+        let letter = automaton.letter(member.expansion.source)
+        if automaton.automaton.entries.contains(where: { $0.admits(letter) }) {
+          _ = ce_or(words + number &>> 6, 1 &<< UInt64(number & 63))
+        }
+      }
+      visited += 1
+      if visited & 63 == 0 && member.pause(0) { isGivenUp = true }
+      return !isGivenUp
+    }
+  }
+}
+
+extension ProductAutomaton {
+  fileprivate var isChoosy: Bool {
+    automaton.entersAnywhere && automaton.entries.allSatisfy { $0.positive | $0.negative != 0 }
+  }
+}
