@@ -118,8 +118,26 @@ static void unpack_portable(const ce_field *fields, const uint64_t *packed, size
 #if defined(__x86_64__)
 #include <immintrin.h>
 
+// For states of a few words that are packed into one. With a constant `stride`, the inner loop is unrolled.
+__attribute__((target("bmi2"), always_inline)) static inline void pack_small(const ce_field *fields, const uint64_t *states,
+                                                                             size_t stride, uint64_t *restrict packed,
+                                                                             size_t count) {
+  for (size_t n = 0; n < count; n++, states += stride) {
+    uint64_t word = 0;
+    for (size_t k = 0; k < stride; k++) word |= _pext_u64(states[k], fields[k].mask) << fields[k].shift;
+    packed[n] = word;
+  }
+}
+
 __attribute__((target("bmi2"))) static void pack_bmi2(const ce_field *fields, const uint64_t *states, size_t stride,
                                                       uint64_t *packed, size_t width, size_t count, const uint32_t *which) {
+  if (width == 1 && which == NULL) {
+    switch (stride) {
+#define CASE(STRIDE) case STRIDE: return pack_small(fields, states, STRIDE, packed, count);
+      CASE(1) CASE(2) CASE(3) CASE(4) CASE(5) CASE(6) CASE(7) CASE(8)
+#undef CASE
+    }
+  }
   PACK_BODY(_pext_u64)
 }
 

@@ -17,6 +17,13 @@ static inline uint64_t ce_choose(bool condition, uint64_t yes, uint64_t no) {
   return (yes & mask) | (no & ~mask);
 }
 
+/// 1 or 0, without a branch.
+static inline ptrdiff_t ce_one_if(bool condition) {
+  ptrdiff_t value = condition;
+  __asm__("" : "+r"(value));
+  return value;
+}
+
 // MARK: Atomic operations
 
 // On memory that several threads share: tables of billions of words, for which Swift's own atomics have no form.

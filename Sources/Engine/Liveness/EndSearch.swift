@@ -63,7 +63,7 @@ private final class EndSearchWorker<Store: NumberedStore> {
       isGivenUp = true
       return false
     }
-    expansion.load(number)
+    expansion.loadInTurn(number)
     var mayStop: Bool?
     var isAnyLeft = false
     for property in properties where !property.isFound {

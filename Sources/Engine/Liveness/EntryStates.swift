@@ -21,6 +21,13 @@ final class EntryStates {
   @inline(__always)
   func contains(_ number: Int) -> Bool { words[number &>> 6] &>> UInt64(number & 63) & 1 != 0 }
 
+  /// The next of them if it is near, or else the same number.
+  @inline(__always)
+  func nearest(after number: Int) -> Int {
+    let rest = words[number &>> 6] &>> UInt64(number & 63) & ~1
+    return number &+ rest.trailingZeroBitCount & 63
+  }
+
   /// Finds them for those automata that are entered anywhere, but not everywhere.
   ///
   /// - Returns: None if that would save nothing, if the search is to stop, or if the specification fails. The check of each
@@ -36,34 +43,32 @@ final class EntryStates {
   }
 
   private final class Worker<Store: NumberedStore> {
-    private let sets: [(automaton: ProductAutomaton, words: UnsafeMutablePointer<UInt64>)]
+    /// Unmanaged, or a reference to each would be counted for every state.
+    private let sets: [(automaton: Unmanaged<ProductAutomaton>, words: UnsafeMutablePointer<UInt64>)]
     private let member: LivenessCrew<Store>.Member
     private var visited = 0
     private(set) var isGivenUp = false
 
     init(_ all: [EntryStates], _ member: LivenessCrew<Store>.Member) {
-      sets = all.map { ($0.automaton.copy(), $0.words) }
+      sets = all.map { (.passRetained($0.automaton.copy()), $0.words) }
       self.member = member
     }
 
+    deinit { for set in sets { set.automaton.release() } }
+
     /// - Returns: Whether to go on.
     func visit(_ number: Int) -> Bool {
-      member.expansion.load(number)
+      member.expansion.loadInTurn(number)
       for (automaton, words) in sets {
-        let letter = automaton.letter(member.expansion.source)
-        if automaton.automaton.entries.contains(where: { $0.admits(letter) }) {
-          _ = ce_or(words + number &>> 6, 1 &<< UInt64(number & 63))
+        let isEntry = automaton._withUnsafeGuaranteedRef { automaton in
+          let letter = automaton.letter(member.expansion.source)
+          return automaton.entries.contains { $0.admits(letter) }
         }
+        if isEntry { _ = ce_or(words + number &>> 6, 1 &<< UInt64(number & 63)) }
       }
       visited += 1
       if visited & 63 == 0 && member.pause(0) { isGivenUp = true }
       return !isGivenUp
     }
-  }
-}
-
-extension ProductAutomaton {
-  fileprivate var isChoosy: Bool {
-    automaton.entersAnywhere && automaton.entries.allSatisfy { $0.positive | $0.negative != 0 }
   }
 }

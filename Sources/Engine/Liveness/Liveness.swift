@@ -18,7 +18,10 @@ final class Liveness {
     /// - Parameter isClosed: Whether no step leads out of the stored states. Otherwise the report has to say whether the product
     ///   has such a step. That is known without a search only if every state is in the product.
     func beginsWithEnding(isClosed: Bool) -> Bool {
-      ending != nil && (hasBeginning && isClosed || automaton.automaton.readsEveryWord)
+      let whole = automaton.automaton
+      // Where only some states can begin a violation, the whole product is mostly the smaller one.
+      let entersEverywhere = whole.entersAnywhere && !automaton.isChoosy
+      return ending != nil && (isClosed && (hasBeginning || entersEverywhere) || whole.readsEveryWord)
     }
   }
 

@@ -24,7 +24,7 @@ final class MarkSets {
   private var width: Int
   private var words: UnsafeMutablePointer<UInt64>
   private var capacity = 1 << 8
-  private(set) var count = 0
+  @exclusivity(unchecked) private(set) var count = 0
   private var table: UnsafeMutablePointer<UInt32>
   private var tableSize = 1 << 10
   /// How many sets are so many that some are to be forgotten.
@@ -43,7 +43,7 @@ final class MarkSets {
   private var active: UnsafeMutablePointer<UInt64>
   private var known = 0
   /// By set: 0 when nobody has asked, 1 when it is not fair, 2 when it is.
-  private var fairness: [UInt8] = []
+  @exclusivity(unchecked) private var fairness: [UInt8] = []
 
   /// - Parameter strengths: By assumption; nil to leave it out.
   init(_ conditions: FairnessConditions, strengths: [Fairness.Strength?], marks: Int) {

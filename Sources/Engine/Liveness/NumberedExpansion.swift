@@ -27,6 +27,7 @@ final class NumberedExpansion<Store: NumberedStore> {
   private let isExcluded: UnsafeMutablePointer<Bool>
   private let scratch: UnsafeMutablePointer<UInt64>
   private let words: Int
+  private let numberLimit: Int
 
   /// The state: as the specification sees it, packed, and what the store notes of it.
   let source: UnsafeMutablePointer<UInt64>
@@ -75,6 +76,7 @@ final class NumberedExpansion<Store: NumberedStore> {
     self.oneWayBits = oneWayBits
     isExcluded = .allocate(capacity: Self.capacity)
     words = packing.stateWords
+    numberLimit = store.numberLimit
     scratch = .allocate(capacity: words)
     let capacity = Self.capacity
     source = .allocate(capacity: words)
@@ -128,6 +130,13 @@ final class NumberedExpansion<Store: NumberedStore> {
       packing.unpack(packedSource, into: source)
     }
     place.pointee = Place(state: number)
+  }
+
+  /// The same where all states are taken up, in the order of their numbers.
+  @inline(__always)
+  func loadInTurn(_ number: Int) {
+    if number &+ 8 < numberLimit { probe.prefetch(number: number &+ 8) }
+    load(number)
   }
 
   /// The packed form of the state that was taken up.
@@ -187,7 +196,7 @@ final class NumberedExpansion<Store: NumberedStore> {
     for k in 0..<count {
       numbers[k] = -1
       wanted[wantedCount] = k
-      wantedCount &+= isExcluded[k] ? 0 : 1
+      wantedCount &+= ce_one_if(!isExcluded[k])
     }
     let wanted = UnsafeBufferPointer(start: wanted, count: wantedCount)
     for k in wanted { probe.prefetch(key: keys[k]) }

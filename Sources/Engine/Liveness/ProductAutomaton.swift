@@ -11,6 +11,8 @@ final class ProductAutomaton {
   /// Where the transitions of each state begin, and at last where they all end.
   let starts: UnsafeMutablePointer<Int>
   let transitions: UnsafeMutablePointer<BuchiAutomaton.Transition>
+  /// No array: threads would count references to the same one.
+  let entries: UnsafeMutableBufferPointer<BuchiAutomaton.Entry>
   /// The most transitions that a state has.
   let degree: Int
   let stateAtoms: UInt64
@@ -42,17 +44,19 @@ final class ProductAutomaton {
     starts = .allocate(capacity: stateCount + 1)
     starts.initialize(repeating: 0, count: stateCount + 1)
     for (index, state) in automaton.states.enumerated() { starts[index + 1] = starts[index] + state.count }
+    entries = .allocate(capacity: automaton.entries.count)
+    _ = entries.initialize(from: automaton.entries)
     degree = automaton.states.map(\.count).max() ?? 0
-    var ofState: (UnsafeRawPointer) -> UInt64 = { _ in 0 }
+    var ofState: ((UnsafeRawPointer) -> UInt64)?
     var ofStep: (UnsafeRawPointer, UnsafeRawPointer) -> UInt64 = { _, _ in 0 }
     for (index, atom) in property.atoms.enumerated() {
       let bit: UInt64 = 1 << UInt64(index)
       switch atom {
-      case .state(let holds): ofState = { [ofState] in ofState($0) | (holds($0) ? bit : 0) }
+      case .state(let holds): ofState = { [ofState] in (ofState?($0) ?? 0) | (holds($0) ? bit : 0) }
       case .step(let holds): ofStep = { [ofStep] in ofStep($0, $1) | (holds($0, $1) ? bit : 0) }
       }
     }
-    self.ofState = ofState
+    self.ofState = ofState ?? { _ in 0 }
     self.ofStep = ofStep
     hasSteps = property.atoms.contains { if case .step = $0 { true } else { false } }
   }
@@ -60,6 +64,7 @@ final class ProductAutomaton {
   deinit {
     transitions.deallocate()
     starts.deallocate()
+    entries.deallocate()
   }
 
   /// The same for another thread, see `TransitionSystem.copy`.
@@ -73,6 +78,9 @@ final class ProductAutomaton {
     }
     return ProductAutomaton(property, automaton, entersCycles: entersCycles)
   }
+
+  /// Whether it can be entered anywhere in a behaviour, but only in states with certain atoms.
+  var isChoosy: Bool { automaton.entersAnywhere && automaton.entries.allSatisfy { $0.positive | $0.negative != 0 } }
 
   /// That of `BuchiAutomaton.recurring`.
   var recurring: ProductAutomaton? { automaton.recurring(entryAtoms: stateAtoms).map { ProductAutomaton(property, $0, entersCycles: true) } }

@@ -48,7 +48,7 @@ final class ProductSearch<Store: NumberedStore> {
   /// The transitions that the state at hand admits.
   private let admitted: UnsafeMutablePointer<BuchiAutomaton.Transition>
   /// The sets of steps by condition, for automata with few marks.
-  private var stepSets: [UInt32] = []
+  @exclusivity(unchecked) private var stepSets: [UInt32] = []
   private let markSpan: Int
   /// Whether it pays to ask of each new successor if it admits any transition.
   private let dismissesMany: Bool
@@ -57,7 +57,7 @@ final class ProductSearch<Store: NumberedStore> {
   /// Actions whose successors are visited after those of the others: a violation is expected without them.
   private let postponed: UInt64
   /// In a component that is searched once more: conditions in whose presence a state is left out.
-  private var forbidden: [UInt64] = []
+  @exclusivity(unchecked) private var forbidden: [UInt64] = []
 
   private var entered = 0
   /// Nodes visited, some more than once.
@@ -170,11 +170,14 @@ final class ProductSearch<Store: NumberedStore> {
   func enter(_ number: Int, known: EntryStates? = nil) {
     entered &+= 1
     if entered & 0xFFF == 0 && pause(byteCount) { isGivenUp = true }
-    if let known, !known.contains(number) { return }
-    for entry in automaton.automaton.entries {
+    if let known {
+      guard known.contains(number) else { return }
+      expansion.probe.prefetch(number: known.nearest(after: number))
+    }
+    for entry in automaton.entries {
       let node = entry.state * limit + number
       if order[node] != 0 || isGivenUp { continue }
-      if entry.positive | entry.negative != 0 {
+      if entry.positive | entry.negative != 0 && (known == nil || automaton.entries.count > 1) {
         expansion.load(number)
         let letter = automaton.letter(expansion.source)
         if !entry.admits(letter) || isDismissed(node, letter) { continue }
@@ -281,6 +284,7 @@ final class ProductSearch<Store: NumberedStore> {
           }
           let set = set(marks: admitted[transition].marks, condition: condition)
           if place == 0 || place == NodeOrder.taken {
+            expansion.probe.prefetch(number: successor)
             pending.push(Pending(node: UInt32(truncatingIfNeeded: target), set: set))
             if postponed >> UInt64(expansion.actions[k]) & 1 != 0 {
               // What lies lower is visited later.

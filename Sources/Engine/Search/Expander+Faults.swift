@@ -71,7 +71,7 @@ extension Expander {
           ce_enter()
           _ = action.expand(state, &buffer, ordinal, ordinal + 1)
           ce_leave()
-          keep(1 - buffer.room)
+          keep(1 - buffer.room, of: live.pointee.source)
         }
       } catch {
         if error.isEndless { return leaveBlock(unfinished: live.pointee.action) }

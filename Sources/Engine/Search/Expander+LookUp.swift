@@ -19,7 +19,7 @@ extension Expander {
       labels[k] = UInt8(truncatingIfNeeded: found)
       block.numbers[k] = Int32(truncatingIfNeeded: newCount)
       block.newcomers[newCount] = k
-      newCount &+= found == 0 ? 1 : 0
+      newCount &+= ce_one_if(found == 0)
       recent.remember(block.keys[k], label: found)
     }
     var newRepeats = 0
@@ -28,7 +28,7 @@ extension Expander {
       let found = labels[first]
       labels[Int(place)] = found
       block.repeats[newRepeats] = ce_repeat(place: place, first: UInt32(bitPattern: block.numbers[first]))
-      newRepeats &+= found == 0 ? 1 : 0
+      newRepeats &+= ce_one_if(found == 0)
     }
     live.pointee.repeatCount = newRepeats
     // Each run gets the sum up to its end, and then the difference.

@@ -232,7 +232,7 @@ final class Expander<Store: StateStore> {
         ce_enter()
         let next = expand(block.sources + source &* words, &buffer, live.pointee.ordinal, Int.max)
         ce_leave()
-        keep(block.capacity &- buffer.room &- count)
+        keep(block.capacity &- buffer.room &- count, of: source)
         if next >= 0 {
           live.pointee.ordinal = next
           flush()
@@ -280,12 +280,11 @@ final class Expander<Store: StateStore> {
 
   /// Takes note of successors that were just written behind the others.
   @inline(__always)
-  func keep(_ added: Int) {
-    // No branch here and in `finishSource`: whether an action is enabled cannot be foretold.
+  func keep(_ added: Int, of source: Int) {
+    if added == 0 { return }
     live.pointee.count &+= added
-    block.runs[live.pointee.runCount] = SuccessorRun(
-      end: live.pointee.count, source: live.pointee.source, action: live.pointee.action)
-    live.pointee.runCount &+= added > 0 ? 1 : 0
+    block.runs[live.pointee.runCount] = SuccessorRun(end: live.pointee.count, source: source, action: live.pointee.action)
+    live.pointee.runCount &+= 1
     live.pointee.taken &+= added
   }
 
@@ -293,12 +292,14 @@ final class Expander<Store: StateStore> {
   @inline(__always)
   func finishSource() {
     let taken = live.pointee.taken
-    let coverage = live.pointee.coverage + live.pointee.action
-    block.successorCounts[live.pointee.source] &+= taken
-    coverage.pointee.enabled &+= taken > 0 ? 1 : 0
-    coverage.pointee.taken &+= taken
-    live.pointee.generatedStates &+= taken
-    live.pointee.taken = 0
+    if taken > 0 {
+      let coverage = live.pointee.coverage + live.pointee.action
+      block.successorCounts[live.pointee.source] &+= taken
+      coverage.pointee.enabled &+= 1
+      coverage.pointee.taken &+= taken
+      live.pointee.generatedStates &+= taken
+      live.pointee.taken = 0
+    }
     live.pointee.ordinal = 0
     live.pointee.source &+= 1
   }

@@ -35,7 +35,9 @@ struct SuccessorBlock {
   let homes: UnsafeMutablePointer<Int>
   let places: UnsafeMutablePointer<QuotientSlots.Place>
   let entries: UnsafeMutablePointer<UInt64>
-  /// For each of these its number among the newcomers, if it is one.
+  /// Those of them that are not decided by their first line.
+  let postponed: UnsafeMutablePointer<Int>
+  /// For each that is looked for, its number among the newcomers, if it is one.
   let numbers: UnsafeMutablePointer<Int32>
   /// Successors that are the same as an earlier one.
   let repeats: UnsafeMutablePointer<ce_repeat>
@@ -63,13 +65,14 @@ struct SuccessorBlock {
     isExcluded = .allocate(capacity: capacity)
     keys = .allocate(capacity: capacity + Self.slotDistance)
     keys.initialize(repeating: 0, count: capacity + Self.slotDistance)
-    runs = .allocate(capacity: capacity + 1)
+    runs = .allocate(capacity: capacity)
     runOf = .allocate(capacity: capacity + 1)
     labels = .allocate(capacity: capacity)
     unknown = .allocate(capacity: capacity + 1)
     homes = .allocate(capacity: capacity)
     places = .allocate(capacity: capacity)
     entries = .allocate(capacity: capacity)
+    postponed = .allocate(capacity: capacity)
     numbers = .allocate(capacity: capacity)
     repeats = .allocate(capacity: capacity + 1)
     newcomers = .allocate(capacity: capacity)
@@ -107,6 +110,7 @@ struct SuccessorBlock {
     homes.deallocate()
     places.deallocate()
     entries.deallocate()
+    postponed.deallocate()
     numbers.deallocate()
     repeats.deallocate()
     newcomers.deallocate()

@@ -190,6 +190,14 @@ struct CompactProbe: NumberedProbe {
   }
 
   @inline(__always)
+  func prefetch(number: Int) {
+    guard let nodes else { return }
+    let key = table[number] & KeyTable.keyMask
+    if shape.isNumbered(shape.root.left) { nodes.prefetchValue(key & Self.idMask) }
+    if shape.isNumbered(shape.root.right) { nodes.prefetchValue(key &>> 28) }
+  }
+
+  @inline(__always)
   func restore(_ number: Int, into packed: UnsafeMutablePointer<UInt64>, memo: UnsafeMutablePointer<UInt32>) {
     var key = table[number] & KeyTable.keyMask
     load(&key, into: packed, memo: memo)

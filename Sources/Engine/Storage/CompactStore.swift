@@ -144,16 +144,16 @@ struct CompactStore: NumberedStore, RestorableStore {
   var numberLimit: Int { table.count }
 
   func forEachNumber(items: [ItemRun], _ body: (Int) -> Bool) {
-    let entries = table
-    for slot in 0..<entries.count where entries[slot] != 0 {
+    let table = table
+    for slot in 0..<table.count where !table.isFree(slot) {
       if !body(slot) { return }
     }
   }
 
   func forEachNumber(items: [ItemRun], slice: Int, _ body: (Int) -> Bool) {
-    let entries = table
-    let slots = entries.count * slice / Self.numberSlices..<entries.count * (slice + 1) / Self.numberSlices
-    for slot in slots where entries[slot] != 0 {
+    let table = table
+    let slots = table.count * slice / Self.numberSlices..<table.count * (slice + 1) / Self.numberSlices
+    for slot in slots where !table.isFree(slot) {
       if !body(slot) { return }
     }
   }

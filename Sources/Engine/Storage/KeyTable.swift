@@ -103,10 +103,20 @@ struct KeyTable {
       block.places[index] = quotients.home(permutation.hash(keys[unknown[index]]))
       quotients.prefetch(block.places[index])
     }
-    for index in 0..<count {
-      let label = quotients.find(block.places[index]).label
-      block.entries[index] = keys[unknown[index]] > permutation.mask ? 0 : label &<< 56
+    @inline(__always)
+    func note(_ index: Int, _ label: UInt64) {
+      block.entries[index] = ce_choose(keys[unknown[index]] > permutation.mask, 0, label &<< 56)
     }
+    var postponedCount = 0
+    for index in 0..<count {
+      if let label = quotients.labelAtOnce(block.places[index]) {
+        note(index, label)
+      } else {
+        block.postponed[postponedCount] = index
+        postponedCount &+= 1
+      }
+    }
+    for k in 0..<postponedCount { note(block.postponed[k], quotients.find(block.places[block.postponed[k]]).label) }
   }
 
   /// - Returns: 0, or the label that the key has if it is there already.
@@ -122,20 +132,14 @@ struct KeyTable {
 
   // MARK: By slot
 
-  /// Enters what some slots of another table hold.
+  /// Enters what some slots of another table hold, whose keys are as long.
   func enter(_ slots: Range<Int>, of other: KeyTable) {
-    withUnsafeTemporaryAllocation(of: UInt64.self, capacity: 128) { entries in
-      for first in stride(from: slots.lowerBound, to: slots.upperBound, by: entries.count) {
-        // Gathered without a branch: which slots are free cannot be foretold.
-        var count = 0
-        for slot in first..<Swift.min(first + entries.count, slots.upperBound) {
-          entries[count] = other[slot]
-          count &+= entries[count] == 0 ? 0 : 1
-        }
-        for index in 0..<count { enter(entries[index]) }
-      }
-    }
+    if let quotients, let others = other.quotients { return quotients.enter(slots, of: others) }
+    for slot in slots where !other.isFree(slot) { enter(other[slot]) }
   }
+
+  @inline(__always)
+  func isFree(_ slot: Int) -> Bool { quotients?.isFree(slot) ?? (words[slot] == 0) }
 
   func setLabel(_ label: UInt64, at slot: Int) {
     if let quotients { return quotients.setLabel(label, at: slot) }
@@ -159,6 +163,6 @@ extension KeyTable: RandomAccessCollection {
   subscript(slot: Int) -> UInt64 {
     guard let quotients else { return words[slot] }
     let (label, hash) = quotients[slot]
-    return ce_choose(label == 0, 0, label &<< 56 | permutation.key(hash))
+    return label == 0 ? 0 : label &<< 56 | permutation.key(hash)
   }
 }

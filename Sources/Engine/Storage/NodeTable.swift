@@ -183,6 +183,9 @@ struct NodeTable {
     @inline(__always)
     func value(_ id: UInt32) -> UInt64 { values[Int(id)] }
 
+    @inline(__always)
+    func prefetchValue(_ id: UInt64) { ce_prefetch(values + Int(truncatingIfNeeded: id)) }
+
     static var none: UInt32 { UInt32.max }
 
     /// The number of a value; `none` when it has none.

@@ -27,8 +27,8 @@ struct PagedMemory {
     #if os(Linux)
       // A random probe of many megabytes misses the TLB nearly always; large pages mend that.
       // Of a reservation only the beginning may be used, and a large page would be mostly wasted there.
-      let first = sparse ? 4 << 20 : 0
-      if largePages && byteCount - first >= 4 << 20 { madvise(memory + first, byteCount - first, MADV_HUGEPAGE) }
+      let first = sparse ? 1 << 20 : 0
+      if largePages && byteCount - first >= 2 << 20 { madvise(memory + first, byteCount - first, MADV_HUGEPAGE) }
     #endif
     base = memory
     self.byteCount = byteCount

@@ -97,12 +97,17 @@ struct QuotientSlots {
   @inline(__always)
   private func seek(_ place: inout Place) -> Int? {
     repeat {
-      let first = place.line &* Self.lineSlots
-      let offset = ce_seek_in_line(base + first, place.tag, Self.tagMask)
-      if offset < Self.lineSlots { return first &+ offset }
+      if let slot = seek(inLineOf: place) { return slot }
       place = next(place)
     } while place.tag < tagLimit
     return nil
+  }
+
+  @inline(__always)
+  private func seek(inLineOf place: Place) -> Int? {
+    let first = place.line &* Self.lineSlots
+    let offset = ce_seek_in_line(base + first, place.tag, Self.tagMask)
+    return offset < Self.lineSlots ? first &+ offset : nil
   }
 
   /// The hash that is looked for at a place.
@@ -120,9 +125,22 @@ struct QuotientSlots {
   func find(_ home: Place) -> (label: UInt64, slot: Int) {
     var place = home
     guard let slot = seek(&place) else { return findInList(hash(at: home)) }
-    // Another worker may have filled the slot by now.
+    return (label(in: slot, ifAt: place), slot)
+  }
+
+  /// The same label, if the first line tells it. Otherwise the second line is fetched.
+  @inline(__always)
+  func labelAtOnce(_ home: Place) -> UInt64? {
+    if let slot = seek(inLineOf: home) { return label(in: slot, ifAt: home) }
+    prefetch(next(home))
+    return nil
+  }
+
+  /// If the slot was free, another worker may have filled it by now.
+  @inline(__always)
+  private func label(in slot: Int, ifAt place: Place) -> UInt64 {
     let entry = ce_load32(base + slot)
-    return (UInt64(entry & Self.tagMask == place.tag ? entry &>> 24 : 0), slot)
+    return ce_choose(entry & Self.tagMask == place.tag, UInt64(entry &>> 24), 0)
   }
 
   /// - Returns: 0, or the label that the hash has if it is there already.
@@ -144,8 +162,32 @@ struct QuotientSlots {
       let entry = listed[slot &- tableSlots]
       return (entry &>> 56, entry & KeyTable.keyMask)
     }
-    return (UInt64(base[slot] &>> 24), hash(at: Place(line: slot / Self.lineSlots, tag: base[slot] & Self.tagMask)))
+    return (UInt64(base[slot] &>> 24), hash(at: Place(line: slot &>> 4, tag: base[slot] & Self.tagMask)))
   }
+
+  /// Enters what some slots of another table hold.
+  func enter(_ slots: Range<Int>, of other: QuotientSlots) {
+    // Across 64 lines at a time, first slots first. Neighbours would go to the same line, and wait for each other.
+    let span = 64 * Self.lineSlots
+    for begin in stride(from: slots.lowerBound, to: slots.upperBound, by: span) {
+      let end = min(begin + span, slots.upperBound)
+      for first in begin..<begin + Self.lineSlots {
+        var (taken, slot, line): (UInt64, Int, UInt64) = (0, first, 0)
+        while slot < end {
+          taken |= UInt64(truncatingIfNeeded: ce_one_if(!other.isFree(slot))) &<< line
+          (slot, line) = (slot &+ Self.lineSlots, line &+ 1)
+        }
+        while taken != 0 {
+          let (label, hash) = other[first &+ taken.trailingZeroBitCount &* Self.lineSlots]
+          _ = insert(hash, label: label)
+          taken &= taken &- 1
+        }
+      }
+    }
+  }
+
+  @inline(__always)
+  func isFree(_ slot: Int) -> Bool { slot < tableSlots ? base[slot] == 0 : listed[slot &- tableSlots] == 0 }
 
   func setLabel(_ label: UInt64, at slot: Int) {
     if slot < tableSlots {
@@ -160,13 +202,13 @@ struct QuotientSlots {
   /// A list is a table in which every search begins at the first slot.
   private var listed: Slots { Slots(list.pointee.memory) }
 
-  @inline(never)
+  @inline(__always)
   private func findInList(_ hash: UInt64) -> (label: UInt64, slot: Int) {
     let found = listed.find(0) { $0 & KeyTable.keyMask == hash }
     return (found.entry >> 56, tableSlots + found.slot)
   }
 
-  @inline(never)
+  @inline(__always)
   private func insertInList(_ hash: UInt64, label: UInt64) -> UInt64 {
     let found = listed.insert(label << 56 | hash, 0) { $0 & KeyTable.keyMask == hash }
     if found == 0 { _ = ce_add(&list.pointee.count, 1) }

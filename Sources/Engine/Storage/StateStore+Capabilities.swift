@@ -17,8 +17,15 @@ extension NumberedStore {
 protocol NumberedProbe: StateProbe {
   /// The number of a state; -1 when it is not there.
   func number(key: UInt64, _ packed: UnsafePointer<UInt64>) -> Int
+  /// Fetches what `restore` will read first.
+  func prefetch(number: Int)
   /// Restores the packed form of a state by its number.
   func restore(_ number: Int, into packed: UnsafeMutablePointer<UInt64>, memo: UnsafeMutablePointer<UInt32>)
+}
+
+extension NumberedProbe {
+  @inline(__always)
+  func prefetch(number: Int) {}
 }
 
 /// A store from which states can be restored, so that the items of a level need not be kept.

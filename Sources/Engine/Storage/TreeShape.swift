@@ -118,6 +118,10 @@ struct TreeShape {
   @inline(__always)
   func isDirect(_ leaf: Int) -> Bool { leafMemory[leaf].isDirect }
 
+  /// Whether a leaf or a pair has its number from the table of nodes.
+  @inline(__always)
+  func isNumbered(_ node: Int) -> Bool { node >= leafCount || !isDirect(node) }
+
   /// The bits of a leaf in a packed state.
   @inline(__always)
   func value(_ leaf: Int, in packed: UnsafePointer<UInt64>) -> UInt64 {
