@@ -125,7 +125,8 @@ import Testing
       keys(outcome.output) == [
         "schema", "spec", "model", "constants", "verdict", "complete", "stopReason", "unfinished", "distinctStates",
         "generatedStates", "depth", "unexploredStates", "statesOutsideConstraint", "seconds", "peakMemoryBytes",
-        "searchMemoryBytes", "spilledBytes", "diskFailure", "checkpoint", "stateBits", "threads", "contention", "strategy",
+        "searchMemoryBytes", "spilledBytes", "diskFailure", "checkpoint", "stateBits", "threads", "contention",
+        "strategy",
         "reductions", "lossy", "properties", "actions", "error", "faults", "conditions",
         "allocations",
         "expectation",

@@ -15,7 +15,7 @@ import Testing
     try await workspace.shell("exec \"$distcheck\" ../long.swift \(arguments)")
   }
 
-  /// 46^4 and 41^4 states, of which none takes less than eight bytes.
+  /// 46^4 and 41^4 states, of which none takes less than four bytes.
   @Test(arguments: ["--model narrow -D limit=45", "--model wide -D limit=40"])
   func memoryIsUsedUp(search: String) async throws {
     let outcome = try await run("\(search) --memory 16M")
@@ -36,7 +36,7 @@ import Testing
     #expect(try #require(report["peakMemoryBytes"] as? Int) < (16 + 40) << 20)
   }
 
-  /// 46^4 states of eight bytes are more than 16 MB.
+  /// 46^4 states of four bytes are more than 16 MB.
   @Test func goesOnOnDisk() async throws {
     let whole = try #require(Numbers(try await run("--model narrow -D limit=45 --json")))
     let outcome = try await run("--model narrow -D limit=45 --memory 16M --spill disk --json")
@@ -53,6 +53,16 @@ import Testing
     #expect(report["diskFailure"] is NSNull)
     #expect(workspace.names() == ["disk"])
     #expect(workspace.names(in: "disk") == [])
+  }
+
+  /// States of a few bits take half a word in a table that is at least three fifths full.
+  @Test func smallStatesAndContention() async throws {
+    let report = try #require(try await run("--model narrow -D limit=30 --threads 2 --json").report)
+    #expect(report["distinctStates"] as? Int == 31 * 31 * 31 * 31)
+    #expect(try #require(report["searchMemoryBytes"] as? Int) < 7 * 31 * 31 * 31 * 31)
+    let contention = try #require(report["contention"] as? [String: Any])
+    #expect(contention.keys.sorted() == ["idleSeconds", "lostExchanges", "meetings"])
+    #expect(try #require(contention["meetings"] as? Int) > 100)
   }
 
   /// What is found is the same, with some of the states before it on disk.

@@ -77,6 +77,7 @@ let searches: [(label: String, options: SearchOptions)] =
     [SearchOptions.Storage.full, .compact].map { (storage: SearchOptions.Storage) in
       var options = SearchOptions(threads: threads, storage: storage)
       options.searchThresholds.leastShared = 0
+      options.searchThresholds.leastSharedWork = .zero
       return ("\(threads) threads, \(storage.rawValue) storage", options)
     }
   } + [(1, 1), (2, 3), (3, 2), (64, 1), (1, 512)].map { sources, successors in smallBlocks(sources, successors) }

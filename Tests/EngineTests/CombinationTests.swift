@@ -1,6 +1,7 @@
 import DistCheck
-import DistCheckEngine
 import Testing
+
+@testable import DistCheckEngine
 import TestSupport
 
 /// Random small specifications under every combination of strategy, threads, symmetry and storage.
@@ -74,7 +75,8 @@ struct CombinationTests {
     // Trees of random states share no nodes, and nodes stay in memory. (Trees on disk: the command's tests.)
     guard inMemory.stateBits <= 56 else { return }
     for threads in [1, 2, 3] {
-      let options = SearchOptions(threads: threads, spillFolder: folder)
+      var options = SearchOptions(threads: threads, spillFolder: folder)
+      options.thresholds.mostTableSlots = 15_000  // also where slots are half words
       var result = Checker(system, bounds: Bounds(memory: 160_000), options: options).check()
       if inMemory.distinctStates > 15_000 { #expect(result.spilledBytes > 0, "seed \(seed)") }
       // What is found once more after it went to disk counts twice there.

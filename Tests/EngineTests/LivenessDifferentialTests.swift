@@ -70,7 +70,54 @@ import TestSupport
     if generator.chance(0.7) { table.isOutside = table.isOutside.map { _ in false } }
   }
 
-  private func compare<State: Numbered>(_ type: State.Type, seeds: Range<Int>) throws {
+  /// Takes out the steps that change some bits in one of the two directions.
+  private func makeBitsOneWay<State: Numbered>(
+    _ type: State.Type, _ table: inout TableSystem, using generator: inout SplitMix64
+  ) throws {
+    let packing = Packing(try Layout.of(State.self))
+    let states = (0..<9).map { number in
+      var words = [UInt64](repeating: 0, count: packing.stateWords)
+      words.withUnsafeMutableBytes { $0.storeBytes(of: State(number: number), as: State.self) }
+      return packing.pack(packing.canonical(words))
+    }
+    let bits = (0..<packing.bits).map { (bit: Int) -> [Bool] in
+      states.map { ($0[bit / 64] >> UInt64(bit % 64)) & 1 == 1 }
+    }
+    for bit in bits.filter({ Set($0).count == 2 }).shuffled(using: &generator).prefix(generator.chance(0.7) ? 1 : 2) {
+      let stays = Bool.random(using: &generator)
+      for action in table.actions.indices {
+        for state in states.indices where bit[state] == stays {
+          table.actions[action][state] = table.actions[action][state].map { $0.flatMap { bit[$0] == stays ? $0 : nil } }
+        }
+      }
+    }
+  }
+
+  /// Whether a step leaves the constraint in a state where a violation may be under way.
+  private func isCut(_ graph: LivenessGraph, _ property: TemporalProperty) throws -> Bool {
+    let atoms = property.stateAtoms
+    let automaton = try BuchiAutomaton(property.formula.negated, entryAtoms: atoms)
+    // A state and an automaton state, which is -1 before the automaton is entered.
+    var pending = graph.initial.map { [$0, -1] }
+    var seen: Set<[Int]> = []
+    while let node = pending.popLast() {
+      guard seen.insert(node).inserted else { continue }
+      let (state, edges) = (node[0], graph.edges[node[0]])
+      let (letter, targets) = (graph.letter(state, state) & atoms, edges.compactMap(\.target))
+      if node[1] < 0 {
+        pending += automaton.entries.filter { $0.admits(letter) }.map { [state, $0.state] }
+        if automaton.entersAnywhere { pending += targets.map { [$0, -1] } }
+        continue
+      }
+      for transition in automaton.states[node[1]] where transition.admits(letter | transition.positive & ~atoms) {
+        if targets.count < edges.count { return true }
+        pending += targets.filter { transition.admits(graph.letter(state, $0)) }.map { [$0, transition.target] }
+      }
+    }
+    return false
+  }
+
+  private func compare<State: Numbered>(_ type: State.Type, seeds: Range<Int>, hasOneWayBits: Bool = false) throws {
     let layout = try Layout.of(State.self)
     let values = (0..<State.count).map { number in
       withUnsafeBytes(of: State(number: number)) { layout.value(at: $0.baseAddress!) }
@@ -78,7 +125,8 @@ import TestSupport
     var found = (violated: 0, stops: 0, holds: 0, empty: 0)
     for seed in seeds {
       var generator = SplitMix64(seed: seed)
-      let table = table(type, states: Int.random(in: 1...9, using: &generator), using: &generator)
+      var table = table(type, states: Int.random(in: 1...9, using: &generator), using: &generator)
+      if hasOneWayBits { try makeBitsOneWay(type, &table, using: &generator) }
       let system = try TableSpecification<State>(table: table).lowered()
       let searches = searches.prefix(4) + changingSearches
       let results = searches.map { Checker(system, options: $0.options).check() }
@@ -107,6 +155,9 @@ import TestSupport
         guard let trace = result.trace, let loop = trace.loop else {
           found.holds += 1
           try expectNeeds(result, table, property, label)
+          if case .temporal(let lowered) = system.properties[index].predicate {
+            #expect(try result.temporal?.isCut == isCut(LivenessGraph(system, lowered), lowered), label)
+          }
           continue
         }
         // The engine also looks for what is shorter than anything in the product.
@@ -210,6 +261,10 @@ import TestSupport
   @Test func systemsOfOneWord() throws { try compare(Narrow.self, seeds: 0..<600) }
   @Test func systemsOfManyWords() throws { try compare(ManyWords.self, seeds: 600..<900) }
   @Test func systemsWithPayloads() throws { try compare(Rich.self, seeds: 900..<1200) }
+  @Test func systemsWithOneWayBits() throws {
+    try compare(Narrow.self, seeds: 1200..<1800, hasOneWayBits: true)
+    try compare(ManyWords.self, seeds: 1800..<2100, hasOneWayBits: true)
+  }
 
   /// Symmetry, where steps of several actions lead to different states of one orbit.
   @Test(arguments: 0..<4) func ruledRegisters(batch: Int) throws {

@@ -3,10 +3,16 @@ import DistCheckTemporal
 @testable import DistCheckEngine
 
 extension LivenessGraph {
-  /// The graph of a system whose only property is a temporal one, by exploring it state by state.
+  /// The graph of a system whose only property is a temporal one.
+  init(_ system: TransitionSystem) {
+    guard case .temporal(let property) = system.properties[0].predicate else { fatalError("no temporal property") }
+    self.init(system, property)
+  }
+
+  /// The graph of a system, by exploring it state by state.
   ///
   /// Instances that are each fair are told apart by their arguments.
-  init(_ system: TransitionSystem) {
+  init(_ system: TransitionSystem, _ property: TemporalProperty) {
     let packing = system.packing
     let scan = SuccessorScan(system)
     defer { scan.deallocate() }
@@ -50,7 +56,6 @@ extension LivenessGraph {
     }
     self.strengths = strengths
     self.actions = actions
-    guard case .temporal(let property) = system.properties[0].predicate else { fatalError("no temporal property") }
     let all = states
     letter = { before, after in property.letter(all[before], all[after]) }
   }

@@ -82,7 +82,7 @@ import Testing
       let layout = Layout.record(fieldCount: Int.random(in: 1...12, using: &generator), using: &generator)
       let packing = Packing(layout)
       let source = packing.unpack((0..<packing.width).map { _ in generator.next() })
-      let count = Int.random(in: 0...4, using: &generator)
+      let count = Int.random(in: 0...(generator.chance(0.05) ? 300 : 9), using: &generator)
       var successors = (0..<count).flatMap { _ in source }
       for word in successors.indices where Int.random(in: 0..<5, using: &generator) == 0 {
         successors[word] ^= generator.next()
@@ -92,6 +92,10 @@ import Testing
       packing.pack(successors, into: &whole, count: count)
       packing.pack(successors, into: &differences, count: count, successorsOf: source, packed: packing.pack(source))
       #expect(whole == differences)
+      let omitted = (0..<count).map { _ in generator.chance(0.3) }
+      var some = [UInt64](repeating: 1, count: whole.count)
+      packing.pack(successors, into: &some, count: count, omitted: omitted)
+      #expect(some.indices.dropLast().allSatisfy { some[$0] == (omitted[$0 / packing.width] ? 1 : whole[$0]) })
     }
   }
 }

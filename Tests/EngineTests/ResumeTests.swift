@@ -34,6 +34,18 @@ import TestSupport
     }
   }
 
+  /// More levels than labels tell apart, which are written down one by one.
+  @Test func deepLevels() throws {
+    var rounds = 0
+    for seed in 0..<8 {
+      var generator = SplitMix64(seed: seed)
+      let encoding = RandomEncoding(count: 1200, fieldCount: 2 + seed % 3, using: &generator)
+      let table = TableSystem.deep(stateCount: encoding.words.count, using: &generator)
+      rounds += try expectResumable(TransitionSystem(table, encoding), "seed \(seed)", using: &generator)
+    }
+    #expect(rounds > 40, "searches are hardly ever gone on with")
+  }
+
   /// With temporal properties, and under symmetry.
   @Test(arguments: 0..<6) func ruledNodes(batch: Int) throws {
     var rounds = 0
@@ -52,6 +64,26 @@ import TestSupport
         system, "seed \(seed), symmetry \(system.isSymmetric)", using: &generator)
     }
     #expect(rounds > 20, "searches are hardly ever gone on with")
+  }
+
+  /// A cycle of which a resumed search sees only a part, in which some bits seem to change in one direction only.
+  @Test func cycleAcrossCheckpoints() throws {
+    struct Ring: Specification {
+      struct State: BitwiseCopyable { var place: Bounded<0, 11> = 0 }
+      var initial: Initial<State> { State() }
+      var actions: Actions<State> {
+        Action("Next", fairness: .weak) { _ in
+          true
+        } then: { s in
+          s.place = Bounded((s.place.value + 1) % 12)
+        }
+      }
+      var properties: Properties<State> { EventuallyAlways("away") { s in s.place.value > 0 } }
+    }
+    for seed in 0..<5 {
+      var generator = SplitMix64(seed: seed)
+      #expect(try expectResumable(Ring().lowered(), "seed \(seed)", using: &generator) > 1)
+    }
   }
 
   /// States that do not fit in memory.
@@ -86,6 +118,8 @@ import TestSupport
     let whole = Checker(system, options: options, wantedWitnesses: witnesses).check()
 
     options.storage = .automatic
+    options.thresholds.lineAttempts = 1
+    options.searchThresholds.leastSharedWork = .zero
     options.checkpoint = CheckpointOptions(folder: "\(folder)/saved")
     if memory != nil { options.spillFolder = "\(folder)/disk" }
     var result: CheckResult?

@@ -53,6 +53,7 @@ import TestSupport
       for (label, storage, thresholds) in ways {
         var options = SearchOptions(threads: threads, storage: storage)
         options.thresholds = thresholds
+        options.searchThresholds.leastSharedWork = .zero
         searches.append(("\(threads) threads, \(label)", options))
       }
     }
@@ -67,6 +68,20 @@ import TestSupport
     if inMemory.distinctStates > 2000 { #expect(spilled > 0, "seed \(seed)") }
   }
 
+  /// States so small that the table has half words, with few attempts, so that some states are in its list.
+  @Test(arguments: 0..<4) func halfWordsOnDisk(seed: Int) {
+    var generator = SplitMix64(seed: seed)
+    var encoding: RandomEncoding
+    repeat {
+      encoding = RandomEncoding(count: 6000, fieldCount: 2, using: &generator)
+    } while encoding.words.count < 6000 || Packing(encoding.layout).bits > 28
+    var table = TableSystem.deep(stateCount: 6000, using: &generator)
+    for state in 0..<6000 { table.actions[0][state][0] = (state + [20, state][seed % 2]) % 6000 }
+    let system = TransitionSystem(table, encoding)
+    let inMemory = Checker(system, options: SearchOptions(threads: 1, storage: .full)).check()
+    #expect(expectSameOnDisk(system, inMemory, "seed \(seed)") > 0)
+  }
+
   /// Searches with items, states or both on disk, in every number of threads.
   ///
   /// - Returns: How many bytes went there.
@@ -78,6 +93,7 @@ import TestSupport
       for (itemShare, tableSlots) in [(1 << 20, 1 << 20), (4, 1), (1 << 20, 1)] {
         var options = SearchOptions(threads: threads, spillFolder: folder)
         options.thresholds = .tiny(threads)
+        options.searchThresholds.leastSharedWork = .zero
         options.thresholds.itemShare = itemShare
         options.thresholds.mostTableSlots = max(tableSlots, 4 * threads * 512)
         var result = Checker(system, bounds: Bounds(memory: 1 << 30), options: options).check()

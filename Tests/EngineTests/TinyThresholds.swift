@@ -6,6 +6,7 @@ extension StorageThresholds {
   static func tiny(_ size: Int) -> StorageThresholds {
     var thresholds = StorageThresholds()
     thresholds.tableSlots = size
+    thresholds.lineAttempts = min(size, 8)
     thresholds.stripeSlots = 64 * size
     thresholds.chunkWords = size
     thresholds.leastChunkItems = size
@@ -48,6 +49,7 @@ let changingSearches: [(label: String, options: SearchOptions)] = [1, 2].flatMap
     var options = SearchOptions(threads: threads)
     options.thresholds = thresholds
     options.searchThresholds.leastShared = 0
+    options.searchThresholds.leastSharedWork = .zero
     return ("\(threads) threads, \(label)", options)
   }
 }

@@ -28,12 +28,15 @@ extension BreadthFirstSearch where Store: NumberedStore {
       liveness: liveness, isFinal: isFinal, isClosed: isExplored && counters.statesOutsideConstraint == initial.outside,
       initial: initial.numbers, items: store.keepsItems ? (kept + [next]).flatMap(\.runs) : [],
       expansions: (0..<min(team.count, NodeOrder.mostSearches)).map { worker in
-        NumberedExpansion(system.copy(), packing, store, worker: worker, excludesMany: excludesMany,
+        NumberedExpansion(
+          system.copy(), packing, store, worker: worker, excludesMany: excludesMany,
           oneWayBits: isFinal ? BitChanges.oneWayBits(lives.map(\.pointee.changes)) : [])
       }, results: LivenessResults(count: liveness.properties.count, workers: team.count))
     defer { round.results.deallocate() }
     if isFinal && !alwaysLeadsOn {
-      let automata = liveness.properties.map { $0.beginsWithEnding(isClosed: round.isClosed) ? $0.ending! : $0.automaton }
+      let automata = liveness.properties.map {
+        $0.beginsWithEnding(isClosed: round.isClosed) ? $0.ending! : $0.automaton
+      }
       round.entries = EntryStates.find(for: automata, by: crew(round))
       round.results.commonBytes = round.entries.reduce(0) { $0 + $1.byteCount }
     }

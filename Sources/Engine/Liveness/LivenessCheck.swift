@@ -114,7 +114,8 @@ struct LivenessCheck<Store: NumberedStore> {
     let isShared = crew != nil && isClosed && !property.automaton.automaton.pairsAll
     // Under less fairness, the whole search mostly ends soon.
     let pays =
-      strengths == declared ? property.beginsWithEnding(isClosed: isClosed) || isShared : property.hasBeginning && isClosed
+      strengths == declared
+      ? property.beginsWithEnding(isClosed: isClosed) || isShared : property.hasBeginning && isClosed
     // Where there are no cycles, the end of a violation is that of a behaviour, and `EndSearch` has looked for it.
     guard ends == nil, property.ending != nil, pays else { return false }
     let search = try product(strengths, isQuick: true, ofEnding: true)

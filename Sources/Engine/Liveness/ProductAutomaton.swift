@@ -83,7 +83,9 @@ final class ProductAutomaton {
   var isChoosy: Bool { automaton.entersAnywhere && automaton.entries.allSatisfy { $0.positive | $0.negative != 0 } }
 
   /// That of `BuchiAutomaton.recurring`.
-  var recurring: ProductAutomaton? { automaton.recurring(entryAtoms: stateAtoms).map { ProductAutomaton(property, $0, entersCycles: true) } }
+  var recurring: ProductAutomaton? {
+    automaton.recurring(entryAtoms: stateAtoms).map { ProductAutomaton(property, $0, entersCycles: true) }
+  }
 
   /// The atoms about states that are true in one.
   @inline(__always)

@@ -21,7 +21,8 @@ extension BreadthFirstSearch where Store == CompactStore {
       return nil
     }
     return BreadthFirstSearch<FullStore>(
-      takingOver: self, wholes, arena, kept: KeptLevels(moved.levels.map { Frontier(runs: $0) }, itemWords: arena.itemWords),
+      takingOver: self, wholes, arena,
+      kept: KeptLevels(moved.levels.map { Frontier(runs: $0) }, itemWords: arena.itemWords),
       frontier: Frontier(runs: moved.rest), next: Frontier(runs: moved.next))
   }
 }

@@ -283,7 +283,8 @@ final class Expander<Store: StateStore> {
   func keep(_ added: Int, of source: Int) {
     if added == 0 { return }
     live.pointee.count &+= added
-    block.runs[live.pointee.runCount] = SuccessorRun(end: live.pointee.count, source: source, action: live.pointee.action)
+    block.runs[live.pointee.runCount] = SuccessorRun(
+      end: live.pointee.count, source: source, action: live.pointee.action)
     live.pointee.runCount &+= 1
     live.pointee.taken &+= added
   }

@@ -149,7 +149,9 @@ struct QuotientSlots {
     var place = home(hash)
     while let slot = seek(&place) {
       var entry = ce_load32(base + slot)
-      if entry == 0 { entry = ce_compare_exchange32(base + slot, 0, UInt32(truncatingIfNeeded: label) &<< 24 | place.tag) }
+      if entry == 0 {
+        entry = ce_compare_exchange32(base + slot, 0, UInt32(truncatingIfNeeded: label) &<< 24 | place.tag)
+      }
       if entry == 0 || entry & Self.tagMask == place.tag { return UInt64(entry &>> 24) }
     }
     return insertInList(hash, label: label)

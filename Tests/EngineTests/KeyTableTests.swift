@@ -1,0 +1,107 @@
+import TestSupport
+import Testing
+
+@testable import DistCheckEngine
+
+/// The table of the compact store against a dictionary, for keys of every length.
+@Suite(.needsOptimization) struct KeyTableTests {
+  private func table(_ size: KeyTable.Size, attempts: Int = 8) throws -> KeyTable {
+    var thresholds = StorageThresholds()
+    thresholds.lineAttempts = attempts
+    return try KeyTable(size, thresholds)
+  }
+
+  /// Whether a table has these keys and no others, asked by slot, by key, and by block.
+  private func holds(_ table: KeyTable, _ labels: [UInt64: UInt64], trying others: [UInt64] = []) -> Bool {
+    guard table.filter({ $0 != 0 }).sorted() == labels.map({ $1 << 56 | $0 }).sorted() else { return false }
+    let block = SuccessorBlock(stateWords: 1, width: 1, memoWidth: 0)
+    defer { block.deallocate() }
+    let keys = labels.keys + others + [0, .max]
+    return stride(from: 0, to: keys.count, by: block.capacity).allSatisfy { first in
+      let some = Array(keys[first...].prefix(block.capacity))
+      for (k, key) in some.enumerated() { (block.keys[k], block.unknown[some.count - 1 - k]) = (key, k) }
+      table.findUnknown(block, count: some.count)
+      return some.reversed().enumerated().allSatisfy { index, key in
+        let (label, found) = (labels[key] ?? 0, table.find(key))
+        guard found.label == label, block.entries[index] >> 56 == label else { return false }
+        return label == 0 || table[found.slot] == label << 56 | key
+      }
+    }
+  }
+
+  /// From one line on, through every size, and from whole words to half words.
+  @Test(arguments: [1, 2, 8]) func growing(attempts: Int) throws {
+    var (halvings, listed) = (0, 0)
+    for bits in 1...56 {
+      var generator = SplitMix64(seed: bits)
+      let mask: UInt64 = 1 << bits - 1
+      var table = try table(KeyTable.Size(keyBits: bits, slots: 16), attempts: attempts)
+      defer { table.release() }
+      var labels: [UInt64: UInt64] = [:]
+      for count in 0..<4000 as Range<UInt64> {
+        let key = [count / 2, ~count, count.byteSwapped >> (64 - bits), generator.next()][Int(count % 4)] & mask
+        let label = UInt64.random(in: 1...255, using: &generator)
+        if table.insert(key, label: label) != labels[key] ?? 0 { Issue.record("\(bits) bits, key \(key)") }
+        if labels[key] != nil { table.setLabel(label, at: table.find(key).slot) }
+        labels[key] = label
+        guard labels.count == table.size.capacity else { continue }
+        #expect(holds(table, labels, trying: labels.keys.map { $0 ^ 1 << ($0 % UInt64(bits)) }), "\(bits) bits")
+        let larger = try self.table(table.size.holding(labels.count + 1), attempts: attempts)
+        if larger.size.isHalved && !table.size.isHalved { halvings += 1 }
+        listed += table.count - table.size.slots
+        let (all, stripe) = (0..<table.count, Int.random(in: 1...1500, using: &generator))
+        for first in stride(from: 0, to: all.count, by: stripe) {
+          larger.enter(all[first...].prefix(stripe), of: table)
+          table.clear(all[first...].prefix(stripe))
+        }
+        #expect(table.allSatisfy { $0 == 0 })
+        table.release()
+        table = larger
+      }
+      #expect(holds(table, labels), "\(bits) bits")
+      table.clear(0..<table.count)
+      #expect(holds(table, [:], trying: Array(labels.keys)) && table.count == table.size.slots, "\(bits) bits")
+    }
+    #expect(halvings > 4 && (listed > 100 || attempts == 8))
+  }
+
+  /// Hashes on both sides of the borders between lines, with the longest remainders, and more of them than their lines hold.
+  @Test(arguments: [21, 22, 30, 36]) func crowdedLines(bits: Int) throws {
+    let permutation = KeyPermutation(bits: bits)
+    let least = QuotientSlots.leastSlots(hashBits: bits)
+    for slots in [least, least + 16, 3 * least] {
+      let table = try table(KeyTable.Size(keyBits: bits, slots: slots))
+      defer { table.release() }
+      let lines = UInt64(slots / 16)
+      let span = permutation.mask / lines + 1
+      let hashes = (0..<200).flatMap { (step: UInt64) in
+        [0, span, span * (lines - 1)].flatMap { [$0 &+ 64 * step, $0 &- 1 &- 64 * step] }
+      }
+      var labels: [UInt64: UInt64] = [:]
+      for hash in hashes.prefix(table.size.capacity) {
+        let key = permutation.key(hash & permutation.mask)
+        #expect(permutation.hash(key) == hash & permutation.mask)
+        if table.insert(key, label: key % 255 + 1) == 0 { labels[key] = key % 255 + 1 }
+      }
+      #expect(labels.count == Set(hashes.prefix(table.size.capacity).map { $0 & permutation.mask }).count)
+      #expect(holds(table, labels))
+      if bits >= 30 { #expect(table.count > slots) }
+    }
+  }
+
+  /// Of all workers that insert a key, exactly one is told that it is new.
+  @Test(arguments: [1, 8]) func races(attempts: Int) throws {
+    let team = WorkerTeam(count: 4)
+    for _ in 0..<30 {
+      let table = try table(KeyTable.Size(keyBits: 24, slots: 1 << 15), attempts: attempts)
+      defer { table.release() }
+      let keys = 0..<UInt64(table.size.capacity)
+      var wins = [0, 0, 0, 0]
+      wins.withUnsafeMutableBufferPointer { wins in
+        team.run { [wins] worker in wins[worker] = keys.count { table.insert($0, label: 7) == 0 } }
+      }
+      #expect(wins.reduce(0, +) == keys.count)
+      #expect(holds(table, Dictionary(uniqueKeysWithValues: keys.map { ($0, 7) })))
+    }
+  }
+}

@@ -1,0 +1,83 @@
+import TestSupport
+import Testing
+
+@testable import DistCheckEngine
+
+extension TableSystem {
+  /// Hundreds of levels, mostly of a few states and now and then of dozens. What there is to find lies in the deeper half.
+  static func deep(stateCount: Int, using generator: inout SplitMix64) -> TableSystem {
+    let reach = (0...stateCount / 100).map { _ in [1, 1, 2, 3, 40].randomElement(using: &generator)! }
+    func late(_ probability: Double) -> Set<Int> {
+      generator.chance(probability) ? [Int.random(in: stateCount / 2..<stateCount, using: &generator)] : []
+    }
+    let (stuck, outside) = (late(0.2), late(0.3))
+    let steps: [[Int?]] = (0..<stateCount).map { state in
+      let (ahead, back) = (1...reach[state / 100], 0...state)
+      let targets =
+        (0..<2).map { _ in state + Int.random(in: ahead, using: &generator) }
+        + [state + 1, Int.random(in: back, using: &generator)]
+      return targets.map { $0 < stateCount && !stuck.contains(state) ? $0 : nil }
+    }
+    return TableSystem(
+      stateCount: stateCount, initial: [0], actions: [steps], broken: [late(0.2)],
+      brokenSteps: [Set(late(0.2).map { $0 * stateCount + $0 + 1 })], goals: [late(1), late(1).union(late(1))],
+      isOutside: (0..<stateCount).map(outside.contains), mayStop: (0..<stateCount).map { _ in false })
+  }
+}
+
+/// Deep levels that one worker passes by itself, against the naive search.
+@Suite(.needsOptimization) struct NarrowLevelTests {
+  @Test(arguments: 0..<24) func deepGraphs(seed: Int) {
+    var generator = SplitMix64(seed: seed)
+    let encoding = RandomEncoding(count: 2500, fieldCount: 2 + seed % 5, using: &generator)
+    let table = TableSystem.deep(stateCount: encoding.words.count, using: &generator)
+    let system = TransitionSystem(table, encoding)
+    func check(_ options: SearchOptions, maxDepth: Int? = nil) -> CheckResult {
+      let witnesses = Set(system.properties.map(\.name))
+      return Checker(system, bounds: Bounds(maxDepth: maxDepth), options: options, wantedWitnesses: witnesses).check()
+    }
+    var ordinary = SearchOptions(threads: 1, storage: .full)
+    ordinary.searchThresholds.narrowLevel = 0
+    let plain = check(ordinary)
+    expectAgreement(plain, table, radices: [[4]], seed: seed) { encoding.layout.value(at: encoding.words[$0]) }
+    let ways: [(SearchOptions.Storage, StorageThresholds)] = [
+      (.full, .tiny(3)), (.compact, .tiny(2)), (.compact, StorageThresholds()), (.automatic, .goingOver(at: 900, 40)),
+    ]
+    for (storage, thresholds) in ways {
+      var options = SearchOptions(threads: Int.random(in: 1...3, using: &generator), storage: storage)
+      options.thresholds = thresholds
+      options.searchThresholds.narrowLevel = [1, 2, 24].randomElement(using: &generator)!
+      options.searchThresholds.successors = [1, 3, 512].randomElement(using: &generator)!
+      if generator.chance(0.5) { options.searchThresholds.leastSharedWork = .zero }
+      expectSame(check(options), plain, "seed \(seed), \(storage)")
+      let depth = [128, 129, 130, 131, 255, 256, 257].randomElement(using: &generator)!
+      let (bounded, reference) = (check(options, maxDepth: depth), table.explore(mostDepth: depth))
+      #expect(bounded.distinctStates == reference.distinct && bounded.depth == reference.depth, "seed \(seed)")
+    }
+  }
+
+  /// Against an array of levels.
+  @Test func keptLevels() {
+    var generator = SplitMix64(seed: 1)
+    let items = UnsafeMutablePointer<UInt64>.allocate(capacity: 1 << 20)
+    defer { items.deallocate() }
+    var place = items
+    func level(_ depth: Int) -> Frontier {
+      let runs = generator.chance(0.95) ? 1 : Int.random(in: 0...2, using: &generator)
+      return Frontier(
+        runs: (0..<runs).map { _ in
+          let count = generator.chance(0.02) ? Int.random(in: 255...256, using: &generator) : 1 + depth % 3
+          defer { place += 3 * count }
+          return ItemRun(items: place, count: count, depth: depth)
+        })
+    }
+    var levels = (0..<5000).map(level)
+    var kept = KeptLevels(levels, itemWords: 3)
+    for depth in stride(from: 0, to: levels.count, by: 7) {
+      levels[depth] = level(depth)
+      kept[depth] = levels[depth]
+    }
+    func numbers(_ level: Frontier) -> [Int] { level.runs.flatMap { [$0.items - items, $0.count, $0.depth] } }
+    #expect(kept.map(numbers) == levels.map(numbers))
+  }
+}
