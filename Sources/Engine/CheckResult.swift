@@ -33,7 +33,7 @@ public struct CheckResult {
   }
 
   public struct Temporal: Equatable {
-    /// Pairs of a state and an automaton state that were visited.
+    /// Pairs of a state and an automaton state that were visited, or ruled out without a visit.
     public var productStates: Int
     /// Whether some behaviour leaves the state constraint or the bounds, so that it was not checked, and could violate
     /// the property.

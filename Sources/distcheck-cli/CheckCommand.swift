@@ -51,7 +51,7 @@ struct CheckCommand: AsyncParsableCommand {
 
   @Option(
     help: ArgumentHelp(
-      "How states are stored: full (as a whole), compact (eight bytes each; parts that states share are stored once), or auto.",
+      "How states are stored: full (as a whole), compact (four or eight bytes each; parts that states share are stored once), or auto.",
       valueName: "kind"))
   var storage: String?
 

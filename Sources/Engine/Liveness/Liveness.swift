@@ -105,7 +105,7 @@ struct LivenessOutcome {
   var obstacle: Obstacle?
   /// Whether what was found of stored states is no execution of the specification.
   var isNoExecution = false
-  /// Nodes of the product that were visited.
+  /// Nodes of the product that were visited, or ruled out without a visit.
   var productStates = 0
   /// Whether behaviour that leaves the stored states was left out.
   var isCut = false

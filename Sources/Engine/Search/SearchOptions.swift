@@ -17,7 +17,7 @@ public struct SearchOptions: Equatable, Sendable {
     case automatic = "auto"
     /// Every state as it is packed.
     case full
-    /// Eight bytes a state, beside a table of what states have in common.
+    /// Four or eight bytes a state, beside a table of what states have in common.
     case compact
   }
 
