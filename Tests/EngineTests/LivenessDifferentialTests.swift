@@ -94,9 +94,11 @@ import TestSupport
   }
 
   /// Whether a step leaves the constraint in a state where a violation may be under way.
-  private func isCut(_ graph: LivenessGraph, _ property: TemporalProperty) throws -> Bool {
+  private func isCut(_ graph: LivenessGraph, _ property: TemporalProperty, outside: Int) throws -> Bool {
     let atoms = property.stateAtoms
     let automaton = try BuchiAutomaton(property.formula.negated, entryAtoms: atoms)
+    // Such a violation could begin beyond the constraint.
+    if automaton.entersAnywhere { return outside > 0 }
     // A state and an automaton state, which is -1 before the automaton is entered.
     var pending = graph.initial.map { [$0, -1] }
     var seen: Set<[Int]> = []
@@ -106,7 +108,6 @@ import TestSupport
       let (letter, targets) = (graph.letter(state, state) & atoms, edges.compactMap(\.target))
       if node[1] < 0 {
         pending += automaton.entries.filter { $0.admits(letter) }.map { [state, $0.state] }
-        if automaton.entersAnywhere { pending += targets.map { [$0, -1] } }
         continue
       }
       for transition in automaton.states[node[1]] where transition.admits(letter | transition.positive & ~atoms) {
@@ -156,7 +157,8 @@ import TestSupport
           found.holds += 1
           try expectNeeds(result, table, property, label)
           if case .temporal(let lowered) = system.properties[index].predicate {
-            #expect(try result.temporal?.isCut == isCut(LivenessGraph(system, lowered), lowered), label)
+            let isCut = try isCut(LivenessGraph(system, lowered), lowered, outside: table.explore().outside)
+            #expect(result.temporal?.isCut == isCut, label)
           }
           continue
         }
@@ -263,7 +265,7 @@ import TestSupport
   @Test func systemsWithPayloads() throws { try compare(Rich.self, seeds: 900..<1200) }
   @Test func systemsWithOneWayBits() throws {
     try compare(Narrow.self, seeds: 1200..<1800, hasOneWayBits: true)
-    try compare(ManyWords.self, seeds: 1800..<2100, hasOneWayBits: true)
+    try compare(ManyWords.self, seeds: 1800..<2250, hasOneWayBits: true)
   }
 
   /// Symmetry, where steps of several actions lead to different states of one orbit.

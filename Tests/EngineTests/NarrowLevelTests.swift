@@ -12,7 +12,8 @@ extension TableSystem {
     }
     let (stuck, outside) = (late(0.2), late(0.3))
     let steps: [[Int?]] = (0..<stateCount).map { state in
-      let (ahead, back) = (1...reach[state / 100], 0...state)
+      // Not 127 levels back: coverage would take that for a step to the next level.
+      let (ahead, back) = (1...reach[state / 100], max(0, state - 100)...state)
       let targets =
         (0..<2).map { _ in state + Int.random(in: ahead, using: &generator) }
         + [state + 1, Int.random(in: back, using: &generator)]

@@ -61,7 +61,7 @@ struct CompactProbe: NumberedProbe {
       for run in 0..<block.runCount {
         if block.runs[run].source < 0 {
           while k < block.runs[run].end {
-            keys[k] = findKey(block.packed + k &* shape.width, nodes)
+            keys[k] = block.excluded?[k] ?? false ? Self.noKey : findKey(block.packed + k &* shape.width, nodes)
             k &+= 1
           }
           continue
