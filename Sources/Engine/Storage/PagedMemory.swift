@@ -71,9 +71,6 @@ struct PagedMemory {
     self = memory
   }
 
-  /// Makes all of it zero, and gives its pages back.
-  func clear() { clear(0..<byteCount) }
-
   /// Makes a range of bytes zero, and gives the pages back that lie wholly within it.
   func clear(_ range: Range<Int>) {
     let page = 4096
