@@ -25,6 +25,7 @@
 typedef struct guard {
   sigjmp_buf jump;
   ce_fault *fault;
+  bool wantsFrames;
   struct guard *outer;
 } guard;
 
@@ -90,7 +91,7 @@ static void handle(int signal, siginfo_t *info, void *context) {
       fault->kind = signal == SIGSEGV && below ? CE_STACK : CE_MEMORY;
     }
   }
-  if (fault->kind != CE_STACK) ce_note_frames(fault, programCounter(context));
+  if (here->wantsFrames && fault->kind != CE_STACK) ce_note_frames(fault, programCounter(context));
   if (ce_crossings & 1) ce_leave();
   innermost = here->outer;
   siglongjmp(here->jump, 1);
@@ -104,7 +105,7 @@ static void leave(int signal, siginfo_t *info, void *context) {
   ce_leave();
   memset(here->fault, 0, sizeof *here->fault);
   here->fault->kind = CE_ENDLESS;
-  ce_note_frames(here->fault, programCounter(context));
+  if (here->wantsFrames) ce_note_frames(here->fault, programCounter(context));
   innermost = here->outer;
   siglongjmp(here->jump, 1);
 }
@@ -131,11 +132,12 @@ static void giveAlternateStack(void) {
   sigaltstack(&stack, NULL);
 }
 
-ce_fault_kind ce_guard(void (*body)(void *), void *context, ce_fault *fault) {
+ce_fault_kind ce_guard(void (*body)(void *), void *context, ce_fault *fault, bool wantsFrames) {
   pthread_once(&installation, install);
   giveAlternateStack();
   guard here;
   here.fault = fault;
+  here.wantsFrames = wantsFrames;
   here.outer = innermost;
   if (here.outer == NULL) ce_guards += 1;
   memset(fault, 0, sizeof *fault);
@@ -167,7 +169,7 @@ _Noreturn void ce_raise(const char *message, const int64_t *values, int32_t valu
   fault->message = message;
   for (int32_t k = 0; k < valueCount && k < 2; k++) fault->values[k] = values[k];
   fault->valueCount = valueCount;
-  ce_note_frames(fault, 0);
+  if (here->wantsFrames) ce_note_frames(fault, 0);
   if (ce_crossings & 1) ce_leave();
   innermost = here->outer;
   siglongjmp(here->jump, 1);

@@ -50,7 +50,7 @@ extension Refinement {
     // A mapping that fails does so again in the search, which says where.
     wrong.removeAll { state in
       var begins = false
-      try? catchingFaults { begins = self.begins(in: state) }
+      ignoringFaults { begins = self.begins(in: state) }
       return begins
     }
     if wrong.isEmpty { return .step(allows) }
@@ -75,7 +75,7 @@ extension Refinement {
   public func image(of state: [UInt64], after before: [UInt64]?) -> Image? {
     let layout = abstract.layout
     var image: Image?
-    try? catchingFaults {
+    ignoringFaults {
       let value = layout.value(at: self.image(of: state))
       let changes = before.map { Value.changes(from: layout.value(at: self.image(of: $0)), to: value) }
       image = Image(name: name, state: value, changes: changes)

@@ -44,11 +44,20 @@ public struct SpecificationFault: Error, Equatable {
 /// Must not be used around code that holds locks, or owns memory that has to be released: a fault leaves it by a jump.
 /// (The body escapes so that its context lies on the heap, where that does no harm.)
 public func catchingFaults(_ body: @escaping () -> Void) throws(SpecificationFault) {
+  let fault = guarded(body, wantsFrames: true)
+  if fault.kind != CE_OK { throw SpecificationFault(fault) }
+}
+
+/// The same for a trial, of which nobody asks why it has failed.
+public func ignoringFaults(_ body: @escaping () -> Void) { _ = guarded(body, wantsFrames: false) }
+
+@inline(__always)
+private func guarded(_ body: @escaping () -> Void, wantsFrames: Bool) -> ce_fault {
   var fault = ce_fault()
   let context = Unmanaged.passRetained(Body(body))
   defer { context.release() }
-  let kind = ce_guard({ Unmanaged<Body>.fromOpaque($0!).takeUnretainedValue().run() }, context.toOpaque(), &fault)
-  if kind != CE_OK { throw SpecificationFault(fault) }
+  ce_guard({ Unmanaged<Body>.fromOpaque($0!).takeUnretainedValue().run() }, context.toOpaque(), &fault, wantsFrames)
+  return fault
 }
 
 /// Evaluates a part of the specification so that a search that is stopped can leave it, see `Watch`.

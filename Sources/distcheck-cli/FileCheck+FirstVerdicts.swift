@@ -3,59 +3,89 @@ import DistCheckReporting
 import Foundation
 import Synchronization
 
-// Who has just saved a file waits for the compiler, and most of that time is the optimiser's. The unoptimised build, which is
-// made in any case to compare the two, is there in a third of the time.
+// Who has just saved a file waits for the compiler, and most of that time is the optimiser's. Two slower programs are ready
+// sooner: the unoptimised build, which is made in any case to compare the two, and then a draft of the optimised one.
 extension FileCheck {
   /// Whether there is somebody who waits. What a model needs beyond its verdict is left to the optimised build.
   private var hasImpatientReader: Bool {
     Terminal.showsResults && !options.json && !options.coverage && !options.reduce && !options.explain
+      && options.whyNot == nil && !options.explainGuards
       && options.checkpoint == nil && options.spill == nil && options.lossy == nil
+      && !file.sources.contains { $0.source[...].has(" print(") }  // nobody hears a process in the background
   }
 
-  /// How long a model may take before it is left to the optimised build.
-  private static let moment = 500
-
-  /// The optimised build; and until it is there the verdicts of small models from the other one, which `unoptimized` waits for.
+  /// The optimised build; and until it is there the verdicts of small models from the others.
   ///
+  /// - Parameter unoptimized: Makes the unoptimised build.
   /// - Returns: With it the reports that were shown, in the order of the models.
   func compile(
-    _ compiler: SpecificationCompiler, beside unoptimized: Task<Void, Never>
+    _ compiler: SpecificationCompiler, beside unoptimized: Task<URL?, Never>
   ) async throws -> (program: URL, shown: [Report]) {
     guard hasImpatientReader else { return (try await compiler.program(for: file), []) }
-    let isOptimized = Flag()
+    let isOvertaken = Flag()
+    let (texts, sender) = AsyncStream<String>.makeStream()
     let optimized = Task { [file] in
-      defer { isOptimized.set() }
+      defer {
+        isOvertaken.set()
+        sender.finish()
+      }
+      var compiler = compiler
+      compiler.receiveText = { sender.yield($0) }
       return try await compiler.program(for: file)
     }
-    await unoptimized.value
+    guard let unoptimized = await unoptimized.value else { return (try await optimized.value, []) }
+    let overtaking = Task {
+      _ = await optimized.result
+      // More than once, as a process may be about to start.
+      while true {
+        Interrupts.endBackground()
+        try await Task.sleep(for: .milliseconds(10))
+      }
+    }
+    let shown = await showFirstVerdicts(of: unoptimized, texts, compiler, until: isOvertaken)
+    overtaking.cancel()
+    _ = await overtaking.result
+    return (try await optimized.value, shown)
+  }
+
+  private func showFirstVerdicts(
+    of unoptimized: URL, _ texts: AsyncStream<String>, _ compiler: SpecificationCompiler, until isOvertaken: Flag
+  ) async -> [Report] {
+    guard let models = try? choose(from: await answer(of: unoptimized, to: .list).compactMap(\.model))
+    else { return [] }
     var shown: [Report] = []
-    if let early = try? await compiler.program(for: file, build: .unoptimizedInBackground),
-      let models = try? choose(from: try await runner.listModels(early, limit: .milliseconds(Self.moment)))
-    {
-      for model in models {
-        guard !isOptimized.isSet, let report = try? await firstReport(on: model, compiler), !isOptimized.isSet else {
-          break
-        }
+    func goOn(with program: URL, limit: Duration? = nil) async {
+      for model in models.dropFirst(shown.count) {
+        guard !isOvertaken.isSet, let report = await firstReport(on: model, by: program, limit: limit) else { return }
         show(report, isChosen: !options.models.isEmpty)
         shown.append(report)
         Terminal.showProgress("optimizing \(file.path) …")
       }
     }
-    return (try await optimized.value, shown)
+    // What takes longer than a draft takes to make is left to that.
+    await goOn(with: unoptimized, limit: .milliseconds(700))
+    for await text in texts where shown.count < models.count && !isOvertaken.isSet {
+      try? await compiler.withDraft(of: text, file) { await goOn(with: $0) }
+    }
+    return shown
   }
 
   /// Nil where the model takes too long, or where something else than its properties has to be reported.
-  private func firstReport(on model: ModelRunner.Model, _ compiler: SpecificationCompiler) async throws -> Report? {
-    let (program, subject) = try await runner.configure(model, [], compiler, build: .unoptimizedInBackground)
-    var request = request(model)
-    request.timeoutMilliseconds = min(request.timeoutMilliseconds ?? .max, Self.moment)
-    let process = SpecificationProcess(program: program, subject: "", isInBackground: true)
-    let limit = SpecificationProcess.Deadline(limit: .milliseconds(2 * Self.moment), grace: .zero)
-    let (events, ending) = try await process.run(file.path, .check(subject, request), deadline: limit)
-    guard ending == .done, case .report(var report)? = events.last, report.verdict != .inconclusive, report.fault == nil
-    else { return nil }
+  private func firstReport(on model: ModelRunner.Model, by program: URL, limit: Duration?) async -> Report? {
+    let events = await answer(of: program, to: .check(runner.subject(model), request(model)), limit: limit)
+    guard case .report(var report)? = events.last, report.verdict != .inconclusive, report.fault == nil else {
+      return nil
+    }
     report.allocations = []  // without the optimiser everything allocates
     return report
+  }
+
+  /// Empty where anything goes wrong: the optimised build will tell.
+  private func answer(of program: URL, to task: Request.Task, limit: Duration? = nil) async -> [Event] {
+    let process = SpecificationProcess(program: program, subject: "", isInBackground: true)
+    let answer = try? await process.run(file.path, task, deadline: limit.map { .init(limit: $0, grace: .zero) })
+    guard let answer, answer.ending == .done else { return [] }
+    return answer.events
   }
 }
 

@@ -24,7 +24,7 @@ struct FileCheck {
     if comparesBuilds && settings.isEmpty && !compiler.isCompiled(file) {
       // Both builds at the same time. What is wrong with the file, the optimised one tells.
       let other = comparisons.begin { [file] in
-        _ = try? await compiler.program(for: file, build: .unoptimizedInBackground)
+        try? await compiler.program(for: file, build: .unoptimizedInBackground)
       }
       (program, shown) = try await compile(compiler, beside: other)
     } else {

@@ -58,7 +58,11 @@ struct GraphCommand: AsyncParsableCommand {
   private func contents(_ text: String) async throws -> Data {
     if format == "dot" { return Data(text.utf8) }
     let result = try? await Subprocess.run(
-      .name("dot"), arguments: ["-T\(format)"], input: .string(text), output: .data(limit: 1 << 30), error: .discarded)
+      .name("dot"), arguments: ["-T\(format)"], input: .inputWriter, output: .data(limit: 1 << 30), error: .discarded
+    ) { execution in
+      // Not as `.string`: Subprocess 1.0 would trap if dot ends before it has read all.
+      _ = try? await execution.standardInputWriter.write(Array(text.utf8))
+    }
     guard let result, result.terminationStatus.isSuccess else {
       throw CommandError(
         .internalFault,

@@ -17,7 +17,7 @@ struct ModelRunner: Sendable {
   func listModels(_ program: URL, limit: Duration?) async throws -> [Model] {
     if let models = CacheEntry.models(of: program) { return models }
     let events = try await ask(program, .list, about: nil, deadline: limit.map { .init(limit: $0) })
-    let models = events.compactMap { if case .model(let model) = $0 { model } else { nil } }
+    let models = events.compactMap(\.model)
     if models.isEmpty {
       throw CommandError(
         .notASpecification, "\(file.path): the specification has no models; add static var models: Models { … }")
@@ -38,15 +38,19 @@ struct ModelRunner: Sendable {
 
   // MARK: Running
 
+  func subject(_ model: Model, isChanged: Bool = false) -> Request.Subject {
+    Request.Subject(
+      model: model.index, name: model.name, faults: faults, shownValues: shownValues,
+      isChanged: isChanged || faults != nil)
+  }
+
   /// The program and the subject of a request that give a model other constants.
   func configure(
     _ model: Model, _ values: [(name: String, value: String)], _ compiler: SpecificationCompiler,
     build: SpecificationCompiler.Build = .optimized
   ) async throws -> (program: URL, subject: Request.Subject) {
     var sizes = model.sizes.members.compactMap(\.value.integer)
-    var subject = Request.Subject(
-      model: model.index, name: model.name, faults: faults, shownValues: shownValues,
-      isChanged: !values.isEmpty || faults != nil)
+    var subject = subject(model, isChanged: !values.isEmpty)
     for (name, value) in values {
       if let place = model.sizes.members.firstIndex(where: { $0.key == name }) {
         guard let size = Int(value) else { throw CommandError(.usage, "-D \(name): \"\(value)\" is not an integer") }
@@ -129,4 +133,9 @@ struct ModelRunner: Sendable {
     let isPlain = path.allSatisfy { $0.isLetter || $0.isNumber || "/._-+,:@%".contains($0) }
     return isPlain ? path : "'\(path.replacing("'", with: "'\\''"))'"
   }
+}
+
+extension Event {
+  /// The model that it lists.
+  var model: ModelDescription? { if case .model(let model) = self { model } else { nil } }
 }

@@ -251,8 +251,9 @@ typedef struct {
 } ce_fault;
 
 /// Calls `body(context)` and returns CE_OK, or, when the body faults, abandons it and describes the fault.
-/// What the body had allocated is not released. Calls nest.
-ce_fault_kind ce_guard(void (*body)(void *), void *context, ce_fault *fault);
+/// What the body had allocated is not released. Calls nest. The fault has its frames only on request: to find them takes
+/// much longer than all the rest.
+ce_fault_kind ce_guard(void (*body)(void *), void *context, ce_fault *fault, bool wantsFrames);
 
 /// Ends the innermost ce_guard of this thread with a message; where there is none, prints it and aborts.
 _Noreturn void ce_raise(const char *message, const int64_t *values, int32_t valueCount);

@@ -71,7 +71,7 @@ extension Program {
     else { return nil }
     var coverage: Explainer.ConditionCoverage?
     // In states that no run reaches, code reads what is not there.
-    try? catchingFaults { coverage = explainer.conditionCoverage(timeout: .seconds(2)) { ce_interrupted() } }
+    ignoringFaults { coverage = explainer.conditionCoverage(timeout: .seconds(2)) { ce_interrupted() } }
     guard let coverage else { return nil }
     return Report.ConditionCoverage(
       states: coverage.states,

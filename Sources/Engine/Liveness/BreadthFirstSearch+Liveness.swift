@@ -24,13 +24,13 @@ extension BreadthFirstSearch where Store: NumberedStore {
   private func check(_ liveness: Liveness, _ isFinal: Bool, _ mostVisits: Int?) {
     if let obstacle = livenessObstacle { return liveness.refuse(obstacle) }
     let initial = initialNumbers
+    let oneWayBits = isFinal ? BitChanges.oneWayBits(lives.map(\.pointee.changes)) : []
     var round = LivenessRound(
       liveness: liveness, isFinal: isFinal, isClosed: isExplored && counters.statesOutsideConstraint == initial.outside,
       initial: initial.numbers, items: store.keepsItems ? (kept + [next]).flatMap(\.runs) : [],
       expansions: (0..<min(team.count, NodeOrder.mostSearches)).map { worker in
         NumberedExpansion(
-          system.copy(), packing, store, worker: worker, excludesMany: excludesMany,
-          oneWayBits: isFinal ? BitChanges.oneWayBits(lives.map(\.pointee.changes)) : [])
+          system.copy(), packing, store, worker: worker, excludesMany: excludesMany, oneWayBits: oneWayBits)
       }, results: LivenessResults(count: liveness.properties.count, workers: team.count))
     defer { round.results.deallocate() }
     if isFinal && !alwaysLeadsOn {
@@ -81,7 +81,7 @@ extension BreadthFirstSearch where Store: NumberedStore {
         ends = search
         let found = FoundEnds()
         // Should the specification fail, the check of one of the properties will say how.
-        try? catchingFaults {
+        ignoringFaults {
           found.holding = search.holding(properties.map(\.automaton), conditions.assumptions.map(\.strength))
         }
         if !found.holding.isEmpty { holdByEnds = found.holding }
@@ -161,7 +161,7 @@ extension BreadthFirstSearch where Store: NumberedStore {
       initial: initial, items: items,
       pause: { [self] in livenessPause($0, reports: true) }, obstacle: { _ in .stopped })
     var obstacle: LivenessOutcome.Obstacle? = .stopped
-    try? catchingFaults {
+    ignoringFaults {
       do throws(OutOfMemory) {
         if let isViolable = try check.isViolable() { obstacle = isViolable ? nil : .noBehaviour }
       } catch { obstacle = .memory }

@@ -129,8 +129,9 @@ struct LivenessCheck<Store: NumberedStore> {
     _ strengths: [Fairness.Strength?], isQuick: Bool, ofEnding: Bool = false, postponed: UInt64 = 0
   ) throws(OutOfMemory) -> ProductSearch<Store> {
     let automaton = ofEnding ? property.ending! : property.automaton
+    let known = entries.first { $0.automaton === automaton }
     if let crew, automaton.automaton.pairsAll,
-      let search = try sharedProduct(automaton, strengths, crew, isQuick: isQuick, postponed: postponed)
+      let search = try sharedProduct(automaton, known, strengths, crew, isQuick: isQuick, postponed: postponed)
     {
       return search
     }
@@ -138,7 +139,6 @@ struct LivenessCheck<Store: NumberedStore> {
       automaton, property.conditions, strengths: strengths, expansion, isQuick: isQuick,
       postponed: postponed, pause: pause)
     if automaton.automaton.entersAnywhere {
-      let known = entries.first { $0.automaton === automaton }
       expansion.store.forEachNumber(items: items) {
         search.enter($0, known: known)
         return !search.isGivenUp
@@ -152,8 +152,8 @@ struct LivenessCheck<Store: NumberedStore> {
   /// The same by all workers of a crew; each begins with other states. Nil where the specification failed: a search by one thread
   /// will say how.
   private func sharedProduct(
-    _ automaton: ProductAutomaton, _ strengths: [Fairness.Strength?], _ crew: LivenessCrew<Store>, isQuick: Bool,
-    postponed: UInt64
+    _ automaton: ProductAutomaton, _ known: EntryStates?, _ strengths: [Fairness.Strength?],
+    _ crew: LivenessCrew<Store>, isQuick: Bool, postponed: UInt64
   ) throws(OutOfMemory) -> ProductSearch<Store>? {
     let search = try ProductSearch(
       automaton, property.conditions, strengths: strengths, expansion, isShared: true, isQuick: isQuick,
@@ -166,7 +166,6 @@ struct LivenessCheck<Store: NumberedStore> {
           beside: search, number: searches.count, automaton, member.conditions, strengths: strengths, member.expansion,
           pause: member.pause))
     }
-    let known = entries.first { $0.automaton === automaton }
     let isDone = crew.forEachNumber { [searches] worker, number in
       searches[worker].enter(number, known: known)
       return !searches[worker].isGivenUp

@@ -24,6 +24,7 @@ final class MarkSets {
   private var width: Int
   private var words: UnsafeMutablePointer<UInt64>
   private var capacity = 1 << 8
+  // Only one thread uses the sets. A checked access would be a call into the runtime for each node.
   @exclusivity(unchecked) private(set) var count = 0
   private var table: UnsafeMutablePointer<UInt32>
   private var tableSize = 1 << 10
@@ -173,6 +174,8 @@ final class MarkSets {
       scratch[width + word] = left[width + word] & right[width + word]
       scratch[2 * width + word] = left[2 * width + word] | right[2 * width + word]
     }
+    // A large component seldom learns anything new.
+    if equal(scratch, left, width: 3 * width) { return a }
     return intern()
   }
 

@@ -47,7 +47,7 @@ final class ProductSearch<Store: NumberedStore> {
   private let pending: PagedStack<Pending>
   /// The transitions that the state at hand admits.
   private let admitted: UnsafeMutablePointer<BuchiAutomaton.Transition>
-  /// The sets of steps by condition, for automata with few marks.
+  /// The sets of steps by condition, for automata with few marks. Unchecked, as in `MarkSets`.
   @exclusivity(unchecked) private var stepSets: [UInt32] = []
   private let markSpan: Int
   /// Whether it pays to ask of each new successor if it admits any transition.
@@ -173,6 +173,8 @@ final class ProductSearch<Store: NumberedStore> {
     if let known {
       guard known.contains(number) else { return }
       expansion.probe.prefetch(number: known.nearest(after: number))
+    } else if number &+ 8 < limit {
+      expansion.probe.prefetch(number: number &+ 8)
     }
     for entry in automaton.entries {
       let node = entry.state * limit + number

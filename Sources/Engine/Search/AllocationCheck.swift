@@ -70,7 +70,7 @@ private final class AllocationCheck {
       next += 1
       for number in parts.indices where found[number] == nil { watch(number, state) }
       let successors = Successors()
-      try? catchingFaults { [system, scan] in
+      ignoringFaults { [system, scan] in
         guard system.isWithinConstraint(state) else { return }
         scan.forEachSuccessor(of: state) { _, successor in
           successors.states.append(Array(UnsafeBufferPointer(start: successor, count: packing.stateWords)))
@@ -85,7 +85,7 @@ private final class AllocationCheck {
   private final class Successors { var states: [[UInt64]] = [] }
 
   private func watch(_ number: Int, _ state: [UInt64]) {
-    try? catchingFaults { [fault, evaluate = parts[number].evaluate] in
+    ignoringFaults { [fault, evaluate = parts[number].evaluate] in
       evaluate(state)
       ce_watch_allocations(fault)
       evaluate(state)

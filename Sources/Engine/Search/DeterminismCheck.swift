@@ -137,7 +137,7 @@ final class DeterminismCheck {
     }
     let scan = SuccessorScan(system)
     defer { scan.deallocate() }
-    try? catchingFaults { [packing] in
+    ignoringFaults { [packing] in
       scan.forEachSuccessor(of: state) { _, successor in
         let raw = Array(UnsafeBufferPointer(start: successor, count: packing.stateWords))
         if packing.unpack(packing.pack(raw)) == raw { return true }

@@ -130,7 +130,7 @@ struct FindingsReport {
   private func instances(of action: Int, after path: Path) -> [Path] {
     guard let state = trace(path)?.lastState else { return [] }
     var count = 0
-    try? catchingFaults { count = system.actions[action].instanceCount(state) }
+    ignoringFaults { count = system.actions[action].instanceCount(state) }
     return (0..<count).map {
       Path(initial: path.initial, choices: path.choices + [Path.Choice(action: action, ordinal: $0)])
     }

@@ -83,7 +83,7 @@ struct SuccessorScan {
     let found = Found()
     for (number, action) in system.actions.enumerated() {
       found.instances = 0
-      try? catchingFaults { found.instances = action.instanceCount(state) }
+      ignoringFaults { found.instances = action.instanceCount(state) }
       for ordinal in 0..<found.instances {
         let choice = Path.Choice(action: number, ordinal: ordinal)
         let result: Result<[UInt64]?, SpecificationFault>

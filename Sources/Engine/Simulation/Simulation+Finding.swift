@@ -79,7 +79,7 @@ struct Execution {
     let count = UnsafeMutablePointer<Int>.allocate(capacity: 1)
     defer { count.deallocate() }
     count.pointee = 0
-    try? catchingFaults { count.pointee = system.actions[action].instanceCount(state) }
+    ignoringFaults { count.pointee = system.actions[action].instanceCount(state) }
     for ordinal in 0..<count.pointee {
       let choice = Path.Choice(action: action, ordinal: ordinal)
       do {

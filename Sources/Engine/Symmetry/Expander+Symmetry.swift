@@ -11,7 +11,7 @@ extension Expander {
       let found = UnsafeMutablePointer<Flaw?>.allocate(capacity: 1)
       found.initialize(to: nil)
       // What fails here fails where it is explored, too, and is reported there.
-      try? catchingFaults {
+      ignoringFaults {
         found.pointee = symmetryCheck.asymmetry(
           of: state, thorough: isThorough, seed: Int(truncatingIfNeeded: seed >> 8))
       }

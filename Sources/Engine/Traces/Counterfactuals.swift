@@ -98,7 +98,7 @@ final class Counterfactuals {
       value.withUnsafeBytes { (bytes + part.offset).copyMemory(from: $0.baseAddress!, byteCount: value.count) }
     }
     isTrue = false
-    try? catchingFaults { [self] in isTrue = evaluating { holds(bytes) } }
+    ignoringFaults { [self] in isTrue = evaluating { holds(bytes) } }
     state.update(from: own, count: own.count)
     return isTrue
   }

@@ -57,7 +57,7 @@ public struct GuidedExecution {
 
   private func isWithinConstraint(_ state: [UInt64]) -> Bool {
     var isWithin = true
-    try? catchingFaults { isWithin = system.isWithinConstraint(state) }
+    ignoringFaults { isWithin = system.isWithinConstraint(state) }
     return isWithin
   }
 

@@ -54,7 +54,7 @@ private final class StepSearch {
       scan.forEachInstance(of: state) { choice, result in
         if case .success(let successor?) = result {
           // To pack a state of an orbit, identities are exchanged by the specification's own code.
-          try? catchingFaults { [self] in note(choice, successor, target) }
+          ignoringFaults { [self] in note(choice, successor, target) }
         }
         return found == nil
       }

@@ -118,11 +118,11 @@ private final class PredecessorSearch {
     let unpacked = packing.unpack(state)
     for (number, action) in system.actions.enumerated() {
       var instances = 0
-      try? catchingFaults { instances = action.instanceCount(unpacked) }
+      ignoringFaults { instances = action.instanceCount(unpacked) }
       for ordinal in 0..<instances {
         if control.pointee.isLeft { return }
         var successor: [UInt64]?
-        try? catchingFaults { [scan] in
+        ignoringFaults { [scan] in
           successor = scan.successor(of: unpacked, Path.Choice(action: number, ordinal: ordinal))
         }
         if let successor { note(successor, of: state) }

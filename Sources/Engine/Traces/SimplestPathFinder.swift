@@ -179,7 +179,7 @@ private final class EdgeSearch {
     let state = packing.unpack(source)
     scan.forEachInstance(of: state) { choice, result in
       if case .success(let successor?) = result {
-        try? catchingFaults { [self] in note(source, state, choice, successor) }
+        ignoringFaults { [self] in note(source, state, choice, successor) }
       }
       return !control.pointee.isLeft
     }

@@ -192,12 +192,12 @@ public final class DepthFirstVerification {
     defer { scan.deallocate() }
     for (number, origin) in all.enumerated() {
       // A guard can fail that the log has nothing to do with.
-      try? catchingFaults { [tracker, state] in tracker.coverage.noteEnabled(in: state) }
+      ignoringFaults { [tracker, state] in tracker.coverage.noteEnabled(in: state) }
       let choices = Array(steps[Int(origin.first)..<Int(origin.first) + Int(origin.count)])
       tracker.coverage.noteTaken(choices, line: tracker.lineCount + number + 1)
       for choice in choices { state = scan.successor(of: state, choice).map { tracker.system.canonical($0) } ?? state }
     }
-    try? catchingFaults { [tracker, state] in tracker.coverage.noteGoals(in: state) }
+    ignoringFaults { [tracker, state] in tracker.coverage.noteGoals(in: state) }
   }
 
   /// The same from the states that the tracker has.

@@ -80,7 +80,7 @@ extension LogTracker {
       for index in 0..<min(current.count, 4) {
         let state = Array(UnsafeBufferPointer(start: current[index], count: current.words))
         let successors = Successors()
-        try? catchingFaults { [self] in
+        ignoringFaults { [self] in
           let scan = SuccessorScan(system)
           defer { scan.deallocate() }
           scan.forEachSuccessor(of: state, action: number) { choice, successor in
@@ -110,7 +110,7 @@ extension LogTracker {
     for index in 0..<current.count {
       let state = Array(UnsafeBufferPointer(start: current[index], count: current.words))
       let found = Text()
-      try? catchingFaults { [matcher, shown] in
+      ignoringFaults { [matcher, shown] in
         matcher.forEachMatch(from: state, observation) { _ in
           if found.value == nil, let choice = matcher.trail.first { found.value = shown.title(of: choice, in: state) }
         }
@@ -125,7 +125,7 @@ extension LogTracker {
     for index in 0..<current.count {
       let state = Array(UnsafeBufferPointer(start: current[index], count: current.words))
       let found = Text()
-      try? catchingFaults { [matcher] in
+      ignoringFaults { [matcher] in
         matcher.forEachMatch(from: state, relaxed) { after in
           if found.value == nil { found.value = field.specified(state, after) }
         }

@@ -136,7 +136,7 @@ public final class LogTracker {
     for index in 0..<min(current.count, states) {
       let state = Array(UnsafeBufferPointer(start: current[index], count: current.words))
       for number in system.actions.indices {
-        try? catchingFaults { [action = shown.actions[number]] in
+        ignoringFaults { [action = shown.actions[number]] in
           scan.forEachSuccessor(of: state, action: number) { choice, _ in
             found.add(action.name, action.arguments(state, choice.ordinal))
             return found.list.count < limit
@@ -245,7 +245,7 @@ public final class LogTracker {
   public func noteLastStates() {
     guard options.countsCoverage else { return }
     for index in 0..<current.count {
-      try? catchingFaults { [coverage, current] in coverage.noteGoals(in: current[index]) }
+      ignoringFaults { [coverage, current] in coverage.noteGoals(in: current[index]) }
     }
   }
 
@@ -307,7 +307,7 @@ public final class LogTracker {
       for number in pattern.action.map({ $0..<$0 + 1 }) ?? system.actions.indices {
         var ordinals: [Int] = []
         let collected = Ordinals()
-        try? catchingFaults { [self] in
+        ignoringFaults { [self] in
           matcher.forEachOrdinal(of: pattern, action: number, in: origin) { collected.list.append($0) }
         }
         ordinals = collected.list

@@ -73,7 +73,7 @@ struct RefinementFormulas {
   /// What the compiled code says of a step; nil where it fails.
   private func images(_ state: [UInt64], _ successor: [UInt64]) -> ([UInt64], [UInt64], isAllowed: Bool)? {
     var result: ([UInt64], [UInt64], Bool)?
-    try? catchingFaults { [refinement] in
+    ignoringFaults { [refinement] in
       result = (
         refinement.image(of: state), refinement.image(of: successor), refinement.allows(state, successor)
       )

@@ -71,7 +71,7 @@ final class SolverThread {
       case .asked(let commands):
         condition.unlock()
         var answer: String?
-        try? catchingFaults { answer = self.evaluate(commands) }
+        ignoringFaults { answer = self.evaluate(commands) }
         condition.lock()
         if case .asked = state { set(answer.map { .answered($0) } ?? .over) }
       }

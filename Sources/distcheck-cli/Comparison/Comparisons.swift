@@ -14,7 +14,7 @@ final class Comparisons: @unchecked Sendable {
     fileprivate let lock = NSLock()
     fileprivate var done: Outcome?
     fileprivate var isSearching = false
-    fileprivate var task: Task<Void, Never>?
+    fileprivate var task: Task<Void?, Never>?
     /// The report that was shown before the outcome was known.
     var shown: Report?
 
@@ -54,15 +54,15 @@ final class Comparisons: @unchecked Sendable {
   private var isStopped = false
   private(set) var entries: [Entry] = []
 
-  /// Begins work that comparisons will wait for.
-  func begin(_ work: @escaping @Sendable () async -> Void) -> Task<Void, Never> {
+  /// Begins work that comparisons will wait for. It comes to nil if they are stopped before.
+  func begin<Value: Sendable>(_ work: @escaping @Sendable () async -> Value?) -> Task<Value?, Never> {
     lock.withLock {
       let before = last
-      let task = Task(priority: .background) {
+      let task = Task<Value?, Never>(priority: .background) {
         await before?.value
-        if !self.lock.withLock({ self.isStopped }) && Interrupts.count == 0 { await work() }
+        return !self.lock.withLock({ self.isStopped }) && Interrupts.count == 0 ? await work() : nil
       }
-      last = task
+      last = Task { _ = await task.value }
       return task
     }
   }
@@ -73,7 +73,7 @@ final class Comparisons: @unchecked Sendable {
     let entry = Entry()
     lock.withLock { entries.append(entry) }
     let path = comparison.runner.file.path
-    entry.task = begin {
+    entry.task = begin { () async -> Void in
       if let failure = self.lock.withLock({ self.failures[path] }) { return entry.finish(.failed(failure)) }
       do {
         entry.finish(try await comparison.difference().map { .differs($0) } ?? .agreed)

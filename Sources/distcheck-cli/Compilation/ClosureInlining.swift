@@ -32,7 +32,7 @@ struct ClosureInlining {
     var places = FunctionPlaces()
     var functions: [Substring: [Substring: Substring]] = [:]
     var contexts: [Substring: Substring] = [:]
-    for line in function.split(separator: "\n", omittingEmptySubsequences: false).dropFirst() {
+    for line in LLVMText.lines(of: function).dropFirst() {
       places.note(line)
       if line.hasPrefix("  store ptr @"), let place = LLVMText.names(in: line).last.flatMap({ places[$0] }) {
         functions[place.context, default: [:]][place.field] = LLVMText.symbols(in: line)[0]
@@ -68,7 +68,7 @@ struct ClosureInlining {
       return String(forwarder)
     }
     var places = FunctionPlaces()
-    return forwarder.split(separator: "\n", omittingEmptySubsequences: false).map { line in
+    return LLVMText.lines(of: forwarder).map { line in
       places.note(line)
       guard line.has(" = load ptr, "),
         let place = places[LLVMText.names(in: line)[1]], place.context == context,
@@ -81,7 +81,7 @@ struct ClosureInlining {
   /// - Parameter called: How what is called begins, behind the type of the result.
   private static func inliningCalls(in function: Substring, of called: StaticString) -> String {
     guard function.has(" call swiftcc ") else { return String(function) }
-    return function.split(separator: "\n", omittingEmptySubsequences: false).map { line in
+    return LLVMText.lines(of: function).map { line in
       // A call with attributes of its own may be one that is not to be inlined.
       guard let call = line.first(" call swiftcc "), let arguments = line[call.upperBound...].first("("),
         line[call.upperBound..<arguments.lowerBound].has(called), let end = line.lastIndex(of: ")"),

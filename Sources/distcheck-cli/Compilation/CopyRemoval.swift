@@ -18,6 +18,7 @@ struct CopyRemoval {
   private var constants: Set<Substring> = []
   /// The heads of all functions of the module, by name.
   private let heads: [Substring: Substring]
+  private let patterns: Patterns
 
   /// All functions of a module without their copies.
   ///
@@ -28,18 +29,20 @@ struct CopyRemoval {
       let head = LLVMText.head(of: function)
       if let name = LLVMText.symbols(in: head).first { heads[name] = head }
     }
+    let patterns = Patterns()
     return LLVMText.replacingFunctions(in: text) { function in
-      function.has("@llvm.memcpy.") ? Self(function, heads).withoutCopies() : String(function)
+      function.has("@llvm.memcpy.") ? Self(function, heads, patterns).withoutCopies() : String(function)
     }
   }
 
-  private init(_ function: Substring, _ heads: [Substring: Substring]) {
+  private init(_ function: Substring, _ heads: [Substring: Substring], _ patterns: Patterns) {
     self.heads = heads
-    lines = function.split(separator: "\n", omittingEmptySubsequences: false)
+    self.patterns = patterns
+    lines = LLVMText.lines(of: function)
     let arguments = LLVMText.arguments(of: lines[0])
     let takesStates = Self.takesStates(lines[0])
-    for argument in arguments where argument.hasPrefix("ptr ") && argument.contains(" readonly ") {
-      if takesStates || argument.contains(" noalias "), let name = LLVMText.names(in: argument).last {
+    for argument in arguments where argument.hasPrefix("ptr ") && argument.has(" readonly ") {
+      if takesStates || argument.has(" noalias "), let name = LLVMText.names(in: argument).last {
         constants.insert(name)
       }
     }
@@ -54,7 +57,7 @@ struct CopyRemoval {
   /// Whether it is one of the functions that the engine calls with pointers to states, which it leaves alone meanwhile: they
   /// take raw pointers, of which Swift promises nothing. The names hold the types of the closures they come from.
   private static func takesStates(_ head: Substring) -> Bool {
-    ["SuccessorBuffer", "SbSVcfU", "SbSV_SVtcfU"].contains { head.contains($0) }
+    ["SuccessorBuffer", "SbSVcfU", "SbSV_SVtcfU"].contains(where: head.has)
   }
 
   private func withoutCopies() -> String {
@@ -118,7 +121,7 @@ struct CopyRemoval {
     else { return false }
     lines[number] = "  \(variable) = getelementptr i8, ptr \(source.argument), i64 \(source.offset)"
     for gone in copies + marks { lines[gone] = "" }
-    for reader in readers { lines[reader] = Self.reading(lines[reader], alignment: source.alignment) }
+    for reader in readers { lines[reader] = reading(lines[reader], alignment: source.alignment) }
     return true
   }
 
@@ -136,7 +139,7 @@ struct CopyRemoval {
   }
 
   private static func alignment(_ line: Substring) -> Int {
-    line.firstMatch(of: /align (\d+)/).flatMap { Int($0.1) } ?? 1
+    line.first("align ").flatMap { Int(line[$0.upperBound...].prefix(while: \.isNumber)) } ?? 1
   }
 
   /// Part of an argument, in bytes.
@@ -160,9 +163,8 @@ struct CopyRemoval {
       if constants.contains(name) {
         return Source(argument: name, offset: offset, size: size, alignment: alignment)
       }
-      guard let line = definitions[name],
-        let part = lines[line].firstMatch(of: /= getelementptr [a-z ]*i8, ptr (%"[^"]*"|%[\w.$-]+), i64 (-?\d+)(,|$)/),
-        let bytes = Int(part.2)
+      guard let line = definitions[name].map({ lines[$0] }), let start = line.first("= getelementptr "),
+        let part = line[start.upperBound...].prefixMatch(of: patterns.offset), let bytes = Int(part.2)
       else { return nil }
       name = part.1
       offset += bytes
@@ -177,8 +179,15 @@ struct CopyRemoval {
   }
 
   /// A line that reads the place instead, which may be less aligned, and for which what was said of the variable is not true.
-  private static func reading(_ line: Substring, alignment: Int) -> Substring {
-    line.replacing(/align (\d+)/) { "align \(min(Int($0.1) ?? 1, alignment))" }
-      .replacing(/, !(noalias|alias\.scope|tbaa|tbaa\.struct) !\d+/, with: "")
+  private func reading(_ line: Substring, alignment: Int) -> Substring {
+    let aligned = line.replacing(patterns.alignment) { "align \(min(Int($0.1) ?? 1, alignment))" }
+    return aligned.has("alias") || aligned.has("!tbaa") ? aligned.replacing(patterns.aliasing, with: "") : aligned
   }
+}
+
+/// One for all functions, as each regular expression is compiled when it is first used.
+private struct Patterns {
+  let offset = /[a-z ]*i8, ptr (%"[^"]*"|%[\w.$-]+), i64 (-?\d+)(,|$)/
+  let alignment = /align (\d+)/
+  let aliasing = /, !(noalias|alias\.scope|tbaa|tbaa\.struct) !\d+/
 }

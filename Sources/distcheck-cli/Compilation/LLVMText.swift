@@ -24,6 +24,11 @@ enum LLVMText {
     }
   }
 
+  /// Splits bytes, which is much faster than to split characters.
+  static func lines(of function: Substring) -> [Substring] {
+    function.utf8.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false).map(Substring.init)
+  }
+
   /// The first line of a function: its name, arguments and attributes.
   static func head(of function: Substring) -> Substring {
     function[..<(function.utf8.firstIndex(of: UInt8(ascii: "\n")) ?? function.endIndex)]
@@ -64,12 +69,12 @@ enum LLVMText {
 
   /// What stands between the parentheses behind the name of a function, piece by piece.
   static func arguments(of line: Substring) -> [Substring] {
-    guard let at = line.firstIndex(of: "@") else { return [] }
+    guard let at = line.first("@")?.lowerBound else { return [] }
     var pieces: [Substring] = []
     var (depth, isQuoted) = (0, false)
     var start = at
-    for index in line[at...].indices {
-      switch line[index] {
+    for index in line.utf8[at...].indices {
+      switch Unicode.Scalar(line.utf8[index]) {
       case "\"": isQuoted.toggle()
       case _ where isQuoted: break
       case "(", "[", "{", "<":

@@ -6,6 +6,8 @@ import SystemPackage
 struct SpecificationCompiler {
   var toolchain: Toolchain
   var cache: SpecificationCache
+  /// Is given LLVM's text of an optimised build before LLVM works on it. `withDraft` makes a program of that.
+  var receiveText: @Sendable (String) -> Void = { _ in }
 
   init() throws(CommandError) {
     toolchain = try Toolchain()
@@ -24,15 +26,7 @@ struct SpecificationCompiler {
     + [
       "-sil-fso-disable-arg-explosion", "-sil-disable-pass=redundant-load-elimination",
       "-sil-disable-pass=dead-store-elimination",
-    ].flatMap { ["-Xllvm", $0] } + Processor.flags + watchesAllocations
-
-  /// Has what the specification allocates go through a function of the engine's, which can say where that was. The linkers
-  /// of other systems have no such option.
-  #if os(Linux)
-    static let watchesAllocations = ["-Xlinker", "--wrap=swift_allocObject"]
-  #else
-    static let watchesAllocations: [String] = []
-  #endif
+    ].flatMap { ["-Xllvm", $0] } + Processor.flags
 
   enum Build {
     case optimized
@@ -57,11 +51,13 @@ struct SpecificationCompiler {
     for file: SpecificationFile, sizes: (specification: String, values: [Int])? = nil, build: Build = .optimized
   ) async throws -> URL {
     let main = Self.main(for: file, sizes: sizes)
-    let inputs = inputs(file, main, build)
+    let library = build == .unoptimizedInBackground ? try await sharedLibrary(for: file) : nil
+    // The program names the library by its path, and is to load no other than the one that was just found intact.
+    let inputs = inputs(file, main, build) + (library.map { "\n--\n\($0.path)" } ?? "")
     if let program = cache.program(for: inputs) { return program }
     let work = try cache.workFolder()
     defer { try? FileManager.default.removeItem(at: work) }
-    try await compile(file, main: main, build, in: work)
+    try await compile(file, main: main, build, sharing: library, in: work)
     // Entries of the cache can be run, even if nobody will run this one.
     if build == .text { chmod(work.appending(path: "program").path, 0o700) }
     return try cache.add(work, inputs: inputs)
@@ -81,7 +77,7 @@ struct SpecificationCompiler {
     let arguments =
       ["-frontend"] + arguments + ["-swift-version", "6", "-parse-as-library"] + moduleArguments
       + (onlyFirst ? ["-primary-file"] : []) + file.sources.map(\.url.path)
-    return try await run(arguments, file, inBackground: false)
+    return try await run(toolchain.compiler, arguments, file)
   }
 
   /// What the files are compiled as, and against.
@@ -127,7 +123,9 @@ struct SpecificationCompiler {
       """
   }
 
-  private func compile(_ file: SpecificationFile, main: String, _ build: Build, in work: URL) async throws {
+  private func compile(_ file: SpecificationFile, main: String, _ build: Build, sharing library: URL?, in work: URL)
+    async throws
+  {
     let mainFile = work.appending(path: CacheFolder.mainName)
     do {
       try Data(main.utf8).write(to: mainFile)
@@ -140,11 +138,9 @@ struct SpecificationCompiler {
       // A relative path that begins with @ would be a list of arguments to the compiler, one with - an option.
       build.flags + moduleArguments + [mainFile.path] + file.sources.map(\.url.path)
       + (optimizer == nil ? [] : ["-emit-irgen"]) + ["-o", program.path]
-      + (optimizer == nil && build != .text ? toolchain.objects : [])
-    let (status, output) = try await run(arguments, file, inBackground: build == .unoptimizedInBackground)
-    if build == .unoptimizedInBackground, case .signaled(SIGKILL) = status {
-      throw CommandError(.inconclusive, "\(file.path): an unoptimized build was given up")
-    }
+      + (optimizer == nil && build != .text ? linkArguments(sharing: library) : [])
+    let (status, output) = try await run(
+      toolchain.compiler, arguments, file, inBackground: build == .unoptimizedInBackground)
     if let failure = CompilerFailure(output, status) {
       throw CommandError(.internalFault, "\(file.path): \(failure.message(keptIn: cache, for: file))")
     }
@@ -168,37 +164,33 @@ struct SpecificationCompiler {
     if let optimizer, try await !optimize(program, with: optimizer, file) {
       var plain = self
       plain.toolchain.optimizer = nil
-      try await plain.compile(file, main: main, build, in: work)
+      try await plain.compile(file, main: main, build, sharing: library, in: work)
     }
-  }
-
-  private func run(
-    _ arguments: [String], _ file: SpecificationFile, inBackground: Bool
-  ) async throws -> (TerminationStatus, output: String) {
-    let result = try await run(toolchain.compiler, arguments, file, inBackground: inBackground)
-    return (result.status, result.output + result.errors)
   }
 
   /// Runs the compiler, or what else turns a specification into a program.
   ///
-  /// - Parameter input: What the tool reads from its standard input.
+  /// - Returns: With its status all that it has printed.
   func run(
-    _ tool: URL, _ arguments: [String], input: String = "", _ file: SpecificationFile, inBackground: Bool = false
-  ) async throws -> (status: TerminationStatus, output: String, errors: String) {
-    let result: (TerminationStatus, String, String)
+    _ tool: URL, _ arguments: [String], _ file: SpecificationFile, inBackground: Bool = false
+  ) async throws -> (status: TerminationStatus, output: String) {
+    let result: (status: TerminationStatus, output: String, errors: String)
     do {
       result =
         try await inBackground
-        ? BackgroundProcess.run(tool, arguments, limit: .seconds(3600)) : runInForeground(tool, arguments, input, file)
+        ? BackgroundProcess.run(tool, arguments, limit: .seconds(3600)) : runInForeground(tool, arguments, file)
     } catch {
       throw CommandError(.internalFault, "\(tool.path): cannot be run: \(error)")
     }
     if Interrupts.count > 0 { throw CommandError(.inconclusive, "\(file.path): interrupted while it was compiled") }
-    return result
+    if inBackground, case .signaled(SIGKILL) = result.status {
+      throw CommandError(.inconclusive, "\(file.path): an unoptimized build was given up")
+    }
+    return (result.status, result.output + result.errors)
   }
 
   private func runInForeground(
-    _ tool: URL, _ arguments: [String], _ input: String, _ file: SpecificationFile
+    _ tool: URL, _ arguments: [String], _ file: SpecificationFile
   ) async throws -> (status: TerminationStatus, output: String, errors: String) {
     Terminal.showProgress("compiling \(file.path) …")
     defer {
@@ -209,7 +201,7 @@ struct SpecificationCompiler {
     options.processGroupID = 0  // so that a signal ends all that it has started
     let result = try await Subprocess.run(
       .path(FilePath(tool.path)), arguments: Arguments(arguments), platformOptions: options,
-      input: .string(input), output: .string(limit: 1 << 30), error: .string(limit: 4 << 20)
+      input: .none, output: .string(limit: 1 << 30), error: .string(limit: 4 << 20)
     ) { execution in Interrupts.forward(toGroup: execution.processIdentifier.value) }
     return (result.terminationStatus, result.standardOutput, result.standardError)
   }

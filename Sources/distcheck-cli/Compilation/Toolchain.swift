@@ -11,6 +11,8 @@ struct Toolchain {
   var objects: [String]
   /// What optimises LLVM's text of a specification, after `CopyRemoval` has looked at it; nil where Swift does it all.
   var optimizer: URL?
+  /// Whether LLVM's linker is used. The default one takes longer than it takes to compile a small specification.
+  var usesLLD = false
   /// Changes with the compiler and with distcheck, but takes no time to find out.
   var identity: String
 
@@ -32,6 +34,9 @@ struct Toolchain {
     // How a program is optimised is up to this executable, too.
     let files = [compiler.path, module.path, Bundle.main.executablePath ?? ""] + objects
     identity = (["distcheck \(Command.version)"] + files.map(Self.stamp)).joined(separator: "\n")
+    #if os(Linux)
+      usesLLD = companion("ld.lld") != nil
+    #endif
     #if os(Linux) && !DEBUG
       // Elsewhere clang need not be of one make with Swift. Where distcheck itself is not optimised, nobody waits for searches.
       optimizer = companion("clang")

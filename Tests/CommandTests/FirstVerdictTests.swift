@@ -1,0 +1,95 @@
+import Foundation
+import TestSupport
+import Testing
+
+#if os(Linux) && !DEBUG
+  /// The builds of a file that was just saved run a race. Here a clang that waits decides who wins it.
+  @Suite(.enabled(if: FileManager.default.isExecutableFile(atPath: "/usr/bin/script"))) struct FirstVerdictTests {
+    let workspace: Workspace
+
+    init() throws {
+      workspace = try Workspace()
+      // The second model has 4⁸ states, which take the unoptimised build several seconds.
+      try workspace.write(
+        "counters.swift",
+        """
+        import DistCheck
+
+        struct Counters: Specification {
+          enum Kind {}
+          typealias Node = ID<Kind, 8>
+          var top: Bounded<0, 3> = 3
+          struct State: BitwiseCopyable { var counts = Node.Map<Bounded<0, 3>>(0) }
+          var initial: Initial<State> { State() }
+          var actions: Actions<State> {
+            Action("Set", for: Node.self, Bounded<0, 3>.self) { s, n, v in v <= top } then: { s, n, v in s.counts[n] = v }
+          }
+          var properties: Properties<State> { Always("low") { s in s.counts.allSatisfy { $0 <= top } } }
+          static var models: Models {
+            Model("small", Counters(top: 1))
+            Model("medium", Counters())
+          }
+        }
+
+        """)
+    }
+
+    /// Runs the command on a terminal, with a clang that first goes through the cases of a shell's `case` for its level.
+    private func run(clang cases: String) async throws -> Outcome {
+      let found = try await workspace.shell("dirname \"$(readlink -f \"$(command -v swiftc)\")\"")
+      for (tool, script) in [("swiftc", ""), ("ld.lld", ""), ("clang", "case $1 in \(cases);; esac")] {
+        try workspace.write(
+          "bin/\(tool)", "#!/bin/sh\n\(script)\nexec '\(found.output.dropLast())/\(tool)' \"$@\"\n", isExecutable: true)
+      }
+      let outcome = try await workspace.shell(
+        "PATH=$PWD/bin:$PATH DISTCHECK_CACHE=$PWD/cache exec script -qfec '\"$distcheck\" counters.swift' shown")
+      #expect(!workspace.names(in: "cache").contains { $0.hasPrefix("work-") })
+      return outcome
+    }
+
+    /// Checks the file, and expects each verdict once.
+    ///
+    /// - Parameters:
+    ///   - draft: What a shell does before clang makes the draft.
+    ///   - optimized: The same for the optimised build. It can read the terminal in the file `shown`.
+    private func check(draft: String, optimized: String) async throws {
+      let outcome = try await run(clang: "-O0) \(draft);; -O2) \(optimized)")
+      #expect(outcome.code == 0)
+      #expect(outcome.output.matches(of: /([\d,]+) distinct/).map(\.1) == ["256", "65,536"])
+      #expect(workspace.names().contains("drafted"))
+    }
+
+    @Test func draftComesFirst() async throws {
+      try await check(draft: "touch drafted", optimized: "until grep -q '65,536 distinct' shown; do sleep 0.2; done")
+    }
+
+    @Test(arguments: ["sleep 1000", "exit 1"]) func draftNeverComes(because script: String) async throws {
+      try await check(draft: "touch drafted; \(script)", optimized: "until [ -e drafted ]; do sleep 0.2; done")
+    }
+
+    @Test func interruptedBeforeClangHasReadAnything() async throws {
+      let outcome = try await run(clang: "-O1) kill -INT $PPID; sleep 1000")
+      #expect(outcome.code == 20)
+      #expect(outcome.output.contains("counters.swift: interrupted while it was compiled"))
+    }
+
+    /// The unoptimised build is still in the cache, and needs the library for its next comparison.
+    @Test func sharedLibraryIsDamagedOrMoved() async throws {
+      let outcome = try await workspace.shell(
+        """
+        set -e
+        DISTCHECK_CACHE=cache "$distcheck" counters.swift --model small
+        library=$(grep -lx 'shared library' cache/*/manifest)
+        echo damaged > "$(dirname "$library")/program"
+        rm cache/*/compared-*
+        DISTCHECK_CACHE=cache "$distcheck" counters.swift --model small
+        rm cache/*/compared-*
+        mv cache 'other, cache'
+        DISTCHECK_CACHE='other, cache' "$distcheck" counters.swift --model small
+        rm other*/*/compared-*
+        """)
+      #expect(outcome.code == 0)
+      #expect(outcome.errors.isEmpty)
+    }
+  }
+#endif
