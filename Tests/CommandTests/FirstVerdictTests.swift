@@ -9,11 +9,12 @@ import Testing
 
     init() throws {
       workspace = try Workspace()
-      // The second model has 4⁸ states, which take the unoptimised build several seconds.
+      // The second model has 4⁸ states. Only the unoptimised build evaluates `assert`, and so takes seconds for them.
       try workspace.write(
         "counters.swift",
         """
         import DistCheck
+        import Glibc
 
         struct Counters: Specification {
           enum Kind {}
@@ -24,7 +25,12 @@ import Testing
           var actions: Actions<State> {
             Action("Set", for: Node.self, Bounded<0, 3>.self) { s, n, v in v <= top } then: { s, n, v in s.counts[n] = v }
           }
-          var properties: Properties<State> { Always("low") { s in s.counts.allSatisfy { $0 <= top } } }
+          var properties: Properties<State> {
+            Always("low") { s in
+              assert(usleep(300) <= 0)
+              return s.counts.allSatisfy { $0 <= top }
+            }
+          }
           static var models: Models {
             Model("small", Counters(top: 1))
             Model("medium", Counters())

@@ -45,18 +45,19 @@ import Testing
     let environment = ["DISTCHECK_CACHE": nil, "XDG_CACHE_HOME": nil, "HOME": home]
     let outcome = try await workspace.run("counter.swift", environment: environment)
     #expect(outcome.code == 0)
-    #expect(workspace.names(in: "home/.cache/distcheck").count == 2)  // optimised, and not
+    #expect(workspace.names(in: "home/.cache/distcheck").count == 3)  // optimised, not, and the shared library
   }
 
-  @Test func fullDisk() async throws {
+  /// With room for next to nothing, and for all but the linked program.
+  @Test(arguments: ["300k", "3m"]) func fullDisk(size: String) async throws {
     try workspace.write("small/.keep", "")
     let outcome = try await workspace.shell(
       """
-      mount -t tmpfs -o size=300k,mode=700 none small 2>/dev/null || exit 99
+      mount -t tmpfs -o size=\(size),mode=700 none small 2>/dev/null || exit 99
       "$distcheck" counter.swift
       code=$?
       ls small
-      umount small
+      umount -l small
       exit $code
       """, environment: ["DISTCHECK_CACHE": workspace.folder.appending(path: "small").path])
     if outcome.code == 99 { return }  // mounting takes privileges that not everybody has

@@ -141,15 +141,22 @@ struct SpecificationCompiler {
       + (optimizer == nil && build != .text ? linkArguments(sharing: library) : [])
     let (status, output) = try await run(
       toolchain.compiler, arguments, file, inBackground: build == .unoptimizedInBackground)
+    // The compiler may end well although it could not write all. Lines that it quotes from the source are indented or numbered.
+    if output.contains(/(?m)^[^\s\d].*No space left on device/) {
+      throw CommandError(.internalFault, "\(cache.folder.path): No space left on device")
+    }
+    if toolchain.usesLLD, !status.isSuccess, output.contains("link command failed") {
+      // A full disk, for one, makes lld crash. The default linker says what is wrong.
+      var plain = self
+      plain.toolchain.usesLLD = false
+      return try await plain.compile(file, main: main, build, sharing: library, in: work)
+    }
     if let failure = CompilerFailure(output, status) {
       throw CommandError(.internalFault, "\(file.path): \(failure.message(keptIn: cache, for: file))")
     }
     let diagnostics = Self.diagnostics(output, of: file, generated: mainFile.path)
     if !diagnostics.isEmpty && build != .unoptimizedInBackground { Terminal.passOn(diagnostics) }
     guard status.isSuccess else {
-      if diagnostics.contains("No space left on device") {
-        throw CommandError(.internalFault, "\(cache.folder.path): No space left on device")
-      }
       // The compiler has said why, or it is not the specification that is wrong.
       guard output.contains(/:\d+:\d+: error:/) else {
         throw CommandError(
