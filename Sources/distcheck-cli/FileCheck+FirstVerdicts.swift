@@ -11,7 +11,7 @@ extension FileCheck {
     Terminal.showsResults && !options.json && !options.coverage && !options.reduce && !options.explain
       && options.whyNot == nil && !options.explainGuards
       && options.checkpoint == nil && options.spill == nil && options.lossy == nil
-      && !file.sources.contains { $0.source[...].has(" print(") }  // nobody hears a process in the background
+      && !file.sources.contains { $0.source[...].has("print(") }  // nobody hears a process in the background
   }
 
   /// The optimised build; and until it is there the verdicts of small models from the others.

@@ -19,8 +19,8 @@ extension SpecificationCompiler {
 
   /// The library as a shared object, from the cache or newly linked in the background; nil where there can be none.
   ///
-  /// A program is linked with it in a fifth of the time. But it cannot tell the line of a fault or of an allocation, so this is
-  /// for builds that run in the background.
+  /// A program is linked with it in less than half the time. But it cannot tell the line of a fault or of an allocation, so
+  /// this is for builds that run in the background.
   func sharedLibrary(for file: SpecificationFile) async throws -> URL? {
     // The loader would replace `$LIB` and the like in its path.
     guard toolchain.usesLLD, !cache.folder.path.contains("$") else { return nil }

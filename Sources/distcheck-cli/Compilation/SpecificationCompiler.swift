@@ -123,9 +123,9 @@ struct SpecificationCompiler {
       """
   }
 
-  private func compile(_ file: SpecificationFile, main: String, _ build: Build, sharing library: URL?, in work: URL)
-    async throws
-  {
+  private func compile(
+    _ file: SpecificationFile, main: String, _ build: Build, sharing library: URL?, in work: URL
+  ) async throws {
     let mainFile = work.appending(path: CacheFolder.mainName)
     do {
       try Data(main.utf8).write(to: mainFile)
