@@ -15,6 +15,21 @@ extension Fixture {
         "Wide", field: "var shadow = Node.Map<UInt64>(0)",
         effect: "s.shadow[n] = UInt64(s.counts[n].value) &* 0x9E37_79B9_7F4A_7C15"))
 
+  /// The same as `Narrow`, for tests that do something while a search is going on, however fast that is. In its last state the
+  /// search makes the folder `waits`, and waits for the file `go`.
+  static let waiting = Fixture(
+    name: "waiting.swift",
+    source: "import DistCheck\nimport Foundation\n\n"
+      + specification("Narrow", field: "", effect: "").replacing(
+        "s.sum < wrong",
+        with: """
+          while s.sum == limit * nodes && access("go", F_OK) != 0 {
+            mkdir("waits", 0o700)
+            usleep(10_000)
+          }
+          return true
+          """))
+
   private static func specification(_ name: String, field: String, effect: String) -> String {
     """
     struct \(name)<let nodes: Int>: Specification {

@@ -7,11 +7,13 @@ import Testing
   private let workspace: Workspace
 
   init() async throws {
-    try await Library.compiled.wait(for: .long)
+    try await Library.compiled.wait(for: .waiting)
     workspace = try Workspace(in: Library.workspace)
   }
 
-  private static let search = "\"$distcheck\" ../long.swift --model narrow -D limit=45 --threads 1 --memory 16M"
+  private static let search = "\"$distcheck\" ../waiting.swift --model narrow -D limit=45 --threads 1 --memory 16M"
+  /// Returns when the search in the background has come to its last state.
+  private static let untilItWaits = "until [ -e waits ]; do kill -0 $! || exit 1; sleep 0.02; done"
 
   /// The second is refused and told who has the folder; the first comes to the right numbers.
   @Test(arguments: [
@@ -25,9 +27,10 @@ import Testing
     let outcome = try await workspace.shell(
       """
       \(search) \(first) --json > first &
-      for i in $(seq 100); do ls .distcheck-*-lock */.distcheck-*-lock 2> /dev/null | grep -q . && break; sleep 0.02; done
+      \(Self.untilItWaits)
       \(search) \(second) > second 2> errors
       echo $?
+      touch go
       wait $!
       echo $?
       """)
@@ -47,9 +50,10 @@ import Testing
     let outcome = try await workspace.shell(
       """
       "$distcheck" resume saved --threads 1 --json > first &
-      for i in $(seq 100); do ls saved/.distcheck-*-lock 2> /dev/null | grep -q . && break; sleep 0.02; done
+      \(Self.untilItWaits)
       "$distcheck" resume saved > second 2> errors
       echo $?
+      touch go
       wait $!
       echo $?
       """)
@@ -85,9 +89,10 @@ import Testing
   @Test func changedMeanwhile() async throws {
     let outcome = try await workspace.shell(
       """
-      \(Self.search.replacing("35", with: "45")) --spill disk --checkpoint saved > out 2>&1 &
-      for i in $(seq 500); do [ $(stat -c %s disk/states 2> /dev/null || echo 0) -gt 100000 ] && break; sleep 0.01; done
+      \(Self.search) --spill disk --checkpoint saved > out 2>&1 &
+      \(Self.untilItWaits)
       dd if=/dev/zero of=disk/states bs=1 seek=65000 count=8 conv=notrunc 2> /dev/null
+      touch go
       wait $!
       echo $?
       """)
