@@ -3,8 +3,10 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <signal.h>
+#include <stdatomic.h>
 #include <stddef.h>
 #include <string.h>
+#include <time.h>
 #include <unistd.h>
 
 static volatile sig_atomic_t count = 0;
@@ -20,8 +22,19 @@ static void passOn(void) {
   if (process > 0) kill(process, count > 1 ? SIGKILL : REQUEST);
 }
 
+// `timeout` sends its signal twice: to the command, and to its group. That must not cost the report and the checkpoint.
+static int isEcho(void) {
+  enum { ECHO_MILLISECONDS = 100 };
+  static atomic_llong first = 0;
+  struct timespec time;
+  clock_gettime(CLOCK_MONOTONIC, &time);
+  long long now = time.tv_sec * 1000LL + time.tv_nsec / 1000000, earlier = 0;
+  return !atomic_compare_exchange_strong(&first, &earlier, now) && now - earlier < ECHO_MILLISECONDS;
+}
+
 static void handle(int signal) {
   (void)signal;
+  if (isEcho()) return;
   int before = errno;
   count = count + 1;
   cc_kill_background(0);

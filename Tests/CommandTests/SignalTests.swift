@@ -114,6 +114,21 @@ import Testing
     #expect(outcome.output == "1\n")
   }
 
+  /// Two signals at once, as `timeout` sends them, are one. The command is stopped so that both arrive in the same moment.
+  @Test func twoAtOnce() async throws {
+    try await Library.compiled.wait(for: .large)
+    let outcome = try await workspace.shell(
+      """
+      "$distcheck" ../large.swift --checkpoint saved --checkpoint-every 100ms --no-self-check &
+      until [ -e saved/checkpoint ]; do kill -0 $! || exit 1; sleep 0.02; done
+      for name in STOP TERM HUP CONT; do kill -$name $!; done
+      wait $!
+      """)
+    #expect(outcome.code == 20)
+    #expect(outcome.errors.isEmpty)
+    #expect(outcome.output.hasSuffix("\n    continue with: distcheck resume saved\n"))
+  }
+
   /// With its last checkpoint.
   @Test func checkpointAtHangup() async throws {
     try await Library.compiled.wait(for: .large)

@@ -37,7 +37,7 @@ import Testing
   @Test func secondSignalEndsSomethingEndless() async throws {
     try await Library.compiled.wait(for: .faults)
     let outcome = try await Library.workspace.run(
-      "faults.swift", "--model", "endless", signals: [(.seconds(1), SIGINT), (.milliseconds(1100), SIGINT)])
+      "faults.swift", "--model", "endless", signals: [(.seconds(1), SIGINT), (.milliseconds(1200), SIGINT)])
     #expect(outcome.code == 20)
   }
 

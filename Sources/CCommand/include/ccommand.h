@@ -2,8 +2,9 @@
 // next to nothing, and because it has to be there before the first line of Swift.
 //
 // SIGINT, SIGTERM and SIGHUP are one and the same: the first asks the process that is waited for to stop and report, the
-// second kills it. A SIGHUP that was ignored when the command began stays so (nohup). SIGPIPE is ignored: who writes hears
-// of it. Standard descriptors that are closed are opened on something that refuses, so that no other file gets their number.
+// second kills it. Signals within a tenth of a second of the first do not count. A SIGHUP that was ignored when the command
+// began stays so (nohup). SIGPIPE is ignored: who writes hears of it. Standard descriptors that are closed are opened on
+// something that refuses, so that no other file gets their number.
 #pragma once
 
 #include <sys/types.h>
