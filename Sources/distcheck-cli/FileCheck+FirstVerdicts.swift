@@ -22,7 +22,7 @@ extension FileCheck {
     _ compiler: SpecificationCompiler, beside unoptimized: Task<URL?, Never>
   ) async throws -> (program: URL, shown: [Report]) {
     guard hasImpatientReader else { return (try await compiler.program(for: file), []) }
-    let isOvertaken = Flag()
+    let (hasText, isOvertaken) = (Flag(), Flag())
     let (texts, sender) = AsyncStream<String>.makeStream()
     let optimized = Task { [file] in
       defer {
@@ -30,49 +30,50 @@ extension FileCheck {
         sender.finish()
       }
       var compiler = compiler
-      compiler.receiveText = { sender.yield($0) }
+      compiler.receiveText = {
+        hasText.set()
+        sender.yield($0)
+      }
       return try await compiler.program(for: file)
     }
     guard let unoptimized = await unoptimized.value else { return (try await optimized.value, []) }
-    let overtaking = Task {
-      _ = await optimized.result
-      // More than once, as a process may be about to start.
-      while true {
-        Interrupts.endBackground()
-        try await Task.sleep(for: .milliseconds(10))
-      }
+    let shown = await BackgroundProcess.killingAll(once: { isOvertaken.isSet }) {
+      await showFirstVerdicts(of: unoptimized, texts, compiler, hasText: hasText, until: isOvertaken)
     }
-    let shown = await showFirstVerdicts(of: unoptimized, texts, compiler, until: isOvertaken)
-    overtaking.cancel()
-    _ = await overtaking.result
     return (try await optimized.value, shown)
   }
 
   private func showFirstVerdicts(
-    of unoptimized: URL, _ texts: AsyncStream<String>, _ compiler: SpecificationCompiler, until isOvertaken: Flag
+    of unoptimized: URL, _ texts: AsyncStream<String>, _ compiler: SpecificationCompiler, hasText: Flag,
+    until isOvertaken: Flag
   ) async -> [Report] {
     guard let models = try? choose(from: await answer(of: unoptimized, to: .list).compactMap(\.model))
     else { return [] }
     var shown: [Report] = []
-    func goOn(with program: URL, limit: Duration? = nil) async {
+    func goOn(_ check: (ModelRunner.Model) async -> Report?) async {
       for model in models.dropFirst(shown.count) {
-        guard !isOvertaken.isSet, let report = await firstReport(on: model, by: program, limit: limit) else { return }
+        guard !isOvertaken.isSet, let report = await check(model) else { return }
         show(report, isChosen: !options.models.isEmpty)
         shown.append(report)
         Terminal.showProgress("optimizing \(file.path) …")
       }
     }
-    // What takes longer than a draft takes to make is left to that.
-    await goOn(with: unoptimized, limit: .milliseconds(700))
+    await goOn { model in
+      // A model that takes longer than a draft takes to make is left to the draft, as soon as there can be one.
+      let end = ContinuousClock.now + .milliseconds(700)
+      return await BackgroundProcess.killingAll(once: { hasText.isSet && .now > end }) {
+        await firstReport(on: model, by: unoptimized)
+      }
+    }
     for await text in texts where shown.count < models.count && !isOvertaken.isSet {
-      try? await compiler.withDraft(of: text, file) { await goOn(with: $0) }
+      try? await compiler.withDraft(of: text, file) { draft in await goOn { await firstReport(on: $0, by: draft) } }
     }
     return shown
   }
 
-  /// Nil where the model takes too long, or where something else than its properties has to be reported.
-  private func firstReport(on model: ModelRunner.Model, by program: URL, limit: Duration?) async -> Report? {
-    let events = await answer(of: program, to: .check(runner.subject(model), request(model)), limit: limit)
+  /// Nil where the program is killed, or where something else than the model's properties has to be reported.
+  private func firstReport(on model: ModelRunner.Model, by program: URL) async -> Report? {
+    let events = await answer(of: program, to: .check(runner.subject(model), request(model)))
     guard case .report(var report)? = events.last, report.verdict != .inconclusive, report.fault == nil else {
       return nil
     }
@@ -81,10 +82,9 @@ extension FileCheck {
   }
 
   /// Empty where anything goes wrong: the optimised build will tell.
-  private func answer(of program: URL, to task: Request.Task, limit: Duration? = nil) async -> [Event] {
+  private func answer(of program: URL, to task: Request.Task) async -> [Event] {
     let process = SpecificationProcess(program: program, subject: "", isInBackground: true)
-    let answer = try? await process.run(file.path, task, deadline: limit.map { .init(limit: $0, grace: .zero) })
-    guard let answer, answer.ending == .done else { return [] }
+    guard let answer = try? await process.run(file.path, task), answer.ending == .done else { return [] }
     return answer.events
   }
 }

@@ -40,15 +40,17 @@ import Testing
         """)
     }
 
-    /// Runs the command on a terminal, with a clang that first goes through the cases of a shell's `case` for its level.
-    private func run(clang cases: String) async throws -> Outcome {
+    /// Runs the command on a terminal. Its compilers first go through the cases of a shell's `case` for their level.
+    private func run(swiftc: String = "", clang: String = "", _ options: String = "") async throws -> Outcome {
       let found = try await workspace.shell("dirname \"$(readlink -f \"$(command -v swiftc)\")\"")
-      for (tool, script) in [("swiftc", ""), ("ld.lld", ""), ("clang", "case $1 in \(cases);; esac")] {
+      for (tool, cases) in [("swiftc", swiftc), ("ld.lld", ""), ("clang", clang)] {
         try workspace.write(
-          "bin/\(tool)", "#!/bin/sh\n\(script)\nexec '\(found.output.dropLast())/\(tool)' \"$@\"\n", isExecutable: true)
+          "bin/\(tool)", "#!/bin/sh\ncase $1 in \(cases)\nesac\nexec '\(found.output.dropLast())/\(tool)' \"$@\"\n",
+          isExecutable: true)
       }
       let outcome = try await workspace.shell(
-        "PATH=$PWD/bin:$PATH DISTCHECK_CACHE=$PWD/cache exec script -qfec '\"$distcheck\" counters.swift' shown")
+        "PATH=$PWD/bin:$PATH DISTCHECK_CACHE=$PWD/cache exec script -qfec '\"$distcheck\" counters.swift \(options)' shown"
+      )
       #expect(!workspace.names(in: "cache").contains { $0.hasPrefix("work-") })
       return outcome
     }
@@ -71,6 +73,16 @@ import Testing
 
     @Test(arguments: ["sleep 1000", "exit 1"]) func draftNeverComes(because script: String) async throws {
       try await check(draft: "touch drafted; \(script)", optimized: "until [ -e drafted ]; do sleep 0.2; done")
+    }
+
+    /// As long as no draft can be made, the unoptimised build may take its time.
+    @Test func swiftIsSlow() async throws {
+      let source = try workspace.contents(of: "counters.swift")
+      try workspace.write(
+        "counters.swift", source.replacing("usleep(300) <= 0", with: "s.counts.contains(0) || sleep(2) <= 2"))
+      let outcome = try await run(swiftc: "-O) until grep -q '256 distinct' shown; do sleep 0.2; done", "--model small")
+      #expect(outcome.code == 0)
+      #expect(outcome.output.matches(of: /([\d,]+) distinct/).map(\.1) == ["256"])
     }
 
     @Test func interruptedBeforeClangHasReadAnything() async throws {

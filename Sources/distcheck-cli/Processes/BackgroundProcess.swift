@@ -16,6 +16,23 @@ enum BackgroundProcess {
     #endif
   }
 
+  /// Does some work, and kills each process that it runs in the background once a condition holds.
+  static func killingAll<Value>(
+    once condition: @escaping @Sendable () -> Bool, during work: () async -> Value
+  ) async -> Value {
+    let killer = Task {
+      // Again and again, as a process may be about to start.
+      while true {
+        if condition() { Interrupts.endBackground() }
+        try await Task.sleep(for: .milliseconds(10))
+      }
+    }
+    let value = await work()
+    killer.cancel()
+    _ = await killer.result
+    return value
+  }
+
   /// - Parameter limit: When it is killed.
   static func run(
     _ program: URL, _ arguments: [String], limit: Duration
