@@ -89,7 +89,11 @@ public struct Checker {
       result.diskFailure = error
       return result
     }
-    guard let (store, arena) = compactStore(packing) else { return CheckResult(noMemoryFor: system) }
+    // What is written to disk is trees, and stays that.
+    let isReviewed = options.storage == .automatic && !options.needsCompactStorage
+    guard let (store, arena) = compactStore(packing, isReviewed: isReviewed) else {
+      return CheckResult(noMemoryFor: system)
+    }
     let disk = Disk(store: store, spill: spill, checkpoints: checkpoints)
     return search(packing, store, arena, disk) { $0.run() }
   }
@@ -112,7 +116,7 @@ public struct Checker {
     }
     let spill = try reader.openSpill()
     spill?.itemShare = options.thresholds.itemShare
-    guard let (store, arena) = compactStore(packing) else { return CheckResult(noMemoryFor: system) }
+    guard let (store, arena) = compactStore(packing, isReviewed: false) else { return CheckResult(noMemoryFor: system) }
     defer { withExtendedLifetime(checkpoints) {} }
     let disk = Disk(store: store, spill: spill, checkpoints: options.checkpoint == nil ? nil : checkpoints)
     return try withFaultFindings { () throws(FileError) in
@@ -176,9 +180,7 @@ public struct Checker {
     return search.result(wantedWitnesses: wantedWitnesses, comparedStates: comparedStates)
   }
 
-  private func compactStore(_ packing: Packing) -> (CompactStore, ItemArena)? {
-    // What is written to disk is trees, and stays that.
-    let isReviewed = options.storage == .automatic && !options.needsCompactStorage
+  private func compactStore(_ packing: Packing, isReviewed: Bool) -> (CompactStore, ItemArena)? {
     let made = try? CompactStore(
       width: packing.width, bits: packing.bits, workers: workers, isReviewed: isReviewed, options.thresholds)
     guard let store = made, let arena = try? ItemArena(itemWords: store.itemWords, options.thresholds)

@@ -1,3 +1,4 @@
+import Foundation
 import TestSupport
 import Testing
 
@@ -57,6 +58,53 @@ extension TableSystem {
     }
   }
 
+  /// With a disk, deep levels are kept as copies. These stay in memory, go to disk now and then, or go there at once.
+  @Test(arguments: 0..<12) func deepGraphsWithDisk(seed: Int) {
+    var generator = SplitMix64(seed: seed)
+    let encoding = RandomEncoding(count: 4000, fieldCount: 2 + seed % 5, using: &generator)
+    let system = TransitionSystem(.deep(stateCount: encoding.words.count, using: &generator), encoding)
+    let witnesses = Set(system.properties.map(\.name))
+    let plain = Checker(system, options: SearchOptions(threads: 1, storage: .full), wantedWitnesses: witnesses).check()
+    let folder = FileManager.default.temporaryDirectory.appending(path: "distcheck-\(UUID())").path
+    defer { try? FileManager.default.removeItem(atPath: folder) }
+    for itemShare in [4, 1 << 16, 1 << 20, 1 << 28] {
+      let threads = Int.random(in: 1...3, using: &generator)
+      var options = SearchOptions(threads: threads, spillFolder: folder)
+      options.thresholds = .tiny([1, 3, 16].randomElement(using: &generator)!)
+      options.thresholds.itemShare = itemShare
+      options.searchThresholds.leastSharedWork = .zero
+      if generator.chance(0.5) { options.thresholds.mostTableSlots = 4 * threads * 512 }
+      var result = Checker(system, bounds: Bounds(memory: 1 << 30), options: options, wantedWitnesses: witnesses)
+        .check()
+      // What is found once more after it went to disk counts twice there.
+      result.actions[0].coverage.newStates = plain.actions[0].coverage.newStates
+      expectSame(result, plain, "seed \(seed), one part in \(itemShare) for items")
+    }
+  }
+
+  /// The table has room for these states, and their items go to disk. A chunk for each level would be 6 GB.
+  @Test func manyLevelsKeepToTheMemory() throws {
+    let folder = FileManager.default.temporaryDirectory.appending(path: "distcheck-\(UUID())").path
+    defer { try? FileManager.default.removeItem(atPath: folder) }
+    let options = SearchOptions(threads: 2, spillFolder: folder)
+    let result = Checker(try chain(to: 100_000).lowered(), bounds: Bounds(memory: 10 << 20), options: options).check()
+    #expect(result.isComplete && result.depth == 100_001)
+    #expect(result.searchMemory <= 10 << 20)
+    #expect(result.spilledBytes > 0)
+  }
+
+  /// A worker may take a chunk in every level, and then find that another one has stored the state.
+  @Test func emptyChunksAreUsedAgain() throws {
+    let arena = try ItemArena(itemWords: 1)
+    defer { arena.deallocate() }
+    var cursor = ItemCursor(arena)
+    for depth in 2...9 {
+      _ = cursor.ensurePlace(arena)
+      cursor = ItemCursor(after: cursor, depth: depth, sharesChunks: false)
+    }
+    #expect(arena.itemLimit == arena.chunkItems)
+  }
+
   /// Against an array of levels.
   @Test func keptLevels() {
     var generator = SplitMix64(seed: 1)
@@ -65,12 +113,17 @@ extension TableSystem {
     var place = items
     func level(_ depth: Int) -> Frontier {
       let runs = generator.chance(0.95) ? 1 : Int.random(in: 0...2, using: &generator)
-      return Frontier(
-        runs: (0..<runs).map { _ in
-          let count = generator.chance(0.02) ? Int.random(in: 255...256, using: &generator) : 1 + depth % 3
-          defer { place += 3 * count }
-          return ItemRun(items: place, count: count, depth: depth)
-        })
+      var level = Frontier()
+      for _ in 0..<runs {
+        let count = generator.chance(0.02) ? Int.random(in: 255...256, using: &generator) : 1 + depth % 3
+        if generator.chance(depth < 2500 ? 0.98 : 0.02) {
+          level.spilled.append(SpilledRun(first: place - items, count: count))
+        } else {
+          level.runs.append(ItemRun(items: place, count: count, depth: depth))
+        }
+        place += 3 * count
+      }
+      return level
     }
     var levels = (0..<5000).map(level)
     var kept = KeptLevels(levels, itemWords: 3)
@@ -78,7 +131,9 @@ extension TableSystem {
       levels[depth] = level(depth)
       kept[depth] = levels[depth]
     }
-    func numbers(_ level: Frontier) -> [Int] { level.runs.flatMap { [$0.items - items, $0.count, $0.depth] } }
+    func numbers(_ level: Frontier) -> [[Int]] {
+      level.runs.map { [$0.items - items, $0.count, $0.depth] } + level.spilled.map { [$0.first, $0.count] }
+    }
     #expect(kept.map(numbers) == levels.map(numbers))
   }
 }

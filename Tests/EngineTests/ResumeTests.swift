@@ -34,16 +34,44 @@ import TestSupport
     }
   }
 
-  /// More levels than labels tell apart, which are written down one by one.
-  @Test func deepLevels() throws {
+  /// More levels than labels tell apart, which are written down one by one. With a disk, they go there now and then.
+  @Test(arguments: [nil, 1 << 30]) func deepLevels(memory: Int?) throws {
+    var thresholds = StorageThresholds()
+    (thresholds.itemShare, thresholds.chunkWords) = (1 << 18, 32)
     var rounds = 0
     for seed in 0..<8 {
       var generator = SplitMix64(seed: seed)
       let encoding = RandomEncoding(count: 1200, fieldCount: 2 + seed % 3, using: &generator)
       let table = TableSystem.deep(stateCount: encoding.words.count, using: &generator)
-      rounds += try expectResumable(TransitionSystem(table, encoding), "seed \(seed)", using: &generator)
+      rounds += try expectResumable(
+        TransitionSystem(table, encoding), "seed \(seed)", thresholds, memory: memory, using: &generator)
     }
     #expect(rounds > 40, "searches are hardly ever gone on with")
+  }
+
+  /// Trees are cut anew in the deep level in which the search was given up.
+  @Test func newCutsInDeepLevels() throws {
+    // A chain of 130 states, then a level of 30, and one of 600.
+    let steps: [[Int?]] = (0..<760).map { state in
+      let targets =
+        switch state {
+        case ..<129: [state + 1]
+        case 129: Array(130..<160)
+        case ..<160: (0..<20).map { 160 + (state - 130) * 20 + $0 }
+        default: [Int]()
+        }
+      return (0..<30).map { $0 < targets.count ? targets[$0] : nil }
+    }
+    let table = TableSystem(
+      stateCount: 760, initial: [0], actions: [steps], broken: [], brokenSteps: [], goals: [[759]],
+      isOutside: steps.map { _ in false }, mayStop: steps.map { _ in true })
+    for seed in 0..<12 {
+      var generator = SplitMix64(seed: seed)
+      let encoding = RandomEncoding(count: 760, fieldCount: 8, using: &generator)
+      var thresholds = StorageThresholds.tiny(3)
+      thresholds.firstReshape = Int.random(in: 400...700, using: &generator)
+      _ = try expectResumable(TransitionSystem(table, encoding), "seed \(seed)", thresholds, using: &generator)
+    }
   }
 
   /// With temporal properties, and under symmetry.
@@ -105,9 +133,41 @@ import TestSupport
     #expect(rounds > 12, "searches are hardly ever gone on with")
   }
 
+  /// A search may be resumed without checkpoints and without a folder. What is on disk is trees all the same.
+  @Test(arguments: 0..<4) func treesStayTrees(seed: Int) throws {
+    let folder = FileManager.default.temporaryDirectory.appending(path: "distcheck-\(UUID())").path
+    defer { try? FileManager.default.removeItem(atPath: folder) }
+    var generator = SplitMix64(seed: seed)
+    let encoding = RandomEncoding(count: 2000, fieldCount: 8, using: &generator)
+    let system = TransitionSystem(.deep(stateCount: 2000, using: &generator), encoding)
+    var first = SearchOptions(threads: 1, spillFolder: "\(folder)/disk")
+    first.checkpoint = CheckpointOptions(folder: "\(folder)/saved")
+    first.thresholds.itemShare = 1 << 40
+    (first.searchThresholds.restsPerCheckpoint, first.searchThresholds.restsBeforeDeath) = (20, 20)
+    try #require(Checker(system, options: first).check().isAbandoned)
+    var second = SearchOptions(threads: 1)
+    second.thresholds = .goingOver(at: 1, 3)
+    let whole = Checker(system, options: second).check()
+    expectSame(try Checker(system, options: second).resume(from: "\(folder)/saved"), whole, "seed \(seed)")
+  }
+
+  /// A checkpoint that lacks initial states could not be resumed, and would keep a new search out of its folder.
+  @Test func stoppedAmongInitialStates() throws {
+    let folder = FileManager.default.temporaryDirectory.appending(path: "distcheck-\(UUID())").path
+    defer { try? FileManager.default.removeItem(atPath: folder) }
+    var sketch = chain(to: 0) { Always("slow") { s in usleep(100) <= 0 } }
+    sketch.initial = Array(0..<20_000)
+    var options = SearchOptions(threads: 1)
+    options.checkpoint = CheckpointOptions(folder: folder)
+    let result = Checker(try sketch.lowered(), bounds: Bounds(timeout: .milliseconds(1)), options: options).check()
+    #expect(result.stopReason == .timeout)
+    #expect(FileManager.default.fileExists(atPath: "\(folder)/checkpoint") == (result.distinctStates == 20_000))
+  }
+
   /// - Returns: How many times the search was begun or gone on with.
   private func expectResumable(
-    _ system: TransitionSystem, _ label: String, memory: Int? = nil, using generator: inout SplitMix64
+    _ system: TransitionSystem, _ label: String, _ thresholds: StorageThresholds = StorageThresholds(),
+    memory: Int? = nil, using generator: inout SplitMix64
   ) throws -> Int {
     let folder = FileManager.default.temporaryDirectory.appending(path: "distcheck-\(UUID())").path
     defer { try? FileManager.default.removeItem(atPath: folder) }
@@ -118,6 +178,7 @@ import TestSupport
     let whole = Checker(system, options: options, wantedWitnesses: witnesses).check()
 
     options.storage = .automatic
+    options.thresholds = thresholds
     options.thresholds.lineAttempts = 1
     options.searchThresholds.leastSharedWork = .zero
     options.checkpoint = CheckpointOptions(folder: "\(folder)/saved")

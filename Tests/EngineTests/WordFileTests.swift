@@ -25,7 +25,8 @@ import TestSupport
   private func write(_ words: [UInt64], _ name: String, pieces: Int) throws -> WordFile {
     let file = try WordFile(creating: path(name), header: Self.header)
     for first in stride(from: 0, to: words.count, by: pieces) {
-      try words[first..<min(first + pieces, words.count)].withContiguousStorageIfAvailable { try file.append($0) }
+      for word in words[first..<min(first + pieces, words.count)] { try file.append(word) }
+      try file.flush()
     }
     return file
   }

@@ -10,6 +10,9 @@ extension BreadthFirstSearch {
     guard prepareForCheckpoint() else {
       throw fileError ?? FileError(options.folder, reason: "a bound was reached in the midst of a state's successors")
     }
+    guard counters.generatedStates >= system.initialStates.count else {
+      throw FileError(options.folder, reason: "some initial states were not stored yet")
+    }
     let spilled = try spill?.noted()
     var writer = try CheckpointWriter(folder: options.folder)
     try writer.put(options.notes.count)
@@ -104,11 +107,10 @@ extension BreadthFirstSearch where Store: SavedStore {
     }
     frontier = try frontier(from: &reader, depth: depth)
     next = try frontier(from: &reader, depth: depth + 1)
-    // Without a disk their chunks are never given back, so they can share them. There may be millions of levels.
-    var cursor = ItemCursor(arena)
     func keep(_ depth: Int) throws(FileError) {
-      cursor = ItemCursor(after: cursor, depth: depth, sharesChunks: spill == nil)
+      var cursor = ItemCursor(after: copies.cursor, depth: depth, sharesChunks: true)
       let level = try frontier(from: &reader, depth: depth, &cursor)
+      copies = (cursor, level.runs.reduce(copies.count) { $0 + $1.count })
       while kept.count < depth { kept.append(Frontier()) }
       if kept.count == depth { kept.append(level) } else { kept[depth] = level }
     }

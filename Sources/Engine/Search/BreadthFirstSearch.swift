@@ -48,6 +48,10 @@ final class BreadthFirstSearch<Store: StateStore> {
   var frontier = Frontier()
   var next = Frontier()
   var kept: KeptLevels
+  /// Whether the items of `frontier` are those in `kept`. Otherwise `kept` has copies of them, or nothing.
+  var isFrontierKept = false
+  /// Where the next of these copies goes, and how many there are in memory.
+  var copies: (cursor: ItemCursor, count: Int)
   /// States on the longest shortest path, the initial state being 1; 0 before there is any state.
   var depth = 0
   var findings: Findings
@@ -56,8 +60,6 @@ final class BreadthFirstSearch<Store: StateStore> {
   /// What was counted before a resumption, and states that were taken for new until they were found on disk.
   var earlier = SearchCounters()
   private(set) var duplicates = 0
-  /// Whether the segment was read from disk, where it still is.
-  private var isLoaded = false
   /// Bytes of the arena that are not for the next level.
   private var otherItemBytes = 0
   /// Whether every state was explored. Temporal properties are checked after that, and that can be stopped by itself.
@@ -104,6 +106,7 @@ final class BreadthFirstSearch<Store: StateStore> {
     }
     lives = expanders.map(\.live)
     kept = KeptLevels([Frontier()], itemWords: arena.itemWords)
+    copies = (ItemCursor(arena), 0)
     findings = Findings(propertyCount: system.properties.count)
   }
 
@@ -131,6 +134,8 @@ final class BreadthFirstSearch<Store: StateStore> {
     lives = expanders.map(\.live)
     liveness = other.liveness
     self.kept = kept
+    isFrontierKept = true
+    copies = (ItemCursor(arena), 0)
     self.frontier = frontier
     self.next = next
     depth = other.depth
@@ -224,7 +229,7 @@ final class BreadthFirstSearch<Store: StateStore> {
 
   /// What a stopped search has come to.
   private func endEarly() {
-    if stopReason != .disk { _ = settleNextLevel() }
+    if stopReason != .disk && fileError == nil { _ = settleNextLevel() }
     gatherFindings()
     if findings.endSearch(system) { return }
     writeCheckpoint()
@@ -280,7 +285,7 @@ final class BreadthFirstSearch<Store: StateStore> {
       workPerState = (workTime - before) / max(1, blocks.states)
       if isOutdone { (frontier.runs, frontier.segment) = (frontier.segment + frontier.runs, []) }
       if isStopped || isOutdone { return }
-      if !keeps(depth) || isLoaded { arena.recycle(segment) }
+      if !isFrontierKept { arena.recycle(segment) }
       frontier.segment = []
     }
   }
@@ -289,7 +294,6 @@ final class BreadthFirstSearch<Store: StateStore> {
   private func loadSegment() -> [ItemRun]? {
     let found = next.runs + lives.flatMap { $0.pointee.cursor.runs }
     defer { otherItemBytes = arena.byteCount - found.reduce(0) { $0 + $1.count * arena.itemWords * 8 } }
-    isLoaded = false
     // Workers that were taken over may have the last blocks of the level.
     if !frontier.runs.isEmpty || lives.contains(where: { $0.pointee.isBusy }) {
       frontier.segment = frontier.runs
@@ -305,7 +309,6 @@ final class BreadthFirstSearch<Store: StateStore> {
     }
     do throws(FileError) {
       frontier.segment = try arena.fill(part, from: spill.items, depth: depth)
-      isLoaded = true
     } catch {
       giveUp(error)
       return nil
@@ -341,13 +344,7 @@ final class BreadthFirstSearch<Store: StateStore> {
     frontier = next
     next = Frontier()
     if !frontier.isEmpty { depth += 1 }
-    if keeps(depth) {
-      // Items of deep levels are kept, on disk where not all is in memory.
-      if spill?.hasStates ?? false { moveToDisk(&frontier) }
-      kept.append(frontier)
-    } else {
-      kept.append(Frontier())
-    }
+    keepFrontier()
     gatherFindings()
     if wantsReshape { reshape() }
     reviewReduction()
@@ -369,7 +366,7 @@ final class BreadthFirstSearch<Store: StateStore> {
   /// Not where anything is on disk: what is there would have to get its new form, too.
   private func reshape() {
     guard let adaptable, spill?.isEmpty ?? true else { return }
-    let items = kept.flatMap(\.runs) + (keeps(depth) ? [] : frontier.segment + frontier.runs) + next.runs
+    let items = kept.flatMap(\.runs) + (isFrontierKept ? [] : frontier.segment + frontier.runs) + next.runs
     during(.choosingTrees) { adaptable.reshape(items: items, $0) }
     refreshProbes()
   }
@@ -389,11 +386,6 @@ final class BreadthFirstSearch<Store: StateStore> {
           pause()
           return isStopped && mayGiveUp
         }))
-  }
-
-  /// Whether the items of a level are needed after it is explored.
-  func keeps(_ depth: Int) -> Bool {
-    store.keepsItems || depth > DepthLabel.exact && !Store.isLossy
   }
 
   /// What the workers have written of the next level; they go on behind it.
@@ -450,7 +442,8 @@ final class BreadthFirstSearch<Store: StateStore> {
   /// - Returns: Whether the workers have rested for that, and are to go on.
   func attend() -> Bool {
     guard control.pointee.isResting || lives.contains(where: { $0.pointee.wantsRoom }) else { return false }
-    control.pointee.rest = 0
+    // At the end, because what is done here may ask for another rest. The workers might then never take a block again.
+    defer { control.pointee.rest = 0 }
     if lives.contains(where: { $0.pointee.wantsRoom }) {
       guard makeRoom() else {
         // In the midst of the initial states there is no level to go on with.
@@ -489,7 +482,6 @@ final class BreadthFirstSearch<Store: StateStore> {
       return true
     }
     guard let disk, let spill, settleNextLevel() else { return false }
-    for level in kept.indices where level < depth { moveToDisk(&kept[level]) }
     do throws(FileError) {
       try during(.spilling, mayGiveUp: false) { work throws(FileError) in try disk.store.moveStates(to: spill, work) }
     } catch {
@@ -502,7 +494,7 @@ final class BreadthFirstSearch<Store: StateStore> {
 
   /// Memory for the store and for items: where there is a disk to go to, a quarter is for the items.
   private var storeMemory: Int { spill == nil ? bounds.memory - arena.byteCount : bounds.memory - itemMemory }
-  private var itemMemory: Int { spill.map { bounds.memory / $0.itemShare } ?? Int.max / 16 }
+  var itemMemory: Int { spill.map { bounds.memory / $0.itemShare } ?? Int.max / 16 }
 
   /// Bytes of the items found for the next level that are in memory.
   private var nextItemBytes: Int { spill == nil ? 0 : arena.byteCount - otherItemBytes }
@@ -532,23 +524,16 @@ final class BreadthFirstSearch<Store: StateStore> {
   }
 
   private func moveNextToDisk() {
-    if settleNextLevel() { moveToDisk(&next) }
-  }
-
-  private func moveToDisk(_ frontier: inout Frontier) {
-    guard let spill else { return }
+    guard let spill, settleNextLevel() else { return }
     do throws(FileError) {
-      let first = spill.items.count
-      for run in frontier.runs { try spill.items.append(UnsafeBufferPointer(start: run.items, count: run.count)) }
-      if spill.items.count > first {
-        frontier.spilled.append(SpilledRun(first: first, count: spill.items.count - first))
-      }
-      arena.recycle(frontier.runs)
-      frontier.runs = []
+      let moved = try spill.write(next)
+      try spill.items.flush()
+      arena.recycle(next.runs)
+      next = moved
     } catch { giveUp(error) }
   }
 
-  private func giveUp(_ error: FileError) {
+  func giveUp(_ error: FileError) {
     fileError = fileError ?? error
     control.pointee.request(.disk)
   }

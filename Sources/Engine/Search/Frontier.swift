@@ -8,6 +8,8 @@ struct Frontier {
   var isEmpty: Bool { segment.isEmpty && runs.isEmpty && spilled.isEmpty }
   /// All its states, if they lie side by side and none is being explored.
   var onlyRun: ItemRun? { runs.count == 1 && segment.isEmpty && spilled.isEmpty ? runs[0] : nil }
+  /// The same on disk.
+  var onlySpilledRun: SpilledRun? { spilled.count == 1 && segment.isEmpty && runs.isEmpty ? spilled[0] : nil }
 }
 
 /// A part of a level cut into blocks: numbers for the workers to take.

@@ -1,14 +1,26 @@
 /// The items of all levels so far, by depth.
 ///
-/// A deep and narrow graph has millions of levels. Most of them are one short run, right behind that of the level before. Such
-/// a level takes little more than a byte here. To read a level takes O(log n) time.
+/// A deep and narrow graph has millions of levels. Most of them are one short run, right behind that of the level before, in
+/// memory or on disk. Such a level takes little more than a byte here. To read a level takes O(log n) time.
 struct KeptLevels: RandomAccessCollection, MutableCollection {
+  private enum Place: Equatable {
+    case memory(UnsafeMutablePointer<UInt64>)
+    case disk(Int)
+
+    func advanced(by words: Int) -> Place {
+      switch self {
+      case .memory(let items): .memory(items + words)
+      case .disk(let first): .disk(first + words)
+      }
+    }
+  }
+
   private let itemWords: Int
   /// The length of each level that was appended as one short run; 0 for the others.
   private var lengths: [UInt8] = []
   /// Where some of these runs begin. The others follow the run before.
-  private var anchors: [(depth: Int, items: UnsafeMutablePointer<UInt64>)] = []
-  private var end: UnsafeMutablePointer<UInt64>?
+  private var anchors: [(depth: Int, place: Place)] = []
+  private var end: Place?
   /// The other levels, and those that were replaced.
   private var others: [Int: Frontier] = [:]
   private static var levelsPerAnchor: Int { 64 }
@@ -22,27 +34,34 @@ struct KeptLevels: RandomAccessCollection, MutableCollection {
   var endIndex: Int { lengths.count }
 
   subscript(depth: Int) -> Frontier {
-    get { others[depth] ?? Frontier(runs: lengths[depth] == 0 ? [] : [run(at: depth)]) }
+    get { others[depth] ?? (lengths[depth] == 0 ? Frontier() : shortLevel(at: depth)) }
     set { others[depth] = newValue.isEmpty && lengths[depth] == 0 ? nil : newValue }
   }
 
-  private func run(at depth: Int) -> ItemRun {
+  private func shortLevel(at depth: Int) -> Frontier {
     let anchor = anchors[anchors.lastIndex(ofPrefix: { $0.depth <= depth })]
     let before = lengths[anchor.depth..<depth].reduce(0) { $0 &+ Int($1) }
-    return ItemRun(items: anchor.items + before * itemWords, count: Int(lengths[depth]), depth: depth)
+    return switch anchor.place.advanced(by: before * itemWords) {
+    case .memory(let items): Frontier(runs: [ItemRun(items: items, count: Int(lengths[depth]), depth: depth)])
+    case .disk(let first): Frontier(spilled: [SpilledRun(first: first, count: Int(lengths[depth]))])
+    }
   }
 
   mutating func append(_ level: Frontier) {
-    if let run = level.onlyRun, 1...Int(UInt8.max) ~= run.count { return append(run) }
+    let short = 1...Int(UInt8.max)
+    if let run = level.onlyRun, short ~= run.count { return append(run) }
+    if let run = level.onlySpilledRun, short ~= run.count { return append(run.count, at: .disk(run.first)) }
     lengths.append(0)
     self[count - 1] = level
   }
 
   /// Appends a level of 1 to 255 items.
-  mutating func append(_ run: ItemRun) {
-    if run.items != end || count - anchors.last!.depth >= Self.levelsPerAnchor { anchors.append((count, run.items)) }
-    lengths.append(UInt8(run.count))
-    end = run.items + run.count * itemWords
+  mutating func append(_ run: ItemRun) { append(run.count, at: .memory(run.items)) }
+
+  private mutating func append(_ length: Int, at place: Place) {
+    if place != end || count - anchors.last!.depth >= Self.levelsPerAnchor { anchors.append((count, place)) }
+    lengths.append(UInt8(length))
+    end = place.advanced(by: length * itemWords)
   }
 }
 

@@ -73,6 +73,9 @@ final class ItemArena {
     return runs
   }
 
+  /// Whether a run is the first in its chunk.
+  func beginsChunk(_ run: ItemRun) -> Bool { (run.items - base).isMultiple(of: chunkItems * itemWords) }
+
   /// Takes chunks back whose items are not wanted any more.
   func recycle(_ runs: [ItemRun]) {
     var numbers = runs.map { ($0.items - base) / (chunkItems * itemWords) }
@@ -103,11 +106,13 @@ struct ItemCursor {
   private var count = 0
   private let depth: Int
   private let itemWords: Int
+  private let chunkItems: Int
 
   init(_ arena: ItemArena, depth: Int = 1) {
     place = arena.base
     first = arena.base
     itemWords = arena.itemWords
+    chunkItems = arena.chunkItems
     self.depth = depth
   }
 
@@ -116,7 +121,9 @@ struct ItemCursor {
     place = cursor.place
     first = cursor.place
     itemWords = cursor.itemWords
-    room = sharesChunks ? cursor.room : 0
+    chunkItems = cursor.chunkItems
+    // A chunk stays empty where another worker was faster with its first state. It is in no run, so nobody would give it back.
+    room = sharesChunks || cursor.room == chunkItems ? cursor.room : 0
     self.depth = depth
   }
 
@@ -131,7 +138,7 @@ struct ItemCursor {
     place = chunk
     first = chunk
     count = 0
-    room = arena.chunkItems
+    room = chunkItems
     return true
   }
 

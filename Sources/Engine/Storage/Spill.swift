@@ -82,6 +82,16 @@ final class Spill {
     try items.cut()
   }
 
+  /// Appends the items of a level that are in memory. They can be read once `items` is flushed.
+  ///
+  /// - Returns: The level as it is on disk.
+  func write(_ level: Frontier) throws(FileError) -> Frontier {
+    let first = items.end
+    for run in level.runs { for k in 0..<run.count { try items.append(run.items[k]) } }
+    let written = SpilledRun(first: first, count: items.end - first)
+    return Frontier(spilled: written.count == 0 ? level.spilled : level.spilled + [written])
+  }
+
   /// Takes the files out of the folder; what is open can still be read.
   func remove() {
     states.unlinkName()

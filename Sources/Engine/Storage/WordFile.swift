@@ -149,15 +149,12 @@ final class WordFile {
 
   // MARK: Writing
 
+  /// The place of the next word that is appended. Unlike `count`, this includes words that are not flushed yet.
+  var end: Int { count + buffer.count }
+
   func append(_ word: UInt64) throws(FileError) {
     buffer.append(word)
     if buffer.count == Self.bufferWords { try flush() }
-  }
-
-  func append(_ words: UnsafeBufferPointer<UInt64>) throws(FileError) {
-    try flush()
-    try write(UnsafeRawBufferPointer(words), at: headerBytes + count * 8)
-    add(words)
   }
 
   func flush() throws(FileError) {

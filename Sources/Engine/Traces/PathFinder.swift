@@ -25,6 +25,7 @@ struct PathFinder {
     }
     for depth in (1..<(depths.max() ?? 1)).reversed() {
       let sought = positions.indices.filter { depths[$0] > depth && !chains[$0].isEmpty }
+      if sought.isEmpty { continue }  // after a stop; the level may have to be read from disk
       let found = predecessors(of: sought.map { chains[$0].last! }, depth: depth)
       for (index, predecessor) in zip(sought, found) {
         // None where the specification is not deterministic: it led there once, and does not any more.
