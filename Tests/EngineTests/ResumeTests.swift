@@ -49,6 +49,18 @@ import TestSupport
     #expect(rounds > 40, "searches are hardly ever gone on with")
   }
 
+  /// Deep levels, new cuts, and items and states on disk, all in one search.
+  @Test(arguments: 0..<4) func allBordersAtOnce(seed: Int) throws {
+    var generator = SplitMix64(seed: seed)
+    let encoding = RandomEncoding(count: 6000, fieldCount: 2 + seed % 6, using: &generator)
+    let table = TableSystem.deep(stateCount: encoding.words.count, using: &generator)
+    var thresholds = StorageThresholds.tiny([1, 3, 16].randomElement(using: &generator)!)
+    thresholds.itemShare = [4, 1 << 14, 1 << 18, 1 << 28].randomElement(using: &generator)!
+    thresholds.mostTableSlots = 4 * 3 * 512
+    _ = try expectResumable(
+      TransitionSystem(table, encoding), "seed \(seed)", thresholds, memory: 1 << 30, using: &generator)
+  }
+
   /// Trees are cut anew in the deep level in which the search was given up.
   @Test func newCutsInDeepLevels() throws {
     // A chain of 130 states, then a level of 30, and one of 600.
@@ -143,7 +155,7 @@ import TestSupport
     var first = SearchOptions(threads: 1, spillFolder: "\(folder)/disk")
     first.checkpoint = CheckpointOptions(folder: "\(folder)/saved")
     first.thresholds.itemShare = 1 << 40
-    (first.searchThresholds.restsPerCheckpoint, first.searchThresholds.restsBeforeDeath) = (20, 20)
+    (first.searchThresholds.restsPerCheckpoint, first.searchThresholds.restsBeforeDeath) = (200, 200)
     try #require(Checker(system, options: first).check().isAbandoned)
     var second = SearchOptions(threads: 1)
     second.thresholds = .goingOver(at: 1, 3)
