@@ -143,7 +143,7 @@ import Testing
   }
 
   /// Memory that was used up can be had once more.
-  @Test(arguments: ["--model narrow -D limit=40", "--model wide -D limit=40"])
+  @Test(arguments: ["--model narrow -D limit=45", "--model wide -D limit=40"])
   func resumedWithMoreMemory(search: String) async throws {
     let outcome = try await run("../long.swift \(search) --memory 16M --checkpoint saved --checkpoint-every 200ms")
     #expect(outcome.code == 20)
