@@ -29,6 +29,10 @@ extension TableSystem {
 
 /// Deep levels that one worker passes by itself, against the naive search.
 @Suite(.needsOptimization) struct NarrowLevelTests {
+  private let workspace: Workspace
+
+  init() throws { workspace = try Workspace() }
+
   @Test(arguments: 0..<24) func deepGraphs(seed: Int) {
     var generator = SplitMix64(seed: seed)
     let encoding = RandomEncoding(count: 2500, fieldCount: 2 + seed % 5, using: &generator)
@@ -65,8 +69,7 @@ extension TableSystem {
     let system = TransitionSystem(.deep(stateCount: encoding.words.count, using: &generator), encoding)
     let witnesses = Set(system.properties.map(\.name))
     let plain = Checker(system, options: SearchOptions(threads: 1, storage: .full), wantedWitnesses: witnesses).check()
-    let folder = FileManager.default.temporaryDirectory.appending(path: "distcheck-\(UUID())").path
-    defer { try? FileManager.default.removeItem(atPath: folder) }
+    let folder = workspace.folder.path
     for itemShare in [4, 1 << 16, 1 << 20, 1 << 28] {
       let threads = Int.random(in: 1...3, using: &generator)
       var options = SearchOptions(threads: threads, spillFolder: folder)
@@ -84,8 +87,7 @@ extension TableSystem {
 
   /// The table has room for these states, and their items go to disk. A chunk for each level would be 6 GB.
   @Test func manyLevelsKeepToTheMemory() throws {
-    let folder = FileManager.default.temporaryDirectory.appending(path: "distcheck-\(UUID())").path
-    defer { try? FileManager.default.removeItem(atPath: folder) }
+    let folder = workspace.folder.path
     let options = SearchOptions(threads: 2, spillFolder: folder)
     let result = Checker(try chain(to: 100_000).lowered(), bounds: Bounds(memory: 10 << 20), options: options).check()
     #expect(result.isComplete && result.depth == 100_001)

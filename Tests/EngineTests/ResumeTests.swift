@@ -9,6 +9,10 @@ import TestSupport
 /// Searches that are given up in their midst, as if the process had been killed, and gone on with from the last checkpoint
 /// until they are done. What they have found by then is what a search finds that runs through.
 @Suite(.needsOptimization) struct ResumeTests {
+  private let workspace: Workspace
+
+  init() throws { workspace = try Workspace() }
+
   @Test(arguments: 0..<6) func tables(batch: Int) throws {
     var rounds = 0
     for seed in (batch * 25)..<(batch * 25 + 25) {
@@ -147,8 +151,7 @@ import TestSupport
 
   /// A search may be resumed without checkpoints and without a folder. What is on disk is trees all the same.
   @Test(arguments: 0..<4) func treesStayTrees(seed: Int) throws {
-    let folder = FileManager.default.temporaryDirectory.appending(path: "distcheck-\(UUID())").path
-    defer { try? FileManager.default.removeItem(atPath: folder) }
+    let folder = workspace.folder.path
     var generator = SplitMix64(seed: seed)
     let encoding = RandomEncoding(count: 2000, fieldCount: 8, using: &generator)
     let system = TransitionSystem(.deep(stateCount: 2000, using: &generator), encoding)
@@ -165,8 +168,7 @@ import TestSupport
 
   /// A checkpoint that lacks initial states could not be resumed, and would keep a new search out of its folder.
   @Test func stoppedAmongInitialStates() throws {
-    let folder = FileManager.default.temporaryDirectory.appending(path: "distcheck-\(UUID())").path
-    defer { try? FileManager.default.removeItem(atPath: folder) }
+    let folder = workspace.folder.path
     var sketch = chain(to: 0) { Always("slow") { s in usleep(100) <= 0 } }
     sketch.initial = Array(0..<20_000)
     var options = SearchOptions(threads: 1)
@@ -181,8 +183,7 @@ import TestSupport
     _ system: TransitionSystem, _ label: String, _ thresholds: StorageThresholds = StorageThresholds(),
     memory: Int? = nil, using generator: inout SplitMix64
   ) throws -> Int {
-    let folder = FileManager.default.temporaryDirectory.appending(path: "distcheck-\(UUID())").path
-    defer { try? FileManager.default.removeItem(atPath: folder) }
+    let folder = workspace.folder.appending(path: "\(UUID())").path
     let witnesses = Set(system.properties.map(\.name))
     var options = SearchOptions(threads: 1, storage: .full)
     options.searchThresholds.firstLook = 16
