@@ -1,0 +1,46 @@
+import Foundation
+import TestSupport
+import Testing
+
+/// Stored data opens: checkpoints that each release wrote in the midst of a search.
+@Suite(.serialized) struct CheckpointTests {
+  @Test(arguments: Release.all, ["in-memory", "spilled"])
+  func resumesToTheCountsOfAWholeSearch(release: Release, kind: String) async throws {
+    let workspace = try Workspace()
+    try await unpack(kind, of: release, in: workspace)
+    let outcome = try await release.shell(#"distcheck resume "$scratch/saved" --json"#, workspace)
+    try #require(outcome.code == 0, "\(outcome.errors)")
+    let values = try PrintedJSON(outcome.output).values
+    // Two-phase commit with five resource managers, as TLC and Stateright count it.
+    #expect(values[".distinctStates"] == ["8832"])
+    #expect(values[".generatedStates"] == ["58146"])
+    #expect(values[".depth"] == ["17"])
+    #expect(values[".complete"] == ["true"])
+    #expect(values[".properties[].name"] == ["consistent", "aborts at once", "can commit", "deadlock"])
+    #expect(values[".properties[].verdict"] == ["holds", "holds", "holds", "holds"])
+    // Format 1 could lose findings, so its states are not trusted.
+    #expect(outcome.errorLines(containing: "searching again") == (release.checkpointFormat == 1 ? 1 : 0))
+  }
+
+  /// Puts a checkpoint into the folder `saved` of a workspace, and its spilled states into `disk`.
+  private func unpack(_ kind: String, of release: Release, in workspace: Workspace) async throws {
+    let unpacked = try await release.shell(
+      """
+      set -e; umask 077; cd "../Checkpoints/$1"; mkdir "$scratch/saved" "$scratch/disk"
+      gzip -dc checkpoint.gz > "$scratch/saved/checkpoint"
+      if [ "$1" = spilled ]; then for file in states items; do gzip -dc $file.gz > "$scratch/disk/$file"; done; fi
+      """, workspace, arguments: [kind])
+    try #require(unpacked.code == 0, "\(unpacked.errors)")
+
+    let file = workspace.folder.appending(path: "saved/checkpoint")
+    let written = try Data(contentsOf: file)
+    let checkpoint = StoredCheckpoint(written)
+    try #require(checkpoint.format == release.checkpointFormat)
+    try #require(checkpoint.data(replacing: [:]) == written)
+    let moved = checkpoint.data(replacing: [
+      "/var/tmp/distcheck-released/qualified.swift": release.files.appending(path: "qualified.swift").path,
+      "/var/tmp/distcheck-released/disk": workspace.folder.appending(path: "disk").path,
+    ])
+    try moved.write(to: file)
+  }
+}

@@ -1,0 +1,38 @@
+import Foundation
+import TestSupport
+import Testing
+
+/// Nothing that a release has offered goes away. `Released/lists.py`, which has recorded the lists, compares them.
+@Suite struct InterfaceTests {
+  private func compare(_ kind: String, of release: Release, build: URL = Release.build) async throws -> Outcome {
+    try await release.shell(
+      #"python3 -B ../../lists.py compare .. "$@""#, Workspace(), arguments: [Release.root.path, build.path, kind])
+  }
+
+  @Test(arguments: Release.all, ["symbols", "options", "exit-codes"])
+  func nothingIsMissing(release: Release, kind: String) async throws {
+    let outcome = try await compare(kind, of: release)
+    #expect(outcome.code == 0, "missing:\n\(outcome.output)\(outcome.errors)")
+  }
+
+  /// The first release had neither the explorer nor `distcheck serve`.
+  @Test func noRouteIsMissing() async throws {
+    let outcome = try await compare("routes", of: .second)
+    #expect(outcome.code == 0, "missing:\n\(outcome.output)\(outcome.errors)")
+  }
+
+  @Test func aModuleThatCannotBeReadIsAFailure() async throws {
+    let build = try Workspace()
+    try build.write("Modules/DistCheck.swiftmodule", "no module")
+    let outcome = try await compare("symbols", of: .first, build: build.folder)
+    withExtendedLifetime(build) {}
+    #expect(outcome.code != 0)
+    #expect(outcome.errors.contains("swift-symbolgraph-extract"))
+  }
+
+  /// The comparison notices what breaks a program, and only that.
+  @Test func rulesOfTheComparison() async throws {
+    let outcome = try await Release.first.shell("python3 -B ../../test_symbols.py", Workspace())
+    #expect(outcome.code == 0, "\(outcome.errors)")
+  }
+}

@@ -1,0 +1,43 @@
+import Foundation
+import TestSupport
+import Testing
+
+/// A command line, with what a released executable made of it.
+struct ReleasedCommand: Decodable, Sendable {
+  var name: String
+  var line: String
+  var exitCode: Int32
+  /// Some of the printed JSON, as ``PrintedJSON/values`` has it.
+  var values: [String: [String]]?
+  /// Whether the specification compiles only with the operators that `Bounded` had in the first release.
+  var usesEarlierOperators: Bool?
+  var needsSolver: Bool?
+
+  /// - Parameter file: A file of the release's folder that has an array of commands.
+  static func all(in file: String, of release: Release) throws -> [ReleasedCommand] {
+    try JSONDecoder().decode([ReleasedCommand].self, from: Data(contentsOf: release.folder.appending(path: file)))
+  }
+
+  /// Expects today's executable to exit with the same code, and to print the same values and at least the same keys.
+  func check(_ release: Release) async throws {
+    let outcome = try await release.shell(line, Workspace())
+    guard outcome.code == exitCode else {
+      Issue.record("\(line): exits with \(outcome.code), not \(exitCode)\n\(outcome.errors)")
+      return
+    }
+    let notices = outcome.errorLines(containing: "compiled with the earlier operators")
+    #expect(notices == (usesEarlierOperators == true ? 1 : 0), "\(line)\n\(outcome.errors)")
+    if line.split(separator: " ").contains("--json") { try check(PrintedJSON(outcome.output), release) }
+  }
+
+  private func check(_ printed: PrintedJSON, _ release: Release) throws {
+    for (path, expected) in values ?? [:] { #expect(printed.values[path] == expected, "\(line): \(path)") }
+    let objects = try release.lines(of: "keys.txt").map { $0.split(separator: "\t").map(String.init) }
+      .filter { $0[0] == name }
+    #expect(!objects.isEmpty, "keys.txt lacks the command \(name)")
+    for fields in objects {
+      let missing = Set(fields.dropFirst(2)).subtracting(printed.keys[fields[1]] ?? [])
+      #expect(missing.isEmpty, "\(line): keys of \(fields[1])")
+    }
+  }
+}
