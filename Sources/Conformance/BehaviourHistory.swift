@@ -1,3 +1,5 @@
+import DistCheckCore
+
 /// How the states of a set were reached: a tree of steps, of which only the branches that lead to live states are kept.
 ///
 /// A log can be endless, so there is a limit to the nodes. When it is reached, dead branches are dropped; if that is not

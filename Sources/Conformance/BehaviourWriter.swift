@@ -1,4 +1,7 @@
 internal import CDistCheckEngine
+import DistCheckCore
+import DistCheckRuntime
+import DistCheckStateSpace
 
 /// Writes behaviours of a specification down, step by step: random ones, and a set of them that takes every transition of a
 /// small model.

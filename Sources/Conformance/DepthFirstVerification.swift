@@ -1,4 +1,5 @@
 internal import CDistCheckEngine
+import DistCheckCore
 
 /// Follows a log depth-first: one behaviour at a time, with a memory of all pairs of a place in the log and a state that were
 /// tried, so that none is tried twice.

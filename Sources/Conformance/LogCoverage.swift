@@ -1,4 +1,5 @@
 internal import CDistCheckEngine
+import DistCheckCore
 
 /// What logs have exercised of a specification: which actions were taken, which guards were seen true and which false, what
 /// `sometimes` properties ask for, and what other properties hinge on.

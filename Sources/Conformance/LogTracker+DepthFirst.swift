@@ -1,3 +1,5 @@
+import DistCheckCore
+
 // What a search that follows one behaviour at a time needs of a tracker.
 extension LogTracker {
   /// Adds the states after a line, from one state, to a set: those that break nothing, and at most so many.

@@ -1,3 +1,5 @@
+import DistCheckCore
+
 extension LogTracker {
   private static let mostDrawnLines = 30
   private static let mostDrawnNodes = 200

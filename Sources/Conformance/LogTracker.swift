@@ -1,4 +1,5 @@
 internal import CDistCheckEngine
+import DistCheckCore
 
 /// Follows a log through a specification: after each line it has the set of all states that the specification can be in.
 ///
@@ -444,20 +445,4 @@ public final class LogTracker {
 
   /// A set of the same kind, empty.
   func emptySet() -> StateSet { StateSet(words: system.layout.words, keyWords: merging?.width ?? 0) }
-}
-
-extension TransitionSystem {
-  /// `RMPrepare(2)`
-  func title(of choice: Path.Choice, in state: UnsafePointer<UInt64>) -> String {
-    Self.title(actions[choice.action].name, actions[choice.action].arguments(state, choice.ordinal))
-  }
-
-  static func title(_ action: String, _ arguments: [Value]) -> String {
-    switch arguments.count {
-    case 0: action
-    // A message that is a struct has one pair of parentheses.
-    case 1: "\(Value.variant(action, arguments[0]))"
-    default: "\(action)(\(arguments.map(\.description).joined(separator: ", ")))"
-    }
-  }
 }

@@ -1,3 +1,5 @@
+import DistCheckCore
+
 /// What one line of a log says of a behaviour, with its types erased: which steps it may stand for, and what it shows of the
 /// states before and after them. Whatever it does not say is unknown.
 public struct Observation {

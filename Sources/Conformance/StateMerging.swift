@@ -1,3 +1,6 @@
+import DistCheckCore
+import DistCheckSymmetry
+
 /// What states are compared by where some identities are alike to a log: states that differ only in an exchange of these have
 /// one key.
 ///

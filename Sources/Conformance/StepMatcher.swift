@@ -1,4 +1,5 @@
 internal import CDistCheckEngine
+import DistCheckCore
 
 /// Finds the states that a specification can be in after a line of a log: takes each step that the line may stand for, and
 /// keeps what agrees with all that it shows.

@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 import DistCheckReporting
 
 extension ModelRun {

@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 import DistCheckReporting
 
 /// An execution as processes and the messages between them.

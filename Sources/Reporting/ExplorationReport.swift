@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 
 /// Where an execution has come to that somebody makes by hand, and what can happen next: for text, for JSON, and between the
 /// compiled specification and the command line.

@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 
 /// What becomes of one model where something is not so that is often taken for granted.
 public struct FallaciesReport {

@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 
 /// What can become of the states of one model: for text, for JSON, and between the compiled specification and the command line.
 public struct OutcomesReport {

@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 
 /// Which invariants of a model are true for any number of steps: for text, for JSON, and between the compiled specification
 /// and the command line.

@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 
 extension Report {
   public var json: JSON {

@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 
 extension Report {
   /// A step, or an initial state, as an abstract specification sees it, which does not allow it.

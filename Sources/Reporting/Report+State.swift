@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 
 extension Report.Line {
   /// A whole state, a line for each part.

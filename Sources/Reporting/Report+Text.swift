@@ -1,4 +1,5 @@
-import DistCheckEngine
+import DistCheckCore
+import DistCheckRuntime
 
 extension Report {
   /// One line: what was found, whether that was expected, and whether the search was one that can miss something.
@@ -336,15 +337,7 @@ extension Report.Change {
 // MARK: Numbers
 
 /// 1,745,408.
-public func grouped(_ number: Int) -> String {
-  let digits = Array(String(number.magnitude))
-  var text = ""
-  for (index, digit) in digits.enumerated() {
-    if index > 0 && (digits.count - index) % 3 == 0 { text += "," }
-    text.append(digit)
-  }
-  return number < 0 ? "-\(text)" : text
-}
+public func grouped(_ number: Int) -> String { groupedDigits(number) }
 
 /// Two significant digits: 0.00031, 2.4, 1,300.
 public func significant(_ number: Double) -> String {

@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 
 /// What there is to say about one run of one model: the same for text, for JSON, and between the compiled specification
 /// and the command line.
@@ -157,7 +157,7 @@ extension Report.Fault {
 extension Report {
   /// The report of a search.
   public init(
-    _ result: CheckResult, specification: String, model: String, allocations: [DistCheckEngine.Allocation] = [],
+    _ result: CheckResult, specification: String, model: String, allocations: [DistCheckCore.Allocation] = [],
     expectation: Expectation
   ) {
     self.specification = specification
@@ -243,7 +243,7 @@ extension Report {
 }
 
 extension Report.Trace {
-  public init(_ trace: DistCheckEngine.Trace) {
+  public init(_ trace: DistCheckCore.Trace) {
     token = trace.token.description
     loop = trace.loop
     reasons = trace.reasons
@@ -259,7 +259,7 @@ extension Report.Trace {
 }
 
 extension Report.Change {
-  init(_ change: DistCheckEngine.Change) {
+  init(_ change: DistCheckCore.Change) {
     path = change.path
     switch change.kind {
     case .replaced(let old, let new): (before, after, added, removed) = (old, new, [], [])

@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 
 extension SimulationReport {
   public var json: JSON {

@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 
 /// What there is to say about random walks through one model: the same for text, for JSON, and between the compiled
 /// specification and the command line.

@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 
 extension StateDiagram {
   /// The diagram in the language of Graphviz.

@@ -1,18 +1,18 @@
 /// Multiplies to 128 bits and folds: two to three cycles a word, and every input bit reaches every output bit.
 /// (The mixing step of wyhash, Wang Yi 2019.)
-@inline(__always)
-func mix(_ hash: UInt64, _ word: UInt64) -> UInt64 {
+@inlinable @inline(__always)
+package func mix(_ hash: UInt64, _ word: UInt64) -> UInt64 {
   let product = (hash ^ word).multipliedFullWidth(by: 0xD6E8_FEB8_6659_FD93)
   return product.high ^ product.low
 }
 
 /// The same of a text, and its end.
-func mix(_ hash: UInt64, _ text: String) -> UInt64 {
+package func mix(_ hash: UInt64, _ text: String) -> UInt64 {
   mix(text.utf8.reduce(hash) { mix($0, UInt64($1)) }, 0x1F)
 }
 
-@inline(__always)
-func hash(_ words: UnsafePointer<UInt64>, width: Int) -> UInt64 {
+@inlinable @inline(__always)
+package func hash(_ words: UnsafePointer<UInt64>, width: Int) -> UInt64 {
   var hash: UInt64 = 0x9E37_79B9_7F4A_7C15
   var k = 0
   repeat {
@@ -23,8 +23,8 @@ func hash(_ words: UnsafePointer<UInt64>, width: Int) -> UInt64 {
 }
 
 /// Whether states are the same.
-@inline(__always)
-func equal(_ left: UnsafePointer<UInt64>, _ right: UnsafePointer<UInt64>, width: Int) -> Bool {
+@inlinable @inline(__always)
+package func equal(_ left: UnsafePointer<UInt64>, _ right: UnsafePointer<UInt64>, width: Int) -> Bool {
   var k = 0
   repeat {
     if left[k] != right[k] { return false }
@@ -33,12 +33,18 @@ func equal(_ left: UnsafePointer<UInt64>, _ right: UnsafePointer<UInt64>, width:
   return true
 }
 
-@inline(__always)
-func hash(_ word: UInt64) -> UInt64 { mix(mix(0x9E37_79B9_7F4A_7C15, word), 0xA076_1D64_78BD_642F) }
+@inlinable @inline(__always)
+package func hash(_ word: UInt64) -> UInt64 { mix(mix(0x9E37_79B9_7F4A_7C15, word), 0xA076_1D64_78BD_642F) }
 
 /// The first slot to look at, from the upper bits of a hash (Lemire 2019: a multiplication instead of a remainder, so a
 /// table of any size will do). It grows with the hash, so a table lies in the order of its hashes but for collisions.
-@inline(__always)
-func slot(hash: UInt64, of count: Int) -> Int {
+@inlinable @inline(__always)
+package func slot(hash: UInt64, of count: Int) -> Int {
   Int(truncatingIfNeeded: hash.multipliedFullWidth(by: UInt64(truncatingIfNeeded: count)).high)
+}
+
+/// FNV-1a (Fowler, Noll, Vo) with 64 bits, for short inputs. Its values are stored in files, so they must not change.
+@inlinable
+package func fnv1a(_ bytes: some Sequence<UInt8>) -> UInt64 {
+  bytes.reduce(0xCBF2_9CE4_8422_2325) { ($0 ^ UInt64($1)) &* 0x100_0000_01B3 }
 }

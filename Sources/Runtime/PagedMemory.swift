@@ -8,16 +8,16 @@
 
 /// A run of zeroed memory straight from the operating system: pages cost nothing until they are touched, and are
 /// returned at once.
-struct PagedMemory {
-  let base: UnsafeMutableRawPointer
-  let byteCount: Int
+package struct PagedMemory {
+  package let base: UnsafeMutableRawPointer
+  package let byteCount: Int
 
   /// Maps memory; nil when the operating system refuses.
   ///
   /// - Parameters:
   ///   - sparse: Address space only, of which a small part may be used.
   ///   - largePages: Fewer misses where access is random; not for what is used from one end on.
-  init?(byteCount: Int, sparse: Bool = false, largePages: Bool = true) {
+  package init?(byteCount: Int, sparse: Bool = false, largePages: Bool = true) {
     var flags = MAP_PRIVATE | MAP_ANONYMOUS
     #if os(Linux)
       if sparse { flags |= MAP_NORESERVE }
@@ -35,7 +35,7 @@ struct PagedMemory {
   }
 
   /// Address space for more than the machine's memory holds; half as much while the system refuses.
-  static func reserve(_ most: Int = 1 << 42, largePages: Bool = true) -> PagedMemory? {
+  package static func reserve(_ most: Int = 1 << 42, largePages: Bool = true) -> PagedMemory? {
     var byteCount = most
     while byteCount >= 1 << 24 {
       if let memory = PagedMemory(byteCount: byteCount, sparse: true, largePages: largePages) { return memory }
@@ -44,13 +44,13 @@ struct PagedMemory {
     return nil
   }
 
-  func release() { munmap(base, byteCount) }
+  package func release() { munmap(base, byteCount) }
 
   /// Gives it back, and then takes so many bytes in its place; or as many as before where the operating system refuses.
   /// Both together are never in memory.
   ///
   /// - Returns: Whether it is as large as it was to be. All of it is zero in either case.
-  mutating func replace(byteCount wanted: Int) -> Bool {
+  package mutating func replace(byteCount wanted: Int) -> Bool {
     let old = byteCount
     release()
     let larger = PagedMemory(byteCount: wanted)
@@ -64,7 +64,7 @@ struct PagedMemory {
   /// Takes so many bytes in its place, where it is smaller; what was in it is gone then.
   ///
   /// - Throws: `OutOfMemory` when the operating system refuses; it is as it was then.
-  mutating func enlarge(byteCount wanted: Int) throws(OutOfMemory) {
+  package mutating func enlarge(byteCount wanted: Int) throws(OutOfMemory) {
     guard wanted > byteCount else { return }
     guard let memory = PagedMemory(byteCount: wanted) else { throw OutOfMemory() }
     release()
@@ -72,7 +72,7 @@ struct PagedMemory {
   }
 
   /// Makes a range of bytes zero, and gives the pages back that lie wholly within it.
-  func clear(_ range: Range<Int>) {
+  package func clear(_ range: Range<Int>) {
     let page = 4096
     let first = min((range.lowerBound + page - 1) / page * page, range.upperBound)
     let last = max(range.upperBound / page * page, first)
@@ -85,7 +85,7 @@ struct PagedMemory {
 /// What the machine, or the part of it that this process may use, has.
 public enum MachineMemory {
   /// Bytes of memory that this process may use, as the machine or its control group says.
-  static var available: Int {
+  package static var available: Int {
     let machine = sysconf(Int32(_SC_PHYS_PAGES)) * sysconf(Int32(_SC_PAGESIZE))
     let limits = ["/sys/fs/cgroup/memory.max", "/sys/fs/cgroup/memory/memory.limit_in_bytes"]
     return limits.compactMap(number).reduce(machine, min)

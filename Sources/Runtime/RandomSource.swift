@@ -2,7 +2,7 @@
 ///
 /// Each walk has one of its own, from the seed and its number: what it does depends on nothing else.
 public struct RandomSource {
-  private var words: (UInt64, UInt64, UInt64, UInt64)
+  @usableFromInline var words: (UInt64, UInt64, UInt64, UInt64)
 
   public init(seed: Int, walk: Int) {
     // Twice, or seed 1 would make the walks of seed 2 in another order.
@@ -17,7 +17,7 @@ public struct RandomSource {
     words = (next(), next(), next(), next())
   }
 
-  @inline(__always)
+  @inlinable @inline(__always)
   public mutating func next() -> UInt64 {
     let product = words.1 &* 5
     let result = (product &<< 7 | product &>> 57) &* 9
@@ -32,12 +32,12 @@ public struct RandomSource {
   }
 
   /// 0 to `count - 1`; no number is likelier than another by more than `count` in 2 to the 64.
-  @inline(__always)
+  @inlinable @inline(__always)
   public mutating func below(_ count: Int) -> Int {
     Int(truncatingIfNeeded: next().multipliedFullWidth(by: UInt64(truncatingIfNeeded: count)).high)
   }
 
   /// At least 0 and less than 1.
-  @inline(__always)
+  @inlinable @inline(__always)
   public mutating func fraction() -> Double { Double(next() &>> 11) * 0x1p-53 }
 }

@@ -1,4 +1,6 @@
 internal import CDistCheckEngine
+import DistCheckCore
+import DistCheckStateSpace
 
 extension Checker {
   /// Checks what is to stay possible: whether from each state another one that satisfies the property can be reached

@@ -1,4 +1,6 @@
 internal import CDistCheckEngine
+import DistCheckCore
+import DistCheckRuntime
 
 /// Explores a transition system and says what holds.
 public struct Checker {

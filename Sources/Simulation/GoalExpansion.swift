@@ -1,3 +1,5 @@
+import DistCheckCore
+
 /// Expands single states and notices when that reaches what an execution is to end with.
 ///
 /// A fault inside the specification leaves it by a jump, so what changes is behind a pointer.

@@ -1,3 +1,5 @@
+import DistCheckRuntime
+
 /// The priorities of one walk in probabilistic concurrency testing.
 ///
 /// A thread of control is an action; which of its instances goes is left to even chances. (With a priority for each

@@ -1,3 +1,6 @@
+import DistCheckCore
+import DistCheckRuntime
+
 /// Makes random walks, one after another, and checks what they come by.
 ///
 /// At each state all successors are generated, as in the exhaustive search, and all are checked: step properties,
@@ -14,6 +17,8 @@ struct RandomWalker {
 
   let system: TransitionSystem
   private let options: SimulationOptions
+  /// Stored, because to compare strategies is a call into another module.
+  private let isSwarm: Bool
   private let packing: Packing
   private let words: Int
   private let invariants: [PropertyChecks.StateCheck]
@@ -47,6 +52,7 @@ struct RandomWalker {
   init(_ system: TransitionSystem, _ options: SimulationOptions) {
     self.system = system
     self.options = options
+    isSwarm = options.strategy == .swarm
     packing = system.packing
     words = system.layout.words
     let checks = PropertyChecks(system)
@@ -155,7 +161,7 @@ struct RandomWalker {
       }
       firstEnding =
         firstEnding ?? (selection.isWithin ? \.exhausted : selection.isEnabled ? \.constraint : \.stopped)
-      if options.strategy != .swarm || retreats == Self.maxRetreats { return firstEnding }
+      if !isSwarm || retreats == Self.maxRetreats { return firstEnding }
       retreats += 1
       retreat(to: random.below(live.pointee.length))
     }
@@ -221,7 +227,7 @@ struct RandomWalker {
   private func explore(
     _ action: Int, _ number: Int, _ selection: inout Selection, _ random: inout RandomSource
   ) -> Bool {
-    if options.strategy == .swarm { selection.count = 0 }
+    if isSwarm { selection.count = 0 }
     var isEnabled = false
     live.pointee.site = WalkSite(part: .action(action))
     let isDone = scan.forEachSuccessor(of: state, action: action) { choice, successor in

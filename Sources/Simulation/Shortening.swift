@@ -1,4 +1,6 @@
 internal import CDistCheckEngine
+import DistCheckCore
+import DistCheckRuntime
 
 /// Makes an execution that ends with something wrong shorter: cuts loops, leaves out steps, looks for short cuts.
 ///

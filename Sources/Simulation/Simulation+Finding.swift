@@ -1,3 +1,5 @@
+import DistCheckCore
+
 extension Simulation {
   /// Turns what a walk ran into into a trace: shortened, and replayed through the specification.
   func add(_ finding: WalkFinding, to result: inout SimulationResult) {

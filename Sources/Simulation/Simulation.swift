@@ -1,4 +1,6 @@
 internal import CDistCheckEngine
+import DistCheckCore
+import DistCheckRuntime
 
 /// Random walks through a transition system: finds violations in systems too large to be explored, and proves nothing.
 ///

@@ -1,3 +1,5 @@
+import DistCheckRuntime
+
 /// The states that a walk has been in, by their hashes.
 ///
 /// Two states with the same 64 bits of hash would be taken for one. That can keep a walk from a step; it cannot make a

@@ -1,3 +1,5 @@
+import DistCheckCore
+
 /// What walks have done, added up.
 struct WalkStatistics {
   static let histogramSize = 10

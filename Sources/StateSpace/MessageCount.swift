@@ -1,3 +1,5 @@
+import DistCheckCore
+
 /// How many messages a step sends, counted in the networks of the state.
 ///
 /// A step that receives takes one message away, unless that stays. What it sends is what there is more afterwards; or what there is
@@ -55,19 +57,6 @@ struct MessageCount {
         UnsafeRawBufferPointer(
           start: start + list.elementsOffset + k * list.element.stride, count: list.element.size))
     }
-  }
-}
-
-/// How many messages it takes until something is so.
-public struct MessageCost: Equatable, Sendable {
-  /// On the way that takes the fewest.
-  public var least: Int
-  /// On the way that takes the most; nil where there is no most.
-  public var greatest: Int?
-
-  public init(least: Int, greatest: Int?) {
-    self.least = least
-    self.greatest = greatest
   }
 }
 

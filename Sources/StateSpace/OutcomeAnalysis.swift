@@ -1,87 +1,21 @@
+import DistCheckCore
 import DistCheckTemporal
 
-/// Which of several goals can still be reached from each state: what Fischer, Lynch and Paterson (1985) call the valence of a
-/// configuration, for any number of outcomes.
-///
-/// A choice is *open* in a state from which at least two of them can be reached.
-public struct Outcomes {
-  public struct Goal {
-    public var name: String
-    /// States on a shortest path to it; nil where it cannot be reached.
-    public var depth: Int?
-    /// Messages that are sent until then; nil where the state has no network, or the goal cannot be reached.
-    public var cost: MessageCost?
+/// Finds the `Outcomes` of a system in its state graph.
+package struct OutcomeAnalysis {
+  private let system: TransitionSystem
+  private let bounds: Bounds
+  private let check: (TransitionSystem) -> CheckResult
 
-    public init(name: String, depth: Int?, cost: MessageCost?) {
-      self.name = name
-      self.depth = depth
-      self.cost = cost
-    }
+  /// - Parameter check: Checks a temporal property, which takes a search.
+  package init(_ system: TransitionSystem, bounds: Bounds, check: @escaping (TransitionSystem) -> CheckResult) {
+    self.system = system
+    self.bounds = bounds
+    self.check = check
   }
 
-  /// The states from which just these goals can be reached.
-  public struct Valence {
-    public var goals: [String]
-    public var states: Int
-    public var initialStates: Int
-
-    public init(goals: [String], states: Int, initialStates: Int) {
-      self.goals = goals
-      self.states = states
-      self.initialStates = initialStates
-    }
-  }
-
-  /// How many steps of an action leave fewer outcomes open than there were.
-  public struct Decision {
-    public var action: String
-    public var decides: Int
-    public var steps: Int
-
-    public init(action: String, decides: Int, steps: Int) {
-      self.action = action
-      self.decides = decides
-      self.steps = steps
-    }
-  }
-
-  public var states: Int
-  /// States outside the state constraint. Nothing is known of what follows them, so everything counts as possible there.
-  public var statesOutsideConstraint: Int
-  public var transitions: Int
-  public var goals: [Goal]
-  /// The most outcomes first.
-  public var valences: [Valence]
-  public var decisions: [Decision]
-  /// Pairs of a state with an open choice and a step that is enabled there, and those of them of which the step can be put off
-  /// until it leaves the choice open (lemma 3 of the paper); nil where there are too many to look at.
-  public var postponable: (pairs: Int, open: Int)?
-  /// A fair behaviour in which a choice stays open for ever.
-  public var undecided: Trace?
-
-  public init(
-    states: Int, statesOutsideConstraint: Int, transitions: Int, goals: [Goal], valences: [Valence],
-    decisions: [Decision],
-    postponable: (pairs: Int, open: Int)?, undecided: Trace?
-  ) {
-    self.states = states
-    self.statesOutsideConstraint = statesOutsideConstraint
-    self.transitions = transitions
-    self.goals = goals
-    self.valences = valences
-    self.decisions = decisions
-    self.postponable = postponable
-    self.undecided = undecided
-  }
-}
-
-extension Checker {
-  /// Explores all states and says what can become of them.
-  ///
-  /// - Parameter names: The properties that are goals: `sometimes`, and `temporal` ones that say that something comes true. Where
-  ///   there are none, all of them; but the latter are then no outcomes that others could take the place of.
-  /// - Throws: `OutcomesFailure`.
-  public func outcomes(of names: [String], isStopped: () -> Bool) throws(OutcomesFailure) -> Outcomes {
+  /// - Parameter names: The properties that are goals, as for `Checker.outcomes`.
+  package func outcomes(of names: [String], isStopped: () -> Bool) throws(OutcomesFailure) -> Outcomes {
     let goals = try goals(names)
     let graph: StateGraph
     do throws(StateGraph.Obstacle) {
@@ -185,22 +119,15 @@ extension Checker {
       packing.clearPadding(&state)
       return !open.contains(state)
     }
-    var checker = self
-    checker.system.properties = [
+    var changed = system
+    changed.properties = [
       PropertyTable(
         name: "the choice is made", location: SourceLocation(file: "", line: 0),
         predicate: .temporal(TemporalProperty(formula: .eventually(.atom(0)), atoms: [.state(isDecided)])))
     ]
-    checker.system.mayStop = { _ in true }
-    return checker.check().properties.first?.trace
+    changed.mayStop = { _ in true }
+    return check(changed).properties.first?.trace
   }
-}
-
-/// Why outcomes cannot be told.
-public enum OutcomesFailure: Error {
-  case noGoals, tooManyGoals, tooManyStates, stopped
-  case noSuchGoal(String, others: [String])
-  case fault(SpecificationFault)
 }
 
 extension TemporalProperty {
@@ -212,7 +139,7 @@ extension TemporalProperty {
 }
 
 extension StateGraph {
-  func state(_ node: Int) -> [UInt64] { Array(UnsafeBufferPointer(start: states[node], count: states.words)) }
+  package func state(_ node: Int) -> [UInt64] { Array(UnsafeBufferPointer(start: states[node], count: states.words)) }
 
   private static let mostWork = 500_000_000
 

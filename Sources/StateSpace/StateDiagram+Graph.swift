@@ -1,46 +1,13 @@
 internal import CDistCheckEngine
+import DistCheckCore
 
-/// The reachable states of a small system as a drawing needs them: merged by what somebody wants to tell apart, or by action, with what
-/// each action enables and disables.
-public struct StateDiagram {
-  public struct Node {
-    /// The name of an action; empty for states.
-    public var name = ""
-    /// What the states have in common: `role[n0]` and `leader`.
-    public var parts: [(path: String, text: String)] = []
-    /// How many states it stands for.
-    public var states: Int
-    public var isInitial: Bool
-    /// Whether nothing can happen in one of them, though the system may not stop there.
-    public var isDeadlock: Bool
-  }
-
-  public struct Edge: Hashable {
-    public enum Kind: String { case step, enables, disables }
-    public var from: Int
-    public var to: Int
-    /// The action, of a step.
-    public var text: String
-    public var kind: Kind
-  }
-
-  public var nodes: [Node] = []
-  /// With the number of transitions that each stands for.
-  public var edges: [(edge: Edge, count: Int)] = []
-  /// Of the whole graph.
-  public var states = 0
-
-  public enum Obstacle: Error {
-    case tooManyStates, stopped
-    case noSuchField(String, [String])
-    case fault(SpecificationFault)
-  }
-
+extension StateDiagram {
   /// - Parameters:
   ///   - fields: Names of fields that states are merged by, as traces show them; a name without an index stands for all of its parts.
   ///     All fields where it is empty.
   ///   - limit: The most states.
   public init(of system: TransitionSystem, by fields: [String], limit: Int) throws(Obstacle) {
+    self.init()
     let graph = try Self.graph(system, limit)
     let names = graph.value(of: 0).lines().map(\.path)
     for field in fields where !names.contains(where: { Self.belongs($0, to: field) }) {
@@ -76,6 +43,7 @@ public struct StateDiagram {
 
   /// One node for each action: an edge to what it enables where that was not enabled before, and to what it disables.
   public init(ofActionsOf system: TransitionSystem, limit: Int) throws(Obstacle) {
+    self.init()
     let graph = try Self.graph(system, limit)
     let enabled = (0..<graph.count).map { Set(graph.edges(from: $0).lazy.map { Int($0.action) }) }
     nodes = system.actions.enumerated().map { index, action in

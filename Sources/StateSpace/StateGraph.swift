@@ -1,4 +1,5 @@
 internal import CDistCheckEngine
+import DistCheckCore
 
 /// All states of a small system and all transitions between them, for questions about the whole graph: what can still be
 /// reached from a state, and by which transitions.
@@ -8,29 +9,29 @@ internal import CDistCheckEngine
 /// a node without edges.
 ///
 /// Memory: the words of each state, 12 bytes a transition, and 4 more once predecessors are asked for.
-final class StateGraph {
-  struct Edge {
-    var target: Int32
+package final class StateGraph {
+  package struct Edge {
+    package var target: Int32
     var action: UInt16
     var ordinal: UInt32
 
-    var choice: Path.Choice { Path.Choice(action: Int(action), ordinal: Int(ordinal)) }
+    package var choice: Path.Choice { Path.Choice(action: Int(action), ordinal: Int(ordinal)) }
   }
 
   let system: TransitionSystem
   let states: StateSet
   /// By state, where its edges begin; and the end of the last.
   private(set) var starts: [Int] = []
-  private(set) var edges: [Edge] = []
-  private(set) var initial: [Int] = []
+  @exclusivity(unchecked) package private(set) var edges: [Edge] = []
+  package private(set) var initial: [Int] = []
   /// States that the constraint excludes.
-  private(set) var outside: Set<Int> = []
+  package private(set) var outside: Set<Int> = []
   /// By state, the one that it was first reached from, and how; an initial state has -1 and its place among them.
   private var origins: [(node: Int32, edge: Edge)] = []
 
-  var count: Int { states.count }
+  package var count: Int { states.count }
 
-  enum Obstacle: Error {
+  package enum Obstacle: Error {
     case tooManyStates, stopped
     case fault(SpecificationFault)
   }
@@ -39,7 +40,7 @@ final class StateGraph {
   ///   - limit: The most states.
   ///   - memory: The most bytes.
   ///   - isStopped: Asked now and then.
-  init(
+  package init(
     _ system: TransitionSystem, limit: Int = Int(Int32.max), memory: Int = .max, isStopped: () -> Bool = { false }
   ) throws(Obstacle) {
     self.system = system
@@ -84,10 +85,10 @@ final class StateGraph {
     }
   }
 
-  func edges(from node: Int) -> ArraySlice<Edge> { edges[starts[node]..<starts[node + 1]] }
+  package func edges(from node: Int) -> ArraySlice<Edge> { edges[starts[node]..<starts[node + 1]] }
 
   /// A shortest path to a state.
-  func path(to node: Int) -> Path {
+  package func path(to node: Int) -> Path {
     var choices: [Path.Choice] = []
     var node = node
     while origins[node].node >= 0 {
@@ -98,7 +99,7 @@ final class StateGraph {
   }
 
   /// By state, whether a predicate holds in it.
-  func holding(_ predicate: (UnsafeRawPointer) -> Bool) -> [Bool] {
+  package func holding(_ predicate: (UnsafeRawPointer) -> Bool) -> [Bool] {
     (0..<count).map { node in evaluating { predicate(states[node]) } }
   }
 
@@ -123,7 +124,7 @@ final class StateGraph {
   /// The states from which one of some can be reached, themselves included.
   ///
   /// Complexity: O(states + transitions).
-  func reaching(_ goals: [Bool]) -> [Bool] {
+  package func reaching(_ goals: [Bool]) -> [Bool] {
     var reaches = goals
     var queue = goals.indices.filter { goals[$0] }
     let (starts, nodes) = predecessors

@@ -1,4 +1,6 @@
 internal import CDistCheckEngine
+import DistCheckCore
+import DistCheckRuntime
 
 /// The reachable states and transitions of a small system as numbers that another version of it can be compared with.
 public struct StateSummary {

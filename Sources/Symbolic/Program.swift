@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckRuntime
 
 /// The code of the specification that runs in this process: as text, and where it lies in memory.
 public struct ProgramCode {

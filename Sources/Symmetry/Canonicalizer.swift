@@ -1,3 +1,6 @@
+import DistCheckCore
+import DistCheckRuntime
+
 /// Brings states into canonical form: one of each orbit. Holds scratch memory; one for each worker thread.
 ///
 /// Identities are told apart by how they occur in the state, and sorted by that (`Signatures`). Those that remain alike
@@ -9,7 +12,8 @@
 ///
 /// McKay, "Practical graph isomorphism", 1981, for the refinement and the automorphisms; Ip, Dill, "Better verification through symmetry", 1996,
 /// and Clarke, Enders, Filkorn, Jha, "Exploiting symmetry in temporal logic model checking", 1996, for what it is good for.
-struct Canonicalizer {
+@usableFromInline
+package struct Canonicalizer {
   /// Copied from the symmetry: what threads share would be retained and released by all of them.
   private let kinds: UnsafeMutablePointer<Kind>
   private let kindCount: Int
@@ -36,7 +40,7 @@ struct Canonicalizer {
     var hasKey: Bool
   }
 
-  init(_ symmetry: Symmetry, control: UnsafeMutablePointer<SearchControl>? = nil) {
+  package init(_ symmetry: Symmetry, control: UnsafeMutablePointer<SearchControl>? = nil) {
     self.control = control
     automorphisms = Automorphisms(identityCount: symmetry.identityCount, bases: symmetry.bases)
     kindCount = symmetry.kinds.count
@@ -60,7 +64,7 @@ struct Canonicalizer {
     group.initialize(repeating: 0, count: max(1, symmetry.identityCount))
   }
 
-  func deallocate() {
+  package func deallocate() {
     for k in 0..<kindCount { kinds[k].parts.deallocate() }
     kinds.deallocate()
     permuter.deallocate()
@@ -76,7 +80,8 @@ struct Canonicalizer {
   /// Replaces an unpacked state by the canonical member of its orbit. Allocates nothing.
   ///
   /// - Parameter state: `layout.words` words without blanks but for padding, which is cleared.
-  func canonicalize(_ state: UnsafeMutablePointer<UInt64>) {
+  @usableFromInline
+  package func canonicalize(_ state: UnsafeMutablePointer<UInt64>) {
     // Elements of lists are sorted by their bytes.
     for word in 0..<permuter.words { state[word] &= mask[word] }
     var isCanonical = true

@@ -1,3 +1,5 @@
+import DistCheckRuntime
+
 /// Tells identities apart by how they occur in a state: colour refinement.
 ///
 /// The colour of an identity is a hash of everything it is in, with the colours of the other identities there in the

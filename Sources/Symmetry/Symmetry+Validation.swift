@@ -1,3 +1,5 @@
+import DistCheckCore
+
 // What can be said of a symmetry before the search.
 
 extension Layout {

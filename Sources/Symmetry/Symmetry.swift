@@ -1,10 +1,12 @@
+import DistCheckCore
+
 /// What may be permuted in a system's states, compiled from its layout.
 ///
 /// The group is the product of all permutations of each kind. It acts on whatever is indexed by an identity of the kinds
 /// or contains one; nothing but the types is asked.
 public struct Symmetry {
   /// The kinds that can be permuted: interchangeable, and more than one of them.
-  let kinds: [Layout.IdentityKind]
+  package let kinds: [Layout.IdentityKind]
   /// The first identity of each kind among all.
   let bases: [Int]
   /// Of all kinds together.
@@ -24,7 +26,7 @@ public struct Symmetry {
 
   public init(_ system: TransitionSystem) { self.init(system.layout, kinds: system.interchangeable) }
 
-  init(_ layout: Layout, kinds: [Layout.IdentityKind]) {
+  package init(_ layout: Layout, kinds: [Layout.IdentityKind]) {
     let kinds = kinds.filter { $0.count > 1 && layout.contains(anyOf: [$0]) }
     let counts = kinds.map(\.count)
     let bases = counts.indices.map { counts[..<$0].reduce(0, +) }

@@ -1,3 +1,6 @@
+import DistCheckCore
+import DistCheckRuntime
+
 /// Finds what is not symmetric in a specification, by comparing states with their images.
 ///
 /// Exploring one state of each orbit is right when all states of an orbit have the same properties, and successors in the
@@ -6,7 +9,7 @@
 /// all others: if each of those changes nothing in any state of an orbit, no permutation does.
 ///
 /// Allocates, and evaluates the specification, which may fail: call it under `catchingFaults`.
-struct SymmetryCheck {
+package struct SymmetryCheck {
   private let symmetry: Symmetry
   private let system: TransitionSystem
   private let packing: Packing
@@ -17,7 +20,7 @@ struct SymmetryCheck {
   private let scratch: UnsafeMutablePointer<UInt64>
   private let packed: UnsafeMutablePointer<UInt64>
 
-  init(_ symmetry: Symmetry, _ system: TransitionSystem) {
+  package init(_ symmetry: Symmetry, _ system: TransitionSystem) {
     self.symmetry = symmetry
     self.system = system
     packing = system.packing
@@ -28,7 +31,7 @@ struct SymmetryCheck {
     packed = .allocate(capacity: packing.width)
   }
 
-  func deallocate() {
+  package func deallocate() {
     permuter.deallocate()
     canonicalizer.deallocate()
     scan.deallocate()
@@ -44,7 +47,7 @@ struct SymmetryCheck {
   ///   - thorough: Compare with the image under every generator of the group: exchanges of neighbours, and a rotation.
   ///   - seed: Chooses a permutation with whose image the state is compared.
   /// - Returns: nil when nothing differs.
-  func asymmetry(of state: UnsafePointer<UInt64>, thorough: Bool, seed: Int) -> Flaw? {
+  package func asymmetry(of state: UnsafePointer<UInt64>, thorough: Bool, seed: Int) -> Flaw? {
     guard !symmetry.kinds.isEmpty else { return nil }
     let state = Array(UnsafeBufferPointer(start: state, count: symmetry.words))
     let before = observe(state)
@@ -75,7 +78,7 @@ struct SymmetryCheck {
   }
 
   /// Whether the initial states are closed under permutation.
-  func asymmetryOfInitialStates() -> Flaw? {
+  package func asymmetryOfInitialStates() -> Flaw? {
     let initial = Set(system.initialStates.map { packing.pack($0) })
     for state in system.initialStates {
       for exchange in neighbours where !initial.contains(packing.pack(image(of: state, under: exchange))) {

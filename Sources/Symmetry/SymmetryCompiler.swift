@@ -1,3 +1,6 @@
+import DistCheckCore
+import DistCheckRuntime
+
 /// Turns a layout into the places where identities are.
 struct SymmetryCompiler {
   /// All kinds that are permuted, and those of them that this program is about.

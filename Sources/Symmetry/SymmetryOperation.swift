@@ -1,3 +1,5 @@
+import DistCheckCore
+
 /// One place of a state, or of a part of it, where identities are: an instruction of a flat program.
 ///
 /// Offsets are relative to the part that the program is for: the state, a value of a map, an element of a list. Programs
@@ -92,15 +94,4 @@ final class SymmetryTables {
   }
 
   deinit { for domain in domains { domain.bytes.deallocate() } }
-}
-
-/// Loads 1, 2, 4 or 8 bytes.
-@inline(__always)
-func loadBytes(_ address: UnsafeRawPointer, _ count: Int32) -> UInt64 {
-  switch count {
-  case 1: UInt64(address.load(as: UInt8.self))
-  case 2: UInt64(address.loadUnaligned(as: UInt16.self))
-  case 4: UInt64(address.loadUnaligned(as: UInt32.self))
-  default: address.loadUnaligned(as: UInt64.self)
-  }
 }

@@ -1,5 +1,5 @@
 import ArgumentParser
-import DistCheckEngine
+import DistCheckCore
 import DistCheckReporting
 import DistCheckSymbolic
 import Foundation

@@ -1,5 +1,5 @@
 import ArgumentParser
-import DistCheckEngine
+import DistCheckCore
 
 /// What can go wrong around the protocol, for every command that runs models.
 struct EnvironmentOptions: ParsableArguments {

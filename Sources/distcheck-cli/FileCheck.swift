@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckRuntime
 import DistCheckMessages
 import DistCheckReporting
 import Foundation

@@ -1,5 +1,5 @@
 import ArgumentParser
-import DistCheckEngine
+import DistCheckRuntime
 import Foundation
 
 /// `distcheck resume`: goes on with a search that was stopped.

@@ -1,6 +1,6 @@
 import Testing
 
-@testable import DistCheckEngine
+@testable import DistCheckCore
 
 /// Compares what the engine found with the reference.
 ///

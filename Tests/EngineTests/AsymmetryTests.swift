@@ -1,7 +1,8 @@
 import DistCheck
 import Testing
 
-@testable import DistCheckEngine
+@testable import DistCheckCore
+@testable import DistCheckSymmetry
 
 /// What is not symmetric is found, and named.
 @Suite(.needsOptimization) struct AsymmetryTests {

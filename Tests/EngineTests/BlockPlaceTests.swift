@@ -1,7 +1,8 @@
 import DistCheck
 import Testing
 
-@testable import DistCheckEngine
+@testable import DistCheckCore
+@testable import DistCheckSearch
 
 /// One thing is wrong, at every place of a full block in turn: as many states as make full blocks of 64 for one worker.
 struct BlockPlaceTests {

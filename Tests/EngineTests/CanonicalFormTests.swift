@@ -1,7 +1,9 @@
 import Testing
 
 @testable import DistCheck
-@testable import DistCheckEngine
+@testable import DistCheckLanguage
+@testable import DistCheckConformance
+@testable import DistCheckCore
 import TestSupport
 
 /// Canonical forms of random states over every type that can contain identities, against all permutations of them.

@@ -1,7 +1,8 @@
 import DistCheck
 import Testing
 
-@testable import DistCheckEngine
+@testable import DistCheckCore
+@testable import DistCheckSearch
 import TestSupport
 
 /// Random small specifications under every combination of strategy, threads, symmetry and storage.

@@ -1,7 +1,8 @@
 import DistCheck
 import Testing
 
-@testable import DistCheckEngine
+@testable import DistCheckCore
+@testable import DistCheckSearch
 
 /// What is sampled in every search, also in a test, where hashing is not deterministic.
 @Suite struct DeterminismCheckTests {

@@ -1,7 +1,8 @@
 import DistCheck
 import Testing
 
-@testable import DistCheckEngine
+@testable import DistCheckCore
+@testable import DistCheckSearch
 import TestSupport
 
 /// Graphs whose counts can be computed by hand.

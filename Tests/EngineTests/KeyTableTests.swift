@@ -1,7 +1,9 @@
 import TestSupport
 import Testing
 
-@testable import DistCheckEngine
+@testable import DistCheckCore
+@testable import DistCheckRuntime
+@testable import DistCheckSearch
 
 /// The table of the compact store against a dictionary, for keys of every length.
 @Suite(.needsOptimization) struct KeyTableTests {

@@ -2,7 +2,8 @@ import DistCheck
 import DistCheckTemporal
 import Testing
 
-@testable import DistCheckEngine
+@testable import DistCheckCore
+@testable import DistCheckSearch
 import TestSupport
 
 /// Random systems with random fairness and random temporal properties.

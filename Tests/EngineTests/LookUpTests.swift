@@ -2,7 +2,9 @@ import CDistCheckEngine
 import TestSupport
 import Testing
 
-@testable import DistCheckEngine
+@testable import DistCheckCore
+@testable import DistCheckRuntime
+@testable import DistCheckSearch
 
 /// The parts of a search's innermost loop that are written in C, against what they are to do, on tables so small that every border
 /// is crossed.

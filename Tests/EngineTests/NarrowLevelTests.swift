@@ -2,7 +2,8 @@ import Foundation
 import TestSupport
 import Testing
 
-@testable import DistCheckEngine
+@testable import DistCheckCore
+@testable import DistCheckSearch
 
 extension TableSystem {
   /// Hundreds of levels, mostly of a few states and now and then of dozens. What there is to find lies in the deeper half.

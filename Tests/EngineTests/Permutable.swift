@@ -1,5 +1,7 @@
 @testable import DistCheck
-@testable import DistCheckEngine
+@testable import DistCheckLanguage
+@testable import DistCheckCore
+@testable import DistCheckSymmetry
 import TestSupport
 
 enum KindA {}

@@ -1,7 +1,8 @@
 import Testing
 import TestSupport
 
-@testable import DistCheckEngine
+@testable import DistCheckCore
+@testable import DistCheckSearch
 
 /// Reduced searches against full ones: random systems, with what their steps have to do with each other found by trying.
 @Suite(.needsOptimization) struct ReductionTests {

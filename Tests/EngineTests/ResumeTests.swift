@@ -3,7 +3,8 @@ import DistCheckTemporal
 import Foundation
 import Testing
 
-@testable import DistCheckEngine
+@testable import DistCheckCore
+@testable import DistCheckSearch
 import TestSupport
 
 /// Searches that are given up in their midst, as if the process had been killed, and gone on with from the last checkpoint

@@ -1,7 +1,8 @@
 import DistCheck
 import Testing
 
-@testable import DistCheckEngine
+@testable import DistCheckCore
+@testable import DistCheckSearch
 import TestSupport
 
 /// A graph without any order: from each place, `ways` steps lead to places that a hash names.

@@ -2,7 +2,8 @@ import DistCheck
 import TestSupport
 import Testing
 
-@testable import DistCheckEngine
+@testable import DistCheckCore
+@testable import DistCheckSearch
 
 /// The counterexample that is easiest to read, compared with all executions of its length.
 @Suite struct SimplicityTests {

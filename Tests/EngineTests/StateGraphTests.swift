@@ -1,7 +1,9 @@
 import TestSupport
 import Testing
 
-@testable import DistCheckEngine
+@testable import DistCheckCore
+@testable import DistCheckSearch
+@testable import DistCheckStateSpace
 
 /// Questions about whole graphs, against answers that are too simple to be wrong.
 @Suite(.needsOptimization) struct StateGraphTests {

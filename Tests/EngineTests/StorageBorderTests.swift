@@ -2,7 +2,9 @@ import DistCheck
 import Foundation
 import Testing
 
-@testable import DistCheckEngine
+@testable import DistCheckCore
+@testable import DistCheckRuntime
+@testable import DistCheckSearch
 import TestSupport
 
 /// The borders of the storage, which only millions of states reach otherwise: its thresholds are 1, 2 and 3 here, so that

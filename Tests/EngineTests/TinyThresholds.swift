@@ -1,4 +1,4 @@
-@testable import DistCheckEngine
+@testable import DistCheckCore
 
 extension StorageThresholds {
   /// Everything small, and nothing left undone for lack of time or gain: cuts are chosen anew all the time, at ends of

@@ -1,7 +1,8 @@
 import Foundation
 import Testing
 
-@testable import DistCheckEngine
+@testable import DistCheckCore
+@testable import DistCheckRuntime
 import TestSupport
 
 /// What is written to disk is read back as it was, or not at all; and no file of anybody else is touched.

@@ -1,7 +1,8 @@
 import DistCheck
 import Testing
 
-@testable import DistCheckEngine
+@testable import DistCheckCore
+@testable import DistCheckSymmetry
 @testable import Specs
 
 /// Numbers of orbits of the specifications: from a search over canonical forms that is too simple to be wrong, and from

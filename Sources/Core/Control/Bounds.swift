@@ -1,4 +1,5 @@
 internal import CDistCheckEngine
+import DistCheckRuntime
 
 /// Limits at which a search stops, and is then inconclusive.
 public struct Bounds: Equatable, Sendable {

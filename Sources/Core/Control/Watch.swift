@@ -1,11 +1,12 @@
 internal import CDistCheckEngine
+import DistCheckRuntime
 
 /// Hears signals and looks at the clock while a search is at work, from a thread of its own: whatever the workers do, they
 /// find out from a flag of `SearchControl`.
 ///
 /// Once the search is to stop, workers have a moment to finish what they have begun, so that a checkpoint can be written. After
 /// that they leave it. A worker that is still within one and the same evaluation of the specification is taken out of it.
-final class Watch {
+package final class Watch {
   private static let tick = 50
   /// Ticks after which workers leave what they have begun, and for which an evaluation may go on once the search is to stop.
   private static let patience = 8
@@ -13,7 +14,7 @@ final class Watch {
   private let shared: UnsafeMutablePointer<Shared>
   private var thread: SystemThread?
   /// Whom the workers work for, see `ce_work_for`.
-  let identity: UInt64
+  package let identity: UInt64
 
   private struct Shared {
     let condition = ConditionVariable()
@@ -23,7 +24,7 @@ final class Watch {
     let identity: UInt64
   }
 
-  init(_ control: UnsafeMutablePointer<SearchControl>, deadline: ContinuousClock.Instant?) {
+  package init(_ control: UnsafeMutablePointer<SearchControl>, deadline: ContinuousClock.Instant?) {
     identity = UInt64(UInt(bitPattern: control))
     shared = .allocate(capacity: 1)
     shared.initialize(to: Shared(control: control, deadline: deadline, identity: identity))
@@ -33,7 +34,7 @@ final class Watch {
   }
 
   /// Nothing more is to be watched.
-  func end() {
+  package func end() {
     guard let thread else { return }
     shared.pointee.condition.lock()
     shared.pointee.isOver = true

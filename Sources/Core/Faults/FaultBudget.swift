@@ -27,7 +27,7 @@ public struct FaultBudget: Equatable, Sendable {
     self.total = total
   }
 
-  func limit(of kind: FaultKind) -> Int { limits[kind] ?? others }
+  package func limit(of kind: FaultKind) -> Int { limits[kind] ?? others }
 
   /// More of a kind than this are not told apart from any number.
   static let mostOfOneKind = 254

@@ -1,4 +1,4 @@
-internal import CDistCheckEngine
+public import CDistCheckEngine
 
 /// The bytes of a type that mean nothing in some or all of its values: padding between fields, and what an enum's active
 /// case leaves of the room for its payload.
@@ -17,6 +17,7 @@ internal import CDistCheckEngine
 public struct Blanks: @unchecked Sendable {
   /// Where a `ce_blank_program` lies, the first part of a form.
   public let address: UnsafeRawPointer
+  @inlinable var program: UnsafePointer<ce_blank_program> { address.assumingMemoryBound(to: ce_blank_program.self) }
   private var form: UnsafeMutablePointer<Form> {
     UnsafeMutableRawPointer(mutating: address).assumingMemoryBound(to: Form.self)
   }
@@ -66,7 +67,7 @@ public struct Blanks: @unchecked Sendable {
   public var isEmpty: Bool { clearsNothing && !isPadded }
 
   /// Whether there is something for ``clear(_:)`` to do.
-  var clearsNothing: Bool { form.pointee.program.count == 0 }
+  @inlinable var clearsNothing: Bool { program.pointee.count == 0 }
 
   /// Clears what the active cases of the enums in a value leave unused. Takes time in proportion to the number of enums
   /// with payloads, and allocates nothing but for enums whose cases no single byte tells apart.
@@ -75,8 +76,9 @@ public struct Blanks: @unchecked Sendable {
   }
 
   /// Clears values that lie at a distance from each other.
+  @inlinable
   func clear(_ values: UnsafeMutableRawPointer, count: Int, distance: Int) {
-    ce_clear_all_blanks(&form.pointee.program, values.assumingMemoryBound(to: UInt8.self), distance, count)
+    ce_clear_all_blanks(program, values.assumingMemoryBound(to: UInt8.self), distance, count)
   }
 
   // MARK: Comparison

@@ -1,3 +1,5 @@
+import DistCheckRuntime
+
 /// How the bytes of an enum's value tell its case. Found by asking the Swift runtime which case values are of.
 struct CaseConditions {
   /// By case and byte: the bits that tell it, those on which it depends whether a value is of the case.

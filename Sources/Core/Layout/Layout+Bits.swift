@@ -2,7 +2,7 @@ extension Layout {
   /// Sets, in a zeroed region of `size` bytes, every bit that can differ between two values: what packing keeps.
   ///
   /// Padding stays zero, and so do the upper bits of a byte that holds one of four values.
-  func markSignificantBits(in mask: UnsafeMutableRawPointer) {
+  package func markSignificantBits(in mask: UnsafeMutableRawPointer) {
     switch kind {
     case .integer: mark(mask, bits: size * 8)
     case .ordinal(let values): mark(mask, bits: Self.bits(forCount: values.count))

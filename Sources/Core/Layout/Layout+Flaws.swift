@@ -1,6 +1,6 @@
 extension Layout {
   /// Why a state, as an effect has left it, is not what is stored; nil when it is.
-  func flaw(of state: [UInt64], _ packing: Packing) -> Flaw? {
+  package func flaw(of state: [UInt64], _ packing: Packing) -> Flaw? {
     var canonical = state
     canonical.withUnsafeMutableBytes { bytes in
       canonicalize(bytes.baseAddress!)
@@ -24,7 +24,7 @@ extension Layout {
   /// to be equal by `==` exactly when their bytes are.
   ///
   /// - Parameter path: Where the value is, asked for only when something is wrong.
-  func flaw(at address: UnsafeRawPointer, _ path: () -> String) -> Flaw? {
+  package func flaw(at address: UnsafeRawPointer, _ path: () -> String) -> Flaw? {
     switch kind {
     case .integer, .ordinal, .subset: return nil
     case .enumeration(let enumeration): return enumeration.flaw(at: address, size: size, path)

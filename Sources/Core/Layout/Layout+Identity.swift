@@ -59,7 +59,7 @@ extension Layout {
   }
 
   /// Whether identities of some of the kinds can be in a value, or index a part of it.
-  func contains(anyOf kinds: [IdentityKind]) -> Bool {
+  package func contains(anyOf kinds: [IdentityKind]) -> Bool {
     if let identity { return kinds.contains(identity) }
     if let domain, domain.layout.contains(anyOf: kinds) { return true }
     return switch kind {

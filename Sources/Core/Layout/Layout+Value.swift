@@ -28,7 +28,7 @@ extension Layout {
   }
 
   /// How many changes `Value.changes` sees between two values without padding.
-  func changeCount(from before: UnsafeRawPointer, to after: UnsafeRawPointer) -> Int {
+  package func changeCount(from before: UnsafeRawPointer, to after: UnsafeRawPointer) -> Int {
     switch kind {
     case .record(let fields):
       return fields.reduce(0) { $0 + $1.layout.changeCount(from: before + $1.offset, to: after + $1.offset) }
@@ -42,7 +42,7 @@ extension Layout {
     }
   }
 
-  func integer(at address: UnsafeRawPointer, isSigned: Bool) -> Int {
+  package func integer(at address: UnsafeRawPointer, isSigned: Bool) -> Int {
     switch (size, isSigned) {
     case (0, _): 0
     case (1, false): Int(address.load(as: UInt8.self))
@@ -75,7 +75,7 @@ extension Layout.Enumeration {
 }
 
 extension Layout.List {
-  func count(at address: UnsafeRawPointer) -> Int {
+  package func count(at address: UnsafeRawPointer) -> Int {
     min(Int(address.loadUnaligned(fromByteOffset: countOffset, as: UInt16.self)), capacity)
   }
 

@@ -117,5 +117,5 @@ public struct Layout {
   }
 
   /// 64-bit words that hold a value.
-  public var words: Int { max(1, (size + 7) / 8) }
+  @inlinable public var words: Int { max(1, (size + 7) / 8) }
 }

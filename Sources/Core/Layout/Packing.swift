@@ -1,22 +1,23 @@
-internal import CDistCheckEngine
+public import CDistCheckEngine
 
 /// Between a state as the specification sees it, a Swift struct, and a state as the engine stores it: the bits that can
 /// differ, and no others.
 ///
 /// Two states without blanks are equal exactly when their packed words are: padding and impossible bits are not in them. Two-phase
 /// commit with eight resource managers takes 36 bits of a struct of 32 bytes.
-struct Packing {
+@usableFromInline
+package struct Packing {
   /// Words of an unpacked state.
-  let stateWords: Int
+  @usableFromInline package let stateWords: Int
   /// Words of a packed state, at least 1.
-  let width: Int
+  @usableFromInline package let width: Int
   /// Significant bits.
-  let bits: Int
-  private let fields: [ce_field]
-  private let mask: [UInt64]
-  private let blanks: Blanks
+  package let bits: Int
+  @usableFromInline let fields: [ce_field]
+  @usableFromInline let mask: [UInt64]
+  @usableFromInline let blanks: Blanks
 
-  init(_ layout: Layout) {
+  package init(_ layout: Layout) {
     stateWords = layout.words
     var fields: [ce_field] = []
     var bits = 0
@@ -36,7 +37,7 @@ struct Packing {
     width = max(1, (bits + 63) / 64)
   }
 
-  static func significantBits(_ layout: Layout) -> [UInt64] {
+  package static func significantBits(_ layout: Layout) -> [UInt64] {
     var mask = [UInt64](repeating: 0, count: layout.words)
     mask.withUnsafeMutableBytes { layout.markSignificantBits(in: $0.baseAddress!) }
     return mask
@@ -44,13 +45,15 @@ struct Packing {
 
   /// Makes `count` states that lie `stateWords` apart, as an effect has left them, canonical but for padding: what the cases
   /// of enums leave unused becomes zero. Whoever has an action write states does this before anything else.
-  func clearBlanks(_ states: UnsafeMutablePointer<UInt64>, count: Int = 1) {
+  @inlinable
+  package func clearBlanks(_ states: UnsafeMutablePointer<UInt64>, count: Int = 1) {
     if blanks.clearsNothing { return }
     blanks.clear(states, count: count, distance: stateWords &* 8)
   }
 
   /// Clears padding in states without other blanks: equal states are equal, byte by byte, afterwards.
-  func clearPadding(_ states: UnsafeMutablePointer<UInt64>, count: Int = 1) {
+  @inlinable
+  package func clearPadding(_ states: UnsafeMutablePointer<UInt64>, count: Int = 1) {
     mask.withUnsafeBufferPointer { mask in
       for k in 0..<count {
         for word in 0..<stateWords { states[k &* stateWords &+ word] &= mask[word] }
@@ -59,7 +62,7 @@ struct Packing {
   }
 
   /// A state without blanks and padding.
-  func canonical(_ state: [UInt64]) -> [UInt64] {
+  package func canonical(_ state: [UInt64]) -> [UInt64] {
     var state = state
     clearBlanks(&state)
     clearPadding(&state)
@@ -69,8 +72,8 @@ struct Packing {
   /// Packs `count` states without blanks that lie `stateWords` apart.
   ///
   /// - Parameter omitted: Marks those that nobody wants packed.
-  @inline(__always)
-  func pack(
+  @inlinable @inline(__always)
+  package func pack(
     _ states: UnsafePointer<UInt64>, into packed: UnsafeMutablePointer<UInt64>, count: Int = 1,
     omitted: UnsafePointer<Bool>? = nil
   ) {
@@ -78,12 +81,13 @@ struct Packing {
   }
 
   /// Whether states are so large that it pays to look for the words in which successors differ from their source.
-  var packsDifferences: Bool { ce_prefers_differences(stateWords) }
+  @inlinable package var packsDifferences: Bool { ce_prefers_differences(stateWords) }
 
   /// Packs successors of a state, which are like it for the most part.
   ///
   /// - Parameter omitted: Marks those that nobody wants packed.
-  func pack(
+  @inlinable
+  package func pack(
     _ states: UnsafePointer<UInt64>, into packed: UnsafeMutablePointer<UInt64>, count: Int,
     successorsOf source: UnsafePointer<UInt64>, packed packedSource: UnsafePointer<UInt64>,
     omitted: UnsafePointer<Bool>? = nil
@@ -93,18 +97,20 @@ struct Packing {
     }
   }
 
-  @inline(__always)
-  func unpack(_ packed: UnsafePointer<UInt64>, into states: UnsafeMutablePointer<UInt64>, count: Int = 1) {
+  @inlinable @inline(__always)
+  package func unpack(_ packed: UnsafePointer<UInt64>, into states: UnsafeMutablePointer<UInt64>, count: Int = 1) {
     fields.withUnsafeBufferPointer { ce_unpack($0.baseAddress, packed, width, states, stateWords, count) }
   }
 
-  func pack(_ state: [UInt64]) -> [UInt64] {
+  @inlinable
+  package func pack(_ state: [UInt64]) -> [UInt64] {
     var packed = [UInt64](repeating: 0, count: width)
     pack(state, into: &packed)
     return packed
   }
 
-  func unpack(_ packed: [UInt64]) -> [UInt64] {
+  @inlinable
+  package func unpack(_ packed: [UInt64]) -> [UInt64] {
     var state = [UInt64](repeating: 0, count: stateWords)
     unpack(packed, into: &state)
     return state

@@ -141,7 +141,7 @@ extension Value {
   }
 
   /// The elements of `left` that are not in `right`, counted as often as they occur.
-  static func difference(_ left: [Value], _ right: [Value]) -> [Value] {
+  package static func difference(_ left: [Value], _ right: [Value]) -> [Value] {
     var rest = right
     return left.filter { element in
       guard let place = rest.firstIndex(of: element) else { return true }

@@ -81,10 +81,10 @@ public struct SearchOptions: Equatable, Sendable {
   /// find that. Only breadth-first, and neither lossy nor reduced.
   public var minimizes = false
   /// How many states of a level are compared for that; where there are more, the choice is not exact.
-  var comparedStates = 20_000
+  package var comparedStates = 20_000
 
-  var searchThresholds = SearchThresholds()
+  package var searchThresholds = SearchThresholds()
 
   /// Whether states have to be of eight bytes each, because they are written to disk.
-  var needsCompactStorage: Bool { spillFolder != nil || checkpoint != nil }
+  package var needsCompactStorage: Bool { spillFolder != nil || checkpoint != nil }
 }

@@ -1,23 +1,29 @@
 /// Sizes that are chosen for speed and decide nothing: whatever they are, a search finds the same. Tests make them small, so
 /// that every border is crossed, and end searches in their midst.
-struct SearchThresholds: Equatable, Sendable {
-  /// States that an expander takes at a time, and how many successors of theirs it gathers before it looks them up; no more
-  /// than `SuccessorBlock` has by default.
-  var sources = SuccessorBlock.sourceLimit
-  var successors = SuccessorBlock.capacity
+@usableFromInline
+package struct SearchThresholds: Equatable, Sendable {
+  /// What a block of an expander has room for.
+  @inlinable package static var mostSources: Int { 64 }
+  @inlinable package static var mostSuccessors: Int { 512 }
+
+  /// States that an expander takes at a time, and how many successors of theirs it gathers before it looks them up.
+  package var sources = Self.mostSources
+  package var successors = Self.mostSuccessors
   /// A deep level of at most so many states is passed without what is otherwise done between levels.
-  var narrowLevel = 24
+  package var narrowLevel = 24
   /// A deep level that is expected to take less time than this is not worth waking other workers for.
-  var leastSharedWork = Duration.microseconds(150)
+  package var leastSharedWork = Duration.microseconds(150)
   /// Stored states at which temporal properties are looked at on the way, and by what that number grows.
-  var firstLook = 1 << 14
-  var lookFactor = 8
+  package var firstLook = 1 << 14
+  package var lookFactor = 8
   /// Stored states from which on several workers check a temporal property together.
-  var leastShared = 1 << 12
+  package var leastShared = 1 << 12
   /// Explored states after which a reduced search asks itself whether it is worth the time.
-  var reductionTrial = 4096
+  package var reductionTrial = 4096
   /// Lets the workers rest after every block, writes a checkpoint at each of so many rests, and gives the search up at one of
   /// them, as if the process had been killed.
-  var restsPerCheckpoint: Int?
-  var restsBeforeDeath: Int?
+  package var restsPerCheckpoint: Int?
+  package var restsBeforeDeath: Int?
+
+  package init() {}
 }

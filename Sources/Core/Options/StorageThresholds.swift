@@ -10,7 +10,7 @@ public struct StorageThresholds: Equatable, Sendable {
   /// Slots that the table of states has at most; what does not fit goes to disk, where there is one.
   public var mostTableSlots = Int.max / 16
   /// Lines of a table of half words that are tried for a state before it goes to a list, 1 to 8.
-  var lineAttempts = 8
+  package var lineAttempts = 8
   /// Slots of a table that a worker moves at a time while the table grows.
   public var stripeSlots = 1 << 16
   /// Words of a chunk of the frontier's items. A chunk holds at least `leastChunkItems`.
@@ -19,12 +19,14 @@ public struct StorageThresholds: Equatable, Sendable {
 
   // MARK: Trees
 
+  /// Bits of the number of a node.
+  @inlinable package static var nodeBits: Int { 28 }
   /// Slots that the index of nodes begins with, or more where a block of each worker would not fit.
   public var nodeSlots = 1 << 12
   /// Numbers of nodes that a worker takes at a time.
   public var nodeChunk = 64
   /// Numbers of nodes that there are, at most 2 to the 28.
-  public var nodeLimit = 1 << NodeTable.idBits
+  public var nodeLimit = 1 << Self.nodeBits
   /// States at which the tree's cuts are chosen by a sample for the first time, and by how much there have to be more for
   /// the next time.
   public var firstReshape = 1 << 14

@@ -9,7 +9,7 @@ public struct ActionCoverage: Equatable {
 
   public init() {}
 
-  static func += (left: inout ActionCoverage, right: ActionCoverage) {
+  package static func += (left: inout ActionCoverage, right: ActionCoverage) {
     left.enabled += right.enabled
     left.taken += right.taken
     left.newStates += right.newStates

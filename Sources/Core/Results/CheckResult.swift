@@ -1,3 +1,5 @@
+import DistCheckRuntime
+
 /// What a search has found out about one model.
 public struct CheckResult {
   public enum Verdict: String {
@@ -65,6 +67,11 @@ public struct CheckResult {
     public var isWritten: Bool
     /// Why the last one could not be written.
     public var failure: FileError?
+
+    package init(isWritten: Bool, failure: FileError? = nil) {
+      self.isWritten = isWritten
+      self.failure = failure
+    }
   }
 
   public struct Action {
@@ -82,6 +89,12 @@ public struct CheckResult {
     public var place: String
     /// The steps that lead there; the last one has no state when it is the one that failed.
     public var trace: Trace?
+
+    package init(fault: SpecificationFault, place: String, trace: Trace? = nil) {
+      self.fault = fault
+      self.place = place
+      self.trace = trace
+    }
   }
 
   public var strategy: SearchOptions.Strategy
@@ -135,7 +148,7 @@ public struct CheckResult {
   /// What was still running when the search was stopped, and was given up: `action Up`, `property "calm"`.
   public var unfinished: String?
   /// Whether the search was given up, as if it had been killed.
-  var isAbandoned = false
+  package var isAbandoned = false
   /// Whether `fault` is one of distcheck, not of the specification.
   public var isEngineFault = false
 
@@ -154,5 +167,50 @@ public struct CheckResult {
     return violated.enumerated()
       .sorted { (length($0.element), $0.offset) < (length($1.element), $1.offset) }
       .map(\.element)
+  }
+}
+
+extension CheckResult {
+  /// Nothing is known yet.
+  package init(_ system: TransitionSystem, _ coverage: [ActionCoverage]) {
+    strategy = .breadthFirst
+    verdict = .inconclusive
+    isComplete = false
+    distinctStates = 0
+    generatedStates = 0
+    depth = 0
+    unexploredStates = 0
+    statesOutsideConstraint = 0
+    elapsed = .zero
+    peakMemory = 0
+    searchMemory = 0
+    spilledBytes = 0
+    stateBits = 0
+    threads = 1
+    isSymmetric = system.isSymmetric
+    isReduced = system.relation != nil
+    sums = []
+    constants = system.constants
+    properties =
+      system.properties.map { Property(name: $0.name, location: $0.location, kind: $0.kind, verdict: .inconclusive) }
+      + [Property(name: "deadlock", kind: .deadlock, verdict: .inconclusive)]
+    actions = zip(system.actions, coverage).map {
+      Action(
+        name: $0.name, location: $0.location, coverage: $1, isOptional: $0.isOptional,
+        fault: $0.isAlwaysFault ? $0.fault : nil)
+    }
+  }
+}
+
+extension PropertyTable {
+  package var kind: CheckResult.Property.Kind {
+    switch predicate {
+    case _ where refinement != nil: .refinement
+    case .always: .always
+    case .step: .step
+    case .sometimes: .sometimes
+    case .possible: .possible
+    case .temporal: .temporal
+    }
   }
 }

@@ -92,30 +92,25 @@ public struct SimulationResult {
 }
 
 extension SimulationResult {
-  init(_ system: TransitionSystem, _ options: SimulationOptions, _ statistics: WalkStatistics) {
+  /// The result before the first walk.
+  package init(_ system: TransitionSystem, _ options: SimulationOptions) {
     verdict = .inconclusive
     self.options = options
-    walks = statistics.walks
-    steps = statistics.steps
-    checkedStates = statistics.checkedStates
-    statesOutsideConstraint = statistics.statesOutsideConstraint
-    lengths = Lengths(
-      shortest: statistics.walks == 0 ? 0 : statistics.shortest,
-      mean: statistics.walks == 0 ? 0 : Double(statistics.totalLength) / Double(statistics.walks),
-      longest: statistics.longest, histogram: statistics.histogram)
-    endings = statistics.endings
+    walks = 0
+    steps = 0
+    checkedStates = 0
+    statesOutsideConstraint = 0
+    lengths = Lengths(shortest: 0, mean: 0, longest: 0, histogram: [])
+    endings = Endings()
     elapsed = .zero
     peakMemory = 0
     constants = system.constants
     properties =
-      zip(system.properties, statistics.reached).map {
-        Property(
-          name: $0.name, location: $0.location, kind: $0.kind, verdict: $1 > 0 ? .holds : .inconclusive, walks: $1)
+      system.properties.map {
+        Property(name: $0.name, location: $0.location, kind: $0.kind, verdict: .inconclusive, walks: 0)
       } + [Property(name: "deadlock", kind: .deadlock, verdict: .inconclusive, walks: 0)]
-    actions = system.actions.indices.map {
-      Action(
-        name: system.actions[$0].name, location: system.actions[$0].location,
-        isOptional: system.actions[$0].isOptional, enabled: statistics.enabled[$0], taken: statistics.taken[$0])
+    actions = system.actions.map {
+      Action(name: $0.name, location: $0.location, isOptional: $0.isOptional, enabled: 0, taken: 0)
     }
   }
 }

@@ -1,29 +1,34 @@
+import DistCheckRuntime
+
 /// Distinct states, with the node of a history for each: all states that a specification can be in after a line of a log.
 ///
 /// States are canonical words. Equal ones are found by a table of places (linear probing); under symmetry by those of their
 /// orbits' representatives, so one state of each orbit stays.
-final class StateSet {
-  let words: Int
-  private let keyWords: Int
-  private(set) var count = 0
+@usableFromInline
+package final class StateSet {
+  @usableFromInline package let words: Int
+  @usableFromInline let keyWords: Int
+  // Read from other modules, where Swift would otherwise check each access for exclusivity at run time.
+  @usableFromInline @exclusivity(unchecked) package private(set) var count = 0
   private var capacity = 0
-  private var states: UnsafeMutablePointer<UInt64>
+  @usableFromInline @exclusivity(unchecked) var states: UnsafeMutablePointer<UInt64>
   /// What states are compared by; the states themselves where that is nothing else.
   private var keys: UnsafeMutablePointer<UInt64>
-  private var notes: UnsafeMutablePointer<Note>
+  @usableFromInline @exclusivity(unchecked) var notes: UnsafeMutablePointer<Note>
   private var table: UnsafeMutablePointer<Int32>
   private var tableSize = 0
 
-  struct Note {
+  @usableFromInline
+  package struct Note: BitwiseCopyable {
     var hash: UInt64
     /// Where the state stands in the history.
-    var node: Int32
+    @usableFromInline package var node: Int32
     /// The property that the behaviour which led here has broken, -1 for none.
-    var broken: Int32
+    package var broken: Int32
   }
 
   /// - Parameter keyWords: The length of a key; 0 where states are their own keys.
-  init(words: Int, keyWords: Int = 0) {
+  package init(words: Int, keyWords: Int = 0) {
     self.words = words
     self.keyWords = keyWords
     states = .allocate(capacity: 0)
@@ -40,18 +45,21 @@ final class StateSet {
   }
 
   /// Whether states are compared by something else than themselves.
-  var hasKeys: Bool { keyWords > 0 }
+  @inlinable package var hasKeys: Bool { keyWords > 0 }
 
-  subscript(index: Int) -> UnsafePointer<UInt64> { UnsafePointer(states + index &* words) }
+  @inlinable
+  package subscript(index: Int) -> UnsafePointer<UInt64> { UnsafePointer(states + index &* words) }
 
-  func note(_ index: Int) -> Note { notes[index] }
+  @inlinable
+  package func note(_ index: Int) -> Note { notes[index] }
 
-  func setNode(_ node: Int32, of index: Int) { notes[index].node = node }
+  @inlinable
+  package func setNode(_ node: Int32, of index: Int) { notes[index].node = node }
 
   /// Bytes that it takes.
-  var memory: Int { capacity * (words + keyWords) * 8 + capacity * MemoryLayout<Note>.stride + tableSize * 4 }
+  package var memory: Int { capacity * (words + keyWords) * 8 + capacity * MemoryLayout<Note>.stride + tableSize * 4 }
 
-  func removeAll() {
+  package func removeAll() {
     count = 0
     // A table that was large once is not cleared for every line after.
     if tableSize > 64 {
@@ -68,12 +76,12 @@ final class StateSet {
   /// Of two behaviours that lead to one state, one that has broken nothing is kept.
   ///
   /// - Returns: Its place, and whether it is new there.
-  func insert(
+  package func insert(
     _ state: UnsafePointer<UInt64>, key: UnsafePointer<UInt64>? = nil, broken: Int32
   ) -> (index: Int, isNew: Bool) {
     let (key, width) = (key ?? state, key == nil ? words : keyWords)
     let hash = count == 0 ? 0 : hash(key, width: width)
-    if count == 1 && notes[0].hash == 0 { notes[0].hash = DistCheckEngine.hash(keyAt(0), width: width) }
+    if count == 1 && notes[0].hash == 0 { notes[0].hash = DistCheckRuntime.hash(keyAt(0), width: width) }
     if count > 0, let index = find(key, width, hash) {
       guard notes[index].broken >= 0 && broken < 0 else { return (index, false) }
       notes[index].broken = broken

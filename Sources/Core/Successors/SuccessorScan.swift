@@ -1,19 +1,20 @@
-internal import CDistCheckEngine
+public import CDistCheckEngine
 
 /// Goes through the successors of single states: for walks, traces, and whatever else is no search of all states.
 ///
 /// A search of all states goes block by block instead (`Expander`), and through states that it has stored many successors
 /// at a time (`NumberedExpansion`).
-struct SuccessorScan {
+@usableFromInline
+package struct SuccessorScan {
   /// Successors that are generated before they are looked at.
-  private static let capacity = 64
+  @inlinable static var capacity: Int { 64 }
 
-  private let system: TransitionSystem
-  private let words: Int
-  private let successors: UnsafeMutablePointer<UInt64>
-  private let ordinals: UnsafeMutablePointer<UInt32>
+  @usableFromInline let system: TransitionSystem
+  @usableFromInline let words: Int
+  @usableFromInline let successors: UnsafeMutablePointer<UInt64>
+  @usableFromInline let ordinals: UnsafeMutablePointer<UInt32>
 
-  init(_ system: TransitionSystem) {
+  package init(_ system: TransitionSystem) {
     self.system = system
     words = system.layout.words
     successors = .allocate(capacity: Self.capacity * words)
@@ -22,7 +23,7 @@ struct SuccessorScan {
     ordinals = .allocate(capacity: Self.capacity)
   }
 
-  func deallocate() {
+  package func deallocate() {
     successors.deallocate()
     ordinals.deallocate()
   }
@@ -30,8 +31,8 @@ struct SuccessorScan {
   /// Calls the body with each successor under one action, in the order of exploration, until it returns false.
   ///
   /// - Returns: Whether the body has seen all of them.
-  @inline(__always) @discardableResult
-  func forEachSuccessor(
+  @inlinable @inline(__always) @discardableResult
+  package func forEachSuccessor(
     of state: UnsafePointer<UInt64>, action: Int, _ body: (Path.Choice, UnsafePointer<UInt64>) -> Bool
   ) -> Bool {
     var next = 0
@@ -53,7 +54,8 @@ struct SuccessorScan {
   /// Calls the body with each successor, in the order of exploration, until it returns false.
   ///
   /// - Parameter action: The only one to try; all if it is nil.
-  func forEachSuccessor(
+  @inlinable
+  package func forEachSuccessor(
     of state: [UInt64], action: Int? = nil, _ body: (Path.Choice, UnsafePointer<UInt64>) -> Bool
   ) {
     for action in action.map({ $0..<$0 + 1 }) ?? system.actions.indices {
@@ -62,8 +64,8 @@ struct SuccessorScan {
   }
 
   /// Calls the body with the successor under one instance of one action, if that is enabled.
-  @inline(__always)
-  func successor(
+  @inlinable @inline(__always)
+  package func successor(
     of state: UnsafePointer<UInt64>, _ choice: Path.Choice, _ body: (Path.Choice, UnsafePointer<UInt64>) -> Void
   ) {
     var buffer = SuccessorBuffer(
@@ -77,7 +79,7 @@ struct SuccessorScan {
   }
 
   /// Calls the body with each instance and its successor, or the fault in it, until it returns false: where some of them fail.
-  func forEachInstance(
+  package func forEachInstance(
     of state: [UInt64], _ body: (Path.Choice, Result<[UInt64]?, SpecificationFault>) -> Bool
   ) {
     let found = Found()
@@ -97,7 +99,7 @@ struct SuccessorScan {
   }
 
   /// Whether nothing can happen in a state in which the system may not stop.
-  func isDeadlock(_ state: [UInt64]) -> Bool {
+  package func isDeadlock(_ state: [UInt64]) -> Bool {
     let found = Found()
     do {
       try catchingFaults {
@@ -119,7 +121,7 @@ struct SuccessorScan {
   }
 
   /// The successor under one instance of one action, or nil when that is not enabled.
-  func successor(of state: [UInt64], _ choice: Path.Choice) -> [UInt64]? {
+  package func successor(of state: [UInt64], _ choice: Path.Choice) -> [UInt64]? {
     var found: [UInt64]?
     successor(of: state, choice) { _, successor in
       found = Array(UnsafeBufferPointer(start: successor, count: words))

@@ -1,23 +1,23 @@
 /// What a search evaluates of each state and each step, by kind, so that the loops over them are short.
 ///
 /// These are structures and not tuples, because Swift calls a function in an array of tuples through two others.
-struct PropertyChecks {
-  struct StateCheck {
+package struct PropertyChecks {
+  package struct StateCheck {
     /// Which of the properties it is.
-    let index: Int
-    let holds: (UnsafeRawPointer) -> Bool
+    package let index: Int
+    package let holds: (UnsafeRawPointer) -> Bool
   }
-  struct StepCheck {
-    let index: Int
-    let holds: (UnsafeRawPointer, UnsafeRawPointer) -> Bool
+  package struct StepCheck {
+    package let index: Int
+    package let holds: (UnsafeRawPointer, UnsafeRawPointer) -> Bool
   }
 
-  private(set) var invariants: [StateCheck] = []
-  private(set) var steps: [StepCheck] = []
+  package private(set) var invariants: [StateCheck] = []
+  package private(set) var steps: [StepCheck] = []
   /// The `sometimes` properties.
-  private(set) var goals: [StateCheck] = []
+  package private(set) var goals: [StateCheck] = []
 
-  init(_ system: TransitionSystem) {
+  package init(_ system: TransitionSystem) {
     for (index, property) in system.properties.enumerated() {
       switch property.predicate {
       case .always(let holds): invariants.append(StateCheck(index: index, holds: holds))

@@ -1,4 +1,4 @@
-internal import CDistCheckEngine
+public import CDistCheckEngine
 
 /// Ends the evaluation of a guard, effect or property because the specification itself is wrong there: a capacity is
 /// exceeded, a value is out of its range, an index does not exist.
@@ -34,6 +34,13 @@ public struct SpecificationFault: Error, Equatable {
   /// Whether it was an evaluation that did not come to its end, and was left because the search was stopped.
   public var isEndless = false
 
+  package init(message: String, frames: [UInt64], isTrap: Bool, isEndless: Bool = false) {
+    self.message = message
+    self.frames = frames
+    self.isTrap = isTrap
+    self.isEndless = isEndless
+  }
+
   /// How messages end that say that a container has no room: more of it, and the execution would have gone on.
   public static let fullness = " is full"
   public var isForLackOfRoom: Bool { !isTrap && message.hasSuffix(Self.fullness) }
@@ -61,8 +68,8 @@ private func guarded(_ body: @escaping () -> Void, wantsFrames: Bool) -> ce_faul
 }
 
 /// Evaluates a part of the specification so that a search that is stopped can leave it, see `Watch`.
-@inline(__always)
-func evaluating<Value>(_ body: () -> Value) -> Value {
+@inlinable @inline(__always)
+package func evaluating<Value>(_ body: () -> Value) -> Value {
   ce_enter()
   let value = body()
   ce_leave()
@@ -75,7 +82,7 @@ private final class Body {
 }
 
 extension SpecificationFault {
-  init(_ fault: ce_fault) {
+  package init(_ fault: ce_fault) {
     isTrap = fault.kind != CE_RAISED
     isEndless = fault.kind == CE_ENDLESS
     switch fault.kind {

@@ -10,7 +10,8 @@ public struct TemporalProperty {
     case step((_ before: UnsafeRawPointer, _ after: UnsafeRawPointer) -> Bool)
 
     /// Its value in a state; nil for an atom of steps.
-    func value(_ state: UnsafeRawPointer) -> Bool? {
+    @inlinable
+    package func value(_ state: UnsafeRawPointer) -> Bool? {
       if case .state(let holds) = self { holds(state) } else { nil }
     }
   }
@@ -29,12 +30,13 @@ public struct TemporalProperty {
   }
 
   /// Whether the property depends on more of a behaviour than its states.
-  var hasSteps: Bool {
+  package var hasSteps: Bool {
     atoms.contains { if case .step = $0 { true } else { false } }
   }
 
   /// The atoms that are true of a step, and of the state in which it is taken: bit k stands for atom k.
-  func letter(_ before: UnsafeRawPointer, _ after: UnsafeRawPointer) -> UInt64 {
+  @inlinable
+  package func letter(_ before: UnsafeRawPointer, _ after: UnsafeRawPointer) -> UInt64 {
     var letter: UInt64 = 0
     for (index, atom) in atoms.enumerated() {
       let holds =
@@ -48,7 +50,7 @@ public struct TemporalProperty {
   }
 
   /// Whether something that the property hinges on is true in a state; nil where it hinges on nothing, or on steps.
-  var trigger: ((UnsafeRawPointer) -> Bool)? {
+  package var trigger: ((UnsafeRawPointer) -> Bool)? {
     guard !triggers.isEmpty, triggers.allSatisfy({ $0.atoms & ~stateAtoms == 0 }) else { return nil }
     return { [self] state in
       var letter: UInt64 = 0
@@ -58,7 +60,21 @@ public struct TemporalProperty {
   }
 
   /// The atoms that are about states.
-  var stateAtoms: UInt64 {
+  package var stateAtoms: UInt64 {
     atoms.indices.reduce(0) { if case .state = atoms[$1] { $0 | 1 << UInt64($1) } else { $0 } }
+  }
+}
+
+extension TemporalProperty {
+  /// The automaton of the behaviours that violate the property.
+  ///
+  /// - Throws: When the formula is too large.
+  package func automatonOfViolations() throws(AutomatonError) -> BuchiAutomaton {
+    try BuchiAutomaton(formula.negated, entryAtoms: stateAtoms)
+  }
+
+  /// - Throws: When the formula is too large to be checked.
+  public func validate() throws(AutomatonError) {
+    _ = try automatonOfViolations()
   }
 }

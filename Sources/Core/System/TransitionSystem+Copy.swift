@@ -3,7 +3,7 @@ extension TransitionSystem {
   ///
   /// Swift counts who uses a function. Threads that do so for the same function again and again hold each other up: two of them
   /// were no faster than one. A search of all states calls a function once for many states, and needs no copy.
-  func copy() -> TransitionSystem {
+  package func copy() -> TransitionSystem {
     var copy = self
     let isWithinConstraint = isWithinConstraint
     copy.isWithinConstraint = { isWithinConstraint($0) }

@@ -7,7 +7,7 @@ public struct TransitionSystem {
   /// How a state's bytes are to be read.
   public var layout: Layout
   /// How states are stored.
-  let packing: Packing
+  @usableFromInline package let packing: Packing
   /// The initial states, each `layout.words` words.
   public var initialStates: [[UInt64]]
   public var actions: [ActionTable]
@@ -66,7 +66,7 @@ public struct StateView {
 
 extension TransitionSystem {
   /// A state as traces show it: what is stored, and then the views.
-  func shownValue(of state: [UInt64]) -> Value {
+  package func shownValue(of state: [UInt64]) -> Value {
     let value = layout.value(at: state)
     guard !views.isEmpty, case .record(let fields) = value else { return value }
     return .record(fields + views.map { Value.Field(name: $0.name, value: evaluate($0, state)) })
@@ -156,7 +156,7 @@ extension ActionTable {
   public var isAlwaysFault: Bool { fault != nil && isFaulty == nil }
 
   /// What goes wrong in one instance; nil for a step of the protocol.
-  func fault(of ordinal: Int, in state: UnsafeRawPointer) -> FaultKind? {
+  package func fault(of ordinal: Int, in state: UnsafeRawPointer) -> FaultKind? {
     fault.flatMap { isFaulty?(state, ordinal) ?? true ? $0 : nil }
   }
 }

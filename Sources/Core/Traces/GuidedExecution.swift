@@ -4,10 +4,10 @@ internal import CDistCheckEngine
 ///
 /// It is known by its token, so that nothing has to be kept between two questions.
 public struct GuidedExecution {
-  private let system: TransitionSystem
-  private let path: Path
+  package let system: TransitionSystem
+  package let path: Path
   /// The words of the state that it has come to.
-  private let state: [UInt64]
+  package let state: [UInt64]
 
   /// A step that can be taken.
   public struct Step {
@@ -48,7 +48,7 @@ public struct GuidedExecution {
     (0...path.choices.count).map { token(of: Path(initial: path.initial, choices: Array(path.choices.prefix($0)))) }
   }
 
-  private func token(of path: Path, failing: Path.Choice? = nil) -> ReplayToken {
+  package func token(of path: Path, failing: Path.Choice? = nil) -> ReplayToken {
     ReplayToken(path, failing: failing, fingerprint: system.fingerprint)
   }
 
@@ -171,24 +171,5 @@ public struct GuidedExecution {
     case impossible
     /// The bounds came first, or the specification fails on the way.
     case undecided
-  }
-
-  /// Looks for a state, or a step, that violates a property from here on; of one that is sought, for a state that satisfies it.
-  public func search(for predicate: PropertyTable.Predicate, bounds: Bounds) -> Search {
-    var system = system
-    system.initialStates = [state]
-    let wanted: PropertyTable.Predicate
-    switch predicate {
-    case .always, .step: wanted = predicate
-    case .sometimes(let holds), .possible(let holds): wanted = .always { !holds($0) }
-    case .temporal: return .undecided
-    }
-    system.properties = [
-      PropertyTable(name: "", location: SourceLocation(file: "", line: 0), predicate: wanted)
-    ]
-    system.mayStop = { _ in true }
-    let result = Checker(system, bounds: bounds).check()
-    guard let trace = result.properties.first?.trace else { return result.isComplete ? .impossible : .undecided }
-    return .found(token(of: Path(initial: path.initial, choices: path.choices + trace.path.choices)))
   }
 }

@@ -38,7 +38,7 @@ extension Trace {
   }
 }
 
-struct InteractionFinder {
+package struct InteractionFinder {
   private typealias Part = (layout: Layout, before: Value, after: Value)
 
   private let system: TransitionSystem
@@ -54,7 +54,7 @@ struct InteractionFinder {
   }
   private var roles: [String: Roles] = [:]
 
-  init(_ system: TransitionSystem) {
+  package init(_ system: TransitionSystem) {
     self.system = system
     collect(system.layout)
     if processes.isEmpty { processes = identities }
@@ -103,7 +103,7 @@ struct InteractionFinder {
   }
 
   /// Who takes a step from one state to another.
-  func process(of choice: Path.Choice, from before: [UInt64], to after: [UInt64]) -> String? {
+  package func process(of choice: Path.Choice, from before: [UInt64], to after: [UInt64]) -> String? {
     let action = system.actions[choice.action]
     let arguments = action.arguments(before, choice.ordinal)
     if let process = process(action, arguments) { return process }

@@ -1,16 +1,29 @@
 /// An execution by its choices alone: where it begins, and which instance of which action it takes at each step.
-struct Path: Equatable {
-  struct Choice: Equatable {
-    var action: Int
-    var ordinal: Int
+@usableFromInline
+package struct Path: Equatable {
+  @usableFromInline
+  package struct Choice: Equatable {
+    @usableFromInline package var action: Int
+    @usableFromInline package var ordinal: Int
+
+    @inlinable
+    package init(action: Int, ordinal: Int) {
+      self.action = action
+      self.ordinal = ordinal
+    }
   }
-  var initial: Int
-  var choices: [Choice]
+  package var initial: Int
+  package var choices: [Choice]
+
+  package init(initial: Int, choices: [Choice]) {
+    self.initial = initial
+    self.choices = choices
+  }
 
   /// The states that it leads through, the initial one first.
   ///
   /// - Throws: `ReplayFailure` when a step is not enabled where the path takes it.
-  func states(
+  package func states(
     in system: TransitionSystem, control: UnsafeMutablePointer<SearchControl>? = nil
   ) throws(ReplayFailure) -> [[UInt64]] {
     guard system.initialStates.indices.contains(initial) else { throw .noSuchInitialState(initial) }
@@ -28,5 +41,5 @@ struct Path: Equatable {
     return states
   }
 
-  func dropLast() -> Path { Path(initial: initial, choices: choices.dropLast()) }
+  package func dropLast() -> Path { Path(initial: initial, choices: choices.dropLast()) }
 }

@@ -1,3 +1,5 @@
+import DistCheckRuntime
+
 /// A trace as a short text: the choices that were made, and a fingerprint of what they were made in.
 ///
 /// Lower-case letters and digits (Crockford's base 32), five bits each: 32 bits of fingerprint, then the number of the
@@ -5,14 +7,14 @@
 /// before its loop.
 public struct ReplayToken: Equatable, CustomStringConvertible {
   public let description: String
-  let fingerprint: UInt32
-  let path: Path
+  package let fingerprint: UInt32
+  package let path: Path
   /// Of a lasso.
-  let loop: Int?
+  package let loop: Int?
 
   private static let digits = Array("0123456789abcdefghjkmnpqrstvwxyz".utf8)
 
-  init(_ path: Path, failing: Path.Choice?, loop: Int? = nil, fingerprint: UInt32) {
+  package init(_ path: Path, failing: Path.Choice?, loop: Int? = nil, fingerprint: UInt32) {
     var path = path
     self.loop = loop
     if let failing { path.choices.append(failing) }

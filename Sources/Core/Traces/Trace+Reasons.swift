@@ -11,7 +11,7 @@ extension Trace {
   /// Complexity: as many evaluations of each property as there are parts and different values, 10,000 at most.
   ///
   /// - Parameter names: What the execution violates: properties, or `deadlock`.
-  mutating func addReasons(against names: [String], of system: TransitionSystem) {
+  package mutating func addReasons(against names: [String], of system: TransitionSystem) {
     for name in names {
       for reason in reasons(against: name, of: system) where !reasons.contains(reason) { reasons.append(reason) }
     }

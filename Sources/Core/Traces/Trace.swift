@@ -12,6 +12,18 @@ public struct Trace {
     public var changes: [Change]
     /// On the loop of a lasso: the fairness assumptions that are satisfied here, where they had not been before.
     public var fairness: [String] = []
+
+    package init(
+      action: String? = nil, arguments: [Value], fault: FaultKind? = nil, state: Value? = nil, changes: [Change],
+      fairness: [String] = []
+    ) {
+      self.action = action
+      self.arguments = arguments
+      self.fault = fault
+      self.state = state
+      self.changes = changes
+      self.fairness = fairness
+    }
   }
 
   /// The initial state first.
@@ -27,9 +39,18 @@ public struct Trace {
   public var token: ReplayToken
   /// The words of the last state.
   public internal(set) var lastState: [UInt64]
-  let path: Path
+  package let path: Path
   /// Of a whole execution, what it is one of.
-  var system: TransitionSystem?
+  package var system: TransitionSystem?
+
+  /// Steps that were not replayed from the initial state on.
+  package init(steps: [Step], loop: Int?, token: ReplayToken, lastState: [UInt64], path: Path) {
+    self.steps = steps
+    self.loop = loop
+    self.token = token
+    self.lastState = lastState
+    self.path = path
+  }
 }
 
 extension Trace.Step {
@@ -47,7 +68,7 @@ extension Trace {
   ///   - failing: An instance that is known to fail after the path; shown as a last step without a state.
   ///   - control: Of a search that can be stopped; nil where nothing stops it.
   /// - Throws: `ReplayFailure` when a step of the path is not enabled where the path takes it.
-  init(
+  package init(
     _ path: Path, of system: TransitionSystem, failing: Path.Choice? = nil,
     control: UnsafeMutablePointer<SearchControl>? = nil
   ) throws(ReplayFailure) {

@@ -1,5 +1,6 @@
-import DistCheckEngine
+import DistCheckConformance
 import DistCheckLogs
+import DistCheckSearch
 
 /// What a line says of when it happened, and where it stands.
 struct LoadedEvent {

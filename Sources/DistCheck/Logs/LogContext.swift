@@ -1,4 +1,6 @@
-import DistCheckEngine
+import DistCheckConformance
+import DistCheckCore
+import DistCheckLanguage
 import DistCheckLogs
 
 /// What a mapping needs to know of the specification while it reads lines: its actions by name, the names of identities, and

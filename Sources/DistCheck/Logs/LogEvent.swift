@@ -1,4 +1,5 @@
-import DistCheckEngine
+import DistCheckConformance
+import DistCheckLanguage
 import DistCheckLogs
 
 /// What a line of a log means, as a ``LogMapping`` says it.

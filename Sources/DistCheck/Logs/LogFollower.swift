@@ -1,4 +1,6 @@
-import DistCheckEngine
+import DistCheckConformance
+import DistCheckCore
+import DistCheckLanguage
 import DistCheckLogs
 import DistCheckReporting
 

@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 import DistCheckLogs
 
 /// A mapping with its types erased: turns lines of a log into what they say of a behaviour.

@@ -1,4 +1,5 @@
-import DistCheckEngine
+import DistCheckCore
+import DistCheckLanguage
 import DistCheckLogs
 
 /// A line of a log, or a part of one: ``LogMapping/read(_:_:)`` is given the line.

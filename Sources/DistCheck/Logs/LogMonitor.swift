@@ -1,4 +1,5 @@
-import DistCheckEngine
+import DistCheckConformance
+import DistCheckCore
 import DistCheckLogs
 
 /// Compares a running program with a specification: the program passes each line of its log to the monitor.

@@ -1,8 +1,11 @@
 import CDistCheckEngine
-import DistCheckEngine
+import DistCheckConformance
+import DistCheckCore
+import DistCheckLanguage
 import DistCheckLogs
 import DistCheckMessages
 import DistCheckReporting
+import DistCheckRuntime
 
 /// Reads the files of a log to their end, or to the line that no behaviour fits, and reports.
 final class LogVerification {

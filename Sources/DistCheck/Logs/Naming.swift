@@ -1,4 +1,5 @@
-import DistCheckEngine
+import DistCheckCore
+import DistCheckLanguage
 import DistCheckLogs
 
 // What a person reads of a log speaks of identities by the names that the log has for them.

@@ -1,11 +1,13 @@
-import DistCheckEngine
+import DistCheckCore
+import DistCheckLanguage
+import DistCheckSearch
 
 /// What a search has found out about one model.
-public typealias CheckResult = DistCheckEngine.CheckResult
+public typealias CheckResult = DistCheckCore.CheckResult
 /// Limits at which a search stops, and is then inconclusive.
-public typealias Bounds = DistCheckEngine.Bounds
+public typealias Bounds = DistCheckCore.Bounds
 /// An execution, replayed step by step.
-public typealias Trace = DistCheckEngine.Trace
+public typealias Trace = DistCheckCore.Trace
 
 /// Explores every state that a specification can reach, and says what holds.
 ///

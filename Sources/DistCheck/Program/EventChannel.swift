@@ -1,5 +1,5 @@
 import CDistCheckEngine
-import DistCheckEngine
+import DistCheckCore
 import DistCheckMessages
 import DistCheckReporting
 import Synchronization

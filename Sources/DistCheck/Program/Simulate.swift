@@ -1,11 +1,13 @@
-import DistCheckEngine
+import DistCheckCore
+import DistCheckLanguage
+import DistCheckSimulation
 
 /// What a random search has found out about one model.
-public typealias SimulationResult = DistCheckEngine.SimulationResult
+public typealias SimulationResult = DistCheckCore.SimulationResult
 /// How a random search chooses its steps, and what it may use.
-public typealias SimulationOptions = DistCheckEngine.SimulationOptions
+public typealias SimulationOptions = DistCheckCore.SimulationOptions
 /// Which of the enabled instances a walk takes.
-public typealias SimulationStrategy = DistCheckEngine.SimulationStrategy
+public typealias SimulationStrategy = DistCheckCore.SimulationStrategy
 
 /// Walks at random through a specification, and returns what was wrong on the way. Proves nothing.
 ///

@@ -1,6 +1,9 @@
-import DistCheckEngine
+import DistCheckCore
+import DistCheckLanguage
 import DistCheckMessages
 import DistCheckReporting
+import DistCheckRuntime
+import DistCheckSearch
 
 extension Program {
   /// Searches a model, as the request says.

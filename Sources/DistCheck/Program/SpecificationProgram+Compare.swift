@@ -1,5 +1,6 @@
-import DistCheckEngine
+import DistCheckCore
 import DistCheckMessages
+import DistCheckSearch
 
 extension Program {
   /// Tells what this build says of the first states, for a comparison with another one.

@@ -1,7 +1,9 @@
 import CDistCheckEngine
-import DistCheckEngine
+import DistCheckCore
+import DistCheckLanguage
 import DistCheckMessages
 import DistCheckReporting
+import DistCheckSearch
 
 extension Program {
   /// The most steps that are listed of one state.

@@ -1,4 +1,5 @@
-import DistCheckEngine
+import DistCheckCore
+import DistCheckLanguage
 import DistCheckMessages
 import DistCheckReporting
 

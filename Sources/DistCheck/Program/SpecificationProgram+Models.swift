@@ -1,4 +1,5 @@
-import DistCheckEngine
+import DistCheckCore
+import DistCheckLanguage
 import DistCheckMessages
 import DistCheckReporting
 
@@ -63,7 +64,7 @@ extension Program {
     if entry.resize == nil && settings.isEmpty { return model }
     let result: Result<Model, ConstantError>
     do {
-      result = try evaluating { () throws(ConstantError) in
+      result = try resultCatchingFaults { () throws(ConstantError) in
         let resized = entry.resize?(model) ?? model
         return settings.isEmpty ? resized : try resized.setting(settings)
       }

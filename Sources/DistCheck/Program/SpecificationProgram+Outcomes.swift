@@ -1,7 +1,9 @@
 import CDistCheckEngine
-import DistCheckEngine
+import DistCheckCore
+import DistCheckLanguage
 import DistCheckMessages
 import DistCheckReporting
+import DistCheckSearch
 
 extension Program {
   /// Says which goals can still be reached from the states of a model.

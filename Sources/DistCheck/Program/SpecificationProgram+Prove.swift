@@ -1,7 +1,9 @@
 import CDistCheckEngine
-import DistCheckEngine
+import DistCheckCore
+import DistCheckLanguage
 import DistCheckMessages
 import DistCheckReporting
+import DistCheckRuntime
 import DistCheckSymbolic
 
 extension Program {

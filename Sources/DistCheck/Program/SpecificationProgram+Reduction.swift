@@ -1,5 +1,6 @@
 import CDistCheckEngine
-import DistCheckEngine
+import DistCheckCore
+import DistCheckLanguage
 import DistCheckMessages
 import DistCheckSymbolic
 

@@ -1,6 +1,8 @@
-import DistCheckEngine
+import DistCheckCore
+import DistCheckLanguage
 import DistCheckMessages
 import DistCheckReporting
+import DistCheckSimulation
 
 extension Program {
   /// Random walks, as the request says.

@@ -1,6 +1,7 @@
-import DistCheckEngine
+import DistCheckCore
 import DistCheckMessages
 import DistCheckReporting
+import DistCheckStateSpace
 
 extension Program {
   /// Sends what another version of the specification is compared with; or the way to one of the states.

@@ -1,5 +1,7 @@
 import CDistCheckEngine
-import DistCheckEngine
+import DistCheckConformance
+import DistCheckCore
+import DistCheckLanguage
 import DistCheckLogs
 import DistCheckReporting
 

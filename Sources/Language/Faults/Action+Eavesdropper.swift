@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 
 // An eavesdropper, as Dolev and Yao (1983) have him: he hears what is sent, remembers it, and sends it again when it suits him.
 // What he can make of it beyond that depends on the protocol's keys, and is for an action with `fault: .forgery` to say.

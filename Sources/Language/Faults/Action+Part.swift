@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 
 extension Action {
   /// An action that reads and changes one stored property of the state alone, for each value of a finite type: what the

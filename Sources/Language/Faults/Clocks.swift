@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 
 /// A clock for each node, from 0 to `end`.
 ///
@@ -33,7 +33,7 @@ public struct Clocks<Kind, let size: Int, let end: Int>: BitwiseCopyable, Equata
 
 extension ID {
   /// A clock for each of these nodes, from 0 to `end`.
-  public typealias Clocks<let end: Int> = DistCheck.Clocks<Kind, size, end>
+  public typealias Clocks<let end: Int> = DistCheckLanguage.Clocks<Kind, size, end>
 }
 
 /// Traces show the times alone.

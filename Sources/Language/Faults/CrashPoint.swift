@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 
 /// A point within an effect at which a node can crash. As a parameter of an action, it gives the action an instance for
 /// each such crash, and one without a crash. The instances with a crash are faults:

@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 
 /// What a node has written, and what of it would survive a power cut.
 ///

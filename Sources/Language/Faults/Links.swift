@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 
 /// Which nodes can reach which others: for partitions that begin and end.
 ///
@@ -44,7 +44,7 @@ public struct Links<Kind, let size: Int>: BitwiseCopyable, Equatable {
 
 extension ID {
   /// Links between nodes of this kind.
-  public typealias Links = DistCheck.Links<Kind, size>
+  public typealias Links = DistCheckLanguage.Links<Kind, size>
 }
 
 extension Action {

@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 
 /// The part of a node's state that is lost in a crash. It then begins anew with `init()`.
 ///

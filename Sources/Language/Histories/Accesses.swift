@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 
 /// What clients did with registers that they share, as sets of operations. Consistency models are defined on it.
 ///

@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 
 /// Follows what clients ask of an object that they share and what they are told, and says whether it is linearizable.
 ///
@@ -126,5 +126,5 @@ extension History: LayoutDescribing {
 extension ID {
   /// A history of these clients, with room for eight outcomes at once. That is enough for three clients that share a
   /// register of two values. If you need more, write `History<Client, clients, 16, Object>`.
-  public typealias History<Object: SequentialObject> = DistCheck.History<Self, size, 8, Object>
+  public typealias History<Object: SequentialObject> = DistCheckLanguage.History<Self, size, 8, Object>
 }

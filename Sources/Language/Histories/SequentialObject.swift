@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 
 /// An object as it behaves while nobody shares it: one operation after the other.
 ///

@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 
 /// A record of what clients asked of shared registers, and of the answers that they got. Properties check it against
 /// consistency models.
@@ -185,7 +185,7 @@ extension Sessions: LayoutDescribing {
 
 extension ID {
   /// Sessions of these clients, with up to `length` operations each.
-  public typealias Sessions<let length: Int, Key: Finite, Value: Finite> = DistCheck.Sessions<
+  public typealias Sessions<let length: Int, Key: Finite, Value: Finite> = DistCheckLanguage.Sessions<
     Self, size, length, Key, Value
   >
 }

@@ -1,14 +1,14 @@
 @_spi(Reflection) import Swift
-import DistCheckEngine
+import DistCheckCore
 
 /// A stored property of a specification: a constant that a model, or `-D`, gives a value.
-struct Constant {
-  var name: String
+package struct Constant {
+  package var name: String
   var offset: Int
   var layout: Layout
 
   /// The constants of a type, in the order of their declaration. Properties whose type is not finite are left out.
-  static func all(of type: Any.Type) -> [Constant] {
+  package static func all(of type: Any.Type) -> [Constant] {
     var constants: [Constant] = []
     _ = _forEachField(of: type, options: []) { name, offset, type, _ in
       if let layout = try? Layout.of(type) {
@@ -19,7 +19,7 @@ struct Constant {
     return constants
   }
 
-  func value(in specification: UnsafeRawPointer) -> Value { layout.value(at: specification + offset) }
+  package func value(in specification: UnsafeRawPointer) -> Value { layout.value(at: specification + offset) }
 
   func bytes(in specification: UnsafeRawPointer) -> [UInt8] {
     Array(UnsafeRawBufferPointer(start: specification + offset, count: layout.size))
@@ -66,11 +66,11 @@ extension Value {
 }
 
 /// A value cannot be given to a constant.
-struct ConstantError: Error {
-  static let noSuchConstant = "no such constant"
+package struct ConstantError: Error {
+  package static let noSuchConstant = "no such constant"
 
-  var name: String
-  var reason: String
+  package var name: String
+  package var reason: String
   init(_ name: String, _ reason: String) {
     self.name = name
     self.reason = reason
@@ -103,9 +103,9 @@ extension Specification {
 
 extension Model {
   /// The sizes in the specification's type: `[3]` for `Raft<3>`.
-  var sizes: [Int] { Self.sizes(of: type) }
+  package var sizes: [Int] { Self.sizes(of: type) }
 
-  static func sizes(of type: Any.Type) -> [Int] {
+  package static func sizes(of type: Any.Type) -> [Int] {
     let name = "\(type)"
     guard let open = name.firstIndex(of: "<"), name.hasSuffix(">") else { return [] }
     return name[name.index(after: open)..<name.index(before: name.endIndex)]
@@ -115,7 +115,7 @@ extension Model {
   /// The model with other values for some of its stored constants; its expected counts no longer apply.
   ///
   /// - Throws: `ConstantError` for a name that it does not have, or a value out of range.
-  func setting(_ values: [(name: String, text: String)]) throws(ConstantError) -> Model {
+  package func setting(_ values: [(name: String, text: String)]) throws(ConstantError) -> Model {
     let constants = Constant.all(of: type)
     var chosen: [(constant: Constant, text: String)] = []
     for (name, text) in values {

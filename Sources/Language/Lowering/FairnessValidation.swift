@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 
 enum FairnessLimits {
   /// Conditions that fairness of each instance can stand for.

@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 
 extension Formula {
   /// The formula of a property over predicates, with the actions that it names found among those of the specification.

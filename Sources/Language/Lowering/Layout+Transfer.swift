@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 
 extension Layout {
   /// Carries a value over to a finite type that differs in its sizes: an identity to the same one of more or fewer, a set

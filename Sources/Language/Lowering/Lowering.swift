@@ -1,5 +1,6 @@
-import DistCheckEngine
-import DistCheckReporting
+import DistCheckCore
+import DistCheckRuntime
+import DistCheckSymmetry
 
 /// A specification cannot be checked as it stands.
 public enum SpecificationError: Error, Equatable {
@@ -69,7 +70,7 @@ extension SpecificationError: CustomStringConvertible {
     case .group(let name, let actions, let reason, _):
       "the fairness of \(actions) cannot be one assumption, \"\(name)\": \(reason)"
     case .tooManyInstances(let name, _):
-      "action \(name) has more than \(grouped(FairnessLimits.mostInstances)) instances, too many for fairness of each"
+      "action \(name) has more than \(groupedDigits(FairnessLimits.mostInstances)) instances, too many for fairness of each"
     }
   }
 }
@@ -199,7 +200,7 @@ extension TransitionSystem {
   }
 
   /// The system, to be explored up to exchange of what is interchangeable.
-  func symmetric() throws(SpecificationError) -> TransitionSystem {
+  package func symmetric() throws(SpecificationError) -> TransitionSystem {
     if let flaw = flawOfSymmetry() { throw .symmetry(flaw) }
     var system = self
     system.isSymmetric = true
@@ -209,12 +210,12 @@ extension TransitionSystem {
 
 extension Layout {
   /// The value of a finite type, as a person sees it.
-  func value<T>(of value: T) -> Value {
+  package func value<T>(of value: T) -> Value {
     withMemory(of: value) { self.value(at: $0) }
   }
 
   /// A state as words; the bytes of the last word that it does not fill are zero.
-  func words<T>(of value: T) -> [UInt64] {
+  package func words<T>(of value: T) -> [UInt64] {
     var words = [UInt64](repeating: 0, count: words)
     words.withUnsafeMutableBytes { target in
       withMemory(of: value) { target.copyMemory(from: UnsafeRawBufferPointer(start: $0, count: MemoryLayout<T>.size)) }

@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 
 extension ActionTable {
   /// Asks the types of the parameters for their values, which may fail.

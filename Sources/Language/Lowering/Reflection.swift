@@ -1,5 +1,5 @@
 @_spi(Reflection) import Swift
-import DistCheckEngine
+import DistCheckCore
 
 extension Layout {
   /// How the bytes of a type are to be read.
@@ -22,7 +22,7 @@ extension Layout {
   /// The layout of a state, whatever the code of the types in it does.
   static func ofState(_ type: Any.Type) throws(SpecificationError) -> Layout {
     do {
-      return try evaluating { () throws(LayoutError) in try of(type) }.get()
+      return try resultCatchingFaults { () throws(LayoutError) in try of(type) }.get()
     } catch let error as LayoutError {
       throw .layout(type: "State", error)
     } catch let fault as SpecificationFault {
@@ -35,7 +35,7 @@ extension Layout {
     if !(type is any LayoutDescribing.Type), [.structure, .tuple].contains(MetadataKind(of: type)) {
       for field in StoredProperty.all(of: type) {
         do {
-          _ = try evaluating { () throws(LayoutError) in try of(field.type) }
+          _ = try resultCatchingFaults { () throws(LayoutError) in try of(field.type) }
         } catch { return failing(field.type, path: "\(path).\(field.name)") }
       }
     }

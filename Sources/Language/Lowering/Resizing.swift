@@ -1,14 +1,14 @@
 @_spi(Reflection) import Swift
-import DistCheckEngine
+import DistCheckCore
 
 /// A stored property of a specification, whatever its type.
-struct StoredProperty {
-  var name: String
+package struct StoredProperty {
+  package var name: String
   var offset: Int
   var type: Any.Type
 
   /// Those of a struct or a tuple, in the order of their declaration.
-  static func all(of type: Any.Type) -> [StoredProperty] {
+  package static func all(of type: Any.Type) -> [StoredProperty] {
     var properties: [StoredProperty] = []
     _ = _forEachField(of: type, options: []) { name, offset, type, _ in
       properties.append(StoredProperty(name: String(cString: name), offset: offset, type: type))
@@ -69,7 +69,7 @@ extension Model {
   ) throws(SpecificationError) {
     let result: Result<Void, ConstantError>
     do {
-      result = try evaluating { () throws(ConstantError) in
+      result = try resultCatchingFaults { () throws(ConstantError) in
         let places = StoredProperty.all(of: newType)
         var failure: ConstantError?
         given { given in
@@ -109,7 +109,7 @@ extension StoredProperty {
 }
 
 /// Runs code of the specification that may also throw.
-func evaluating<Success, Failure: Error>(
+package func resultCatchingFaults<Success, Failure: Error>(
   _ body: @escaping () throws(Failure) -> Success
 ) throws(SpecificationFault) -> Result<Success, Failure> {
   var result: Result<Success, Failure>?

@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 
 /// Whether two values of a type that is known only at run time are the same.
 enum ValueComparison {

@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 
 /// Carries values over to a type that differs from theirs in sizes: from `[ID<Kind, 3>]` to `[ID<Kind, 4>]`.
 ///

@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 
 // Guards that bind: what a guard finds out is handed to the effect. Such a guard returns an optional, nil where the action is
 // not enabled, and is evaluated once more where the action is taken.

@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 
 // Fairness of a part of an action: of those of its instances that satisfy a condition, which may depend on the state.
 extension Action {

@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 
 // MARK: Five parameters over finite types, and more
 

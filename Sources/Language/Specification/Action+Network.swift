@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 
 extension Network {
   /// How many ways to receive there are to try: each place once, or twice where the network duplicates, once to go and

@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 
 // How many instances an action over finite types has is tested before the search (`Parameters`): at most 2 to the 32. So the
 // products of counts do not overflow.
@@ -276,8 +276,8 @@ struct ValueIdentity<T: BitwiseCopyable> {
   /// Writes it, and says how many bytes that takes.
   @usableFromInline @inline(never)
   func write(_ value: T, to bytes: UnsafeMutableRawPointer) -> Int {
-    guard let ordinal else { return DistCheck.write(value, to: bytes) }
-    return DistCheck.write(UInt64(withMemory(of: value) { ordinal($0) }), to: bytes)
+    guard let ordinal else { return DistCheckLanguage.write(value, to: bytes) }
+    return DistCheckLanguage.write(UInt64(withMemory(of: value) { ordinal($0) }), to: bytes)
   }
 
   /// Writes what there is to choose at a place, and says how many bytes that takes: -1 where there is nothing.
@@ -287,7 +287,7 @@ struct ValueIdentity<T: BitwiseCopyable> {
 
 extension Finite {
   /// Reads the ordinal of a value at an address.
-  static var readOrdinal: (UnsafeRawPointer) -> Int {
+  package static var readOrdinal: (UnsafeRawPointer) -> Int {
     { $0.assumingMemoryBound(to: Self.self).pointee.ordinal }
   }
 }

@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 
 /// A guarded action: in a state in which the guard is true, the effect may happen, all at once.
 ///

@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 
 /// Something that the constants have to satisfy: `Assume("quorums intersect") { 2 * quorum > acceptors }`.
 public struct Assume {

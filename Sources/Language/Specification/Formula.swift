@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 import DistCheckTemporal
 
 /// A formula of linear temporal logic over predicates of states and steps.

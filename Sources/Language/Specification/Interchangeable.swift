@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 
 /// The kinds of identities that are interchangeable: if two of them are exchanged wherever they occur in a state, the
 /// result is a state that behaves in the same way.

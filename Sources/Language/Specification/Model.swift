@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 
 /// An instance of a specification to check, and what is expected of it.
 ///
@@ -29,9 +29,9 @@ public struct Model {
   /// Of a model of other sizes, the one that has given the constants their values; empty of all others.
   var origin: [Model] = []
   /// The type of the specification, of which the constants are stored properties.
-  let type: Any.Type
+  package let type: Any.Type
   /// Shows the constants as the model gives them.
-  let given: (_ look: (UnsafeRawPointer) -> Void) -> Void
+  package let given: (_ look: (UnsafeRawPointer) -> Void) -> Void
   /// Shows the constants as they are where nothing gives them a value.
   let defaults: (_ look: (UnsafeRawPointer) -> Void) -> Void
   /// Erases the types, after a change to the constants in place.
@@ -150,7 +150,7 @@ public struct Model {
   }
 
   /// The model with the properties that only support a proof, which no search looks at.
-  func withStrengthenings() -> Model {
+  package func withStrengthenings() -> Model {
     var model = self
     model.hasStrengthenings = true
     return model
@@ -218,7 +218,7 @@ public struct Expectation: Equatable {
   public var depth: Int?
 
   /// The same without counts: for other constants than those it was written for.
-  var withoutCounts: Expectation { Expectation(outcome: outcome) }
+  package var withoutCounts: Expectation { Expectation(outcome: outcome) }
 
   /// In what way a result differs from the expected one. Empty if it does not differ, or if the property that is
   /// expected to be violated was not checked.

@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 
 /// This specification implements a more abstract one: every step is one that the abstract specification allows.
 ///

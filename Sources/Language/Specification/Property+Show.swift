@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 
 /// A value that traces show beside the state. It is not a condition, so it cannot be violated.
 /// ```swift

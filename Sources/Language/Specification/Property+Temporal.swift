@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 
 // What is said of all behaviour that is fair. A behaviour may stop wherever no fairness forbids it, as in TLA+.
 

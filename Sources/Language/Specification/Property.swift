@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 
 /// What is claimed of a specification: made by `Always`, `Step`, `Sometimes` and others.
 public struct Property<State: BitwiseCopyable> {

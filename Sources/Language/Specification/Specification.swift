@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 
 /// A protocol as an explicit transition system: its states, the states in which it begins, its steps, and its
 /// properties.

@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 
 extension Finite {
   /// All values, in the order of their ordinals: of an enum, of identities, and also of sets, maps and optionals where they

@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 
 /// A bounded multiset: an element can be in it several times.
 ///

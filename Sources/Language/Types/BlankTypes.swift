@@ -1,5 +1,5 @@
 import CDistCheckEngine
-import DistCheckEngine
+import DistCheckCore
 
 /// Which types have blanks: bytes that mean nothing in some or all of their values (``Blanks``).
 ///

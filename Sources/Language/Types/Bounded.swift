@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 
 /// An integer from `lower` to `upper`, both included: a ballot, a term, a clock.
 ///

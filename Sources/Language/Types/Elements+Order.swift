@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 
 // The order of elements by their bytes, in which bags, sets and networks keep them. Where bytes mean nothing
 // (``Blanks``), they are left out; that is looked up only in programs that have such types. What is looked for has no blanks

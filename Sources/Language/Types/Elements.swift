@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 
 /// A counted run of elements in place: what logs, queues, bags and networks are made of.
 ///

@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 
 extension Finite {
   /// Tests what the library relies on: that the numbers 0 to `count - 1` are those of the values, each of one.

@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 
 /// A type with finitely many values, numbered from 0: what an action's parameter can range over, what a set can be a set
 /// of, and what a map can be indexed by.
@@ -148,7 +148,7 @@ public struct LayoutError: Error, Equatable, CustomStringConvertible {
 
 extension Finite {
   /// All values, as a person sees them, in the order of their ordinals.
-  static func values() throws(LayoutError) -> [Value] {
+  package static func values() throws(LayoutError) -> [Value] {
     let layout = try Layout.of(Self.self)
     return (0..<count).map { layout.value(of: Self(uncheckedOrdinal: $0)) }
   }

@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 
 /// The identity of one of `size` things of a kind: an acceptor, a server, a resource manager.
 ///
@@ -57,7 +57,7 @@ public struct ID<Kind, let size: Int>: Finite, Hashable {
   public typealias Set = Subset<Self>
 
   /// A value for each identity.
-  public typealias Map<Value: BitwiseCopyable> = DistCheck.Map<Self, size, Value>
+  public typealias Map<Value: BitwiseCopyable> = DistCheckLanguage.Map<Self, size, Value>
 }
 
 extension ID: CustomStringConvertible {
@@ -102,7 +102,7 @@ extension ID: LayoutDescribing {
   }
 
   /// The kind, as a symmetry knows it.
-  @usableFromInline static var kind: Layout.IdentityKind {
+  @usableFromInline package static var kind: Layout.IdentityKind {
     Layout.IdentityKind(name: "\(Kind.self)", count: size, type: Kind.self)
   }
 }

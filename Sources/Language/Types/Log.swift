@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 
 /// A bounded sequence of entries, numbered from 1 as in the literature; 0 is the index before the first.
 ///

@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 
 /// A value for each value of a finite type.
 ///

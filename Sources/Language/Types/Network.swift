@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 
 /// What a network carries: any type of the specification's own, most often an enum with payloads, or ``Packet``.
 public protocol NetworkMessage: BitwiseCopyable {

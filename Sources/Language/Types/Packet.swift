@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 
 /// A message from one node to another.
 ///

@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 
 /// A bounded first-in, first-out queue.
 ///

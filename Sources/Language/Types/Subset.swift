@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 
 /// A set of values of a finite type: of identities, of cases, of a small range.
 ///

@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 
 /// How a network treats its messages: in which order, and what can become of them.
 ///

@@ -4,7 +4,7 @@
 
 /// Shows a value where it lies in memory.
 @inlinable @inline(__always)
-func withMemory<T, Result, Failure: Error>(
+package func withMemory<T, Result, Failure: Error>(
   of value: T, _ look: (UnsafePointer<T>) throws(Failure) -> Result
 ) throws(Failure) -> Result {
   // A temporary allocation has at least a stride.

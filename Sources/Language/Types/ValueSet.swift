@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 
 /// A bounded set of values of any type, finite or not. For sets of identities and other small finite types, use
 /// ``Subset``, which is smaller and faster.

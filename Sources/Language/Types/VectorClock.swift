@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 
 /// How many events of each node lie in the past of one event, or of one node.
 ///
@@ -67,7 +67,7 @@ extension Map {
 
 extension ID {
   /// A vector clock of these nodes, with up to `bound` events each.
-  public typealias VectorClock<let bound: Int> = DistCheck.VectorClock<Self, size, bound>
+  public typealias VectorClock<let bound: Int> = DistCheckLanguage.VectorClock<Self, size, bound>
 }
 
 /// Traces show the counts alone.

@@ -10,16 +10,16 @@
 ///
 /// It is written beside the one before and renamed over it once it is whole and on the disk, so that there is always one
 /// that is whole, whenever the process is killed.
-enum CheckpointFile {
+package enum CheckpointFile {
   static let magic: UInt64 = 0x4B48_4343_5349_4431  // "1DISCCHK"
   /// Changes whenever what is written, or what it means, does.
   static let format: UInt64 = 3
 
-  static func path(in folder: String) -> String { "\(folder)/checkpoint" }
+  package static func path(in folder: String) -> String { "\(folder)/checkpoint" }
   static func newPath(in folder: String) -> String { path(in: folder) + newSuffix }
   private static let newSuffix = ".new"
 
-  static func remove(in folder: String) {
+  package static func remove(in folder: String) {
     for path in [path(in: folder), newPath(in: folder)] where isOurs(path) == true { unlink(path) }
   }
 
@@ -27,7 +27,7 @@ enum CheckpointFile {
   ///
   /// An empty one in the place of the next checkpoint is the beginning of one, too: its search was killed between making
   /// the file and writing the first word, and there is nothing in it that anyone could lose.
-  static func isOurs(_ path: String) -> Bool? {
+  package static func isOurs(_ path: String) -> Bool? {
     var status = stat()
     guard lstat(path, &status) == 0 else { return errno == ENOENT ? nil : false }
     let descriptor = openFile(path, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC, 0)
@@ -40,7 +40,7 @@ enum CheckpointFile {
   }
 
   /// - Throws: `FileError`, a refusal, where something lies in the place of a checkpoint that is none.
-  static func refuseOthers(in folder: String) throws(FileError) {
+  package static func refuseOthers(in folder: String) throws(FileError) {
     for path in [path(in: folder), newPath(in: folder)] where isOurs(path) == false {
       throw FileError(
         path, reason: "exists already, and is not a checkpoint; remove it, or choose another folder", isRefusal: true)
@@ -62,12 +62,12 @@ struct CheckpointSeal: Equatable {
   static let words = 2
 }
 
-struct CheckpointWriter {
+package struct CheckpointWriter {
   private let file: WordFile
   private let folder: String
   private var seal = CheckpointSeal()
 
-  init(folder: String) throws(FileError) {
+  package init(folder: String) throws(FileError) {
     self.folder = folder
     try Folder.make(folder)
     try CheckpointFile.refuseOthers(in: folder)
@@ -79,19 +79,19 @@ struct CheckpointWriter {
     try file.flush()  // from now on it can be told for ours
   }
 
-  mutating func put(_ word: UInt64) throws(FileError) {
+  package mutating func put(_ word: UInt64) throws(FileError) {
     seal.add(word)
     try file.append(word)
   }
 
-  mutating func put(_ number: Int) throws(FileError) { try put(UInt64(bitPattern: Int64(number))) }
+  package mutating func put(_ number: Int) throws(FileError) { try put(UInt64(bitPattern: Int64(number))) }
 
-  mutating func put(_ words: [UInt64]) throws(FileError) {
+  package mutating func put(_ words: [UInt64]) throws(FileError) {
     try put(words.count)
     for word in words { try put(word) }
   }
 
-  mutating func put(_ text: String) throws(FileError) {
+  package mutating func put(_ text: String) throws(FileError) {
     let bytes = Array(text.utf8)
     try put(bytes.count)
     for first in stride(from: 0, to: bytes.count, by: 8) {
@@ -102,7 +102,7 @@ struct CheckpointWriter {
   /// Puts it in the place of the checkpoint before.
   ///
   /// - Parameter claim: What is to be done when everything is on disk, and nothing but the new name is missing.
-  func finish(claim: () throws(FileError) -> Void) throws(FileError) {
+  package func finish(claim: () throws(FileError) -> Void) throws(FileError) {
     try file.append(seal.second)
     try file.append(seal.first)
     try file.synchronize()
@@ -119,14 +119,14 @@ struct CheckpointWriter {
   }
 }
 
-struct CheckpointReader {
+package struct CheckpointReader {
   private let file: WordFile
   private var next = 0
   private var buffer: [UInt64] = []
   private var bufferStart = 0
 
   /// Opens a checkpoint, and reads it once to see whether it is whole.
-  init(folder: String) throws(FileError) {
+  package init(folder: String) throws(FileError) {
     let path = CheckpointFile.path(in: folder)
     var status = stat()
     guard lstat(path, &status) == 0 else {
@@ -162,13 +162,13 @@ struct CheckpointReader {
     next = 2
   }
 
-  var path: String { file.path }
+  package var path: String { file.path }
 
   /// Words that were not read yet, less the checksums.
-  var rest: Int { file.count - CheckpointSeal.words - next }
+  package var rest: Int { file.count - CheckpointSeal.words - next }
 
   /// A number of the checkpoint is none that it can be.
-  func damaged(_ what: String) -> FileError { FileError(path, reason: "the checkpoint is damaged: \(what)") }
+  package func damaged(_ what: String) -> FileError { FileError(path, reason: "the checkpoint is damaged: \(what)") }
 
   /// The second word, before it is known what the others are.
   private func readUnchecked() throws(FileError) -> UInt64 {
@@ -177,7 +177,7 @@ struct CheckpointReader {
     return words[1]
   }
 
-  mutating func read() throws(FileError) -> UInt64 {
+  package mutating func read() throws(FileError) -> UInt64 {
     guard rest > 0 else { throw damaged("it ends too early") }
     if next < bufferStart || next >= bufferStart + buffer.count {
       bufferStart = next
@@ -191,20 +191,20 @@ struct CheckpointReader {
   /// A number that is at least 0.
   ///
   /// - Parameter most: The greatest that it can be.
-  mutating func readNumber(_ what: String = "a number", atMost most: Int = .max) throws(FileError) -> Int {
+  package mutating func readNumber(_ what: String = "a number", atMost most: Int = .max) throws(FileError) -> Int {
     let number = Int(Int64(bitPattern: try read()))
     guard (0...most).contains(number) else { throw damaged("\(what) is \(number)") }
     return number
   }
 
   /// How many things follow, each of at least so many words.
-  mutating func readCount(_ what: String, words: Int = 1) throws(FileError) -> Int {
+  package mutating func readCount(_ what: String, words: Int = 1) throws(FileError) -> Int {
     let count = try readNumber(what)
     guard count <= rest / words else { throw damaged("\(what) is \(count)") }
     return count
   }
 
-  mutating func readWords() throws(FileError) -> [UInt64] {
+  package mutating func readWords() throws(FileError) -> [UInt64] {
     let count = try readCount("a number of words")
     var words: [UInt64] = []
     words.reserveCapacity(count)
@@ -212,7 +212,7 @@ struct CheckpointReader {
     return words
   }
 
-  mutating func readText() throws(FileError) -> String {
+  package mutating func readText() throws(FileError) -> String {
     let count = try readNumber("the length of a text")
     guard count / 8 <= rest else { throw damaged("the length of a text is \(count)") }
     var bytes: [UInt8] = []
@@ -227,7 +227,7 @@ struct CheckpointReader {
   }
 
   /// Everything was read.
-  func finish() throws(FileError) {
+  package func finish() throws(FileError) {
     if rest != 0 { throw damaged("it does not end where it should") }
   }
 }

@@ -13,7 +13,7 @@ public struct FileError: Error, Equatable {
   /// Whether it is not the system that fails: somebody else uses the folder, or what lies there is not ours.
   public var isRefusal = false
 
-  init(_ path: String, code: Int32 = errno) {
+  package init(_ path: String, code: Int32 = errno) {
     self.path = path
     reason = String(cString: strerror(code))
   }

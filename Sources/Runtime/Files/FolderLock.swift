@@ -10,9 +10,9 @@
 ///
 /// A locked file (`flock`) that holds the number of the process, and is gone with the lock. The system lets go of the lock
 /// when the process dies, however it does; what is left of the file then is taken over by the next.
-final class FolderLock {
+package final class FolderLock {
   /// What a folder is locked for; one search may use it for both.
-  enum Purpose: String {
+  package enum Purpose: String {
     case spill, checkpoint
   }
 
@@ -25,7 +25,7 @@ final class FolderLock {
   private let descriptor: Int32
 
   /// - Throws: `FileError`, a refusal with the number of the process where another search has the folder.
-  init(_ folder: String, for purpose: Purpose) throws(FileError) {
+  package init(_ folder: String, for purpose: Purpose) throws(FileError) {
     path = "\(folder)/.distcheck-\(purpose.rawValue)-lock"
     var taken: Int32?
     for attempt in 1...Self.attempts where taken == nil {

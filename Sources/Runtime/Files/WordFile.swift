@@ -10,21 +10,25 @@
 ///
 /// Of each block of it there is a checksum in memory, eight bytes for 64 kB: what is read back is what was written, or it is
 /// an error. A file that is there already is never written to, unless it says that it is ours; links are not followed.
-final class WordFile {
+package final class WordFile {
   /// What a file begins with that is to be found again: that it is one of ours, of which search, and whether a checkpoint
   /// knows of it. One that no checkpoint knows of is of no use once its process is gone.
-  struct Header: Equatable {
+  package struct Header: Equatable {
     static let magic: UInt64 = 0x4C49_5053_5349_4431  // "1DISSPIL"
     static let words = 3
     fileprivate static let claimOffset = 16
-    var search: UInt64
+    package var search: UInt64
+
+    package init(search: UInt64) {
+      self.search = search
+    }
   }
 
-  let path: String
+  package let path: String
   private let descriptor: Int32
   private let headerBytes: Int
   /// Words in it, less the header.
-  private(set) var count = 0
+  @exclusivity(unchecked) package private(set) var count = 0
   private var buffer: [UInt64] = []
   private static let bufferWords = 1 << 17
 
@@ -39,7 +43,7 @@ final class WordFile {
   ///   - header: Nil for a file that has none, since its first words tell what it is.
   ///   - isNameless: It has no name any more once it is made, and is gone with the process.
   /// - Throws: `FileError`, a refusal where there is something of that name.
-  init(creating path: String, header: Header? = nil, isNameless: Bool = false) throws(FileError) {
+  package init(creating path: String, header: Header? = nil, isNameless: Bool = false) throws(FileError) {
     self.path = path
     headerBytes = header == nil ? 0 : Header.words * 8
     if header != nil { Self.removeUseless(path) }
@@ -56,7 +60,7 @@ final class WordFile {
   }
 
   /// From now on a checkpoint knows of the file.
-  func claim() throws(FileError) { try write([1], at: Header.claimOffset) }
+  package func claim() throws(FileError) { try write([1], at: Header.claimOffset) }
 
   /// Removes what a search has left behind that was killed before it had a checkpoint, be it before the first word.
   private static func removeUseless(_ path: String) {
@@ -74,7 +78,7 @@ final class WordFile {
   /// Opens a file of which so many words are wanted; it may have more, which `cut` removes.
   ///
   /// Nothing is known of what is in it before it was read by `learn`.
-  init(opening path: String, header: Header? = nil, count: Int) throws(FileError) {
+  package init(opening path: String, header: Header? = nil, count: Int) throws(FileError) {
     self.path = path
     self.count = count
     headerBytes = header == nil ? 0 : Header.words * 8
@@ -98,12 +102,12 @@ final class WordFile {
   deinit { close(descriptor) }
 
   /// Takes away what lies behind the words that are wanted. Done once it is certain that the file is the right one.
-  func cut() throws(FileError) {
+  package func cut() throws(FileError) {
     guard ftruncate(descriptor, off_t(headerBytes + count * 8)) == 0 else { throw FileError(path) }
   }
 
   /// Removes the name, if it is still that of this file.
-  func unlinkName() {
+  package func unlinkName() {
     var (own, named) = (stat(), stat())
     guard fstat(descriptor, &own) == 0, lstat(path, &named) == 0, own.st_ino == named.st_ino, own.st_dev == named.st_dev
     else { return }
@@ -113,7 +117,7 @@ final class WordFile {
   // MARK: Checksums
 
   /// Of all words in it. O(blocks).
-  var checksum: UInt64 { mix(sums.reduce(0) { Self.sum($0, $1) } &+ UInt64(count), lastSum | 1) }
+  package var checksum: UInt64 { mix(sums.reduce(0) { Self.sum($0, $1) } &+ UInt64(count), lastSum | 1) }
 
   private static func sum(_ sum: UInt64, _ word: UInt64) -> UInt64 { mix(sum &+ 0x9E37_79B9_7F4A_7C15, word) }
 
@@ -132,7 +136,7 @@ final class WordFile {
   }
 
   /// Reads all of it, and from then on expects to find the same.
-  func learn(_ body: (UnsafeBufferPointer<UInt64>) -> Void = { _ in }) throws(FileError) {
+  package func learn(_ body: (UnsafeBufferPointer<UInt64>) -> Void = { _ in }) throws(FileError) {
     let wanted = count
     count = 0
     sums = []
@@ -150,14 +154,14 @@ final class WordFile {
   // MARK: Writing
 
   /// The place of the next word that is appended. Unlike `count`, this includes words that are not flushed yet.
-  var end: Int { count + buffer.count }
+  package var end: Int { count + buffer.count }
 
-  func append(_ word: UInt64) throws(FileError) {
+  package func append(_ word: UInt64) throws(FileError) {
     buffer.append(word)
     if buffer.count == Self.bufferWords { try flush() }
   }
 
-  func flush() throws(FileError) {
+  package func flush() throws(FileError) {
     if buffer.isEmpty { return }
     let words = buffer
     buffer.removeAll(keepingCapacity: true)
@@ -182,7 +186,7 @@ final class WordFile {
   }
 
   /// Sees to it that what was written survives a loss of power.
-  func synchronize() throws(FileError) {
+  package func synchronize() throws(FileError) {
     try flush()
     guard fsync(descriptor) == 0 else { throw FileError(path) }
   }
@@ -192,7 +196,7 @@ final class WordFile {
   /// Reads words; there must be so many. What is in the buffer must have been flushed. May be called by several threads.
   ///
   /// Reads, and checks, all blocks that the words are in.
-  func read(at first: Int, into words: UnsafeMutableBufferPointer<UInt64>) throws(FileError) {
+  package func read(at first: Int, into words: UnsafeMutableBufferPointer<UInt64>) throws(FileError) {
     var next = first
     let end = first + words.count
     while next < end {
@@ -243,7 +247,7 @@ final class WordFile {
   }
 
   /// Calls the body with the words of one part of the file, some at a time.
-  func forEach(part: Int, of parts: Int, _ body: (UnsafeBufferPointer<UInt64>) -> Void) throws(FileError) {
+  package func forEach(part: Int, of parts: Int, _ body: (UnsafeBufferPointer<UInt64>) -> Void) throws(FileError) {
     // Whole blocks, so that none is read by two.
     let blocks = (count + Self.blockWords - 1) / Self.blockWords
     let (first, last) = (blocks * part / parts, blocks * (part + 1) / parts)
@@ -251,7 +255,7 @@ final class WordFile {
   }
 
   /// Calls the body with a range of the words, some at a time.
-  func forEach(in range: Range<Int>, _ body: (UnsafeBufferPointer<UInt64>) -> Void) throws(FileError) {
+  package func forEach(in range: Range<Int>, _ body: (UnsafeBufferPointer<UInt64>) -> Void) throws(FileError) {
     try withBlock { block throws(FileError) in
       var next = range.lowerBound
       while next < range.upperBound {

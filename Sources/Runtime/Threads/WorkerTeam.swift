@@ -4,10 +4,10 @@ internal import CDistCheckEngine
 ///
 /// The thread that calls `run` is worker 0. The others are made when they are first wanted and wait in between, so that a
 /// small search pays for no thread.
-final class WorkerTeam {
-  let count: Int
+package final class WorkerTeam {
+  package let count: Int
   /// What its members work for while they work, see `ce_work_for`.
-  var identity: UInt64 = 0
+  package var identity: UInt64 = 0
   private let shared: UnsafeMutablePointer<Shared>
   private var threads: [SystemThread] = []
   private let condition = ConditionVariable()
@@ -23,12 +23,12 @@ final class WorkerTeam {
   }
 
   // To be read while no work is handed out; see `Contention`.
-  var meetings: Int { shared.pointee.round }
-  var lostExchanges: Int { shared.pointee.lostExchanges }
+  package var meetings: Int { shared.pointee.round }
+  package var lostExchanges: Int { shared.pointee.lostExchanges }
   /// How long the others have worked, less the time that the first worker has waited for them.
-  var gainedTime: Duration { shared.pointee.gainedTime }
+  package var gainedTime: Duration { shared.pointee.gainedTime }
 
-  init(count: Int) {
+  package init(count: Int) {
     self.count = max(1, count)
     shared = .allocate(capacity: 1)
     shared.initialize(to: Shared())
@@ -49,7 +49,7 @@ final class WorkerTeam {
   /// - Parameters:
   ///   - alone: Only worker 0 runs, where the work is too little to wake the others for.
   ///   - whileWaiting: Called now and then by worker 0 when nothing is left for it: to tell how it goes.
-  func run(alone: Bool = false, whileWaiting: (() -> Void)? = nil, _ body: (Int) -> Void) {
+  package func run(alone: Bool = false, whileWaiting: (() -> Void)? = nil, _ body: (Int) -> Void) {
     let identity = identity
     func work(_ worker: Int) {
       let before = ce_work_for(identity)
@@ -84,7 +84,7 @@ final class WorkerTeam {
   /// - Parameter body: Is given a worker and its range. Where it is false, nobody takes another range.
   /// - Returns: Whether all were done.
   @discardableResult
-  func forEachRange(of count: Int, by step: Int, _ body: (_ worker: Int, _ range: Range<Int>) -> Bool) -> Bool {
+  package func forEachRange(of count: Int, by step: Int, _ body: (_ worker: Int, _ range: Range<Int>) -> Bool) -> Bool {
     var next: UInt64 = 0
     var isOver: UInt64 = 0
     withUnsafeMutablePointer(to: &next) { next in

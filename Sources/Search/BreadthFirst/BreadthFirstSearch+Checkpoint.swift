@@ -1,3 +1,6 @@
+import DistCheckCore
+import DistCheckRuntime
+
 extension BreadthFirstSearch {
   /// Writes the search down, if it is to be. No worker is at work, and none has a block.
   func writeCheckpoint() {

@@ -1,3 +1,5 @@
+import DistCheckRuntime
+
 /// Levels that are needed after they were explored: those that hold the states themselves, and deep ones, for traces.
 extension BreadthFirstSearch {
   /// Whether the items of a level are needed after it is explored.

@@ -1,4 +1,7 @@
 internal import CDistCheckEngine
+import DistCheckCore
+import DistCheckRuntime
+import DistCheckSymmetry
 
 extension BreadthFirstSearch {
   /// Looks at the temporal properties between two levels, now and then.

@@ -1,3 +1,6 @@
+import DistCheckCore
+import DistCheckRuntime
+
 extension BreadthFirstSearch {
   /// Turns what the search has come to into a report, with every counterexample replayed.
   ///
@@ -60,81 +63,5 @@ extension BreadthFirstSearch {
     }
     result.peakMemory = MachineMemory.peak
     return result
-  }
-}
-
-extension CheckResult {
-  /// Nothing is known yet.
-  init(_ system: TransitionSystem, _ coverage: [ActionCoverage]) {
-    strategy = .breadthFirst
-    verdict = .inconclusive
-    isComplete = false
-    distinctStates = 0
-    generatedStates = 0
-    depth = 0
-    unexploredStates = 0
-    statesOutsideConstraint = 0
-    elapsed = .zero
-    peakMemory = 0
-    searchMemory = 0
-    spilledBytes = 0
-    stateBits = 0
-    threads = 1
-    isSymmetric = system.isSymmetric
-    isReduced = system.relation != nil
-    sums = []
-    constants = system.constants
-    properties =
-      system.properties.map { Property(name: $0.name, location: $0.location, kind: $0.kind, verdict: .inconclusive) }
-      + [Property(name: "deadlock", kind: .deadlock, verdict: .inconclusive)]
-    actions = zip(system.actions, coverage).map {
-      Action(
-        name: $0.name, location: $0.location, coverage: $1, isOptional: $0.isOptional,
-        fault: $0.isAlwaysFault ? $0.fault : nil)
-    }
-  }
-
-  /// A search without a single state has shown nothing.
-  mutating func noteWhetherAnythingWasChecked() {
-    guard isComplete || stopReason == .lossy, distinctStates == 0 else { return }
-    isComplete = false
-    stopReason = .constraint
-  }
-
-  /// What was found stands, but the ways to it could not be read back from disk.
-  mutating func noteNoTraces(_ failure: FileError, _ findings: Findings) {
-    diskFailure = failure
-    stopReason = .disk
-    isComplete = false
-    fault = nil
-    verdict = .inconclusive
-    for property in properties.indices {
-      properties[property].trace = nil
-      properties[property].verdict = .inconclusive
-      let isFound =
-        property < findings.properties.count ? findings.properties[property] != nil : findings.deadlock != nil
-      guard isFound else { continue }
-      properties[property].verdict = properties[property].kind == .sometimes ? .holds : .violated
-      if properties[property].kind != .sometimes { verdict = .violated }
-    }
-  }
-
-  /// The search could not even begin.
-  init(noMemoryFor system: TransitionSystem) {
-    self.init(system, system.actions.map { _ in ActionCoverage() })
-    stopReason = .memory
-  }
-}
-
-extension PropertyTable {
-  var kind: CheckResult.Property.Kind {
-    switch predicate {
-    case _ where refinement != nil: .refinement
-    case .always: .always
-    case .step: .step
-    case .sometimes: .sometimes
-    case .possible: .possible
-    case .temporal: .temporal
-    }
   }
 }

@@ -1,3 +1,6 @@
+import DistCheckCore
+import DistCheckRuntime
+
 extension DepthFirstSearch {
   /// Turns what the search has come to into a report, with every counterexample replayed.
   ///

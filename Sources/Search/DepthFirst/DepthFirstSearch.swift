@@ -1,4 +1,6 @@
 internal import CDistCheckEngine
+import DistCheckCore
+import DistCheckRuntime
 
 /// Exact depth-first search under a bound on the length of paths, and iterative deepening: the same under a bound of 1, 2,
 /// 3 and so on. One thread.

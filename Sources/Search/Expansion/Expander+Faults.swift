@@ -1,4 +1,5 @@
 internal import CDistCheckEngine
+import DistCheckCore
 
 extension Expander {
   /// Works on the block under a guard until it is done or the store has to grow, whatever fails in it.

@@ -1,3 +1,6 @@
+import DistCheckRuntime
+import DistCheckSymmetry
+
 /// Whether behaviours come to an end by themselves.
 ///
 /// If each step leads to a state of the next level, or changes nothing, then no behaviour comes to a state twice. Many protocols

@@ -1,4 +1,5 @@
 internal import CDistCheckEngine
+import DistCheckCore
 
 /// Explores only some of the steps of a state where the others can wait.
 ///

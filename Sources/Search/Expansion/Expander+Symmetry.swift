@@ -1,3 +1,7 @@
+import DistCheckCore
+import DistCheckRuntime
+import DistCheckSymmetry
+
 extension Expander {
   /// Compares sources of the block with states of their orbits: all of them as long as few states are stored, and in the
   /// self-check; a sample later on. Which ones does not depend on who explores them.

@@ -1,4 +1,7 @@
 internal import CDistCheckEngine
+import DistCheckCore
+import DistCheckRuntime
+import DistCheckSymmetry
 
 /// The one place that expands states for a search: guards and effects, then, block by block, packing, de-duplication,
 /// properties and constraint. One for each worker; they share the store and the arena, and nothing else that changes.

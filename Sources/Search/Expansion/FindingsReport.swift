@@ -1,3 +1,5 @@
+import DistCheckCore
+
 /// What was found, as a part of the result, with a trace for each finding, replayed through the specification.
 struct FindingsReport {
   let system: TransitionSystem

@@ -1,3 +1,5 @@
+import DistCheckCore
+
 /// Looks for states in which a behaviour may stop, and violates a property by that.
 ///
 /// Where no behaviour comes to a state twice, each one ends, so that nothing else can violate a property. How a state was reached is

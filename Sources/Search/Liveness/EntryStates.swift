@@ -1,4 +1,5 @@
 internal import CDistCheckEngine
+import DistCheckRuntime
 
 /// The states at which an automaton can be entered: a bit for each number.
 ///

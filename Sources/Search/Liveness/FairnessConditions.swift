@@ -1,3 +1,6 @@
+import DistCheckCore
+import DistCheckRuntime
+
 /// The fairness of a system, as conditions on behaviours.
 ///
 /// An assumption is what the specification declares, of an action or of a group of them, whose members have the same

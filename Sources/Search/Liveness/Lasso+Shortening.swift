@@ -1,3 +1,5 @@
+import DistCheckCore
+
 extension Lasso {
   /// The shortest of the lassos that lie within this one: a loop between two places with the same state, and a stem without
   /// detours. What is shortest in the product need not be shortest for a reader: a run of the automaton may need another

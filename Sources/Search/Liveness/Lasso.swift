@@ -1,3 +1,6 @@
+import DistCheckCore
+import DistCheckSymmetry
+
 /// A behaviour that goes on for ever: a path, and the place on it to which it goes back from its end. Where that is the
 /// end itself, it stops there.
 struct Lasso {

@@ -1,3 +1,4 @@
+import DistCheckCore
 import DistCheckTemporal
 
 /// A lasso, replayed step by step: what is enabled on its loop, what is taken, and what the property says of it.

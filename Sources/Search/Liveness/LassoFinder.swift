@@ -1,3 +1,4 @@
+import DistCheckRuntime
 import DistCheckTemporal
 
 /// Finds a short lasso among those that a product search has found to exist.

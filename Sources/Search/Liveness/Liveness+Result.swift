@@ -1,3 +1,5 @@
+import DistCheckCore
+
 extension Liveness {
   /// Writes what has come of the properties into a result, each counterexample replayed and checked once more.
   ///

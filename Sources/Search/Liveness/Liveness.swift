@@ -1,3 +1,4 @@
+import DistCheckCore
 import DistCheckTemporal
 
 /// The temporal properties of a system, and what has come of them.
@@ -113,11 +114,4 @@ struct LivenessOutcome {
   var isVacuous = false
   /// The fairness assumptions that are enough for it, none of which can be left out; nil when that was not looked for.
   var needs: [String]?
-}
-
-extension TemporalProperty {
-  /// - Throws: When the formula is too large to be checked.
-  public func validate() throws(AutomatonError) {
-    _ = try ProductAutomaton(violating: self)
-  }
 }

@@ -1,3 +1,5 @@
+import DistCheckCore
+import DistCheckRuntime
 import DistCheckTemporal
 
 /// Checks a temporal property on the states that a search has stored, while the search rests.

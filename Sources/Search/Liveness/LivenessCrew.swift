@@ -1,4 +1,6 @@
 internal import CDistCheckEngine
+import DistCheckCore
+import DistCheckRuntime
 
 /// Workers that check one temporal property together, each with what it needs for itself.
 final class LivenessCrew<Store: NumberedStore> {

@@ -1,3 +1,6 @@
+import DistCheckCore
+import DistCheckRuntime
+
 /// What is known of a part of a behaviour that is repeated for ever: each distinct set once, by number.
 ///
 /// A set has three parts, with a bit for each mark: `seen`, what was taken; `always`, what was enabled in every state;

@@ -1,4 +1,5 @@
 internal import CDistCheckEngine
+import DistCheckRuntime
 
 /// What is known of each node of a product, in four bytes: nothing yet; its place on the path of a search, from 1 on; or what
 /// came of it.

@@ -1,4 +1,7 @@
 internal import CDistCheckEngine
+import DistCheckCore
+import DistCheckRuntime
+import DistCheckSymmetry
 
 /// Expands stored states one at a time: their successors by number, without those that change nothing.
 ///

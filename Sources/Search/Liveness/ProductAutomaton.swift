@@ -1,4 +1,5 @@
 internal import CDistCheckEngine
+import DistCheckCore
 import DistCheckTemporal
 
 /// The automaton of what violates a property, laid out for the product with a system's states.
@@ -27,7 +28,7 @@ final class ProductAutomaton {
 
   /// - Throws: When the formula is too large.
   convenience init(violating property: TemporalProperty) throws(AutomatonError) {
-    let automaton = try BuchiAutomaton(property.formula.negated, entryAtoms: property.stateAtoms)
+    let automaton = try property.automatonOfViolations()
     self.init(property, automaton, entersCycles: false)
   }
 

@@ -1,4 +1,6 @@
 internal import CDistCheckEngine
+import DistCheckCore
+import DistCheckRuntime
 import DistCheckTemporal
 
 #if canImport(Glibc)

@@ -1,3 +1,6 @@
+import DistCheckCore
+import DistCheckSymmetry
+
 extension Path {
   /// The choices that lead through packed states, or under symmetry through states of their orbits; of several that lead
   /// from one to the next, the first.

@@ -1,3 +1,7 @@
+import DistCheckCore
+import DistCheckRuntime
+import DistCheckSymmetry
+
 /// Finds shortest paths to positions by recomputation: for each level, from the last to the first, the states of the level
 /// before are expanded, and of those that lead to the state that is sought the least is taken.
 ///

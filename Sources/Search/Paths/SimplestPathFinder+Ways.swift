@@ -1,3 +1,5 @@
+import DistCheckCore
+
 extension SimplestPathFinder {
   /// A step between packed states of two levels.
   struct Edge {

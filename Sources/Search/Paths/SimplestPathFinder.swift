@@ -1,3 +1,6 @@
+import DistCheckCore
+import DistCheckRuntime
+
 /// Finds, among all shortest paths to any violation of a property or to any deadlock, the one that is easiest to read: fewest
 /// processes, then fewest switches between them, then fewest faults, then fewest changed fields.
 ///

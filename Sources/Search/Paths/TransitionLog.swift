@@ -1,3 +1,7 @@
+import DistCheckCore
+import DistCheckRuntime
+import DistCheckSymmetry
+
 #if canImport(Glibc)
   import Glibc
 #elseif canImport(Musl)

@@ -1,3 +1,6 @@
+import DistCheckCore
+import DistCheckRuntime
+
 /// Chooses the steps of a state that are enough to explore: the enabled ones of a stubborn set.
 ///
 /// A set of steps is stubborn in a state if

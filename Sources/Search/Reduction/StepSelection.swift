@@ -1,3 +1,5 @@
+import DistCheckCore
+
 /// What a reduced search notes of the states of a block.
 struct StepSelection {
   let chooser: StepChooser

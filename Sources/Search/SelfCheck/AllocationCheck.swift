@@ -1,15 +1,5 @@
 internal import CDistCheckEngine
-
-/// A part of a specification that takes memory from Swift's runtime whenever it is evaluated: for an array or a string, an
-/// object, a large value behind a protocol.
-///
-/// That changes no verdict, but can take most of the time.
-public struct Allocation: Equatable, Sendable {
-  /// `action RMPrepare`, `property "consistent"`.
-  public var place: String
-  /// Code addresses, innermost first, as those of `SpecificationFault`.
-  public var frames: [UInt64]
-}
+import DistCheckCore
 
 extension TransitionSystem {
   /// The parts that allocate in one of the first states, in the order of their declaration.

@@ -1,3 +1,6 @@
+import DistCheckCore
+import DistCheckRuntime
+
 #if canImport(Glibc)
   import Glibc
 #elseif canImport(Musl)
@@ -14,7 +17,7 @@
 /// both reach, in the same place of the order.
 public final class BuildComparison {
   /// States of which there is one hash.
-  public static let blockSize = 64
+  public static let blockSize = ComparisonBlock.size
   /// Processor time after which a state is given up.
   private static let patience = 2
   private static let mostStates = 200_000

@@ -1,3 +1,6 @@
+import DistCheckCore
+import DistCheckRuntime
+
 /// Sums over all that was evaluated, by which the self-check compares two builds of a specification.
 ///
 /// A sum is over hashes of state, instance and successor, or of state and value, in no order, so it does not depend on

@@ -1,3 +1,6 @@
+import DistCheckCore
+import DistCheckRuntime
+
 /// All that a specification says of one state, as one hash for each thing that says something: actions, then properties,
 /// then the state constraint and `mayStop`.
 ///

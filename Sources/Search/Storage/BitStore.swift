@@ -1,4 +1,6 @@
 internal import CDistCheckEngine
+import DistCheckCore
+import DistCheckRuntime
 
 /// Three bits of each state in an array of a fixed size: bitstate hashing (Holzmann: "An Improved Protocol Reachability
 /// Analysis Technique", 1988; "An Analysis of Bitstate Hashing", 1998, where more than one hash function pays).

@@ -1,3 +1,5 @@
+import DistCheckRuntime
+
 extension CompactStore: SavedStore {
   var newEntryCount: Int {
     table.reduce(0) { $0 + ($1 != 0 && $1 >> 56 != DepthLabel.duplicate ? 1 : 0) }
@@ -111,24 +113,6 @@ private struct TreeCheck {
 
   private func value(_ leaf: Int) -> UInt64 {
     shape.isDirect(leaf) ? UInt64(memo[leaf]) : nodes.value(memo[leaf])
-  }
-}
-
-/// Numbers that were seen, a bit each.
-private struct BitSet {
-  private var words: [UInt64] = []
-
-  func contains(_ number: Int) -> Bool {
-    number / 64 < words.count && words[number / 64] & 1 << UInt64(number % 64) != 0
-  }
-
-  /// False where it was there before.
-  mutating func insert(_ number: Int) -> Bool {
-    let word = number / 64
-    if word >= words.count { words += [UInt64](repeating: 0, count: max(word + 1 - words.count, words.count)) }
-    let bit: UInt64 = 1 << UInt64(number % 64)
-    defer { words[word] |= bit }
-    return words[word] & bit == 0
   }
 }
 

@@ -1,4 +1,6 @@
 internal import CDistCheckEngine
+import DistCheckCore
+import DistCheckRuntime
 
 /// When the cuts of trees are chosen anew, and what that has cost.
 struct TreeChoice {

@@ -1,3 +1,5 @@
+import DistCheckCore
+
 /// What states take in memory, kept in either way; as a mean over the time between two growths of a table.
 enum TreeCost {
   /// Entries of eight bytes in a table that is between three and four fifths full, and nodes.

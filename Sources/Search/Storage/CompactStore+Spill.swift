@@ -1,3 +1,5 @@
+import DistCheckRuntime
+
 extension CompactStore: SpillableStore {
   /// Marks every state of the table that was first met at a depth, or so it seemed, but is on disk from an earlier one.
   ///

@@ -1,3 +1,6 @@
+import DistCheckCore
+import DistCheckRuntime
+
 /// 56 bits of each state, from which it can be restored, and its depth: four or eight bytes in a `KeyTable`, and
 /// nothing else.
 ///

@@ -1,3 +1,5 @@
+import DistCheckRuntime
+
 /// Every state as it is packed, with the least depth at which it was met so far: what a depth-first search remembers.
 ///
 /// For one worker. A state that is met at a smaller depth than before counts as not there, so that it is explored again.

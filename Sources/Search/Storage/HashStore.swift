@@ -1,4 +1,6 @@
 internal import CDistCheckEngine
+import DistCheckCore
+import DistCheckRuntime
 
 /// A signature of 8 to 32 bits of each state: hash compaction (Wolper, Leroy: "Reliable Hashing without Collision
 /// Detection", 1993; Stern, Dill: "Improved Probabilistic Verification by Hash Compaction", 1995).

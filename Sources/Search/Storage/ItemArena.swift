@@ -1,3 +1,5 @@
+import DistCheckCore
+import DistCheckRuntime
 import Synchronization
 
 /// Where the frontier's items are: chunks of one large reservation of address space, each filled by one worker.

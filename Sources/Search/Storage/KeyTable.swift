@@ -1,4 +1,6 @@
 internal import CDistCheckEngine
+import DistCheckCore
+import DistCheckRuntime
 
 /// The table of a `CompactStore`: keys of up to 56 bits, each with a label of 8 bits that is not 0.
 ///

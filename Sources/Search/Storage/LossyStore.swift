@@ -1,3 +1,6 @@
+import DistCheckCore
+import DistCheckRuntime
+
 /// A store that takes states for others. Neither states nor their depths can be restored from it; a log says how each
 /// was reached.
 protocol LossyStore: StateStore where Probe: LossyProbe {

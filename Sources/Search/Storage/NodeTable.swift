@@ -1,4 +1,6 @@
 internal import CDistCheckEngine
+import DistCheckCore
+import DistCheckRuntime
 
 /// Numbers for 64-bit values: the nodes of the trees that states are compressed to. A value is kept once, however many
 /// states share it.
@@ -6,7 +8,7 @@ internal import CDistCheckEngine
 /// Values lie in the order of their numbers, at most 2 to the 28; beside them is an index of 32-bit slots, 28 bits of
 /// number and 4 of hash, never more than half full. Takes 16 to 24 bytes a value.
 struct NodeTable {
-  static let idBits = 28
+  static var idBits: Int { StorageThresholds.nodeBits }
   private static let idMask: UInt32 = (1 << 28) - 1
 
   private let shared: UnsafeMutablePointer<Shared>

@@ -1,3 +1,5 @@
+import DistCheckRuntime
+
 /// A stack that grows in place: address space is reserved, and pages are used as they are touched.
 ///
 /// What changes is behind a pointer, so that Swift does not watch each access to a stack that belongs to an object.

@@ -1,4 +1,5 @@
 internal import CDistCheckEngine
+import DistCheckRuntime
 
 /// A table that keeps a hash and a label in 32 bits, without loss: the place of an entry tells the rest of its hash.
 ///

@@ -1,4 +1,5 @@
 internal import CDistCheckEngine
+import DistCheckRuntime
 
 /// The words of an open-addressing table with linear probing, which all workers look into and fill at the same time. A
 /// word is an entry; 0 is a free slot. What an entry means, and by which hash it is found, is up to the store.

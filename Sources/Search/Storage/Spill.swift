@@ -1,3 +1,6 @@
+import DistCheckCore
+import DistCheckRuntime
+
 #if canImport(Glibc)
   import Glibc
 #elseif canImport(Musl)

@@ -1,4 +1,6 @@
 internal import CDistCheckEngine
+import DistCheckCore
+import DistCheckRuntime
 
 /// Moves the states of a compact store to a store of whole states, where those of one level lie side by side.
 ///

@@ -1,3 +1,5 @@
+import DistCheckRuntime
+
 /// A store whose states have numbers, by which the liveness check knows them.
 protocol NumberedStore: StateStore where Probe: NumberedProbe {
   /// Every state in the store has a number less than this; good until the store grows.
@@ -76,13 +78,4 @@ protocol SavedStore: StateStore {
   func restore(from reader: inout CheckpointReader) throws(FileError)
   /// States in memory that are not on disk as well.
   var newEntryCount: Int { get }
-}
-
-/// What a search has on disk, and the store, which can be there.
-struct Disk {
-  let store: any SpillableStore & SavedStore
-  /// Where to go when memory is full; nil to stop then.
-  let spill: Spill?
-  /// Writes the search down, now and then.
-  let checkpoints: CheckpointSchedule?
 }

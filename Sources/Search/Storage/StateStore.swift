@@ -1,3 +1,5 @@
+import DistCheckRuntime
+
 /// What a search remembers of the states that it has met: each with the depth at which it was met first.
 ///
 /// Shared by all workers. The table has no locks: an insertion is one compare-and-exchange, and whoever comes second finds
@@ -152,6 +154,3 @@ struct StoreWork {
   /// Is called by the first worker at short intervals. True when the work is to be given up.
   let isToStop: () -> Bool
 }
-
-/// The operating system gives no more memory.
-struct OutOfMemory: Error {}

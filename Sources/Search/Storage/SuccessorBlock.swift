@@ -1,4 +1,5 @@
 internal import CDistCheckEngine
+import DistCheckCore
 
 /// Sources and their successors, side by side: what an expander works on at a time.
 ///
@@ -6,8 +7,8 @@ internal import CDistCheckEngine
 /// first; then all are packed and hashed and their slots prefetched; then they are probed.
 struct SuccessorBlock {
   /// Successors in a block, and states that they may come from, at most.
-  static let capacity = 512
-  static let sourceLimit = 64
+  static var capacity: Int { SearchThresholds.mostSuccessors }
+  static var sourceLimit: Int { SearchThresholds.mostSources }
   let capacity: Int
 
   /// The sources: unpacked, packed, and what the store noted of them.

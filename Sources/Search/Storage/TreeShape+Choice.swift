@@ -1,3 +1,5 @@
+import DistCheckRuntime
+
 extension TreeShape {
   /// Cut where a sample of states has the fewest different values on both sides together.
   ///

@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 
 /// Compares the formulas of a specification with its compiled code: whether instances of actions are enabled, the states that
 /// they lead to, and what predicates say.

@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 
 /// Formulas and compiled code side by side, for many states at a time.
 ///

@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 
 extension Layout {
   typealias Ordering = (UnsafeMutableRawPointer) -> Void

@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 
 /// Runs the compiled code of a specification, in one state at a time.
 final class NativeCode {

@@ -1,4 +1,5 @@
-import DistCheckEngine
+import DistCheckCore
+import DistCheckRuntime
 
 /// States that need not be reachable: random ones, and mixtures of states that were reached.
 ///

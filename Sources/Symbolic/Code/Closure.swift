@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 
 /// How Swift keeps a closure: its code, and what it has captured.
 struct Closure {

@@ -1,5 +1,6 @@
 internal import CDistCheckEngine
-import DistCheckEngine
+import DistCheckCore
+import DistCheckRuntime
 
 /// A call, with what is known of its arguments.
 struct Call {
@@ -98,7 +99,7 @@ extension Executor {
       try clearBlanks(
         of: try scalar(arguments[1], location), program: try scalar(arguments[0], location), &memory, location)
       return .aggregate([])
-    case "$s15DistCheckEngine6BlanksV7compareySiSV_SVtF":
+    case "$s13DistCheckCore6BlanksV7compareySiSV_SVtF":
       guard let address = terms.value(try scalar(arguments[2], location)) else { break }
       let mask = Blanks(at: UnsafeRawPointer(bitPattern: UInt(address))!).mask
       var values: [[Term]] = []

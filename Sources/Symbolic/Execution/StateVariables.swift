@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 
 /// A state of which nothing is known but that it is one: a variable for each of its parts, with the values of its type.
 struct StateVariables {

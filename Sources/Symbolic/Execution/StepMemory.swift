@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 
 /// Where a step begins, and where the states go that it leads to: one, or those of several instances of an action.
 ///

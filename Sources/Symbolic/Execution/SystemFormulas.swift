@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 
 /// The actions and properties of a specification as formulas over the bytes of a state.
 final class SystemFormulas {

@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 
 /// Everything that a specification says, as formulas, as far as it can be translated.
 struct Translation {

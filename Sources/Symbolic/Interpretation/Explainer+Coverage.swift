@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 
 extension Explainer {
   /// A condition with one outcome in all states that were looked at, and another in states that no run needs to reach.

@@ -1,4 +1,5 @@
-import DistCheckEngine
+import DistCheckCore
+import DistCheckRuntime
 
 /// Says why an action is not enabled, or a property is false, by the conditions of the source.
 public final class Explainer {
@@ -276,15 +277,13 @@ extension Explainer {
   ///
   /// Such a condition is not needed, or nothing is said of what it is there for. (Vacuity by mutation: Kupferman and Vardi,
   /// "Vacuity Detection in Temporal Model Checking", 2003.)
-  public func holds(without reason: Reason, of action: Int, bounds: Bounds) -> Bool? {
+  package func holds(without reason: Reason, of action: Int, bounds: Bounds, search: SearchFunction) -> Bool? {
     var changed = system
     var outcome = Omission()
     changed.actions[action].expand = { [self] source, buffer, first, limit in
       expand(system.actions[action], source, buffer, first, limit, without: reason, &outcome)
     }
-    var options = SearchOptions()
-    options.threads = 1
-    let result = Checker(changed, bounds: bounds, options: options).check()
+    let result = search(changed, bounds, 1)
     if result.verdict == .violated || result.fault != nil || outcome.hasFailed { return false }
     // Some guards only read a truth value, which cannot be turned over.
     return result.isComplete && outcome.isLeftOut && !outcome.isUnknown ? true : nil

@@ -1,5 +1,5 @@
 internal import CDistCheckEngine
-import DistCheckEngine
+import DistCheckCore
 
 /// A value as one register holds it: a number of up to 64 bits, or several.
 enum NativeValue {

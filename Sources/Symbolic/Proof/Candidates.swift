@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 
 /// Conditions that may well be true in all states, made from the types of the state: which sets of identities lie within each
 /// other, are disjoint, or have one element at most.

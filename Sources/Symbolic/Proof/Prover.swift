@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 
 /// Proves invariants of a specification for any number of steps.
 public struct Prover {
@@ -60,6 +60,7 @@ public struct Prover {
   }
 
   private let system: TransitionSystem
+  private let search: SearchFunction
   private let isStopped: () -> Bool
   private let options: Options
   private let translation: Translation
@@ -71,20 +72,23 @@ public struct Prover {
   private var formulas: SystemFormulas { translation.formulas }
   private var terms: Terms { formulas.terms }
 
-  /// - Parameter isStopped: Asked all the time.
-  public static func prove(
-    _ system: TransitionSystem, _ program: ProgramCode, _ options: Options = Options(),
+  /// - Parameters:
+  ///   - search: Explores the first states of each run, which induction does not cover.
+  ///   - isStopped: Asked all the time.
+  package static func prove(
+    _ system: TransitionSystem, _ program: ProgramCode, _ options: Options, search: @escaping SearchFunction,
     isStopped: @escaping () -> Bool
   ) throws(Stop) -> Result {
-    var prover = try Prover(system, program, options, isStopped)
+    var prover = try Prover(system, program, options, search, isStopped)
     try prover.run()
     return prover.result
   }
 
   private init(
-    _ system: TransitionSystem, _ program: ProgramCode, _ options: Options, _ isStopped: @escaping () -> Bool
+    _ system: TransitionSystem, _ program: ProgramCode, _ options: Options, _ search: @escaping SearchFunction,
+    _ isStopped: @escaping () -> Bool
   ) throws(Stop) {
-    (self.system, self.options, self.isStopped) = (system, options, isStopped)
+    (self.system, self.options, self.search, self.isStopped) = (system, options, search, isStopped)
     guard let solver = Z3(isStopped: isStopped) else { throw .noSolver }
     translation = Translation(system, program, isStopped: isStopped)
     if isStopped() { throw .stopped }
@@ -154,7 +158,7 @@ public struct Prover {
     let open = proof.failures.map(\.invariant).filter { !isStrengthening($0) }
     // Nothing helps where a run violates the property.
     if options.looksForInvariants, !open.isEmpty,
-      !open.contains(where: { system.isViolated($0, maxStates: 200_000, timeout: .seconds(3)) == true })
+      !open.contains(where: { system.isViolated($0, maxStates: 200_000, timeout: .seconds(3), search: search) == true })
     {
       let helped = withCandidates(invariants, induction)
       if helped.count > proof.kept.count {
@@ -192,7 +196,7 @@ public struct Prover {
   /// A short search has no part in common with a proof: what it finds violated is not proved, whatever the formulas say.
   private func checkAgainstSearch() throws(Stop) {
     for property in result.properties where property.outcome.isProved && !isStopped() {
-      if system.isViolated(property.name, maxStates: 10_000, timeout: .seconds(1)) == true {
+      if system.isViolated(property.name, maxStates: 10_000, timeout: .seconds(1), search: search) == true {
         throw .disagreement("a run violates \"\(property.name)\"")
       }
     }
@@ -243,9 +247,7 @@ public struct Prover {
     var first = system
     first.properties = [property]
     first.mayStop = { _ in true }
-    let result = Checker(
-      first, bounds: Bounds(maxDepth: options.bound + 1), options: SearchOptions(threads: threads)
-    ).check()
+    let result = search(first, Bounds(maxDepth: options.bound + 1), threads)
     return result.verdict != .violated && result.fault == nil
       && (result.isComplete || result.stopReason == .maxDepth)
   }

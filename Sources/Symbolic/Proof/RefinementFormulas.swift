@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 
 /// A step of a specification that is none of a more abstract one, as a formula.
 ///

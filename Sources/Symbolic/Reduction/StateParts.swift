@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 
 /// The state as parts that have nothing to do with each other: whatever one of them is, the others can be anything.
 ///

@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 
 /// Which values can be in a state together, two at a time: more than there are, never fewer.
 ///

@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 
 /// Finds out what the steps of a specification have to do with each other, for a reduced search.
 ///

@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 
 /// A relation is tried on states that a search comes to before it is relied on: if a formula were wrong, a reduced search would
 /// miss something without a word.

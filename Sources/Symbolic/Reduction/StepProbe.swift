@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 
 /// Tries steps in all states that differ in what the steps read.
 ///

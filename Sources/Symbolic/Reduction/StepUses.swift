@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 
 /// What one instance of an action reads and writes, or all of them together.
 struct StepUses {

@@ -1,4 +1,5 @@
-import DistCheckEngine
+import DistCheckCore
+import DistCheckRuntime
 
 /// The solver's own thread: Z3 reads and simplifies for seconds without a look at whether it was interrupted, and is left behind then.
 final class SolverThread {

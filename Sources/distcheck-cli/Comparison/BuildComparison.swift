@@ -1,4 +1,4 @@
-import DistCheckEngine
+import DistCheckCore
 import DistCheckMessages
 import DistCheckReporting
 import Foundation
@@ -19,7 +19,7 @@ struct BuildComparison: Sendable {
   /// What takes longer than that when it is optimised may well not come to its end in the time that an unoptimised build gets.
   private static let atOnce = 0.02
   /// States of which there is one hash, in both builds.
-  private static let blockSize = DistCheckEngine.BuildComparison.blockSize
+  private static let blockSize = ComparisonBlock.size
 
   // MARK: What was compared before
 

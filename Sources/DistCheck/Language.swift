@@ -1,0 +1,2 @@
+// A specification imports this module alone.
+@_exported import DistCheckLanguage

@@ -1,0 +1,22 @@
+import DistCheckCore
+
+extension GuidedExecution {
+  /// Looks for a state, or a step, that violates a property from here on; of one that is sought, for a state that satisfies it.
+  public func search(for predicate: PropertyTable.Predicate, bounds: Bounds) -> Search {
+    var system = system
+    system.initialStates = [state]
+    let wanted: PropertyTable.Predicate
+    switch predicate {
+    case .always, .step: wanted = predicate
+    case .sometimes(let holds), .possible(let holds): wanted = .always { !holds($0) }
+    case .temporal: return .undecided
+    }
+    system.properties = [
+      PropertyTable(name: "", location: SourceLocation(file: "", line: 0), predicate: wanted)
+    ]
+    system.mayStop = { _ in true }
+    let result = Checker(system, bounds: bounds).check()
+    guard let trace = result.properties.first?.trace else { return result.isComplete ? .impossible : .undecided }
+    return .found(token(of: Path(initial: path.initial, choices: path.choices + trace.path.choices)))
+  }
+}
