@@ -1,0 +1,47 @@
+public import CDistCheckEngine
+import DistCheckRuntime
+
+/// What the workers of a search tell each other while they are at work.
+@usableFromInline
+package struct SearchControl {
+  /// How many states are counted against the bound, where there is one.
+  package var takenStates: UInt64 = 0
+  /// The next block of the level that nobody has taken.
+  package var nextBlock: UInt64 = 0
+  /// What lies above is written for each block; what follows is read for each state, and seldom written.
+  private let gap = CacheLineGap()
+  /// The bound on distinct states.
+  package var maxStates = UInt64.max
+  /// Not 0 when the workers are to rest once their blocks are done.
+  @usableFromInline package var rest: UInt64 = 0
+  @usableFromInline var stop: UInt64 = 0
+  @usableFromInline var left: UInt64 = 0
+  /// What is done is done in phases; each has a moment of its own to come to its end once the search is to stop.
+  private(set) var phase: UInt64 = 0
+
+  private static let reasons: [StopReason] = [.maxDepth, .maxStates, .timeout, .interrupt, .memory, .disk]
+
+  package init() {}
+
+  /// Ends the search, unless it was ended before for another reason.
+  package mutating func request(_ reason: StopReason) {
+    _ = ce_compare_exchange(&stop, 0, UInt64(Self.reasons.firstIndex(of: reason)! + 1))
+  }
+
+  package var stopReason: StopReason? {
+    mutating get {
+      let code = Int(ce_load(&stop))
+      return code == 0 ? nil : Self.reasons[code - 1]
+    }
+  }
+
+  @inlinable package var isStopped: Bool { mutating get { ce_load(&stop) != 0 } }
+  /// The search was stopped a while ago: what was begun is left as it is.
+  package mutating func leave() { ce_store(&left, 1) }
+  package mutating func beginPhase() {
+    ce_store(&left, 0)
+    _ = ce_add(&phase, 1)
+  }
+  @inlinable package var isLeft: Bool { mutating get { ce_load(&left) != 0 } }
+  @inlinable package var isResting: Bool { mutating get { ce_load(&rest) != 0 } }
+}

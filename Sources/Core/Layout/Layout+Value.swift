@@ -1,0 +1,102 @@
+extension Layout {
+  /// Reads the value at an address.
+  public func value(at address: UnsafeRawPointer) -> Value {
+    switch kind {
+    case .integer(let isSigned):
+      switch integer(at: address, isSigned: isSigned) {
+      case let value where value < 0 && !isSigned: .name("\(UInt(bitPattern: value))")
+      case let value: .integer(value)
+      }
+    case .ordinal(let values):
+      switch integer(at: address, isSigned: false) {
+      case let ordinal where values.indices.contains(ordinal): values[ordinal]
+      case let ordinal: .name("invalid(\(ordinal))")
+      }
+    case .enumeration(let enumeration): enumeration.value(at: address, size: size)
+    case .record(let fields):
+      .record(fields.map { .init(name: $0.name, value: $0.value(in: address)) })
+    case .subset(let elements):
+      .set(
+        elements.indices.filter { address.loadUnaligned(as: UInt64.self) >> UInt64($0) & 1 == 1 }.map { elements[$0] })
+    case .map(let keys, let value):
+      .map(keys.indices.map { .init(key: keys[$0], value: value.value(at: address + $0 * value.stride)) })
+    case .list(let list): list.value(at: address)
+    case .packet(let from, let to, let body):
+      .packet(from: from.value(in: address), to: to.value(in: address), body: body.value(in: address))
+    case .hidden(_, let shown): shown.value(in: address)
+    }
+  }
+
+  /// How many changes `Value.changes` sees between two values without padding.
+  package func changeCount(from before: UnsafeRawPointer, to after: UnsafeRawPointer) -> Int {
+    switch kind {
+    case .record(let fields):
+      return fields.reduce(0) { $0 + $1.layout.changeCount(from: before + $1.offset, to: after + $1.offset) }
+    case .map(let keys, let value):
+      return keys.indices.reduce(0) {
+        $0 + value.changeCount(from: before + $1 * value.stride, to: after + $1 * value.stride)
+      }
+    default:
+      let bytes = [before, after].map { UnsafeRawBufferPointer(start: $0, count: size) }
+      return bytes[0].elementsEqual(bytes[1]) ? 0 : Value.changes(from: value(at: before), to: value(at: after)).count
+    }
+  }
+
+  package func integer(at address: UnsafeRawPointer, isSigned: Bool) -> Int {
+    switch (size, isSigned) {
+    case (0, _): 0
+    case (1, false): Int(address.load(as: UInt8.self))
+    case (1, true): Int(address.load(as: Int8.self))
+    case (2, false): Int(address.loadUnaligned(as: UInt16.self))
+    case (2, true): Int(address.loadUnaligned(as: Int16.self))
+    case (4, false): Int(address.loadUnaligned(as: UInt32.self))
+    case (4, true): Int(address.loadUnaligned(as: Int32.self))
+    default: address.loadUnaligned(as: Int.self)
+    }
+  }
+}
+
+extension Layout.Field {
+  func value(in address: UnsafeRawPointer) -> Value { layout.value(at: address + offset) }
+}
+
+extension Layout.Enumeration {
+  func value(at address: UnsafeRawPointer, size: Int) -> Value {
+    let tag = tag(address)
+    guard cases.indices.contains(tag) else { return .name("invalid(\(tag))") }
+    guard let payload = cases[tag].payload else { return .name(isOptional ? "nil" : cases[tag].name) }
+    let value = withUnsafeTemporaryAllocation(byteCount: max(size, 1), alignment: 16) { copy in
+      copy.copyMemory(from: UnsafeRawBufferPointer(start: address, count: size))
+      project(copy.baseAddress!)
+      return payload.value(at: copy.baseAddress!)
+    }
+    return isOptional ? value : .variant(cases[tag].name, value)
+  }
+}
+
+extension Layout.List {
+  package func count(at address: UnsafeRawPointer) -> Int {
+    min(Int(address.loadUnaligned(fromByteOffset: countOffset, as: UInt16.self)), capacity)
+  }
+
+  func value(at address: UnsafeRawPointer) -> Value {
+    let elements = (0..<count(at: address)).map {
+      element.value(at: address + elementsOffset + $0 * element.stride)
+    }
+    if let links, links.keepsOrder(address) { return .links(inOrder(elements, at: address, links)) }
+    return isOrdered ? .sequence(elements) : .set(elements)
+  }
+
+  /// The messages of each link, which lie side by side.
+  private func inOrder(_ messages: [Value], at address: UnsafeRawPointer, _ links: Layout.Links) -> [[Value]] {
+    var result: [[Value]] = []
+    var last: Int?
+    for (place, message) in messages.enumerated() {
+      let link = links.link(address + elementsOffset + place * element.stride)
+      if link != last { result.append([]) }
+      result[result.count - 1].append(message)
+      last = link
+    }
+    return result
+  }
+}

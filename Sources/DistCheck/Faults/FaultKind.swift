@@ -1,6 +1,0 @@
-import DistCheckEngine
-
-/// A kind of fault, such as a crash: see `fault:` of ``Action``.
-public typealias FaultKind = DistCheckEngine.FaultKind
-/// How often faults may happen at most: see ``Model/faults(_:)``.
-public typealias FaultBudget = DistCheckEngine.FaultBudget

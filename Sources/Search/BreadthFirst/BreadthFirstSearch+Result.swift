@@ -1,0 +1,67 @@
+import DistCheckCore
+import DistCheckRuntime
+
+extension BreadthFirstSearch {
+  /// Turns what the search has come to into a report, with every counterexample replayed.
+  ///
+  /// - Parameter comparedStates: As in `SearchOptions`; nil where any shortest counterexample will do.
+  func result(wantedWitnesses: Set<String>, comparedStates: Int?) -> CheckResult {
+    var result = CheckResult(system, coverage)
+    control.pointee.beginPhase()
+    result.elapsed = elapsed
+    result.unfinished = unfinished.map { StateEvaluation.name(of: $0, in: system) }
+    result.isAbandoned = isAbandoned
+    if isAbandoned { return result }
+    result.distinctStates = storedStates
+    result.generatedStates = counters.generatedStates
+    result.depth = depth
+    result.unexploredStates = storedStates - counters.exploredStates
+    result.statesOutsideConstraint = counters.statesOutsideConstraint
+    result.spilledBytes = spill?.byteCount ?? 0
+    result.diskFailure = fileError
+    result.checkpoint = checkpoints.map { .init(isWritten: $0.isWritten, failure: $0.failure) }
+    result.stateBits = packing.bits
+    result.threads = team.count
+    result.contention = contention
+    result.searchMemory = byteCount
+    let lossy = store as? any LossyStore
+    result.loss = lossy?.loss
+    result.sums = sums
+    if let failure = lossy?.log.failure { result.diskFailure = failure }
+    result.isComplete = isExplored && !findings.endSearch(system) && frontier.isEmpty && !Store.isLossy
+    result.stopReason = findings.endSearch(system) ? nil : stopReason ?? (Store.isLossy ? .lossy : nil)
+    result.noteWhetherAnythingWasChecked()
+    if result.isComplete { for k in result.properties.indices { result.properties[k].verdict = .holds } }
+    liveness?.add(to: &result, system, control)
+    let finder = PathFinder(system: system, packing: packing, team: team, control: control) { [self] in
+      forEachState(depth: $0, part: $1, of: $2, $3)
+    }
+    let simplest = comparedStates.map {
+      SimplestPathFinder(system: system, packing: packing, team: team, control: control, mostStates: $0) { [self] in
+        forEachState(depth: $0, part: $1, of: $2, $3)
+      }
+    }
+    let report = FindingsReport(
+      system: system, findings: findings, wantedWitnesses: wantedWitnesses, control: control,
+      simplest: simplest
+    ) { [self] in
+      lossy?.log.paths(to: $0, of: system, packing) ?? finder.paths(to: $0)
+    }
+    report.add(to: &result)
+    if liveness?.outcomes.values.contains(where: \.isNoExecution) ?? false {
+      report.refuse(report.noExecution, at: nil, in: &result)
+    }
+    if let failure = readFailure.withLock({ $0 }) { result.noteNoTraces(failure, findings) }
+    // A signal can come when nothing is left to do.
+    if result.verdict == .holds { result.stopReason = nil }
+    // Nothing is left to resume where the search is done, or has found what it was to find.
+    if checkpoints != nil && result.diskFailure == nil
+      && (result.stopReason == nil || !isStopped || findings.endSearch(system))
+    {
+      checkpoints?.remove()
+      spill?.remove()
+    }
+    result.peakMemory = MachineMemory.peak
+    return result
+  }
+}

@@ -1,0 +1,241 @@
+import DistCheckCore
+import DistCheckRuntime
+import DistCheckTemporal
+
+/// Checks a temporal property on the states that a search has stored, while the search rests.
+struct LivenessCheck<Store: NumberedStore> {
+  let property: Liveness.Property
+  /// Whether to say which fairness it needs, whatever that costs.
+  let explains: Bool
+  let expansion: NumberedExpansion<Store>
+  /// Where no behaviour comes to a state twice, the search for bad ends, and whether it has shown that the property holds.
+  let ends: EndSearch<Store>?
+  let holdsByEnds: Bool
+  let stateCount: Int
+  /// Whether no step leads out of the stored states.
+  let isClosed: Bool
+  /// The initial states, and all states, by number.
+  let initial: [Int]
+  let items: [ItemRun]
+  /// Where some automata can be entered.
+  var entries: [EntryStates] = []
+  /// Who helps; nil for a check by one thread.
+  var crew: LivenessCrew<Store>?
+  /// Called now and then with the bytes in use; true to give up.
+  let pause: (Int) -> Bool
+  /// Why it was given up, with so many bytes in use.
+  let obstacle: (Int) -> LivenessOutcome.Obstacle
+
+  /// A look on the way: the states that it begins with, and how many nodes of the product it visits before it gives up.
+  struct Look {
+    let first: FirstStates<Store>
+    let mostVisits: Int
+  }
+
+  /// Whether the property is violated by a behaviour within the stored states, and if so by which.
+  ///
+  /// - Parameters:
+  ///   - isFinal: Whether the states are all there are: a property that is not violated holds, and is explained.
+  ///   - look: For a look on the way; nil for all that can be found.
+  func check(isFinal: Bool, look: Look? = nil) -> LivenessOutcome {
+    let strengths = declared
+    var outcome = LivenessOutcome()
+    do throws(OutOfMemory) {
+      if let look {
+        // Whether it finds something depends on the order in which it goes, which is one and the same for all searches.
+        if try !glance(look, strengths).isViolated {
+          outcome.obstacle = .stopped
+          return outcome
+        }
+      }
+      if holdsByEnds {
+        outcome.productStates = stateCount
+        return try explained(outcome, strengths)
+      }
+      if isFinal, let ending = property.ending, try holdsHoweverItBegins(strengths) {
+        outcome.productStates = stateCount * ending.stateCount
+        outcome.isCut = !isClosed
+        return try explained(outcome, strengths)
+      }
+      let search = try product(strengths, isQuick: false)
+      outcome.productStates = search.visited
+      outcome.isCut = search.isCut
+      guard !search.isGivenUp else {
+        outcome.obstacle = obstacle(search.byteCount)
+        return outcome
+      }
+      if search.isViolated {
+        outcome.isViolated = true
+        let finder = try LassoFinder(search, property.automaton, property.conditions, expansion) {
+          pause(search.byteCount)
+        }
+        guard let lasso = finder.find(from: initial) else { return outcome }
+        outcome.lasso = Lasso(lasso, of: expansion.system, expansion.packing, property.automaton, property.conditions) {
+          number in
+          expansion.load(number)
+          return expansion.packedState
+        }
+        // No execution: the specification is not what it says it is.
+        if outcome.lasso == nil { outcome.isNoExecution = true }
+        return outcome
+      }
+      if isFinal { return try explained(outcome, strengths) }
+    } catch {
+      if !outcome.isViolated { outcome.obstacle = .memory }
+    }
+    return outcome
+  }
+
+  /// Adds to a property that holds whether it is vacuous, and what it needs.
+  private func explained(
+    _ outcome: LivenessOutcome, _ strengths: [Fairness.Strength?]
+  ) throws(OutOfMemory) -> LivenessOutcome {
+    var outcome = outcome
+    outcome.isVacuous = isVacuous
+    // Each assumption costs about as much as the check itself.
+    if explains || outcome.productStates * (strengths.count + 1) <= 1 << 19 { outcome.needs = try needs(strengths) }
+    return outcome
+  }
+
+  /// The fairness that the specification assumes.
+  private var declared: [Fairness.Strength?] { property.conditions.assumptions.map(\.strength) }
+
+  /// Whether there is any fair behaviour within the stored states that violates the property; nil when that was given up.
+  func isViolable() throws(OutOfMemory) -> Bool? {
+    let search = try product(declared, isQuick: true)
+    return search.isViolated ? true : search.isGivenUp ? nil : false
+  }
+
+  /// The property holds where no behaviour can end as a violation does. How it began is not looked at, so this does not always
+  /// tell.
+  ///
+  /// - Returns: False where some behaviour may violate the property, where there was no time to look, and where the whole
+  ///   search is no dearer.
+  private func holdsHoweverItBegins(_ strengths: [Fairness.Strength?]) throws(OutOfMemory) -> Bool {
+    // A search from the initial states alone cannot be shared.
+    let isShared = crew != nil && isClosed && !property.automaton.automaton.pairsAll
+    // Under less fairness, the whole search mostly ends soon.
+    let pays =
+      strengths == declared
+      ? property.beginsWithEnding(isClosed: isClosed) || isShared : property.hasBeginning && isClosed
+    // Where there are no cycles, the end of a violation is that of a behaviour, and `EndSearch` has looked for it.
+    guard ends == nil, property.ending != nil, pays else { return false }
+    let search = try product(strengths, isQuick: true, ofEnding: true)
+    return !search.isViolated && !search.isGivenUp
+  }
+
+  /// - Parameters:
+  ///   - ofEnding: Whether only what violations do in the end is looked for.
+  ///   - postponed: Actions that are tried last, by their bits.
+  private func product(
+    _ strengths: [Fairness.Strength?], isQuick: Bool, ofEnding: Bool = false, postponed: UInt64 = 0
+  ) throws(OutOfMemory) -> ProductSearch<Store> {
+    let automaton = ofEnding ? property.ending! : property.automaton
+    let known = entries.first { $0.automaton === automaton }
+    if let crew, automaton.automaton.pairsAll,
+      let search = try sharedProduct(automaton, known, strengths, crew, isQuick: isQuick, postponed: postponed)
+    {
+      return search
+    }
+    let search = try ProductSearch(
+      automaton, property.conditions, strengths: strengths, expansion, isQuick: isQuick,
+      postponed: postponed, pause: pause)
+    if automaton.automaton.entersAnywhere {
+      expansion.store.forEachNumber(items: items) {
+        search.enter($0, known: known)
+        return !search.isGivenUp
+      }
+    } else {
+      for number in initial { search.enter(number) }
+    }
+    return search
+  }
+
+  /// The same by all workers of a crew; each begins with other states. Nil where the specification failed: a search by one thread
+  /// will say how.
+  private func sharedProduct(
+    _ automaton: ProductAutomaton, _ known: EntryStates?, _ strengths: [Fairness.Strength?],
+    _ crew: LivenessCrew<Store>, isQuick: Bool, postponed: UInt64
+  ) throws(OutOfMemory) -> ProductSearch<Store>? {
+    let search = try ProductSearch(
+      automaton, property.conditions, strengths: strengths, expansion, isShared: true, isQuick: isQuick,
+      postponed: postponed, pause: crew.members[0].pause)
+    let automata = crew.members.dropFirst().map { _ in automaton.copy() }
+    var searches = [search]
+    for (member, automaton) in zip(crew.members.dropFirst(), automata) {
+      searches.append(
+        try ProductSearch(
+          beside: search, number: searches.count, automaton, member.conditions, strengths: strengths, member.expansion,
+          pause: member.pause))
+    }
+    let isDone = crew.forEachNumber { [searches] worker, number in
+      searches[worker].enter(number, known: known)
+      return !searches[worker].isGivenUp
+    }
+    for other in searches.dropFirst() { search.add(other) }
+    return isDone && !search.isPathTooLong ? search : nil
+  }
+
+  /// A quick search from the first states alone.
+  private func glance(_ look: Look, _ strengths: [Fairness.Strength?]) throws(OutOfMemory) -> ProductSearch<Store> {
+    let search = try ProductSearch(
+      property.automaton, property.conditions, strengths: strengths, expansion, isQuick: true,
+      mostVisits: look.mostVisits, pause: pause)
+    if property.automaton.automaton.entersAnywhere {
+      var place = 0
+      while place < look.mostVisits && !search.isGivenUp, let number = look.first[place] {
+        search.enter(number)
+        place += 1
+      }
+    } else {
+      for number in initial { search.enter(number) }
+    }
+    return search
+  }
+
+  /// A smallest set of assumptions under which a property holds that holds under all: one after another is left out, or
+  /// made weak, if that does not break it.
+  ///
+  /// - Returns: nil when there was no time to find it.
+  private func needs(_ declared: [Fairness.Strength?]) throws(OutOfMemory) -> [String]? {
+    var strengths = declared
+    for assumption in declared.indices {
+      for weaker in declared[assumption] == .strong ? [nil, Fairness.Strength.weak] : [nil] {
+        let old = strengths[assumption]
+        strengths[assumption] = weaker
+        if ends.map({ $0.holding([property.automaton], strengths)[0] }) ?? false { break }
+        if try holdsHoweverItBegins(strengths) { break }
+        // What violates the property under less fairness does so by not taking these actions.
+        let actions = property.conditions.assumptions[assumption].actions.reduce(0 as UInt64) { $0 | 1 << UInt64($1) }
+        let search = try product(strengths, isQuick: true, postponed: actions)
+        if search.isViolated {
+          strengths[assumption] = old
+        } else if search.isGivenUp {
+          return nil
+        } else {
+          break
+        }
+      }
+    }
+    return zip(property.conditions.assumptions, strengths).compactMap { assumption, strength in
+      guard let strength else { return nil }
+      var needed = assumption
+      needed.strength = strength
+      return needed.description
+    }
+  }
+
+  /// Whether what the property hinges on is true in no state.
+  private var isVacuous: Bool {
+    guard let trigger = property.automaton.property.trigger else { return false }
+    let isTriggered = UnsafeMutablePointer<Bool>.allocate(capacity: 1)
+    isTriggered.initialize(to: false)
+    defer { isTriggered.deallocate() }
+    expansion.store.forEachNumber(items: items) { number in
+      expansion.load(number)
+      isTriggered.pointee = evaluating { trigger(expansion.source) }
+      return !isTriggered.pointee
+    }
+    return !isTriggered.pointee
+  }
+}
