@@ -10,7 +10,7 @@ public enum Verdict: Sendable {
 public struct Violation: Sendable {
   /// Operations or transactions, by their place in the history: few that cannot have happened together.
   public var core: [Int]
-  /// Where they form a circle, what leads from each to the next.
+  /// Where they form a cycle, what leads from each to the next.
   public var edges: [Edge] = []
   /// The operation with whose end the violation can first be seen: what was over before satisfies the model.
   public var breaksAt: Int?

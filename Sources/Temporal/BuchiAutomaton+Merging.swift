@@ -52,7 +52,7 @@ extension BuchiAutomaton {
     let components = Components(states)
     var representatives = Array(states.indices)
     for state in states.indices where !components.isCyclic[components.of[state]] {
-      // A higher number is not reachable, nor is the state from a lower one. All lead down, so that none is in a circle.
+      // A higher number is not reachable, nor is the state from a lower one. Each state is replaced by a lower one, so replacements form no cycle.
       let representative = states.indices.first { other in
         components.of[other] < components.of[state]
           && states[state].allSatisfy { simulation.isMatched($0, by: states[other], ignoringMarks: true) }

@@ -1,3 +1,5 @@
+import DistCheckGraphs
+
 /// How many messages a step sends, counted in the networks of the state.
 ///
 /// A step that receives takes one message away, unless that stays. What it sends is what there is more afterwards; or what there is
@@ -90,42 +92,16 @@ extension StateGraph {
   /// - Returns: nil where the goal cannot be reached.
   func cost(until goals: [Bool], weights: [Int]) -> MessageCost? {
     let reaching = reaching(goals)
-    guard let least = leastCost(goals, weights) else { return nil }
+    guard let least = distance(from: initial, to: { goals[$0] }, weights: weights) else { return nil }
     return MessageCost(least: least, greatest: greatestCost(goals, reaching, weights))
-  }
-
-  /// Dial's variant of Dijkstra's algorithm (1969): states by their cost so far.
-  private func leastCost(_ goals: [Bool], _ weights: [Int]) -> Int? {
-    var known = [Int](repeating: .max, count: count)
-    var buckets = [initial]
-    for node in initial { known[node] = 0 }
-    var cost = 0
-    while cost < buckets.count {
-      var place = 0
-      while place < buckets[cost].count {
-        let node = buckets[cost][place]
-        place += 1
-        guard known[node] == cost else { continue }
-        if goals[node] { return cost }
-        for index in starts[node]..<starts[node + 1] {
-          let (target, next) = (Int(edges[index].target), cost + weights[index])
-          guard next < known[target] else { continue }
-          known[target] = next
-          while buckets.count <= next { buckets.append([]) }
-          buckets[next].append(target)
-        }
-      }
-      cost += 1
-    }
-    return nil
   }
 
   /// The longest way among states before the goal; nil where one of their cycles sends messages.
   private func greatestCost(_ goals: [Bool], _ reaching: [Bool], _ weights: [Int]) -> Int? {
     func isBefore(_ node: Int) -> Bool { reaching[node] && !goals[node] }
-    let components = components(of: isBefore)
+    let (components, componentCount) = stronglyConnectedComponents(where: isBefore)
     // Components are numbered from the last on, so each comes after all that it leads to.
-    var members = [[Int]](repeating: [], count: (components.max() ?? -1) + 1)
+    var members = [[Int]](repeating: [], count: componentCount)
     for node in 0..<count where components[node] >= 0 { members[components[node]].append(node) }
     var most = [Int](repeating: 0, count: members.count)
     var isReachable = [Bool](repeating: false, count: members.count)
@@ -152,44 +128,5 @@ extension StateGraph {
       }
     }
     return initial.map { components[$0] >= 0 ? most[components[$0]] : 0 }.max()
-  }
-
-  /// The strongly connected components of some of the states, each with a number that is greater than those of all that it leads to;
-  /// -1 for all other states. Tarjan 1972, without recursion.
-  private func components(of isIncluded: (Int) -> Bool) -> [Int] {
-    var component = [Int](repeating: -1, count: count)
-    var (index, low) = ([Int](repeating: -1, count: count), [Int](repeating: 0, count: count))
-    var (open, path): ([Int], [(node: Int, next: Int)]) = ([], [])
-    var (visited, found) = (0, 0)
-    for root in 0..<count where isIncluded(root) && index[root] < 0 {
-      path.append((root, starts[root]))
-      while let (node, next) = path.last {
-        if index[node] < 0 {
-          (index[node], low[node]) = (visited, visited)
-          visited += 1
-          open.append(node)
-        }
-        if next < starts[node + 1] {
-          path[path.count - 1].next += 1
-          let target = Int(edges[next].target)
-          guard isIncluded(target) else { continue }
-          if index[target] < 0 {
-            path.append((target, starts[target]))
-          } else if component[target] < 0 {
-            low[node] = min(low[node], index[target])
-          }
-          continue
-        }
-        path.removeLast()
-        if let parent = path.last?.node { low[parent] = min(low[parent], low[node]) }
-        guard low[node] == index[node] else { continue }
-        while let member = open.popLast() {
-          component[member] = found
-          if member == node { break }
-        }
-        found += 1
-      }
-    }
-    return component
   }
 }

@@ -1,3 +1,4 @@
+import DistCheckGraphs
 import DistCheckTemporal
 
 /// Which of several goals can still be reached from each state: what Fischer, Lynch and Paterson (1985) call the valence of a
@@ -216,6 +217,12 @@ extension StateGraph {
 
   private static let mostWork = 500_000_000
 
+  /// A step between two open states, reversed.
+  private struct Predecessor: GraphEdge {
+    var targetNode: Int
+    var step: Int
+  }
+
   /// For how many pairs of an open state and a step that is no fault there is a way that ends with the step, does not take it before,
   /// and leaves the choice open.
   func postponable(_ isOpen: [Bool]) -> (pairs: Int, open: Int)? {
@@ -236,24 +243,18 @@ extension StateGraph {
           return (number, places[Int(edge.target)])
         })
     }
-    var predecessors = [[(place: Int, step: Int)]](repeating: [], count: nodes.count)
+    var predecessors = [[Predecessor]](repeating: [], count: nodes.count)
     for (place, list) in steps.enumerated() {
-      for (step, target) in list { if let target { predecessors[target].append((place, step)) } }
+      for (step, target) in list { if let target { predecessors[target].append(Predecessor(targetNode: place, step: step)) } }
     }
     let size = predecessors.reduce(nodes.count) { $0 + $1.count }
     guard size * numbers.count <= Self.mostWork else { return nil }
+    let backwards = CompressedRows<Int, Predecessor>(predecessors) { $0 }
     var (pairs, open) = (0, 0)
     for step in 0..<numbers.count {
       // From the states where the step keeps the choice open, backwards without it.
-      var queue = steps.indices.filter { steps[$0].contains { $0.step == step && $0.target != nil } }
-      var isGood = [Bool](repeating: false, count: nodes.count)
-      for place in queue { isGood[place] = true }
-      while let place = queue.popLast() {
-        for (source, taken) in predecessors[place] where taken != step && !isGood[source] {
-          isGood[source] = true
-          queue.append(source)
-        }
-      }
+      let keepsOpen = steps.map { $0.contains { $0.step == step && $0.target != nil } }
+      let isGood = backwards.reachable(from: keepsOpen) { backwards.elements[$0].step != step }
       for place in steps.indices where steps[place].contains(where: { $0.step == step }) {
         pairs += 1
         if isGood[place] { open += 1 }

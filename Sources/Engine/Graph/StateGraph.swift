@@ -1,4 +1,5 @@
 internal import CDistCheckEngine
+import DistCheckGraphs
 
 /// All states of a small system and all transitions between them, for questions about the whole graph: what can still be
 /// reached from a state, and by which transitions.
@@ -104,35 +105,23 @@ final class StateGraph {
 
   // MARK: Backwards
 
-  /// The states that lead to each, one after the other, and where those of each begin.
-  private lazy var predecessors: (starts: [Int], nodes: [Int32]) = {
-    var starts = [Int](repeating: 0, count: count + 1)
-    for edge in edges { starts[Int(edge.target) + 1] += 1 }
-    for node in 0..<count { starts[node + 1] += starts[node] }
-    var next = starts
-    var nodes = [Int32](repeating: 0, count: edges.count)
-    for node in 0..<count {
-      for edge in edges(from: node) {
-        nodes[next[Int(edge.target)]] = Int32(node)
-        next[Int(edge.target)] += 1
-      }
+  /// The transpose of the graph: for each state, the states that lead to it.
+  private lazy var predecessors: CompressedRows<Int, Int32> = {
+    var source = 0
+    return CompressedRows(rowCount: count, count: edges.count, row: target(ofEdge:)) { edge in
+      while starts[source + 1] <= edge { source += 1 }
+      return Int32(source)
     }
-    return (starts, nodes)
   }()
 
   /// The states from which one of some can be reached, themselves included.
   ///
   /// Complexity: O(states + transitions).
-  func reaching(_ goals: [Bool]) -> [Bool] {
-    var reaches = goals
-    var queue = goals.indices.filter { goals[$0] }
-    let (starts, nodes) = predecessors
-    while let node = queue.popLast() {
-      for place in starts[node]..<starts[node + 1] where !reaches[Int(nodes[place])] {
-        reaches[Int(nodes[place])] = true
-        queue.append(Int(nodes[place]))
-      }
-    }
-    return reaches
-  }
+  func reaching(_ goals: [Bool]) -> [Bool] { predecessors.reachable(from: goals) }
+}
+
+extension StateGraph: DirectedGraph {
+  package var nodeCount: Int { count }
+  package func edgeIndices(from node: Int) -> Range<Int> { starts[node]..<starts[node + 1] }
+  package func target(ofEdge index: Int) -> Int { Int(edges[index].target) }
 }

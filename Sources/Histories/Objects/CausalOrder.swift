@@ -22,7 +22,7 @@ struct CausalOrder {
   let sources: [Int32]
   /// Writes that did not happen.
   let isAbsent: [Bool]
-  private(set) var edges: [Circles.Edge] = []
+  private(set) var edges: [PrecedenceGraph.Edge] = []
   private(set) var clocks: [Int32]
   private let width: Int
 
@@ -32,7 +32,7 @@ struct CausalOrder {
     clocks = []
     for process in accesses.byProcess {
       for place in process.indices.dropFirst() {
-        edges.append(Circles.Edge(from: process[place - 1], to: process[place], reason: -1))
+        edges.append(PrecedenceGraph.Edge(from: process[place - 1], to: process[place], reason: -1))
       }
     }
   }
@@ -52,10 +52,10 @@ struct CausalOrder {
       case .agreed: -4
       case .overwritten(let read): read
       }
-    edges.append(Circles.Edge(from: from, to: to, reason: number))
+    edges.append(PrecedenceGraph.Edge(from: from, to: to, reason: number))
   }
 
-  static func reason(_ edge: Circles.Edge) -> Reason {
+  static func reason(_ edge: PrecedenceGraph.Edge) -> Reason {
     switch edge.reason {
     case -1: .process
     case -2: .reads
@@ -74,10 +74,10 @@ struct CausalOrder {
 
   /// Brings the clocks up to date. O((operations + edges) · processes).
   ///
-  /// - Returns: Whether there is no circle.
+  /// - Returns: Whether there is no cycle.
   mutating func close() -> Bool {
-    let circles = Circles(count: accesses.count, edges: edges)
-    let order = circles.order()
+    let graph = PrecedenceGraph(count: accesses.count, edges: edges)
+    let order = graph.topologicalOrder()
     guard order.count == accesses.count else { return false }
     let width = width
     if clocks.isEmpty { clocks = [Int32](repeating: 0, count: accesses.count * width) }
@@ -85,7 +85,7 @@ struct CausalOrder {
       for index in order {
         let row = Int(index) * width
         clocks[row + Int(accesses.processes[Int(index)])] = accesses.positions[Int(index)] + 1
-        for edge in circles.edges(from: Int(index)) {
+        for edge in graph.edges(from: Int(index)) {
           let other = Int(edge.to) * width
           for process in 0..<width where clocks[other + process] < clocks[row + process] {
             clocks[other + process] = clocks[row + process]
@@ -134,7 +134,7 @@ struct CausalOrder {
     return !isAbsent.isEmpty && isAbsent[Int(write)] ? nil : write
   }
 
-  enum Saturation { case holds, circle, stopped }
+  enum Saturation { case holds, cycle, stopped }
 
   /// Adds what follows from what these reads returned, until nothing new follows.
   ///
@@ -144,7 +144,7 @@ struct CausalOrder {
   ///   follow the one it is from.
   mutating func saturate(_ reads: [Int32], isTotal: Bool = false, isStopped: () -> Bool) -> Saturation {
     while true {
-      guard close() else { return .circle }
+      guard close() else { return .cycle }
       if isStopped() { return .stopped }
       let known = edges.count
       for read in reads where !accesses.isWrite[Int(read)] {

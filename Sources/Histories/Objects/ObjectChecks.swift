@@ -91,7 +91,7 @@ extension ObjectHistory {
     switch finding {
     case .holds: return .holds
     case .stopped: return .unknown(Self.noTime)
-    case .circle(let order): return .violated(violation(order))
+    case .cycle(let order): return .violated(violation(order))
     case .few(let core): return .violated(Violation(core: core, summary: Self.summary(model)))
     case .some(let places):
       return .violated(
@@ -119,8 +119,8 @@ extension ObjectHistory {
 
   enum Finding {
     case holds, stopped
-    /// An order of the operations that follows from the model, with a circle.
-    case circle(CausalOrder)
+    /// An order of the operations that follows from the model, with a cycle.
+    case cycle(CausalOrder)
     /// Few operations that contradict each other.
     case few([Int])
     /// Operations among which some do.
@@ -139,7 +139,7 @@ extension ObjectHistory {
         guard accesses.isUnique else { return .some(Array(operations.indices)) }
         var order = CausalOrder(accesses, sources: accesses.sources)
         order.addSources(of: 0..<Int32(accesses.count))
-        return .circle(order)
+        return .cycle(order)
       }
       return model == "eventual" ? disagreement(accesses).map { .few($0) } ?? .holds : .holds
     default: break

@@ -7,18 +7,18 @@ extension ObjectHistory {
   func causal(_ order: inout CausalOrder) -> Finding {
     let reads = 0..<Int32(order.accesses.count)
     order.addSources(of: reads)
-    guard order.close() else { return .circle(order) }
+    guard order.close() else { return .cycle(order) }
     for read in reads where !order.accesses.isWrite[Int(read)] {
       let source = order.sources[Int(read)]
       for line in order.accesses.lines[Int(order.accesses.keys[Int(read)])] {
         guard let write = order.last(line, before: read), write != source else { continue }
         if source == Accesses.initial {
           order.add(read, write, .missed)
-          return .circle(order)
+          return .cycle(order)
         }
         if order.isBefore(source, write) {
           order.add(write, source, .overwritten(read: read))
-          return .circle(order)
+          return .cycle(order)
         }
       }
     }
@@ -31,7 +31,7 @@ extension ObjectHistory {
   func causalConvergence(_ order: inout CausalOrder) -> Finding {
     let reads = 0..<Int32(order.accesses.count)
     order.addSources(of: reads)
-    guard order.close() else { return .circle(order) }
+    guard order.close() else { return .cycle(order) }
     for read in reads where !order.accesses.isWrite[Int(read)] {
       let source = order.sources[Int(read)]
       for line in order.accesses.lines[Int(order.accesses.keys[Int(read)])] {
@@ -43,7 +43,7 @@ extension ObjectHistory {
         }
       }
     }
-    return order.close() ? .holds : .circle(order)
+    return order.close() ? .holds : .cycle(order)
   }
 
   /// Causal memory, CM: each process has an order of its operations and all writes that contains the causal order.
@@ -57,14 +57,14 @@ extension ObjectHistory {
     var order = order
     if isCausal {
       order.addSources(of: 0..<Int32(order.accesses.count))
-      guard order.close() else { return .circle(order) }
+      guard order.close() else { return .cycle(order) }
     }
     for process in order.accesses.byProcess {
       var own = order
       if !isCausal { own.addSources(of: process) }
       switch own.saturate(process, isStopped: isStopped) {
       case .holds: continue
-      case .circle: return .circle(own)
+      case .cycle: return .cycle(own)
       case .stopped: return .stopped
       }
     }

@@ -1,14 +1,14 @@
 /// Why a history of registers does not satisfy a model.
 extension ObjectHistory {
-  /// A shortest circle in an order, and all operations that it follows from.
+  /// A shortest cycle in an order, and all operations that it follows from.
   func violation(_ order: CausalOrder) -> Violation {
     let accesses = order.accesses
-    guard let circle = Circles(count: accesses.count, edges: order.edges).shortest() else {
+    guard let cycle = PrecedenceGraph(count: accesses.count, edges: order.edges).shortCycle() else {
       return Violation(core: [], summary: "the operations have no order")
     }
     // An edge that follows from others is explained by a way that was known before it.
-    var core = Set(circle.flatMap { [$0.from, $0.to] })
-    var open = circle
+    var core = Set(cycle.flatMap { [$0.from, $0.to] })
+    var open = cycle
     var isExplained: Set<UInt64> = []
     while let edge = open.popLast() {
       guard isExplained.insert(UInt64(edge.from) << 32 | UInt64(edge.to)).inserted else { continue }
@@ -23,10 +23,10 @@ extension ObjectHistory {
           $0.from == edge.from && $0.to == edge.to && $0.reason == edge.reason
         })
       else { continue }
-      let known = Circles(count: accesses.count, edges: Array(order.edges[..<place]))
+      let known = PrecedenceGraph(count: accesses.count, edges: Array(order.edges[..<place]))
       for (from, to) in ways where from != to {
         core.formUnion([from, to])
-        for step in known.path(from: Int(from), to: Int(to)) ?? [] {
+        for step in known.path(from: from, to: to) ?? [] {
           core.formUnion([step.from, step.to])
           open.append(step)
         }
@@ -36,7 +36,7 @@ extension ObjectHistory {
       core.insert(order.sources[Int(index)])
     }
     var violation = Violation(core: core.map { Int(accesses.places[Int($0)]) }.sorted(), summary: "")
-    for edge in circle {
+    for edge in cycle {
       let (from, to) = (Int(accesses.places[Int(edge.from)]), Int(accesses.places[Int(edge.to)]))
       let reason = reason(edge, accesses)
       // What a process did one after the other is one step.
@@ -50,7 +50,7 @@ extension ObjectHistory {
     return violation
   }
 
-  private func reason(_ edge: Circles.Edge, _ accesses: Accesses) -> String {
+  private func reason(_ edge: PrecedenceGraph.Edge, _ accesses: Accesses) -> String {
     switch CausalOrder.reason(edge) {
     case .process:
       "\(history.processes.text(operations[Int(accesses.places[Int(edge.from)])].span.process)) did them in this order"
@@ -65,7 +65,7 @@ extension ObjectHistory {
   /// How reports call an operation.
   func label(_ place: Int) -> String { "#\(place + 1)" }
 
-  /// Few of some operations that already violate a model, where no circle shows it.
+  /// Few of some operations that already violate a model, where no cycle shows it.
   ///
   /// A write is only left out together with the reads that have its value from no other write.
   func violation(_ places: [Int], isStopped: () -> Bool, isViolated: (ObjectHistory) -> Bool?) -> Violation {

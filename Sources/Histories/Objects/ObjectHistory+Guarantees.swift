@@ -42,31 +42,31 @@ extension ObjectHistory {
 
   private func hold(_ some: SessionGuarantees, _ accesses: Accesses, _ sources: [Int32], _ isAbsent: [Bool]) -> Bool {
     // Reads stand for all that their process had read by then.
-    var edges: [Circles.Edge] = []
+    var edges: [PrecedenceGraph.Edge] = []
     for process in accesses.byProcess {
       var (read, write): (Int32?, Int32?)
       for index in process {
         if accesses.isWrite[Int(index)] {
           if let write, some.contains(.monotonicWrites) {
-            edges.append(Circles.Edge(from: write, to: index, reason: 0))
+            edges.append(PrecedenceGraph.Edge(from: write, to: index, reason: 0))
           }
-          if let read { edges.append(Circles.Edge(from: read, to: index, reason: 0)) }
+          if let read { edges.append(PrecedenceGraph.Edge(from: read, to: index, reason: 0)) }
           write = index
         } else if some.contains(.writesFollowReads) {
-          if let read { edges.append(Circles.Edge(from: read, to: index, reason: 0)) }
-          if sources[Int(index)] >= 0 { edges.append(Circles.Edge(from: sources[Int(index)], to: index, reason: 0)) }
+          if let read { edges.append(PrecedenceGraph.Edge(from: read, to: index, reason: 0)) }
+          if sources[Int(index)] >= 0 { edges.append(PrecedenceGraph.Edge(from: sources[Int(index)], to: index, reason: 0)) }
           read = index
         }
       }
     }
-    let circles = Circles(count: accesses.count, edges: edges)
-    let order = circles.order()
+    let graph = PrecedenceGraph(count: accesses.count, edges: edges)
+    let order = graph.topologicalOrder()
     guard order.count == accesses.count else { return false }
     var past = [Bits](repeating: Bits(count: accesses.count), count: accesses.count)
     for index in order {
       var mine = past[Int(index)]
       if accesses.isWrite[Int(index)] { mine.insert(Int(index)) }
-      for edge in circles.edges(from: Int(index)) { past[Int(edge.to)].formUnion(mine) }
+      for edge in graph.edges(from: Int(index)) { past[Int(edge.to)].formUnion(mine) }
     }
     for process in accesses.byProcess {
       var known = Bits(count: accesses.count)

@@ -3,7 +3,7 @@ extension ObjectHistory {
   /// Cache consistency, or coherence: each key on its own is sequentially consistent. Goodman 1989.
   ///
   /// Where values are written once, each with its reads is one thing, and these are in an order if no process sees two of
-  /// them in a circle: O(operations). Else each key is searched.
+  /// them in a cycle: O(operations). Else each key is searched.
   func cache(_ accesses: Accesses, isStopped: () -> Bool) -> Finding {
     guard accesses.isUnique else {
       for key in 0..<Int32(accesses.keyCount) {
@@ -16,7 +16,7 @@ extension ObjectHistory {
       }
       return .holds
     }
-    var edges: [Circles.Edge] = []
+    var edges: [PrecedenceGraph.Edge] = []
     // What was seen last of each key, by this process.
     var last = [Int32](repeating: -1, count: accesses.keyCount)
     func value(_ index: Int32) -> Int32 {
@@ -25,14 +25,14 @@ extension ObjectHistory {
       return source == Accesses.initial ? Int32(accesses.count) + accesses.keys[Int(index)] : source
     }
     for index in 0..<Int32(accesses.count) where accesses.isWrite[Int(index)] {
-      edges.append(Circles.Edge(from: Int32(accesses.count) + accesses.keys[Int(index)], to: index, reason: -1))
+      edges.append(PrecedenceGraph.Edge(from: Int32(accesses.count) + accesses.keys[Int(index)], to: index, reason: -1))
     }
     for process in accesses.byProcess {
       for index in process {
         let key = Int(accesses.keys[Int(index)])
         if last[key] >= 0 {
           if value(last[key]) != value(index) {
-            edges.append(Circles.Edge(from: value(last[key]), to: value(index), reason: index))
+            edges.append(PrecedenceGraph.Edge(from: value(last[key]), to: value(index), reason: index))
           } else if accesses.isWrite[Int(index)] {
             return .few([last[key], index].map { Int(accesses.places[Int($0)]) })
           }
@@ -41,11 +41,11 @@ extension ObjectHistory {
       }
       for index in process { last[Int(accesses.keys[Int(index)])] = -1 }
     }
-    guard let circle = Circles(count: accesses.count + accesses.keyCount, edges: edges).shortest() else {
+    guard let cycle = PrecedenceGraph(count: accesses.count + accesses.keyCount, edges: edges).shortCycle() else {
       return .holds
     }
     var core: Set<Int32> = []
-    for edge in circle {
+    for edge in cycle {
       for value in [edge.from, edge.to] where value < accesses.count { core.insert(value) }
       guard edge.reason >= 0 else { continue }
       core.insert(edge.reason)

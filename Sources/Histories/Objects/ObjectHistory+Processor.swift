@@ -6,7 +6,7 @@ extension ObjectHistory {
   /// are tried: exponential at worst, and no polynomial algorithm is known to us.
   func processor(_ accesses: Accesses, isStopped: () -> Bool) -> Finding {
     var common = CausalOrder(accesses, sources: accesses.sources)
-    guard common.close() else { return .circle(common) }
+    guard common.close() else { return .cycle(common) }
     let first = agree(&common, isStopped: isStopped)
     guard case .holds = first else { return first }
     // Most histories are nearly linearizable. Then values were current one after the other, each from when the first of its
@@ -76,10 +76,10 @@ extension ObjectHistory {
         own.addSources(of: process)
         switch own.saturate(process, isTotal: true, isStopped: isStopped) {
         case .holds: break
-        case .circle:
+        case .cycle:
           // What another process showed is not among the reasons in this order.
           let isAgreed = own.edges.contains { if case .agreed = CausalOrder.reason($0) { true } else { false } }
-          return isAgreed ? .some(Array(operations.indices)) : .circle(own)
+          return isAgreed ? .some(Array(operations.indices)) : .cycle(own)
         case .stopped: return .stopped
         }
         for write in 0..<Int32(accesses.count) where accesses.isWrite[Int(write)] {

@@ -10,7 +10,7 @@ extension ObjectHistory {
         var order = CausalOrder(accesses, sources: accesses.sources)
         order.addSources(of: 0..<Int32(accesses.count))
         switch order.saturate(Array(0..<Int32(accesses.count)), isTotal: true, isStopped: isStopped) {
-        case .circle: return .impossible
+        case .cycle: return .impossible
         case .stopped: return .stopped
         case .holds: return serial(accesses, order: order, isStopped: isStopped)
         }
@@ -106,7 +106,7 @@ extension ObjectHistory {
       if accesses.isUnique, accesses.count * accesses.processCount <= CausalOrder.mostNumbers {
         var order = CausalOrder(accesses, sources: accesses.sources)
         order.addSources(of: 0..<Int32(accesses.count))
-        if case .circle = order.saturate(Array(0..<Int32(accesses.count)), isTotal: true, isStopped: isStopped) {
+        if case .cycle = order.saturate(Array(0..<Int32(accesses.count)), isTotal: true, isStopped: isStopped) {
           return violation(order)
         }
       }

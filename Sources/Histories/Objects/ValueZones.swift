@@ -2,7 +2,7 @@
 ///
 /// A value is current from its write to its last read. So it is no later than `end`, where the first of these operations is
 /// over, and no earlier than `begin`, where the last of them begins. One value must be before another if its `end` is before
-/// the other's `begin`. The history is linearizable if no two values must each be before the other: a longer circle contains
+/// the other's `begin`. The history is linearizable if no two values must each be before the other: a longer cycle contains
 /// such a pair, because the value in it with the least `end` must be before all others. These are the zones of Gibbons and
 /// Korach (1997). O(n log n).
 struct ValueZones {

@@ -114,8 +114,8 @@ extension HistoryReport {
       lines.append(index == 0 ? "  \(names)\(anomaly): \(row)" : "    " + row)
     }
     // What edges lead to is more important than the rest, which they refer to.
-    let inCircle = Set(violation.edges.flatMap { [$0.from, $0.to] })
-    let places = violation.core.filter(inCircle.contains) + violation.core.filter { !inCircle.contains($0) }
+    let inCycle = Set(violation.edges.flatMap { [$0.from, $0.to] })
+    let places = violation.core.filter(inCycle.contains) + violation.core.filter { !inCycle.contains($0) }
     let keys = history.sharedKeys(violation.core)
     var rows = places.map { place in
       (place, "\(label(place)) \(history.process(place)): \(history.line(place, keys: keys))")

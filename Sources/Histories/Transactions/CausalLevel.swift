@@ -1,3 +1,5 @@
+import DistCheckGraphs
+
 /// Transactional causal consistency: a transaction sees all that happened before it, by sessions and by what was read.
 ///
 /// An order with all that is known is tried. Where a transaction did not read the last version of a key in it, none of the later
@@ -32,7 +34,7 @@ struct CausalLevel {
     }
   }
 
-  /// Adds what must commit before what, until an order has it all, which is returned, or there is a circle.
+  /// Adds what must commit before what, until an order has it all, which is returned, or there is a cycle.
   mutating func order(_ graph: inout CommitGraph, isStopped: () -> Bool) -> [Int32]? {
     var preferred = [Int32(committed.count)] + committed.inOrder(of: committed.ends)
     while let order = graph.order(preferring: preferred), !isStopped() {
@@ -46,7 +48,8 @@ struct CausalLevel {
 
   private mutating func add(to graph: inout CommitGraph, order: [Int32], isStopped: () -> Bool) {
     // The versions of each key by the order, and the place of each among them.
-    let (starts, _) = CommitGraph.grouped(committed.versionKeys, committed.keyCount)
+    let keys = committed.versionKeys
+    let starts = CompressedRows<Int32, Int32>.offsets(rowCount: committed.keyCount, count: keys.count) { Int(keys[$0]) }
     var ends = starts
     var versions = [Int32](repeating: 0, count: committed.versionKeys.count)
     var ranks = versions

@@ -1,5 +1,27 @@
-/// What must commit before what: a graph whose edges are added first and looked at afterwards.
+import DistCheckGraphs
+
+/// Which transactions must commit before which, as a list of edges. The queries build compressed rows when they need them.
 struct CommitGraph {
+  /// The edges grouped by one of their ends, as a graph that leads to their other ends.
+  private struct Adjacency: DirectedGraph {
+    /// The elements are indices into the list of edges.
+    let rows: CompressedRows<Int32, Int32>
+    let ends: [Int32]
+
+    init(count: Int, from starts: [Int32], to ends: [Int32]) {
+      rows = CompressedRows(rowCount: count, count: starts.count, row: { Int(starts[$0]) }, element: { Int32($0) })
+      self.ends = ends
+    }
+
+    var nodeCount: Int { rows.rowCount }
+    func edgeIndices(from node: Int) -> Range<Int> { rows.indices(ofRow: node) }
+    func target(ofEdge index: Int) -> Int { Int(ends[listIndex(ofEdge: index)]) }
+    func listIndex(ofEdge index: Int) -> Int { Int(rows.elements[index]) }
+  }
+
+  /// The search for a short cycle settles for the best one so far when it has reached this many nodes in total.
+  private static let mostReached = 5_000_000
+
   let count: Int
   private(set) var sources: [Int32] = []
   private(set) var targets: [Int32] = []
@@ -19,109 +41,35 @@ struct CommitGraph {
     reasons.append(Int32(reason))
   }
 
-  /// An order with all edges, which follows the preferred one where it can; nil if there is a circle.
+  private var outgoing: Adjacency { Adjacency(count: count, from: sources, to: targets) }
+  private var incoming: Adjacency { Adjacency(count: count, from: targets, to: sources) }
+
+  /// A topological order that follows the preferred order where it can; nil if there is a cycle.
   ///
-  /// O(nodes + edges). Where the preferred order has all edges already, only one pass over them is needed.
+  /// O(nodes + edges). If the preferred order is topological already, one pass over the edges is enough.
   func order(preferring preferred: [Int32]) -> [Int32]? {
     var position = [Int32](repeating: 0, count: count)
-    for (place, node) in preferred.enumerated() { position[Int(node)] = Int32(place) }
-    var isRight = true
+    for (index, node) in preferred.enumerated() { position[Int(node)] = Int32(index) }
     for edge in sources.indices where position[Int(sources[edge])] >= position[Int(targets[edge])] {
-      isRight = false
-      break
+      return incoming.postorder(from: preferred)
     }
-    if isRight { return preferred }
-    let (starts, edges) = incoming()
-    // A walk against the edges: each node follows its predecessors. 0: new, 1: begun, 2: done.
-    var state = [UInt8](repeating: 0, count: count)
-    var cursor = starts
-    var (result, path): ([Int32], [Int32]) = ([], [])
-    result.reserveCapacity(count)
-    for start in preferred where state[Int(start)] == 0 {
-      path.append(start)
-      state[Int(start)] = 1
-      while let node = path.last {
-        let place = cursor[Int(node)]
-        if place < starts[Int(node) + 1] {
-          cursor[Int(node)] += 1
-          let other = Int(sources[Int(edges[Int(place)])])
-          if state[other] == 1 { return nil }
-          if state[other] == 0 {
-            state[other] = 1
-            path.append(Int32(other))
-          }
-        } else {
-          state[Int(node)] = 2
-          result.append(node)
-          path.removeLast()
-        }
-      }
-    }
-    return result
+    return preferred
   }
 
-  /// Edges by their target: where those of each node begin, and one more; and their numbers.
-  func incoming() -> (starts: [Int32], edges: [Int32]) { Self.grouped(targets, count) }
-
-  func outgoing() -> (starts: [Int32], edges: [Int32]) { Self.grouped(sources, count) }
-
-  static func grouped(_ ends: [Int32], _ count: Int) -> (starts: [Int32], edges: [Int32]) {
-    var starts = [Int32](repeating: 0, count: count + 1)
-    for end in ends { starts[Int(end) + 1] += 1 }
-    for node in 0..<count { starts[node + 1] += starts[node] }
-    var cursor = starts
-    var edges = [Int32](repeating: 0, count: ends.count)
-    for (edge, end) in ends.enumerated() {
-      edges[Int(cursor[Int(end)])] = Int32(edge)
-      cursor[Int(end)] += 1
-    }
-    return (starts, edges)
+  /// The edges of a short cycle; none if the graph is acyclic.
+  func cycle(isStopped: () -> Bool) -> [Int] {
+    let graph = outgoing
+    let cycle = graph.shortCycle(prunes: false) { _, reached in reached > Self.mostReached || isStopped() }
+    return (cycle ?? []).map { graph.listIndex(ofEdge: $0) }
   }
 
-  /// The edges of a short circle: the shortest of those through some of the nodes that are on circles.
-  func circle(isStopped: () -> Bool) -> [Int] {
-    let (starts, edges) = outgoing()
-    var degrees = [Int32](repeating: 0, count: count)
-    for target in targets { degrees[Int(target)] += 1 }
-    var free = (0..<count).filter { degrees[$0] == 0 }
-    while let node = free.popLast() {
-      for place in starts[node]..<starts[node + 1] {
-        let other = Int(targets[Int(edges[Int(place)])])
-        degrees[other] -= 1
-        if degrees[other] == 0 { free.append(other) }
-      }
-    }
-    var best: [Int] = []
-    var work = 0
-    var from = [Int32](repeating: -1, count: count)
-    for start in 0..<count where degrees[start] > 0 {
-      var queue = [start]
-      var next = 0
-      search: while next < queue.count {
-        let node = queue[next]
-        next += 1
-        for place in starts[node]..<starts[node + 1] {
-          let edge = Int(edges[Int(place)])
-          let other = Int(targets[edge])
-          if other == start {
-            var (path, last) = ([edge], node)
-            while last != start {
-              path.append(Int(from[last]))
-              last = Int(sources[Int(from[last])])
-            }
-            if best.isEmpty || path.count < best.count { best = path.reversed() }
-            break search
-          }
-          if degrees[other] > 0, from[other] < 0 {
-            from[other] = Int32(edge)
-            queue.append(other)
-          }
-        }
-      }
-      for node in queue { from[node] = -1 }
-      work += queue.count
-      if best.count == 2 || !best.isEmpty && (work > 5_000_000 || isStopped()) { break }
-    }
-    return best
+  /// The nodes of a shortest happened-before path, except its end. Such a path has only edges that need no reason.
+  func happenedBeforePath(from start: Int, to end: Int) -> [Int] {
+    if start == end { return [] }
+    let graph = incoming
+    var search = ShortestPathSearch(in: graph)
+    let backwards = search.path(
+      from: [Int32(end)], to: { $0 == start }, along: { _, edge in reasons[graph.listIndex(ofEdge: edge)] < 0 })
+    return (backwards ?? []).reversed().map { graph.target(ofEdge: $0) }
   }
 }

@@ -130,7 +130,7 @@ extension CommitOrderSearch {
       }
     }
     return paths.answers(questions, most: 1000, isStopped: isStopped).map { question, path in
-      // One of the orders of versions on the circle must be another.
+      // One of the orders of versions on the cycle must be another.
       let start = path.first?.source
       let about = reads[question].missed.first {
         start == nil ? questions[question].goals.contains($0.newer) : $0.newer == start

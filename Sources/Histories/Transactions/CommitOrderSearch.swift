@@ -40,8 +40,8 @@ struct CommitOrderSearch {
     let graph = knownOrder()
     let recorded = committed.inOrder(of: committed.ends) + (committed.count..<graph.count).map(Int32.init)
     guard let order = graph.order(preferring: recorded) else {
-      let circle = graph.circle(isStopped: isStopped)
-      return .broken(transactions(circle.flatMap { [Int(graph.sources[$0]), Int(graph.reasons[$0])] }))
+      let cycle = graph.cycle(isStopped: isStopped)
+      return .broken(transactions(cycle.flatMap { [Int(graph.sources[$0]), Int(graph.reasons[$0])] }))
     }
     var solver = OrderSolver(order: order, graph: graph)
     while true {

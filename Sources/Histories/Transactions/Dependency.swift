@@ -20,9 +20,9 @@ struct Dependency {
 }
 
 extension IsolationLevel {
-  /// Whether one dependency may follow another in a circle that the level forbids.
+  /// Whether one dependency may follow another in a cycle that the level forbids.
   ///
-  /// Adya 1999: serializability forbids all circles, snapshot isolation those without two neighbouring misses.
+  /// Adya 1999: serializability forbids all cycles, snapshot isolation those without two neighbouring misses.
   func forbids(_ first: Dependency.Kind, then second: Dependency.Kind) -> Bool {
     switch rule {
     case .serializable, .updateSerializable: true
@@ -32,7 +32,7 @@ extension IsolationLevel {
     }
   }
 
-  /// Whether a circle may have more than one miss and still be forbidden.
+  /// Whether a cycle may have more than one miss and still be forbidden.
   var forbidsSeveralMisses: Bool {
     switch rule {
     case .serializable, .updateSerializable, .snapshot, .prefix: true
@@ -41,19 +41,19 @@ extension IsolationLevel {
   }
 }
 
-/// The name of a circle in the literature: Adya 1999, Berenson et al. 1995, Bailis et al. 2014, Sovran et al. 2011, and for the
-/// rest Elle, which adds `-process` and `-realtime` where a circle needs those orders.
-func anomaly(of circle: [Dependency]) -> String {
-  let kinds = circle.map(\.kind)
-  let misses = circle.filter { $0.kind == .misses }
+/// The name of a cycle in the literature: Adya 1999, Berenson et al. 1995, Bailis et al. 2014, Sovran et al. 2011, and for the
+/// rest Elle, which adds `-process` and `-realtime` where a cycle needs those orders.
+func anomaly(of cycle: [Dependency]) -> String {
+  let kinds = cycle.map(\.kind)
+  let misses = cycle.filter { $0.kind == .misses }
   let neighbours = zip(kinds, kinds.dropFirst() + kinds.prefix(1)).contains { $0 == .misses && $1 == .misses }
   let suffix = kinds.contains(.realTime) ? "-realtime" : kinds.contains(.session) ? "-process" : ""
   if suffix.isEmpty {
-    let keys = Set(circle.map(\.key))
-    if circle.count == 2, misses.count == 2 { return keys.count == 1 ? "lost update" : "write skew" }
-    if circle.count == 2, misses.count == 1, kinds.contains(.overwrites), keys.count == 1 { return "lost update" }
-    if circle.count == 2, misses.count == 1, kinds.contains(.reads) { return "fractured read" }
-    if circle.count == 4, misses.count == 2, !neighbours, kinds.filter({ $0 == .reads }).count == 2 {
+    let keys = Set(cycle.map(\.key))
+    if cycle.count == 2, misses.count == 2 { return keys.count == 1 ? "lost update" : "write skew" }
+    if cycle.count == 2, misses.count == 1, kinds.contains(.overwrites), keys.count == 1 { return "lost update" }
+    if cycle.count == 2, misses.count == 1, kinds.contains(.reads) { return "fractured read" }
+    if cycle.count == 4, misses.count == 2, !neighbours, kinds.filter({ $0 == .reads }).count == 2 {
       return "long fork"
     }
   }

@@ -1,7 +1,9 @@
+import DistCheckGraphs
+
 /// Which transactions depend on which, if versions are in the order of a given commit order.
 ///
 /// Questions are answered 64 at a time, by one walk along the part of the order that they are about.
-struct DependencyPaths {
+struct DependencyPaths: DirectedGraph {
   /// One that rests on the order of two versions has their writers: it is there only if `earlier` wrote before `later`.
   struct Edge {
     var source: Int32
@@ -17,20 +19,27 @@ struct DependencyPaths {
 
   let order: [Int32]
   let positions: [Int32]
-  private(set) var edges: [Edge] = []
-  private var starts: [Int32] = []
-  private var outgoing: [Int32] = []
+  private let edges: [Edge]
+  /// For each transaction, the indices in ``edges`` of the edges that leave it.
+  private let outgoing: CompressedRows<Int32, Int32>
 
   init(order: [Int32], positions: [Int32], edges: [Edge]) {
     (self.order, self.positions, self.edges) = (order, positions, edges)
-    (starts, outgoing) = CommitGraph.grouped(edges.map(\.source), order.count)
+    outgoing = CompressedRows(
+      rowCount: order.count, count: edges.count, row: { Int(edges[$0].source) }, element: { Int32($0) })
   }
+
+  var nodeCount: Int { order.count }
+  func edgeIndices(from node: Int) -> Range<Int> { outgoing.indices(ofRow: node) }
+  func target(ofEdge index: Int) -> Int { Int(edge(at: index).target) }
+  private func edge(at index: Int) -> Edge { edges[Int(outgoing.elements[index])] }
 
   /// For some of the questions for which a goal can be reached from a start: the number of the question, and a shortest path.
   func answers(_ questions: [Question], most: Int, isStopped: () -> Bool) -> [(question: Int, path: [Edge])] {
     let first = questions.map { $0.starts.map { positions[Int($0)] }.min() ?? 0 }
     let numbers = questions.indices.sorted { first[$0] < first[$1] }
     var bits = [UInt64](repeating: 0, count: order.count)
+    var search = ShortestPathSearch(in: self)
     var result: [(question: Int, path: [Edge])] = []
     for begin in stride(from: 0, to: numbers.count, by: 64) {
       if result.count >= most || isStopped() { break }
@@ -46,14 +55,14 @@ struct DependencyPaths {
       for place in low...max(low, high) {
         let node = Int(order[Int(place)])
         if bits[node] == 0 { continue }
-        for edge in starts[node]..<starts[node + 1] {
-          let target = Int(edges[Int(outgoing[Int(edge)])].target)
+        for edge in edgeIndices(from: node) {
+          let target = target(ofEdge: edge)
           if positions[target] <= high { bits[target] |= bits[node] }
         }
       }
       for (bit, number) in some.enumerated() {
         if let goal = questions[number].goals.first(where: { bits[Int($0)] >> UInt64(bit) & 1 == 1 }) {
-          result.append((number, path(from: questions[number].starts, to: goal)))
+          result.append((number, path(from: questions[number].starts, to: goal, &search)))
         }
       }
       for place in low...max(low, high) { bits[Int(order[Int(place)])] = 0 }
@@ -62,30 +71,12 @@ struct DependencyPaths {
     return result
   }
 
-  private func path(from sources: [Int32], to goal: Int32) -> [Edge] {
+  private func path(from sources: [Int32], to goal: Int32, _ search: inout ShortestPathSearch<Self>) -> [Edge] {
     if sources.contains(goal) { return [] }
-    var reached = Dictionary(sources.map { ($0, Int32(-1)) }, uniquingKeysWith: { first, _ in first })
-    var queue = sources
-    var next = 0
-    while next < queue.count {
-      let node = queue[next]
-      next += 1
-      for place in starts[Int(node)]..<starts[Int(node) + 1] {
-        let edge = outgoing[Int(place)]
-        let target = edges[Int(edge)].target
-        if positions[Int(target)] > positions[Int(goal)] || reached[target] != nil { continue }
-        reached[target] = edge
-        if target == goal {
-          var (path, last): ([Edge], Int32) = ([], edge)
-          while last >= 0 {
-            path.append(edges[Int(last)])
-            last = reached[edges[Int(last)].source]!
-          }
-          return path.reversed()
-        }
-        queue.append(target)
-      }
-    }
-    return []
+    // Edges lead forward in the order, so no path returns from beyond the goal.
+    let last = positions[Int(goal)]
+    let path = search.path(
+      from: sources, to: { $0 == Int(goal) }, along: { _, edge in positions[target(ofEdge: edge)] <= last })
+    return (path ?? []).map { edge(at: $0) }
   }
 }

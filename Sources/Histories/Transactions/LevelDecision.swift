@@ -32,10 +32,10 @@ struct LevelDecision {
     return .broken(core(of: graph, isStopped: isStopped))
   }
 
-  /// The transactions of a short circle, and those because of which its edges are there.
+  /// The transactions of a short cycle, and those because of which its edges are there.
   private func core(of graph: CommitGraph, isStopped: () -> Bool) -> [Int] {
     var core: Set<Int> = []
-    for edge in graph.circle(isStopped: isStopped) {
+    for edge in graph.cycle(isStopped: isStopped) {
       core.insert(Int(graph.sources[edge]))
       core.insert(Int(graph.targets[edge]))
       let reader = Int(graph.reasons[edge])
@@ -43,34 +43,11 @@ struct LevelDecision {
       core.insert(reader)
       if level.rule == .causal {
         let source = Int(graph.sources[edge])
-        core.formUnion(path(in: graph, from: source == committed.count ? Int(graph.targets[edge]) : source, to: reader))
+        let start = source == committed.count ? Int(graph.targets[edge]) : source
+        core.formUnion(graph.happenedBeforePath(from: start, to: reader))
       }
     }
     core.remove(committed.count)
     return core.sorted()
-  }
-
-  /// What is on a shortest path of what happened before what.
-  private func path(in graph: CommitGraph, from start: Int, to end: Int) -> [Int] {
-    let (starts, edges) = graph.incoming()
-    var next = [Int32](repeating: -1, count: graph.count)
-    var queue = [end]
-    var place = 0
-    while place < queue.count, next[start] < 0 {
-      let node = queue[place]
-      place += 1
-      for number in starts[node]..<starts[node + 1] where graph.reasons[Int(edges[Int(number)])] < 0 {
-        let source = Int(graph.sources[Int(edges[Int(number)])])
-        if next[source] >= 0 || source == end { continue }
-        next[source] = Int32(node)
-        queue.append(source)
-      }
-    }
-    var (result, node) = ([Int](), start)
-    while node != end, next[node] >= 0 {
-      result.append(node)
-      node = Int(next[node])
-    }
-    return result
   }
 }

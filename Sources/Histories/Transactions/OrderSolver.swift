@@ -1,7 +1,7 @@
 /// Looks for a total order of events that has given edges and satisfies clauses of the form "a before b, or c before d, or …".
 ///
 /// Literals are edges. The search learns from conflicts as SAT solvers do (Marques-Silva and Sakallah 1996), and keeps a
-/// topological order while edges come and go (Pearce and Kelly 2007): a circle is a conflict among its literals. Serializability
+/// topological order while edges come and go (Pearce and Kelly 2007): a cycle is a conflict among its literals. Serializability
 /// as such a problem is the polygraph of Papadimitriou 1979, and the way to solve it that of Cobra (Tan et al. 2020).
 struct OrderSolver {
   enum Answer { case satisfied, impossible, stopped }
@@ -293,7 +293,7 @@ struct OrderSolver {
     edgeLiterals.append(literal)
   }
 
-  /// Adds an edge and repairs the order; if it closes a circle, returns the literals of which one must be wrong, as false ones.
+  /// Adds an edge and repairs the order; if it closes a cycle, returns the literals of which one must be wrong, as false ones.
   private mutating func insert(_ source: Int32, _ target: Int32, literal: Int32) -> [Int32]? {
     let (low, high) = (positions[Int(target)], positions[Int(source)])
     if low < high {

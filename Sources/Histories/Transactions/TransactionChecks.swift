@@ -41,7 +41,7 @@ public struct TransactionChecks {
     case .readUncommitted:
       let places = Array(0..<Int32(relations.appends.count))
       return relations.appends.order(preferring: places) != nil
-        ? .holds : .violated(explainer.appendCircle(isStopped: isStopped))
+        ? .holds : .violated(explainer.appendCycle(isStopped: isStopped))
     default: break
     }
     // Reads that are ambiguous are left out. What the others break is broken.

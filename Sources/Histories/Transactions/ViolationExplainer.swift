@@ -1,4 +1,4 @@
-/// Makes a violation of an isolation level something to read: few transactions, a circle, and what leads from each to the next.
+/// Makes a violation of an isolation level something to read: few transactions, a cycle, and what leads from each to the next.
 struct ViolationExplainer {
   let relations: HistoryRelations
   let level: IsolationLevel
@@ -9,15 +9,15 @@ struct ViolationExplainer {
   func violation(_ core: [Int], isStopped: () -> Bool) -> Violation {
     let few = smallest(core, isStopped)
     let places = few.places.map(Int.init)
-    guard few.count <= 40, let found = CircleFinder(few, level).find(isStopped: isStopped) else {
+    guard few.count <= 40, let found = CycleFinder(few, level).find(isStopped: isStopped) else {
       return Violation(core: places, summary: "no order of \(places.count) transactions explains what they read")
     }
     var violation = Violation(core: places, summary: "")
-    violation.edges = found.circle.map { one in
+    violation.edges = found.cycle.map { one in
       Violation.Edge(from: places[one.source], to: places[one.target], reason: reason(one, few))
     }
-    violation.anomaly = anomaly(of: found.circle)
-    let names = found.circle.map { Self.name(places[$0.source]) }
+    violation.anomaly = anomaly(of: found.cycle)
+    let names = found.cycle.map { Self.name(places[$0.source]) }
     violation.summary =
       "\(Self.list(names)) cannot be ordered: " + violation.edges.map(\.reason).joined(separator: "; ")
     if !found.otherwise.isEmpty {
@@ -144,13 +144,13 @@ struct ViolationExplainer {
   }
 
   /// The order of appends contradicts itself.
-  func appendCircle(isStopped: () -> Bool) -> Violation {
-    let circle = relations.appends.circle(isStopped: isStopped)
-    let places = circle.map { Int(relations.appends.sources[$0]) }
+  func appendCycle(isStopped: () -> Bool) -> Violation {
+    let cycle = relations.appends.cycle(isStopped: isStopped)
+    let places = cycle.map { Int(relations.appends.sources[$0]) }
     var violation = Violation(
       core: Array(Set(places)).sorted(),
       summary: "lists that were read show appends of \(Self.list(places.map(Self.name))) in contradictory orders")
-    violation.edges = circle.map { edge in
+    violation.edges = cycle.map { edge in
       let (source, target) = (Int(relations.appends.sources[edge]), Int(relations.appends.targets[edge]))
       return .init(
         from: source, to: target, reason: "\(Self.name(target)) appended to a list after \(Self.name(source))")

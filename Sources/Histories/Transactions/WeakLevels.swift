@@ -1,6 +1,6 @@
 /// Read committed, monotonic atomic view and read atomic: what a transaction must see does not depend on the commit order.
 ///
-/// So the axioms say at once what must commit before what, and a level holds if that has no circle: Biswas and Enea 2019,
+/// So the axioms say at once what must commit before what, and a level holds if that has no cycle: Biswas and Enea 2019,
 /// theorem 4. Which edges are enough is that of AWDIT (Møldrup and Pavlogiannis 2025): O(n) for monotonic atomic view, and
 /// O(n^1.5) for read atomic, where n is the number of reads and writes.
 struct WeakLevels {

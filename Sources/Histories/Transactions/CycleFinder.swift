@@ -1,8 +1,10 @@
-/// Finds a circle that explains why a few transactions do not have a level.
+import DistCheckGraphs
+
+/// Finds a cycle that explains why a few transactions do not have a level.
 ///
-/// Orders of writes that nobody saw are found out first: where one order of two writers closes a circle, the other must hold.
+/// Orders of writes that nobody saw are found out first: where one order of two writers closes a cycle, the other must hold.
 /// Polynomial, but not fast: made for the few transactions that are left when those are dropped that do not matter.
-struct CircleFinder {
+struct CycleFinder {
   let committed: CommittedTransactions
   let level: IsolationLevel
   private var known: [Dependency] = []
@@ -77,17 +79,17 @@ struct CircleFinder {
     return result
   }
 
-  /// A circle; and where it rests on an order of writes that nobody saw, one for another order of them.
-  func find(isStopped: () -> Bool) -> (circle: [Dependency], otherwise: [Dependency])? {
+  /// A cycle; and where it rests on an order of writes that nobody saw, one for another order of them.
+  func find(isStopped: () -> Bool) -> (cycle: [Dependency], otherwise: [Dependency])? {
     find(known, open, 8, isStopped)
   }
 
   private func find(
     _ dependencies: [Dependency], _ pairs: [(key: Int32, first: Int, second: Int)], _ depth: Int,
     _ isStopped: () -> Bool
-  ) -> (circle: [Dependency], otherwise: [Dependency])? {
+  ) -> (cycle: [Dependency], otherwise: [Dependency])? {
     var (dependencies, pairs) = (dependencies, pairs)
-    if let circle = circle(dependencies) { return (circle, []) }
+    if let cycle = shortestCycle(dependencies) { return (cycle, []) }
     var isChanged = true
     while isChanged {
       isChanged = false
@@ -95,7 +97,7 @@ struct CircleFinder {
         if isStopped() { return nil }
         let (key, first, second) = pairs[place]
         let (one, other) = (ordered(key, first, second), ordered(key, second, first))
-        let (left, right) = (circle(dependencies + one), circle(dependencies + other))
+        let (left, right) = (shortestCycle(dependencies + one), shortestCycle(dependencies + other))
         if let left, let right {
           // The order in which they were recorded says more to people, unless who read from whom rules it out anyway.
           if !left.contains(where: { $0.kind == .misses }) { return (right, []) }
@@ -109,44 +111,54 @@ struct CircleFinder {
     }
     guard depth > 0, let pair = pairs.popLast() else { return nil }
     let found = find(dependencies + ordered(pair.key, pair.first, pair.second), pairs, depth - 1, isStopped)
-    return found.map { ($0.circle, $0.otherwise) }
+    return found.map { ($0.cycle, $0.otherwise) }
   }
 
-  /// A shortest circle that the level forbids.
-  private func circle(_ dependencies: [Dependency]) -> [Dependency]? {
-    var outgoing = [[Int]](repeating: [], count: committed.count)
-    for (number, one) in dependencies.enumerated() { outgoing[one.source].append(number) }
+  /// A shortest cycle that the level forbids.
+  private func shortestCycle(_ dependencies: [Dependency]) -> [Dependency]? {
+    let graph = LastKindGraph(dependencies, transactions: committed.count)
+    var search = ShortestPathSearch(in: graph)
     var best: [Dependency]?
-    // A place is a transaction and the kind of the last edge, as far as it matters.
-    func place(_ dependency: Dependency) -> Int {
-      3 * dependency.target + (dependency.kind == .misses ? 2 : dependency.kind == .overwrites ? 1 : 0)
+    func isAllowed(_ node: Int, _ edge: Int) -> Bool {
+      let kind = graph.rows.elements[edge].kind
+      return (kind != .misses || level.forbidsSeveralMisses) && level.forbids(graph.lastKind(at: node), then: kind)
     }
-    for (start, first) in dependencies.enumerated() {
-      var isReached = [Bool](repeating: false, count: 3 * committed.count)
-      isReached[place(first)] = true
-      var queue = [(edge: start, previous: -1)]
-      var next = 0
-      search: while next < queue.count {
-        let last = dependencies[queue[next].edge]
-        if last.target == first.source, level.forbids(last.kind, then: first.kind) {
-          var (path, place) = ([Dependency](), next)
-          while place >= 0 {
-            path.append(dependencies[queue[place].edge])
-            place = queue[place].previous
-          }
-          if path.count < best?.count ?? .max { best = path.reversed() }
-          break search
-        }
-        for number in outgoing[last.target] {
-          let one = dependencies[number]
-          if one.kind == .misses && !level.forbidsSeveralMisses || isReached[place(one)] { continue }
-          if !level.forbids(last.kind, then: one.kind) { continue }
-          isReached[place(one)] = true
-          queue.append((number, next))
-        }
-        next += 1
+    for first in dependencies {
+      func closesCycle(_ node: Int) -> Bool {
+        graph.transaction(at: node) == first.source && level.forbids(graph.lastKind(at: node), then: first.kind)
+      }
+      let start = graph.node(after: first)
+      if closesCycle(start) { return [first] }
+      let limit = best.map { $0.count - 1 } ?? .max
+      if let rest = search.path(from: [Int32(start)], to: closesCycle, shorterThan: limit, along: isAllowed) {
+        best = [first] + rest.map { graph.rows.elements[$0] }
       }
     }
     return best
   }
+}
+
+/// The dependency graph with three nodes for each transaction, by the kind of the edge that led there. That kind decides which
+/// edges may follow in a forbidden cycle.
+private struct LastKindGraph: DirectedGraph {
+  /// The dependencies by their source.
+  let rows: CompressedRows<Int32, Dependency>
+
+  init(_ dependencies: [Dependency], transactions: Int) {
+    rows = CompressedRows(
+      rowCount: transactions, count: dependencies.count, row: { dependencies[$0].source }, element: { dependencies[$0] })
+  }
+
+  var nodeCount: Int { 3 * rows.rowCount }
+  func edgeIndices(from node: Int) -> Range<Int> { rows.indices(ofRow: transaction(at: node)) }
+  func target(ofEdge index: Int) -> Int { node(after: rows.elements[index]) }
+
+  func node(after dependency: Dependency) -> Int {
+    3 * dependency.target + (dependency.kind == .misses ? 2 : dependency.kind == .overwrites ? 1 : 0)
+  }
+
+  func transaction(at node: Int) -> Int { node / 3 }
+
+  /// No level tells session or real-time edges from `reads`.
+  func lastKind(at node: Int) -> Dependency.Kind { node % 3 == 2 ? .misses : node % 3 == 1 ? .overwrites : .reads }
 }
