@@ -77,11 +77,11 @@ extension RecordedHistory {
   /// Two writes of the same value to a key, if there are any. O(operations).
   fileprivate func repeatedWrites() -> (Int, Int)? {
     guard case .operations(let operations) = content else { return nil }
-    var places: [UInt64: Int] = [:]
-    for (place, operation) in operations.enumerated() where operation.span.outcome != .failed {
+    var firstWrites: [UInt64: Int] = [:]
+    for (historyIndex, operation) in operations.enumerated() where operation.span.outcome != .failed {
       guard case .write(let value) = operation.call else { continue }
       let name = UInt64(UInt32(bitPattern: operation.key)) << 32 | UInt64(UInt32(bitPattern: value))
-      if let first = places.updateValue(place, forKey: name) { return (first, place) }
+      if let first = firstWrites.updateValue(historyIndex, forKey: name) { return (first, historyIndex) }
     }
     return nil
   }

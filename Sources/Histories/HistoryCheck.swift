@@ -40,8 +40,8 @@ public struct HistoryCheck {
     var known = [Finding?](repeating: nil, count: lattice.entries.count)
     let clock = ContinuousClock()
     let end = limit.map { clock.now + $0 }
-    while let place = next(known) {
-      let entry = lattice.entries[place]
+    while let index = next(known) {
+      let entry = lattice.entries[index]
       let now = clock.now
       let isLast = open(known).count == 1
       let deadline = end.map { isLast ? $0 : now + ($0 - now) / 2 }
@@ -50,8 +50,8 @@ public struct HistoryCheck {
         if !wasStopped { wasStopped = isStopped() || deadline.map { clock.now >= $0 } ?? false }
         return wasStopped
       }
-      known[place] = Finding(model: entry.model, verdict: verdict)
-      if case .unknown = verdict { known[place]?.isStopped = wasStopped }
+      known[index] = Finding(model: entry.model, verdict: verdict)
+      if case .unknown = verdict { known[index]?.isStopped = wasStopped }
       for (other, weaker) in lattice.entries.enumerated() where known[other] == nil {
         switch verdict {
         case .holds where lattice.implies(entry.model, weaker.model),
@@ -61,10 +61,10 @@ public struct HistoryCheck {
         }
       }
     }
-    return known.enumerated().map { place, finding in
+    return known.enumerated().map { index, finding in
       finding
         ?? Finding(
-          model: lattice.entries[place].model, verdict: .unknown("the file does not say when operations ran"))
+          model: lattice.entries[index].model, verdict: .unknown("the file does not say when operations ran"))
     }
   }
 
@@ -77,16 +77,16 @@ public struct HistoryCheck {
   private func next(_ known: [Finding?]) -> Int? {
     let open = open(known)
     guard known.contains(where: { $0 != nil }) else { return open.first }
-    func decided(_ place: Int) -> Int {
-      let model = lattice.entries[place].model
+    func decided(_ index: Int) -> Int {
+      let model = lattice.entries[index].model
       let weaker = open.count { lattice.implies(model, lattice.entries[$0].model) }
       let stronger = open.count { lattice.implies(lattice.entries[$0].model, model) }
       return min(weaker, stronger)
     }
-    let counts = open.map { (place: $0, count: decided($0)) }
+    let counts = open.map { (index: $0, count: decided($0)) }
     let most = counts.map(\.count).max() ?? 0
     // Of equals the weakest: weak models are the cheap ones.
-    return counts.last { $0.count == most }?.place
+    return counts.last { $0.count == most }?.index
   }
 }
 

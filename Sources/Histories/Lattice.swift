@@ -28,26 +28,26 @@ public struct Lattice: Sendable {
 
   /// The strongest first: no model implies one before it.
   public let entries: [Entry]
-  private let places: [ConsistencyModel: Int]
+  private let indexOf: [ConsistencyModel: Int]
   /// For each model those that it implies, itself among them, as bits.
   private let weaker: [UInt64]
 
   init(_ entries: [Entry]) {
     self.entries = entries
-    places = Dictionary(uniqueKeysWithValues: entries.enumerated().map { ($1.model, $0) })
+    indexOf = Dictionary(uniqueKeysWithValues: entries.enumerated().map { ($1.model, $0) })
     var weaker = [UInt64](repeating: 0, count: entries.count)
-    for place in entries.indices.reversed() {
-      weaker[place] = 1 << UInt64(place)
-      for implied in entries[place].implies { weaker[place] |= places[implied].map { weaker[$0] } ?? 0 }
+    for index in entries.indices.reversed() {
+      weaker[index] = 1 << UInt64(index)
+      for implied in entries[index].implies { weaker[index] |= indexOf[implied].map { weaker[$0] } ?? 0 }
     }
     self.weaker = weaker
   }
 
-  public subscript(model: ConsistencyModel) -> Entry? { places[model].map { entries[$0] } }
+  public subscript(model: ConsistencyModel) -> Entry? { indexOf[model].map { entries[$0] } }
 
   /// Whether each history with the first model has the second. O(1).
   public func implies(_ strong: ConsistencyModel, _ weak: ConsistencyModel) -> Bool {
-    guard let strong = places[strong], let weak = places[weak] else { return false }
+    guard let strong = indexOf[strong], let weak = indexOf[weak] else { return false }
     return weaker[strong] >> UInt64(weak) & 1 == 1
   }
 

@@ -8,7 +8,7 @@ public enum Verdict: Sendable {
 
 /// Why a history does not satisfy a model.
 public struct Violation: Sendable {
-  /// Operations or transactions, by their place in the history: few that cannot have happened together.
+  /// Operations or transactions, by their index in the history: few that cannot have happened together.
   public var core: [Int]
   /// Where they form a cycle, what leads from each to the next.
   public var edges: [Edge] = []

@@ -25,8 +25,8 @@ extension BuchiAutomaton {
       var shared = states[initial].reduce(first.cube) { $0.shared($1.cube) }
       shared = Cube(positive: shared.positive & atoms, negative: shared.negative & atoms)
       entries[0].cube = shared
-      for place in states[initial].indices {
-        states[initial][place].cube = states[initial][place].cube.without(shared)
+      for index in states[initial].indices {
+        states[initial][index].cube = states[initial][index].cube.without(shared)
       }
     }
   }

@@ -5,8 +5,8 @@ extension BuchiAutomaton {
   mutating func markBridges(_ marks: UInt64) {
     let components = Components(states)
     for state in states.indices {
-      for place in states[state].indices where components.of[states[state][place].target] != components.of[state] {
-        states[state][place].marks = marks
+      for index in states[state].indices where components.of[states[state][index].target] != components.of[state] {
+        states[state][index].marks = marks
       }
     }
   }
@@ -31,15 +31,15 @@ extension BuchiAutomaton {
     for state in states.indices {
       let component = components.of[state]
       let bits = needed[component]
-      for place in states[state].indices {
-        let transition = states[state][place]
+      for index in states[state].indices {
+        let transition = states[state][index]
         guard components.of[transition.target] == component, components.isAccepting(component, all) else {
-          states[state][place].marks = 0
+          states[state][index].marks = 0
           continue
         }
         var marks = allMarks & ~Self.mask(bits.count)
         for (number, bit) in bits.enumerated() where transition.marks & bit != 0 { marks |= 1 << UInt64(number) }
-        states[state][place].marks = marks
+        states[state][index].marks = marks
       }
     }
   }
@@ -53,13 +53,13 @@ extension BuchiAutomaton {
     }
     var needed = (0..<markCount).map { 1 << UInt64($0) as UInt64 }
     needed.removeAll { bit in kinds.allSatisfy { $0 & bit != 0 } }
-    var place = 0
-    while place < needed.count {
-      let bit = needed[place]
+    var index = 0
+    while index < needed.count {
+      let bit = needed[index]
       let isImplied = needed.contains { other in
         other != bit && kinds.allSatisfy { $0 & other == 0 || $0 & bit != 0 }
       }
-      if isImplied { needed.remove(at: place) } else { place += 1 }
+      if isImplied { needed.remove(at: index) } else { index += 1 }
     }
     return needed
   }

@@ -35,14 +35,14 @@ extension BuchiAutomaton {
       states.indices.map { state in
         states.indices.first { simulation.isAbove($0, state) && simulation.isAbove(state, $0) }!
       })
-    var place = 0
-    while place < entries.count {
-      let entry = entries[place]
+    var index = 0
+    while index < entries.count {
+      let entry = entries[index]
       let isSuperfluous = entries.indices.contains { other in
-        other != place && entry.cube.implies(entries[other].cube)
+        other != index && entry.cube.implies(entries[other].cube)
           && simulation.isAbove(entries[other].state, entry.state)
       }
-      if isSuperfluous { entries.remove(at: place) } else { place += 1 }
+      if isSuperfluous { entries.remove(at: index) } else { index += 1 }
     }
   }
 
@@ -78,20 +78,20 @@ extension BuchiAutomaton {
       var isStable = false
       while !isStable {
         isStable = true
-        var place = 0
-        while place < edges.count {
-          if simulation.isMatched(edges[place], by: edges[..<place] + edges[(place + 1)...]) {
-            edges.remove(at: place)
+        var index = 0
+        while index < edges.count {
+          if simulation.isMatched(edges[index], by: edges[..<index] + edges[(index + 1)...]) {
+            edges.remove(at: index)
             continue
           }
-          for literal in edges[place].cube.literals {
-            var flipped = edges[place]
+          for literal in edges[index].cube.literals {
+            var flipped = edges[index]
             flipped.cube = flipped.cube.without(literal).and(literal.flipped)
             guard simulation.isMatched(flipped, by: edges) else { continue }
-            edges[place].cube = edges[place].cube.without(literal)
+            edges[index].cube = edges[index].cube.without(literal)
             isStable = false
           }
-          place += 1
+          index += 1
         }
       }
       states[state] = edges
@@ -100,20 +100,20 @@ extension BuchiAutomaton {
 
   /// Narrows transitions where a better one can be taken, so that fewer letters admit both.
   ///
-  /// Better is an order, ties being broken by place, so that for each letter the best transitions stay.
+  /// Better is an order, ties being broken by index, so that for each letter the best transitions stay.
   mutating func separateTransitions(_ simulation: SimulationRelation) {
     for state in states.indices {
       let edges = states[state]
-      for place in edges.indices {
+      for index in edges.indices {
         let better = edges.indices.filter { other in
-          other != place && simulation.dominates(edges[other], edges[place])
-            && (other < place || !simulation.dominates(edges[place], edges[other]))
+          other != index && simulation.dominates(edges[other], edges[index])
+            && (other < index || !simulation.dominates(edges[index], edges[other]))
         }
-        var cube = edges[place].cube
+        var cube = edges[index].cube
         while let literal = cube.extraLiteral(in: better.map { edges[$0].cube }) {
           cube = cube.and(literal.flipped)
         }
-        states[state][place].cube = cube
+        states[state][index].cube = cube
       }
     }
   }

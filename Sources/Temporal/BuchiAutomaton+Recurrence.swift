@@ -3,7 +3,7 @@ extension BuchiAutomaton {
   /// run does before that is left out, so this automaton accepts each word that the whole one accepts, and maybe more.
   ///
   /// In a search for a run, the states that are left out are paired with every state of the system that they lead through. Where
-  /// this smaller automaton accepts nothing, they need not be looked at.
+  /// this smaller automaton accepts nothing, the search need not visit them.
   ///
   /// An accepting run sees each mark again and again. So it is enough to enter where a transition with the rarest mark can be
   /// taken; every accepting cycle of a product has such a node.

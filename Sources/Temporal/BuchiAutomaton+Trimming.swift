@@ -30,7 +30,7 @@ extension BuchiAutomaton {
       }
       return numbers[state]
     }
-    for place in entries.indices { entries[place].state = number(entries[place].state) }
+    for index in entries.indices { entries[index].state = number(entries[index].state) }
     var renumbered: [[Transition]] = []
     while renumbered.count < order.count {
       renumbered.append(
@@ -46,11 +46,11 @@ extension BuchiAutomaton {
   /// Directs everything that leads to a state to its representative.
   mutating func redirect(_ representatives: [Int]) {
     for state in states.indices {
-      for place in states[state].indices {
-        states[state][place].target = representatives[states[state][place].target]
+      for index in states[state].indices {
+        states[state][index].target = representatives[states[state][index].target]
       }
     }
-    for place in entries.indices { entries[place].state = representatives[entries[place].state] }
+    for index in entries.indices { entries[index].state = representatives[entries[index].state] }
     entries = entries.reduce(into: []) { if !$0.contains($1) { $0.append($1) } }
   }
 }

@@ -32,12 +32,12 @@ extension FormulaTable {
   mutating func join(_ formulas: [ID], conjunctive: Bool) -> ID {
     var parts = Set(formulas.flatMap { self.parts($0, conjunctive: conjunctive) }).sorted()
     if parts.contains(constant(!conjunctive)) { return constant(!conjunctive) }
-    var place = 0
-    while place < parts.count {
-      let part = parts[place]
-      let others = parts[..<place] + parts[(place + 1)...]
+    var index = 0
+    while index < parts.count {
+      let part = parts[index]
+      let others = parts[..<index] + parts[(index + 1)...]
       if others.contains(where: { subsumes($0, part, conjunctive) }) {
-        parts.remove(at: place)
+        parts.remove(at: index)
         continue
       }
       if others.contains(where: { excludes($0, part, conjunctive) }) { return constant(!conjunctive) }
@@ -47,7 +47,7 @@ extension FormulaTable {
       if kept.count < inner.count {
         return join(others + [join(kept, conjunctive: !conjunctive)], conjunctive: conjunctive)
       }
-      place += 1
+      index += 1
     }
     for second in parts.indices {
       for first in parts[..<second].indices {

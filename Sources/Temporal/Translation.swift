@@ -37,18 +37,18 @@ struct Translation {
     var terms: [[(cube: Cube, target: Int, promises: UInt64)]] = []
     var count = 0
     while terms.count < formulas.count {
-      var ways = [Term()]
-      for formula in formulas[terms.count] { ways = try product(ways, try expansion(formula)) }
+      var disjuncts = [Term()]
+      for formula in formulas[terms.count] { disjuncts = try product(disjuncts, try expansion(formula)) }
       var edges: [(cube: Cube, target: Int, promises: UInt64)] = []
-      for var way in ways {
-        dropRepeated(&way.next)
-        let target = numbers[way.next] ?? formulas.count
+      for var disjunct in disjuncts {
+        dropRepeated(&disjunct.next)
+        let target = numbers[disjunct.next] ?? formulas.count
         if target == formulas.count {
           guard target < Self.mostStates else { throw .states }
-          numbers[way.next] = target
-          formulas.append(way.next)
+          numbers[disjunct.next] = target
+          formulas.append(disjunct.next)
         }
-        edges.append((way.cube, target, way.promises))
+        edges.append((disjunct.cube, target, disjunct.promises))
       }
       terms.append(edges)
       count += edges.count
@@ -132,10 +132,10 @@ extension [FormulaTable.ID] {
   }
 
   fileprivate func isSubset(ofSorted other: [FormulaTable.ID]) -> Bool {
-    var place = 0
+    var index = 0
     for element in self {
-      while place < other.count, other[place] < element { place += 1 }
-      if place == other.count || other[place] != element { return false }
+      while index < other.count, other[index] < element { index += 1 }
+      if index == other.count || other[index] != element { return false }
     }
     return true
   }

@@ -54,7 +54,9 @@ struct RandomGraph {
   }
 
   /// The first path to a goal when all paths are listed by length, then by source, then by edge indices.
-  func firstPath(from sources: [Int], to isGoal: (Int) -> Bool, along isAllowed: (Int) -> Bool = { _ in true }) -> [Int]? {
+  func firstPath(from sources: [Int], to isGoal: (Int) -> Bool, along isAllowed: (Int) -> Bool = { _ in true })
+    -> [Int]?
+  {
     var paths: [(end: Int, edges: [Int])] = sources.map { ($0, []) }
     while !paths.isEmpty {
       var longer: [(end: Int, edges: [Int])] = []

@@ -1,7 +1,7 @@
 import DistCheckTemporal
 
 extension LTL {
-  /// The value at a position by the definition, each position of the word being looked at for itself.
+  /// The value at a position by the definition, evaluating each position of the word separately.
   ///
   /// Two rounds of the loop after the position show every suffix that there is.
   func isTrue(at position: Int, of word: Lasso) -> Bool {

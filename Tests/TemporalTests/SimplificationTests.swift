@@ -93,7 +93,7 @@ import Testing
     #expect(try BuchiAutomaton(.or(.always(.eventually(p)), .next(.always(.eventually(q))))).markCount == 1)
   }
 
-  /// For each letter, a transition with fewer marks to the same place is not taken besides one with more.
+  /// For each letter, a transition with fewer marks to the same target is not taken besides one with more.
   @Test func transitionsAreSeparate() throws {
     try expect(.always(.eventually(p)), [[edge(0, 1, 0, 1), edge(0, 0, 1, 0)]], marks: 1, [entry(0)])
     try expect(

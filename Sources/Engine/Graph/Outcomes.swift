@@ -245,7 +245,9 @@ extension StateGraph {
     }
     var predecessors = [[Predecessor]](repeating: [], count: nodes.count)
     for (place, list) in steps.enumerated() {
-      for (step, target) in list { if let target { predecessors[target].append(Predecessor(targetNode: place, step: step)) } }
+      for (step, target) in list {
+        if let target { predecessors[target].append(Predecessor(targetNode: place, step: step)) }
+      }
     }
     let size = predecessors.reduce(nodes.count) { $0 + $1.count }
     guard size * numbers.count <= Self.mostWork else { return nil }

@@ -2,7 +2,7 @@
 ///
 /// How much they had in the beginning the history does not say: the first read of an account does. So an account without a
 /// read has no balance yet, and what is moved there does not matter.
-struct BankObject: SequentialObject {
+struct BankObject: SequentialSpecification {
   let initial = 0
   private let transactions: [[(kind: RecordedHistory.Access.Kind, account: Int, amount: Int)]]
   private var states: [[Int]]
@@ -40,18 +40,18 @@ extension RecordedHistory {
   /// Two reads between which money was made or lost: transfers keep the sum of all accounts.
   func differentTotals() -> Violation? {
     guard type == .bank, case .registerTransactions(let transactions) = content else { return nil }
-    var first: (place: Int, accounts: Int, total: Int)?
-    for (place, transaction) in transactions.enumerated() where transaction.span.outcome == .ok {
+    var first: (historyIndex: Int, accounts: Int, total: Int)?
+    for (historyIndex, transaction) in transactions.enumerated() where transaction.span.outcome == .ok {
       let reads = accesses[Int(transaction.accesses.lowerBound)..<Int(transaction.accesses.upperBound)]
       guard let one = reads.first, one.kind == .read else { continue }
       let total = reads.reduce(0) { $0 &+ (Int(names[$1.value]) ?? 0) }
       guard let known = first else {
-        first = (place, reads.count, total)
+        first = (historyIndex, reads.count, total)
         continue
       }
       if known.accounts == reads.count, known.total != total {
         return Violation(
-          core: [known.place, place],
+          core: [known.historyIndex, historyIndex],
           summary: "all accounts together have \(known.total) in one read, and \(total) in another")
       }
     }

@@ -18,7 +18,7 @@ struct CausalOrder {
   /// More numbers than this for clocks are too many: two gigabytes.
   static let mostNumbers = 500_000_000
 
-  let accesses: Accesses
+  let accesses: RegisterAccesses
   let sources: [Int32]
   /// Writes that did not happen.
   let isAbsent: [Bool]
@@ -26,13 +26,13 @@ struct CausalOrder {
   private(set) var clocks: [Int32]
   private let width: Int
 
-  init(_ accesses: Accesses, sources: [Int32], isAbsent: [Bool] = []) {
+  init(_ accesses: RegisterAccesses, sources: [Int32], isAbsent: [Bool] = []) {
     (self.accesses, self.sources, self.isAbsent) = (accesses, sources, isAbsent)
     width = accesses.processCount
     clocks = []
     for process in accesses.byProcess {
-      for place in process.indices.dropFirst() {
-        edges.append(PrecedenceGraph.Edge(from: process[place - 1], to: process[place], reason: -1))
+      for position in process.indices.dropFirst() {
+        edges.append(PrecedenceGraph.Edge(from: process[position - 1], to: process[position], reason: -1))
       }
     }
   }
@@ -67,7 +67,7 @@ struct CausalOrder {
 
   /// Adds that writes are before the reads that return their values.
   mutating func addSources(of reads: some Sequence<Int32>) {
-    for read in reads where !accesses.isWrite[Int(read)] && sources[Int(read)] != Accesses.initial {
+    for read in reads where !accesses.isWrite[Int(read)] && sources[Int(read)] != RegisterAccesses.initial {
       add(sources[Int(read)], read, .reads)
     }
   }
@@ -97,7 +97,7 @@ struct CausalOrder {
   }
 
   /// The last write of a line before an operation.
-  @inline(__always) func last(_ line: Accesses.Line, before index: Int32) -> Int32? {
+  @inline(__always) func last(_ line: RegisterAccesses.Line, before index: Int32) -> Int32? {
     let limit = clocks[Int(index) * width + Int(line.process)]
     var (low, high) = (line.writes.lowerBound, line.writes.upperBound)
     while low < high {
@@ -114,16 +114,16 @@ struct CausalOrder {
   }
 
   /// How many writes of a line are before an operation, or are it.
-  func count(_ line: Accesses.Line, before index: Int32) -> Int {
+  func count(_ line: RegisterAccesses.Line, before index: Int32) -> Int {
     line.writes.count { accesses.lineWrites[$0] == index || isBefore(accesses.lineWrites[$0], index) }
   }
 
   /// The first write of a line after an operation, or after the beginning.
-  func first(_ line: Accesses.Line, after index: Int32) -> Int32? {
+  func first(_ line: RegisterAccesses.Line, after index: Int32) -> Int32? {
     var (low, high) = (line.writes.lowerBound, line.writes.upperBound)
     while low < high {
       let middle = (low + high) / 2
-      if index == Accesses.initial || isBefore(index, accesses.lineWrites[middle]) {
+      if index == RegisterAccesses.initial || isBefore(index, accesses.lineWrites[middle]) {
         high = middle
       } else {
         low = middle + 1
@@ -151,7 +151,7 @@ struct CausalOrder {
         let source = sources[Int(read)]
         for line in accesses.lines[Int(accesses.keys[Int(read)])] {
           if let write = last(line, before: read), write != source {
-            if source == Accesses.initial {
+            if source == RegisterAccesses.initial {
               add(read, write, .missed)
             } else if !isBefore(write, source) {
               add(write, source, .overwritten(read: read))

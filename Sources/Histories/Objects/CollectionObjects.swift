@@ -17,7 +17,7 @@ struct ListStates {
 }
 
 /// A queue: first in, first out. A step takes time in its length.
-struct QueueObject: SequentialObject {
+struct QueueObject: SequentialSpecification {
   let effects: [Effect]
   let initial = 0
   private var states = ListStates()
@@ -34,7 +34,7 @@ struct QueueObject: SequentialObject {
 }
 
 /// A stack: last in, first out. Each state is the top and the number of the state below it.
-struct StackObject: SequentialObject {
+struct StackObject: SequentialSpecification {
   private struct Pair: Hashable {
     var below: Int
     var top: Int32
@@ -61,7 +61,7 @@ struct StackObject: SequentialObject {
 }
 
 /// A set that is also read as a whole. Where it never is, each element is an object of its own: ``ElementObject``.
-struct SetObject: SequentialObject {
+struct SetObject: SequentialSpecification {
   let effects: [Effect]
   let initial = 0
   /// What each reading operation returned, in order and without repetition.
@@ -77,23 +77,23 @@ struct SetObject: SequentialObject {
     let effect = effects[operation]
     if effect.kind == .read { return found[operation] == states[state] ? state : impossible }
     var elements = states[state]
-    let place = elements.firstIndex { $0 >= effect.value } ?? elements.count
-    let isThere = place < elements.count && elements[place] == effect.value
+    let index = elements.firstIndex { $0 >= effect.value } ?? elements.count
+    let isThere = index < elements.count && elements[index] == effect.value
     switch effect.kind {
     case .contains: return isThere == (effect.other == 1) ? state : impossible
     case .add:
       if isThere { return state }
-      elements.insert(effect.value, at: place)
+      elements.insert(effect.value, at: index)
     default:
       if !isThere { return impossible }
-      elements.remove(at: place)
+      elements.remove(at: index)
     }
     return states.number(of: elements)
   }
 }
 
 /// A register of which a read may return any of the last values: its state is these, the latest last.
-struct StaleRegisterObject: SequentialObject {
+struct StaleRegisterObject: SequentialSpecification {
   let effects: [Effect]
   let initial = 0
   let versions: Int

@@ -1,7 +1,7 @@
-/// Remembers which situations a search has seen, by 128 bits of each.
+/// Remembers which configurations a search has seen, by 128 bits of each.
 ///
-/// Two situations are taken for the same if these agree. Of a billion different ones that happens to any two with a chance
-/// of less than 10⁻²⁰. Sixteen bytes a situation, at most half of the table is used.
+/// Two configurations are taken for the same if these agree. Of a billion different ones that happens to any two with a chance
+/// of less than 10⁻²⁰. Sixteen bytes a configuration, at most half of the table is used.
 struct FingerprintSet {
   struct Fingerprint: Equatable {
     var first: UInt64 = 0
@@ -31,17 +31,17 @@ struct FingerprintSet {
     var fingerprint = fingerprint
     // Zeros mean that a slot is free.
     if fingerprint == Fingerprint() { fingerprint.first = 1 }
-    guard place(fingerprint) else { return false }
+    guard store(fingerprint) else { return false }
     count += 1
     if count * 2 > slots.count {
       let old = slots
       slots = [Fingerprint](repeating: Fingerprint(), count: old.count * 2)
-      for known in old where known != Fingerprint() { _ = place(known) }
+      for known in old where known != Fingerprint() { _ = store(known) }
     }
     return true
   }
 
-  private mutating func place(_ fingerprint: Fingerprint) -> Bool {
+  private mutating func store(_ fingerprint: Fingerprint) -> Bool {
     let mask = slots.count - 1
     var slot = Int(truncatingIfNeeded: fingerprint.second) & mask
     while slots[slot] != Fingerprint() {

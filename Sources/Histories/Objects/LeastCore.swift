@@ -1,18 +1,18 @@
-/// Finds few things that are already impossible together.
+/// Shrinks a set of elements that are impossible together to a minimal one.
 ///
-/// What is impossible has to stay so when more is added. Larger pieces are left out first, then single things, so this takes
-/// some |core| · log n questions. In the result each one is needed.
+/// An impossible set must stay impossible when elements are added. Large chunks are removed first, then single elements, so
+/// this takes about |core| · log n tests. Every element of the result is needed.
 struct LeastCore {
-  /// Whether each was tried, and no question was left open.
+  /// Whether every element was tried, and every test had an answer.
   private(set) var isLeast = true
   private(set) var core: [Int]
 
   /// - Parameters:
-  ///   - things: Those that are rather to be left out come first.
-  ///   - isSmall: Whether to leave out single things only.
-  ///   - isImpossible: Nothing where that was not found out.
-  init(of things: [Int], isSmall: Bool = false, isStopped: () -> Bool, isImpossible: ([Int]) -> Bool?) {
-    core = things
+  ///   - elements: Earlier ones are removed in preference to later ones.
+  ///   - isSmall: Whether to leave out single elements only.
+  ///   - isImpossible: The test of a subset; nil if it has no answer.
+  init(of elements: [Int], isSmall: Bool = false, isStopped: () -> Bool, isImpossible: ([Int]) -> Bool?) {
+    core = elements
     var size = isSmall ? 1 : max(1, core.count / 2)
     while true {
       var start = 0

@@ -10,12 +10,12 @@ struct Interval {
 /// Looks for an order of operations, each at a moment within its time, in which the object can have answered as it did.
 ///
 /// The search of Wing and Gong (1993) with the memory of Lowe (2017): the events are a linked list from which operations are
-/// taken as they are ordered, and no set of ordered operations is looked at twice with the same state. Besides,
-/// - an operation that only looks is ordered as soon as it can have seen what it did, without an alternative;
+/// taken as they are ordered, and no set of ordered operations is visited twice with the same state. Besides,
+/// - a read-only operation is ordered as soon as it can have seen what it did, without an alternative;
 /// - of operations that do the same only the one that has to be over first is tried.
 ///
 /// Exponential in the number of operations at the same time, and linear in all others.
-struct LinearizationSearch<Object: SequentialObject> {
+struct LinearizationSearch<Object: SequentialSpecification> {
   enum Answer {
     case possible
     /// Operations that were over before `blocked` ended can be ordered, and it cannot be ordered with them.
@@ -43,7 +43,7 @@ struct LinearizationSearch<Object: SequentialObject> {
   private var ends: [Int32]
   private var isRequired: [Bool]
   /// Whether it changes nothing, whenever it happens.
-  private let onlyLooks: [Bool]
+  private let isReadOnly: [Bool]
   /// Those that do the same, by their ends: the first of each kind, and the next of each operation.
   private var classes: [Int32]
   private var firstOfClass: [Int32]
@@ -55,8 +55,8 @@ struct LinearizationSearch<Object: SequentialObject> {
   private var hasDeadlines = false
   private var lastDeadline: [Int32] = []
   private var left = 0
-  /// How many operations are left that have to happen and only look.
-  private var looks = 0
+  /// How many read-only operations are left that have to happen.
+  private var readOnlyLeft = 0
 
   private var steps: [Step] = []
   /// Which operations are ordered; without those that could no longer happen anyway.
@@ -82,7 +82,7 @@ struct LinearizationSearch<Object: SequentialObject> {
     begins = [Int32](repeating: 0, count: count)
     ends = [Int32](repeating: .max, count: count)
     isRequired = intervals.map(\.isRequired)
-    onlyLooks = effects.map(\.onlyLooks)
+    isReadOnly = effects.map(\.isReadOnly)
     isOrdered = [Bool](repeating: false, count: count)
     next = [Int32](repeating: 0, count: events.count)
     previous = next
@@ -98,7 +98,7 @@ struct LinearizationSearch<Object: SequentialObject> {
             continue
           }
           left += 1
-          if onlyLooks[Int(~operation)] { looks += 1 }
+          if isReadOnly[Int(~operation)] { readOnlyLeft += 1 }
         }
       }
       next[last] = Int32(event)
@@ -137,7 +137,7 @@ struct LinearizationSearch<Object: SequentialObject> {
     for event in events.dropLast(2) where event >= 0 && ends[Int(event)] == .max { add(event) }
   }
 
-  /// - Parameter most: How many situations to look at.
+  /// - Parameter most: How many configurations to visit.
   mutating func run(most: Int = .max, isStopped: () -> Bool) -> Answer {
     var state = object.initial
     // The last event at which an ordered operation began: what had to be over by then can no longer happen.
@@ -147,12 +147,12 @@ struct LinearizationSearch<Object: SequentialObject> {
       let limit = settle(state, &latest)
       if left == 0 { return .possible }
       furthest = max(furthest, limit)
-      var situation = done
-      situation.toggle(state, 1)
-      if hasDeadlines { situation.toggle(Int(lastDeadline[Int(latest + 1)]), 2) }
+      var configuration = done
+      configuration.toggle(state, 1)
+      if hasDeadlines { configuration.toggle(Int(lastDeadline[Int(latest + 1)]), 2) }
       var event = next[head]
       var isNew = true
-      if !seen.insert(situation) {
+      if !seen.insert(configuration) {
         event = limit
         isNew = false
       } else if seen.count & 1023 == 0, seen.count >= most || isStopped() {
@@ -176,7 +176,7 @@ struct LinearizationSearch<Object: SequentialObject> {
         if isRequired[operation] || ends[operation] > latest {
           let after = object.state(after: operation, in: state)
           if after != impossible, after != state || isRequired[operation],
-            looks == 0 || keepsOrders || !object.isLost(after), !hasBetter(operation, before: end, latest)
+            readOnlyLeft == 0 || keepsOrders || !object.isLost(after), !hasBetter(operation, before: end, latest)
           {
             order(operation, isForced: false, state, &latest, limit: end)
             state = after
@@ -188,7 +188,7 @@ struct LinearizationSearch<Object: SequentialObject> {
     }
   }
 
-  /// Orders what only looks and can happen now.
+  /// Orders the read-only operations that can happen now.
   ///
   /// - Returns: The first event at which an operation ends that is not ordered.
   private mutating func settle(_ state: Int, _ latest: inout Int32) -> Int32 {
@@ -199,7 +199,7 @@ struct LinearizationSearch<Object: SequentialObject> {
       let operation = Int(events[Int(event)])
       if !isRequired[operation] {
         if ends[operation] > latest { soonest = min(soonest, ends[operation]) }
-      } else if onlyLooks[operation], event < soonest, object.state(after: operation, in: state) == state {
+      } else if isReadOnly[operation], event < soonest, object.state(after: operation, in: state) == state {
         order(operation, isForced: true, state, &latest, limit: 0)
       }
       event = next[Int(event)]
@@ -233,7 +233,7 @@ struct LinearizationSearch<Object: SequentialObject> {
     if isRequired[operation], ends[operation] != .max {
       unlink(ends[operation])
       left -= 1
-      if onlyLooks[operation] { looks -= 1 }
+      if isReadOnly[operation] { readOnlyLeft -= 1 }
     }
     unlink(begins[operation])
     let (before, after) = (previousOfClass[operation], nextOfClass[operation])
@@ -258,7 +258,7 @@ struct LinearizationSearch<Object: SequentialObject> {
     if isRequired[operation], ends[operation] != .max {
       relink(ends[operation])
       left += 1
-      if onlyLooks[operation] { looks += 1 }
+      if isReadOnly[operation] { readOnlyLeft += 1 }
     }
   }
 

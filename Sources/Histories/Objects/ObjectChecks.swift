@@ -50,7 +50,7 @@ public struct ObjectChecks {
     guard let objects = ObjectHistory(history), objects.type == .register,
       objects.operations.count <= ObjectHistory.mostForGuarantees
     else { return nil }
-    return objects.guaranteesTogether(Accesses(objects), isStopped: isStopped)?.map {
+    return objects.guaranteesTogether(RegisterAccesses(objects), isStopped: isStopped)?.map {
       $0.names.map(ConsistencyModel.init)
     }
   }
@@ -82,10 +82,10 @@ extension ObjectHistory {
       return .unknown("\(model) is no model of single objects")
     }
     guard type == .register else { return .unknown(Self.onlyRegisters) }
-    let accesses = Accesses(self, isComplete: model == "safe")
+    let accesses = RegisterAccesses(self, isComplete: model == "safe")
     if let read = accesses.unwritten, model != "safe" {
-      let place = Int(accesses.places[Int(read)])
-      return .violated(Violation(core: [place], summary: "the read returned what nobody wrote"))
+      let historyIndex = Int(accesses.historyIndices[Int(read)])
+      return .violated(Violation(core: [historyIndex], summary: "the read returned what nobody wrote"))
     }
     let finding = finding(model, accesses, isStopped: isStopped)
     switch finding {
@@ -93,10 +93,10 @@ extension ObjectHistory {
     case .stopped: return .unknown(Self.noTime)
     case .cycle(let order): return .violated(violation(order))
     case .few(let core): return .violated(Violation(core: core, summary: Self.summary(model)))
-    case .some(let places):
+    case .some(let historyIndices):
       return .violated(
-        violation(places, isStopped: isStopped) { objects in
-          switch objects.finding(model, Accesses(objects, isComplete: model == "safe"), isStopped: isStopped) {
+        violation(historyIndices, isStopped: isStopped) { objects in
+          switch objects.finding(model, RegisterAccesses(objects, isComplete: model == "safe"), isStopped: isStopped) {
           case .holds: false
           case .stopped: nil
           default: true
@@ -127,7 +127,7 @@ extension ObjectHistory {
     case some([Int])
   }
 
-  private func finding(_ model: String, _ accesses: Accesses, isStopped: () -> Bool) -> Finding {
+  private func finding(_ model: String, _ accesses: RegisterAccesses, isStopped: () -> Bool) -> Finding {
     switch model {
     case "regular", "safe": return regular(accesses, isSafe: model == "safe", isStopped: isStopped)
     case "cache": return cache(accesses, isStopped: isStopped)
@@ -158,7 +158,7 @@ extension ObjectHistory {
   }
 
   /// The same where a value was written twice: then which write a read is from is not known.
-  private func repeated(_ model: String, _ accesses: Accesses, isStopped: () -> Bool) -> Finding {
+  private func repeated(_ model: String, _ accesses: RegisterAccesses, isStopped: () -> Bool) -> Finding {
     // What is linearizable satisfies all models, and that is found out quickly.
     if case .holds = linearizable(isStopped: isStopped) { return .holds }
     let answer: SerialAnswer

@@ -12,7 +12,7 @@ extension ObjectHistory {
       let source = order.sources[Int(read)]
       for line in order.accesses.lines[Int(order.accesses.keys[Int(read)])] {
         guard let write = order.last(line, before: read), write != source else { continue }
-        if source == Accesses.initial {
+        if source == RegisterAccesses.initial {
           order.add(read, write, .missed)
           return .cycle(order)
         }
@@ -36,7 +36,7 @@ extension ObjectHistory {
       let source = order.sources[Int(read)]
       for line in order.accesses.lines[Int(order.accesses.keys[Int(read)])] {
         guard let write = order.last(line, before: read), write != source else { continue }
-        if source == Accesses.initial {
+        if source == RegisterAccesses.initial {
           order.add(read, write, .missed)
         } else {
           order.add(write, source, .overwritten(read: read))
@@ -77,7 +77,7 @@ extension ObjectHistory {
   ///   - order: What the orders are to contain besides.
   ///   - isSettled: Whether writes that are absent in it did not happen; else each process may see them or not.
   func searchMemory(
-    _ accesses: Accesses, order: CausalOrder? = nil, isSettled: Bool = false, isStopped: () -> Bool
+    _ accesses: RegisterAccesses, order: CausalOrder? = nil, isSettled: Bool = false, isStopped: () -> Bool
   ) -> SerialAnswer {
     let isAbsent = order?.isAbsent ?? []
     for process in 0..<Int32(accesses.processCount) {
@@ -94,7 +94,7 @@ extension ObjectHistory {
 
   /// Tries each way to say which write each of some reads is from, until one will do.
   func anySources(
-    _ accesses: Accesses, of some: [Int32]? = nil, isStopped: () -> Bool,
+    _ accesses: RegisterAccesses, of some: [Int32]? = nil, isStopped: () -> Bool,
     _ isRight: (_ sources: [Int32], _ isAbsent: [Bool]) -> SerialAnswer
   ) -> SerialAnswer {
     var sources = accesses.sources
@@ -111,7 +111,7 @@ extension ObjectHistory {
     }
     var choice = [Int](repeating: 0, count: reads.count)
     while true {
-      for (place, read) in reads.enumerated() { sources[Int(read)] = candidates[place][choice[place]] }
+      for (slot, read) in reads.enumerated() { sources[Int(read)] = candidates[slot][choice[slot]] }
       var isAbsent = accesses.isKnown.map { !$0 }
       for (read, source) in sources.enumerated() where !accesses.isWrite[read] && source >= 0 {
         isAbsent[Int(source)] = false
@@ -119,11 +119,11 @@ extension ObjectHistory {
       let answer = isRight(sources, isAbsent)
       if answer != .impossible { return answer }
       if isStopped() { return .stopped }
-      guard let place = choice.indices.last(where: { choice[$0] + 1 < candidates[$0].count }) else {
+      guard let slot = choice.indices.last(where: { choice[$0] + 1 < candidates[$0].count }) else {
         return .impossible
       }
-      choice[place] += 1
-      for later in choice.indices.suffix(from: place + 1) { choice[later] = 0 }
+      choice[slot] += 1
+      for later in choice.indices.suffix(from: slot + 1) { choice[later] = 0 }
     }
   }
 }

@@ -1,34 +1,36 @@
 /// Few operations that already cannot be ordered.
 extension ObjectHistory {
-  /// How many situations a search for a smaller core may look at.
-  private static let mostSituations = 20_000
+  /// How many configurations a search for a smaller core may visit.
+  private static let mostConfigurations = 20_000
 
   /// - Parameters:
   ///   - part: Operations that cannot be ordered.
   ///   - end: The moment from which on they cannot.
   func explanation(_ part: ObjectPart, end: Int64, isStopped: () -> Bool) -> Violation {
-    let last = part.intervals.firstIndex { $0.end == end }.map { Int(part.places[$0]) }
+    let last = part.intervals.firstIndex { $0.end == end }.map { Int(part.historyIndices[$0]) }
     let conflict = quickConflict(part) ?? []
     let part = conflict.isEmpty ? part : part.filter(Set(conflict).contains)
     let least = core(of: part, isStopped: isStopped)
-    let places = Set(least.core + sources(of: least.core, in: part)).map { Int(part.places[$0]) }.sorted()
+    let historyIndices = Set(least.core + sources(of: least.core, in: part)).map { Int(part.historyIndices[$0]) }
+      .sorted()
     var summary = "no order within their times explains what they returned"
     if let last { summary += "; all that was over before \(label(last)) ended can be explained" }
     if !least.isLeast { summary += "; fewer may be enough, which there was no time to try" }
-    var violation = Violation(core: places, summary: summary)
+    var violation = Violation(core: historyIndices, summary: summary)
     violation.breaksAt = last
-    violation.orders = orders(of: part.filter { places.contains(Int(part.places[$0])) }, isStopped: isStopped)
+    violation.orders = orders(
+      of: part.filter { historyIndices.contains(Int(part.historyIndices[$0])) }, isStopped: isStopped)
     return violation
   }
 
   /// The longest orders of operations that cannot all be ordered.
   private func orders(of part: ObjectPart, isStopped: () -> Bool) -> [[Int]] {
-    guard part.places.count <= 12,
+    guard part.historyIndices.count <= 12,
       case .impossible(_, let orders) = search(
-        part, most: Self.mostSituations, keepsOrders: true, isStopped: isStopped)
+        part, most: Self.mostConfigurations, keepsOrders: true, isStopped: isStopped)
     else { return [] }
     let most = orders.map(\.count).max() ?? 0
-    return orders.filter { $0.count == most }.map { $0.map { Int(part.places[Int($0)]) } }
+    return orders.filter { $0.count == most }.map { $0.map { Int(part.historyIndices[Int($0)]) } }
   }
 
   /// The operations of a part on which one has to insist, so that there is no order.
@@ -37,17 +39,17 @@ extension ObjectHistory {
   /// impossible to acquire a lock, nor leaving out a write to read its value: only what contradicts the others stays. Every
   /// operation of the result is needed: if it alone may not have happened, there is an order.
   private func core(of part: ObjectPart, isStopped: () -> Bool) -> LeastCore {
-    let required = part.places.indices.filter { part.intervals[$0].isRequired }
+    let required = part.historyIndices.indices.filter { part.intervals[$0].isRequired }
     func isImpossible(_ some: [Int]) -> Bool? {
-      var insisted = [Bool](repeating: false, count: part.places.count)
+      var insisted = [Bool](repeating: false, count: part.historyIndices.count)
       for index in some { insisted[index] = true }
       var rest = ObjectPart()
-      for index in part.places.indices where insisted[index] || !part.effects[index].onlyLooks {
+      for index in part.historyIndices.indices where insisted[index] || !part.effects[index].isReadOnly {
         var interval = part.intervals[index]
         interval.isRequired = insisted[index]
-        rest.append(part.places[index], part.effects[index], interval)
+        rest.append(part.historyIndices[index], part.effects[index], interval)
       }
-      return switch search(rest, most: Self.mostSituations, isStopped: isStopped) {
+      return switch search(rest, most: Self.mostConfigurations, isStopped: isStopped) {
       case .possible: false
       case .impossible: true
       case .stopped: nil
@@ -56,9 +58,9 @@ extension ObjectHistory {
     let first = LeastCore(of: required, isStopped: isStopped, isImpossible: isImpossible)
     // What was found is shown with the writes that it is from. So one of these in place of another read makes it shorter.
     let shown = Set(first.core + sources(of: first.core, in: part).filter { part.intervals[$0].isRequired }).sorted()
-    let looks = shown.filter { part.effects[$0].onlyLooks }
+    let readOnly = shown.filter { part.effects[$0].isReadOnly }
     let second = LeastCore(
-      of: looks + shown.filter { !part.effects[$0].onlyLooks }, isSmall: true, isStopped: isStopped,
+      of: readOnly + shown.filter { !part.effects[$0].isReadOnly }, isSmall: true, isStopped: isStopped,
       isImpossible: isImpossible)
     return first.isLeast && second.isLeast ? second : first
   }
@@ -71,7 +73,7 @@ extension ObjectHistory {
         [.read, .compareAndSet, .take, .remove].contains(effect.kind) || effect.kind == .contains && effect.other == 1,
         effect.value >= 0, type != .counter, type != .kv
       else { return nil }
-      return part.places.indices.last { other in
+      return part.historyIndices.indices.last { other in
         let source = part.effects[other]
         guard other != index, part.intervals[other].begin < part.intervals[index].end else { return false }
         switch source.kind {

@@ -19,11 +19,11 @@ struct SessionGuarantees: OptionSet, Hashable {
 }
 
 extension ObjectHistory {
-  /// Histories with more operations are not looked at: memory grows with their square.
+  /// Histories with more operations are not checked, because memory grows with the square of their number.
   static let mostForGuarantees = 20_000
 
   /// The greatest sets, or nothing if there was not enough time.
-  func guaranteesTogether(_ accesses: Accesses, isStopped: () -> Bool) -> [SessionGuarantees]? {
+  func guaranteesTogether(_ accesses: RegisterAccesses, isStopped: () -> Bool) -> [SessionGuarantees]? {
     if accesses.unwritten != nil { return [] }
     var possible: [SessionGuarantees] = []
     for size in (0...4).reversed() {
@@ -40,7 +40,9 @@ extension ObjectHistory {
     return possible
   }
 
-  private func hold(_ some: SessionGuarantees, _ accesses: Accesses, _ sources: [Int32], _ isAbsent: [Bool]) -> Bool {
+  private func hold(_ some: SessionGuarantees, _ accesses: RegisterAccesses, _ sources: [Int32], _ isAbsent: [Bool])
+    -> Bool
+  {
     // Reads stand for all that their process had read by then.
     var edges: [PrecedenceGraph.Edge] = []
     for process in accesses.byProcess {
@@ -54,7 +56,9 @@ extension ObjectHistory {
           write = index
         } else if some.contains(.writesFollowReads) {
           if let read { edges.append(PrecedenceGraph.Edge(from: read, to: index, reason: 0)) }
-          if sources[Int(index)] >= 0 { edges.append(PrecedenceGraph.Edge(from: sources[Int(index)], to: index, reason: 0)) }
+          if sources[Int(index)] >= 0 {
+            edges.append(PrecedenceGraph.Edge(from: sources[Int(index)], to: index, reason: 0))
+          }
           read = index
         }
       }

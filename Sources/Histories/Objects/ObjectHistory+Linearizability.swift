@@ -73,12 +73,12 @@ extension ObjectHistory {
     case impossible(blocked: Int, orders: [[Int32]])
   }
 
-  /// - Parameter most: How many situations to look at.
+  /// - Parameter most: How many configurations to visit.
   func search(
     _ part: ObjectPart, most: Int = .max, keepsOrders: Bool = false, isStopped: () -> Bool
   ) -> Answer {
     let effects = part.effects
-    func run(_ object: some SequentialObject) -> Answer {
+    func run(_ object: some SequentialSpecification) -> Answer {
       var search = LinearizationSearch(object, effects: effects, intervals: part.intervals)
       search.keepsOrders = keepsOrders
       return switch search.run(most: most, isStopped: isStopped) {
@@ -104,14 +104,14 @@ extension ObjectPart {
   /// What had begun by a moment. Of what was not over then, queries are left out, and all else happened or did not.
   func beginning(until moment: Int64) -> ObjectPart {
     var result = ObjectPart()
-    for index in places.indices where intervals[index].begin <= moment {
+    for index in historyIndices.indices where intervals[index].begin <= moment {
       var interval = intervals[index]
       if interval.end > moment {
-        if effects[index].onlyLooks { continue }
+        if effects[index].isReadOnly { continue }
         // To take something as the very last is the same as not to take it.
         (interval.end, interval.isRequired) = (.max, false)
       }
-      result.append(places[index], effects[index], interval)
+      result.append(historyIndices[index], effects[index], interval)
     }
     return result
   }

@@ -2,16 +2,16 @@
 extension ObjectHistory {
   /// Cache consistency, or coherence: each key on its own is sequentially consistent. Goodman 1989.
   ///
-  /// Where values are written once, each with its reads is one thing, and these are in an order if no process sees two of
-  /// them in a cycle: O(operations). Else each key is searched.
-  func cache(_ accesses: Accesses, isStopped: () -> Bool) -> Finding {
+  /// Where values are written once, each write and its reads form one node. The model holds if the orders in which processes
+  /// see these nodes form no cycle: O(operations). Otherwise each key is searched.
+  func cache(_ accesses: RegisterAccesses, isStopped: () -> Bool) -> Finding {
     guard accesses.isUnique else {
       for key in 0..<Int32(accesses.keyCount) {
         let same = (0..<Int32(accesses.count)).filter { accesses.keys[Int($0)] == key }
         switch serial(accesses, same, isStopped: isStopped) {
         case .possible: continue
         case .stopped: return .stopped
-        case .impossible: return .some(same.map { Int(accesses.places[Int($0)]) })
+        case .impossible: return .some(same.map { Int(accesses.historyIndices[Int($0)]) })
         }
       }
       return .holds
@@ -22,7 +22,7 @@ extension ObjectHistory {
     func value(_ index: Int32) -> Int32 {
       if accesses.isWrite[Int(index)] { return index }
       let source = accesses.sources[Int(index)]
-      return source == Accesses.initial ? Int32(accesses.count) + accesses.keys[Int(index)] : source
+      return source == RegisterAccesses.initial ? Int32(accesses.count) + accesses.keys[Int(index)] : source
     }
     for index in 0..<Int32(accesses.count) where accesses.isWrite[Int(index)] {
       edges.append(PrecedenceGraph.Edge(from: Int32(accesses.count) + accesses.keys[Int(index)], to: index, reason: -1))
@@ -34,7 +34,7 @@ extension ObjectHistory {
           if value(last[key]) != value(index) {
             edges.append(PrecedenceGraph.Edge(from: value(last[key]), to: value(index), reason: index))
           } else if accesses.isWrite[Int(index)] {
-            return .few([last[key], index].map { Int(accesses.places[Int($0)]) })
+            return .few([last[key], index].map { Int(accesses.historyIndices[Int($0)]) })
           }
         }
         last[key] = index
@@ -56,7 +56,7 @@ extension ObjectHistory {
         core.insert(before)
       }
     }
-    return .few(core.sorted().map { Int(accesses.places[Int($0)]) })
+    return .few(core.sorted().map { Int(accesses.historyIndices[Int($0)]) })
   }
 
   /// Regular registers: a read returns the last write that was over when it began, or one that overlaps it.
@@ -66,7 +66,7 @@ extension ObjectHistory {
   ///
   /// - Parameter isSafe: Then a read that overlaps a write returns anything, also what nobody wrote. `accesses` are to have
   ///   all writes.
-  func regular(_ accesses: Accesses, isSafe: Bool, isStopped: () -> Bool) -> Finding {
+  func regular(_ accesses: RegisterAccesses, isSafe: Bool, isStopped: () -> Bool) -> Finding {
     var reads: [[Int32]] = Array(repeating: [], count: accesses.keyCount)
     for key in 0..<accesses.keyCount where isSafe { reads[key] = undisturbed(accesses, key) }
     for index in 0..<accesses.count where !isSafe && !accesses.isWrite[index] {
@@ -74,9 +74,9 @@ extension ObjectHistory {
     }
     for key in 0..<accesses.keyCount {
       if let read = reads[key].first(where: { read in
-        accesses.sources[Int(read)] == Accesses.initial && accesses.values[Int(read)] != Names.none
+        accesses.sources[Int(read)] == RegisterAccesses.initial && accesses.values[Int(read)] != Names.none
       }) {
-        return .few([Int(accesses.places[Int(read)])])
+        return .few([Int(accesses.historyIndices[Int(read)])])
       }
       var core: [Int32] = []
       let answer = anySources(accesses, of: reads[key], isStopped: isStopped) { sources, _ in
@@ -89,9 +89,9 @@ extension ObjectHistory {
       case .impossible:
         guard accesses.isUnique else {
           let all = (0..<accesses.count).filter { Int(accesses.keys[$0]) == key }
-          return .some(all.map { Int(accesses.places[$0]) })
+          return .some(all.map { Int(accesses.historyIndices[$0]) })
         }
-        return .few(core.sorted().map { Int(accesses.places[Int($0)]) })
+        return .few(core.sorted().map { Int(accesses.historyIndices[Int($0)]) })
       }
     }
     return .holds
@@ -99,8 +99,10 @@ extension ObjectHistory {
 
   /// Some operations of a key that have no order, as in ``ValueZones``: but only the write of a value has to be over before
   /// that of the next, not its reads.
-  private func regularConflict(_ accesses: Accesses, _ key: Int, _ reads: [Int32], _ sources: [Int32]) -> [Int32] {
-    var numbers: [Int32: Int] = [Accesses.initial: 0]
+  private func regularConflict(_ accesses: RegisterAccesses, _ key: Int, _ reads: [Int32], _ sources: [Int32])
+    -> [Int32]
+  {
+    var numbers: [Int32: Int] = [RegisterAccesses.initial: 0]
     var zones = [ValueZones.Zone(end: .min, begin: .min, first: -1, last: -1, write: -1)]
     for line in accesses.lines[key] {
       for write in accesses.lineWrites[line.writes] {
@@ -130,7 +132,7 @@ extension ObjectHistory {
   }
 
   /// The reads of a key that overlap no write.
-  private func undisturbed(_ accesses: Accesses, _ key: Int) -> [Int32] {
+  private func undisturbed(_ accesses: RegisterAccesses, _ key: Int) -> [Int32] {
     let writes = accesses.lines[key].flatMap { accesses.lineWrites[$0.writes] }.map { accesses.intervals[Int($0)] }
       .sorted { $0.begin < $1.begin }
     var latest: [Int32] = []

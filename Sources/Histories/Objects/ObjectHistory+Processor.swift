@@ -4,7 +4,7 @@
 extension ObjectHistory {
   /// What one process shows about the order of two writes of a key holds for all. Where that does not decide, both orders
   /// are tried: exponential at worst, and no polynomial algorithm is known to us.
-  func processor(_ accesses: Accesses, isStopped: () -> Bool) -> Finding {
+  func processor(_ accesses: RegisterAccesses, isStopped: () -> Bool) -> Finding {
     var common = CausalOrder(accesses, sources: accesses.sources)
     guard common.close() else { return .cycle(common) }
     let first = agree(&common, isStopped: isStopped)
@@ -96,13 +96,13 @@ extension ObjectHistory {
   }
 
   /// The same where a value can be from several writes: each order of the writes of a key is tried.
-  func searchProcessor(_ accesses: Accesses, isStopped: () -> Bool) -> SerialAnswer {
+  func searchProcessor(_ accesses: RegisterAccesses, isStopped: () -> Bool) -> SerialAnswer {
     // Which writes with unknown outcome happened.
     let unknown = (0..<Int32(accesses.count)).filter { !accesses.isKnown[Int($0)] }
     guard unknown.count < 20 else { return .stopped }
     for chosen in 0..<(1 << unknown.count) {
       var isAbsent = [Bool](repeating: false, count: accesses.count)
-      for (place, write) in unknown.enumerated() where chosen >> place & 1 == 0 { isAbsent[Int(write)] = true }
+      for (bit, write) in unknown.enumerated() where chosen >> bit & 1 == 0 { isAbsent[Int(write)] = true }
       let order = CausalOrder(accesses, sources: accesses.sources, isAbsent: isAbsent)
       let answer = searchOrders(order, isStopped: isStopped)
       if answer != .impossible { return answer }

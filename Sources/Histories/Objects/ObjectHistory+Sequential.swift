@@ -3,7 +3,7 @@ extension ObjectHistory {
   /// Sequential consistency: one order of all operations for all processes. Lamport 1979. NP-complete.
   func sequential(isStopped: () -> Bool) -> SerialAnswer {
     if type == .register {
-      let accesses = Accesses(self)
+      let accesses = RegisterAccesses(self)
       if accesses.unwritten != nil { return .impossible }
       if accesses.isUnique, accesses.count * accesses.processCount <= CausalOrder.mostNumbers {
         // What follows from the values refutes most histories without a search, and guides it else.
@@ -24,11 +24,11 @@ extension ObjectHistory {
 
   /// Whether some reads and writes can be ordered so; all if nothing is said.
   func serial(
-    _ accesses: Accesses, _ some: [Int32]? = nil, order: CausalOrder? = nil,
+    _ accesses: RegisterAccesses, _ some: [Int32]? = nil, order: CausalOrder? = nil,
     isRequired: (Int32) -> Bool = { _ in false },
     isStopped: () -> Bool
   ) -> SerialAnswer {
-    let effects = accesses.places.map { Effect(operations[Int($0)]) }
+    let effects = accesses.historyIndices.map { Effect(operations[Int($0)]) }
     var numbers: [UInt64: Int32] = [:]
     func number(_ key: Int32, _ value: Int32) -> Int32 {
       let name = UInt64(UInt32(bitPattern: key)) << 32 | UInt64(UInt32(bitPattern: value))
@@ -37,14 +37,14 @@ extension ObjectHistory {
       return number
     }
     let initial = (0..<Int32(accesses.keyCount)).map { number($0, Names.none) }
-    var processes = [[SerialSearch<RegisterObject>.Item]](repeating: [], count: accesses.processCount)
+    var processes = [[SerialSearch<RegisterObject>.Invocation]](repeating: [], count: accesses.processCount)
     for index in some ?? Array(0..<Int32(accesses.count)) {
-      let place = Int(index)
-      processes[Int(accesses.processes[place])].append(
-        SerialSearch.Item(
-          operation: index, key: accesses.keys[place], begin: accesses.intervals[place].begin,
-          isRequired: accesses.isKnown[place] || isRequired(index),
-          value: number(accesses.keys[place], accesses.values[place]), place: index))
+      let access = Int(index)
+      processes[Int(accesses.processes[access])].append(
+        SerialSearch.Invocation(
+          operation: index, key: accesses.keys[access], begin: accesses.intervals[access].begin,
+          isRequired: accesses.isKnown[access] || isRequired(index),
+          value: number(accesses.keys[access], accesses.values[access]), accessIndex: index))
     }
     var search = SerialSearch(
       RegisterObject(effects: effects), effects: effects, processes: processes, keys: accesses.keyCount,
@@ -59,26 +59,27 @@ extension ObjectHistory {
   ) -> SerialAnswer {
     var effects: [Effect] = []
     var (processNumbers, keyNumbers) = ([Int32: Int](), [Int32: Int32]())
-    var items: [[(key: Int32, begin: Int32, isRequired: Bool, operation: Int32)]] = []
-    for place in some {
-      let operation = operations[place]
+    var invocations: [[(key: Int32, begin: Int32, isRequired: Bool, operation: Int32)]] = []
+    for historyIndex in some {
+      let operation = operations[historyIndex]
       let effect = Effect(operation)
-      let isCertain = operation.span.outcome == .ok && isRequired?(place) ?? true
-      if operation.span.outcome == .failed || !isCertain && effect.onlyLooks || !isCertain && effect.isQuery {
+      let isCertain = operation.span.outcome == .ok && isRequired?(historyIndex) ?? true
+      if operation.span.outcome == .failed || !isCertain && effect.isReadOnly || !isCertain && effect.isQuery {
         continue
       }
       let process = processNumbers[operation.span.process, default: processNumbers.count]
       processNumbers[operation.span.process] = process
-      if process == items.count { items.append([]) }
+      if process == invocations.count { invocations.append([]) }
       let key = keyNumbers[operation.key, default: Int32(keyNumbers.count)]
       keyNumbers[operation.key] = key
-      items[process].append((key, operation.span.begin, isCertain, Int32(effects.count)))
+      invocations[process].append((key, operation.span.begin, isCertain, Int32(effects.count)))
       effects.append(effect)
     }
-    func run<Object: SequentialObject>(_ object: Object) -> SerialAnswer {
-      let processes = items.map {
+    func run<Object: SequentialSpecification>(_ object: Object) -> SerialAnswer {
+      let processes = invocations.map {
         $0.map {
-          SerialSearch<Object>.Item(operation: $0.operation, key: $0.key, begin: $0.begin, isRequired: $0.isRequired)
+          SerialSearch<Object>.Invocation(
+            operation: $0.operation, key: $0.key, begin: $0.begin, isRequired: $0.isRequired)
         }
       }
       var search = SerialSearch(object, effects: effects, processes: processes, keys: keyNumbers.count)
@@ -98,10 +99,10 @@ extension ObjectHistory {
   /// Few operations that have no such order. As for linearizability: on the others one does not insist.
   func sequentialCore(isStopped: () -> Bool) -> Violation {
     if type == .register {
-      let accesses = Accesses(self)
+      let accesses = RegisterAccesses(self)
       if let read = accesses.unwritten {
-        let place = Int(accesses.places[Int(read)])
-        return Violation(core: [place], summary: "the read returned what nobody wrote")
+        let historyIndex = Int(accesses.historyIndices[Int(read)])
+        return Violation(core: [historyIndex], summary: "the read returned what nobody wrote")
       }
       if accesses.isUnique, accesses.count * accesses.processCount <= CausalOrder.mostNumbers {
         var order = CausalOrder(accesses, sources: accesses.sources)

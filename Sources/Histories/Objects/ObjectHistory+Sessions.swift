@@ -5,24 +5,24 @@ extension ObjectHistory {
   /// The server has the earlier writes of the process.
   ///
   /// It may have them before the one that it returns. So this alone is only broken by reading the initial value.
-  func readYourWrites(_ accesses: Accesses) -> [Int]? {
+  func readYourWrites(_ accesses: RegisterAccesses) -> [Int]? {
     initialRead(accesses) { accesses.isWrite[Int($0)] }
   }
 
   /// The server has the writes that earlier reads of the process returned. Again it may have them in any order.
-  func monotonicReads(_ accesses: Accesses) -> [Int]? {
+  func monotonicReads(_ accesses: RegisterAccesses) -> [Int]? {
     initialRead(accesses) { !accesses.isWrite[Int($0)] && accesses.values[Int($0)] != Names.none }
   }
 
   /// A read of the initial value after an operation of the same process that excludes it, and that operation. O(operations).
-  private func initialRead(_ accesses: Accesses, after isKnowing: (Int32) -> Bool) -> [Int]? {
+  private func initialRead(_ accesses: RegisterAccesses, after isKnowing: (Int32) -> Bool) -> [Int]? {
     var last = [Int32](repeating: -1, count: accesses.keyCount)
     for process in accesses.byProcess {
       for index in process {
         let key = Int(accesses.keys[Int(index)])
         if isKnowing(index) { last[key] = index }
         if !accesses.isWrite[Int(index)], accesses.values[Int(index)] == Names.none, last[key] >= 0 {
-          return [Int(accesses.places[Int(last[key])]), Int(accesses.places[Int(index)])]
+          return [Int(accesses.historyIndices[Int(last[key])]), Int(accesses.historyIndices[Int(index)])]
         }
       }
       for index in process { last[Int(accesses.keys[Int(index)])] = -1 }
@@ -33,7 +33,7 @@ extension ObjectHistory {
   /// Whether nothing is its own cause: a write is after what its process had read before. O(operations).
   ///
   /// This is what *writes follow reads* alone comes to. Each process goes on until it reads what is not written yet.
-  func hasCauses(_ accesses: Accesses) -> Bool {
+  func hasCauses(_ accesses: RegisterAccesses) -> Bool {
     func name(_ index: Int32) -> UInt64 {
       UInt64(UInt32(bitPattern: accesses.keys[Int(index)])) << 32
         | UInt64(UInt32(bitPattern: accesses.values[Int(index)]))
@@ -66,10 +66,10 @@ extension ObjectHistory {
   /// Viotti and Vukolić 2016. Of writes with unknown outcome each final read may see any or none.
   ///
   /// - Returns: Final reads that do not agree, and nothing if they do.
-  func disagreement(_ accesses: Accesses) -> [Int]? {
+  func disagreement(_ accesses: RegisterAccesses) -> [Int]? {
     var finals: [[Int32]] = Array(repeating: [], count: accesses.keyCount)
     for index in 0..<accesses.count
-    where operations[Int(accesses.places[index])].span.isFinal && !accesses.isWrite[index] {
+    where operations[Int(accesses.historyIndices[index])].span.isFinal && !accesses.isWrite[index] {
       finals[Int(accesses.keys[index])].append(Int32(index))
     }
     for (key, reads) in finals.enumerated() where !reads.isEmpty {
@@ -82,10 +82,10 @@ extension ObjectHistory {
         let value = accesses.values[Int(read)]
         if known.isEmpty ? value != Names.none : !known.contains(value) {
           let write = writes.first { accesses.isKnown[Int($0)] }
-          return ([read] + (write.map { [$0] } ?? [])).map { Int(accesses.places[Int($0)]) }.sorted()
+          return ([read] + (write.map { [$0] } ?? [])).map { Int(accesses.historyIndices[Int($0)]) }.sorted()
         }
         if let settled, accesses.values[Int(settled)] != value {
-          return [Int(accesses.places[Int(settled)]), Int(accesses.places[Int(read)])]
+          return [Int(accesses.historyIndices[Int(settled)]), Int(accesses.historyIndices[Int(read)])]
         }
         settled = read
       }

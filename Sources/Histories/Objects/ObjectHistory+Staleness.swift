@@ -57,7 +57,7 @@ extension ObjectHistory {
       guard isAfterWrites(part) else { return .unbounded }
       func isWithin(_ delay: Int64) -> Bool? {
         var part = part
-        for index in part.places.indices {
+        for index in part.historyIndices.indices {
           let interval = part.intervals[index]
           if delay > 0 || !times.isEmpty {
             part.intervals[index].begin = time(interval.begin) - (part.effects[index].kind == .read ? delay : 0)

@@ -2,20 +2,22 @@
 ///
 /// A history is linearizable if each of its parts is (Herlihy and Wing 1990; for elements of sets Horn and Kroening 2015).
 struct ObjectPart {
-  /// Their places in the history.
-  var places: [Int32] = []
+  /// Their indices in the history.
+  var historyIndices: [Int32] = []
   var effects: [Effect] = []
   var intervals: [Interval] = []
 
-  mutating func append(_ place: Int32, _ effect: Effect, _ interval: Interval) {
-    places.append(place)
+  mutating func append(_ historyIndex: Int32, _ effect: Effect, _ interval: Interval) {
+    historyIndices.append(historyIndex)
     effects.append(effect)
     intervals.append(interval)
   }
 
   func filter(_ isKept: (Int) -> Bool) -> ObjectPart {
     var result = ObjectPart()
-    for index in places.indices where isKept(index) { result.append(places[index], effects[index], intervals[index]) }
+    for index in historyIndices.indices where isKept(index) {
+      result.append(historyIndices[index], effects[index], intervals[index])
+    }
     return result
   }
 }
@@ -57,7 +59,7 @@ struct ObjectHistory {
     var parts: [ObjectPart] = []
     var numbers: [UInt64: Int] = [:]
     var (lastKey, last) = (UInt64.max, 0)
-    for (place, operation) in operations.enumerated() where operation.span.outcome != .failed {
+    for (historyIndex, operation) in operations.enumerated() where operation.span.outcome != .failed {
       let effect = Effect(operation)
       let isKnown = operation.span.outcome == .ok
       if !isKnown && effect.isQuery { continue }
@@ -72,7 +74,7 @@ struct ObjectHistory {
       }
       let interval = Interval(
         begin: Int64(operation.span.begin), end: isKnown ? Int64(operation.span.end) : .max, isRequired: isKnown)
-      parts[last].append(Int32(place), effect, interval)
+      parts[last].append(Int32(historyIndex), effect, interval)
     }
     return parts.map(withoutUnnoticed)
   }
@@ -94,7 +96,7 @@ struct ObjectHistory {
         default: return true
         }
       }
-      if kept.places.count == part.places.count { return part }
+      if kept.historyIndices.count == part.historyIndices.count { return part }
       part = kept
     }
   }

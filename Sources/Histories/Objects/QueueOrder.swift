@@ -86,11 +86,11 @@ struct QueueOrder {
     let sorted = values.filter { putEnd($0) < takeBegin($0) }.sorted { putEnd($0) < putEnd($1) }
     // Times in which something was there, without gaps, and the values that filled them.
     var filled: [(begin: Int64, end: Int64, values: Range<Int>)] = []
-    for (place, value) in sorted.enumerated() {
+    for (rank, value) in sorted.enumerated() {
       if let last = filled.last, putEnd(value) <= last.end {
-        filled[filled.count - 1] = (last.begin, max(last.end, takeBegin(value)), last.values.lowerBound..<place + 1)
+        filled[filled.count - 1] = (last.begin, max(last.end, takeBegin(value)), last.values.lowerBound..<rank + 1)
       } else {
-        filled.append((putEnd(value), takeBegin(value), place..<place + 1))
+        filled.append((putEnd(value), takeBegin(value), rank..<rank + 1))
       }
     }
     for index in emptiness {

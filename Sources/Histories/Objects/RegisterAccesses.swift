@@ -1,5 +1,5 @@
 /// Reads and writes of registers, and where each read can have its value from.
-struct Accesses {
+struct RegisterAccesses {
   /// Reads whose value is the initial one have this in place of a write.
   static let initial: Int32 = -1
 
@@ -9,8 +9,8 @@ struct Accesses {
     var writes: Range<Int>
   }
 
-  /// In the history. Operations are in the order in which they began.
-  var places: [Int32] = []
+  /// The index of each operation in the history. Operations are in the order in which they began.
+  var historyIndices: [Int32] = []
   var isWrite: [Bool] = []
   /// Whether the outcome is known.
   var isKnown: [Bool] = []
@@ -40,7 +40,7 @@ struct Accesses {
   /// A read of what nobody wrote.
   private(set) var unwritten: Int32?
 
-  var count: Int { places.count }
+  var count: Int { historyIndices.count }
 
   /// - Parameter isComplete: Whether writes with unknown outcome also count if nobody read them.
   init(_ objects: ObjectHistory, isComplete: Bool = false) {
@@ -59,7 +59,7 @@ struct Accesses {
     }
     var processNumbers: [Int32: Int32] = [:]
     var keyNumbers: [Int32: Int32] = [:]
-    for (place, operation) in objects.operations.enumerated() where operation.span.outcome != .failed {
+    for (historyIndex, operation) in objects.operations.enumerated() where operation.span.outcome != .failed {
       let isKnown = operation.span.outcome == .ok
       let value: Int32
       if case .write(let new) = operation.call { value = new } else { value = operation.result }
@@ -70,8 +70,8 @@ struct Accesses {
       keyNumbers[operation.key] = key
       if Int(process) == byProcess.count { byProcess.append([]) }
       positions.append(Int32(byProcess[Int(process)].count))
-      byProcess[Int(process)].append(Int32(places.count))
-      places.append(Int32(place))
+      byProcess[Int(process)].append(Int32(historyIndices.count))
+      historyIndices.append(Int32(historyIndex))
       isWrite.append(operation.call != .read)
       self.isKnown.append(isKnown)
       keys.append(key)

@@ -1,17 +1,17 @@
-/// An object whose operations happen one at a time: what each of them makes of its state.
+/// The sequential specification of an object: how each operation changes its state when they happen one at a time.
 ///
 /// States are numbers, and equal states have equal numbers. What a number means is the object's own affair.
-protocol SequentialObject {
+protocol SequentialSpecification {
   var initial: Int { get }
 
   /// The state after an operation, or ``impossible`` if it cannot have returned what it did.
   mutating func state(after operation: Int, in state: Int) -> Int
 
-  /// Whether nothing that only looks can happen in this state, nor in any that follows.
+  /// Whether no read-only operation can happen in this state or in any later one.
   func isLost(_ state: Int) -> Bool
 }
 
-extension SequentialObject {
+extension SequentialSpecification {
   func isLost(_ state: Int) -> Bool { false }
 }
 
@@ -70,13 +70,13 @@ struct Effect: Hashable {
   var isQuery: Bool { kind == .read || kind == .contains }
 
   /// Whether it changes nothing, given what it returned.
-  var onlyLooks: Bool {
+  var isReadOnly: Bool {
     isQuery || kind == .take && value == Names.none || kind == .compareAndSet && value == other
   }
 }
 
 /// A register, also with compare-and-set. Its state is its value.
-struct RegisterObject: SequentialObject {
+struct RegisterObject: SequentialSpecification {
   let effects: [Effect]
   let initial = Int(Names.none)
 
@@ -91,7 +91,7 @@ struct RegisterObject: SequentialObject {
 }
 
 /// One element of a set: 1 if it is there.
-struct ElementObject: SequentialObject {
+struct ElementObject: SequentialSpecification {
   let effects: [Effect]
   let initial = 0
 
@@ -106,7 +106,7 @@ struct ElementObject: SequentialObject {
 }
 
 /// A lock that anyone may release: 1 if it is held.
-struct MutexObject: SequentialObject {
+struct MutexObject: SequentialSpecification {
   let effects: [Effect]
   let initial = 0
 
@@ -116,7 +116,7 @@ struct MutexObject: SequentialObject {
 }
 
 /// A number that is added to.
-struct CounterObject: SequentialObject {
+struct CounterObject: SequentialSpecification {
   let effects: [Effect]
   /// What each operation that reads returned.
   let counts: [Int]

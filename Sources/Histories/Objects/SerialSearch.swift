@@ -1,12 +1,12 @@
 /// Looks for an order of operations that contains the order of each process, in which all objects answer as they did.
 ///
-/// The next operation of some process is executed until all are, and no situation is looked at twice: how far each process
-/// is, and the state of each object. Exponential at worst, as the problem is NP-complete. What only looks is executed as soon
+/// The next operation of some process is executed until all are, and no configuration is visited twice: how far each process
+/// is, and the state of each object. Exponential at worst, as the problem is NP-complete. A read-only operation is executed as soon
 /// as it can be, and no value is overwritten that is still to be read and is not written again.
-struct SerialSearch<Object: SequentialObject> {
+struct SerialSearch<Object: SequentialSpecification> {
   enum Answer { case possible, impossible, stopped }
 
-  struct Item {
+  struct Invocation {
     /// What the object calls it.
     var operation: Int32
     var key: Int32
@@ -15,8 +15,8 @@ struct SerialSearch<Object: SequentialObject> {
     var isRequired: Bool
     /// A number for the value that a register has after it, and of each key for the initial value; else -1.
     var value: Int32 = -1
-    /// Its place in a ``CausalOrder``, if there is one to keep to.
-    var place: Int32 = -1
+    /// Its index in a ``CausalOrder``, if there is one to keep to.
+    var accessIndex: Int32 = -1
   }
 
   private struct Step {
@@ -29,8 +29,8 @@ struct SerialSearch<Object: SequentialObject> {
   }
 
   private var object: Object
-  private let processes: [[Item]]
-  private let onlyLooks: [Bool]
+  private let processes: [[Invocation]]
+  private let isReadOnly: [Bool]
   private let order: CausalOrder?
   private var positions: [Int]
   private var states: [Int]
@@ -39,10 +39,10 @@ struct SerialSearch<Object: SequentialObject> {
   private var readers: [Int32]
   private var writers: [Int32]
   private var left = 0
-  /// How many operations on each key are left that only look.
-  private var looks: [Int32]
+  /// How many read-only operations are left on each key.
+  private var readOnlyLeft: [Int32]
   private var steps: [Step] = []
-  private var situation = FingerprintSet.Fingerprint()
+  private var configuration = FingerprintSet.Fingerprint()
   private var seen = FingerprintSet()
 
   /// - Parameters:
@@ -50,32 +50,37 @@ struct SerialSearch<Object: SequentialObject> {
   ///   - values: The number of each key's initial value; empty if values have no numbers.
   ///   - order: Contains the order of each process, and is kept to.
   init(
-    _ object: Object, effects: [Effect], processes: [[Item]], keys: Int, values: [Int32] = [], order: CausalOrder? = nil
+    _ object: Object, effects: [Effect], processes: [[Invocation]], keys: Int, values: [Int32] = [],
+    order: CausalOrder? = nil
   ) {
     (self.object, self.processes, self.order, self.values) = (object, processes, order, values)
-    onlyLooks = effects.map(\.onlyLooks)
+    isReadOnly = effects.map(\.isReadOnly)
     positions = [Int](repeating: 0, count: processes.count)
     states = [Int](repeating: object.initial, count: keys)
     let count = (processes.joined().map(\.value) + values).max().map { Int($0) + 1 } ?? 0
     readers = [Int32](repeating: 0, count: count)
     writers = readers
-    looks = [Int32](repeating: 0, count: keys)
-    for item in processes.joined() {
-      if item.isRequired { left += 1 }
-      if item.isRequired, onlyLooks[Int(item.operation)] { looks[Int(item.key)] += 1 }
-      guard item.value >= 0 else { continue }
-      if onlyLooks[Int(item.operation)] { readers[Int(item.value)] += 1 } else { writers[Int(item.value)] += 1 }
+    readOnlyLeft = [Int32](repeating: 0, count: keys)
+    for invocation in processes.joined() {
+      if invocation.isRequired { left += 1 }
+      if invocation.isRequired, isReadOnly[Int(invocation.operation)] { readOnlyLeft[Int(invocation.key)] += 1 }
+      guard invocation.value >= 0 else { continue }
+      if isReadOnly[Int(invocation.operation)] {
+        readers[Int(invocation.value)] += 1
+      } else {
+        writers[Int(invocation.value)] += 1
+      }
     }
   }
 
-  /// - Parameter most: How many situations to look at.
+  /// - Parameter most: How many configurations to visit.
   mutating func run(most: Int = .max, isStopped: () -> Bool) -> Answer {
     while true {
       settle()
       if left == 0 { return .possible }
       // Processes are tried in the order in which their next operations began.
       var tried: (begin: Int32, isSkipped: Bool) = (-1, true)
-      if !seen.insert(situation) {
+      if !seen.insert(configuration) {
         tried = (.max, true)
       } else if seen.count & 255 == 0, seen.count >= most || isStopped() {
         return .stopped
@@ -95,11 +100,12 @@ struct SerialSearch<Object: SequentialObject> {
       isChanged = false
       for process in processes.indices {
         while positions[process] < processes[process].count {
-          let item = processes[process][positions[process]]
-          guard item.isRequired, onlyLooks[Int(item.operation)], isFree(item, process),
-            object.state(after: Int(item.operation), in: states[Int(item.key)]) == states[Int(item.key)]
+          let invocation = processes[process][positions[process]]
+          guard invocation.isRequired, isReadOnly[Int(invocation.operation)], isFree(invocation, process),
+            object.state(after: Int(invocation.operation), in: states[Int(invocation.key)])
+              == states[Int(invocation.key)]
           else { break }
-          execute(process, item, isForced: true, isSkipped: false, states[Int(item.key)])
+          execute(process, invocation, isForced: true, isSkipped: false, states[Int(invocation.key)])
           isChanged = true
         }
       }
@@ -113,25 +119,27 @@ struct SerialSearch<Object: SequentialObject> {
         // The operation that was executed last may also not have happened.
         isSkipped = true
         if let process = next(from: begin), processes[process][positions[process]].begin == begin {
-          let item = processes[process][positions[process]]
-          if !item.isRequired, positions[process] + 1 < processes[process].count {
-            execute(process, item, isForced: false, isSkipped: true, states[Int(item.key)])
+          let invocation = processes[process][positions[process]]
+          if !invocation.isRequired, positions[process] + 1 < processes[process].count {
+            execute(process, invocation, isForced: false, isSkipped: true, states[Int(invocation.key)])
             return true
           }
         }
       }
       guard begin < .max, let process = next(from: begin + 1) else { return false }
-      let item = processes[process][positions[process]]
-      (begin, isSkipped) = (item.begin, false)
-      guard isFree(item, process) else {
+      let invocation = processes[process][positions[process]]
+      (begin, isSkipped) = (invocation.begin, false)
+      guard isFree(invocation, process) else {
         isSkipped = true
         continue
       }
-      let state = object.state(after: Int(item.operation), in: states[Int(item.key)])
-      guard state != impossible, !isStillNeeded(item), looks[Int(item.key)] == 0 || !object.isLost(state) else {
+      let state = object.state(after: Int(invocation.operation), in: states[Int(invocation.key)])
+      guard state != impossible, !isStillNeeded(invocation),
+        readOnlyLeft[Int(invocation.key)] == 0 || !object.isLost(state)
+      else {
         continue
       }
-      execute(process, item, isForced: false, isSkipped: false, state)
+      execute(process, invocation, isForced: false, isSkipped: false, state)
       return true
     }
   }
@@ -148,35 +156,36 @@ struct SerialSearch<Object: SequentialObject> {
   }
 
   /// Whether all is over that is to be before it.
-  private func isFree(_ item: Item, _ process: Int) -> Bool {
+  private func isFree(_ invocation: Invocation, _ process: Int) -> Bool {
     guard let order else { return true }
     for other in processes.indices where other != process && positions[other] < processes[other].count {
-      if order.isBefore(processes[other][positions[other]].place, item.place) { return false }
+      if order.isBefore(processes[other][positions[other]].accessIndex, invocation.accessIndex) { return false }
     }
     return true
   }
 
   /// Whether it would overwrite a value that is still to be read, and that nobody writes again.
-  private func isStillNeeded(_ item: Item) -> Bool {
-    guard item.value >= 0, !values.isEmpty else { return false }
-    let current = Int(values[Int(item.key)])
-    return current != Int(item.value) && readers[current] > 0 && writers[current] == 0
+  private func isStillNeeded(_ invocation: Invocation) -> Bool {
+    guard invocation.value >= 0, !values.isEmpty else { return false }
+    let current = Int(values[Int(invocation.key)])
+    return current != Int(invocation.value) && readers[current] > 0 && writers[current] == 0
   }
 
-  private mutating func execute(_ process: Int, _ item: Item, isForced: Bool, isSkipped: Bool, _ state: Int) {
-    let key = Int(item.key)
+  private mutating func execute(_ process: Int, _ invocation: Invocation, isForced: Bool, isSkipped: Bool, _ state: Int)
+  {
+    let key = Int(invocation.key)
     steps.append(
       Step(
         process: Int32(process), isForced: isForced, isSkipped: isSkipped, state: states[key],
         value: values.isEmpty ? -1 : values[key]))
-    if item.isRequired { left -= 1 }
-    if item.isRequired, onlyLooks[Int(item.operation)] { looks[key] -= 1 }
-    if item.value >= 0 {
-      if onlyLooks[Int(item.operation)] {
-        readers[Int(item.value)] -= 1
+    if invocation.isRequired { left -= 1 }
+    if invocation.isRequired, isReadOnly[Int(invocation.operation)] { readOnlyLeft[key] -= 1 }
+    if invocation.value >= 0 {
+      if isReadOnly[Int(invocation.operation)] {
+        readers[Int(invocation.value)] -= 1
       } else {
-        writers[Int(item.value)] -= 1
-        if !isSkipped { values[key] = item.value }
+        writers[Int(invocation.value)] -= 1
+        if !isSkipped { values[key] = invocation.value }
       }
     }
     move(process, by: 1)
@@ -187,25 +196,29 @@ struct SerialSearch<Object: SequentialObject> {
     let step = steps.removeLast()
     let process = Int(step.process)
     move(process, by: -1)
-    let item = processes[process][positions[process]]
-    if item.isRequired { left += 1 }
-    if item.isRequired, onlyLooks[Int(item.operation)] { looks[Int(item.key)] += 1 }
-    if item.value >= 0 {
-      if onlyLooks[Int(item.operation)] { readers[Int(item.value)] += 1 } else { writers[Int(item.value)] += 1 }
-      values[Int(item.key)] = step.value
+    let invocation = processes[process][positions[process]]
+    if invocation.isRequired { left += 1 }
+    if invocation.isRequired, isReadOnly[Int(invocation.operation)] { readOnlyLeft[Int(invocation.key)] += 1 }
+    if invocation.value >= 0 {
+      if isReadOnly[Int(invocation.operation)] {
+        readers[Int(invocation.value)] += 1
+      } else {
+        writers[Int(invocation.value)] += 1
+      }
+      values[Int(invocation.key)] = step.value
     }
-    change(Int(item.key), to: step.state)
+    change(Int(invocation.key), to: step.state)
   }
 
   private mutating func move(_ process: Int, by step: Int) {
-    situation.toggle(positions[process], UInt64(process) * 2 + 1)
+    configuration.toggle(positions[process], UInt64(process) * 2 + 1)
     positions[process] += step
-    situation.toggle(positions[process], UInt64(process) * 2 + 1)
+    configuration.toggle(positions[process], UInt64(process) * 2 + 1)
   }
 
   private mutating func change(_ key: Int, to state: Int) {
-    situation.toggle(states[key], UInt64(key) * 2 + 2)
+    configuration.toggle(states[key], UInt64(key) * 2 + 2)
     states[key] = state
-    situation.toggle(state, UInt64(key) * 2 + 2)
+    configuration.toggle(state, UInt64(key) * 2 + 2)
   }
 }

@@ -2,7 +2,7 @@
 ///
 /// Then no read tells which transaction it is from, and graphs of dependencies are of no use. What is left is to search for an
 /// order in real time, which is strict serializability.
-struct StoreObject: SequentialObject {
+struct StoreObject: SequentialSpecification {
   let initial = 0
   private let transactions: [ArraySlice<RecordedHistory.Access>]
   /// The value of each key, by the number of the state.
@@ -38,17 +38,17 @@ extension RecordedHistory {
   func strictSerializability(isStopped: () -> Bool) -> Verdict {
     guard case .registerTransactions(let transactions) = content else { return .unknown("these are no registers") }
     if let violation = differentTotals() { return .violated(violation) }
-    let places = transactions.indices.filter { place in
-      let transaction = transactions[place]
+    let historyIndices = transactions.indices.filter { historyIndex in
+      let transaction = transactions[historyIndex]
       return transaction.span.outcome == .ok || transaction.span.outcome == .unknown && writes(transaction)
     }
-    switch search(places, transactions, isStopped: isStopped) {
+    switch search(historyIndices, transactions, isStopped: isStopped) {
     case .possible: return .holds
     case .stopped: return .unknown("there was not enough time to order the transactions")
     case .impossible(let blocked):
       // What began later has no part in it.
-      let end = transactions[places[blocked]].span.end
-      let early = places.filter { transactions[$0].span.begin <= end }
+      let end = transactions[historyIndices[blocked]].span.end
+      let early = historyIndices.filter { transactions[$0].span.begin <= end }
       // Without its transfers a bank would be wrong for no reason, and so would a read without its writer.
       let fixed = type == .bank ? early.filter { writes(transactions[$0]) } : []
       let core = LeastCore(of: early.filter { type != .bank || !writes(transactions[$0]) }, isStopped: isStopped) {
@@ -73,31 +73,31 @@ extension RecordedHistory {
     accesses[Int(transaction.accesses.lowerBound)..<Int(transaction.accesses.upperBound)]
   }
 
-  private func hasWriters(_ places: [Int], _ transactions: [Transaction]) -> Bool {
+  private func hasWriters(_ historyIndices: [Int], _ transactions: [Transaction]) -> Bool {
     func code(_ access: Access) -> Int64 { Int64(access.key) << 32 | Int64(UInt32(bitPattern: access.value)) }
-    let parts = places.map { part(transactions[$0]) }
+    let parts = historyIndices.map { part(transactions[$0]) }
     let written = Set(parts.joined().lazy.filter { $0.kind == .write }.map(code))
     return parts.joined().allSatisfy { $0.kind == .write || $0.value < 0 || written.contains(code($0)) }
   }
 
   private func search(
-    _ places: [Int], _ transactions: [Transaction], isStopped: () -> Bool
+    _ historyIndices: [Int], _ transactions: [Transaction], isStopped: () -> Bool
   ) -> Answer {
-    let parts = places.map { part(transactions[$0]) }
+    let parts = historyIndices.map { part(transactions[$0]) }
     // Those that do the same are interchangeable.
     var classes: [[Int32]: Int32] = [:]
-    let effects = places.indices.map { index in
+    let effects = historyIndices.indices.map { index in
       let content = parts[index].flatMap { [Int32($0.kind.rawValue), $0.key, $0.value] }
       let number = classes[content, default: Int32(classes.count)]
       classes[content] = number
-      return Effect(isQuery: !writes(transactions[places[index]]), number: number)
+      return Effect(isQuery: !writes(transactions[historyIndices[index]]), number: number)
     }
-    let intervals = places.map { place in
-      let span = transactions[place].span
+    let intervals = historyIndices.map { historyIndex in
+      let span = transactions[historyIndex].span
       let isKnown = span.outcome == .ok
       return Interval(begin: Int64(span.begin), end: isKnown ? Int64(span.end) : .max, isRequired: isKnown)
     }
-    func run(_ object: some SequentialObject) -> Answer {
+    func run(_ object: some SequentialSpecification) -> Answer {
       var search = LinearizationSearch(object, effects: effects, intervals: intervals)
       return switch search.run(isStopped: isStopped) {
       case .possible: .possible

@@ -3,7 +3,7 @@
 /// Of a text only this can matter: which of those that are read it is a beginning of. So its state is the first of these,
 /// in alphabetical order, and its own length; and all texts that no read begins with are one state. A step takes time in
 /// the length of what is appended, not of the text.
-struct TextObject: SequentialObject {
+struct TextObject: SequentialSpecification {
   /// No read returns anything that begins with it.
   static let lost = -1
 
@@ -29,8 +29,8 @@ struct TextObject: SequentialObject {
       if let last = found.last, text.starts(with: last) { found.removeLast() }
       found.append(text)
     }
-    let common = found.indices.map { place in
-      place == 0 ? 0 : zip(found[place - 1], found[place]).prefix { $0 == $1 }.count
+    let common = found.indices.map { index in
+      index == 0 ? 0 : zip(found[index - 1], found[index]).prefix { $0 == $1 }.count
     }
     func state(of text: [UInt8]) -> Int {
       var (low, high) = (0, found.count)
@@ -56,20 +56,20 @@ struct TextObject: SequentialObject {
     guard state != Self.lost else { return state }
     let (first, length) = (state >> 32, state & 0xffff_ffff)
     let new = added[operation]
-    var place = first
+    var index = first
     repeat {
-      if found[place].count >= length + new.count, isEqual(found[place], from: length, new) {
-        return place << 32 | (length + new.count)
+      if found[index].count >= length + new.count, isEqual(found[index], from: length, new) {
+        return index << 32 | (length + new.count)
       }
-      place += 1
-    } while place < found.count && common[place] >= length
+      index += 1
+    } while index < found.count && common[index] >= length
     return Self.lost
   }
 
   func isLost(_ state: Int) -> Bool { state == Self.lost && !isReplaced }
 
   private func isEqual(_ text: [UInt8], from start: Int, _ part: [UInt8]) -> Bool {
-    for place in part.indices where text[start + place] != part[place] { return false }
+    for index in part.indices where text[start + index] != part[index] { return false }
     return true
   }
 }

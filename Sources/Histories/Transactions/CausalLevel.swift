@@ -11,7 +11,7 @@ struct CausalLevel {
   let previous: [Int32]
   private let sessions: [[Int32]]
   /// Of each transaction its session, and its number there, from 1.
-  private var places: [(session: Int32, turn: Int32)]
+  private var stamps: [(session: Int32, turn: Int32)]
   /// Clocks of all sessions, where there are few enough.
   private var clocks: [Int32] = []
 
@@ -19,17 +19,17 @@ struct CausalLevel {
   private struct Stale {
     var read: Int32
     var reader: Int32
-    /// The place of the last one among the versions of the key.
+    /// The rank of the last one among the versions of the key.
     var last: Int32
   }
 
   init(committed: CommittedTransactions, previous: [Int32]) {
     (self.committed, self.previous) = (committed, previous)
     sessions = committed.sessions().filter { !$0.isEmpty }
-    places = .init(repeating: (0, 0), count: committed.count)
+    stamps = .init(repeating: (0, 0), count: committed.count)
     for (session, transactions) in sessions.enumerated() {
       for (turn, transaction) in transactions.enumerated() {
-        places[Int(transaction)] = (Int32(session), Int32(turn + 1))
+        stamps[Int(transaction)] = (Int32(session), Int32(turn + 1))
       }
     }
   }
@@ -47,7 +47,7 @@ struct CausalLevel {
   }
 
   private mutating func add(to graph: inout CommitGraph, order: [Int32], isStopped: () -> Bool) {
-    // The versions of each key by the order, and the place of each among them.
+    // The versions of each key by the order, and the rank of each among them.
     let keys = committed.versionKeys
     let starts = CompressedRows<Int32, Int32>.offsets(rowCount: committed.keyCount, count: keys.count) { Int(keys[$0]) }
     var ends = starts
@@ -85,9 +85,9 @@ struct CausalLevel {
           var rank = some.last
           while rank > newest {
             let owner = committed.versionOwners[Int(versions[Int(rank)])]
-            let place = places[Int(owner)]
-            let column = Int(place.session) - first
-            if column >= 0, column < sources.count, clocks[Int(some.reader) * sources.count + column] >= place.turn {
+            let stamp = stamps[Int(owner)]
+            let column = Int(stamp.session) - first
+            if column >= 0, column < sources.count, clocks[Int(some.reader) * sources.count + column] >= stamp.turn {
               WeakLevels.force(&graph, Int(owner), committed.writer(ofRead: read), reader: Int(some.reader))
               break
             }
@@ -106,7 +106,7 @@ struct CausalLevel {
     _ graph: inout CommitGraph, _ sources: Range<Int>, _ order: [Int32], _ stale: [Stale], _ isStopped: () -> Bool
   ) {
     var position = [Int32](repeating: 0, count: committed.count + 1)
-    for (place, node) in order.enumerated() { position[Int(node)] = Int32(place) }
+    for (index, node) in order.enumerated() { position[Int(node)] = Int32(index) }
     var isLate = [Bool](repeating: false, count: committed.count)
     for some in stale { isLate[Int(some.reader)] = true }
     var latest = [(session: Int32, position: Int32)](repeating: (-1, -1), count: committed.keyCount)
@@ -120,11 +120,11 @@ struct CausalLevel {
           if end <= seen[column] { continue }
           for turn in seen[column]..<end {
             let other = Int(sessions[source][Int(turn)])
-            let place = position[other]
+            let otherPosition = position[other]
             for version in committed.versions(of: other) {
               let key = Int(committed.versionKeys[version])
-              if latest[key].session != Int32(reader) || latest[key].position < place {
-                latest[key] = (Int32(reader), place)
+              if latest[key].session != Int32(reader) || latest[key].position < otherPosition {
+                latest[key] = (Int32(reader), otherPosition)
               }
             }
           }
@@ -150,7 +150,7 @@ struct CausalLevel {
       func join(_ node: Int, _ other: Int) {
         let (own, others) = (clocks.baseAddress! + node &* width, clocks.baseAddress! + other &* width)
         // Without a branch, so that several are compared at a time.
-        for place in 0..<width { own[place] = max(own[place], others[place]) }
+        for column in 0..<width { own[column] = max(own[column], others[column]) }
       }
       for transaction in order where Int(transaction) < committed.count {
         let node = Int(transaction)
@@ -161,9 +161,9 @@ struct CausalLevel {
           if writer >= 0, writer != last { join(node, writer) }
           last = writer
         }
-        let place = places[node]
-        if sources.contains(Int(place.session)) {
-          clocks[node * width + Int(place.session) - sources.lowerBound] = place.turn
+        let stamp = stamps[node]
+        if sources.contains(Int(stamp.session)) {
+          clocks[node * width + Int(stamp.session) - sources.lowerBound] = stamp.turn
         }
       }
     }

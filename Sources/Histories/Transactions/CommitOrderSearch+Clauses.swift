@@ -61,7 +61,7 @@ extension CommitOrderSearch {
         last[key] = Int32(version)
       }
     }
-    // The other conditions are about paths, and cost more. They are looked at when the simple ones hold.
+    // The other conditions are about paths, and cost more. They are checked when the simple ones hold.
     guard clauses.isEmpty, isStale, !isSnapshot, level.rule != .serializable else { return clauses }
     return pathClauses(&solver, isStopped: isStopped)
   }
@@ -96,8 +96,8 @@ extension CommitOrderSearch {
   /// Reads of old versions although the reader depends on a newer one, in an order of transactions.
   private func pathClauses(_ solver: inout OrderSolver, isStopped: () -> Bool) -> [Clause] {
     let paths = DependencyPaths(order: solver.order, positions: solver.positions, edges: dependencies())
-    var questions: [DependencyPaths.Question] = []
-    // For each question the reads that it is about, with the versions that the reader must not depend on.
+    var queries: [DependencyPaths.Query] = []
+    // For each query the reads that it is about, with the versions that the reader must not depend on.
     var reads: [(reader: Int32, missed: [(writer: Int32, newer: Int32)])] = []
     for reader in 0..<committed.count {
       if level.rule == .updateSerializable {
@@ -111,7 +111,7 @@ extension CommitOrderSearch {
         if let first = missed.map({ solver.positions[Int($0.newer)] }).min(),
           writers.contains(where: { solver.positions[Int($0)] >= first })
         {
-          questions.append(.init(starts: missed.map(\.newer), goals: writers))
+          queries.append(.init(starts: missed.map(\.newer), goals: writers))
           reads.append((Int32(reader), missed))
         }
         continue
@@ -125,25 +125,25 @@ extension CommitOrderSearch {
           next = following[Int(next)]
         }
         if newer.isEmpty { continue }
-        questions.append(.init(starts: newer, goals: [Int32(reader)]))
+        queries.append(.init(starts: newer, goals: [Int32(reader)]))
         reads.append((Int32(reader), newer.map { (Int32(committed.writer(ofRead: read)), $0) }))
       }
     }
-    return paths.answers(questions, most: 1000, isStopped: isStopped).map { question, path in
+    return paths.answers(queries, most: 1000, isStopped: isStopped).map { query, path in
       // One of the orders of versions on the cycle must be another.
       let start = path.first?.source
-      let about = reads[question].missed.first {
-        start == nil ? questions[question].goals.contains($0.newer) : $0.newer == start
+      let about = reads[query].missed.first {
+        start == nil ? queries[query].goals.contains($0.newer) : $0.newer == start
       }!
       let pairs = [(about.writer, about.newer)] + path.map { ($0.earlier, $0.later) }
       let literals = pairs.filter { $0.0 >= 0 }.map { solver.literal(Int($0.1), before: Int($0.0)) }
       return Clause(
         literals: Array(Set(literals)),
-        witnesses: path.flatMap { [$0.source, $0.target] } + [about.newer, reads[question].reader])
+        witnesses: path.flatMap { [$0.source, $0.target] } + [about.newer, reads[query].reader])
     }
   }
 
-  /// The version after the one that was read, in the order that is looked at; or -1.
+  /// The version after the one that was read, in the current order; or -1.
   private func follower(_ read: Int) -> Int32 {
     committed.readVersions[read] < 0
       ? firsts[Int(committed.readKeys[read])] : following[Int(committed.readVersions[read])]

@@ -22,7 +22,7 @@ struct CommitOrderSearch {
   let level: IsolationLevel
   /// For each transaction the one before in its session; empty where sessions do not count.
   let previous: [Int32]
-  /// Of the order that is looked at: the version after each, or -1; and the first of each key.
+  /// In the current order: the version after each, or -1; and the first of each key.
   var following: [Int32] = []
   var firsts: [Int32] = []
 

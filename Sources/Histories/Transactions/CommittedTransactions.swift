@@ -4,10 +4,10 @@
 /// Transactions with unknown outcome are here only if somebody read from them: that proves that they committed, and without
 /// a reader leaving them out breaks nothing.
 struct CommittedTransactions {
-  /// The place of each in the history.
-  var places: [Int32] = []
+  /// The index of each in the history.
+  var historyIndices: [Int32] = []
   var processes: [Int32] = []
-  /// Places in real time; `Int32.max` for the end of one with unknown outcome.
+  /// Positions in real time; `Int32.max` for the end of one with unknown outcome.
   var begins: [Int32] = []
   var ends: [Int32] = []
   var isLists = false
@@ -21,7 +21,7 @@ struct CommittedTransactions {
   var versionOwners: [Int32] = []
   /// Lists only: the version that reads show to follow this one, or -1.
   var nextVersions: [Int32] = []
-  /// Lists only: whether a read showed its place in the order.
+  /// Lists only: whether a read showed its position in the order.
   var isShown: [Bool] = []
   /// Lists only: the first version of each key that was read, or -1.
   var firstVersions: [Int32] = []
@@ -32,7 +32,7 @@ struct CommittedTransactions {
   /// -1 for the initial one.
   var readVersions: [Int32] = []
 
-  var count: Int { places.count }
+  var count: Int { historyIndices.count }
 
   func reads(of transaction: Int) -> Range<Int> {
     Int(readStarts[transaction])..<Int(readStarts[transaction + 1])
@@ -72,7 +72,7 @@ struct CommittedTransactions {
   /// All transactions by a time. Linear if they are sorted already.
   func inOrder(of times: [Int32]) -> [Int32] {
     let all = Array(0..<Int32(count))
-    for place in all.indices.dropFirst() where times[place - 1] > times[place] {
+    for index in all.indices.dropFirst() where times[index - 1] > times[index] {
       return all.sorted { (times[Int($0)], $0) < (times[Int($1)], $1) }
     }
     return all
@@ -93,7 +93,7 @@ struct CommittedTransactions {
         if isLists { result.isShown.append(isShown[version]) }
       }
       result.versionStarts.append(Int32(result.versionKeys.count))
-      result.places.append(places[transaction])
+      result.historyIndices.append(historyIndices[transaction])
       result.processes.append(processes[transaction])
       result.begins.append(begins[transaction])
       result.ends.append(ends[transaction])

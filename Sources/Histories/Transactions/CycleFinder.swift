@@ -23,10 +23,10 @@ struct CycleFinder {
       for read in committed.reads(of: reader) {
         let (key, writer) = (committed.readKeys[read], committed.writer(ofRead: read))
         if writer >= 0 {
-          known.append(.init(source: writer, target: reader, kind: .reads, key: key, writer: writer))
+          known.append(.init(source: writer, target: reader, kind: .writeRead, key: key, writer: writer))
         } else {
           for other in writers[Int(key)] where other != reader {
-            known.append(.init(source: reader, target: other, kind: .misses, key: key))
+            known.append(.init(source: reader, target: other, kind: .readWrite, key: key))
           }
         }
       }
@@ -39,14 +39,14 @@ struct CycleFinder {
         shown.append(Int(committed.versionOwners[Int(version)]))
         version = committed.nextVersions[Int(version)]
       }
-      for (place, first) in some.enumerated() {
-        for second in some[(place + 1)...] {
-          let places = (shown.firstIndex(of: first) ?? .max, shown.firstIndex(of: second) ?? .max)
-          if places.0 == places.1 {
+      for (offset, first) in some.enumerated() {
+        for second in some[(offset + 1)...] {
+          let ranks = (shown.firstIndex(of: first) ?? .max, shown.firstIndex(of: second) ?? .max)
+          if ranks.0 == ranks.1 {
             let isRecorded = (committed.ends[first], first) < (committed.ends[second], second)
             open.append((Int32(key), isRecorded ? first : second, isRecorded ? second : first))
           } else {
-            known += ordered(Int32(key), places.0 < places.1 ? first : second, places.0 < places.1 ? second : first)
+            known += ordered(Int32(key), ranks.0 < ranks.1 ? first : second, ranks.0 < ranks.1 ? second : first)
           }
         }
       }
@@ -69,11 +69,11 @@ struct CycleFinder {
 
   /// What follows if the first writer of a key was before the second.
   private func ordered(_ key: Int32, _ first: Int, _ second: Int) -> [Dependency] {
-    var result = [Dependency(source: first, target: second, kind: .overwrites, key: key, writer: first)]
+    var result = [Dependency(source: first, target: second, kind: .writeWrite, key: key, writer: first)]
     for reader in 0..<committed.count where reader != second {
       for read in committed.reads(of: reader)
       where committed.readKeys[read] == key && committed.writer(ofRead: read) == first {
-        result.append(.init(source: reader, target: second, kind: .misses, key: key, writer: first))
+        result.append(.init(source: reader, target: second, kind: .readWrite, key: key, writer: first))
       }
     }
     return result
@@ -93,19 +93,19 @@ struct CycleFinder {
     var isChanged = true
     while isChanged {
       isChanged = false
-      for place in pairs.indices.reversed() {
+      for pairIndex in pairs.indices.reversed() {
         if isStopped() { return nil }
-        let (key, first, second) = pairs[place]
+        let (key, first, second) = pairs[pairIndex]
         let (one, other) = (ordered(key, first, second), ordered(key, second, first))
         let (left, right) = (shortestCycle(dependencies + one), shortestCycle(dependencies + other))
         if let left, let right {
           // The order in which they were recorded says more to people, unless who read from whom rules it out anyway.
-          if !left.contains(where: { $0.kind == .misses }) { return (right, []) }
-          return (left, right.contains { $0.kind == .misses } ? right : [])
+          if !left.contains(where: { $0.kind == .readWrite }) { return (right, []) }
+          return (left, right.contains { $0.kind == .readWrite } ? right : [])
         }
         if left == nil, right == nil { continue }
         dependencies += left == nil ? one : other
-        pairs.remove(at: place)
+        pairs.remove(at: pairIndex)
         isChanged = true
       }
     }
@@ -121,7 +121,8 @@ struct CycleFinder {
     var best: [Dependency]?
     func isAllowed(_ node: Int, _ edge: Int) -> Bool {
       let kind = graph.rows.elements[edge].kind
-      return (kind != .misses || level.forbidsSeveralMisses) && level.forbids(graph.lastKind(at: node), then: kind)
+      return (kind != .readWrite || level.forbidsSeveralAntiDependencies)
+        && level.forbids(graph.lastKind(at: node), then: kind)
     }
     for first in dependencies {
       func closesCycle(_ node: Int) -> Bool {
@@ -146,7 +147,8 @@ private struct LastKindGraph: DirectedGraph {
 
   init(_ dependencies: [Dependency], transactions: Int) {
     rows = CompressedRows(
-      rowCount: transactions, count: dependencies.count, row: { dependencies[$0].source }, element: { dependencies[$0] })
+      rowCount: transactions, count: dependencies.count, row: { dependencies[$0].source }, element: { dependencies[$0] }
+    )
   }
 
   var nodeCount: Int { 3 * rows.rowCount }
@@ -154,11 +156,13 @@ private struct LastKindGraph: DirectedGraph {
   func target(ofEdge index: Int) -> Int { node(after: rows.elements[index]) }
 
   func node(after dependency: Dependency) -> Int {
-    3 * dependency.target + (dependency.kind == .misses ? 2 : dependency.kind == .overwrites ? 1 : 0)
+    3 * dependency.target + (dependency.kind == .readWrite ? 2 : dependency.kind == .writeWrite ? 1 : 0)
   }
 
   func transaction(at node: Int) -> Int { node / 3 }
 
-  /// No level tells session or real-time edges from `reads`.
-  func lastKind(at node: Int) -> Dependency.Kind { node % 3 == 2 ? .misses : node % 3 == 1 ? .overwrites : .reads }
+  /// No level tells session or real-time edges from `writeRead`.
+  func lastKind(at node: Int) -> Dependency.Kind {
+    node % 3 == 2 ? .readWrite : node % 3 == 1 ? .writeWrite : .writeRead
+  }
 }

@@ -2,11 +2,11 @@
 struct Dependency {
   enum Kind {
     /// The second read what the first wrote.
-    case reads
+    case writeRead
     /// The second overwrote what the first wrote.
-    case overwrites
-    /// The second overwrote what the first read.
-    case misses
+    case writeWrite
+    /// The second overwrote what the first read: an anti-dependency.
+    case readWrite
     case session
     case realTime
   }
@@ -22,18 +22,18 @@ struct Dependency {
 extension IsolationLevel {
   /// Whether one dependency may follow another in a cycle that the level forbids.
   ///
-  /// Adya 1999: serializability forbids all cycles, snapshot isolation those without two neighbouring misses.
+  /// Adya 1999: serializability forbids all cycles, snapshot isolation those without two neighbouring anti-dependencies.
   func forbids(_ first: Dependency.Kind, then second: Dependency.Kind) -> Bool {
     switch rule {
     case .serializable, .updateSerializable: true
-    case .snapshot: !(first == .misses && second == .misses)
-    case .prefix: second != .misses || first != .misses && first != .overwrites
+    case .snapshot: !(first == .readWrite && second == .readWrite)
+    case .prefix: second != .readWrite || first != .readWrite && first != .writeWrite
     default: true
     }
   }
 
-  /// Whether a cycle may have more than one miss and still be forbidden.
-  var forbidsSeveralMisses: Bool {
+  /// Whether a cycle may have more than one anti-dependency and still be forbidden.
+  var forbidsSeveralAntiDependencies: Bool {
     switch rule {
     case .serializable, .updateSerializable, .snapshot, .prefix: true
     default: false
@@ -45,18 +45,22 @@ extension IsolationLevel {
 /// rest Elle, which adds `-process` and `-realtime` where a cycle needs those orders.
 func anomaly(of cycle: [Dependency]) -> String {
   let kinds = cycle.map(\.kind)
-  let misses = cycle.filter { $0.kind == .misses }
-  let neighbours = zip(kinds, kinds.dropFirst() + kinds.prefix(1)).contains { $0 == .misses && $1 == .misses }
+  let antiDependencies = cycle.filter { $0.kind == .readWrite }
+  let neighbours = zip(kinds, kinds.dropFirst() + kinds.prefix(1)).contains { $0 == .readWrite && $1 == .readWrite }
   let suffix = kinds.contains(.realTime) ? "-realtime" : kinds.contains(.session) ? "-process" : ""
   if suffix.isEmpty {
     let keys = Set(cycle.map(\.key))
-    if cycle.count == 2, misses.count == 2 { return keys.count == 1 ? "lost update" : "write skew" }
-    if cycle.count == 2, misses.count == 1, kinds.contains(.overwrites), keys.count == 1 { return "lost update" }
-    if cycle.count == 2, misses.count == 1, kinds.contains(.reads) { return "fractured read" }
-    if cycle.count == 4, misses.count == 2, !neighbours, kinds.filter({ $0 == .reads }).count == 2 {
+    if cycle.count == 2, antiDependencies.count == 2 { return keys.count == 1 ? "lost update" : "write skew" }
+    if cycle.count == 2, antiDependencies.count == 1, kinds.contains(.writeWrite), keys.count == 1 {
+      return "lost update"
+    }
+    if cycle.count == 2, antiDependencies.count == 1, kinds.contains(.writeRead) { return "fractured read" }
+    if cycle.count == 4, antiDependencies.count == 2, !neighbours, kinds.filter({ $0 == .writeRead }).count == 2 {
       return "long fork"
     }
   }
-  if misses.isEmpty { return (kinds.contains(.reads) ? "G1c" : kinds.contains(.overwrites) ? "G0" : "G1c") + suffix }
-  return (misses.count == 1 ? "G-single" : neighbours ? "G2-item" : "G-nonadjacent") + suffix
+  if antiDependencies.isEmpty {
+    return (kinds.contains(.writeRead) ? "G1c" : kinds.contains(.writeWrite) ? "G0" : "G1c") + suffix
+  }
+  return (antiDependencies.count == 1 ? "G-single" : neighbours ? "G2-item" : "G-nonadjacent") + suffix
 }

@@ -2,7 +2,7 @@ import DistCheckGraphs
 
 /// Which transactions depend on which, if versions are in the order of a given commit order.
 ///
-/// Questions are answered 64 at a time, by one walk along the part of the order that they are about.
+/// Queries are answered 64 at a time, by one walk along the part of the order that they are about.
 struct DependencyPaths: DirectedGraph {
   /// One that rests on the order of two versions has their writers: it is there only if `earlier` wrote before `later`.
   struct Edge {
@@ -12,7 +12,7 @@ struct DependencyPaths: DirectedGraph {
     var later: Int32 = -1
   }
 
-  struct Question {
+  struct Query {
     var starts: [Int32]
     var goals: [Int32]
   }
@@ -34,26 +34,26 @@ struct DependencyPaths: DirectedGraph {
   func target(ofEdge index: Int) -> Int { Int(edge(at: index).target) }
   private func edge(at index: Int) -> Edge { edges[Int(outgoing.elements[index])] }
 
-  /// For some of the questions for which a goal can be reached from a start: the number of the question, and a shortest path.
-  func answers(_ questions: [Question], most: Int, isStopped: () -> Bool) -> [(question: Int, path: [Edge])] {
-    let first = questions.map { $0.starts.map { positions[Int($0)] }.min() ?? 0 }
-    let numbers = questions.indices.sorted { first[$0] < first[$1] }
+  /// For some of the queries for which a goal can be reached from a start: the number of the query, and a shortest path.
+  func answers(_ queries: [Query], most: Int, isStopped: () -> Bool) -> [(query: Int, path: [Edge])] {
+    let first = queries.map { $0.starts.map { positions[Int($0)] }.min() ?? 0 }
+    let numbers = queries.indices.sorted { first[$0] < first[$1] }
     var bits = [UInt64](repeating: 0, count: order.count)
     var search = ShortestPathSearch(in: self)
-    var result: [(question: Int, path: [Edge])] = []
+    var result: [(query: Int, path: [Edge])] = []
     for begin in stride(from: 0, to: numbers.count, by: 64) {
       if result.count >= most || isStopped() { break }
       let some = numbers[begin..<min(begin + 64, numbers.count)]
       var (low, high) = (Int32.max, Int32(-1))
       for (bit, number) in some.enumerated() {
-        for start in questions[number].starts {
+        for start in queries[number].starts {
           bits[Int(start)] |= 1 << UInt64(bit)
           low = min(low, positions[Int(start)])
         }
-        for goal in questions[number].goals { high = max(high, positions[Int(goal)]) }
+        for goal in queries[number].goals { high = max(high, positions[Int(goal)]) }
       }
-      for place in low...max(low, high) {
-        let node = Int(order[Int(place)])
+      for position in low...max(low, high) {
+        let node = Int(order[Int(position)])
         if bits[node] == 0 { continue }
         for edge in edgeIndices(from: node) {
           let target = target(ofEdge: edge)
@@ -61,12 +61,12 @@ struct DependencyPaths: DirectedGraph {
         }
       }
       for (bit, number) in some.enumerated() {
-        if let goal = questions[number].goals.first(where: { bits[Int($0)] >> UInt64(bit) & 1 == 1 }) {
-          result.append((number, path(from: questions[number].starts, to: goal, &search)))
+        if let goal = queries[number].goals.first(where: { bits[Int($0)] >> UInt64(bit) & 1 == 1 }) {
+          result.append((number, path(from: queries[number].starts, to: goal, &search)))
         }
       }
-      for place in low...max(low, high) { bits[Int(order[Int(place)])] = 0 }
-      for number in some { for start in questions[number].starts { bits[Int(start)] = 0 } }
+      for position in low...max(low, high) { bits[Int(order[Int(position)])] = 0 }
+      for number in some { for start in queries[number].starts { bits[Int(start)] = 0 } }
     }
     return result
   }

@@ -11,7 +11,7 @@ struct HistoryRelations {
   /// Two accesses of a transaction that read different values of a key, which it did not write between them.
   private(set) var unrepeatable: (transaction: Int, first: RecordedHistory.Access, second: RecordedHistory.Access)?
 
-  /// Lists only: which transactions appended one after the other, by their places in the history.
+  /// Lists only: which transactions appended one after the other, by their indices in the history.
   var appends = CommitGraph(count: 0)
 
   private var table: VersionTable
@@ -20,7 +20,7 @@ struct HistoryRelations {
   private var wasRead: [Bool] = []
   private var keys: [KeyState]
 
-  /// What the transaction that is looked at did with a key so far.
+  /// What the current transaction did with a key so far.
   private struct KeyState {
     var written = Int32(-1)
     var value = Int32(-1)
@@ -57,9 +57,9 @@ struct HistoryRelations {
     if isStopped() { return nil }
     table = VersionTable(values: 0)
     let (wasRead, outcomes) = (wasRead, transactions.map(\.span.outcome))
-    let places = committed.places
+    let historyIndices = committed.historyIndices
     if outcomes.contains(.unknown) {
-      committed = committed.restricted { wasRead[$0] || outcomes[Int(places[$0])] == .ok }
+      committed = committed.restricted { wasRead[$0] || outcomes[Int(historyIndices[$0])] == .ok }
     }
   }
 
@@ -69,19 +69,19 @@ struct HistoryRelations {
 
   private mutating func readWrites() {
     var own: [(key: Int32, value: Int32)] = []
-    for (place, transaction) in transactions.enumerated() {
+    for (historyIndex, transaction) in transactions.enumerated() {
       let node = Int32(committed.count)
       own.removeAll(keepingCapacity: true)
-      for number in accesses(of: place).reversed() where history.accesses[number].kind != .read {
+      for number in accesses(of: historyIndex).reversed() where history.accesses[number].kind != .read {
         let access = history.accesses[number]
         if access.value < 0 {
           if transaction.span.outcome != .failed { reset.insert(access.key) }
         }
-        let isLast = keys[Int(access.key)].written != Int32(place)
-        keys[Int(access.key)].written = Int32(place)
+        let isLast = keys[Int(access.key)].written != Int32(historyIndex)
+        keys[Int(access.key)].written = Int32(historyIndex)
         if transaction.span.outcome == .failed || !isLast && !isLists {
           if access.value >= 0, table[access.key, access.value] == VersionTable.missing {
-            table[access.key, access.value] = ~Int32(place)
+            table[access.key, access.value] = ~Int32(historyIndex)
           }
         } else if isLast {
           own.append((access.key, access.value))
@@ -90,20 +90,20 @@ struct HistoryRelations {
       if transaction.span.outcome == .failed { continue }
       if own.count > 1 { own.sort { $0.key < $1.key } }
       for (key, value) in own {
-        if value >= 0, !isLists { add(Int32(committed.versionKeys.count), key, value, place) }
+        if value >= 0, !isLists { add(Int32(committed.versionKeys.count), key, value, historyIndex) }
         committed.versionKeys.append(key)
         committed.versionOwners.append(node)
       }
       if isLists {
-        for number in accesses(of: place) where history.accesses[number].kind != .read {
+        for number in accesses(of: historyIndex) where history.accesses[number].kind != .read {
           let access = history.accesses[number]
           var version = Int(committed.versionStarts[Int(node)])
           while committed.versionKeys[version] != access.key { version += 1 }
-          add(Int32(version), access.key, access.value, place)
+          add(Int32(version), access.key, access.value, historyIndex)
         }
       }
       committed.versionStarts.append(Int32(committed.versionKeys.count))
-      committed.places.append(Int32(place))
+      committed.historyIndices.append(Int32(historyIndex))
       committed.processes.append(transaction.span.process)
       committed.begins.append(transaction.span.begin)
       committed.ends.append(transaction.span.end)
@@ -112,7 +112,7 @@ struct HistoryRelations {
   }
 
   /// A value that two committed transactions wrote is entered as `Int32.min`.
-  private mutating func add(_ version: Int32, _ key: Int32, _ value: Int32, _ place: Int) {
+  private mutating func add(_ version: Int32, _ key: Int32, _ value: Int32, _ historyIndex: Int) {
     if value < 0 { return }
     let known = table[key, value]
     table[key, value] = known == VersionTable.missing || known < 0 && known != .min ? version : .min
@@ -120,25 +120,25 @@ struct HistoryRelations {
 
   private mutating func readRegisters() {
     for node in 0..<committed.count {
-      let place = Int(committed.places[node])
-      if transactions[place].span.outcome == .ok {
-        for number in accesses(of: place) {
+      let historyIndex = Int(committed.historyIndices[node])
+      if transactions[historyIndex].span.outcome == .ok {
+        for number in accesses(of: historyIndex) {
           let access = history.accesses[number]
           let state = keys[Int(access.key)]
           if access.kind != .read {
-            keys[Int(access.key)].written = Int32(place)
+            keys[Int(access.key)].written = Int32(historyIndex)
             keys[Int(access.key)].value = access.value
           } else if access.value == Names.unknown {
             continue
-          } else if state.written == Int32(place) {
-            if state.value != access.value { note(.ownWriteMissing, place, access) }
+          } else if state.written == Int32(historyIndex) {
+            if state.value != access.value { note(.ownWriteMissing, historyIndex, access) }
           } else {
-            if state.read == Int32(place), state.found != access.value, unrepeatable == nil {
-              unrepeatable = (place, .init(kind: .read, key: access.key, value: state.found), access)
+            if state.read == Int32(historyIndex), state.found != access.value, unrepeatable == nil {
+              unrepeatable = (historyIndex, .init(kind: .read, key: access.key, value: state.found), access)
             }
-            keys[Int(access.key)].read = Int32(place)
+            keys[Int(access.key)].read = Int32(historyIndex)
             keys[Int(access.key)].found = access.value
-            if let version = source(of: access, in: place, node: node) { addRead(access.key, version) }
+            if let version = source(of: access, in: historyIndex, node: node) { addRead(access.key, version) }
           }
         }
       }
@@ -157,24 +157,24 @@ struct HistoryRelations {
   mutating func endReads() { committed.readStarts.append(Int32(committed.readKeys.count)) }
 
   /// Which version a value is: -1 for the initial one, nil where there is none, which is noted.
-  mutating func source(of access: RecordedHistory.Access, in place: Int, node: Int) -> Int32? {
+  mutating func source(of access: RecordedHistory.Access, in historyIndex: Int, node: Int) -> Int32? {
     if access.value == Names.none {
       if !reset.contains(access.key) { return -1 }
-      note(.ambiguous, place, access, isElement: isLists)
+      note(.ambiguous, historyIndex, access, isElement: isLists)
       return nil
     }
     let entry = table[access.key, access.value]
     if entry == VersionTable.missing {
-      note(.unwritten, place, access, isElement: isLists)
+      note(.unwritten, historyIndex, access, isElement: isLists)
     } else if entry == .min {
-      note(.ambiguous, place, access, isElement: isLists)
+      note(.ambiguous, historyIndex, access, isElement: isLists)
     } else if entry < 0 {
       let writer = Int(~entry)
       let kind: ReadProblem.Kind =
-        writer == place ? .ownFuture : transactions[writer].span.outcome == .failed ? .aborted : .intermediate
-      note(kind, place, access, other: writer, isElement: isLists)
+        writer == historyIndex ? .ownFuture : transactions[writer].span.outcome == .failed ? .aborted : .intermediate
+      note(kind, historyIndex, access, other: writer, isElement: isLists)
     } else if committed.versionOwners[Int(entry)] == Int32(node) {
-      note(.ownFuture, place, access, other: place, isElement: isLists)
+      note(.ownFuture, historyIndex, access, other: historyIndex, isElement: isLists)
     } else {
       return entry
     }

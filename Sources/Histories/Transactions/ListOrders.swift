@@ -14,17 +14,17 @@ enum ListOrders {
     var starts: [Int32] = [0]
     var longest = [Found?](repeating: nil, count: keyCount)
     for node in 0..<relations.committed.count {
-      let place = Int(relations.committed.places[node])
-      if relations.transactions[place].span.outcome == .ok {
+      let historyIndex = Int(relations.committed.historyIndices[node])
+      if relations.transactions[historyIndex].span.outcome == .ok {
         let first = found.count
-        for read in external(relations, place) {
+        for read in external(relations, historyIndex) {
           guard let read = read.found else {
-            relations.note(.ownWriteMissing, place, read.access)
+            relations.note(.ownWriteMissing, historyIndex, read.access)
             continue
           }
           for earlier in found[first...] where earlier.access.key == read.access.key {
             if !relations.isBeginning(earlier, of: read) || earlier.length != read.length {
-              relations.noteUnrepeatable(place, earlier.access, read.access)
+              relations.noteUnrepeatable(historyIndex, earlier.access, read.access)
             }
             break
           }
@@ -37,7 +37,7 @@ enum ListOrders {
     let boundaries = chains(&relations, longest)
     for read in longest { if let read { relations.addAppends(of: read, reader: nil) } }
     for node in 0..<relations.committed.count {
-      let place = Int(relations.committed.places[node])
+      let historyIndex = Int(relations.committed.historyIndices[node])
       for read in found[Int(starts[node])..<Int(starts[node + 1])] {
         let key = Int(read.access.key)
         if read.length == 0 {
@@ -45,16 +45,16 @@ enum ListOrders {
         } else if let all = longest[key], relations.isBeginning(read, of: all) {
           let own = relations.committed.version(of: read.access.key, by: node)
           if own >= 0, boundaries.ends[own] <= read.length {
-            relations.note(.ownFuture, place, read.access, other: place)
+            relations.note(.ownFuture, historyIndex, read.access, other: historyIndex)
           }
           let version = boundaries.versions[Int(boundaries.starts[key]) + Int(read.length) - 1]
           if version >= 0 {
             relations.addRead(read.access.key, version)
           } else {
-            relations.noteWrong(read, in: place, node: node, otherwise: .intermediate)
+            relations.noteWrong(read, in: historyIndex, node: node, otherwise: .intermediate)
           }
         } else {
-          relations.noteWrong(read, in: place, node: node, otherwise: .incompatibleOrder)
+          relations.noteWrong(read, in: historyIndex, node: node, otherwise: .incompatibleOrder)
         }
       }
       relations.endReads()
@@ -63,9 +63,9 @@ enum ListOrders {
 
   /// The reads of a transaction with what others had appended; nil if its own appends are not at the end.
   private static func external(
-    _ relations: HistoryRelations, _ place: Int
+    _ relations: HistoryRelations, _ historyIndex: Int
   ) -> [(access: RecordedHistory.Access, found: Found?)] {
-    let all = relations.accesses(of: place)
+    let all = relations.accesses(of: historyIndex)
     var result: [(access: RecordedHistory.Access, found: Found?)] = []
     for number in all {
       let access = relations.history.accesses[number]
@@ -96,22 +96,22 @@ enum ListOrders {
     var ends = [Int32](repeating: .max, count: next.count)
     for (key, read) in longest.enumerated() {
       if let read {
-        var (place, last) = (0, Int32(-1))
-        while place < read.length {
-          let version = relations.entry(read, place)
+        var (offset, last) = (0, Int32(-1))
+        while offset < read.length {
+          let version = relations.entry(read, offset)
           // Only whole appends of a transaction, in its order, are a version. What follows a wrong element is unknown.
           guard version >= 0, version != VersionTable.missing, !shown[Int(version)],
-            let length = relations.appended(by: Int(version), in: read, at: place)
+            let length = relations.appended(by: Int(version), in: read, at: offset)
           else { break }
           if last < 0 { first[key] = version } else { next[Int(last)] = version }
           shown[Int(version)] = true
           last = version
           versions.append(contentsOf: repeatElement(-1, count: length - 1))
           versions.append(version)
-          place += length
-          ends[Int(version)] = Int32(place)
+          offset += length
+          ends[Int(version)] = Int32(offset)
         }
-        versions.append(contentsOf: repeatElement(-1, count: Int(read.length) - place))
+        versions.append(contentsOf: repeatElement(-1, count: Int(read.length) - offset))
       }
       starts.append(Int32(versions.count))
     }
@@ -125,39 +125,39 @@ extension HistoryRelations {
     access.value < 0 ? 0 : history.lists[Int(access.value)].count
   }
 
-  func element(_ access: RecordedHistory.Access, _ place: Int) -> Int32 { history.lists[Int(access.value)][place] }
+  func element(_ access: RecordedHistory.Access, _ offset: Int) -> Int32 { history.lists[Int(access.value)][offset] }
 
   func isBeginning(_ one: ListOrders.Found, of other: ListOrders.Found) -> Bool {
     if one.length > other.length { return false }
     if one.length == 0 || one.access.value == other.access.value { return true }
     let (short, long) = (history.lists[Int(one.access.value)], history.lists[Int(other.access.value)])
-    for place in 0..<Int(one.length) where short[place] != long[place] { return false }
+    for offset in 0..<Int(one.length) where short[offset] != long[offset] { return false }
     return true
   }
 
-  func entry(_ read: ListOrders.Found, _ place: Int) -> Int32 { table(read.access.key, element(read.access, place)) }
+  func entry(_ read: ListOrders.Found, _ offset: Int) -> Int32 { table(read.access.key, element(read.access, offset)) }
 
-  /// How many elements a transaction appended to a key, if all of them are in the list from this place on.
-  func appended(by version: Int, in read: ListOrders.Found, at place: Int) -> Int? {
+  /// How many elements a transaction appended to a key, if all of them are in the list from this offset on.
+  func appended(by version: Int, in read: ListOrders.Found, at offset: Int) -> Int? {
     var length = 0
-    for number in accesses(of: Int(committed.places[Int(committed.versionOwners[version])])) {
+    for number in accesses(of: Int(committed.historyIndices[Int(committed.versionOwners[version])])) {
       let access = history.accesses[number]
       if access.kind == .read || access.key != read.access.key { continue }
-      if place + length >= read.length || element(read.access, place + length) != access.value { return nil }
+      if offset + length >= read.length || element(read.access, offset + length) != access.value { return nil }
       length += 1
     }
     return length
   }
 
   /// Notes what is wrong with a list: its elements that are wrong by themselves, else the given kind.
-  mutating func noteWrong(_ read: ListOrders.Found, in place: Int, node: Int, otherwise: ReadProblem.Kind) {
+  mutating func noteWrong(_ read: ListOrders.Found, in historyIndex: Int, node: Int, otherwise: ReadProblem.Kind) {
     var isExplained = false
     for number in 0..<Int(read.length) {
       let one = RecordedHistory.Access(kind: .read, key: read.access.key, value: element(read.access, number))
-      isExplained = source(of: one, in: place, node: node) == nil || isExplained
+      isExplained = source(of: one, in: historyIndex, node: node) == nil || isExplained
     }
-    if !isExplained { note(otherwise, place, read.access) }
-    addAppends(of: read, reader: place)
+    if !isExplained { note(otherwise, historyIndex, read.access) }
+    addAppends(of: read, reader: historyIndex)
   }
 
   /// The order in which a list shows the appends of transactions that committed for certain.
@@ -169,7 +169,7 @@ extension HistoryRelations {
       // An element that was appended more than once can be there more than once.
       if let reader, entry != .min, !seen.insert(element(read.access, number)).inserted { appends.add(reader, reader) }
       if entry < 0 || entry == VersionTable.missing { continue }
-      let writer = Int(committed.places[Int(committed.versionOwners[Int(entry)])])
+      let writer = Int(committed.historyIndices[Int(committed.versionOwners[Int(entry)])])
       if transactions[writer].span.outcome != .ok || writer == last { continue }
       if last >= 0 { appends.add(last, writer) }
       last = writer

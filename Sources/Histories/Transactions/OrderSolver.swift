@@ -56,7 +56,7 @@ struct OrderSolver {
   init(order: [Int32], graph: CommitGraph) {
     self.order = order
     positions = [Int32](repeating: 0, count: order.count)
-    for (place, node) in order.enumerated() { positions[Int(node)] = Int32(place) }
+    for (index, node) in order.enumerated() { positions[Int(node)] = Int32(index) }
     isTouched = [Bool](repeating: false, count: order.count)
     firstOutgoing = [Int32](repeating: -1, count: order.count)
     firstIncoming = firstOutgoing
@@ -145,7 +145,7 @@ struct OrderSolver {
   }
 
   private mutating func touch(_ clause: Int32) {
-    for place in range(clause) { touch(literal: literals[place]) }
+    for index in range(clause) { touch(literal: literals[index]) }
     for event in witnesses[clause] ?? [] { isTouched[Int(event)] = true }
   }
 
@@ -175,8 +175,8 @@ struct OrderSolver {
       var watching = watches[Int(wrong)]
       watches[Int(wrong)] = []
       var kept = 0
-      for place in watching.indices {
-        let clause = watching[place]
+      for index in watching.indices {
+        let clause = watching[index]
         let range = range(clause)
         if literals[range.lowerBound] == wrong { literals.swapAt(range.lowerBound, range.lowerBound + 1) }
         let other = literals[range.lowerBound]
@@ -194,7 +194,7 @@ struct OrderSolver {
           assign(other, reason: clause)
           continue
         }
-        watches[Int(wrong)] = Array(watching[..<kept]) + watching[(place + 1)...]
+        watches[Int(wrong)] = Array(watching[..<kept]) + watching[(index + 1)...]
         touch(clause)
         return Array(literals[range])
       }
@@ -208,7 +208,7 @@ struct OrderSolver {
     let level = Int32(limits.count)
     var learned: [Int32] = []
     var clause = conflict
-    var (open, place) = (0, trail.count)
+    var (open, index) = (0, trail.count)
     var seen: [Int32] = []
     while true {
       for literal in clause {
@@ -218,8 +218,8 @@ struct OrderSolver {
         seen.append(Int32(variable))
         if levels[variable] == level { open += 1 } else { learned.append(literal) }
       }
-      repeat { place -= 1 } while !isSeen[Int(trail[place]) / 2]
-      let literal = trail[place]
+      repeat { index -= 1 } while !isSeen[Int(trail[index]) / 2]
+      let literal = trail[index]
       open -= 1
       if open == 0 {
         learned.append(literal ^ 1)
@@ -271,8 +271,8 @@ struct OrderSolver {
   /// Of a clause that the order does not satisfy, the free literal for which the order has to change the least.
   private func choice(_ clause: Int32) -> Int32? {
     var (best, least) = (Int32?.none, Int32.max)
-    for place in range(clause) {
-      let literal = literals[place]
+    for index in range(clause) {
+      let literal = literals[index]
       let pair = pairs[Int(literal) / 2]
       let distance = positions[Int(pair.second)] - positions[Int(pair.first)]
       if (distance > 0) == (literal & 1 == 0) { return nil }
@@ -334,9 +334,9 @@ struct OrderSolver {
       let nodes =
         before.sorted { positions[Int($0)] < positions[Int($1)] }
         + after.sorted { positions[Int($0)] < positions[Int($1)] }
-      for (place, node) in zip(nodes.map({ positions[Int($0)] }).sorted(), nodes) {
-        positions[Int(node)] = place
-        order[Int(place)] = node
+      for (index, node) in zip(nodes.map({ positions[Int($0)] }).sorted(), nodes) {
+        positions[Int(node)] = index
+        order[Int(index)] = node
       }
     }
     append(source, target, literal: literal)

@@ -21,7 +21,7 @@ struct ReadProblem {
   }
 
   var kind: Kind
-  /// Places in the history.
+  /// Indices in the history.
   var reader: Int
   var other: Int?
   var access: RecordedHistory.Access

@@ -39,8 +39,8 @@ public struct TransactionChecks {
       guard let (transaction, first, second) = relations.unrepeatable else { return .holds }
       return .violated(explainer.unrepeatable(transaction, first, second))
     case .readUncommitted:
-      let places = Array(0..<Int32(relations.appends.count))
-      return relations.appends.order(preferring: places) != nil
+      let historyIndices = Array(0..<Int32(relations.appends.count))
+      return relations.appends.order(preferring: historyIndices) != nil
         ? .holds : .violated(explainer.appendCycle(isStopped: isStopped))
     default: break
     }

@@ -8,16 +8,17 @@ struct ViolationExplainer {
   /// - Parameter core: Committed transactions that do not have the level by themselves.
   func violation(_ core: [Int], isStopped: () -> Bool) -> Violation {
     let few = smallest(core, isStopped)
-    let places = few.places.map(Int.init)
+    let historyIndices = few.historyIndices.map(Int.init)
     guard few.count <= 40, let found = CycleFinder(few, level).find(isStopped: isStopped) else {
-      return Violation(core: places, summary: "no order of \(places.count) transactions explains what they read")
+      return Violation(
+        core: historyIndices, summary: "no order of \(historyIndices.count) transactions explains what they read")
     }
-    var violation = Violation(core: places, summary: "")
+    var violation = Violation(core: historyIndices, summary: "")
     violation.edges = found.cycle.map { one in
-      Violation.Edge(from: places[one.source], to: places[one.target], reason: reason(one, few))
+      Violation.Edge(from: historyIndices[one.source], to: historyIndices[one.target], reason: reason(one, few))
     }
     violation.anomaly = anomaly(of: found.cycle)
-    let names = found.cycle.map { Self.name(places[$0.source]) }
+    let names = found.cycle.map { Self.name(historyIndices[$0.source]) }
     violation.summary =
       "\(Self.list(names)) cannot be ordered: " + violation.edges.map(\.reason).joined(separator: "; ")
     if !found.otherwise.isEmpty {
@@ -28,7 +29,7 @@ struct ViolationExplainer {
   }
 
   /// Transactions are counted from 1 in what is read by people.
-  static func name(_ place: Int) -> String { "T\(place + 1)" }
+  static func name(_ historyIndex: Int) -> String { "T\(historyIndex + 1)" }
 
   static func list(_ names: [String]) -> String {
     names.count < 2 ? names.joined() : names.dropLast().joined(separator: ", ") + " and " + names.last!
@@ -74,8 +75,8 @@ struct ViolationExplainer {
   }
 
   private func reason(_ one: Dependency, _ few: CommittedTransactions) -> String {
-    let places = few.places.map(Int.init)
-    let (source, target) = (Self.name(places[one.source]), Self.name(places[one.target]))
+    let historyIndices = few.historyIndices.map(Int.init)
+    let (source, target) = (Self.name(historyIndices[one.source]), Self.name(historyIndices[one.target]))
     switch one.kind {
     case .session:
       return
@@ -85,20 +86,21 @@ struct ViolationExplainer {
     }
     let key = few.originalKeys.isEmpty ? one.key : few.originalKeys[Int(one.key)]
     let name = history.keys[key]
-    let value = one.writer < 0 ? (relations.isLists ? "[]" : "nil") : written(key, by: places[one.writer])
+    let value = one.writer < 0 ? (relations.isLists ? "[]" : "nil") : written(key, by: historyIndices[one.writer])
     switch (one.kind, relations.isLists) {
-    case (.reads, false): return "\(target) read \(name) = \(value), which \(source) wrote"
-    case (.reads, true): return "\(target) read \(name) with \(value), which \(source) appended"
-    case (.overwrites, false): return "\(target) overwrote \(name) = \(value), which \(source) wrote"
-    case (.overwrites, true): return "\(target) appended to \(name) after \(source) had appended \(value)"
+    case (.writeRead, false): return "\(target) read \(name) = \(value), which \(source) wrote"
+    case (.writeRead, true): return "\(target) read \(name) with \(value), which \(source) appended"
+    case (.writeWrite, false): return "\(target) overwrote \(name) = \(value), which \(source) wrote"
+    case (.writeWrite, true): return "\(target) appended to \(name) after \(source) had appended \(value)"
     case (_, false): return "\(target) overwrote \(name) = \(value), which \(source) read"
-    default: return "\(source) read \(name) without \(written(key, by: places[one.target])), which \(target) appended"
+    default:
+      return "\(source) read \(name) without \(written(key, by: historyIndices[one.target])), which \(target) appended"
     }
   }
 
   /// The last value that a transaction wrote to a key.
-  private func written(_ key: Int32, by place: Int) -> String {
-    let access = history.accesses[relations.accesses(of: place)].last { $0.key == key && $0.kind != .read }
+  private func written(_ key: Int32, by historyIndex: Int) -> String {
+    let access = history.accesses[relations.accesses(of: historyIndex)].last { $0.key == key && $0.kind != .read }
     return access.map { history.names[$0.value] } ?? "?"
   }
 
@@ -146,10 +148,11 @@ struct ViolationExplainer {
   /// The order of appends contradicts itself.
   func appendCycle(isStopped: () -> Bool) -> Violation {
     let cycle = relations.appends.cycle(isStopped: isStopped)
-    let places = cycle.map { Int(relations.appends.sources[$0]) }
+    let historyIndices = cycle.map { Int(relations.appends.sources[$0]) }
     var violation = Violation(
-      core: Array(Set(places)).sorted(),
-      summary: "lists that were read show appends of \(Self.list(places.map(Self.name))) in contradictory orders")
+      core: Array(Set(historyIndices)).sorted(),
+      summary:
+        "lists that were read show appends of \(Self.list(historyIndices.map(Self.name))) in contradictory orders")
     violation.edges = cycle.map { edge in
       let (source, target) = (Int(relations.appends.sources[edge]), Int(relations.appends.targets[edge]))
       return .init(
@@ -169,6 +172,6 @@ struct ViolationExplainer {
 
 extension CommittedTransactions {
   func originalProcess(_ transaction: Int, _ relations: HistoryRelations) -> Int32 {
-    relations.transactions[Int(places[transaction])].span.process
+    relations.transactions[Int(historyIndices[transaction])].span.process
   }
 }

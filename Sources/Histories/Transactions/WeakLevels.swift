@@ -51,7 +51,7 @@ struct WeakLevels {
 
   func addMonotonicAtomicView(to graph: inout CommitGraph, isStopped: () -> Bool) {
     var seenBy = [Int32](repeating: -1, count: committed.count)
-    // For each key its first read after the place that is looked at.
+    // For each key, its first read after the current one.
     var next = [(reader: Int32, writer: Int32)](repeating: (-1, -1), count: committed.keyCount)
     var isFirst: [Bool] = []
     for reader in 0..<committed.count {
