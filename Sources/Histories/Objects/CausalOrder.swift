@@ -18,21 +18,21 @@ struct CausalOrder {
   /// More numbers than this for clocks are too many: two gigabytes.
   static let mostNumbers = 500_000_000
 
-  let accesses: Accesses
+  let accesses: RegisterAccesses
   let sources: [Int32]
   /// Writes that did not happen.
   let isAbsent: [Bool]
-  private(set) var edges: [Circles.Edge] = []
+  private(set) var edges: [PrecedenceGraph.Edge] = []
   private(set) var clocks: [Int32]
   private let width: Int
 
-  init(_ accesses: Accesses, sources: [Int32], isAbsent: [Bool] = []) {
+  init(_ accesses: RegisterAccesses, sources: [Int32], isAbsent: [Bool] = []) {
     (self.accesses, self.sources, self.isAbsent) = (accesses, sources, isAbsent)
     width = accesses.processCount
     clocks = []
     for process in accesses.byProcess {
-      for place in process.indices.dropFirst() {
-        edges.append(Circles.Edge(from: process[place - 1], to: process[place], reason: -1))
+      for position in process.indices.dropFirst() {
+        edges.append(PrecedenceGraph.Edge(from: process[position - 1], to: process[position], reason: -1))
       }
     }
   }
@@ -52,10 +52,10 @@ struct CausalOrder {
       case .agreed: -4
       case .overwritten(let read): read
       }
-    edges.append(Circles.Edge(from: from, to: to, reason: number))
+    edges.append(PrecedenceGraph.Edge(from: from, to: to, reason: number))
   }
 
-  static func reason(_ edge: Circles.Edge) -> Reason {
+  static func reason(_ edge: PrecedenceGraph.Edge) -> Reason {
     switch edge.reason {
     case -1: .process
     case -2: .reads
@@ -67,17 +67,17 @@ struct CausalOrder {
 
   /// Adds that writes are before the reads that return their values.
   mutating func addSources(of reads: some Sequence<Int32>) {
-    for read in reads where !accesses.isWrite[Int(read)] && sources[Int(read)] != Accesses.initial {
+    for read in reads where !accesses.isWrite[Int(read)] && sources[Int(read)] != RegisterAccesses.initial {
       add(sources[Int(read)], read, .reads)
     }
   }
 
   /// Brings the clocks up to date. O((operations + edges) · processes).
   ///
-  /// - Returns: Whether there is no circle.
+  /// - Returns: Whether there is no cycle.
   mutating func close() -> Bool {
-    let circles = Circles(count: accesses.count, edges: edges)
-    let order = circles.order()
+    let graph = PrecedenceGraph(count: accesses.count, edges: edges)
+    let order = graph.topologicalOrder()
     guard order.count == accesses.count else { return false }
     let width = width
     if clocks.isEmpty { clocks = [Int32](repeating: 0, count: accesses.count * width) }
@@ -85,7 +85,7 @@ struct CausalOrder {
       for index in order {
         let row = Int(index) * width
         clocks[row + Int(accesses.processes[Int(index)])] = accesses.positions[Int(index)] + 1
-        for edge in circles.edges(from: Int(index)) {
+        for edge in graph.edges(from: Int(index)) {
           let other = Int(edge.to) * width
           for process in 0..<width where clocks[other + process] < clocks[row + process] {
             clocks[other + process] = clocks[row + process]
@@ -97,7 +97,7 @@ struct CausalOrder {
   }
 
   /// The last write of a line before an operation.
-  @inline(__always) func last(_ line: Accesses.Line, before index: Int32) -> Int32? {
+  @inline(__always) func last(_ line: RegisterAccesses.Line, before index: Int32) -> Int32? {
     let limit = clocks[Int(index) * width + Int(line.process)]
     var (low, high) = (line.writes.lowerBound, line.writes.upperBound)
     while low < high {
@@ -114,16 +114,16 @@ struct CausalOrder {
   }
 
   /// How many writes of a line are before an operation, or are it.
-  func count(_ line: Accesses.Line, before index: Int32) -> Int {
+  func count(_ line: RegisterAccesses.Line, before index: Int32) -> Int {
     line.writes.count { accesses.lineWrites[$0] == index || isBefore(accesses.lineWrites[$0], index) }
   }
 
   /// The first write of a line after an operation, or after the beginning.
-  func first(_ line: Accesses.Line, after index: Int32) -> Int32? {
+  func first(_ line: RegisterAccesses.Line, after index: Int32) -> Int32? {
     var (low, high) = (line.writes.lowerBound, line.writes.upperBound)
     while low < high {
       let middle = (low + high) / 2
-      if index == Accesses.initial || isBefore(index, accesses.lineWrites[middle]) {
+      if index == RegisterAccesses.initial || isBefore(index, accesses.lineWrites[middle]) {
         high = middle
       } else {
         low = middle + 1
@@ -134,7 +134,7 @@ struct CausalOrder {
     return !isAbsent.isEmpty && isAbsent[Int(write)] ? nil : write
   }
 
-  enum Saturation { case holds, circle, stopped }
+  enum Saturation { case holds, cycle, stopped }
 
   /// Adds what follows from what these reads returned, until nothing new follows.
   ///
@@ -144,14 +144,14 @@ struct CausalOrder {
   ///   follow the one it is from.
   mutating func saturate(_ reads: [Int32], isTotal: Bool = false, isStopped: () -> Bool) -> Saturation {
     while true {
-      guard close() else { return .circle }
+      guard close() else { return .cycle }
       if isStopped() { return .stopped }
       let known = edges.count
       for read in reads where !accesses.isWrite[Int(read)] {
         let source = sources[Int(read)]
         for line in accesses.lines[Int(accesses.keys[Int(read)])] {
           if let write = last(line, before: read), write != source {
-            if source == Accesses.initial {
+            if source == RegisterAccesses.initial {
               add(read, write, .missed)
             } else if !isBefore(write, source) {
               add(write, source, .overwritten(read: read))

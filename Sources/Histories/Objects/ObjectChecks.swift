@@ -50,7 +50,7 @@ public struct ObjectChecks {
     guard let objects = ObjectHistory(history), objects.type == .register,
       objects.operations.count <= ObjectHistory.mostForGuarantees
     else { return nil }
-    return objects.guaranteesTogether(Accesses(objects), isStopped: isStopped)?.map {
+    return objects.guaranteesTogether(RegisterAccesses(objects), isStopped: isStopped)?.map {
       $0.names.map(ConsistencyModel.init)
     }
   }
@@ -82,21 +82,21 @@ extension ObjectHistory {
       return .unknown("\(model) is no model of single objects")
     }
     guard type == .register else { return .unknown(Self.onlyRegisters) }
-    let accesses = Accesses(self, isComplete: model == "safe")
+    let accesses = RegisterAccesses(self, isComplete: model == "safe")
     if let read = accesses.unwritten, model != "safe" {
-      let place = Int(accesses.places[Int(read)])
-      return .violated(Violation(core: [place], summary: "the read returned what nobody wrote"))
+      let historyIndex = Int(accesses.historyIndices[Int(read)])
+      return .violated(Violation(core: [historyIndex], summary: "the read returned what nobody wrote"))
     }
     let finding = finding(model, accesses, isStopped: isStopped)
     switch finding {
     case .holds: return .holds
     case .stopped: return .unknown(Self.noTime)
-    case .circle(let order): return .violated(violation(order))
+    case .cycle(let order): return .violated(violation(order))
     case .few(let core): return .violated(Violation(core: core, summary: Self.summary(model)))
-    case .some(let places):
+    case .some(let historyIndices):
       return .violated(
-        violation(places, isStopped: isStopped) { objects in
-          switch objects.finding(model, Accesses(objects, isComplete: model == "safe"), isStopped: isStopped) {
+        violation(historyIndices, isStopped: isStopped) { objects in
+          switch objects.finding(model, RegisterAccesses(objects, isComplete: model == "safe"), isStopped: isStopped) {
           case .holds: false
           case .stopped: nil
           default: true
@@ -119,15 +119,15 @@ extension ObjectHistory {
 
   enum Finding {
     case holds, stopped
-    /// An order of the operations that follows from the model, with a circle.
-    case circle(CausalOrder)
+    /// An order of the operations that follows from the model, with a cycle.
+    case cycle(CausalOrder)
     /// Few operations that contradict each other.
     case few([Int])
     /// Operations among which some do.
     case some([Int])
   }
 
-  private func finding(_ model: String, _ accesses: Accesses, isStopped: () -> Bool) -> Finding {
+  private func finding(_ model: String, _ accesses: RegisterAccesses, isStopped: () -> Bool) -> Finding {
     switch model {
     case "regular", "safe": return regular(accesses, isSafe: model == "safe", isStopped: isStopped)
     case "cache": return cache(accesses, isStopped: isStopped)
@@ -139,7 +139,7 @@ extension ObjectHistory {
         guard accesses.isUnique else { return .some(Array(operations.indices)) }
         var order = CausalOrder(accesses, sources: accesses.sources)
         order.addSources(of: 0..<Int32(accesses.count))
-        return .circle(order)
+        return .cycle(order)
       }
       return model == "eventual" ? disagreement(accesses).map { .few($0) } ?? .holds : .holds
     default: break
@@ -158,7 +158,7 @@ extension ObjectHistory {
   }
 
   /// The same where a value was written twice: then which write a read is from is not known.
-  private func repeated(_ model: String, _ accesses: Accesses, isStopped: () -> Bool) -> Finding {
+  private func repeated(_ model: String, _ accesses: RegisterAccesses, isStopped: () -> Bool) -> Finding {
     // What is linearizable satisfies all models, and that is found out quickly.
     if case .holds = linearizable(isStopped: isStopped) { return .holds }
     let answer: SerialAnswer

@@ -4,9 +4,9 @@
 extension ObjectHistory {
   /// What one process shows about the order of two writes of a key holds for all. Where that does not decide, both orders
   /// are tried: exponential at worst, and no polynomial algorithm is known to us.
-  func processor(_ accesses: Accesses, isStopped: () -> Bool) -> Finding {
+  func processor(_ accesses: RegisterAccesses, isStopped: () -> Bool) -> Finding {
     var common = CausalOrder(accesses, sources: accesses.sources)
-    guard common.close() else { return .circle(common) }
+    guard common.close() else { return .cycle(common) }
     let first = agree(&common, isStopped: isStopped)
     guard case .holds = first else { return first }
     // Most histories are nearly linearizable. Then values were current one after the other, each from when the first of its
@@ -76,10 +76,10 @@ extension ObjectHistory {
         own.addSources(of: process)
         switch own.saturate(process, isTotal: true, isStopped: isStopped) {
         case .holds: break
-        case .circle:
+        case .cycle:
           // What another process showed is not among the reasons in this order.
           let isAgreed = own.edges.contains { if case .agreed = CausalOrder.reason($0) { true } else { false } }
-          return isAgreed ? .some(Array(operations.indices)) : .circle(own)
+          return isAgreed ? .some(Array(operations.indices)) : .cycle(own)
         case .stopped: return .stopped
         }
         for write in 0..<Int32(accesses.count) where accesses.isWrite[Int(write)] {
@@ -96,13 +96,13 @@ extension ObjectHistory {
   }
 
   /// The same where a value can be from several writes: each order of the writes of a key is tried.
-  func searchProcessor(_ accesses: Accesses, isStopped: () -> Bool) -> SerialAnswer {
+  func searchProcessor(_ accesses: RegisterAccesses, isStopped: () -> Bool) -> SerialAnswer {
     // Which writes with unknown outcome happened.
     let unknown = (0..<Int32(accesses.count)).filter { !accesses.isKnown[Int($0)] }
     guard unknown.count < 20 else { return .stopped }
     for chosen in 0..<(1 << unknown.count) {
       var isAbsent = [Bool](repeating: false, count: accesses.count)
-      for (place, write) in unknown.enumerated() where chosen >> place & 1 == 0 { isAbsent[Int(write)] = true }
+      for (bit, write) in unknown.enumerated() where chosen >> bit & 1 == 0 { isAbsent[Int(write)] = true }
       let order = CausalOrder(accesses, sources: accesses.sources, isAbsent: isAbsent)
       let answer = searchOrders(order, isStopped: isStopped)
       if answer != .impossible { return answer }

@@ -22,7 +22,7 @@ struct CommitOrderSearch {
   let level: IsolationLevel
   /// For each transaction the one before in its session; empty where sessions do not count.
   let previous: [Int32]
-  /// Of the order that is looked at: the version after each, or -1; and the first of each key.
+  /// In the current order: the version after each, or -1; and the first of each key.
   var following: [Int32] = []
   var firsts: [Int32] = []
 
@@ -40,8 +40,8 @@ struct CommitOrderSearch {
     let graph = knownOrder()
     let recorded = committed.inOrder(of: committed.ends) + (committed.count..<graph.count).map(Int32.init)
     guard let order = graph.order(preferring: recorded) else {
-      let circle = graph.circle(isStopped: isStopped)
-      return .broken(transactions(circle.flatMap { [Int(graph.sources[$0]), Int(graph.reasons[$0])] }))
+      let cycle = graph.cycle(isStopped: isStopped)
+      return .broken(transactions(cycle.flatMap { [Int(graph.sources[$0]), Int(graph.reasons[$0])] }))
     }
     var solver = OrderSolver(order: order, graph: graph)
     while true {

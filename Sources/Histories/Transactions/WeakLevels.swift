@@ -1,6 +1,6 @@
 /// Read committed, monotonic atomic view and read atomic: what a transaction must see does not depend on the commit order.
 ///
-/// So the axioms say at once what must commit before what, and a level holds if that has no circle: Biswas and Enea 2019,
+/// So the axioms say at once what must commit before what, and a level holds if that has no cycle: Biswas and Enea 2019,
 /// theorem 4. Which edges are enough is that of AWDIT (Møldrup and Pavlogiannis 2025): O(n) for monotonic atomic view, and
 /// O(n^1.5) for read atomic, where n is the number of reads and writes.
 struct WeakLevels {
@@ -51,7 +51,7 @@ struct WeakLevels {
 
   func addMonotonicAtomicView(to graph: inout CommitGraph, isStopped: () -> Bool) {
     var seenBy = [Int32](repeating: -1, count: committed.count)
-    // For each key its first read after the place that is looked at.
+    // For each key, its first read after the current one.
     var next = [(reader: Int32, writer: Int32)](repeating: (-1, -1), count: committed.keyCount)
     var isFirst: [Bool] = []
     for reader in 0..<committed.count {
