@@ -1,3 +1,5 @@
+import DistCheckJSON
+
 /// One line of a log with its tokens: the memory behind ``LogLine`` and ``LogValue``. It is used again for the next line.
 public final class LogRecord {
   /// The file, as the user named it.

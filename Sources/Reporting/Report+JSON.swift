@@ -94,6 +94,11 @@ extension Report {
 }
 
 extension JSON {
+  /// The enum case whose raw value is this string.
+  func named<T: RawRepresentable>(_ type: T.Type = T.self) -> T? where T.RawValue == String {
+    string.flatMap { T(rawValue: $0) }
+  }
+
   public func replacing(_ key: String, by value: JSON) -> JSON {
     .object(members.map { $0.key == key ? JSON.Member(key: key, value: value) : $0 })
   }

@@ -37,7 +37,7 @@ import Testing
     #expect(throws: LogError.self) { try LogRecord().read(bytes, file: "f", line: 1) }
   }
 
-  /// More fields than are compared with each other.
+  /// Duplicates are found on both sides of the limit of 16 keys, up to which keys are compared pairwise.
   @Test(arguments: [2, 15, 16, 17, 18, 100]) func duplicateFields(count: Int) throws {
     let fields = (0..<count).map { "\"f\($0)\":\($0)" }
     let record = LogRecord()
@@ -71,18 +71,19 @@ import Testing
     return nil
   }
 
-  /// Random texts, most of them a little wrong. What is right is accepted, and nothing that Foundation refuses; what both
-  /// accept is the same. (Foundation overlooks commas at the end, zeros behind the text, and fields that occur twice.)
+  /// Parses random texts, most of them slightly damaged. The parser must accept each valid text, reject each text that
+  /// Foundation rejects, and agree with Foundation on the values. Foundation is laxer: it overlooks trailing commas,
+  /// trailing zero bytes and duplicate keys.
   ///
-  /// `DISTCHECK_RANDOM_SECONDS` goes on for longer.
+  /// It tries 100,000 texts, and then continues until `DISTCHECK_RANDOM_SECONDS` have passed, if that is set.
   @Test func randomTexts() throws {
-    let seconds = ProcessInfo.processInfo.environment["DISTCHECK_RANDOM_SECONDS"].flatMap(Double.init) ?? 3
+    let seconds = ProcessInfo.processInfo.environment["DISTCHECK_RANDOM_SECONDS"].flatMap(Double.init) ?? 0
     let start = ContinuousClock.now
     var seed = ProcessInfo.processInfo.environment["DISTCHECK_RANDOM_SEED"].flatMap(Int.init) ?? 1
     var accepted = 0
     var all = 0
     let record = LogRecord()
-    while ContinuousClock.now - start < .seconds(seconds) {
+    while all < 100_000 || ContinuousClock.now - start < .seconds(seconds) {
       defer { seed += 1 }
       all += 1
       var generator = SplitMix64(seed: seed)
@@ -102,6 +103,8 @@ import Testing
           break
         }
         #expect(isEqual(record.root, value), "seed \(seed): \(bytes)")
+        let tree = try #require(text.flatMap { JSON(parsing: $0) }, "seed \(seed): \(bytes)")
+        #expect(isEqual(record.root, Self.untyped(tree)), "seed \(seed): \(bytes)")
       } else if isWhole {
         Issue.record("seed \(seed): refused: \(refusal ?? "")")
       }
@@ -125,6 +128,19 @@ import Testing
 
   private func foundation(_ text: String) throws -> Any {
     try JSONSerialization.jsonObject(with: Data(text.utf8), options: [.fragmentsAllowed])
+  }
+
+  /// A tree of values in the form that Foundation's parser returns.
+  private static func untyped(_ json: JSON) -> Any {
+    switch json {
+    case .null: return NSNull()
+    case .boolean(let boolean): return boolean
+    case .integer(let integer): return NSNumber(value: integer)
+    case .number(let number): return NSNumber(value: number)
+    case .string(let string): return string
+    case .array(let elements): return elements.map(untyped)
+    case .object(let members): return Dictionary(members.map { ($0.key, untyped($0.value)) }) { first, _ in first }
+    }
   }
 
   private func isEqual(_ value: LogValue, _ other: Any) -> Bool {
@@ -171,12 +187,12 @@ import Testing
 
   private func mutate(_ bytes: inout [UInt8], _ generator: inout SplitMix64) {
     for _ in 0..<Int.random(in: 1...3, using: &generator) where !bytes.isEmpty {
-      let place = Int.random(in: 0..<bytes.count, using: &generator)
+      let index = Int.random(in: 0..<bytes.count, using: &generator)
       switch Int.random(in: 0...3, using: &generator) {
-      case 0: bytes.remove(at: place)
-      case 1: bytes.insert(Array("{}[],:\"\\0123456789eE+-.tfn u".utf8).randomElement(using: &generator)!, at: place)
-      case 2: bytes[place] = UInt8.random(in: .min ... .max, using: &generator)
-      default: bytes.removeLast(bytes.count - place)
+      case 0: bytes.remove(at: index)
+      case 1: bytes.insert(Array("{}[],:\"\\0123456789eE+-.tfn u".utf8).randomElement(using: &generator)!, at: index)
+      case 2: bytes[index] = UInt8.random(in: .min ... .max, using: &generator)
+      default: bytes.removeLast(bytes.count - index)
       }
     }
   }

@@ -8,14 +8,16 @@
   import Darwin
 #endif
 
-/// Logs are files.
+/// The reader takes only files, so each input is written here first.
 private let file = fileno(tmpfile())
 
-/// Reads bytes as a log in each of the forms that there are, and looks at everything in it.
+/// Reads bytes as a log in each format, and reads every value in it.
 @_cdecl("LLVMFuzzerTestOneInput")
 public func fuzz(_ bytes: UnsafePointer<UInt8>, _ count: Int) -> CInt {
-  guard ftruncate(file, 0) == 0, pwrite(file, bytes, count, 0) == count else { return 0 }
-  // To compile a regular expression takes longer than all else.
+  guard ftruncate(file, 0) == 0, pwrite(file, bytes, count, 0) == count else {
+    fatalError("the temporary file cannot be written")
+  }
+  // Compiling a regular expression dominates the time, so only some inputs get one.
   let text = count % 64 == 0 ? [LogFormat.pattern(#"(?<key>\w+)=(?<value>\S*)"#)] : []
   for format in [LogFormat.json, .itf] + text {
     guard let reader = try? LogReader(path: "/proc/self/fd/\(file)", name: "log", format: format) else { continue }

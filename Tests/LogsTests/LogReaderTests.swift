@@ -18,7 +18,7 @@ import Testing
     return file.path
   }
 
-  /// The field `n` of each line, with its number; then what is wrong with the line after these.
+  /// The field `n` of each line, with its line number, and the error that ended the reading.
   private func read(_ path: String, _ format: LogFormat = .json) -> (values: [String], error: String?) {
     var values: [String] = []
     do {
@@ -29,7 +29,7 @@ import Testing
     return (values, nil)
   }
 
-  /// What a fuzzer has made up, and found worth keeping: `Tests/fuzz-logs`.
+  /// The inputs that `Tests/fuzz-logs` has kept.
   @Test func corpus() throws {
     let folder = URL(fileURLWithPath: #filePath).deletingLastPathComponent().appending(path: "Corpus")
     let files = try FileManager.default.contentsOfDirectory(at: folder, includingPropertiesForKeys: nil)
@@ -40,8 +40,8 @@ import Testing
     }
   }
 
-  /// Lines that end before, at and after the ends of what is read at once.
-  @Test func borders() throws {
+  /// Lines that end before, at and after the end of the read buffer.
+  @Test func bufferBoundaries() throws {
     for length in [65_530, 65_535, 65_536, 65_537, 131_072, 200_001] {
       let first = "{\"n\":1,\"p\":\"" + String(repeating: "x", count: length - 14) + "\"}"
       let path = try write("long.ndjson", Data("\(first)\n{\"n\":2}\n\n{\"n\":3}".utf8))
@@ -111,6 +111,15 @@ import Testing
     #expect(try record.root["m"]["a"][1].integer == 2)
     let other = read(try write("u.itf.json", Data("{\"n\":1}".utf8)), .itf)
     #expect(other.error == "u.itf.json: it is no ITF trace: it has no array \"states\"")
+  }
+
+  /// A state becomes one line of JSON, which reports quote. Numbers keep their spelling.
+  @Test func informalStateAsText() throws {
+    let trace = ##"{"states": [{"#meta": {}, "s": "a\n\"b", "x": 1e3, "t": {"#set": [[], {}, null]}}]}"##
+    let reader = try LogReader(path: try write("t.itf.json", Data(trace.utf8)), name: "t", format: .itf)
+    let record = LogRecord()
+    #expect(try reader.next(into: record))
+    #expect(record.text(limit: .max) == #"{"s":"a\u000a\"b","x":1e3,"t":[[],{},null]}"#)
   }
 
   /// Names are numbered as they come, and no further than there are values.

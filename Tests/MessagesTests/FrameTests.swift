@@ -3,7 +3,7 @@ import Testing
 
 @testable import DistCheckMessages
 
-/// Requests and events survive the way, whatever is in them; what is no frame is refused.
+/// Requests and events survive framing, whatever they contain. Bytes that are not a frame are rejected.
 @Suite struct FrameTests {
   private func frame(_ event: Event, number: UInt64 = 0) throws -> [UInt8] {
     try Frame.bytes(of: event, number: number, key: 7)
@@ -17,7 +17,7 @@ import Testing
         failure: Event.Failure(code: 75, message: "m", isInSpecification: true, fault: "f", frames: [.max, 1])))
   }
 
-  /// Also byte by byte, and with what separates lines for some readers.
+  /// The bytes arrive one at a time, and names contain characters that some readers take for line breaks.
   @Test(arguments: ["plain", "a\u{2028}b\u{2029}c\u{85}d\ne", "", "\u{0}\"\\", "größer ✓"])
   func modelsInPieces(name: String) throws {
     var reader = FrameReader(key: 7)
@@ -56,16 +56,16 @@ import Testing
     #expect(readCheck.checkpoint?.notes == ["a\nb", ""] && readCheck.witnesses == ["w"])
   }
 
-  /// A byte more, a byte less, a byte other, a frame twice, a frame of somebody else: none is taken for an event.
+  /// The reader rejects an extra, missing or changed byte, a repeated frame, and a frame with another key.
   @Test func foreignBytes() throws {
     let good = try frame(.done)
     var bad: [[UInt8]] = [
       Array("R {\"verdict\":\"holds\"}\n".utf8) + good, [0] + good, Array(good.dropFirst()) + good,
       try Frame.bytes(of: Event.done, number: 0, key: 8), try frame(.done, number: 1),
     ]
-    for place in good.indices where !(4..<8).contains(place) {
+    for offset in good.indices where !(4..<8).contains(offset) {
       var other = good
-      other[place] ^= 1
+      other[offset] ^= 1
       bad.append(other)
     }
     for bytes in bad {

@@ -1,73 +1,68 @@
+import DistCheckJSON
+
 extension HistoryReport {
-  /// One object for the file, in a line. `Documentation/JSON.md` has its fields.
+  /// The report as one JSON object on one line. `Documentation/JSON.md` describes its fields.
   public var json: String {
-    var json = JSONWriter()
-    json.object { json in
-      json.integer("schema", 1)
-      json.string("history", file)
-      json.string("type", history.type.rawValue)
-      json.string("verdict", summary.rawValue)
-      json.integer("operations", history.count)
-      json.integer("processes", history.processes.count)
-      json.integer("keys", history.keys.count)
-      json.number("seconds", seconds)
-      json.strings("remarks", history.remarks)
-      json.strings("notes", notes)
-      json.strings("strongest", findings.strongest(in: lattice).map(\.model.name))
-      json.strings("weakestViolated", findings.weakestViolated(in: lattice).map(\.model.name))
-      json.array("models") { json in
-        for finding in findings { write(finding, to: &json) }
-      }
-      json.array("violations") { json in
-        for boundary in boundaries { write(boundary, to: &json) }
-      }
-    }
-    return json.text
+    JSON.object([
+      "schema": 1,
+      "history": .string(file),
+      "type": .string(history.type.rawValue),
+      "verdict": .string(summary.rawValue),
+      "operations": .integer(history.count),
+      "processes": .integer(history.processes.count),
+      "keys": .integer(history.keys.count),
+      "seconds": .number(seconds),
+      "remarks": strings(history.remarks),
+      "notes": strings(notes),
+      "strongest": strings(findings.strongest(in: lattice).map(\.model.name)),
+      "weakestViolated": strings(findings.weakestViolated(in: lattice).map(\.model.name)),
+      "models": .array(findings.map(json(finding:))),
+      "violations": .array(boundaries.map(json(boundary:))),
+    ]).description
   }
 
-  private func write(_ finding: HistoryCheck.Finding, to json: inout JSONWriter) {
-    json.object { json in
-      json.string("name", finding.model.name)
-      json.string("title", title(finding.model))
-      switch finding.verdict {
-      case .holds: json.string("verdict", "holds")
-      case .violated: json.string("verdict", "violated")
-      case .unknown(let reason):
-        json.string("verdict", "inconclusive")
-        json.string("reason", reason)
-      }
-      json.string("follows", finding.follows?.name)
+  private func json(finding: HistoryCheck.Finding) -> JSON {
+    var members: [JSON.Member] = []
+    func add(_ key: String, _ text: String?) { members.append(JSON.Member(key: key, value: JSON(text))) }
+    add("name", finding.model.name)
+    add("title", title(finding.model))
+    switch finding.verdict {
+    case .holds: add("verdict", "holds")
+    case .violated: add("verdict", "violated")
+    case .unknown(let reason):
+      add("verdict", "inconclusive")
+      add("reason", reason)
     }
+    add("follows", finding.follows?.name)
+    return .object(members)
   }
 
-  private func write(_ boundary: Boundary, to json: inout JSONWriter) {
-    json.object { json in
-      json.strings("models", boundary.models.map(\.name))
-      json.string("anomaly", boundary.violation.anomaly)
-      json.string("summary", boundary.violation.summary)
-      json.array("core") { json in
-        for place in boundary.violation.core {
-          let span = history.span(place)
-          json.object { json in
-            json.integer("operation", place + 1)
-            json.integer("line", Int(span.line))
-            json.string("process", history.processes[span.process])
-            json.string("text", history.line(place, limit: .max))
-          }
-        }
-      }
-      json.array("orders") { json in
-        for order in boundary.violation.orders { json.integers(order.map { $0 + 1 }) }
-      }
-      json.array("edges") { json in
-        for edge in boundary.violation.edges {
-          json.object { json in
-            json.integer("from", edge.from + 1)
-            json.integer("to", edge.to + 1)
-            json.string("reason", edge.reason)
-          }
-        }
-      }
-    }
+  private func json(boundary: Boundary) -> JSON {
+    let violation = boundary.violation
+    let orders = violation.orders.map { order in JSON.array(order.map { JSON.integer($0 + 1) }) }
+    return .object([
+      "models": strings(boundary.models.map(\.name)),
+      "anomaly": JSON(violation.anomaly),
+      "summary": .string(violation.summary),
+      "core": .array(violation.core.map(json(operation:))),
+      "orders": .array(orders),
+      "edges": .array(violation.edges.map(json(edge:))),
+    ])
   }
+
+  private func json(operation index: Int) -> JSON {
+    let span = history.span(index)
+    return .object([
+      "operation": .integer(index + 1),
+      "line": .integer(Int(span.line)),
+      "process": .string(history.processes[span.process]),
+      "text": .string(history.line(index, limit: .max)),
+    ])
+  }
+
+  private func json(edge: Violation.Edge) -> JSON {
+    .object(["from": .integer(edge.from + 1), "to": .integer(edge.to + 1), "reason": .string(edge.reason)])
+  }
+
+  private func strings(_ texts: [String]) -> JSON { .array(texts.map(JSON.string)) }
 }

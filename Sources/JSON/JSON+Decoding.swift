@@ -1,8 +1,6 @@
-import DistCheckReporting
-
 /// `Decodable` values from JSON, as `JSON(encoding:)` has written them.
 extension JSON {
-  /// - Throws: `DecodingError` when the JSON is of something else.
+  /// - Throws: `DecodingError` if the JSON does not describe a value of this type.
   public func decoded<T: Decodable>(as type: T.Type) throws -> T {
     try JSONDecoder(json: self, codingPath: []).decode(type)
   }

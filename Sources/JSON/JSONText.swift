@@ -1,0 +1,62 @@
+/// A JSON text as a flat list of tokens. Parsing the next line of a log reuses the list, and so does not allocate.
+///
+/// A token refers to the text by byte offsets, and has the index of the token after its value, so a reader can skip a value
+/// in constant time. The grammar is strictly that of RFC 8259: no trailing commas, no control characters in strings, no lone
+/// surrogates, valid UTF-8, and nothing after the value. Keys must be unique.
+///
+/// Parsing is linear in the length of the text.
+public struct JSONText {
+  public enum Kind: UInt8, Sendable {
+    case null, boolean, integer, number, string, escapedString, array, object
+  }
+
+  public struct Token: Sendable {
+    public var kind: Kind
+    /// Byte offsets of its text. The text of a string excludes the quotes.
+    public var start: Int32
+    public var end: Int32
+    /// The index of the first token after this value and its contents.
+    public var next: Int32
+
+    public init(kind: Kind, start: Int32, end: Int32, next: Int32) {
+      (self.kind, self.start, self.end, self.next) = (kind, start, end, next)
+    }
+  }
+
+  public struct Failure: Error {
+    public var reason: String
+    /// The byte offset, from 0.
+    public var place: Int
+
+    public init(reason: String, place: Int) { (self.reason, self.place) = (reason, place) }
+  }
+
+  public static let mostLevels = 200
+
+  public private(set) var tokens: [Token] = []
+
+  public init() {}
+
+  /// Replaces the tokens by those of a text.
+  public mutating func parse(_ bytes: UnsafeRawBufferPointer) throws(Failure) {
+    tokens.removeAll(keepingCapacity: true)
+    var parser = JSONParser<StrictGrammar>(bytes: bytes)
+    try parser.parse(into: &tokens)
+  }
+
+  /// Replaces the tokens by an object of strings, given as byte ranges. A member without a value is left out.
+  package mutating func setMembers(_ members: [(key: Range<Int>, value: Range<Int>?)]) {
+    tokens.removeAll(keepingCapacity: true)
+    tokens.append(Token(kind: .object, start: 0, end: 0, next: 0))
+    for member in members {
+      guard let value = member.value else { continue }
+      for range in [member.key, value] {
+        tokens.append(
+          Token(
+            kind: .string, start: Int32(range.lowerBound), end: Int32(range.upperBound),
+            next: Int32(tokens.count + 1)))
+      }
+    }
+    tokens[0].next = Int32(tokens.count)
+  }
+}

@@ -1,0 +1,93 @@
+/// Writes JSON on one line, in the order of the calls. It inserts the commas; the caller balances the brackets.
+package struct JSONWriter {
+  package private(set) var text = ""
+  private var needsComma = false
+  private let usesShortEscapes: Bool
+
+  /// - Parameter usesShortEscapes: Whether a line feed is `\n` or `\u000a`, and likewise carriage return and tab.
+  package init(usesShortEscapes: Bool = true) { self.usesShortEscapes = usesShortEscapes }
+
+  package mutating func beginObject() { begin("{") }
+  package mutating func endObject() { end("}") }
+  package mutating func beginArray() { begin("[") }
+  package mutating func endArray() { end("]") }
+
+  /// Begins a member of an object. Its value follows.
+  package mutating func key(_ key: String) {
+    string(key)
+    text += ":"
+    needsComma = false
+  }
+
+  /// Writes a number, `true`, `false` or `null` as it is given.
+  package mutating func literal(_ literal: String) {
+    separate()
+    text += literal
+  }
+
+  package mutating func string(_ string: String) {
+    separate()
+    text += "\""
+    for scalar in string.unicodeScalars {
+      switch scalar {
+      case "\"": text += "\\\""
+      case "\\": text += "\\\\"
+      case "\n" where usesShortEscapes: text += "\\n"
+      case "\r" where usesShortEscapes: text += "\\r"
+      case "\t" where usesShortEscapes: text += "\\t"
+      case let control where control.value < 0x20:
+        let digits = String(control.value, radix: 16)
+        text += "\\u" + String(repeating: "0", count: 4 - digits.count) + digits
+      default: text.unicodeScalars.append(scalar)
+      }
+    }
+    text += "\""
+  }
+
+  /// Writes a whole value. JSON has no infinity and no NaN, so these become `null`.
+  mutating func value(_ json: JSON) {
+    switch json {
+    case .null: literal("null")
+    case .boolean(let boolean): literal(boolean ? "true" : "false")
+    case .integer(let integer): literal("\(integer)")
+    case .number(let number): literal(number.isFinite ? "\(number)" : "null")
+    case .string(let content): string(content)
+    case .array(let elements):
+      beginArray()
+      for element in elements { value(element) }
+      endArray()
+    case .object(let members):
+      beginObject()
+      for member in members {
+        key(member.key)
+        value(member.value)
+      }
+      endObject()
+    }
+  }
+
+  private mutating func separate() {
+    if needsComma { text += "," }
+    needsComma = true
+  }
+
+  private mutating func begin(_ bracket: String) {
+    separate()
+    text += bracket
+    needsComma = false
+  }
+
+  private mutating func end(_ bracket: String) {
+    text += bracket
+    needsComma = true
+  }
+}
+
+extension JSON: CustomStringConvertible {
+  /// The value as JSON text on one line.
+  public var description: String {
+    var writer = JSONWriter()
+    writer.value(self)
+    return writer.text
+  }
+}
