@@ -41,26 +41,3 @@ extension Run {
     return heading + "\n" + trace.text(.plain).map { $0.visible() }.joined(separator: "\n").fenced
   }
 }
-
-extension String {
-  /// As text that is nothing but text: punctuation that could be markup is written with a backslash.
-  var markdown: String {
-    var result = ""
-    for scalar in visible().unicodeScalars {
-      if "\\`*_{}[]<>#+!|~&@".unicodeScalars.contains(scalar) { result += "\\" }
-      result.unicodeScalars.append(scalar)
-    }
-    return result
-  }
-
-  /// As a block of code, between fences longer than any in it.
-  var fenced: String {
-    var (longest, run) = (2, 0)
-    for byte in utf8 {
-      run = byte == UInt8(ascii: "`") ? run + 1 : 0
-      longest = max(longest, run)
-    }
-    let fence = String(repeating: "`", count: longest + 1)
-    return "\(fence)text\n\(self)\n\(fence)\n"
-  }
-}

@@ -39,7 +39,12 @@ extension StateDiagram {
     return (lines + ["}", ""]).joined(separator: "\n")
   }
 
-  private func quoted(_ text: String) -> String {
-    "\"\(text.replacing("\\", with: "\\\\").replacing("\"", with: "\\\"").replacing("\n", with: "\\n"))\""
+  private func quoted(_ text: String) -> String { "\"\(text.escapedForDOT)\"" }
+}
+
+extension String {
+  /// The string as the content of a quoted string of Graphviz's DOT language.
+  package var escapedForDOT: String {
+    replacing("\\", with: "\\\\").replacing("\"", with: "\\\"").replacing("\n", with: "\\n")
   }
 }

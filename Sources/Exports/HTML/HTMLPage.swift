@@ -1,9 +1,9 @@
 import DistCheckReporting
 
-/// One page for a whole run, without a request to any network.
+/// A self-contained page for a whole run. It makes no network requests.
 ///
-/// All that there is to read is plain HTML: it is printed, and shown where scripts do not run. `HTMLPage.script` puts a
-/// viewer in the place of each list of steps, from the data in `HTMLPage.data`.
+/// The content is plain HTML, so the page can be printed and read without scripts. `report.js` replaces each list of steps
+/// by a viewer, which draws `HTMLPage.data`.
 public struct HTMLPage {
   let run: Run
   /// Longer executions are shown without their middle.
@@ -13,29 +13,11 @@ public struct HTMLPage {
 
   public var text: String {
     let models = run.models.indices
-    let policy = "default-src 'none'; style-src 'unsafe-inline'; script-src '\(Self.scriptHash)'; base-uri 'none'"
-    return """
-      <!doctype html>
-      <html lang="en">
-      <head>
-      <meta charset="utf-8">
-      <meta http-equiv="Content-Security-Policy" content="\(policy)">
-      <meta name="viewport" content="width=device-width, initial-scale=1">
-      <title>\(escaped(summary)) – distcheck</title>
-      <style>\(Self.style)</style>
-      </head>
-      <body>
-      <header><h1>distcheck</h1><p>\(escaped(summary))</p></header>
-      <nav aria-label="Models">\(models.map { entry($0) }.joined(separator: "\n"))</nav>
-      <main>
-      \(models.map { section($0) }.joined(separator: "\n"))
-      </main>
-      <script type="application/json" id="data">\(data)</script>
-      <script>\(Self.script)</script>
-      </body>
-      </html>
-
-      """
+    return Self.template.filled(with: [
+      "summary": escaped(summary), "style": Self.style, "script": Self.script, "scriptHash": Self.scriptHash,
+      "entries": models.map { entry($0) }.joined(separator: "\n"),
+      "sections": models.map { section($0) }.joined(separator: "\n"), "data": data,
+    ])
   }
 
   /// `3 models: 2 as expected, 1 failed`
@@ -50,7 +32,7 @@ public struct HTMLPage {
 
   // MARK: Models
 
-  /// A line of the list of models, under the name of its file where that is another one.
+  /// An entry in the list of models. The first model of a file gets the name of the file as a heading.
   private func entry(_ index: Int) -> String {
     let model = run.models[index]
     let isFirst = index == 0 || run.models[index - 1].specification != model.specification
@@ -129,7 +111,7 @@ public struct HTMLPage {
     let steps = exhibit.trace.steps
     let shown = Self.shown(steps.count)
     let items = shown.map { step in
-      let changes = exhibit.trace.news(at: step)
+      let changes = exhibit.trace.changeLines(at: step)
       let loop = step == exhibit.trace.loop ? " <i>\(step == steps.count - 1 ? "stops here for ever" : "loop")</i>" : ""
       return "<li value=\"\(step + 1)\"><b>\(escaped(steps[step].title))</b>\(loop)"
         + "<ul>\(changes.map { "<li>\(escaped($0))</li>" }.joined())</ul></li>"
@@ -153,13 +135,13 @@ public struct HTMLPage {
 }
 
 extension ModelRun {
-  /// As a class of the style sheet.
+  /// The CSS class of the status.
   fileprivate var kind: String { status == .notChecked ? "not-checked" : status.rawValue }
 }
 
 extension Report.Trace {
-  /// What a step changes, a line each; of the first one the whole state.
-  func news(at index: Int) -> [String] {
+  /// One line for each change of a step. For the first step, the whole state.
+  func changeLines(at index: Int) -> [String] {
     index == 0
       ? Report.Line.summary(of: steps[0].lines).map { "\($0.path): \($0.text)" }
       : steps[index].changes.map { $0.text(.plain) }

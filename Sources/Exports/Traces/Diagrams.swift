@@ -59,12 +59,12 @@ extension Report.Trace {
   /// States as a graph for Graphviz: a path, and back again where it is a lasso.
   var dot: [String] {
     func quoted(_ lines: [String]) -> String {
-      let text = lines.map { $0.visible().replacing("\\", with: "\\\\").replacing("\"", with: "\\\"") }
+      let text = lines.map { $0.visible().escapedForDOT }
       return "\"\(text.joined(separator: "\\l"))\\l\""
     }
     var lines = ["digraph {", "  node [shape=box, fontname=monospace]", "  edge [fontname=monospace]"]
     for (index, step) in steps.enumerated() {
-      lines.append("  s\(index + 1) [label=\(quoted(["\(index + 1)"] + news(at: index)))]")
+      lines.append("  s\(index + 1) [label=\(quoted(["\(index + 1)"] + changeLines(at: index)))]")
       if index > 0 { lines.append("  s\(index) -> s\(index + 1) [label=\(quoted([step.title]))]") }
     }
     if let loop { lines.append("  s\(steps.count) -> s\(loop + 1) [style=dashed, label=\(quoted(endings))]") }

@@ -26,7 +26,7 @@ extension Report.Trace {
   var markdown: [String] {
     var rows = ["| | step | changes |", "|--:|---|---|"]
     for (index, step) in steps.enumerated() {
-      let changes = news(at: index).map(\.markdown).joined(separator: "<br>")
+      let changes = changeLines(at: index).map(\.markdown).joined(separator: "<br>")
       rows.append("| \(index + 1) | \(step.title.markdown) | \(changes) |")
     }
     if let ending = endings.first { rows += ["", ending] }

@@ -1,3 +1,5 @@
+import DistCheckXML
+
 extension HistoryReport {
   /// A picture of each violation, or of the history where there is none: processes as lanes, operations as bars over time.
   ///
@@ -34,19 +36,8 @@ private struct Picture {
   private static let margin = 16.0
   private static let lineHeight = 16.0
 
-  private static let style = """
-    :root{color-scheme:light dark;--ground:#fff;--ink:#1f2328;--faint:#6e7781;--line:#d0d7de;--bar:#eaeef2;--core:#ffd8d3;\
-    --edge:#cf222e}
-    @media(prefers-color-scheme:dark){:root{--ground:#0d1117;--ink:#e6edf3;--faint:#8d96a0;--line:#30363d;--bar:#21262d;\
-    --core:#67201c;--edge:#ff7b72}}
-    text{font:12px ui-monospace,Menlo,Consolas,"DejaVu Sans Mono",monospace;fill:var(--ink);white-space:pre}
-    .h{font:600 16px system-ui,sans-serif}.t{font:600 14px system-ui,sans-serif;fill:var(--edge)}
-    .p{font:13px system-ui,sans-serif}.f{fill:var(--faint)}
-    .l{stroke:var(--line)}.g{stroke:var(--faint);stroke-dasharray:2 4}
-    .b{fill:var(--bar);stroke:var(--line)}.c{fill:var(--core);stroke:var(--edge);stroke-width:1.5}.o{stroke-dasharray:5 3}
-    .e{fill:none;stroke:var(--edge);stroke-width:1.5}.a{fill:var(--edge)}.n{fill:var(--ground);stroke:var(--edge)}
-    .d{text-anchor:middle;fill:var(--edge);font-size:11px}
-    """
+  /// The style sheet, without the line feed that ends its file.
+  private static let style = String(decoding: PackageResources.history_css.dropLast(), as: UTF8.self)
 
   mutating func heading(_ text: String) { add(text, "h", height: 24, size: 9.6, limit: 90) }
   mutating func title(_ text: String) {
@@ -71,7 +62,7 @@ private struct Picture {
 
   private mutating func write(_ text: String, _ x: Double, _ y: Double, _ kind: String = "") {
     let kind = kind.isEmpty ? "" : " class=\"\(kind)\""
-    body += "<text x=\"\(rounded(x))\" y=\"\(rounded(y))\"\(kind)>\(escaped(text))</text>\n"
+    body += "<text x=\"\(rounded(x))\" y=\"\(rounded(y))\"\(kind)>\(text.escapedForXML())</text>\n"
   }
 
   mutating func draw(
@@ -241,21 +232,4 @@ private struct Arrow {
 private func rounded(_ number: Double) -> String {
   let tenths = Int((number * 10).rounded())
   return tenths % 10 == 0 ? "\(tenths / 10)" : "\(tenths < 0 ? "-" : "")\(abs(tenths) / 10).\(abs(tenths) % 10)"
-}
-
-/// What a text is in XML, where some characters are not allowed at all.
-private func escaped(_ text: String) -> String {
-  var result = ""
-  for scalar in text.unicodeScalars {
-    switch scalar {
-    case "&": result += "&amp;"
-    case "<": result += "&lt;"
-    case ">": result += "&gt;"
-    case "\"": result += "&quot;"
-    case _ where scalar.value < 0x20 || scalar.value == 0xFFFE || scalar.value == 0xFFFF: result += "�"
-    case _ where scalar.properties.isBidiControl: result += "�"
-    default: result.unicodeScalars.append(scalar)
-    }
-  }
-  return result
 }

@@ -1,0 +1,160 @@
+// Shows one trace: a sequence diagram of its steps, beside the state at the selected step.
+// The page defines `height`, the height of a step in pixels, and `choose(step, viewer)`, which selects a step.
+/* global height, choose, tablesOf, drawTable */
+/* exported Viewer */
+"use strict";
+
+function make(name, properties = {}, ...children) {
+  const element = document.createElement(name);
+  for (const [key, value] of Object.entries(properties)) {
+    if (key in element) element[key] = value; else element.setAttribute(key, value);
+  }
+  element.append(...children);
+  return element;
+}
+
+function draw(parent, name, attributes, text) {
+  const element = document.createElementNS("http://www.w3.org/2000/svg", name);
+  for (const [key, value] of Object.entries(attributes)) element.setAttribute(key, value);
+  if (text !== undefined) element.textContent = text;
+  parent.append(element);
+  return element;
+}
+
+const short = (text, length) => [...text].length > length ? [...text].slice(0, length - 1).join("") + "…" : text;
+
+class Viewer {
+  constructor(article, trace, prefix) {
+    Object.assign(this, { article, trace, prefix, step: -1, arrows: [], tables: tablesOf(trace) });
+    this.label = make("output");
+    this.buttons = [
+      ["⇤", "First step", () => 0], ["←", "Step back", step => step - 1], ["→", "Next step", step => step + 1],
+      ["⇥", "Last step", () => trace.steps.length - 1],
+    ].map(([sign, name, to]) => make("button", { type: "button", textContent: sign, title: name, ariaLabel: name,
+      onclick: () => choose(to(this.step), this) }));
+    const [first, back, next, last] = this.buttons;
+    this.state = make("div", { className: "state", tabIndex: 0, role: "region", ariaLabel: "State" });
+    this.element = make("div", { className: "viewer" },
+      make("div", { className: "controls" }, first, back, this.label, next, last,
+        make("kbd", { textContent: "or the keys ← and →" })),
+      make("div", { className: "panes" }, this.diagram(), this.state));
+    article.querySelector(".steps").before(this.element);
+  }
+
+  diagram() {
+    const { processes, steps, messages, loop } = this.trace;
+    // The diagram fills the available width, and scrolls if the processes need more.
+    const room = this.article.clientWidth * (innerWidth < 900 ? 1 : 0.6) - 14, side = loop === null ? 0 : 44;
+    const gap = Math.max(72, Math.min(150, (room - 250 - side) / Math.max(1, processes.length)));
+    const titles = Math.max(200, room - side - gap * processes.length);
+    const x = lane => titles + gap * (lane + 0.5), y = step => height * (step + 0.5);
+    const width = titles + gap * processes.length + side;
+    const lanes = make("div", { className: "lanes", ariaHidden: "true" });
+    lanes.style.minWidth = width + "px";
+    processes.forEach((name, lane) => {
+      const label = make("span", { textContent: name, title: name });
+      label.style.left = x(lane) + "px";
+      label.style.maxWidth = gap - 6 + "px";
+      lanes.append(label);
+    });
+    this.rows = steps.map((step, index) => {
+      const title = make("span", { textContent: short(step.title, 200), title: short(step.title, 2000) });
+      title.style.maxWidth = titles - 52 + "px";
+      const owner = step.owner === undefined ? "" : `, ${processes[step.owner]}`;
+      const kind = "row" + (step.fault ? " fault" : "") + (step.fails ? " fails" : "");
+      return make("div", { className: kind, role: "option", id: `${this.prefix}-${index}`,
+        ariaLabel: `${step.n}. ${short(step.title, 300)}${owner}`,
+        onclick: () => choose(index, this) }, make("small", { textContent: step.n }), title);
+    });
+    this.list = make("div", { className: "list", role: "listbox", tabIndex: 0, ariaLabel: "Steps" }, ...this.rows);
+    this.list.style.minWidth = width + "px";
+    const picture = draw(this.list, "svg", { width, height: height * steps.length, "aria-hidden": "true" });
+    const id = `${this.prefix}-head`;
+    const head = draw(draw(picture, "defs", {}), "marker", { id, viewBox: "0 0 8 8", refX: 8, refY: 4, markerWidth: 8,
+      markerHeight: 8, markerUnits: "userSpaceOnUse", orient: "auto-start-reverse" });
+    draw(head, "path", { d: "M0 0 8 4 0 8z", fill: "context-stroke" });
+    processes.forEach((_, lane) =>
+      draw(picture, "line", { class: "lane", x1: x(lane), x2: x(lane), y1: 0, y2: height * steps.length }));
+    for (const [sent, sender, received, receiver, text, isLost] of messages) {
+      const from = [x(sender), y(sent)], side = Math.sign(receiver - sender) || 1;
+      const to = received === null
+        ? [x(sender) + side * gap * 0.4, y(sent) + height * 0.4] : [x(receiver), y(received)];
+      if (isLost) to[0] -= side * gap * 0.3;
+      const kind = "message" + (isLost ? " lost" : "") + (received === null ? " open" : "");
+      const path = sender === receiver && received !== null
+        ? `M${from} C${from[0] + gap * 0.5} ${from[1]} ${to[0] + gap * 0.5} ${to[1]} ${to[0] + 5} ${to[1]}`
+        : `M${from} L${to[0] - side * 5} ${to[1]}`;
+      const line = draw(picture, "path", { class: kind, d: path, "marker-end": `url(#${id})` });
+      this.arrows.push({ sent, received, line });
+      if (isLost) draw(picture, "text", { x: to[0] - side * 6, y: to[1] + 4, "text-anchor": "middle" }, "✗");
+      if (received === null) continue;
+      const space = Math.floor(Math.abs(to[0] - from[0] || gap) / 6) - 2, position = {
+        x: (from[0] * 0.45 + to[0] * 0.55), y: (from[1] * 0.45 + to[1] * 0.55) - 4, "text-anchor": "middle" };
+      const label = draw(picture, "text", position, short(text, space));
+      // A label that does not fit is shown only while its step is selected.
+      const isHidden = messages.length > 40 || [...text].length > space;
+      if (isHidden) label.style.display = "none";
+      Object.assign(this.arrows.at(-1), { label, isHidden });
+    }
+    steps.forEach((step, index) => {
+      if (step.owner === undefined) return;
+      const kind = "dot" + (step.fault ? " fault" : "");
+      draw(picture, "circle", { class: kind, cx: x(step.owner), cy: y(index), r: 4.5 });
+    });
+    if (loop !== null) {
+      const end = steps.length - 1, left = width - 40, right = width - 14;
+      const bottom = y(end) + (loop === end ? 9 : 0), top = loop === end ? y(end) - 6 : y(loop);
+      const up = `Q${right} ${bottom} ${right} ${bottom - 6} V${top + 6} Q${right} ${top} ${right - 6} ${top}`;
+      draw(picture, "path", { class: "loop", "marker-end": `url(#${id})`,
+        d: `M${left} ${bottom} H${right - 6} ${up} H${left}` });
+    }
+    this.header = lanes;
+    return make("div", { className: "diagram" }, ...(processes.length ? [lanes] : []), this.list);
+  }
+
+  show(step) {
+    const { steps, loop } = this.trace;
+    step = Math.max(0, Math.min(steps.length - 1, step));
+    if (step === this.step) return step;
+    this.rows[this.step]?.setAttribute("aria-selected", "false");
+    this.rows[step].setAttribute("aria-selected", "true");
+    this.list.setAttribute("aria-activedescendant", this.rows[step].id);
+    this.step = step;
+    this.buttons.forEach((button, k) => { button.disabled = step === (k < 2 ? 0 : steps.length - 1); });
+    this.label.textContent = `${steps[step].n} of ${steps.at(-1).n}`;
+    for (const { sent, received, line, label, isHidden } of this.arrows) {
+      const isNow = sent === step || received === step;
+      line.classList.toggle("now", isNow);
+      label?.classList.toggle("now", isNow);
+      if (isHidden) label.style.display = isNow ? "" : "none";
+    }
+    const values = [], remarks = new Map();
+    for (let k = 0; k <= step; k++) for (const [path, text] of steps[k].changes) values[path] = text;
+    if (step > 0) for (const [path, , remark] of steps[step].changes) remarks.set(path, remark);
+    const notes = (steps[step].fair ?? []).map(text => make("p", { className: "fair", textContent: "✓ " + text }));
+    const note = text => notes.unshift(make("p", { className: "fair", textContent: text }));
+    if (steps[step].fault) note("fault: " + steps[step].fault);
+    if (steps[step].fails) note("the specification fails in this step");
+    if (loop !== null && step === steps.length - 1) {
+      note(loop === step ? "↻ stops here for ever" : `↻ from here back to state ${steps[loop].n}, again and again`);
+    }
+    this.state.replaceChildren(make("h4", { textContent: short(`${steps[step].n}. ${steps[step].title}`, 400) }),
+      ...notes, ...this.tables.map(table => drawTable(table, values, remarks)));
+    this.scroll();
+    return step;
+  }
+
+  // Brings the step and what it changed into view, without moving the page.
+  scroll() {
+    const box = this.list.parentElement, top = this.step * height;
+    const room = box.clientHeight - (this.header.isConnected ? height : 0);
+    if (top < box.scrollTop) box.scrollTop = top;
+    if (top + height > box.scrollTop + room) box.scrollTop = top + height - room;
+    const changed = this.state.querySelector(".new");
+    if (!changed) return;
+    const offset = changed.getBoundingClientRect().top - this.state.getBoundingClientRect().top;
+    if (offset < 40 || offset > this.state.clientHeight * 0.8) {
+      this.state.scrollTop += offset - this.state.clientHeight / 3;
+    }
+  }
+}

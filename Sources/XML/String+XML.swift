@@ -1,0 +1,24 @@
+extension String {
+  /// The string as text, or as a quoted attribute, of XML, SVG or HTML.
+  ///
+  /// U+FFFD replaces the characters that XML forbids, line breaks, tabs, and the controls of the writing direction.
+  ///
+  /// - Parameter apostrophes: Whether `'` is escaped too.
+  package func escapedForXML(apostrophes: Bool = false) -> String {
+    var result = ""
+    result.reserveCapacity(utf8.count)
+    for scalar in unicodeScalars {
+      switch scalar {
+      case "&": result += "&amp;"
+      case "<": result += "&lt;"
+      case ">": result += "&gt;"
+      case "\"": result += "&quot;"
+      case "'" where apostrophes: result += "&#39;"
+      case "\u{0}"..."\u{1F}", "\u{FFFE}", "\u{FFFF}": result += "\u{FFFD}"
+      case _ where !scalar.isASCII && scalar.properties.isBidiControl: result += "\u{FFFD}"
+      default: result.unicodeScalars.append(scalar)
+      }
+    }
+    return result
+  }
+}
