@@ -15,7 +15,7 @@ extension Run {
     }
   }
 
-  /// As the runner decodes it again.
+  /// Escapes the characters that are special in a workflow command.
   private static func escaped(_ text: String, isProperty: Bool) -> String {
     let text = (isProperty ? text.visible() : text).replacing("%", with: "%25").replacing("\r", with: "%0D")
       .replacing("\n", with: "%0A")

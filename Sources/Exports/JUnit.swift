@@ -1,8 +1,8 @@
 import DistCheckReporting
 
 extension Run {
-  /// Results as a test framework writes them, in the dialect that Jenkins, GitLab and GitHub's actions read: a suite for each
-  /// file, a case for each model. What is inconclusive is an error, so that nobody takes it for passed.
+  /// The results as JUnit XML, in the dialect that Jenkins, GitLab and GitHub Actions read. Each file is a suite and
+  /// each model a case. An inconclusive result is an error, so that nobody mistakes it for a pass.
   public var junit: String {
     var suites: [(name: String, models: [ModelRun])] = []
     for model in models {
@@ -50,8 +50,8 @@ extension Run {
 
   private static func finding(_ finding: Finding, _ model: ModelRun) -> String {
     let element = model.status == .failed ? "failure" : "error"
-    let place = finding.line.map { ["\(model.specification):\($0)"] } ?? []
-    let text = (place + (finding.trace?.text(.plain) ?? [finding.message])).map(\.escapedForMarkup)
+    let location = finding.line.map { ["\(model.specification):\($0)"] } ?? []
+    let text = (location + (finding.trace?.text(.plain) ?? [finding.message])).map(\.escapedForMarkup)
     return "<\(element) type=\"\(finding.rule)\" message=\"\(finding.message.escapedForMarkup)\">"
       + text.joined(separator: "\n") + "</\(element)>"
   }

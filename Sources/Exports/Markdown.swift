@@ -1,9 +1,9 @@
 import DistCheckReporting
 
 extension Run {
-  /// A table of all models, and under it what is wrong with its execution: for a comment, a wiki, or the summary of a job.
+  /// A table of all models, followed by each problem with its trace: for a comment, a wiki, or the summary of a job.
   ///
-  /// - Parameter limit: Bytes that the reader takes; executions that go beyond are left out.
+  /// - Parameter limit: The greatest size in bytes. Traces that do not fit are left out.
   public func markdown(limit: Int = .max) -> String {
     var text = "| model | result | states | time |\n|---|---|--:|--:|\n"
     for model in models {
@@ -34,9 +34,9 @@ extension Run {
   }
 
   private static func details(_ finding: Finding, _ model: ModelRun) -> String {
-    let place = finding.line.map { "\(model.specification):\($0)" } ?? model.specification
+    let location = finding.line.map { "\(model.specification):\($0)" } ?? model.specification
     let subject = (model.label ?? model.specification).markdown
-    let heading = "\n### \(subject): \(finding.message.markdown)\n\n\(place.markdown)\n"
+    let heading = "\n### \(subject): \(finding.message.markdown)\n\n\(location.markdown)\n"
     guard let trace = finding.trace else { return heading }
     return heading + "\n" + trace.text(.plain).map { $0.visible() }.joined(separator: "\n").fenced
   }

@@ -35,15 +35,15 @@ extension ModelRun {
       return exhibit
     }
     self.exhibits = exhibits
-    // What the text report shows comes first.
-    if let place = exhibits.firstIndex(where: { $0.replayCommand != nil }) {
-      self.exhibits.insert(self.exhibits.remove(at: place), at: 0)
+    // The trace that the text report shows comes first.
+    if let index = exhibits.firstIndex(where: { $0.replayCommand != nil }) {
+      self.exhibits.insert(self.exhibits.remove(at: index), at: 0)
     }
     add(report.fault, replayCommand)
     if status == .passed { return }
     if report.verdict == .violated {
       for property in report.properties where property.verdict == .violated {
-        // What was expected is not to be complained about.
+        // An expected violation is not a finding.
         let violation = Self.violation(property.kind, property.name)
         if report.expectation.outcome == violation { continue }
         findings.append(
@@ -113,7 +113,7 @@ extension ModelRun {
     findings = [Finding(rule: "not-checked", message: String(message), line: line, trace: nil)]
   }
 
-  /// An execution that was shown again.
+  /// A replayed execution.
   public init(_ replay: RunEvent.Replay) {
     specification = replay.specification
     model = replay.model
@@ -133,7 +133,7 @@ extension ModelRun {
     headline.hasPrefix("\(model): ") ? String(headline.dropFirst(model.count + 2)) : headline
   }
 
-  /// As expectations say it.
+  /// The verdict in the words of an expectation.
   private static func violation(_ kind: CheckResult.Property.Kind, _ name: String) -> String {
     kind == .deadlock ? "deadlocks" : "violates \"\(name)\""
   }
@@ -144,13 +144,13 @@ extension ModelRun {
     return "\(violation) \(reason)"
   }
 
-  /// Where the last step is declared: the place of what has no declaration of its own.
+  /// The line of the last step's action. It locates a finding that has no declaration of its own.
   private func lastLine(of trace: Report.Trace) -> Int? {
     let name = trace.steps.last?.action
     return actions.first { $0.name == name }?.line
   }
 
-  /// What the specification failed with, if it did.
+  /// The evaluation error, if there was one.
   private mutating func add(_ fault: Report.Fault?, _ replayCommand: String?) {
     guard let fault else { return }
     let message = "\(fault.place): \(fault.message)"
@@ -165,7 +165,7 @@ extension ModelRun {
     findings.append(Finding(rule: "fault", message: message, line: fault.line, trace: fault.trace))
   }
 
-  /// What is wrong although no property is violated, and the specification does not fail.
+  /// Findings other than violated properties and evaluation errors.
   private mutating func addMismatches(_ mismatches: [String]) {
     guard findings.isEmpty else { return }
     let isInconclusive = status == .inconclusive

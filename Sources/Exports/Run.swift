@@ -1,23 +1,23 @@
 import DistCheckReporting
 
-/// All that one run of the command has found out: what files for other programs and for people are made of.
+/// The results of one run of the command, from which all exported files are made.
 public struct Run {
   /// In the order in which they were checked.
   public var models: [ModelRun] = []
 
   public init() {}
 
-  /// Those that are not as they should be.
+  /// The models that did not pass.
   public var failures: [ModelRun] { models.filter { $0.status != .passed } }
 
-  /// The counterexample that is exported alone: of the first model that is not as expected, else the first there is.
+  /// The counterexample for formats that hold only one: that of the first unexpected result, or else the first of all.
   public var trace: Exhibit? { (failures + models).lazy.compactMap(\.exhibits.first).first }
 }
 
-/// What has come of one model, the same whether it was explored, walked through at random, or could not be checked.
+/// The outcome of one model, whether it was searched, simulated, or could not be checked.
 public struct ModelRun {
   public enum Status: String {
-    /// Everything is as expected, an expected violation too.
+    /// Everything is as expected. This includes an expected violation.
     case passed
     case failed
     /// The search was stopped, and nothing was wrong until then.
@@ -35,7 +35,7 @@ public struct ModelRun {
   public struct Action {
     public var name: String
     public var line: Int
-    /// The kind of fault that it is, if it is one.
+    /// The kind of fault, if the action is a fault.
     public var fault: String?
     /// How often it was enabled and taken, and how often that led to a new state, where that is known.
     public var enabled: Int
@@ -47,18 +47,18 @@ public struct ModelRun {
 
   /// The path of the file, as it was given.
   public var specification: String
-  /// Nil where it is the whole file that could not be checked.
+  /// Nil if the whole file could not be checked.
   public var model: String?
   public var constants: [JSON.Member] = []
-  /// Of a sweep, the constants that this run has other values of than the model: `servers=5`.
+  /// In a sweep, the constants that differ from those of the model: `servers=5`.
   public var variation = ""
   public var status: Status
   /// `violates "consistent" (as expected)`
   public var verdict: String
-  /// How much was explored, and what else there is to know.
+  /// The statistics, and further remarks.
   public var remarks: [String] = []
   public var seconds = 0.0
-  /// Distinct ones, of a search.
+  /// The number of distinct states, for a search.
   public var states: Int?
   public var properties: [Property] = []
   public var actions: [Action] = []
@@ -72,7 +72,7 @@ public struct ModelRun {
   public var title: String { label.map { "\(specification): \($0)" } ?? specification }
 }
 
-/// Something that is not as it should be, at a place where an editor can show it.
+/// A problem, with a source location at which an editor can show it.
 public struct Finding {
   /// What is wrong: `always`, `deadlock`, `temporal`, `fault`, `expectation`, `inconclusive`, `not-checked`.
   public var rule: String
@@ -80,19 +80,19 @@ public struct Finding {
   public var line: Int?
   public var trace: Report.Trace?
 
-  /// Whether nothing is known to be wrong, and not everything was checked.
+  /// Whether the check was incomplete, but found no violation.
   public var isWarning: Bool { rule == "inconclusive" }
 }
 
-/// An execution that is worth looking at: a counterexample, or a witness that was asked for.
+/// A counterexample, or a witness that the user asked for.
 public struct Exhibit {
   /// `violates "consistent"`
   public var title: String
   public var specification: String
   public var model: String
   public var trace: Report.Trace
-  /// What is said under it: why the last step fails, what would exclude it.
+  /// Remarks below the trace: why the last step fails, and which fairness would exclude the behaviour.
   public var remarks: [String] = []
-  /// Shows it again.
+  /// The command that replays the execution.
   public var replayCommand: String?
 }

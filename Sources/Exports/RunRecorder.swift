@@ -1,6 +1,6 @@
 import DistCheckReporting
 
-/// Collects what comes of a run, for files that are written when it ends.
+/// Collects the results of a run, for the files that are written at its end.
 public final class RunRecorder: Recorder {
   public private(set) var run = Run()
 
@@ -17,13 +17,13 @@ public final class RunRecorder: Recorder {
     case .replayed(let replay): run.models.append(ModelRun(replay))
     case .revised(let report):
       let revised = ModelRun(report)
-      let place = run.models.lastIndex {
+      let index = run.models.lastIndex {
         $0.specification == revised.specification && $0.model == revised.model && $0.constants == revised.constants
       }
-      if let place {
-        let variation = run.models[place].variation
-        run.models[place] = revised
-        run.models[place].variation = variation
+      if let index {
+        let variation = run.models[index].variation
+        run.models[index] = revised
+        run.models[index].variation = variation
       }
     case .listed, .beganSweep, .endedSweep, .verified, .outcomes, .proved, .agreement, .explained, .fallacies, .mutated,
       .ended:

@@ -53,7 +53,7 @@ extension Run {
         .joined(separator: "; ")
       return .object([
         "executionOrder": .integer(index + 1), "location": location(model, line).with("message", message(text)),
-        // Of an object with two members of one name, readers keep one.
+        // The key is the whole path, because readers keep only one of two members with the same key.
         "state": .object(step.lines.map { JSON.Member(key: $0.path.visible(), value: message($0.text)) }),
       ])
     }
@@ -76,10 +76,10 @@ extension ModelRun {
 }
 
 extension Finding {
-  /// The same for the same complaint in another run, also when lines have moved.
+  /// A fingerprint that identifies the finding across runs, even if lines have moved.
   func fingerprint(in model: ModelRun) -> String {
     let text = [model.specification, model.label ?? "", rule, message].joined(separator: "\n")
-    // FNV-1a: one of ten thousand findings shares its number with another in 3 of 10^12 cases.
+    // FNV-1a. Among ten thousand findings, a collision has a probability of 3 in 10^12.
     let hash = text.utf8.reduce(0xCBF2_9CE4_8422_2325 as UInt64) { ($0 ^ UInt64($1)) &* 0x100_0000_01B3 }
     let digits = String(hash, radix: 16)
     return String(repeating: "0", count: 16 - digits.count) + digits

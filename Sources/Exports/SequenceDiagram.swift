@@ -5,19 +5,19 @@ import DistCheckReporting
 public struct SequenceDiagram: Equatable {
   public struct Message: Equatable {
     public var text: String
-    /// Places among the processes.
+    /// Indices into `processes`.
     public var sender: Int
     public var receiver: Int
-    /// Indices of steps; that of the receipt is nil while the message is on its way, or for ever.
+    /// Indices of steps. `receivedAt` is nil if the trace ends before the message is received.
     public var sentAt: Int
     public var receivedAt: Int?
-    /// Whether the step that takes it off the network is the loss of it.
+    /// Whether the step that removes the message from the network loses it.
     public var isLost = false
   }
 
-  /// What takes steps, and what messages go to or come from.
+  /// The processes: everything that takes a step, or sends or receives a message.
   public private(set) var processes: [String] = []
-  /// For each step the process that takes it; nil where it is nobody's, or that is not known.
+  /// The process that takes each step; nil if there is none, or if it is unknown.
   public private(set) var owners: [Int?] = []
   /// In the order in which they were sent.
   public private(set) var messages: [Message] = []
@@ -30,34 +30,36 @@ public struct SequenceDiagram: Equatable {
         [interaction.process].compactMap { $0 }
           + (interaction.received + interaction.sent).flatMap { [$0.sender, $0.receiver].compactMap { $0 } }
       })
-    let places = Dictionary(uniqueKeysWithValues: processes.enumerated().map { ($1, $0) })
-    owners = interactions.map { $0.process.flatMap { places[$0] } }
+    let processIndices = Dictionary(uniqueKeysWithValues: processes.enumerated().map { ($1, $0) })
+    owners = interactions.map { $0.process.flatMap { processIndices[$0] } }
     /// A message that does not say where it goes has no receiver before it is read.
     var sent: [(message: Interaction.Message, sender: Int?, step: Int, wasRead: Bool)] = []
     for (step, interaction) in interactions.enumerated() {
       for message in interaction.received {
         let candidates = sent.indices.filter { sent[$0].message == message }
-        guard let place = candidates.first(where: { !sent[$0].wasRead }) ?? candidates.last else { continue }
-        sent[place].wasRead = true
-        guard let sender = sent[place].sender, let receiver = message.receiver.flatMap({ places[$0] }) ?? owners[step]
+        guard let index = candidates.first(where: { !sent[$0].wasRead }) ?? candidates.last else { continue }
+        sent[index].wasRead = true
+        guard let sender = sent[index].sender,
+          let receiver = message.receiver.flatMap({ processIndices[$0] }) ?? owners[step]
         else { continue }
         messages.append(
           Message(
-            text: message.text, sender: sender, receiver: receiver, sentAt: sent[place].step, receivedAt: step,
+            text: message.text, sender: sender, receiver: receiver, sentAt: sent[index].step, receivedAt: step,
             isLost: ["loss", "overflow"].contains(trace.steps[step].fault)))
       }
       for message in interaction.sent {
-        sent.append((message, message.sender.flatMap { places[$0] } ?? owners[step], step, false))
+        sent.append((message, message.sender.flatMap { processIndices[$0] } ?? owners[step], step, false))
       }
     }
     for (message, sender, step, wasRead) in sent where !wasRead {
-      guard let sender, let receiver = message.receiver.flatMap({ places[$0] }) else { continue }
+      guard let sender, let receiver = message.receiver.flatMap({ processIndices[$0] }) else { continue }
       messages.append(Message(text: message.text, sender: sender, receiver: receiver, sentAt: step))
     }
     messages.sort { ($0.sentAt, $0.receivedAt ?? .max, $0.receiver) < ($1.sentAt, $1.receivedAt ?? .max, $1.receiver) }
   }
 
-  /// Each name once: kinds in the order in which they appear, and those of a kind by number.
+  /// The distinct names. Types are in the order of their first appearance, and the processes of a type are sorted by
+  /// number.
   private static func sorted(_ names: [String]) -> [String] {
     var kinds: [String] = []
     var seen: Set<String> = []

@@ -1,4 +1,4 @@
-/// Which fields the first lines of a log have, and which of them their reader looks at: what is never read may be misspelt.
+/// Tracks which fields the first lines of a log have, and which of them the mapping reads. This reveals misspelt names.
 ///
 /// Fields are told apart by their names alone, wherever they stand.
 public final class FieldUse {

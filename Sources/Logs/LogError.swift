@@ -1,4 +1,4 @@
-/// Something in a log that cannot be read, or does not make sense before any specification is asked.
+/// A part of a log that cannot be read, or that is invalid whatever the specification says.
 public struct LogError: Error, Equatable {
   /// The file, as the user named it; nil until it is known.
   public var file: String?
@@ -7,7 +7,7 @@ public struct LogError: Error, Equatable {
   /// The field: `msg.term`, `event_args[0]`; empty for the line as a whole.
   public var path: String
   public var reason: String
-  /// Whether it is that the log ends in the midst of a line: what stands before it can still be verified.
+  /// Whether the log ends in the middle of a line. The earlier lines can still be verified.
   public var isCutOff = false
 
   public init(_ reason: String, path: String = "", file: String? = nil, line: Int? = nil) {

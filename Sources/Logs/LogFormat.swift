@@ -1,15 +1,15 @@
-/// How the lines of a log are taken apart.
+/// How the lines of a log are parsed.
 public enum LogFormat: Sendable {
   /// One JSON object a line.
   case json
   /// Text: the named groups of a regular expression are the fields. Lines that it does not match are passed over.
   ///
-  /// Where the expression holds line feeds (`\n`), it is matched with so many lines together.
+  /// An expression with line feeds (`\n`) is matched against that many more lines at once.
   case pattern(String)
   /// An ITF trace, as Apalache and Quint write them: each state is a line.
   case itf
 
-  /// The format that a file's name says.
+  /// The format that the name of a file implies.
   public init(path: String, pattern: String?) {
     if let pattern {
       self = .pattern(pattern)
@@ -49,7 +49,7 @@ struct LinePattern {
     return names
   }
 
-  /// The fields that it finds, as places in the text's UTF-8; nil where it does not match.
+  /// The matched fields, as ranges of the text's UTF-8; nil if the text does not match.
   func fields(in text: String) -> [(name: String, value: Range<Int>?)]? {
     guard let match = try? regex.firstMatch(in: text) else { return nil }
     return names.map { name in

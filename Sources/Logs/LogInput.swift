@@ -6,29 +6,29 @@
   import Darwin
 #endif
 
-/// The lines of a file, one after the other, in constant memory; what `gzip` has packed is unpacked on the way.
+/// Reads the lines of a file in constant memory. A gzip file is decompressed as it is read.
 public final class LogInput {
   /// As the user named it.
   public let name: String
   /// The number of the line that was read last, from 1.
   public private(set) var line = 0
-  /// Whether that line was the last one of the file, and has no end.
+  /// Whether that line was the last of the file, and had no line feed.
   public private(set) var isUnfinished = false
 
   private var descriptor: Int32
   private var unpacker: pid_t?
-  /// Whether reading can take as long as whoever writes likes.
+  /// Whether a read can block until the writer continues.
   private let waits: Bool
   private let isStopped: () -> Bool
 
   private var buffer: [UInt8]
   private var first = 0
   private var end = 0
-  /// What is known to hold no end of a line.
+  /// The buffer has no line feed before this offset.
   private var searched = 0
   private var isAtEnd = false
 
-  /// No line is longer: whatever is, is no log.
+  /// The greatest length of a line. A file with a longer line is not a log.
   static let longestLine = 64 << 20
 
   /// - Parameters:
@@ -69,7 +69,7 @@ public final class LogInput {
     unpacker = nil
   }
 
-  /// Has `gzip` read the file, and reads what that writes.
+  /// Starts `gzip` on the file, and reads its output.
   private func unpack() throws(LogError) {
     var ends: [Int32] = [0, 0]
     guard pipe(&ends) == 0 else { throw LogError(reason(errno), file: name) }
@@ -96,15 +96,14 @@ public final class LogInput {
     unpacker = process
   }
 
-  /// The next line, without its end, for as long as the next one is not asked for; nil where there is none, or where reading
-  /// was stopped.
+  /// The next line without its line ending, valid until the next call; nil at the end, or if reading was stopped.
   public func next() throws(LogError) -> ArraySlice<UInt8>? {
     while true {
-      if let place = newline() {
-        defer { first = place + 1 }
+      if let lineEnd = newline() {
+        defer { first = lineEnd + 1 }
         line += 1
-        searched = place + 1
-        return trimmed(first..<place)
+        searched = lineEnd + 1
+        return trimmed(first..<lineEnd)
       }
       searched = end
       if isAtEnd {

@@ -3,13 +3,13 @@
 public final class LogNames {
   /// How many values there are.
   public let capacity: Int
-  /// What they are called in errors: `RM`.
+  /// The name of the type in errors: `RM`.
   private let type: String
   private var numbers: [String: Int] = [:]
   public private(set) var names: [String] = []
   /// The values that a line has named: bit k stands for number k. There are at most 64 identities of a type.
   public private(set) var named: UInt64 = 0
-  /// Whether no further name is to appear.
+  /// Whether new names are rejected.
   private var isClosed = false
 
   init(type: String, capacity: Int) {
@@ -17,7 +17,7 @@ public final class LogNames {
     self.capacity = capacity
   }
 
-  /// The number of a name; a new one has the next.
+  /// The number of a name. A new name gets the next number.
   func number(of name: String) throws(Failure) -> Int {
     if let number = numbers[name] { return noting(number) }
     if isClosed { throw Failure(reason: "\"\(name)\" is not one of \(type): \(list)") }
@@ -35,7 +35,7 @@ public final class LogNames {
     return number
   }
 
-  /// The same of a string, if its name is one of the first; no string is made for that.
+  /// The number of a string value, if it is among the first eight names. This allocates no string.
   func number(of value: LogValue) -> Int? {
     for (number, name) in names.prefix(8).enumerated() where value.isString(name) { return noting(number) }
     return nil
@@ -45,7 +45,7 @@ public final class LogNames {
     names.prefix(12).joined(separator: ", ") + (names.count > 12 ? ", …" : "")
   }
 
-  /// Says what the names are, in the order of the values; no other is known then.
+  /// Fixes the names, in the order of the values. Other names are then rejected.
   func set(_ names: [String]) throws(Failure) {
     guard names.count <= capacity else {
       throw Failure(reason: "there are \(names.count) names, and \(capacity) of \(type)")
@@ -94,7 +94,7 @@ extension LogValue {
     return try number(of: try name, in: names)
   }
 
-  /// The same for a name that is not the value itself, but belongs to it.
+  /// The number of a name that belongs to this value, such as its key.
   public func number(of name: String, in names: LogNames) throws(LogError) -> Int {
     do { return try names.number(of: name) } catch { throw self.error(error.reason) }
   }

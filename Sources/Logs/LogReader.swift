@@ -1,4 +1,4 @@
-/// Reads a log: its lines one after the other, taken apart into fields.
+/// Reads a log line by line, and parses each line into fields.
 public final class LogReader {
   private let input: LogInput
   private let format: LogFormat
@@ -7,7 +7,7 @@ public final class LogReader {
   private var window: [[UInt8]] = []
   private var states: ITFTrace?
 
-  /// Lines that held nothing for the reader: empty ones, and those that a pattern does not match.
+  /// The number of skipped lines: empty lines, and lines that the pattern does not match.
   public private(set) var passedOver = 0
 
   /// - Parameters:

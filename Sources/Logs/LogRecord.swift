@@ -7,13 +7,13 @@ public final class LogRecord {
   /// From 1.
   public internal(set) var line = 0
 
-  /// What whoever reads the log keeps for it.
+  /// State that the reader of the log attaches to it.
   public var context: AnyObject?
 
-  /// Where it is noted which fields are looked at, as long as that is wanted.
+  /// If set, records which fields are read.
   public var use: FieldUse?
 
-  /// What every look at a value reads: behind a pointer, where Swift does not test each access for conflicts.
+  /// Every access to a value reads this. It is behind a pointer, so that Swift makes no exclusivity checks.
   private let contents: UnsafeMutablePointer<Contents>
 
   private struct Contents {
@@ -23,9 +23,9 @@ public final class LogRecord {
     var json = JSONText()
   }
 
-  /// Which of its lines this is: a value that was taken from an earlier one is told from it.
+  /// Counts the lines that were read, to detect a value that was kept from an earlier line.
   var generation: Int { contents.pointee.generation }
-  /// Whether fields are text without types, as regular expressions find them: then numbers are read from it.
+  /// Whether the fields are untyped text from a regular expression. Numbers are then parsed from strings.
   var isText: Bool { contents.pointee.isText }
   var tokens: [JSONText.Token] { contents.pointee.json.tokens }
   private var bytes: [UInt8] { contents.pointee.bytes }
@@ -92,7 +92,7 @@ public final class LogRecord {
     return text.count <= limit ? text : text.prefix(limit - 1) + "…"
   }
 
-  /// Behind it are the names of the fields.
+  /// The length of the line itself. The names of the fields follow it in `bytes`.
   private var textLength: Int {
     tokens.count > 1 ? Int(tokens[1].start) : bytes.count
   }
@@ -137,13 +137,14 @@ public final class LogRecord {
 
   func integer(_ token: JSONText.Token) -> Int? {
     bytes.withUnsafeBufferPointer { bytes in
-      var (place, end) = (Int(token.start), Int(token.end))
-      let isNegative = place < end && bytes[place] == UInt8(ascii: "-")
-      if isNegative { place += 1 }
-      guard place < end else { return nil }
+      var offset = Int(token.start)
+      let end = Int(token.end)
+      let isNegative = offset < end && bytes[offset] == UInt8(ascii: "-")
+      if isNegative { offset += 1 }
+      guard offset < end else { return nil }
       var value = 0
-      while place < end {
-        let digit = bytes[place] &- UInt8(ascii: "0")
+      while offset < end {
+        let digit = bytes[offset] &- UInt8(ascii: "0")
         guard digit < 10 else { return nil }
         let (product, isTooLarge) = value.multipliedReportingOverflow(by: 10)
         let (sum, overflows) =
@@ -151,14 +152,13 @@ public final class LogRecord {
           ? product.subtractingReportingOverflow(Int(digit)) : product.addingReportingOverflow(Int(digit))
         if isTooLarge || overflows { return nil }
         value = sum
-        place += 1
+        offset += 1
       }
-      end = place
       return value
     }
   }
 
-  /// Where in the line a token is: `msg.entries[2]`.
+  /// The path of a token in the line: `msg.entries[2]`.
   func path(of token: Int) -> String { path(of: token, from: 0, "") ?? "" }
 
   private func path(of token: Int, from root: Int, _ prefix: String) -> String? {

@@ -1,13 +1,13 @@
 /// A field of a line of a log, or what is in one: `line["msg"]["term"]`.
 ///
-/// Looking for a field that is not there is no error before its value is asked for; then the error names file, line and
-/// field. A value belongs to its line: it must not be kept for the next one.
+/// A missing field is an error only when its value is read. The error names the file, the line and the field. A value
+/// belongs to its line, and must not be kept for the next line.
 public struct LogValue {
   let record: LogRecord
-  /// Which token of the line; nil where there is no such field.
+  /// The index of the value's token; nil if the field is missing.
   let token: Int?
   let generation: Int
-  /// What was looked for in vain.
+  /// The path of the missing field.
   let missing: String?
 
   init(record: LogRecord, token: Int?, generation: Int, missing: String?) {
@@ -29,7 +29,7 @@ public struct LogValue {
     precondition(generation == record.generation, "a value of a line of a log was kept for a later line")
   }
 
-  /// What whoever reads the log keeps for it.
+  /// State that the reader of the log attaches to it.
   public var context: AnyObject? { record.context }
 
   // MARK: Fields and elements
@@ -160,7 +160,7 @@ public struct LogValue {
     }
   }
 
-  /// What a name may be: a string, or an integer as text.
+  /// The value as a name: a string, or an integer as text.
   ///
   /// - Throws: `LogError` where it is something else, or missing.
   public var name: String {
@@ -213,7 +213,7 @@ public struct LogValue {
     record.error(reason, path: token.map { record.path(of: $0) } ?? missing ?? "")
   }
 
-  /// As it stands in the line, cut where it is long.
+  /// The text of the value, shortened if it is long.
   public var shown: String {
     guard let token else { return "nothing" }
     let (kind, text) = (record.tokens[token].kind, record.string(record.tokens[token]))
@@ -223,6 +223,6 @@ public struct LogValue {
 }
 
 extension LogValue {
-  /// As it stands in the line.
+  /// The full text of the value.
   var whole: String { token.map { record.string(record.tokens[$0]) } ?? "" }
 }

@@ -1,7 +1,7 @@
 import DistCheckReporting
 
-/// What a compiled specification tells the command, in frames on its standard output. The last one is `done` or `unending`; where that is
-/// missing the process did not come to its end.
+/// What a compiled specification tells the command, in frames on its standard output. The last event is `done` or
+/// `unending`. If it is missing, the process ended abnormally.
 public enum Event: Codable {
   case began(Phase)
   case model(ModelDescription)
@@ -17,7 +17,7 @@ public enum Event: Codable {
   case outcomes(OutcomesReport)
   case proved(ProofReport)
   case agreement(AgreementReport)
-  /// Nil where the token is of another model.
+  /// Nil if the token belongs to another model.
   case explained(ExplanationReport?)
   case explored(ExplorationReport)
   /// Text for Graphviz.
@@ -27,11 +27,11 @@ public enum Event: Codable {
   /// A line for standard output.
   case line(String)
   case failed(Failure)
-  /// The process was to stop, by a signal or by its time limit, and the specification's code does not come to its end.
+  /// A signal or the time limit asked the process to stop, but the specification's code does not return.
   case unending
   case done
 
-  /// What the process does from here on: where it has to be stopped, that is what did not come to its end.
+  /// The phase that the process enters. If the process has to be killed, this is the phase that did not terminate.
   public enum Phase: String, Codable, Sendable {
     /// The list of models, or the constants of one.
     case models
@@ -81,7 +81,7 @@ public enum Event: Codable {
     public var memory: Int
     /// The temporal property that is being checked.
     public var property: String?
-    /// What the search rests for, where that is not a temporal property.
+    /// Why the search is paused, if it is not checking a temporal property.
     public var activity: String?
 
     public init(
@@ -137,7 +137,7 @@ public enum Event: Codable {
     }
   }
 
-  /// A report, and the parts of it that have a form of their own.
+  /// A report, with the parts that are encoded separately.
   public struct Verification: Codable {
     private var body: VerificationReport
     private var trace: Report.Trace?
@@ -158,7 +158,7 @@ public enum Event: Codable {
   }
 
   public enum Comparison: Codable, Sendable {
-    /// - Parameter endless: The place that did not come to its end in the state after the last one.
+    /// - Parameter endless: The part of the specification that did not terminate in the state after the last one.
     case blocks(states: Int, hashes: [UInt64], endless: Int?)
     case state(hashes: [UInt64])
     case details(Details)
@@ -167,9 +167,9 @@ public enum Event: Codable {
       public var place: String
       public var depth: Int
       public var state: String
-      /// What is said there, each with a title.
+      /// The results of that part, each with a title.
       public var results: [Result]
-      /// Nil where it does not come to its end.
+      /// Nil if the evaluation does not terminate.
       public var seconds: Double?
 
       public struct Result: Codable, Sendable {
@@ -198,10 +198,10 @@ public enum Event: Codable {
     public var message: String
     /// The model that it is about, if it is about one; the message does not name it.
     public var model: String?
-    /// Whether it is about the specification, and not about the command line: then the command says where.
+    /// Whether the specification is at fault, instead of the command line. The command then adds the source location.
     public var isInSpecification: Bool
     public var line: Int?
-    /// What went wrong in the specification's code; the message ends where its own begins.
+    /// The text of an evaluation error, which continues the message.
     public var fault: String?
     /// Code addresses, from which the line can be found.
     public var frames: [UInt64]
@@ -221,7 +221,7 @@ public enum Event: Codable {
   }
 }
 
-/// Reports have a public form in JSON; between the processes they have the same.
+/// Reports travel between the processes in their public JSON form.
 public protocol JSONCodable: Codable {
   var json: JSON { get }
   init?(_ json: JSON)

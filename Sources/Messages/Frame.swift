@@ -3,13 +3,13 @@ import DistCheckReporting
 /// How requests and events travel: a magic number, the length of what follows and a seal, then the message as JSON. All
 /// numbers are little-endian; the header has 16 bytes.
 ///
-/// The seal is a hash of key, number of the frame and message. The key is in the request alone, so that nothing that a
-/// specification writes to whatever descriptor is taken for an event, in the midst of one or after it. That guards against
-/// accidents and against output that was made to look like an answer, not against code that reads the key from memory.
+/// The seal is a hash of the key, the number of the frame and the message. Only the request contains the key, so the
+/// output of a specification is never mistaken for an event. This guards against accidents and against output that
+/// imitates an answer. It does not guard against code that reads the key from memory.
 public enum Frame {
   static let headerBytes = 16
   static let magic: UInt32 = 0x6B63_6864  // "dhck"
-  /// No message is as long.
+  /// The greatest length of a message.
   static let lengthLimit = 1 << 30
 
   /// - Parameter number: How many frames came before it.
@@ -46,14 +46,14 @@ public enum Frame {
   }
 }
 
-/// Takes bytes as they come, and gives messages.
+/// Decodes messages from bytes that arrive in pieces.
 public struct FrameReader {
   private let key: UInt64
   private var number: UInt64 = 0
   private var bytes: [UInt8] = []
   private var first = 0
 
-  /// What was read is no frame: something else has written there.
+  /// The bytes are not a frame: something else has written to the stream.
   public struct ForeignBytes: Error {}
 
   public init(key: UInt64) { self.key = key }
@@ -66,10 +66,10 @@ public struct FrameReader {
     bytes += more
   }
 
-  /// Whether a frame has begun that has not come to its end.
+  /// Whether an incomplete frame is pending.
   public var isInFrame: Bool { first < bytes.count }
 
-  /// The next message; nil when it has not come as a whole yet.
+  /// The next message, or nil if it is still incomplete.
   ///
   /// - Throws: `ForeignBytes`; nothing more can be read then.
   public mutating func next<Message: Decodable>(_ type: Message.Type) throws(ForeignBytes) -> Message? {

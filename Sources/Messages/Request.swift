@@ -2,13 +2,13 @@ import DistCheckReporting
 
 /// What the command asks of a compiled specification: one request a process, written to its standard input as a frame.
 ///
-/// Both sides are of one build, as the name of a cached program holds the build of distcheck; the version is for the case
-/// that they are not after all.
+/// Both sides come from one build, because the cache key of a program includes the build of distcheck. The version
+/// detects the case that they do not.
 public struct Request: Codable, Sendable {
   public static let currentVersion = 1
 
   public var version = Self.currentVersion
-  /// What the events are sealed with, see `Frame`.
+  /// The key that seals the events; see `Frame`.
   public var key: UInt64
   /// The path of the specification, as it stands in reports.
   public var path: String
@@ -33,13 +33,13 @@ public struct Request: Codable, Sendable {
     case verify(Subject, Verification)
     /// Logs that the specification would write, each line an `Event.line`.
     case write(Subject, LogWriting)
-    /// What can become of the states: of these goals, or of all that there are.
+    /// Which of these goals the states can reach, or which of all goals.
     case outcomes(Subject, goals: [String], maxStates: Int?, timeoutMilliseconds: Int?)
-    /// Proofs of invariants, from the specification's code as LLVM's text in a file.
+    /// Proofs of invariants, from a file with the LLVM IR of the specification.
     case prove(Subject, Proving)
     /// Why an action is not enabled, or a property is false.
     case explain(Subject, Explaining)
-    /// Where an execution has come to that somebody makes by hand, and what can happen next.
+    /// The current state of an execution that the user builds step by step, and the steps that can follow.
     case explore(Subject, Exploring)
     /// The reachable states as text for Graphviz.
     case draw(Subject, Drawing)
@@ -50,15 +50,15 @@ public struct Request: Codable, Sendable {
   }
 
   public struct Proving: Codable, Sendable {
-    /// The file with the text.
+    /// The file with the LLVM IR.
     public var code: String
     /// The property that is to be proved; nil for all.
     public var property: String?
-    /// Over how many states in a row the invariants are assumed.
+    /// The depth of the induction: the number of consecutive states in which the invariants are assumed.
     public var bound = 1
-    /// Where the questions to the solver are written, if anywhere.
+    /// Where the SMT queries are written, if anywhere.
     public var questions: String?
-    /// Nothing is proved, but formulas and compiled code are compared in so many states.
+    /// If set, formulas and compiled code are compared in this many states, and nothing is proved.
     public var comparedStates: Int?
     public var timeoutMilliseconds: Int?
 
@@ -66,11 +66,11 @@ public struct Request: Codable, Sendable {
   }
 
   public struct Explaining: Codable, Sendable {
-    /// The file with the text of the specification's code.
+    /// The file with the LLVM IR of the specification.
     public var code: String
     /// The action or the property; nil for the guards of all actions.
     public var name: String?
-    /// The execution at whose end that is asked; nil for all reached states.
+    /// The execution whose last state is explained; nil for all reached states.
     public var token: String?
 
     public init(code: String, name: String?, token: String?) {
@@ -81,28 +81,28 @@ public struct Request: Codable, Sendable {
   }
 
   public struct Exploring: Codable, Sendable {
-    /// The execution; nil for one that has only begun.
+    /// The token of the execution; nil for a new execution.
     public var token: String?
-    /// The initial state that such a one begins in.
+    /// The initial state of a new execution.
     public var initial = 0
     /// Titles of steps to take first, as far as they are possible.
     public var titles: [String] = []
-    /// How many steps to take first, chosen by even chances.
+    /// The number of uniformly random steps to take first.
     public var randomSteps = 0
-    /// A property whose violation is looked for from there on, or what a `Sometimes` seeks.
+    /// A property to search for from there: its violation, or the goal of a `Sometimes`.
     public var property: String?
-    /// What is to be true of a state that is looked for, as `FieldCondition` reads it.
+    /// A condition to search for, in the syntax of `FieldCondition`.
     public var condition: String?
-    /// Of that search.
+    /// The limit of that search.
     public var timeoutMilliseconds = 10_000
 
     public init(token: String? = nil) { self.token = token }
   }
 
   public struct Summary: Codable, Sendable {
-    /// The fields that are looked at; nil for all.
+    /// The fields that are compared; nil for all.
     public var fields: [String]?
-    /// The state to which a way is wanted, and nothing else.
+    /// If set, the answer is only a path to this state.
     public var state: Int?
     public var maxStates = 200_000
 
@@ -113,7 +113,7 @@ public struct Request: Codable, Sendable {
   }
 
   public struct Drawing: Codable, Sendable {
-    /// Fields that states are merged by; none for each state by itself.
+    /// States that agree in these fields are merged. If there are none, no states are merged.
     public var fields: [String] = []
     /// Whether actions are drawn, and not states.
     public var showsActions: Bool
@@ -126,9 +126,9 @@ public struct Request: Codable, Sendable {
   public struct LogWriting: Codable, Sendable {
     public var seed: Int
     public var length: Int
-    /// Whether one thing is to be changed.
+    /// Whether the log gets one mutation.
     public var mutates: Bool
-    /// Where all transitions are wanted: of no more states than this.
+    /// If set, the logs cover all transitions, in a model of at most this many states.
     public var tourLimit: Int?
 
     public init(seed: Int, length: Int, mutates: Bool, tourLimit: Int?) {
@@ -146,7 +146,7 @@ public struct Request: Codable, Sendable {
     public var configurations: [String]
     /// A regular expression for lines that are text, in place of the mapping's.
     public var pattern: String?
-    /// Of a log that can be read only once, its first line.
+    /// The first line of a log that can be read only once.
     public var firstLine: String?
 
     public init(
@@ -165,14 +165,15 @@ public struct Request: Codable, Sendable {
     public enum Strategy: String, Codable, Sendable { case automatic, breadth, depth }
 
     public var log: Log
-    /// As reports name the mapping's file; nil where the log is in the form that distcheck writes itself.
+    /// The name of the mapping's file in reports; nil for a log in distcheck's own format.
     public var mapping: String?
     public var strategy = Strategy.automatic
     public var maxStates: Int?
     public var timeoutMilliseconds: Int?
     public var countsCoverage = false
     public var explains = false
-    /// Whether the whole of the longest behaviour that fits is wanted, and not its last step and its token alone.
+    /// Whether the report has the whole of the longest behaviour that fits, instead of only its last step and its
+    /// token.
     public var wantsTrace = false
 
     public init(log: Log, mapping: String?) {
@@ -181,21 +182,21 @@ public struct Request: Codable, Sendable {
     }
   }
 
-  /// The model that is meant, and its constants.
+  /// The chosen model and its constants.
   public struct Subject: Codable, Equatable, Sendable {
-    /// As `Event.model` numbers it.
+    /// The index of the model in `Event.model`.
     public var model: Int
-    /// Its name. Where the model of that number has another one, the specification does not list the same in every run.
+    /// The name of the model. If the model at the index has another name, the list of models differs between runs.
     public var name: String
     /// Values for stored constants.
     public var constants: [Constant]
-    /// How often faults may happen, in place of what the model says; as `FaultBudget` reads it.
+    /// A fault budget that overrides the model's, in the syntax of `FaultBudget`.
     public var faults: String?
-    /// The only ones that traces show of the values that are declared with `Show`; nil for all.
+    /// The `Show` values that traces display; nil for all.
     public var shownValues: [String]?
-    /// Whether anything is other than the model says, be it a constant that the program was compiled with.
+    /// Whether anything differs from the model's declaration, including constants that are fixed at compile time.
     public var isChanged: Bool
-    /// The change that is in force, of those that `distcheck mutate` has written into the specification; 0 for none.
+    /// The active mutant among those that `distcheck mutate` has written into the specification; 0 for none.
     public var mutant = 0
 
     public init(
@@ -221,7 +222,7 @@ public struct Request: Codable, Sendable {
     }
   }
 
-  /// A search. What is nil has the engine's default.
+  /// The options of a search. Nil means the engine's default.
   public struct Check: Codable, Sendable {
     public var maxDepth: Int?
     public var maxStates: Int?
@@ -235,12 +236,12 @@ public struct Request: Codable, Sendable {
     public var lossy: Lossy?
     public var spillFolder: String?
     public var checkpoint: Checkpoint?
-    /// The folder of the checkpoint to go on from.
+    /// The folder of the checkpoint to resume from.
     public var resumeFolder: String?
     public var usesSymmetry = false
-    /// What the specification is compiled from, as text, if steps that can wait are to be left out.
+    /// The file with the LLVM IR of the specification, if partial-order reduction is wanted.
     public var reductionCode: String?
-    /// The same text, if conditions of guards and properties are to be looked at.
+    /// The file with the LLVM IR of the specification, if the conditions of guards and properties are to be measured.
     public var coverageCode: String?
     public var checksItself = false
     public var sumsSteps = false
@@ -248,7 +249,7 @@ public struct Request: Codable, Sendable {
     public var explains = false
     /// Whether the easiest to read of all shortest counterexamples is wanted.
     public var minimizes = false
-    /// The most faults to try where the fewest are wanted that break something.
+    /// The most faults to try, in a search for the fewest faults that violate a property.
     public var fewestFaults: Int?
     /// `Sometimes` properties of which a path is wanted.
     public var witnesses: [String] = []
@@ -265,7 +266,7 @@ public struct Request: Codable, Sendable {
   public struct Checkpoint: Codable, Sendable {
     public var folder: String
     public var everyMilliseconds: Int?
-    /// For whoever resumes.
+    /// Notes that the checkpoint keeps for `distcheck resume`.
     public var notes: [String]
 
     public init(folder: String, everyMilliseconds: Int?, notes: [String]) {
@@ -301,15 +302,15 @@ public struct Request: Codable, Sendable {
     }
   }
 
-  /// What a build is to say of the first states, for a comparison with another build.
+  /// What a build reports about its first states, for a comparison with another build.
   public enum Comparison: Codable, Sendable {
-    /// A hash for each block of the first states; as many states as can be explored in a time.
+    /// A hash for each block of the states that can be explored in this time.
     case timed(milliseconds: Int)
-    /// The same of so many states.
+    /// A hash for each block of this many states.
     case blocks(states: Int)
     /// The hashes of each state of a block.
     case states(ofBlock: Int)
-    /// What is said of one state at one place, in full.
+    /// The full results of one part of the specification in one state.
     case details(state: Int, place: Int)
   }
 }

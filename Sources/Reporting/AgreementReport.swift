@@ -1,5 +1,4 @@
-/// Whether the formulas of a model are what its compiled code does: for text, for JSON, and between the compiled
-/// specification and the command line.
+/// The result of translation validation: whether the formulas of a model agree with its compiled code.
 public struct AgreementReport {
   public static let schema = 1
 
@@ -8,7 +7,7 @@ public struct AgreementReport {
   public var reachedStates: Int
   public var randomStates: Int
   public var comparisons: Int
-  /// The first ones.
+  /// The first differences.
   public var differences: [String]
   /// Parts without a translation, and why.
   public var gaps: [String]

@@ -1,5 +1,4 @@
-/// Why an action is not enabled, or a property is false: for text, for JSON, and between the compiled specification and the
-/// command line.
+/// Why an action is disabled, or why a property is false.
 public struct ExplanationReport {
   public static let schema = 1
 
@@ -8,14 +7,14 @@ public struct ExplanationReport {
     public var line: Int
     public var column: Int
     public var condition: String
-    /// What it read of the state.
+    /// The parts of the state that the condition read.
     public var values: [String]
-    /// Of which instance that is so, or is an example.
+    /// The instance of the action that this reason applies to, or one example.
     public var instance: String
     /// Over many states: how often it was evaluated, and how often it decided.
     public var evaluated: Int
     public var failed: Int
-    /// Whether everything holds without it, too; nil where nobody has tried.
+    /// Whether all properties also hold without the condition; nil if that was not tried.
     public var isIdle: Bool?
 
     public init(
@@ -36,17 +35,17 @@ public struct ExplanationReport {
   /// The action or the property.
   public var name: String
   public var isProperty: Bool
-  /// How many states were looked at; 0 for the last one of an execution.
+  /// The number of examined states; 0 if the report is about the last state of an execution.
   public var states: Int
   /// Instances of the action in all of these states, and how many of them were enabled.
   public var instances: Int
   public var enabled: Int
   public var reasons: [Reason]
-  /// Whether it can be enabled in any state at all, be it reachable or not; nil where that is not known.
+  /// Whether any state enables the action, reachable or not; nil if that is unknown.
   public var isPossible: Bool?
-  /// Of an action that is never enabled: the fewest conditions of its guard that are never true together.
+  /// For an action that is never enabled, the fewest conditions of its guard that are never true together.
   public var conflict: [String] = []
-  /// Why nothing is known of it: a part has no translation.
+  /// Why satisfiability is unknown: a part of the code has no translation.
   public var refusal: String?
 
   public init(
@@ -86,17 +85,17 @@ public struct ExplanationReport {
         ? "\(name) is enabled there, \(grouped(enabled)) of \(grouped(instances)) instances"
         : "\(name) is not enabled there"
     }
-    let place = "in the first \(grouped(states)) states"
-    if enabled > 0 { return "\(name) is enabled in \(grouped(enabled)) of \(grouped(instances)) cases, \(place)" }
-    return "\(name) is never enabled \(place)"
+    let location = "in the first \(grouped(states)) states"
+    if enabled > 0 { return "\(name) is enabled in \(grouped(enabled)) of \(grouped(instances)) cases, \(location)" }
+    return "\(name) is never enabled \(location)"
       + (isPossible == false
         ? ", and would not be in any other state" : isPossible == true ? ", but would be in some other state" : "")
   }
 
   private func single(_ reason: Reason, _ style: Style) -> [String] {
-    let place = style.dim("line \(reason.line), column \(reason.column)")
+    let location = style.dim("line \(reason.line), column \(reason.column)")
     let subject = reason.instance.isEmpty ? "" : "\(reason.instance): "
-    return ["    \(subject)\(style.red(reason.condition)) is false, \(place)"]
+    return ["    \(subject)\(style.red(reason.condition)) is false, \(location)"]
       + (reason.values.isEmpty ? [] : ["      \(reason.values.joined(separator: ", "))"])
   }
 

@@ -1,7 +1,6 @@
 import DistCheckEngine
 
-/// Where an execution has come to that somebody makes by hand, and what can happen next: for text, for JSON, and between the
-/// compiled specification and the command line.
+/// The current state of an execution that the user builds step by step, and the steps that can follow.
 public struct ExplorationReport {
   public static let schema = 1
 
@@ -11,9 +10,9 @@ public struct ExplorationReport {
     public var title: String
     public var fault: String?
     public var changes: [Report.Change]
-    /// How the specification itself fails in this step.
+    /// The evaluation error of this step, if it has one.
     public var failure: String?
-    /// Whether the search would go on from there.
+    /// Whether the next state satisfies the state constraint.
     public var isWithinConstraint: Bool
     /// The execution with this step at its end.
     public var token: String
@@ -44,18 +43,18 @@ public struct ExplorationReport {
   public var tokens: [String]
   /// What the last state, or the step to it, violates.
   public var violated: [String]
-  /// What fails at the end.
+  /// The evaluation error that ends the execution, if there is one.
   public var failure: String?
-  /// Whether the search would go on from here.
+  /// Whether the current state satisfies the state constraint.
   public var isWithinConstraint: Bool
   public var steps: [Step]
   /// Actions none of whose instances is enabled.
   public var disabled: [String]
-  /// What would let some of these happen, `phase[rm0] were working`.
+  /// For some disabled actions, the condition that would enable them: `phase[rm0] were working`.
   public var conditions: [String: String]
-  /// Properties of single states and steps, for which one can search.
+  /// The properties of single states and steps, which the user can search for.
   public var properties: [String]
-  /// What became of the search that was asked for; the trace is what it found.
+  /// The outcome of the requested search. The trace is what it found.
   public var search: Search?
 
   public enum Search: String { case found, impossible, undecided }

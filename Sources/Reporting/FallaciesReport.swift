@@ -1,6 +1,6 @@
 import DistCheckEngine
 
-/// What becomes of one model where something is not so that is often taken for granted.
+/// How one model behaves when a common assumption about distributed systems is dropped.
 public struct FallaciesReport {
   public var specification: String
   public var model: String
@@ -19,14 +19,14 @@ public struct FallaciesReport {
   }
 
   public enum Outcome {
-    /// A property is violated with so few faults, and with the others just as well.
+    /// A property is violated. `faults` lists the smallest combinations of faults that suffice.
     case breaks(property: String, faults: [FaultCount], states: Int, replayCommand: String)
     /// - Parameter isLimited: Whether there could have been more faults than were tried.
     case holds(faults: [FaultKind], isLimited: Bool)
     /// Messages take any time, and overtake each other, in the model as it is.
     case isInModel
     case notModelled
-    /// Of each goal, how many messages it takes.
+    /// The number of messages that each goal takes.
     case costs([(goal: String, cost: MessageCost)])
     case unknown(String)
   }

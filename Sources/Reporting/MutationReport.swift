@@ -15,11 +15,11 @@ public struct MutationReport {
     }
   }
 
-  /// A change, and what came of it.
+  /// One change to the source, and its outcome.
   public struct Mutant {
-    /// Of the first line that is another.
+    /// The number of the first changed line.
     public var line: Int
-    /// The action, or the function, that it is in.
+    /// The action or function that contains the change.
     public var place: String
     /// The lines that differ.
     public var before: [String]
@@ -36,19 +36,19 @@ public struct MutationReport {
   }
 
   public enum Outcome {
-    /// What was found.
+    /// A check failed. The text says which.
     case noticed(String)
     /// Every property holds, though other states are reached, or other steps are taken.
     case unnoticed([Difference])
     /// The same states are reached by the same steps.
     case same
-    /// Some search did not come to its end, and none found anything.
+    /// At least one search was incomplete, and none found a violation.
     case unfinished
-    /// The time was over, or somebody interrupted.
+    /// The time limit or an interrupt came before this mutant's turn.
     case untried
   }
 
-  /// What a change makes of a model.
+  /// How a mutant changes the counts of a model.
   public struct Difference {
     public var model: String
     public var statesBefore: Int
@@ -69,7 +69,7 @@ public struct MutationReport {
     self.mutants = mutants
   }
 
-  /// How many mutants ended so, by the word that JSON has for it.
+  /// The number of mutants with a verdict, named as in JSON.
   public func count(_ verdict: String) -> Int { mutants.count { $0.outcome.verdict == verdict } }
 }
 

@@ -1,6 +1,6 @@
 import DistCheckEngine
 
-/// What can become of the states of one model: for text, for JSON, and between the compiled specification and the command line.
+/// Which goals the states of one model can still reach.
 public struct OutcomesReport {
   public static let schema = 1
 
@@ -118,7 +118,7 @@ extension OutcomesReport {
     ])
   }
 
-  /// Reads what `json` has written; nil when it is something else.
+  /// Reads what `json` has written; nil for any other value.
   public init?(_ json: JSON) {
     guard json["schema"].integer == Self.schema else { return nil }
     specification = json["spec"].string ?? ""
@@ -152,7 +152,7 @@ extension OutcomesReport {
       undecided: nil)
   }
 
-  /// As it is published: without what only the command line needs.
+  /// The public form of the report, without the fields that only the command needs.
   public var published: JSON {
     var copy = self
     copy.undecided = undecided?.published

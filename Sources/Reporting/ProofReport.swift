@@ -1,36 +1,35 @@
 import DistCheckEngine
 
-/// Which invariants of a model are true for any number of steps: for text, for JSON, and between the compiled specification
-/// and the command line.
+/// Which invariants of a model are proved for any number of steps.
 public struct ProofReport {
   public static let schema = 1
 
   public enum Verdict: String, Sendable {
     case proved
-    /// Some step makes it false, though all that was to be proved was true before.
+    /// A step falsifies the property from a state that satisfies all invariants of the proof.
     case notInductive = "not-inductive"
     case falseInitially = "false-initially"
     /// The solver gave no answer in time.
     case unanswered
     case untranslatable
-    /// The time was over first.
+    /// The time limit came first.
     case open
   }
 
   public struct Property {
     public var name: String
-    /// Whether it is there only to support others.
+    /// Whether it is a lemma, which only supports other properties.
     public var isStrengthening: Bool
     public var verdict: Verdict
-    /// What kept it from being proved, where that is not a step.
+    /// Why it was not proved, if the reason is not a step.
     public var reason: String?
     /// The step that makes it false, with the state before.
     public var step: Report.Trace?
-    /// Of a refinement, what the abstract specification sees of that step.
+    /// For a refinement, that step in the terms of the abstract specification.
     public var image: Report.Image?
     /// Whether some run violates it; nil where a short search did not tell.
     public var isViolated: Bool?
-    /// Of one that is open: how many steps had been shown not to make it false.
+    /// For an open property, the number of steps that were shown to preserve it.
     public var shownSteps: Int?
 
     public init(name: String, isStrengthening: Bool, verdict: Verdict) {
@@ -43,17 +42,17 @@ public struct ProofReport {
   public var specification: String
   public var model: String
   public var properties: [Property]
-  /// What the specification assumes of its constants, all of it true.
+  /// The assumptions of the specification about its constants. All of them are true.
   public var assumptions: [String] = []
-  /// `stopped by --timeout`, if that kept the proof from its end.
+  /// `stopped by --timeout`, if the proof is incomplete for that reason.
   public var stopReason: String?
-  /// Invariants that the proof needs and that the specification does not have, as it would write them.
+  /// Invariants that the proof needs and the specification lacks, as Swift source.
   public var found: [String] = []
-  /// What an action can fail at, though all that was proved is true.
+  /// Evaluation errors that the proved invariants do not exclude.
   public var failures: [String] = []
-  /// Actions that are never enabled where all that was proved is true.
+  /// Actions that are disabled in every state that satisfies the proved invariants.
   public var idleActions: [String]
-  /// Instances of actions, and questions to the solver.
+  /// The numbers of action instances and of SMT queries.
   public var steps: Int
   public var questions: Int
   public var seconds: Double
@@ -71,7 +70,7 @@ public struct ProofReport {
     self.seconds = seconds
   }
 
-  /// Whether everything that is claimed for its own sake was proved.
+  /// Whether every property that is not a lemma was proved.
   public var isProved: Bool { properties.allSatisfy { $0.verdict == .proved || $0.isStrengthening } }
 }
 
@@ -123,7 +122,7 @@ extension ProofReport {
     return lines
   }
 
-  /// How far it had come with what is open.
+  /// The progress on the open properties.
   private var progress: [String] {
     let open = properties.filter { $0.verdict == .open }
     return Set(open.map { $0.shownSteps ?? 0 }).sorted(by: >).map { shown in

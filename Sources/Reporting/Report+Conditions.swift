@@ -1,5 +1,5 @@
 extension Report {
-  /// Conditions of guards and invariants that had one outcome in all states that were looked at.
+  /// Conditions of guards and invariants that had the same outcome in all examined states.
   public struct ConditionCoverage: Equatable {
     public enum Outcome: String {
       case alwaysTrue = "always-true"
@@ -22,7 +22,7 @@ extension Report {
       }
     }
 
-    /// How many states were looked at.
+    /// The number of examined states.
     public var states: Int
     public var conditions: [Condition]
 

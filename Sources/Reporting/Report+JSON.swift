@@ -45,7 +45,7 @@ extension Report {
     return sums.isEmpty ? json : json.with("sums", .array(sums.map { .array($0.map { .string($0) }) }))
   }
 
-  /// Reads what `json` has written; nil when it is something else.
+  /// Reads what `json` has written; nil for any other value.
   public init?(_ json: JSON) {
     guard json["schema"].integer == Self.schema,
       let verdict = json["verdict"].named(CheckResult.Verdict.self)
@@ -193,7 +193,7 @@ extension CheckResult.Temporal {
 }
 
 extension Report.Action {
-  /// - Parameter knowsDepths: Whether it is known which states were new; not once some are on disk.
+  /// - Parameter knowsDepths: Whether the search knows which states were new. It does not after spilling.
   fileprivate func json(knowsDepths: Bool) -> JSON {
     .object([
       "name": .string(name), "line": .integer(line), "optional": .boolean(isOptional),
@@ -345,7 +345,7 @@ extension Report.Change {
 // MARK: For the public
 
 extension Report {
-  /// The report as it is published: without what only the command line needs.
+  /// The public form of the report, without the fields that only the command needs.
   public var published: JSON {
     var copy = self
     copy.sums = []

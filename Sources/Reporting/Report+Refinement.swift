@@ -1,7 +1,7 @@
 import DistCheckEngine
 
 extension Report {
-  /// A step, or an initial state, as an abstract specification sees it, which does not allow it.
+  /// A step or an initial state that the abstract specification does not allow, in the terms of that specification.
   public struct Image: Equatable {
     /// `Consensus<2>`.
     public var specification: String
@@ -12,7 +12,7 @@ extension Report {
     public var lines: [Line]
   }
 
-  /// Why the last step of the trace that is shown is none of the abstract specification.
+  /// Why the last step of the trace is not a step of the abstract specification.
   public func refusal(_ style: Style) -> [String] {
     fault == nil ? violatedProperty?.image?.refusal(style) ?? [] : []
   }

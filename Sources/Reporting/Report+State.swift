@@ -9,11 +9,11 @@ extension Report.Line {
     }
   }
 
-  /// Characters that fit in a line wherever that is shown.
+  /// The number of characters that fit in a line in every view.
   private static let alwaysFits = 20
 
-  /// A whole state as text for a terminal: its summary, with a table where a map of maps does not fit in a line, and with a line
-  /// for each element where a collection does not.
+  /// The summary of a whole state, for a terminal. A map of maps that does not fit in a line becomes a table. A
+  /// collection that does not fit gets a line for each element.
   public static func text(of lines: [Report.Line], width: Int) -> [String] {
     grouped(lines, by: \.name).flatMap { _, lines in
       matrix(lines, width: width) ?? summary(of: lines, width: width).flatMap { $0.wrapped(to: width) }
@@ -25,7 +25,7 @@ extension Report.Line {
     return elements.count < 2 || line.count <= width ? [line] : ["\(path):"] + elements.map { "  \($0)" }
   }
 
-  /// A map of maps in one line, or as a table; nil of all else, and where a table is too wide.
+  /// A map of maps as one line or as a table; nil for other values, and if the table is too wide.
   private static func matrix(_ lines: [Report.Line], width: Int) -> [String]? {
     let rows = grouped(lines, by: \.row).map(\.lines)
     guard rows.count > 1, rows[0].count > 1, common(lines) == nil else { return nil }
@@ -37,7 +37,7 @@ extension Report.Line {
     return table[0].count <= width ? table : nil
   }
 
-  /// A whole state in few lines: what is the same for all of something is said once, and what differs stands side by side.
+  /// A whole state in few lines. A value that all keys share is stated once, and different values stand side by side.
   ///
   /// `phase[rm0]: working` and `phase[rm1]: working` become `phase: working for all`; where they differ,
   /// `phase: [rm0: working, rm1: aborted]`, unless that is longer than `width`.
@@ -58,25 +58,25 @@ extension Report.Line {
     lines.map { "\($0.index): \($0.text)" }.joined(separator: ", ")
   }
 
-  /// In the order in which each first occurs.
+  /// The groups are in the order of their first lines.
   private static func grouped(
     _ lines: [Report.Line], by key: (Report.Line) -> String
   ) -> [(key: String, lines: [Report.Line])] {
-    var places: [String: Int] = [:]
+    var groupIndices: [String: Int] = [:]
     var groups: [(key: String, lines: [Report.Line])] = []
     for line in lines {
       let key = key(line)
-      if let place = places[key] {
-        groups[place].lines.append(line)
+      if let index = groupIndices[key] {
+        groups[index].lines.append(line)
       } else {
-        places[key] = groups.count
+        groupIndices[key] = groups.count
         groups.append((key, [line]))
       }
     }
     return groups
   }
 
-  /// What is said of all of several lines.
+  /// One text for several lines.
   private static func common(_ lines: [Report.Line]) -> String? {
     lines.allSatisfy { $0.text == lines[0].text } ? "\(lines[0].text) for all" : nil
   }
@@ -91,15 +91,15 @@ extension Report.Line {
     }
   }
 
-  /// Where the indices stand in the path, without their brackets.
+  /// The ranges of the indices in the path, without their brackets.
   private var indexRanges: [Range<String.Index>] {
     var (depth, start, ranges) = (0, path.startIndex, [Range<String.Index>]())
-    for place in path.indices {
-      if path[place] == "]" {
+    for index in path.indices {
+      if path[index] == "]" {
         depth -= 1
-        if depth == 0 { ranges.append(start..<place) }
-      } else if path[place] == "[" {
-        if depth == 0 { start = path.index(after: place) }
+        if depth == 0 { ranges.append(start..<index) }
+      } else if path[index] == "[" {
+        if depth == 0 { start = path.index(after: index) }
         depth += 1
       }
     }

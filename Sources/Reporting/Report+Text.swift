@@ -1,7 +1,7 @@
 import DistCheckEngine
 
 extension Report {
-  /// One line: what was found, whether that was expected, and whether the search was one that can miss something.
+  /// One line with the verdict, whether it was expected, and whether the search can miss violations.
   public func headline(_ style: Style) -> String {
     let lossy = loss == nil ? "" : " in a lossy search"
     let found =
@@ -24,19 +24,20 @@ extension Report {
     return "\(style.bold(model)): \(colored)"
   }
 
-  /// What fails, and where, unless the trace shows that; "it is not symmetric" speaks of the place.
+  /// The evaluation error, with its location unless the trace shows that. A message such as "it is not symmetric"
+  /// always needs the location as its subject.
   private func failure(_ fault: Fault) -> String {
     fault.trace == nil || fault.message.hasPrefix("it ") ? "\(fault.place): \(fault.message)" : fault.message
   }
 
-  /// With how many faults that is so.
+  /// The number of faults under which the verdict applies.
   private var inEnvironment: String {
     guard let faults else { return "" }
     if let least = faults.fewest?.first { return least.counts.isEmpty ? " without any fault" : " with \(least)" }
     return verdict == .violated ? "" : " \(faults.budget.phrase)"
   }
 
-  /// Of what holds, that temporal properties were not to be checked.
+  /// A note that temporal properties were left out, for a model that holds.
   private var safetyOnly: String {
     let count = properties.count { $0.verdict == .leftOut }
     return count == 0 ? "" : " (safety; \(count) temporal \(count == 1 ? "property" : "properties") left out)"
@@ -61,7 +62,7 @@ extension Report {
     }
   }
 
-  /// Of what is inconclusive, why.
+  /// Why the verdict is inconclusive.
   private var unsettled: String {
     if stopReason == .lossy { return nothingWrong }
     let reason =
@@ -93,7 +94,7 @@ extension Report {
     return parts.joined(separator: ", ")
   }
 
-  /// What else a person should know: unmet expectations, actions that never happen, states left out.
+  /// Further remarks: unmet expectations, actions that are never enabled, states that were left out.
   public func remarks(_ style: Style) -> [String] {
     var remarks = expectation.mismatches.filter { _ in verdict != .inconclusive }.map { style.red($0) }
     for count in faults?.fewest?.dropFirst() ?? [] { remarks.append("or with \(count)") }
@@ -113,7 +114,7 @@ extension Report {
       remarks.append(
         style.yellow("\(unfinished) was still running in some state when the search was stopped, and was given up"))
     }
-    // What no state satisfies has no trace.
+    // A `Sometimes` property that no state satisfies has no trace.
     if verdict == .violated, counterexample == nil, violatedProperty?.kind != .sometimes {
       remarks.append(style.yellow("there was no time to find the steps that lead there"))
     }
@@ -133,7 +134,7 @@ extension Report {
     if isComplete && (verdict != .violated || !expectation.isMet) {
       for action in actions where action.coverage.enabled == 0 && !action.isOptional && action.fault == nil {
         let place = "\(action.name) (guard at \(specification):\(action.line))"
-        // It may be what follows a fault that the model excludes.
+        // The action may only react to a fault that the model excludes.
         remarks.append(
           faults.map { style.dim("never enabled \($0.budget.phrase): \(place)") }
             ?? style.yellow("never enabled: \(place)"))
@@ -154,7 +155,7 @@ extension Report {
     return remarks
   }
 
-  /// What is known of temporal properties beyond their verdicts; once for all of which the same is to be said.
+  /// Remarks on temporal properties. Properties with the same remark share a line.
   private func temporalRemarks(_ style: Style) -> [String] {
     var remarks: [(properties: [Property], text: (_ names: String, _ isOne: Bool) -> String)] = []
     func add(_ property: Property, _ isSame: (Property) -> Bool, _ text: @escaping (String, Bool) -> String) {
@@ -194,7 +195,7 @@ extension Report {
     return remarks.map { $0.text(Self.list($0.properties), $0.properties.count == 1) }
   }
 
-  /// By which fairness the behaviour that is shown would be excluded.
+  /// The fairness assumptions that would exclude the counterexample.
   public func exclusions(_ style: Style) -> [String] {
     guard fault == nil, let property = violatedProperty, let temporal = property.temporal else { return [] }
     if temporal.excludedBy.isEmpty { return [style.dim("not excluded by fairness of any single action")] }
@@ -202,7 +203,7 @@ extension Report {
     return ["this behaviour is excluded by any of"] + temporal.excludedBy.map { "  \($0)" }
   }
 
-  /// The names, all of them where they are few.
+  /// A list of names, shortened if it is long.
   private static func list(_ properties: [Property]) -> String {
     let shown = properties.count > 8 ? properties.prefix(6) : properties[...]
     let rest = properties.count - shown.count
@@ -322,7 +323,7 @@ extension Report.Change {
     return "\(path): \(parts(style).joined(separator: ", "))"
   }
 
-  /// The same, with a line for each thing that came or went where one line is too short.
+  /// The change as text, with a line for each added or removed element if one line is too short.
   func lines(_ style: Style, width: Int) -> [String] {
     let parts = parts(style)
     return parts.count < 2 || text(.plain).count <= width ? [text(style)] : ["\(path):"] + parts.map { "  \($0)" }
@@ -357,7 +358,7 @@ public func significant(_ number: Double) -> String {
   return rounded == rounded.rounded() ? grouped(Int(rounded)) : "\(rounded)"
 }
 
-/// A time as a person says it: 0.04 s, 12.3 s, 3 min 20 s.
+/// A duration: 0.04 s, 12.3 s, 3 min 20 s.
 public func formatted(seconds: Double) -> String {
   if seconds >= 60 { return "\(Int(seconds) / 60) min \(Int(seconds) % 60) s" }
   return "\(fixed(seconds, digits: seconds < 10 ? 2 : 1)) s"

@@ -1,7 +1,7 @@
 import DistCheckEngine
 
-/// What there is to say about one run of one model: the same for text, for JSON, and between the compiled specification
-/// and the command line.
+/// The result of checking one model. Text and JSON are made from it, and the compiled specification sends it to the
+/// command.
 ///
 /// The JSON form is a public format; its fields are documented in Documentation/JSON.md.
 public struct Report: Equatable {
@@ -14,7 +14,7 @@ public struct Report: Equatable {
   public var verdict: CheckResult.Verdict
   public var isComplete: Bool
   public var stopReason: StopReason?
-  /// What did not come to its end when the search was stopped: `action Up`.
+  /// The action or property that was still running when the search stopped: `action Up`.
   public var unfinished: String?
   public var distinctStates: Int
   public var generatedStates: Int
@@ -25,39 +25,39 @@ public struct Report: Equatable {
   public var peakMemory: Int
   public var searchMemory: Int
   public var spilledBytes: Int
-  /// Why the disk was given up: path and reason.
+  /// Why spilling to disk stopped: the path and the reason.
   public var diskFailure: String?
-  /// Whether checkpoints were written, if there should be any.
+  /// Whether checkpoints were written, if they were requested.
   public var checkpoint: Checkpoint?
   public var stateBits: Int
   public var threads: Int
-  /// How much the threads were in each other's way; nil if there was only one.
+  /// Contention between the threads; nil if there was only one.
   public var contention: Contention?
-  /// By what the states were reduced: `symmetry`, `partial-order`.
+  /// The reductions that were applied: `symmetry`, `partial-order`.
   public var reductions: [String]
   public var loss: Loss?
-  /// Of the self-check; only for the command line.
+  /// The checksums of the self-check. Only the command uses them.
   public var sums: [[String]]
   public var properties: [Property]
   public var actions: [Action]
   public var fault: Fault?
-  /// How often faults were allowed, and the fewest that break something. Nil without a budget.
+  /// The fault budget, and the fewest faults that violate a property. Nil without a budget.
   public var faults: FaultFindings?
-  /// Conditions that the states do not put to the test; nil where they were not looked at.
+  /// Conditions that the explored states do not exercise; nil if conditions were not measured.
   public var conditions: ConditionCoverage?
-  /// What takes memory from Swift's runtime whenever it is evaluated.
+  /// The actions and properties that allocate on the heap each time they are evaluated.
   public var allocations: [Allocation]
   public var expectation: Expectation
 
   public struct Property: Equatable {
     public var name: String
-    /// Of the declaration; nil for the deadlock, which has none.
+    /// The line of the declaration; nil for the deadlock check, which has none.
     public var line: Int?
     public var kind: CheckResult.Property.Kind
     public var verdict: CheckResult.Property.Verdict
     public var temporal: CheckResult.Temporal?
     public var trace: Trace?
-    /// Of a refinement that is violated: what its abstract specification does not allow.
+    /// For a violated refinement, the step that the abstract specification does not allow.
     public var image: Image?
   }
 
@@ -70,7 +70,7 @@ public struct Report: Equatable {
     public var name: String
     public var line: Int
     public var isOptional: Bool
-    /// The kind of fault that it is, if it is one.
+    /// The kind of fault, if the action is a fault.
     public var fault: String?
     public var coverage: ActionCoverage
   }
@@ -105,12 +105,13 @@ public struct Report: Equatable {
 
   public struct Trace: Equatable {
     public var token: String
-    /// Of a lasso: the index of the step to whose state the last one leads back; its own where the behaviour stops.
+    /// For a lasso, the index of the step that the last step leads back to. It is the last index if the behaviour stops
+    /// there.
     public var loop: Int?
     public var steps: [Step]
     /// Lines that say which parts of the last state make it a counterexample, if single parts decide.
     public var reasons: [String] = []
-    /// How much there is to read, where the execution was chosen for that among all of its length.
+    /// The complexity of the trace, if it was chosen as the simplest of its length.
     public var simplicity: Simplicity?
   }
 
@@ -119,12 +120,12 @@ public struct Report: Equatable {
     public var arguments: [JSON]
     /// `RMPrepare(2)`.
     public var title: String
-    /// The kind of fault that it is, if it is one.
+    /// The kind of fault, if the action is a fault.
     public var fault: String?
     public var changes: [Change]
-    /// On a loop: the fairness that is satisfied here.
+    /// In a loop, the fairness assumptions that this step satisfies.
     public var fairness: [String]
-    /// Who takes it, and which messages come and go.
+    /// The process that takes the step, and the messages that it sends and receives.
     public var interaction = Interaction()
     public var state: JSON
     /// The whole state as lines of path and text.
@@ -142,13 +143,13 @@ public struct Report: Equatable {
   public struct Line: Equatable {
     public var path: String
     public var text: String
-    /// Where the text is long, what it consists of.
+    /// The elements of the value, if its text is long.
     public var elements: [String] = []
   }
 }
 
 extension Report.Fault {
-  /// One that happened before there was a search.
+  /// An evaluation error that happened before the search began.
   public init(message: String, line: Int?, frames: [UInt64]) {
     self.init(message: message, place: "", line: line, frames: frames, trace: nil)
   }
@@ -206,7 +207,7 @@ extension Report {
     self.allocations = allocations.map { Allocation(place: $0.place, line: nil, frames: $0.frames) }
   }
 
-  /// Takes the verdict back: another build of the specification says something else.
+  /// Withdraws the verdict, because another build of the specification disagrees.
   public mutating func differ(_ difference: String) {
     verdict = .specificationError
     isComplete = false

@@ -55,7 +55,7 @@ extension SimulationReport {
     ])
   }
 
-  /// Reads what `json` has written; nil when it is something else.
+  /// Reads what `json` has written; nil for any other value.
   public init?(_ json: JSON) {
     guard json["schema"].integer == Self.schema, json["kind"].string == "simulation",
       let verdict = json["verdict"].named(CheckResult.Verdict.self)
@@ -114,7 +114,7 @@ extension SimulationReport {
       mismatches: json["expectation"]["mismatches"].array.compactMap(\.string))
   }
 
-  /// The report as it is published: without what only the command line needs.
+  /// The public form of the report, without the fields that only the command needs.
   public var published: JSON {
     var copy = self
     copy.fault?.frames = []

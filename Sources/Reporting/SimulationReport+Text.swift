@@ -45,7 +45,7 @@ extension SimulationReport {
     return "in \(grouped(count)) \(count == 1 ? "state" : "states"), which could not be shortened"
   }
 
-  /// What else a person should know: unmet expectations, and what no walk came by.
+  /// Further remarks: unmet expectations, and what no walk reached.
   public func remarks(_ style: Style) -> [String] {
     var remarks = expectation.mismatches.map { verdict == .inconclusive ? style.yellow($0) : style.red($0) }
     guard verdict == .inconclusive else { return remarks }

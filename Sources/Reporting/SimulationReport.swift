@@ -1,7 +1,7 @@
 import DistCheckEngine
 
-/// What there is to say about random walks through one model: the same for text, for JSON, and between the compiled
-/// specification and the command line.
+/// The result of random walks through one model. Text and JSON are made from it, and the compiled specification sends
+/// it to the command.
 ///
 /// The JSON form is a public format; its fields are documented in Documentation/JSON.md.
 public struct SimulationReport: Equatable {
@@ -26,7 +26,7 @@ public struct SimulationReport: Equatable {
   public var threads: Int
   public var lengths: SimulationResult.Lengths
   public var endings: SimulationResult.Endings
-  /// The walk that found something, and how long its execution was before it was made shorter.
+  /// The walk that found a violation, and its length before shrinking.
   public var origin: SimulationResult.Origin?
   public var properties: [Property]
   public var actions: [Action]
@@ -35,7 +35,7 @@ public struct SimulationReport: Equatable {
 
   public struct Property: Equatable {
     public var name: String
-    /// Of the declaration; nil for the deadlock, which has none.
+    /// The line of the declaration; nil for the deadlock check, which has none.
     public var line: Int?
     public var kind: CheckResult.Property.Kind
     public var verdict: CheckResult.Property.Verdict

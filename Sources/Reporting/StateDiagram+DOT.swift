@@ -3,7 +3,7 @@ import DistCheckEngine
 extension StateDiagram {
   /// The diagram in the language of Graphviz.
   ///
-  /// - Parameter title: Stands under it.
+  /// - Parameter title: The caption below the diagram.
   public func dot(title: String) -> String {
     var lines = [
       "digraph states {", "  label=\(quoted(title)); labelloc=b; fontname=Helvetica;",

@@ -72,7 +72,7 @@ extension VerificationReport.Step {
 }
 
 extension VerificationReport.Goal {
-  /// Also what a file of coverage holds.
+  /// A coverage file has the same form.
   public var json: JSON {
     .object(["property": .string(property), "kind": .string(kind), "states": .integer(states)])
   }

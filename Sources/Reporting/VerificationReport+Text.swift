@@ -1,5 +1,5 @@
 extension VerificationReport {
-  /// What a person reads: the verdict, and for a log that is rejected why, in at most forty lines.
+  /// The verdict as text, with the reasons if the log is rejected, in at most forty lines.
   public func text(_ style: Style, isFull: Bool, replayCommand: String?) -> [String] {
     var lines = [headline(style), "  " + counts]
     for note in notes { lines.append("  " + style.dim(note)) }
@@ -109,7 +109,7 @@ extension VerificationReport.Place {
 }
 
 extension VerificationReport.Rejection {
-  /// What a person reads, without colours: for a program that watches itself.
+  /// The text without colours, for a program that monitors itself.
   public var explanation: String { text(.plain, in: "", withFile: false).dropFirst().joined(separator: "\n") }
 
   fileprivate func text(_ style: Style, in specification: String, withFile: Bool) -> [String] {

@@ -1,7 +1,7 @@
 import DistCheckEngine
 
-/// What there is to say about one log that was verified: the same for text, for JSON, and between the compiled specification
-/// and the command line.
+/// The result of verifying one log. Text and JSON are made from it, and the compiled specification sends it to the
+/// command.
 ///
 /// The JSON form is a public format; its fields are documented in Documentation/JSON.md.
 public struct VerificationReport: Codable, Equatable {
@@ -11,7 +11,7 @@ public struct VerificationReport: Codable, Equatable {
     case rejected
     /// The lines are a behaviour of the specification that breaks a property.
     case violated
-    /// A bound or a signal stopped it: nothing is wrong as far as it came.
+    /// A bound or a signal stopped the verification. The lines up to there were accepted.
     case inconclusive
     /// The specification failed.
     case specificationError = "spec-error"
@@ -25,12 +25,12 @@ public struct VerificationReport: Codable, Equatable {
   /// Why it is inconclusive: `states`, `time`, `interrupt`.
   public var stopReason: String?
   public var strategy: String
-  /// Whether the log begins in the initial states of the specification, and not in others that the mapping gives.
+  /// Whether the log begins in the initial states of the specification, instead of states that the mapping gives.
   public var beginsAsSpecified = true
-  /// Lines that were read, and those of them that did not matter to the mapping.
+  /// The numbers of lines that were read, and of those that the mapping ignored.
   public var lines = 0
   public var skippedLines = 0
-  /// States that the specification can be in after the last line, and the most that there were after one.
+  /// The number of possible states after the last line, and the largest number after any line.
   public var states = 0
   public var mostStates = 0
   public var seconds = 0.0
@@ -38,9 +38,9 @@ public struct VerificationReport: Codable, Equatable {
   /// What the log calls identities, by type.
   public var names: [Names] = []
   /// A property that some behaviours of the log break, while others keep all.
-  /// Of a log that too many states fit, how many were allowed.
+  /// The limit on possible states, if the log exceeded it.
   public var limit: Int?
-  /// Fields of the first lines that the mapping does not read, and those that it looks for in vain.
+  /// Fields of the first lines that the mapping does not read, and fields that it asks for but that no line has.
   public var fieldsNotRead: [String] = []
   public var fieldsNotFound: [String] = []
   public var possiblyBroken: Broken?
@@ -49,12 +49,12 @@ public struct VerificationReport: Codable, Equatable {
   public var fault: Fault?
   public var coverage: [Action] = []
   public var goals: [Goal] = []
-  /// Of `--explain`: the behaviours that fit, as lines of a drawing.
+  /// For `--explain`, a drawing of the behaviours that fit the log.
   public var graph: [String] = []
-  /// The longest behaviour that fits, of a log that is rejected or breaks a property.
+  /// The longest behaviour that fits, if the log is rejected or violates a property.
   public var trace: Report.Trace?
 
-  /// All but what travels in a form of its own.
+  /// All fields except those that are encoded separately.
   private enum CodingKeys: CodingKey {
     case specification, mapping, logs, verdict, stopReason, strategy, lines, skippedLines, states, mostStates, seconds,
       peakMemory, names, beginsAsSpecified, limit, fieldsNotRead, fieldsNotFound, possiblyBroken, broken, rejection,
@@ -71,10 +71,10 @@ public struct VerificationReport: Codable, Equatable {
     }
   }
 
-  /// Something that a property is about, and in how many states that fit the log it was so.
+  /// A condition of a property, and the number of states that fit the log and satisfy it.
   public struct Goal: Codable, Equatable {
     public var property: String
-    /// `sometimes`, or `trigger`: what a temporal property hinges on.
+    /// `sometimes`, or `trigger` for the premise of a temporal property.
     public var kind: String
     public var states: Int
 
@@ -131,7 +131,7 @@ public struct VerificationReport: Codable, Equatable {
     public var furtherAllowed: Int
     public var recent: [Step]
     public var hints: [String]
-    /// Of a log whose order is not the one in which it stands: how many events fit in some order, of how many.
+    /// For a log whose events may be reordered, how many events fit in some order, and how many there are.
     public var order: Order?
     /// Other events that could have come next, and do not fit.
     public var others: [Other] = []
@@ -167,7 +167,7 @@ public struct VerificationReport: Codable, Equatable {
     public var field: String?
     public var logged: String?
     public var specified: String?
-    /// In how many of the states that were looked at.
+    /// The number of examined states in which this reason applies.
     public var states = 0
 
     public init(
@@ -223,7 +223,7 @@ public struct VerificationReport: Codable, Equatable {
 }
 
 extension VerificationReport.Rejection {
-  /// - Parameter lines: The places of lines in their file by their numbers in the log as a whole.
+  /// - Parameter placeOfLine: Maps a line number of the whole log to a file and a line in it.
   public init(
     _ rejection: Rejection, hints: [Hint], place: VerificationReport.Place, actor: String?,
     placeOfLine: (Int) -> (file: String, line: Int)

@@ -1,10 +1,10 @@
 extension String {
-  /// The text as one line that only shows something: characters that would end the line, steer the terminal or turn the
-  /// direction of writing are written as `\u{1B}`, as in Swift. Names that a specification gives can have them.
+  /// The text as one harmless line. Characters that would end the line, control the terminal or change the writing
+  /// direction are spelt out as in Swift: `\u{1B}`. Names in a specification can contain them.
   ///
-  /// - Parameter keepsColors: Whether colours and weights, as a `Style` sets them, are left.
+  /// - Parameter keepsColors: Whether the colours and weights that a `Style` sets are kept.
   public func visible(keepsColors: Bool = false) -> String {
-    guard unicodeScalars.contains(where: \.steers) else { return self }
+    guard unicodeScalars.contains(where: \.isControl) else { return self }
     var result = ""
     var rest = self[...]
     while let scalar = rest.unicodeScalars.first {
@@ -13,7 +13,7 @@ extension String {
         rest = rest[color.range.upperBound...]
         continue
       }
-      result += scalar.steers ? "\\u{\(String(scalar.value, radix: 16, uppercase: true))}" : String(scalar)
+      result += scalar.isControl ? "\\u{\(String(scalar.value, radix: 16, uppercase: true))}" : String(scalar)
       rest = Substring(rest.unicodeScalars.dropFirst())
     }
     return result
@@ -21,10 +21,10 @@ extension String {
 }
 
 extension Unicode.Scalar {
-  fileprivate var steers: Bool {
+  fileprivate var isControl: Bool {
     switch properties.generalCategory {
     case .control, .lineSeparator, .paragraphSeparator: true
-    // Of the invisible ones, those that turn the direction.
+    // Among format characters, only those that change the writing direction.
     case .format: properties.isBidiControl
     default: false
     }

@@ -33,18 +33,18 @@ extension LogValue {
     return context
   }
 
-  /// The same of a field that may be missing, or `null`.
+  /// Decodes a field that may be missing or `null`.
   public func optional<T: BitwiseCopyable>(_ type: T.Type) throws(LogError) -> T? {
     isPresent ? try self.as(type) : nil
   }
 
-  /// The same of an identity.
+  /// Decodes an identity that may be missing or `null`.
   public func optional<Kind, let size: Int>(_ type: ID<Kind, size>.Type) throws(LogError) -> ID<Kind, size>? {
     isPresent ? try self.as(type) : nil
   }
 }
 
-// Here and not in the module of logs, whose operators a mapping would have to import.
+// These operators are here because a mapping does not import the module of logs.
 extension LogValue {
   /// Whether it is a string with this text; `switch` compares so, too.
   public static func == (value: LogValue, text: String) -> Bool { value.isString(text) }
@@ -124,10 +124,10 @@ extension Layout {
       return values.firstIndex { $0.description == text }
     case .integer:
       let integer = try value.integer
-      // Ranges begin somewhere, and go on without gaps.
+      // A range has no gaps, so the ordinal is the distance from its first value.
       if case .integer(let first)? = values.first {
-        let (place, overflows) = integer.subtractingReportingOverflow(first)
-        if !overflows, values.indices.contains(place), values[place] == .integer(integer) { return place }
+        let (distance, overflows) = integer.subtractingReportingOverflow(first)
+        if !overflows, values.indices.contains(distance), values[distance] == .integer(integer) { return distance }
       }
       return values.firstIndex(of: .integer(integer))
     case .boolean: return values.firstIndex(of: .boolean(try value.boolean))
@@ -217,7 +217,7 @@ extension Layout {
 }
 
 extension Layout.Domain {
-  /// Which of its values a field is.
+  /// The ordinal of a field's value in this domain.
   fileprivate func ordinal(of value: LogValue, _ context: LogContext) throws(LogError) -> Int {
     let size = max(8, layout.size)
     let memory = UnsafeMutableRawPointer.allocate(byteCount: size, alignment: 16)

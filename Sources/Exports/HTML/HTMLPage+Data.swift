@@ -7,14 +7,15 @@ extension HTMLPage {
     let members = run.models.enumerated().flatMap { number, model in
       model.exhibits.enumerated().map { JSON.Member(key: "\(number).\($0)", value: Self.data(of: $1.trace)) }
     }
-    // Nothing in it can end the element or begin a comment.
+    // Without angle brackets, the text cannot end the element or begin a comment.
     return JSON.object(members).description.replacing("<", with: "\\u003c").replacing(">", with: "\\u003e")
   }
 
-  /// States are given by what differs from the one before: a trace is as long as what it changes.
+  /// A trace as the viewer reads it. Each state is a difference from the previous one, so the size grows only with the
+  /// changes.
   public static func data(of trace: Report.Trace) -> JSON {
     let shown = shown(trace.steps.count)
-    let places = Dictionary(uniqueKeysWithValues: shown.enumerated().map { ($1, $0) })
+    let shownIndices = Dictionary(uniqueKeysWithValues: shown.enumerated().map { ($1, $0) })
     let diagram = SequenceDiagram(trace)
     var paths: [String: Int] = [:]
     var names: [JSON] = []
@@ -23,18 +24,18 @@ extension HTMLPage {
       let step = trace.steps[index]
       var changes: [JSON] = []
       for line in step.lines {
-        let place = paths[line.path] ?? names.count
-        if place == names.count {
-          paths[line.path] = place
+        let pathIndex = paths[line.path] ?? names.count
+        if pathIndex == names.count {
+          paths[line.path] = pathIndex
           names.append(.string(line.path.visible()))
           values.append("")
-        } else if values[place] == line.text {
+        } else if values[pathIndex] == line.text {
           continue
         }
-        values[place] = line.text
+        values[pathIndex] = line.text
         let change = step.changes.first { $0.path == line.path }
         let remark = change?.remark.visible() ?? ""
-        changes.append(.array([.integer(place), .string(line.text.visible()), .string(remark)]))
+        changes.append(.array([.integer(pathIndex), .string(line.text.visible()), .string(remark)]))
       }
       var members: [JSON.Member] = [
         .init(key: "n", value: .integer(index + 1)), .init(key: "title", value: .string(step.title.visible())),
@@ -49,8 +50,8 @@ extension HTMLPage {
       return .object(members)
     }
     let messages = diagram.messages.compactMap { message -> JSON? in
-      guard let sent = places[message.sentAt] else { return nil }
-      let received = message.receivedAt.flatMap { places[$0] }
+      guard let sent = shownIndices[message.sentAt] else { return nil }
+      let received = message.receivedAt.flatMap { shownIndices[$0] }
       return .array([
         .integer(sent), .integer(message.sender), JSON(received), .integer(message.receiver),
         .string(message.text.visible()), .boolean(message.isLost),
@@ -59,13 +60,13 @@ extension HTMLPage {
     return .object([
       "processes": .array(diagram.processes.map { .string($0.visible()) }), "paths": .array(names),
       "steps": .array(steps), "messages": .array(messages),
-      "loop": JSON(trace.loop.flatMap { places[$0] }),
+      "loop": JSON(trace.loop.flatMap { shownIndices[$0] }),
     ])
   }
 }
 
 extension Report.Change {
-  /// What a reader of the new value wants to know of the old one.
+  /// A note on the old value, shown beside the new one.
   fileprivate var remark: String {
     if let before { return "was \(before)" }
     return (removed.map { "− \($0)" } + added.map { "+ \($0)" }).joined(separator: ", ")

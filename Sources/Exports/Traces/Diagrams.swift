@@ -1,7 +1,7 @@
 import DistCheckReporting
 
-// Sequence diagrams in the languages of drawing programs. A message is drawn where it is received; one that is not, where
-// it is sent.
+// Sequence diagrams for drawing programs. A message is drawn at the step that receives it, or else at the step that
+// sends it.
 extension Report.Trace {
   /// For Mermaid, which GitHub and GitLab draw in Markdown.
   var mermaid: [String] {
@@ -48,7 +48,7 @@ extension Report.Trace {
     return lines + endings.map { note(everybody, $0) }
   }
 
-  /// Letters, digits and what is allowed as they are, everything else by its number.
+  /// Keeps letters, digits and the allowed characters, and encodes every other character by its code point.
   private static func encoded(_ text: String, allowing allowed: String, _ code: (UInt32) -> String) -> String {
     text.visible().unicodeScalars.map { scalar in
       scalar.properties.isAlphabetic || scalar.properties.numericType != nil || allowed.unicodeScalars.contains(scalar)

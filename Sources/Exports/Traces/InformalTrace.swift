@@ -55,7 +55,7 @@ extension Exhibit {
     return entry
   }
 
-  /// A value that stands in one line.
+  /// A value whose text is a single line.
   private static func typed(_ value: JSON, isSet: Bool = false) -> JSON {
     switch value {
     case .integer(let integer): return .object(["#bigint": .string("\(integer)")])

@@ -8,31 +8,33 @@ extension Report.Trace {
     let diagram = SequenceDiagram(self)
     let margin = "\(steps.count)".count + 2
     let gap = min(32, (width - margin) / max(1, diagram.processes.count))
-    // Too many for arrows between them: one under the other, with their names.
+    // There are too many processes for arrows, so each step gets a line with the name of its process.
     if gap < 6 || diagram.processes.isEmpty {
       return steps.enumerated().map { index, step in
         let owner = diagram.owners[index].map { "\(diagram.processes[$0]): " } ?? ""
         return "\(Self.number(index, margin))\(owner)\(step.title)".visible().clipped(to: width)
       } + endings
     }
-    let places = diagram.processes.indices.map { margin + $0 * gap }
+    let columns = diagram.processes.indices.map { margin + $0 * gap }
     func row() -> TextRow {
       var row = TextRow(width: width)
-      for place in places { row.put("│", at: place) }
+      for column in columns { row.put("│", at: column) }
       return row
     }
     var header = TextRow(width: width)
-    for (place, name) in zip(places, diagram.processes) { header.put(name.visible().clipped(to: gap - 1), at: place) }
+    for (column, name) in zip(columns, diagram.processes) {
+      header.put(name.visible().clipped(to: gap - 1), at: column)
+    }
     var lines = [header.text]
     for (index, step) in steps.enumerated() {
       for message in diagram.messages where message.receivedAt == index && message.sender != message.receiver {
         var arrow = row()
-        arrow.draw(message, from: places[message.sender], to: places[message.receiver])
+        arrow.draw(message, from: columns[message.sender], to: columns[message.receiver])
         lines.append(arrow.text)
       }
       var line = row()
       line.put(Self.number(index, margin), at: 0)
-      line.put(step.title.visible(), of: diagram.owners[index].map { places[$0] }, from: margin)
+      line.put(step.title.visible(), of: diagram.owners[index].map { columns[$0] }, from: margin)
       lines.append(line.text)
       if index == loop && index < steps.count - 1 { lines.append("then, again and again:") }
     }
@@ -47,7 +49,7 @@ extension Report.Trace {
 
 /// One line of a terminal, written into at any column.
 private struct TextRow {
-  /// What stands in each column; empty behind a character that takes two.
+  /// The content of each column. It is empty after a character that takes two columns.
   private var cells: [String]
 
   init(width: Int) { cells = Array(repeating: " ", count: width) }
@@ -100,7 +102,7 @@ private struct TextRow {
 }
 
 extension Character {
-  /// Columns of a terminal: two for wide letters and pictures.
+  /// The width in terminal columns: two for wide letters and emoji.
   fileprivate var columns: Int {
     guard let scalar = unicodeScalars.first else { return 0 }
     if scalar.properties.isEmojiPresentation || unicodeScalars.contains("\u{FE0F}") { return 2 }
@@ -116,7 +118,7 @@ extension Character {
 extension String {
   fileprivate var columns: Int { reduce(0) { $0 + $1.columns } }
 
-  /// As much as there is room for.
+  /// The text, shortened to a width.
   fileprivate func clipped(to room: Int) -> String {
     if columns <= room { return self }
     var (text, used) = ("", 0)

@@ -7,7 +7,7 @@ extension Report.Trace {
     let diagram = SequenceDiagram(self)
     let hosts = diagram.processes.map(Self.host) + ["environment"]
     var clocks = hosts.map { _ in hosts.map { _ in 0 } }
-    /// After each step, the clock of who took it.
+    /// For each step, the vector clock of its process after the step.
     var stamps = [clocks[0]]
     var lines = [#"(?<event>.*)\n(?<host>\S*) (?<clock>{.*})"#, ""]
     for index in steps.indices.dropFirst() {

@@ -4,7 +4,7 @@ import DistCheckReporting
 public enum TraceFormat: String, CaseIterable, Sendable {
   case text, json, itf, mermaid, plantuml, shiviz, dot, markdown
 
-  /// The execution as text that ends with a line.
+  /// The execution as text that ends with a line feed.
   public func text(_ exhibit: Exhibit) -> String {
     let lines: [String] =
       switch self {
@@ -33,7 +33,7 @@ extension Report.Trace {
     return rows
   }
 
-  /// How a lasso goes on; none where the execution ends.
+  /// How a lasso continues; empty for a finite execution.
   var endings: [String] {
     guard let loop else { return [] }
     return [loop == steps.count - 1 ? "stops here for ever" : "back to state \(loop + 1), again and again"]

@@ -18,47 +18,47 @@ struct EDNText {
     tokens.removeAll(keepingCapacity: true)
     var parser = EDNParser(bytes: bytes)
     if try parser.value(&tokens, level: 0) {
-      let end = parser.place
+      let end = parser.offset
       var rest: [Token] = []
       if try parser.value(&rest, level: 0) {
-        parser.place = end
+        parser.offset = end
         throw parser.failure("there is something behind the value")
       }
     }
-    if parser.place < bytes.count { throw parser.failure("a closing bracket has no opening one") }
+    if parser.offset < bytes.count { throw parser.failure("a closing bracket has no opening one") }
   }
 }
 
 private struct EDNParser {
   let bytes: UnsafeRawBufferPointer
-  var place = 0
+  var offset = 0
 
   typealias Token = JSONText.Token
   typealias Failure = JSONText.Failure
 
-  func failure(_ reason: String) -> Failure { Failure(reason: reason, place: place) }
+  func failure(_ reason: String) -> Failure { Failure(reason: reason, place: offset) }
 
-  private func byte(_ place: Int) -> UInt8 { place < bytes.count ? bytes[place] : 0 }
+  private func byte(_ offset: Int) -> UInt8 { offset < bytes.count ? bytes[offset] : 0 }
 
   private mutating func skipSpace() {
-    while place < bytes.count {
-      let byte = bytes[place]
+    while offset < bytes.count {
+      let byte = bytes[offset]
       if byte == UInt8(ascii: ";") {
-        while place < bytes.count, bytes[place] != 10 { place &+= 1 }
+        while offset < bytes.count, bytes[offset] != 10 { offset &+= 1 }
       } else if byte <= 0x20 || byte == UInt8(ascii: ",") {
-        place &+= 1
+        offset &+= 1
       } else {
         return
       }
     }
   }
 
-  /// - Returns: False where there is none: the text ends, or a closing bracket comes.
+  /// - Returns: False if there is no value, because the text ends or a closing bracket follows.
   mutating func value(_ tokens: inout [Token], level: Int) throws(Failure) -> Bool {
     guard level < JSONText.mostLevels else { throw failure("it is nested more than \(JSONText.mostLevels) deep") }
     skipSpace()
-    guard place < bytes.count else { return false }
-    switch bytes[place] {
+    guard offset < bytes.count else { return false }
+    switch bytes[offset] {
     case UInt8(ascii: "{"): try collection(.object, UInt8(ascii: "}"), &tokens, level)
     case UInt8(ascii: "["): try collection(.array, UInt8(ascii: "]"), &tokens, level)
     case UInt8(ascii: "("): try collection(.array, UInt8(ascii: ")"), &tokens, level)
@@ -74,39 +74,39 @@ private struct EDNParser {
   private mutating func collection(
     _ kind: JSONText.Kind, _ closing: UInt8, _ tokens: inout [Token], _ level: Int
   ) throws(Failure) {
-    let (index, start) = (tokens.count, place)
-    tokens.append(Token(kind: kind, start: Int32(truncatingIfNeeded: place), end: 0, next: 0))
-    place += 1
+    let (index, start) = (tokens.count, offset)
+    tokens.append(Token(kind: kind, start: Int32(truncatingIfNeeded: offset), end: 0, next: 0))
+    offset += 1
     var count = 0
     while try value(&tokens, level: level + 1) { count += 1 }
-    guard place < bytes.count else {
-      place = start
+    guard offset < bytes.count else {
+      offset = start
       throw failure("a bracket is not closed")
     }
-    guard bytes[place] == closing else {
-      throw failure("\(text(place..<place + 1)) closes what \(text(start..<start + 1)) has opened")
+    guard bytes[offset] == closing else {
+      throw failure("\(text(offset..<offset + 1)) closes what \(text(start..<start + 1)) has opened")
     }
     if kind == .object, count % 2 == 1 { throw failure("the last key of a map has no value") }
-    place += 1
-    tokens[index].end = Int32(truncatingIfNeeded: place)
+    offset += 1
+    tokens[index].end = Int32(truncatingIfNeeded: offset)
     tokens[index].next = Int32(truncatingIfNeeded: tokens.count)
   }
 
-  /// What a `#` begins: a set, a value that is left out, or a tag.
+  /// Parses what follows a `#`: a set, a discarded value, or a tag.
   private mutating func dispatch(_ tokens: inout [Token], _ level: Int) throws(Failure) -> Bool {
-    place += 1
-    switch byte(place) {
+    offset += 1
+    switch byte(offset) {
     case UInt8(ascii: "{"):
       try collection(.array, UInt8(ascii: "}"), &tokens, level)
       return true
     case UInt8(ascii: "_"):
-      place += 1
+      offset += 1
       let count = tokens.count
       guard try value(&tokens, level: level + 1) else { throw failure("there is nothing behind #_") }
       tokens.removeSubrange(count...)
       return try value(&tokens, level: level + 1)
     case UInt8(ascii: "#"):  // ##Inf, ##NaN
-      place += 1
+      offset += 1
       try atom(&tokens)
       return true
     default:
@@ -125,73 +125,73 @@ private struct EDNParser {
   }
 
   private mutating func string(_ tokens: inout [Token]) throws(Failure) {
-    let start = place
-    place += 1
+    let start = offset
+    offset += 1
     var kind = JSONText.Kind.string
-    while place < bytes.count, bytes[place] != UInt8(ascii: "\"") {
-      if bytes[place] == UInt8(ascii: "\\") {
+    while offset < bytes.count, bytes[offset] != UInt8(ascii: "\"") {
+      if bytes[offset] == UInt8(ascii: "\\") {
         kind = .escapedString
-        place += 1
+        offset += 1
         try escape()
       } else {
-        place &+= 1
+        offset &+= 1
       }
     }
-    guard place < bytes.count else {
-      place = start
+    guard offset < bytes.count else {
+      offset = start
       throw failure("a string is not closed")
     }
-    append(kind, start + 1..<place, &tokens)
-    place += 1
+    append(kind, start + 1..<offset, &tokens)
+    offset += 1
   }
 
   private mutating func escape() throws(Failure) {
-    switch byte(place) {
+    switch byte(offset) {
     case UInt8(ascii: "\""), UInt8(ascii: "\\"), UInt8(ascii: "b"), UInt8(ascii: "f"), UInt8(ascii: "n"),
       UInt8(ascii: "r"), UInt8(ascii: "t"):
-      place += 1
+      offset += 1
     case UInt8(ascii: "u"):
-      for offset in 1...4 {
-        switch byte(place + offset) {
+      for distance in 1...4 {
+        switch byte(offset + distance) {
         case UInt8(ascii: "0")...UInt8(ascii: "9"), UInt8(ascii: "a")...UInt8(ascii: "f"),
           UInt8(ascii: "A")...UInt8(ascii: "F"):
           break
         default: throw failure("a digit of an escape is missing")
         }
       }
-      place += 5
+      offset += 5
     default: throw failure("there is no such escape")
     }
   }
 
   /// `\a`, `\newline`: the text behind the backslash.
   private mutating func character(_ tokens: inout [Token]) {
-    let start = place + 1
-    place = min(start + 1, bytes.count)
+    let start = offset + 1
+    offset = min(start + 1, bytes.count)
     skipAtom()
-    append(.string, min(start, bytes.count)..<place, &tokens)
+    append(.string, min(start, bytes.count)..<offset, &tokens)
   }
 
   private mutating func skipAtom() {
-    while place < bytes.count {
-      switch bytes[place] {
+    while offset < bytes.count {
+      switch bytes[offset] {
       case 0...0x20, UInt8(ascii: ","), UInt8(ascii: ";"), UInt8(ascii: "\""), UInt8(ascii: "("), UInt8(ascii: ")"),
         UInt8(ascii: "["), UInt8(ascii: "]"), UInt8(ascii: "{"), UInt8(ascii: "}"):
         return
-      default: place &+= 1
+      default: offset &+= 1
       }
     }
   }
 
   private mutating func atom(_ tokens: inout [Token]) throws(Failure) {
-    let start = place
+    let start = offset
     skipAtom()
-    let range = start..<place
+    let range = start..<offset
     guard !range.isEmpty else { throw failure("there is no value") }
     switch bytes[start] {
     case UInt8(ascii: ":"):
       guard range.count > 1 else { throw failure("a keyword has no name") }
-      append(.string, start + 1..<place, &tokens)
+      append(.string, start + 1..<offset, &tokens)
     case UInt8(ascii: "0")...UInt8(ascii: "9"): number(range, &tokens)
     case UInt8(ascii: "-"), UInt8(ascii: "+"):
       if range.count > 1, bytes[start + 1] &- 48 < 10 {

@@ -46,22 +46,22 @@ struct EventText {
 
   /// The elements of a list; nothing for another value.
   func elements(_ list: Value) -> Elements {
-    Elements(event: self, place: list + 1, end: kind(list) == .array ? next(list) : list + 1)
+    Elements(event: self, current: list + 1, end: kind(list) == .array ? next(list) : list + 1)
   }
 
   struct Elements: Sequence, IteratorProtocol {
     let event: EventText
-    var place: Value
+    var current: Value
     let end: Value
 
     mutating func next() -> Value? {
-      guard place < end else { return nil }
-      defer { place = event.next(place) }
-      return place
+      guard current < end else { return nil }
+      defer { current = event.next(current) }
+      return current
     }
   }
 
-  /// Two or more elements of a list without an allocation; nil where it has another number of them.
+  /// The two elements of a list, without an allocation; nil for a list of another length.
   func pair(_ list: Value) -> (Value, Value)? {
     var all = elements(list)
     guard let first = all.next(), let second = all.next(), all.next() == nil else { return nil }
@@ -74,7 +74,7 @@ struct EventText {
     return (first, second, third)
   }
 
-  /// How a person would write it: without quotes, and with single spaces in lists.
+  /// The value for display: without quotes, and with single spaces in lists.
   func shown(_ value: Value) -> String {
     switch kind(value) {
     case .array: return "[" + elements(value).map(shown).joined(separator: " ") + "]"

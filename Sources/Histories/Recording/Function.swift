@@ -30,7 +30,7 @@ enum Function: UInt8, CaseIterable {
     }
   }
 
-  /// The objects that have it.
+  /// The types of object that have this function.
   var types: Set<RecordedHistory.ObjectType> {
     switch self {
     case .read: [.register, .casRegister, .kv, .set, .counter, .bank]

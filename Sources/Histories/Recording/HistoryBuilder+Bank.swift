@@ -2,7 +2,8 @@ import DistCheckLogs
 
 /// Jepsen's bank: `{:f :transfer, :value {:from 0, :to 1, :amount 5}}`, and reads that return `{0 95, 1 105}`.
 ///
-/// Which file is one, only its later lines may say. Until the end each operation refers to a list of what it is about.
+/// Only a later line may reveal that a file is a bank's history. Until the end, each operation therefore refers to a
+/// list of its arguments.
 extension HistoryBuilder {
   /// The accounts and their balances, one after the other.
   mutating func balances(_ event: Event, _ value: Value) throws(LogError) -> Int32 {
@@ -19,7 +20,7 @@ extension HistoryBuilder {
     return Int32(lists.count - 1)
   }
 
-  /// From where, how much less, to where, how much more.
+  /// The source account and its change, then the target account and its change.
   mutating func transfer(_ event: Event, _ value: Value?) throws(LogError) -> Int32 {
     var (from, to, amount): (Value?, Value?, Int64?)
     if let value, event.kind(value) == .object {
@@ -49,8 +50,8 @@ extension HistoryBuilder {
       let (kind, number): (Access.Kind, Int32) =
         if case .write(let number) = operation.call { (.increase, number) } else { (.read, operation.result) }
       let list = number >= 0 ? lists[Int(number)] : []
-      for place in stride(from: 0, to: list.count, by: 2) {
-        accesses.append(Access(kind: kind, key: list[place], value: list[place + 1]))
+      for offset in stride(from: 0, to: list.count, by: 2) {
+        accesses.append(Access(kind: kind, key: list[offset], value: list[offset + 1]))
       }
       transactions.append(
         RecordedHistory.Transaction(span: operation.span, accesses: first..<Int32(accesses.count)))

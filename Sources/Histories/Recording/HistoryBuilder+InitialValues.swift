@@ -1,12 +1,12 @@
 /// Stores whose registers do not begin with nil.
 extension HistoryBuilder {
-  /// Some files leave out that all registers begin with 0. If 0 is read before anybody wrote it, and nothing else is, a first
-  /// transaction says so.
+  /// Some files do not state that all registers begin with 0. If 0 is the only value that is read before it is written,
+  /// this adds a first transaction that writes it.
   ///
-  /// - Returns: What the reader of the report is to know; nil if nothing was done.
+  /// - Returns: A remark for the report; nil if nothing was added.
   mutating func addInitialValues() -> String? {
     let zero = names.number(of: "0")
-    /// When somebody began to write a value to a key.
+    /// When the first write of a value to a key began.
     var written: [UInt64: Int32] = [:]
     func code(_ access: Access) -> UInt64 { UInt64(access.key) << 32 | UInt64(UInt32(bitPattern: access.value)) }
     for transaction in transactions {

@@ -87,13 +87,13 @@ extension HistoryBuilder {
     return Int32(lists.count - 1)
   }
 
-  /// What could only be said when the type was known.
+  /// Finishes the checks and conversions that depend on the type of object.
   mutating func settle(_ type: ObjectType) throws(LogError) {
     switch type {
     case .set: try requireLists("what this read of a set returned is no list")
     case .counter: try settleCounter()
     case .kv:
-      // The empty text is how each key begins.
+      // Each key begins with the empty text.
       let empty = names.number(of: "")
       for index in operations.indices {
         if operations[index].result == empty { operations[index].result = Names.none }
@@ -138,11 +138,11 @@ extension HistoryBuilder {
   }
 }
 
-/// Which kind of value each key has: two kinds are a mistake in the file, and no answer of a store.
+/// The kind of value of each key. Two kinds for one key are a mistake in the file, since no store answers that way.
 struct ValueKinds {
   private var kinds: [JSONText.Kind?] = []
 
-  /// - Returns: How that which the key had is called, where it is another.
+  /// - Returns: The name of the key's earlier kind, if that differs.
   mutating func note(_ kind: JSONText.Kind, _ key: Int32) -> String? {
     let kind: JSONText.Kind = kind == .escapedString ? .string : kind == .integer ? .number : kind
     let key = Int(key)

@@ -4,7 +4,7 @@ import DistCheckLogs
 extension HistoryBuilder {
   typealias Access = RecordedHistory.Access
 
-  /// Appends what a transaction did. - Returns: Its part of the accesses.
+  /// Appends the accesses of a transaction, and returns their range.
   mutating func appendAccesses(_ event: Event, _ value: Value, isOver: Bool) throws(LogError) -> Range<Int32> {
     guard event.kind(value) == .array else { throw error("the value of a transaction is to be a list", event.line) }
     let first = accesses.count
@@ -13,15 +13,15 @@ extension HistoryBuilder {
     return Int32(first)..<Int32(accesses.count)
   }
 
-  /// Replaces what a transaction was to do by what it did, in the same place.
+  /// Overwrites the planned accesses of a transaction with the completed ones.
   mutating func complete(_ range: Range<Int32>, _ event: Event, _ value: Value) throws(LogError) -> Range<Int32> {
-    var place = Int(range.lowerBound)
+    var slot = Int(range.lowerBound)
     for part in event.elements(value) {
-      guard place < range.upperBound else { break }
-      accesses[place] = try access(event, part, isOver: true)
-      place += 1
+      guard slot < range.upperBound else { break }
+      accesses[slot] = try access(event, part, isOver: true)
+      slot += 1
     }
-    guard place == range.upperBound, event.elements(value).reduce(0, { count, _ in count + 1 }) == range.count else {
+    guard slot == range.upperBound, event.elements(value).reduce(0, { count, _ in count + 1 }) == range.count else {
       throw error("the transaction ends with other reads and writes than it began with", event.line)
     }
     return range

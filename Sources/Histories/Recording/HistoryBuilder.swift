@@ -1,7 +1,7 @@
 import DistCheckLogs
 
-/// Makes a history of events, whatever file they come from: pairs beginnings with ends, numbers values, and finds out which
-/// type of object it is. Time and memory are linear in the events.
+/// Builds a history from events of any format. It pairs invocations with completions, numbers the values, and infers
+/// the type of object. Time and memory are linear in the events.
 struct HistoryBuilder {
   typealias ObjectType = RecordedHistory.ObjectType
   typealias Event = EventText
@@ -9,7 +9,7 @@ struct HistoryBuilder {
 
   /// What errors call the file.
   let file: String
-  /// What the operations so far, and the user, leave possible.
+  /// The types of object that the user and the operations so far allow.
   var types: Set<ObjectType>
   let isForced: Bool
 
@@ -20,7 +20,7 @@ struct HistoryBuilder {
   var names = Names()
   var keys = Names()
   var valueKinds = ValueKinds()
-  /// Reads of single objects that returned a list: only at the end it is known whether it was a set.
+  /// Reads of single objects that returned a list. Only the end of the file shows whether the object is a set.
   var listReads: [Int] = []
 
   private var processes = Names()
@@ -28,17 +28,17 @@ struct HistoryBuilder {
   private var running: [Int32] = []
   private static let idle: Int32 = -1
   private static let gone: Int32 = -2
-  /// Those of events that do not say whose they are: each operation is taken for a process of its own.
+  /// The number of operations without a process. Each of them gets a process of its own.
   private var unnamedProcesses = 0
-  /// Whether the file is of the project's own format, where what is doubtful is a mistake: others have their habits.
+  /// Whether the file is in distcheck's own format, in which a doubtful event is an error. Other formats have quirks.
   var isStrict = false
   /// Whether values are pairs of a key and a value, as `jepsen.independent` has them; nil before the first operation.
   private var arePairs: Bool?
   private var remarks: [String] = []
-  private var place: Int32 = 0
+  private var eventIndex: Int32 = 0
   private var times: [Int64] = []
   private var isClockIgnored = false
-  /// Whether the file has beginnings and ends, and not only what was done.
+  /// Whether the file has invocations and completions, instead of only completed operations.
   private var hasOutcomes = true
   private var seen: Set<Function> = []
 
@@ -105,7 +105,7 @@ struct HistoryBuilder {
     // Jepsen's faults are events as well, and no operations.
     if let process = fields.process, event.isText(process, "nemesis") { return }
     guard let type = fields.type, event.isText(type) else { throw error("the event has no type", event.line) }
-    guard place < Int32.max - 1 else {
+    guard eventIndex < Int32.max - 1 else {
       throw error("the history is longer than two thousand million events", event.line)
     }
     try take(fields.time, event)
@@ -121,7 +121,7 @@ struct HistoryBuilder {
     } else {
       throw error("the type \"\(event.string(type))\" is not one of invoke, ok, fail and info", event.line)
     }
-    place += 1
+    eventIndex += 1
   }
 
   private mutating func take(_ time: Value?, _ event: Event) throws(LogError) {
@@ -131,7 +131,7 @@ struct HistoryBuilder {
       return
     }
     guard let time = event.integer(time) else { throw error("the time is not an integer", event.line) }
-    guard times.count == place else { throw error("the event has a time, and earlier ones have not", event.line) }
+    guard times.count == eventIndex else { throw error("the event has a time, and earlier ones have not", event.line) }
     if let last = times.last, time < last {
       guard !isStrict else { throw error("the clock runs backwards: \(time) comes after \(last)", event.line) }
       isClockIgnored = true
@@ -144,7 +144,7 @@ struct HistoryBuilder {
     times.append(time)
   }
 
-  /// Takes a transaction that committed, of a file that does not say when.
+  /// Adds a committed transaction from a file that has no order in time.
   mutating func add(transaction: [RecordedHistory.Access], process name: String, line: Int) throws(LogError) {
     if transactions.isEmpty { try narrow(to: [.rwRegister], "a transaction of reads and writes", line) }
     hasOutcomes = false
@@ -154,8 +154,9 @@ struct HistoryBuilder {
     let first = Int32(accesses.count)
     accesses += transaction
     let span = RecordedHistory.Span(
-      process: number(process: name), begin: place, end: place + 1, outcome: .ok, line: Int32(truncatingIfNeeded: line))
-    place += 2
+      process: number(process: name), begin: eventIndex, end: eventIndex + 1, outcome: .ok,
+      line: Int32(truncatingIfNeeded: line))
+    eventIndex += 2
     transactions.append(RecordedHistory.Transaction(span: span, accesses: first..<Int32(accesses.count)))
   }
 
@@ -196,7 +197,7 @@ struct HistoryBuilder {
     }
     let function = try function(event, fields)
     var span = RecordedHistory.Span(
-      process: process, begin: place, end: .max, outcome: .unknown, line: Int32(truncatingIfNeeded: event.line))
+      process: process, begin: eventIndex, end: .max, outcome: .unknown, line: Int32(truncatingIfNeeded: event.line))
     span.isFinal = fields.isFinal
     if function == .txn {
       guard let value = fields.value else { throw error("the transaction has no value", event.line) }
@@ -224,7 +225,7 @@ struct HistoryBuilder {
     guard outcome != .unknown else { return }
     if transactions.isEmpty {
       let index = Int(current)
-      operations[index].span.end = place
+      operations[index].span.end = eventIndex
       operations[index].span.outcome = outcome
       guard outcome == .ok else { return }
       let function = try function(event, fields, of: operations[index])
@@ -239,7 +240,7 @@ struct HistoryBuilder {
       }
     } else {
       let index = Int(current)
-      transactions[index].span.end = place
+      transactions[index].span.end = eventIndex
       transactions[index].span.outcome = outcome
       guard outcome == .ok else { return }
       guard let value = fields.value else { throw error("the transaction has no value", event.line) }
@@ -268,7 +269,7 @@ struct HistoryBuilder {
   private func function(
     _ event: Event, _ fields: Fields, of operation: RecordedHistory.Operation
   ) throws(LogError) -> Function {
-    // A transfer is kept as a write, of which there are none in a bank.
+    // A transfer is stored as a write, because a bank has no other writes.
     let begun = seen.contains(.transfer) && operation.call.function == .write ? .transfer : operation.call.function
     guard let name = fields.f else { return begun }
     guard event.isText(name), let function = Function(event.text(name)), function.isSame(as: begun) else {

@@ -33,7 +33,7 @@ extension RecordedHistory {
   }
 }
 
-/// Takes the lines of a history in whichever format, which the first line with content decides.
+/// Parses the lines of a history. The first line with content decides the format.
 struct HistoryReader {
   private enum Format { case unknown, events, jepsenLog, sessions }
 
@@ -77,7 +77,7 @@ struct HistoryReader {
     return history
   }
 
-  /// What a line says about the format; nil for one without content.
+  /// The format that a line implies; nil for a line without content.
   private static func format(
     of line: UnsafeRawBufferPointer, _ file: String, _ number: Int
   ) throws(LogError) -> Format? {

@@ -2,8 +2,8 @@ import DistCheckLogs
 
 /// Finds where the events of a file in EDN or JSON begin and end, so that one at a time is parsed, however long the file is.
 ///
-/// Events stand one after the other, or in one list around all of them. They may have several lines, or share one. Memory is
-/// that of the longest event, time linear in the bytes.
+/// Events follow each other, or are the elements of one list. An event may span several lines, or share a line. Memory
+/// is bounded by the longest event, and time is linear in the bytes.
 struct ItemSplitter {
   enum Notation { case unknown, edn, json }
 
@@ -17,7 +17,7 @@ struct ItemSplitter {
   /// Which bracket closes the list around all events, and where that began.
   private var wrapper: (closing: UInt8, line: Int)?
   private var isClosed = false
-  /// What earlier lines have of the current event.
+  /// The part of the current event that earlier lines held.
   private var carried: [UInt8] = []
   private var firstLine = 0
   private var isInItem = false
@@ -32,17 +32,17 @@ struct ItemSplitter {
   mutating func take(
     _ line: UnsafeRawBufferPointer, _ number: Int, _ events: inout EventParser
   ) throws(LogError) {
-    var (place, start) = (0, 0)
+    var (offset, start) = (0, 0)
     if isInItem {
       carried.append(10)
     } else if line.first == UInt8(ascii: "#"), isComment(line) {
       return
     }
     while true {
-      if isInItem, !isInString, !isEscaped { while place < line.count, !Self.isMark(line[place]) { place &+= 1 } }
-      guard place < line.count else { break }
-      let byte = line[place]
-      place &+= 1
+      if isInItem, !isInString, !isEscaped { while offset < line.count, !Self.isMark(line[offset]) { offset &+= 1 } }
+      guard offset < line.count else { break }
+      let byte = line[offset]
+      offset &+= 1
       if isInString || isEscaped {
         if isEscaped {
           isEscaped = false
@@ -68,24 +68,24 @@ struct ItemSplitter {
         guard byte == UInt8(ascii: "{") || byte == UInt8(ascii: "#") else {
           let isClosing = "])}".utf8.contains(byte)
           throw error(
-            isClosing ? "a closing bracket has no opening one" : "\"\(word(line, place - 1))\" is no event", number)
+            isClosing ? "a closing bracket has no opening one" : "\"\(word(line, offset - 1))\" is no event", number)
         }
         if notation == .unknown {
-          notation = first(line, after: place) == UInt8(ascii: "\"") ? .json : .edn
+          notation = first(line, after: offset) == UInt8(ascii: "\"") ? .json : .edn
           events.builder.isStrict = notation == .json && wrapper == nil
         }
-        (isInItem, firstLine, start) = (true, number, place - 1)
+        (isInItem, firstLine, start) = (true, number, offset - 1)
       }
       switch byte {
       case UInt8(ascii: "\""): isInString = true
       case UInt8(ascii: "\\"): isEscaped = true
-      case UInt8(ascii: ";") where notation == .edn: place = line.count
+      case UInt8(ascii: ";") where notation == .edn: offset = line.count
       case UInt8(ascii: "{"), UInt8(ascii: "["), UInt8(ascii: "("): depth += 1
       case UInt8(ascii: "}"), UInt8(ascii: "]"), UInt8(ascii: ")"):
         depth -= 1
         guard depth <= 0 else { continue }
         (depth, isInItem) = (0, false)
-        let part = UnsafeRawBufferPointer(rebasing: line[start..<place])
+        let part = UnsafeRawBufferPointer(rebasing: line[start..<offset])
         if carried.isEmpty {
           try events.take(part, firstLine, isJSON: notation == .json)
         } else {
@@ -104,7 +104,7 @@ struct ItemSplitter {
     }
   }
 
-  /// Whether a byte has a meaning within an event; most have none.
+  /// Whether a byte can affect where an event ends. Most cannot.
   private static func isMark(_ byte: UInt8) -> Bool {
     switch byte {
     case UInt8(ascii: "\""), UInt8(ascii: "\\"), UInt8(ascii: ";"), UInt8(ascii: "{"), UInt8(ascii: "["),
@@ -127,8 +127,8 @@ struct ItemSplitter {
     }
   }
 
-  private func first(_ line: UnsafeRawBufferPointer, after place: Int) -> UInt8? {
-    line[place...].first { $0 > 0x20 && $0 != UInt8(ascii: ",") }
+  private func first(_ line: UnsafeRawBufferPointer, after offset: Int) -> UInt8? {
+    line[offset...].first { $0 > 0x20 && $0 != UInt8(ascii: ",") }
   }
 
   /// Lines of notes between events begin with `#`, as in logs. In EDN that also begins `#tag{…}`.
@@ -137,8 +137,8 @@ struct ItemSplitter {
     return notation == .json || tag.count == line.count || line[tag.count] != UInt8(ascii: "{")
   }
 
-  private func word(_ line: UnsafeRawBufferPointer, _ place: Int) -> String {
-    let word = line[place...].prefix { $0 > 0x20 }
+  private func word(_ line: UnsafeRawBufferPointer, _ offset: Int) -> String {
+    let word = line[offset...].prefix { $0 > 0x20 }
     return String(decoding: word.prefix(40), as: UTF8.self) + (word.count > 40 ? "…" : "")
   }
 }

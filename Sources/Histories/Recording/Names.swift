@@ -1,7 +1,8 @@
 /// Texts of keys and values, by their numbers.
 ///
-/// A hash table over one array of bytes: ten million names take some 250 MB, and none has an allocation of its own. Most values
-/// are small integers, which have a table without collisions: it is in the order of the values, as is mostly the file.
+/// This is a hash table over one array of bytes: ten million names take about 250 MB, and no name has its own
+/// allocation. Most values are small integers. They have a direct table in numerical order, which is usually the order
+/// of the file.
 public struct Names: Sendable {
   /// The initial value, also called null or nil.
   public static let none: Int32 = -1
@@ -24,7 +25,7 @@ public struct Names: Sendable {
     return text.withUTF8 { number(of: UnsafeRawBufferPointer($0)) }
   }
 
-  /// The number of a text: that which it has, or else the next one. O(length).
+  /// The number of a text. A new text gets the next number. O(length).
   mutating func number(of text: UnsafeRawBufferPointer) -> Int32 {
     if let integer = IntegerTable.integer(text) {
       return integers.number(of: integer)
@@ -81,7 +82,7 @@ public struct Names: Sendable {
     }
   }
 
-  /// FNV-1a, and its upper half mixed into the lower one, from which the slots are taken.
+  /// FNV-1a. The upper half is mixed into the lower half, which selects the slot.
   private static func hash(_ text: UnsafeRawBufferPointer) -> Int {
     var hash: UInt64 = 0xcbf2_9ce4_8422_2325
     for byte in text { hash = (hash ^ UInt64(byte)) &* 0x100_0000_01b3 }
@@ -90,13 +91,13 @@ public struct Names: Sendable {
   }
 }
 
-/// Numbers of the texts that are integers of up to eight digits: pages of 16 for those that there are.
+/// The numbers of the texts that are integers of up to eight digits, in pages of 16 that are allocated on demand.
 private struct IntegerTable: Sendable {
-  /// Of each page its place among all, or -1.
+  /// The index of each page in `numbers`, or -1 if it is not allocated.
   private var pages: [Int32] = []
   private var numbers: [Int32] = []
 
-  /// The value of such a text; nil for another one, and where it is not written as integers are.
+  /// The value of a text, or nil unless it is up to eight digits without a leading zero.
   static func integer(_ text: UnsafeRawBufferPointer) -> Int? {
     guard 1...8 ~= text.count, text[0] != UInt8(ascii: "0") || text.count == 1 else { return nil }
     var value = 0

@@ -1,12 +1,12 @@
 /// What clients asked of a store, and what they were told.
 ///
-/// Values, keys and processes are numbers from 0 on: equal ones have equal numbers, and ``Names`` has their texts. Real time
-/// is the order of the events: `begin` and `end` are places in it. An operation with unknown outcome has no end, and one
-/// that failed did not happen.
+/// Values, keys and processes are numbered from 0. Equal ones have equal numbers, and ``Names`` has their texts. Real
+/// time is the order of the events: `begin` and `end` are indices in that order. An operation with unknown outcome has
+/// no end, and a failed operation did not happen.
 public struct RecordedHistory: Sendable {
   public enum Outcome: Sendable { case ok, failed, unknown }
 
-  /// Where and when something was done. Shared by single operations and transactions.
+  /// The process, time and outcome of an operation or a transaction.
   public struct Span: Sendable {
     /// Numbered from 0 on in the order of their first events.
     public var process: Int32
@@ -16,7 +16,7 @@ public struct RecordedHistory: Sendable {
     public var outcome: Outcome
     /// Where it begins in the file.
     public var line: Int32
-    /// Whether replicas had time to agree before it: the last reads of a test.
+    /// Whether the replicas had time to converge first, as for the last reads of a test.
     public var isFinal = false
 
     public init(process: Int32, begin: Int32, end: Int32, outcome: Outcome, line: Int32) {
@@ -30,10 +30,10 @@ public struct RecordedHistory: Sendable {
     /// Its number in ``RecordedHistory/keys``. Where there is one object, its name is empty.
     public var key: Int32
     public var call: Call
-    /// What it returned, where that is known, else `Names.unknown`; for those that return nothing, `Names.none`.
+    /// The result: `Names.unknown` if it is unknown, and `Names.none` if the operation returns nothing.
     ///
-    /// Of a set that was read it is the number of its elements in ``RecordedHistory/lists``, or `Names.none` for the
-    /// empty one; of `contains` 1 or 0.
+    /// For a read of a set, it is the index of the elements in ``RecordedHistory/lists``, or `Names.none` for the empty
+    /// set. For `contains`, it is 1 or 0.
     public var result: Int32
 
     public init(span: Span, key: Int32, call: Call, result: Int32) {
@@ -45,10 +45,10 @@ public struct RecordedHistory: Sendable {
     case read
     case write(Int32)
     case compareAndSet(expected: Int32, new: Int32)
-    /// To the end of a text, as Porcupine's store does.
+    /// Appends to a text, as in Porcupine's store.
     case append(Int32)
     case add(Int32)
-    /// What was there.
+    /// Removes an element that was present.
     case remove(Int32)
     case contains(Int32)
     case enqueue(Int32)
@@ -63,7 +63,7 @@ public struct RecordedHistory: Sendable {
   /// Several reads and writes that a store is to treat as one.
   public struct Transaction: Sendable {
     public var span: Span
-    /// Its part of ``RecordedHistory/accesses``.
+    /// Its range in ``RecordedHistory/accesses``.
     public var accesses: Range<Int32>
 
     public init(span: Span, accesses: Range<Int32>) { (self.span, self.accesses) = (span, accesses) }
@@ -78,8 +78,8 @@ public struct RecordedHistory: Sendable {
 
     public var kind: Kind
     public var key: Int32
-    /// What was written, or read: `Names.none` for the initial value. Of a list that was read, its number in ``lists``.
-    /// `Names.unknown` where a transaction with unknown outcome does not tell what it read.
+    /// The value that was written or read; `Names.none` for the initial value. For a read of a list, its index in
+    /// ``lists``. `Names.unknown` if a transaction with unknown outcome does not tell what it read.
     public var value: Int32
 
     public init(kind: Kind, key: Int32, value: Int32) { (self.kind, self.key, self.value) = (kind, key, value) }
@@ -93,7 +93,7 @@ public struct RecordedHistory: Sendable {
     case listTransactions([Transaction])
   }
 
-  /// What was read and written, as `--type` names it.
+  /// The type of object, as `--type` names it.
   public enum ObjectType: String, CaseIterable, Sendable {
     case register
     /// Texts by keys, with `append`. They begin empty, and the empty text is `Names.none`.
@@ -108,21 +108,21 @@ public struct RecordedHistory: Sendable {
 
   public var type: ObjectType
   public var content: Content
-  /// Of all transactions, one after the other.
+  /// The accesses of all transactions, concatenated.
   public var accesses: [Access] = []
   /// Lists that transactions read, and sets that were read.
   public var lists: [[Int32]] = []
   /// Whether `begin` and `end` compare operations of different processes. Some files only have the order of each process.
   public var hasRealTime = true
-  /// When each event was, by its place, in the file's unit (Jepsen's is nanoseconds); empty where the file does not say.
+  /// The time of each event, by index, in the file's unit (nanoseconds for Jepsen); empty if the file has no times.
   public var times: [Int64] = []
   /// Texts of values.
   public var names = Names()
   /// Texts of keys.
   public var keys = Names()
-  /// How the processes are called.
+  /// The names of the processes.
   public var processes = Names()
-  /// What a reader of the verdict should know about how the file was understood, one sentence each.
+  /// Remarks on how the file was interpreted, one sentence each.
   public var remarks: [String] = []
 
   public init(_ type: ObjectType, _ content: Content) { (self.type, self.content) = (type, content) }

@@ -1,7 +1,7 @@
 import DistCheckLogs
 
-/// The plain text of Plume and AWDIT: `r KEY VALUE` and `w KEY VALUE`, lines of `-` between transactions and of `=` between
-/// sessions. All transactions committed, and when they ran the text does not say.
+/// The plain text of Plume and AWDIT: `r KEY VALUE` and `w KEY VALUE`, with lines of `-` between transactions and lines
+/// of `=` between sessions. All transactions committed, and the text does not say when they ran.
 struct SessionText {
   private var session = 0
   private var accesses: [RecordedHistory.Access] = []

@@ -148,10 +148,10 @@ private struct Picture {
   }
 
   private func arrows(_ edges: [Violation.Edge], _ timeLine: TimeLine, _ boxes: [Box]) -> [Arrow] {
-    var places: [Int: Int] = [:]
-    for (index, bar) in timeLine.bars.enumerated() { places[bar.operation] = index }
+    var barIndices: [Int: Int] = [:]
+    for (index, bar) in timeLine.bars.enumerated() { barIndices[bar.operation] = index }
     return edges.enumerated().compactMap { index, edge in
-      guard let from = places[edge.from].map({ boxes[$0] }), let to = places[edge.to].map({ boxes[$0] }) else {
+      guard let from = barIndices[edge.from].map({ boxes[$0] }), let to = barIndices[edge.to].map({ boxes[$0] }) else {
         return nil
       }
       return Arrow(
@@ -213,8 +213,8 @@ private struct Arrow {
 
   /// A point on the curve near its middle where nothing else is; the middle, if there is none.
   func freePoint(isTaken: (Double, Double) -> Bool) -> (x: Double, y: Double) {
-    for place in [0.5, 0.4, 0.6, 0.3, 0.7, 0.2, 0.8, 0.15, 0.85, 0.1, 0.9] {
-      let point = point(place)
+    for fraction in [0.5, 0.4, 0.6, 0.3, 0.7, 0.2, 0.8, 0.15, 0.85, 0.1, 0.9] {
+      let point = point(fraction)
       if !isTaken(point.x, point.y) { return point }
     }
     return point(0.5)

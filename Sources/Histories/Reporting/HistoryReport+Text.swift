@@ -1,16 +1,16 @@
 extension HistoryReport {
-  /// What a part of the text is, for whoever has colours.
+  /// The role of a part of the text, which selects its colour.
   public enum Emphasis: Sendable { case name, good, bad, doubtful, faint }
 
   static let mostLines = 40
 
-  /// What a person reads, in at most forty lines.
+  /// The report as text, in at most forty lines.
   public func text(_ style: (Emphasis, String) -> String = { $1 }) -> [String] {
     var lines = ["\(style(.name, file)): \(headline(style))"]
     lines.append("  " + counts)
     for remark in history.remarks { lines.append("  " + style(.faint, remark)) }
     guard history.count > 0 else { return lines }
-    // Of one model the first line has said all.
+    // For a single model, the first line says everything.
     if findings.count > 1 || !findings.undecided.isEmpty { lines += overview(style) }
     if !notes.isEmpty { lines += [""] + notes.map { "  " + $0 } }
     let boundaries = boundaries
@@ -33,7 +33,7 @@ extension HistoryReport {
     }
   }
 
-  /// The most that can be said in a line.
+  /// The conclusion in one line.
   var conclusion: String {
     if summary == .empty { return "has no operations" }
     let broken = boundaries.flatMap(\.models).map(title)
@@ -81,7 +81,7 @@ extension HistoryReport {
     return lines
   }
 
-  /// Words in lines of some 105 characters, with a separator behind each but the last.
+  /// Wraps words at about 105 characters, with a separator between them.
   ///
   /// - Parameter first: How much of the first line is taken.
   private func wrapped(_ words: [String], separator: String, first: Int = 0) -> [String] {

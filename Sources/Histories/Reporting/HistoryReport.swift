@@ -1,15 +1,15 @@
-/// What a check of one file came to: the models that hold, those that do not, and why.
+/// The result of checking one file: which consistency models hold, which do not, and why.
 public struct HistoryReport: Sendable {
   /// The file, as the user named it.
   public var file: String
   public var history: RecordedHistory
   public var lattice: Lattice
-  /// For each model, the strongest first; for those that were asked for, if any were.
+  /// One finding for each model, the strongest first. If the user named models, only for those.
   public var findings: [HistoryCheck.Finding]
   /// Whether the user named the models.
   public var isSelective: Bool
   public var seconds: Double
-  /// What else there is to say, one sentence each.
+  /// Further remarks, one sentence each.
   public var notes: [String] = []
 
   public init(
@@ -81,7 +81,7 @@ public struct HistoryReport: Sendable {
 
   func title(_ model: ConsistencyModel) -> String { lattice[model]?.title ?? model.name }
 
-  func label(_ place: Int) -> String { history.label(place) }
+  func label(_ index: Int) -> String { history.label(index) }
 }
 
 /// `1,204 operations`, `1 operation`.

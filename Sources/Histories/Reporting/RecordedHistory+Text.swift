@@ -10,30 +10,30 @@ extension RecordedHistory {
 
   public var hasTransactions: Bool { if case .operations = content { false } else { true } }
 
-  /// Where and when an operation or a transaction was done.
-  public func span(_ place: Int) -> Span {
+  /// The span of an operation or a transaction.
+  public func span(_ index: Int) -> Span {
     switch content {
-    case .operations(let operations): operations[place].span
-    case .registerTransactions(let transactions), .listTransactions(let transactions): transactions[place].span
+    case .operations(let operations): operations[index].span
+    case .registerTransactions(let transactions), .listTransactions(let transactions): transactions[index].span
     }
   }
 
-  /// How reports call it: `T1` for a transaction, `#1` for an operation.
-  func label(_ place: Int) -> String { "\(hasTransactions ? "T" : "#")\(place + 1)" }
+  /// The label in reports: `T1` for a transaction, `#1` for an operation.
+  func label(_ index: Int) -> String { "\(hasTransactions ? "T" : "#")\(index + 1)" }
 
-  /// Whose it is: `process 3`.
-  func process(_ place: Int) -> String { "process \(processes[span(place).process])" }
+  /// The process of an operation: `process 3`.
+  func process(_ index: Int) -> String { "process \(processes[span(index).process])" }
 
-  /// What was done and what came of it, in parts that a picture may put below each other.
+  /// The call and its result, in parts that a picture can stack.
   ///
-  /// - Parameter keys: Those that matter, if they are known: reads and writes of others are only counted.
-  func parts(_ place: Int, keys: Set<Int32> = []) -> [String] {
+  /// - Parameter keys: The relevant keys, if they are known. Accesses to other keys are only counted.
+  func parts(_ index: Int, keys: Set<Int32> = []) -> [String] {
     let transaction: Transaction
     let read: (Int32) -> String
     switch content {
-    case .operations(let operations): return [text(operations[place])]
-    case .registerTransactions(let transactions): (transaction, read) = (transactions[place], { names[$0] })
-    case .listTransactions(let transactions): (transaction, read) = (transactions[place], { list($0) })
+    case .operations(let operations): return [text(operations[index])]
+    case .registerTransactions(let transactions): (transaction, read) = (transactions[index], { names[$0] })
+    case .listTransactions(let transactions): (transaction, read) = (transactions[index], { list($0) })
     }
     let all = accesses[Int(transaction.accesses.lowerBound)..<Int(transaction.accesses.upperBound)]
     let some = all.count > 4 ? all.filter { keys.contains($0.key) } : []
@@ -49,18 +49,18 @@ extension RecordedHistory {
   }
 
   /// The keys that several of these transactions have in common, if one of them writes it.
-  func sharedKeys(_ places: [Int]) -> Set<Int32> {
-    guard hasTransactions, places.count > 1 else { return [] }
+  func sharedKeys(_ indices: [Int]) -> Set<Int32> {
+    guard hasTransactions, indices.count > 1 else { return [] }
     var users: [Int32: (last: Int, count: Int, isWritten: Bool)] = [:]
-    for place in places {
+    for index in indices {
       let range: Range<Int32> =
         switch content {
         case .operations: 0..<0
-        case .registerTransactions(let transactions), .listTransactions(let transactions): transactions[place].accesses
+        case .registerTransactions(let transactions), .listTransactions(let transactions): transactions[index].accesses
         }
       for access in accesses[Int(range.lowerBound)..<Int(range.upperBound)] {
         var user = users[access.key] ?? (-1, 0, false)
-        if user.last != place { (user.last, user.count) = (place, user.count + 1) }
+        if user.last != index { (user.last, user.count) = (index, user.count + 1) }
         user.isWritten = user.isWritten || access.kind != .read
         users[access.key] = user
       }
@@ -69,13 +69,13 @@ extension RecordedHistory {
   }
 
   /// The parts in one line: at most as many as have room in it.
-  public func line(_ place: Int, limit: Int = 90, keys: Set<Int32> = []) -> String {
-    let parts = parts(place, keys: keys)
+  public func line(_ operation: Int, limit: Int = 90, keys: Set<Int32> = []) -> String {
+    let parts = parts(operation, keys: keys)
     var line = parts[0]
     for (index, part) in parts.enumerated().dropFirst() {
       let isOutcome = part.hasPrefix("→")
       if !isOutcome, !part.hasPrefix("…"), line.count + part.count + 2 > limit {
-        // What was counted already is in the last part.
+        // The last part already counts the omitted accesses.
         let counted = parts[index...].last { $0.hasPrefix("…") }?.split(separator: " ").dropLast().last.flatMap {
           Int($0)
         }

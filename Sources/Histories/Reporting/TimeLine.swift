@@ -1,9 +1,9 @@
 /// Where operations stand in a picture: processes are lanes, time runs to the right.
 ///
-/// Places are those of the events in the history, and not of a clock: between two events there is as much room as the texts need.
+/// Positions follow the order of the events, not a clock. The gap between two events is as wide as the texts need.
 struct TimeLine {
   struct Bar {
-    /// The operation, by its place in the history.
+    /// The index of the operation in the history.
     var operation: Int
     var lane: Int
     var text: [String]
@@ -30,11 +30,11 @@ struct TimeLine {
   static let characterWidth = 7.3
   static let padding = 7.0
   static let space = 12.0
-  /// What a screen can show.
+  /// The greatest width of the picture, so that it fits on a screen.
   static let mostWidth = 1500.0
   static let mostParts = 8
 
-  /// - Parameter core: What is to be seen in any case. The rest of the room is for what ran near it.
+  /// - Parameter core: The operations that must be shown. Operations close to them in time fill the remaining room.
   init(_ history: RecordedHistory, core: [Int]) {
     self.init(history, core, limit: 60)
     for limit in [40, 25, 16, 10] where width > Self.mostWidth { self.init(history, core, limit: limit) }
@@ -77,9 +77,9 @@ struct TimeLine {
     if core.isEmpty { chosen.insert(0) }
     while chosen.count < limit, distance <= limit {
       for start in starts {
-        for place in [start - distance, start + distance]
-        where 0..<history.count ~= place && chosen.count < limit {
-          chosen.insert(place)
+        for neighbour in [start - distance, start + distance]
+        where 0..<history.count ~= neighbour && chosen.count < limit {
+          chosen.insert(neighbour)
         }
       }
       distance += 1
@@ -93,7 +93,7 @@ struct TimeLine {
     return left < right
   }
 
-  /// Goes through the events in their order, and gives each a place to the right of the one before.
+  /// Positions each event to the right of the previous one.
   private mutating func layOut(_ history: RecordedHistory) {
     var events: [(time: Int32, bar: Int, isEnd: Bool)] = []
     for (index, bar) in bars.enumerated() {

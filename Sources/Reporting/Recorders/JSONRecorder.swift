@@ -1,4 +1,4 @@
-/// One object for every model, whatever came of it, and one for a file whose models are not known: each in a line of its own.
+/// Prints one line of JSON for each model, whatever its outcome, and for each file whose models are unknown.
 public final class JSONRecorder: Recorder {
   private let write: (JSON) -> Void
 
@@ -52,7 +52,7 @@ extension RunEvent.NotChecked {
     ])
   }
 
-  /// With the value that was set, of the type that the constant has.
+  /// A constant with its overridden value, converted to the type of the constant.
   private func changed(_ member: JSON.Member) -> JSON.Member {
     guard let value = values.first(where: { $0.name == member.key })?.value else { return member }
     return JSON.Member(

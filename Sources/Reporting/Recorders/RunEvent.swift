@@ -1,32 +1,32 @@
-/// What comes of a run of the command, one event after another: all that a recorder is told.
+/// An event in a run of the command. Recorders learn everything from these events.
 public enum RunEvent {
-  /// The models of a file, where only these were asked for.
+  /// The models of a file, if only their list was requested.
   case listed([Listing], of: String)
-  /// What is checked from here on, up to `endedSweep`, is one model with one combination of constants after another.
+  /// A sweep begins: until `endedSweep`, one model is checked with each combination of constants.
   case beganSweep(of: String, in: String, over: [String])
   case endedSweep
   case checked(Report, Context)
   case simulated(SimulationReport, Context)
   /// A log was verified. The command is the one that shows the longest behaviour that fits, or that breaks a property.
   case verified(VerificationReport, replayCommand: String?)
-  /// What can become of a model's states. The command shows the behaviour that stays undecided.
+  /// Which goals the states of a model can reach. The command replays the behaviour that stays undecided.
   case outcomes(OutcomesReport, replayCommand: String?)
   /// Which invariants hold for any number of steps.
   case proved(ProofReport)
   /// Whether formulas and compiled code agree.
   case agreement(AgreementReport)
-  /// Why something is not so, or what each guard does.
+  /// Why an action is disabled or a property is false, or what each guard does.
   case explained([ExplanationReport], of: String)
   /// Which of the fallacies of distributed computing break a model.
   case fallacies(FallaciesReport)
   /// Which small changes to a specification its properties notice.
   case mutated(MutationReport)
-  /// An execution was shown again.
+  /// An execution was replayed.
   case replayed(Replay)
   case notChecked(NotChecked)
-  /// What was said of a model is not so: another build of it says something else.
+  /// The verdict on a model is withdrawn, because another build disagrees.
   case revised(Report)
-  /// Nothing more comes: how many models were as expected, how many were not, and how many nightly ones were left out.
+  /// The last event: how many models were as expected, how many were not, and how many nightly models were left out.
   case ended(passed: Int, failed: Int, leftOut: Int = 0)
 
   /// A model, as its file describes it.
@@ -46,13 +46,13 @@ public enum RunEvent {
     }
   }
 
-  /// What is known of a run beside what came of it.
+  /// The circumstances of a run.
   public struct Context {
-    /// Constants that were set, in a sweep those of this combination, and their values.
+    /// The overridden constants and their values. In a sweep, those of this combination.
     public var values: [(name: String, value: String)]
-    /// Whether this model was asked for, and not all of a file.
+    /// Whether the user chose this model, instead of all models of the file.
     public var isChosen: Bool
-    /// The commands that show the counterexample again, and that go on with a search that was stopped.
+    /// The commands that replay the counterexample, and that resume a stopped search.
     public var replayCommand: String?
     public var resumeCommand: String?
 
@@ -71,7 +71,7 @@ public enum RunEvent {
     public var specification: String
     public var model: String
     public var trace: Report.Trace
-    /// What the execution violates, and what fails at its end.
+    /// The properties that the execution violates, and the evaluation error at its end.
     public var violated: [String]
     public var fault: String?
 
@@ -108,13 +108,13 @@ public enum RunEvent {
   }
 }
 
-/// Writes down what comes of a run, in a form of its own: text for a terminal, JSON.
+/// Records the events of a run in one format, such as text for a terminal or JSON.
 public protocol Recorder: AnyObject {
   func record(_ event: RunEvent)
 }
 
 extension [any Recorder] {
-  /// Tells all of them.
+  /// Sends the event to each recorder.
   public func record(_ event: RunEvent) {
     for recorder in self { recorder.record(event) }
   }

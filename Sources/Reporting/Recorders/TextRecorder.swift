@@ -1,18 +1,18 @@
 /// Text for a person: the name of each file, under it a verdict for each model, and counterexamples.
 public final class TextRecorder: Recorder {
-  /// What a person has asked to see beside the verdicts.
+  /// What the user wants to see beside the verdicts.
   public struct Options {
     /// Whole states in traces, not only what changed.
     public var isFull = false
-    /// How often each action was enabled and taken; of a simulation, its statistics.
+    /// How often each action was enabled and taken, or the statistics of a simulation.
     public var showsCoverage = false
     /// The `Sometimes` properties to which a path is wanted.
     public var witnesses: [String] = []
-    /// How traces are drawn, given the columns that stand before them; nil for a list of steps.
+    /// Draws a trace, given its indentation; nil for a list of steps.
     public var drawing: ((Report.Trace, _ indent: Int) -> [String])?
-    /// Columns that lines of states should have room in.
+    /// The width for lines of states.
     public var columns = 100
-    /// Whether the number of models stands at the end.
+    /// Whether the output ends with the number of models.
     public var countsModels = true
 
     public init() {}
@@ -21,7 +21,7 @@ public final class TextRecorder: Recorder {
   private let style: Style
   private let options: Options
   private let write: (String) -> Void
-  /// The file whose name stands above.
+  /// The file whose name was printed last.
   private var file: String?
   private var sweep: Sweep?
 
