@@ -3,7 +3,7 @@ import DistCheckCore
 extension StateDiagram {
   /// The diagram in the language of Graphviz.
   ///
-  /// - Parameter title: Stands under it.
+  /// - Parameter title: The caption below the diagram.
   public func dot(title: String) -> String {
     var lines = [
       "digraph states {", "  label=\(quoted(title)); labelloc=b; fontname=Helvetica;",
@@ -39,7 +39,12 @@ extension StateDiagram {
     return (lines + ["}", ""]).joined(separator: "\n")
   }
 
-  private func quoted(_ text: String) -> String {
-    "\"\(text.replacing("\\", with: "\\\\").replacing("\"", with: "\\\"").replacing("\n", with: "\\n"))\""
+  private func quoted(_ text: String) -> String { "\"\(text.escapedForDOT)\"" }
+}
+
+extension String {
+  /// The string as the content of a quoted string of Graphviz's DOT language.
+  package var escapedForDOT: String {
+    replacing("\\", with: "\\\\").replacing("\"", with: "\\\"").replacing("\n", with: "\\n")
   }
 }
