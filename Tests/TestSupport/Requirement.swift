@@ -1,0 +1,87 @@
+import Foundation
+import Testing
+
+/// A tool, file or privilege that a test needs: `@Test(.needs(.z3))`. Without it the test is shown as skipped.
+package struct Requirement: Sendable {
+  fileprivate let name: String
+  /// Whether its absence is a failure where `CI` is set.
+  fileprivate var isMandatoryInCI = false
+  package let isMet: @Sendable () async -> Bool
+
+  package static let z3 = Requirement(name: "the library of Z3", isMandatoryInCI: true) {
+    ["libz3.so.4", "libz3.so", "libz3.dylib"].contains { name in
+      guard let library = dlopen(name, RTLD_NOW) else { return false }
+      dlclose(library)
+      return true
+    }
+  }
+  package static let cvc5 = python(module: "cvc5")
+  package static let java = tool("java", isMandatoryInCI: true)
+  package static let python = tool("python3", isMandatoryInCI: true)
+  package static let browser = Requirement(name: "Chromium", isMandatoryInCI: true) { Browser.path != nil }
+
+  package static func python(module: String) -> Requirement {
+    Requirement(name: "the Python module \(module)", isMandatoryInCI: true) { await Python.has(module) }
+  }
+
+  /// A program on `PATH`.
+  package static func tool(_ name: String, isMandatoryInCI: Bool = false) -> Requirement {
+    Requirement(name: name, isMandatoryInCI: isMandatoryInCI) {
+      (ProcessInfo.processInfo.environment["PATH"] ?? "").split(separator: ":").contains {
+        FileManager.default.isExecutableFile(atPath: "\($0)/\(name)")
+      }
+    }
+  }
+
+  package static func file(_ path: String) -> Requirement {
+    Requirement(name: path) { FileManager.default.fileExists(atPath: path) }
+  }
+
+  /// A file or folder in `../shared`, which is not part of the package.
+  package static func shared(_ path: String) -> Requirement {
+    let checkout = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
+      .deletingLastPathComponent()
+    return Requirement(name: "../shared/\(path)", isMet: file("\(checkout.path)/../shared/\(path)").isMet)
+  }
+
+  package static let root = Requirement(name: "to be root") { geteuid() == 0 }
+  package static let notRoot = Requirement(name: "not to be root") { geteuid() != 0 }
+
+  package static let mounting = Requirement(name: "the privilege to mount a file system") {
+    guard let workspace = try? Workspace() else { return false }
+    defer { withExtendedLifetime(workspace) {} }
+    let line = "mkdir probe && mount -t tmpfs none probe && umount probe"
+    return (try? await Outcome.of(URL(filePath: "/bin/sh"), ["-c", line], in: workspace.folder))?.code == 0
+  }
+
+  /// For tests that take too long for every run; see `Scale`.
+  package static func scale(_ least: Int) -> Requirement {
+    Requirement(name: "DISTCHECK_TEST_SCALE=\(least) or more (nightly)") { Scale.factor >= least }
+  }
+
+  /// For tests that take minutes without the optimiser.
+  package static let nightly = scale(Scale.nightly)
+}
+
+extension Trait where Self == ConditionTrait {
+  /// Skips a test or suite unless all requirements are met. Where `CI` is set, a tool that CI must have fails it instead.
+  package static func needs(
+    _ requirements: Requirement..., sourceLocation: Testing.SourceLocation = #_sourceLocation
+  ) -> Self {
+    let reason = "needs " + requirements.map(\.name).joined(separator: ", ")
+    return .enabled(Comment(rawValue: reason), sourceLocation: sourceLocation) {
+      let isCI = !(ProcessInfo.processInfo.environment["CI"] ?? "").isEmpty
+      var areMet = true
+      for requirement in requirements where await !requirement.isMet() {
+        if isCI && requirement.isMandatoryInCI { throw MissingTool(name: requirement.name) }
+        areMet = false
+      }
+      return areMet
+    }
+  }
+}
+
+private struct MissingTool: Error, CustomStringConvertible {
+  let name: String
+  var description: String { "\(name) is missing, and CI is set" }
+}
