@@ -4,7 +4,7 @@ import Testing
 @testable import DistCheckEngine
 
 /// What is not symmetric is found, and named.
-@Suite(.needsOptimization) struct AsymmetryTests {
+@Suite struct AsymmetryTests {
   enum Worker {}
   typealias W = ID<Worker, 3>
 

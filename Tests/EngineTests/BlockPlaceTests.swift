@@ -1,4 +1,5 @@
 import DistCheck
+import TestSupport
 import Testing
 
 @testable import DistCheckEngine
@@ -32,7 +33,9 @@ struct BlockPlaceTests {
   }
 
   @Test func everyPlace() throws {
-    for leaf in 1...640 {
+    // The places at both ends of a block come first.
+    let leaves = (1...640).filter { ($0 + 1) % 64 < 4 } + (1...640).filter { ($0 + 1) % 64 >= 4 }
+    for leaf in Scale.first(40, of: leaves) {
       let deadlock = try result(system(deadlock: leaf))
       #expect(deadlock.properties.last?.trace?.steps.last?.state == .integer(leaf), "deadlock at \(leaf)")
       let invariant = try result(system { Always("not there") { s in s.value != leaf } })

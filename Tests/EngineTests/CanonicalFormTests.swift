@@ -5,7 +5,7 @@ import Testing
 import TestSupport
 
 /// Canonical forms of random states over every type that can contain identities, against all permutations of them.
-@Suite(.needsOptimization) struct CanonicalFormTests {
+@Suite struct CanonicalFormTests {
   typealias A = ID<KindA, 3>
   typealias B = ID<KindB, 3>
   typealias C = ID<KindA, 4>
@@ -22,6 +22,7 @@ import TestSupport
     let permutations = Permutation.all(a, b).map { b == 1 ? Permutation(a: $0.a, b: [0, 1, 2]) : $0 }
     var generator = SplitMix64(seed: 1)
     var cleanCount = 0
+    let count = Scale.first(30, of: 0..<count).count
     for number in 0..<count {
       let state = State.random(using: &generator)
       guard forms.isClean(state), permutations.allSatisfy({ forms.isClean(state.permuted($0)) }) else { continue }
@@ -75,7 +76,7 @@ import TestSupport
       let permutations = Permutation.all(4, 1).filter { permutation in
         (0..<4).allSatisfy { named >> UInt64($0) & 1 == 0 || permutation.a[$0] == $0 }
       }
-      for _ in 0..<300 {
+      for _ in Scale.first(30, of: 0..<300) {
         let state = State.random(using: &generator)
         let any = Permutation.all(4, 1).randomElement(using: &generator)!
         let other = generator.chance(0.8) ? state.permuted(any) : State.random(using: &generator)
@@ -84,7 +85,7 @@ import TestSupport
         if isAlike { same += 1 } else { different += 1 }
       }
     }
-    #expect(same > 100 && different > 100, "\(same), \(different)")
+    #expect(same > Scale.share(of: 100) && different > Scale.share(of: 100), "\(same), \(different)")
   }
 
   @Test func relations() throws {
@@ -174,7 +175,7 @@ import TestSupport
   // MARK: Counts that are known
 
   /// Binary relations up to isomorphism (OEIS A000595).
-  @Test func relationsOnFour() throws {
+  @Test(.needs(.scale(2))) func relationsOnFour() throws {
     let forms = try CanonicalForms<C.Map<C.Set>>(kinds: [C.kind])
     defer { forms.deallocate() }
     var seen: Set<[UInt64]> = []
@@ -185,7 +186,7 @@ import TestSupport
   }
 
   /// Graphs up to isomorphism (OEIS A000088): among them those whose vertices no refinement tells apart.
-  @Test func graphsOnSix() throws {
+  @Test(.needs(.scale(2))) func graphsOnSix() throws {
     typealias V = ID<KindA, 6>
     let forms = try CanonicalForms<V.Map<V.Set>>(kinds: [V.kind])
     defer { forms.deallocate() }
@@ -224,7 +225,7 @@ import TestSupport
     var seen: Set<[UInt64]> = []
     for lengths in unions {
       var images: Set<[UInt64]> = []
-      for _ in 0..<200 {
+      for _ in Scale.first(40, of: 0..<200) {
         let labels = (0..<size).shuffled(using: &generator)
         var graph = V.Map<V.Set>(V.Set())
         var first = 0

@@ -8,12 +8,9 @@ import TestSupport
 ///
 /// They are symmetric by construction: a rule is for any node, and looks at others only by how many there are.
 struct CombinationTests {
-  @Test(arguments: 0..<12) func everyCombination(batch: Int) throws {
-    for seed in (batch * 20)..<(batch * 20 + 20) {
-      var generator = SplitMix64(seed: seed)
-      let specification = RuledNodes(rules: .random(using: &generator))
-      try compare(specification, "seed \(seed)")
-    }
+  @Test(arguments: Scale.first(12, of: 0..<240)) func everyCombination(seed: Int) throws {
+    var generator = SplitMix64(seed: seed)
+    try compare(RuledNodes(rules: .random(using: &generator)), "seed \(seed)")
   }
 
   private func compare(_ specification: RuledNodes, _ label: String) throws {
@@ -65,15 +62,19 @@ struct CombinationTests {
   }
 
   /// States that do not fit in memory: tables of thousands of states in room for hundreds.
-  @Test(arguments: 0..<6) func statesOnDisk(seed: Int) throws {
+  @Test(.needs(.scale(2)), arguments: Scale.first(1, of: 0..<6)) func statesOnDisk(seed: Int) throws {
     var generator = SplitMix64(seed: seed)
-    let encoding = RandomEncoding(count: 30_000, fieldCount: 4, using: &generator)
+    // Trees of random states share no nodes, and nodes stay in memory. (Trees on disk: the command's tests.)
+    var encoding: RandomEncoding
+    repeat {
+      encoding = RandomEncoding(count: 30_000, fieldCount: 4, using: &generator)
+    } while Packing(encoding.layout).bits > 56
     let table = TableSystem.random(stateCount: encoding.words.count, instanceCounts: [3, 2], using: &generator)
     let system = TransitionSystem(table, encoding)
-    let folder = "/tmp/distcheck-\(seed)-\(UInt32.random(in: 0...UInt32.max))"
+    let workspace = try Workspace()
+    defer { withExtendedLifetime(workspace) {} }
+    let folder = workspace.folder.path
     let inMemory = Checker(system, options: SearchOptions(threads: 1)).check()
-    // Trees of random states share no nodes, and nodes stay in memory. (Trees on disk: the command's tests.)
-    guard inMemory.stateBits <= 56 else { return }
     for threads in [1, 2, 3] {
       var options = SearchOptions(threads: threads, spillFolder: folder)
       options.thresholds.mostTableSlots = 15_000  // also where slots are half words

@@ -206,9 +206,19 @@ import Testing
   }
 
   @Test func progress() throws {
+    // The search goes on until it has reported. Then its next state violates the property.
     var reports = 0
+    let system = Sketch(UInt64(0)) {
+      Action("Next", for: Bounded<1, 8>.self) { _, _ in
+        true
+      } then: { s, k in
+        s = s &* 8 &+ UInt64(k.value)
+      }
+    } properties: {
+      Always("no report yet") { _ in reports == 0 }
+    }
     var checker = Checker(
-      try counter.lowered(), bounds: Bounds(timeout: .milliseconds(700)), options: SearchOptions(strategy: .depthFirst))
+      try system.lowered(), bounds: Bounds(timeout: .seconds(600)), options: SearchOptions(strategy: .depthFirst))
     checker.onProgress = {
       reports += 1
       #expect($0.distinctStates > 0 && $0.depth > 1 && $0.memory > 0)

@@ -4,7 +4,7 @@ import Testing
 import TestSupport
 
 /// Depth-first search and iterative deepening, against breadth-first search over tables.
-@Suite(.needsOptimization) struct DepthFirstTests {
+@Suite struct DepthFirstTests {
   private typealias Strategy = SearchOptions.Strategy
 
   /// A random system, in two forms.
@@ -69,7 +69,7 @@ import TestSupport
 
   @Test func everythingIsFound() {
     var verdicts: [CheckResult.Verdict: Int] = [:]
-    for seed in 0..<1000 {
+    for seed in Scale.first(50, of: 0..<1000) {
       let sample = Sample(seed: seed)
       let reference = sample.table.explore(goesOn: true)
       let first = sample.table.explore()
@@ -115,13 +115,15 @@ import TestSupport
         }
       }
     }
-    #expect(verdicts[.holds, default: 0] > 300 && verdicts[.violated, default: 0] > 300, "\(verdicts)")
+    #expect(
+      verdicts[.holds, default: 0] > Scale.share(of: 300) && verdicts[.violated, default: 0] > Scale.share(of: 300),
+      "\(verdicts)")
   }
 
   /// Under a bound everything that a path of so many states shows is found, and no more is claimed.
   @Test func everythingWithinTheBound() {
     var verdicts: [CheckResult.Verdict: Int] = [:]
-    for seed in 0..<1000 {
+    for seed in Scale.first(50, of: 0..<1000) {
       let sample = Sample(seed: seed)
       for bound in [1, 2, 3, 5, 9] {
         let reference = sample.table.explore(mostDepth: bound, goesOn: true)
@@ -155,12 +157,14 @@ import TestSupport
         }
       }
     }
-    #expect(verdicts[.holds, default: 0] > 300 && verdicts[.inconclusive, default: 0] > 300, "\(verdicts)")
+    #expect(
+      verdicts[.holds, default: 0] > Scale.share(of: 300) && verdicts[.inconclusive, default: 0] > Scale.share(of: 300),
+      "\(verdicts)")
   }
 
   /// The same verdict and the same states as breadth-first search under the same bound.
   @Test func agreesWithBreadthFirst() {
-    for seed in 0..<300 {
+    for seed in Scale.first(15, of: 0..<300) {
       let sample = Sample(seed: seed)
       for bound in [2, 4, 7] {
         let results = [Strategy.breadthFirst, .depthFirst, .iterativeDeepening].map {

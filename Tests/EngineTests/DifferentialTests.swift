@@ -7,13 +7,13 @@ import TestSupport
 /// Random systems, explored by the engine and by a search over tables.
 ///
 /// Serialised, because the choice of the portable code is global.
-@Suite(.serialized, .needsOptimization) struct DifferentialTests {
+@Suite(.serialized) struct DifferentialTests {
   @Test(arguments: [false, true]) func systemsOverRandomLayouts(portably: Bool) {
     ce_work_portably(portably)
     defer { ce_work_portably(false) }
     var packedWords: Set<Int> = []
     var verdicts: [CheckResult.Verdict: Int] = [:]
-    for seed in 0..<1200 {
+    for seed in Scale.first(60, of: 0..<1200) {
       var generator = SplitMix64(seed: seed)
       let encoding = RandomEncoding(
         count: Int.random(in: 1...120, using: &generator), fieldCount: Int.random(in: 1...5, using: &generator),
@@ -30,13 +30,15 @@ import TestSupport
         encoding.layout.value(at: encoding.words[number])
       }
     }
-    #expect(packedWords.isSuperset(of: [0, 1, 2, 3, 4, 5]), "the layouts are too much alike")
-    #expect(verdicts[.holds, default: 0] > 200 && verdicts[.violated, default: 0] > 200, "\(verdicts)")
+    #expect(packedWords.isSuperset(of: Scale.isNightly ? 0...5 : 1...2), "the layouts are too much alike")
+    #expect(
+      verdicts[.holds, default: 0] > Scale.share(of: 200) && verdicts[.violated, default: 0] > Scale.share(of: 200),
+      "\(verdicts)")
   }
 
   /// More successors than fit into a block, of one state and of many.
   @Test func systemsWithManySuccessors() {
-    for seed in 0..<60 {
+    for seed in Scale.first(1, of: 0..<60) {
       var generator = SplitMix64(seed: seed)
       let encoding = RandomEncoding(count: 300, fieldCount: 3, using: &generator)
       let instanceCounts = [Int.random(in: 400...1400, using: &generator), 3]
@@ -75,7 +77,7 @@ import TestSupport
     }
     let radices = TableSpecification<State>.radices
     for number in 0..<State.count { #expect(State(number: number).number == number) }
-    for seed in seeds {
+    for seed in Scale.first(25, of: seeds) {
       var generator = SplitMix64(seed: seed)
       let table = TableSystem.random(
         stateCount: State.count, instanceCounts: radices.map { $0.reduce(1, *) }, using: &generator)

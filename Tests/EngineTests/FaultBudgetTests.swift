@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// Budgets for faults: random systems against tables in which each number of faults is a state of its own.
-@Suite(.needsOptimization) struct FaultBudgetTests {
+@Suite struct FaultBudgetTests {
   private static let kinds = [FaultKind("a"), FaultKind("b")]
 
   /// Which instances of an action are faults: all, or those of some ordinals, and of which kind.
@@ -90,7 +90,7 @@ import Testing
 
   @Test func randomSystems() {
     var verdicts: [CheckResult.Verdict: Int] = [:]
-    for seed in 0..<800 {
+    for seed in Scale.first(40, of: 0..<800) {
       let random = Case(seed: seed)
       var generator = SplitMix64(seed: seed)
       let limits = (0..<2).map { _ in [0, 1, 2, 3, Int.max].randomElement(using: &generator)! }
@@ -122,13 +122,15 @@ import Testing
         }
       }
     }
-    #expect(verdicts[.holds, default: 0] > 200 && verdicts[.violated, default: 0] > 200, "\(verdicts)")
+    #expect(
+      verdicts[.holds, default: 0] > Scale.share(of: 200) && verdicts[.violated, default: 0] > Scale.share(of: 200),
+      "\(verdicts)")
   }
 
   /// The smallest numbers of faults that break something, against all that there are.
   @Test func fewestFaults() {
     var (broken, unbroken) = (0, 0)
-    for seed in 0..<300 {
+    for seed in Scale.first(20, of: 0..<300) {
       let random = Case(seed: 5_000 + seed)
       guard !random.system.faultKinds.isEmpty else { continue }
       let limit = 3
@@ -149,7 +151,7 @@ import Testing
       #expect(found.map { $0[0] + $0[1] } == found.map { $0[0] + $0[1] }.sorted(), "seed \(seed)")
       if expected.isEmpty { unbroken += 1 } else { broken += 1 }
     }
-    #expect(broken > 50 && unbroken > 50, "\(broken), \(unbroken)")
+    #expect(broken > Scale.share(of: 50) && unbroken > Scale.share(of: 50), "\(broken), \(unbroken)")
   }
 
   @Test(

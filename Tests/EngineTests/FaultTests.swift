@@ -1,5 +1,6 @@
 import DistCheck
 import DistCheckEngine
+import TestSupport
 import Testing
 
 /// Ends, but not before the stack does; two calls, so that it becomes no loop.
@@ -229,7 +230,7 @@ nonisolated(unsafe) private var sink = 0
   }
 
   @Test func overAndOver() throws {
-    for round in 0..<200 {
+    for round in Scale.first(30, of: 0..<200) {
       let kind = Kind.allCases[round % Kind.allCases.count]
       let result = try check(effects: { s, _ in kind.happen(s) }).result
       #expect(result.fault?.fault.message == kind.message, "round \(round)")

@@ -5,7 +5,7 @@ import Testing
 import TestSupport
 
 /// Graphs whose counts can be computed by hand.
-@Suite(.needsOptimization) struct GraphTests {
+@Suite struct GraphTests {
   enum Item {}
 
   private func expect<State>(
@@ -93,7 +93,7 @@ import TestSupport
   }
 
   /// Large enough for the table of states to grow many times.
-  @Test func hypercube() throws {
+  @Test(.needs(.scale(2))) func hypercube() throws {
     typealias Corner = ID<Item, 17>.Set
     let lattice = Sketch(Corner()) {
       Action("Insert", for: ID<Item, 17>.self) { s, k in
@@ -177,7 +177,7 @@ import TestSupport
   }
 
   @Test func sameResultEachTime() throws {
-    for seed in 0..<100 {
+    for seed in Scale.first(30, of: 0..<100) {
       var generator = SplitMix64(seed: seed)
       let encoding = RandomEncoding(count: 200, fieldCount: 4, using: &generator)
       let table = TableSystem.random(stateCount: encoding.words.count, instanceCounts: [3, 2, 4], using: &generator)

@@ -4,7 +4,7 @@ import Testing
 @testable import DistCheckEngine
 
 /// The table of the compact store against a dictionary, for keys of every length.
-@Suite(.needsOptimization) struct KeyTableTests {
+@Suite struct KeyTableTests {
   private func table(_ size: KeyTable.Size, attempts: Int = 8) throws -> KeyTable {
     var thresholds = StorageThresholds()
     thresholds.lineAttempts = attempts
@@ -32,7 +32,9 @@ import Testing
   /// From one line on, through every size, and from whole words to half words.
   @Test(arguments: [1, 2, 8]) func growing(attempts: Int) throws {
     var (halvings, listed) = (0, 0)
-    for bits in 1...56 {
+    // At scale 1, every fifth length.
+    let lengths = (1...56).sorted { (($0 + 4) % 5, $0) < (($1 + 4) % 5, $1) }
+    for bits in Scale.first(12, of: lengths) {
       var generator = SplitMix64(seed: bits)
       let mask: UInt64 = 1 << bits - 1
       var table = try table(KeyTable.Size(keyBits: bits, slots: 16), attempts: attempts)
@@ -62,7 +64,7 @@ import Testing
       table.clear(0..<table.count)
       #expect(holds(table, [:], trying: Array(labels.keys)) && table.count == table.size.slots, "\(bits) bits")
     }
-    #expect(halvings > 4 && (listed > 100 || attempts == 8))
+    #expect(halvings > Scale.share(of: 4) && (listed > Scale.share(of: 100) || attempts == 8))
   }
 
   /// Hashes on both sides of the borders between lines, with the longest remainders, and more of them than their lines hold.
@@ -92,7 +94,7 @@ import Testing
   /// Of all workers that insert a key, exactly one is told that it is new.
   @Test(arguments: [1, 8]) func races(attempts: Int) throws {
     let team = WorkerTeam(count: 4)
-    for _ in 0..<30 {
+    for _ in Scale.first(2, of: 0..<30) {
       let table = try table(KeyTable.Size(keyBits: 24, slots: 1 << 15), attempts: attempts)
       defer { table.release() }
       let keys = 0..<UInt64(table.size.capacity)

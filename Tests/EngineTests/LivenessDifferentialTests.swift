@@ -6,7 +6,7 @@ import Testing
 import TestSupport
 
 /// Random systems with random fairness and random temporal properties.
-@Suite(.needsOptimization) struct LivenessDifferentialTests {
+@Suite struct LivenessDifferentialTests {
   private func table<State: Numbered>(_ type: State.Type, states: Int, using generator: inout SplitMix64) -> TableSystem
   {
     let radices = TableSpecification<State>.radices
@@ -124,7 +124,7 @@ import TestSupport
       withUnsafeBytes(of: State(number: number)) { layout.value(at: $0.baseAddress!) }
     }
     var found = (violated: 0, stops: 0, holds: 0, empty: 0)
-    for seed in seeds {
+    for seed in Scale.first(50, of: seeds) {
       var generator = SplitMix64(seed: seed)
       var table = table(type, states: Int.random(in: 1...9, using: &generator), using: &generator)
       if hasOneWayBits { try makeBitsOneWay(type, &table, using: &generator) }
@@ -183,7 +183,8 @@ import TestSupport
         #expect(replay.trace.steps.count == trace.steps.count && replay.trace.loop == loop, label)
       }
     }
-    #expect(found.violated > 20 && found.stops > 20 && found.holds > 20 && found.empty > 0, "\(found)")
+    #expect(min(found.violated, found.stops, found.holds) > Scale.share(of: 20), "\(found)")
+    if Scale.isNightly { #expect(found.empty > 0, "\(found)") }
   }
 
   /// What a property is said to need is enough, and none of it can be left out, or made weak.
@@ -269,7 +270,7 @@ import TestSupport
   }
 
   /// Symmetry, where steps of several actions lead to different states of one orbit.
-  @Test(arguments: 0..<4) func ruledRegisters(batch: Int) throws {
+  @Test(arguments: Scale.first(1, of: 0..<4)) func ruledRegisters(batch: Int) throws {
     var found = (violated: 0, holds: 0)
     for seed in batch * 100..<batch * 100 + 100 {
       var generator = SplitMix64(seed: seed)
@@ -302,9 +303,9 @@ import TestSupport
   }
 
   /// Symmetry, many messages that are each fair, and all that can be combined.
-  @Test(arguments: 0..<4) func ruledNodes(batch: Int) throws {
+  @Test(arguments: Scale.first(1, of: 0..<4)) func ruledNodes(batch: Int) throws {
     var found = (violated: 0, holds: 0)
-    for seed in batch * 40..<batch * 40 + 40 {
+    for seed in Scale.first(16, of: batch * 40..<batch * 40 + 40) {
       var generator = SplitMix64(seed: seed)
       var specification = RuledNodes(rules: .random(using: &generator))
       let isOfInstances = generator.chance(0.4)
@@ -343,7 +344,7 @@ import TestSupport
         if !isViolated { try expectNeeds(plain.properties[0], LivenessGraph(system), property.formula, label) }
       }
     }
-    #expect(found.violated > 5 && found.holds > 5, "\(found)")
+    #expect(found.violated > Scale.share(of: 5) && found.holds > Scale.share(of: 5), "\(found)")
   }
 }
 

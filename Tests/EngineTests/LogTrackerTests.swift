@@ -4,12 +4,12 @@ import TestSupport
 import Testing
 
 /// Random logs of random systems, followed by the engine, and by sets of numbers over tables.
-@Suite(.needsOptimization) struct LogTrackerTests {
+@Suite struct LogTrackerTests {
   private typealias Reference = LogReference
 
   @Test func randomLogs() throws {
     var counts = Counts()
-    for seed in 0..<3000 {
+    for seed in Scale.first(150, of: 0..<3000) {
       var generator = SplitMix64(seed: 700_000 + seed)
       var table = randomTable(using: &generator)
       if seed % 3 > 0 { (table.broken, table.brokenSteps) = ([], []) }
@@ -28,8 +28,9 @@ import Testing
       counts.endings[ending, default: 0] += 1
       try followDepthFirst(system, hidden, lines, reference, &generator, "seed \(seed)", &counts)
     }
-    #expect(counts.endings.allSatisfy { $0.value > 100 } && counts.endings.count == 3, "\(counts)")
-    #expect(counts.unsettled > 20 && counts.unsettled < 1500, "\(counts)")
+    #expect(counts.endings.allSatisfy { $0.value > Scale.share(of: 100) } && counts.endings.count == 3, "\(counts)")
+    #expect(
+      counts.unsettled >= Scale.share(of: 21) && counts.unsettled < counts.endings.values.reduce(0, +) / 2, "\(counts)")
   }
 
   private struct Counts {
@@ -110,8 +111,8 @@ import Testing
 
   /// Events of several processes: accepted where some order that the constraints allow is accepted.
   @Test func partialOrders() throws {
-    var accepted = 0
-    for seed in 0..<1500 {
+    var (accepted, rejected) = (0, 0)
+    for seed in Scale.first(75, of: 0..<1500) {
       var generator = SplitMix64(seed: 800_000 + seed)
       var table = randomTable(using: &generator)
       (table.broken, table.brokenSteps) = ([], [])
@@ -142,16 +143,18 @@ import Testing
       case .accepted:
         accepted += 1
         #expect(expected == lines.count, "seed \(seed)")
-      case .rejected: #expect(search.followedCount == expected && expected < lines.count, "seed \(seed)")
+      case .rejected:
+        rejected += 1
+        #expect(search.followedCount == expected && expected < lines.count, "seed \(seed)")
       case let other: Issue.record("seed \(seed): \(other)")
       }
     }
-    #expect(accepted > 200 && accepted < 1300, "\(accepted)")
+    #expect(min(accepted, rejected) > Scale.share(of: 200), "\(accepted), \(rejected)")
   }
 
   /// The path to a state that a log leads to is a behaviour that fits the log.
   @Test func tracesFit() throws {
-    for seed in 0..<300 {
+    for seed in Scale.first(15, of: 0..<300) {
       var generator = SplitMix64(seed: 900_000 + seed)
       var table = randomTable(using: &generator)
       (table.broken, table.brokenSteps) = ([], [])

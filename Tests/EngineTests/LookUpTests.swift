@@ -44,7 +44,7 @@ import Testing
     var generator = SplitMix64(seed: 2)
     var recent = [UInt64](repeating: 0, count: Int(CE_RECENT_KEYS))
     var places = [UInt16](repeating: 0, count: Int(CE_RECENT_KEYS))
-    for _ in 0..<3_000 {
+    for _ in Scale.first(150, of: 0..<3_000) {
       let count = Int.random(in: 0...512, using: &generator)
       let range = UInt64.random(in: 0...600, using: &generator)
       let keys = (0..<count).map { _ in
@@ -78,7 +78,7 @@ import Testing
     ce_work_portably(portably)
     defer { ce_work_portably(false) }
     var generator = SplitMix64(seed: 3)
-    for _ in 0..<2_000 {
+    for _ in Scale.first(100, of: 0..<2_000) {
       let layout = Layout.record(fieldCount: Int.random(in: 1...12, using: &generator), using: &generator)
       let packing = Packing(layout)
       let source = packing.unpack((0..<packing.width).map { _ in generator.next() })

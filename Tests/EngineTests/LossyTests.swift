@@ -4,7 +4,7 @@ import Testing
 import TestSupport
 
 /// Searches that may omit states: what they find is real, what they have missed is told.
-@Suite(.needsOptimization) struct LossyTests {
+@Suite struct LossyTests {
   enum Item {}
 
   /// 32 bits, and an array that nearly nothing of is used.
@@ -14,7 +14,8 @@ import TestSupport
   /// Every verdict `violated`, and every trace, is what the tables say, too; whatever is omitted.
   @Test(arguments: roomy + tight, [1, 2]) func randomSystems(lossy: SearchOptions.Lossy, threads: Int) {
     var (violated, omitted, known) = (0, 0, 0)
-    for seed in 0..<300 {
+    let seeds = Scale.first(15, of: 0..<300)
+    for seed in seeds {
       var generator = SplitMix64(seed: seed)
       let encoding = RandomEncoding(
         count: Int.random(in: 1...120, using: &generator), fieldCount: Int.random(in: 1...5, using: &generator),
@@ -62,10 +63,10 @@ import TestSupport
         omitted += 1
       }
     }
-    #expect(violated > 50)
-    if Self.roomy.contains(lossy) { #expect(known == 300) }
+    #expect(violated > Scale.share(of: 50))
+    if Self.roomy.contains(lossy) { #expect(known == seeds.count) }
     // With 8 bits there is little to compare a state with in a table that is nearly empty.
-    if case .bitstate(16) = lossy { #expect(omitted > 5, "\(omitted)") }
+    if case .bitstate(16) = lossy, Scale.isNightly { #expect(omitted > 5, "\(omitted)") }
   }
 
   /// All subsets of 17 elements, each of which is reached in many ways.
@@ -84,10 +85,12 @@ import TestSupport
   }
 
   /// In the hypercube next to nothing lies behind omitted states only, so that what is missing is what was omitted.
-  @Test(arguments: [
-    SearchOptions.Lossy.hashCompaction(bits: 8), .hashCompaction(bits: 10), .hashCompaction(bits: 12),
-    .bitstate(bytes: 1 << 16), .bitstate(bytes: 1 << 17), .bitstate(bytes: 1 << 19),
-  ])
+  @Test(
+    .needs(.nightly),
+    arguments: [
+      SearchOptions.Lossy.hashCompaction(bits: 8), .hashCompaction(bits: 10), .hashCompaction(bits: 12),
+      .bitstate(bytes: 1 << 16), .bitstate(bytes: 1 << 17), .bitstate(bytes: 1 << 19),
+    ])
   func expectationIsMet(lossy: SearchOptions.Lossy) throws {
     let system = try hypercube
     var (expected, missing) = (0.0, 0)
@@ -108,7 +111,7 @@ import TestSupport
       missing > 20 && Double(missing) / expected > 0.6 && Double(missing) / expected < 1.6, "\(missing), \(expected)")
   }
 
-  @Test func nothingIsMissingWith32Bits() throws {
+  @Test(.needs(.scale(2))) func nothingIsMissingWith32Bits() throws {
     for threads in [1, 3] {
       let options = SearchOptions(threads: threads, lossy: .hashCompaction(bits: 32))
       let result = Checker(try hypercube, options: options).check()
@@ -119,7 +122,7 @@ import TestSupport
   }
 
   /// The table is added to several times, and the log is long enough to be read from disk.
-  @Test(arguments: [SearchOptions.Lossy.hashCompaction(bits: 31), .bitstate(bytes: 1 << 26)])
+  @Test(.needs(.nightly), arguments: [SearchOptions.Lossy.hashCompaction(bits: 31), .bitstate(bytes: 1 << 26)])
   func longWay(lossy: SearchOptions.Lossy) throws {
     let system = try chain(to: 3_000_000) { Always("less") { s in s < 2_900_000 } }.lowered()
     let result = Checker(system, bounds: Bounds(maxDepth: 3_000), options: SearchOptions(lossy: lossy)).check()

@@ -28,12 +28,12 @@ extension TableSystem {
 }
 
 /// Deep levels that one worker passes by itself, against the naive search.
-@Suite(.needsOptimization) struct NarrowLevelTests {
+@Suite struct NarrowLevelTests {
   private let workspace: Workspace
 
   init() throws { workspace = try Workspace() }
 
-  @Test(arguments: 0..<24) func deepGraphs(seed: Int) {
+  @Test(arguments: Scale.first(5, of: 0..<24)) func deepGraphs(seed: Int) {
     var generator = SplitMix64(seed: seed)
     let encoding = RandomEncoding(count: 2500, fieldCount: 2 + seed % 5, using: &generator)
     let table = TableSystem.deep(stateCount: encoding.words.count, using: &generator)
@@ -63,7 +63,7 @@ extension TableSystem {
   }
 
   /// With a disk, deep levels are kept as copies. These stay in memory, go to disk now and then, or go there at once.
-  @Test(arguments: 0..<12) func deepGraphsWithDisk(seed: Int) {
+  @Test(arguments: Scale.first(3, of: 0..<12)) func deepGraphsWithDisk(seed: Int) {
     var generator = SplitMix64(seed: seed)
     let encoding = RandomEncoding(count: 4000, fieldCount: 2 + seed % 5, using: &generator)
     let system = TransitionSystem(.deep(stateCount: encoding.words.count, using: &generator), encoding)

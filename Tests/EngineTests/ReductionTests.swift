@@ -4,7 +4,7 @@ import TestSupport
 @testable import DistCheckEngine
 
 /// Reduced searches against full ones: random systems, with what their steps have to do with each other found by trying.
-@Suite(.needsOptimization) struct ReductionTests {
+@Suite struct ReductionTests {
   /// Six actions of four processes.
   private static let mostSuccessors = 24
 
@@ -18,10 +18,10 @@ import TestSupport
       return ("blocks of \(sources) states and \(successors) successors", options)
     }
 
-  @Test(arguments: 0..<20) func verdictsAreTheSame(batch: Int) {
+  @Test(arguments: Scale.first(1, of: 0..<20)) func verdictsAreTheSame(batch: Int) {
     var (full, reduced, smaller) = (0, 0, 0)
     var verdicts: [CheckResult.Verdict: Int] = [:]
-    for seed in (batch * 1000)..<(batch * 1000 + 1000) {
+    for seed in Scale.first(250, of: (batch * 1000)..<(batch * 1000 + 1000)) {
       var generator = SplitMix64(seed: seed)
       let processes = RandomProcesses(using: &generator)
       let plain = processes.system
@@ -55,10 +55,10 @@ import TestSupport
         }
       }
     }
-    #expect(smaller > 100, "only \(smaller) of 1000 systems have fewer states")
-    #expect(reduced * 10 < full * 9, "\(reduced) of \(full) states")
+    #expect(smaller > Scale.share(of: 100), "only \(smaller) systems have fewer states")
+    #expect(Scale.isNightly ? reduced * 10 < full * 9 : reduced < full, "\(reduced) of \(full) states")
     for verdict in [CheckResult.Verdict.holds, .violated, .specificationError] {
-      #expect(verdicts[verdict, default: 0] > 20, "\(verdicts)")
+      #expect(verdicts[verdict, default: 0] > Scale.share(of: 20), "\(verdicts)")
     }
   }
 

@@ -4,7 +4,7 @@ import Testing
 import TestSupport
 
 /// A token replays the execution it was printed for, and nothing else.
-@Suite(.needsOptimization) struct ReplayTests {
+@Suite struct ReplayTests {
   /// Two parameters, two initial states, and a violation some steps away.
   private func system(goal: Int = 47, name: String = "Add") throws -> TransitionSystem {
     try Sketch(100, 0) {
@@ -65,7 +65,7 @@ import TestSupport
   }
 
   @Test func randomSystems() throws {
-    for seed in 0..<300 {
+    for seed in Scale.first(15, of: 0..<300) {
       var generator = SplitMix64(seed: seed)
       let encoding = RandomEncoding(count: 60, fieldCount: 3, using: &generator)
       let table = TableSystem.random(stateCount: encoding.words.count, instanceCounts: [2, 200], using: &generator)
@@ -104,7 +104,7 @@ import TestSupport
     let digits = Array("0123456789abcdefghjkmnpqrstvwxyz")
     var generator = SplitMix64(seed: 1)
     var (replayed, refused, unreadable) = (0, 0, 0)
-    for _ in 0..<20_000 {
+    for _ in Scale.first(4000, of: 0..<20_000) {
       let kept = Int.random(in: 6...text.count, using: &generator)
       let added = Int.random(in: 0...20, using: &generator)
       let damaged = text.prefix(kept) + String((0..<added).map { _ in digits.randomElement(using: &generator)! })
@@ -119,6 +119,6 @@ import TestSupport
         refused += 1
       }
     }
-    #expect(replayed > 0 && refused > 100 && unreadable > 100)
+    #expect(replayed > 0 && min(refused, unreadable) > Scale.share(of: 100))
   }
 }

@@ -8,12 +8,12 @@ import TestSupport
 
 /// Searches that are given up in their midst, as if the process had been killed, and gone on with from the last checkpoint
 /// until they are done. What they have found by then is what a search finds that runs through.
-@Suite(.needsOptimization) struct ResumeTests {
+@Suite struct ResumeTests {
   private let workspace: Workspace
 
   init() throws { workspace = try Workspace() }
 
-  @Test(arguments: 0..<6) func tables(batch: Int) throws {
+  @Test(arguments: Scale.first(1, of: 0..<6)) func tables(batch: Int) throws {
     var rounds = 0
     for seed in (batch * 25)..<(batch * 25 + 25) {
       var generator = SplitMix64(seed: seed)
@@ -27,7 +27,7 @@ import TestSupport
 
   /// A level full of witnesses, of which the least is found before or after the search is given up there.
   @Test func witnesses() throws {
-    for seed in 0..<40 {
+    for seed in Scale.first(10, of: 0..<40) {
       var generator = SplitMix64(seed: seed)
       let encoding = RandomEncoding(count: 400, fieldCount: 3, using: &generator)
       var table = TableSystem.random(stateCount: encoding.words.count, instanceCounts: [3, 3], using: &generator)
@@ -43,18 +43,18 @@ import TestSupport
     var thresholds = StorageThresholds()
     (thresholds.itemShare, thresholds.chunkWords) = (1 << 18, 32)
     var rounds = 0
-    for seed in 0..<8 {
+    for seed in Scale.first(2, of: 0..<8) {
       var generator = SplitMix64(seed: seed)
       let encoding = RandomEncoding(count: 1200, fieldCount: 2 + seed % 3, using: &generator)
       let table = TableSystem.deep(stateCount: encoding.words.count, using: &generator)
       rounds += try expectResumable(
         TransitionSystem(table, encoding), "seed \(seed)", thresholds, memory: memory, using: &generator)
     }
-    #expect(rounds > 40, "searches are hardly ever gone on with")
+    #expect(rounds > Scale.share(of: 40), "searches are hardly ever gone on with")
   }
 
   /// Deep levels, new cuts, and items and states on disk, all in one search.
-  @Test(arguments: 0..<4) func allBordersAtOnce(seed: Int) throws {
+  @Test(arguments: Scale.first(1, of: 0..<4)) func allBordersAtOnce(seed: Int) throws {
     var generator = SplitMix64(seed: seed)
     let encoding = RandomEncoding(count: 6000, fieldCount: 2 + seed % 6, using: &generator)
     let table = TableSystem.deep(stateCount: encoding.words.count, using: &generator)
@@ -81,7 +81,7 @@ import TestSupport
     let table = TableSystem(
       stateCount: 760, initial: [0], actions: [steps], broken: [], brokenSteps: [], goals: [[759]],
       isOutside: steps.map { _ in false }, mayStop: steps.map { _ in true })
-    for seed in 0..<12 {
+    for seed in Scale.first(4, of: 0..<12) {
       var generator = SplitMix64(seed: seed)
       let encoding = RandomEncoding(count: 760, fieldCount: 8, using: &generator)
       var thresholds = StorageThresholds.tiny(3)
@@ -91,7 +91,7 @@ import TestSupport
   }
 
   /// With temporal properties, and under symmetry.
-  @Test(arguments: 0..<6) func ruledNodes(batch: Int) throws {
+  @Test(arguments: Scale.first(1, of: 0..<6)) func ruledNodes(batch: Int) throws {
     var rounds = 0
     for seed in (batch * 12)..<(batch * 12 + 12) {
       var generator = SplitMix64(seed: seed)
@@ -133,7 +133,7 @@ import TestSupport
   /// States that do not fit in memory.
   @Test func onDisk() throws {
     var rounds = 0
-    for seed in 0..<8 {
+    for seed in Scale.first(2, of: 0..<8) {
       var generator = SplitMix64(seed: seed)
       // Trees of random states share no nodes, and nodes stay in memory: only states of less than 56 bits.
       var system: TransitionSystem
@@ -146,11 +146,11 @@ import TestSupport
       } while system.packing.bits > 56
       rounds += try expectResumable(system, "seed \(seed), on disk", memory: 120_000, using: &generator)
     }
-    #expect(rounds > 12, "searches are hardly ever gone on with")
+    #expect(rounds > Scale.share(of: 12), "searches are hardly ever gone on with")
   }
 
   /// A search may be resumed without checkpoints and without a folder. What is on disk is trees all the same.
-  @Test(arguments: 0..<4) func treesStayTrees(seed: Int) throws {
+  @Test(arguments: Scale.first(2, of: 0..<4)) func treesStayTrees(seed: Int) throws {
     let folder = workspace.folder.path
     var generator = SplitMix64(seed: seed)
     let encoding = RandomEncoding(count: 2000, fieldCount: 8, using: &generator)
@@ -169,6 +169,7 @@ import TestSupport
   /// A checkpoint that lacks initial states could not be resumed, and would keep a new search out of its folder.
   @Test func stoppedAmongInitialStates() throws {
     let folder = workspace.folder.path
+    // They take two seconds at least, so the time is up among them.
     var sketch = chain(to: 0) { Always("slow") { s in usleep(100) <= 0 } }
     sketch.initial = Array(0..<20_000)
     var options = SearchOptions(threads: 1)

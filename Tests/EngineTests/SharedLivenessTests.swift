@@ -53,10 +53,10 @@ private struct Maze: Specification {
 
 /// Several workers that check a temporal property together find what one finds. Graphs of small components, where they rarely
 /// meet, and of large ones, where they meet all the time.
-@Suite(.needsOptimization) struct SharedLivenessTests {
+@Suite struct SharedLivenessTests {
   @Test func asAlone() throws {
     var found = (holds: 0, violated: 0)
-    for seed in 0..<30 {
+    for seed in Scale.first(5, of: 0..<30) {
       let maze = Maze(seed: seed, ways: 1 + seed % 4, back: [0, 1, 4, 30, 3000][seed % 5])
       let system = try maze.lowered()
       func check(_ threads: Int, _ storage: SearchOptions.Storage) -> CheckResult {
@@ -77,6 +77,6 @@ private struct Maze: Specification {
         #expect(shared.properties.map(\.temporal?.isCut) == alone.properties.map(\.temporal?.isCut), "\(label)")
       }
     }
-    #expect(found.holds > 10 && found.violated > 10, "\(found)")
+    #expect(found.holds > Scale.share(of: 10) && found.violated > Scale.share(of: 10), "\(found)")
   }
 }

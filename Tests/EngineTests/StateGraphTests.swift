@@ -4,7 +4,7 @@ import Testing
 @testable import DistCheckEngine
 
 /// Questions about whole graphs, against answers that are too simple to be wrong.
-@Suite(.needsOptimization) struct StateGraphTests {
+@Suite struct StateGraphTests {
   private func randomCase(seed: Int) -> (table: TableSystem, encoding: RandomEncoding, system: TransitionSystem) {
     var generator = SplitMix64(seed: 2_000_000 + seed)
     let encoding = RandomEncoding(
@@ -31,7 +31,7 @@ import Testing
 
   @Test func whatStaysPossible() {
     var (held, violated) = (0, 0)
-    for seed in 0..<600 {
+    for seed in Scale.first(100, of: 0..<600) {
       var (table, encoding, system) = randomCase(seed: seed)
       var generator = SplitMix64(seed: seed)
       let goals = Set((0..<table.stateCount).filter { _ in generator.chance(0.2) })
@@ -52,13 +52,13 @@ import Testing
       if lost.isEmpty { held += 1 } else { violated += 1 }
       table.goals = []
     }
-    #expect(held > 100 && violated > 100, "\(held), \(violated)")
+    #expect(held > Scale.share(of: 100) && violated > Scale.share(of: 100), "\(held), \(violated)")
   }
 
   /// The least and the greatest sum of weights on the way to a goal, against as many rounds of relaxation as there are states.
   @Test func costs() throws {
     var (bounded, unbounded, unreachable) = (0, 0, 0)
-    for seed in 0..<600 {
+    for seed in Scale.first(100, of: 0..<600) {
       let (table, encoding, system) = randomCase(seed: 10_000 + seed)
       var generator = SplitMix64(seed: seed)
       let isGoal = (0..<table.stateCount).map { _ in generator.chance(0.15) }
@@ -91,13 +91,15 @@ import Testing
       #expect(cost.greatest == (isGrowing ? nil : ends.compactMap { greatest[$0] }.max()), "seed \(seed)")
       if isGrowing { unbounded += 1 } else { bounded += 1 }
     }
-    #expect(bounded > 50 && unbounded > 50 && unreachable > 20, "\(bounded), \(unbounded), \(unreachable)")
+    #expect(
+      bounded > Scale.share(of: 50) && unbounded > Scale.share(of: 50) && unreachable > Scale.share(of: 20),
+      "\(bounded), \(unbounded), \(unreachable)")
   }
 
   /// Valence, and which steps can be put off, against a search from each state.
   @Test func outcomes() throws {
     var open = 0
-    for seed in 0..<300 {
+    for seed in Scale.first(50, of: 0..<300) {
       var (table, encoding, system) = randomCase(seed: 20_000 + seed)
       if seed % 3 > 0 {
         table.isOutside = table.isOutside.map { _ in false }
@@ -139,7 +141,7 @@ import Testing
       }
       #expect(postponable == (pairs, kept), "seed \(seed)")
     }
-    #expect(open > 20, "\(open)")
+    #expect(open > Scale.share(of: 20), "\(open)")
   }
 }
 

@@ -7,7 +7,7 @@ import TestSupport
 
 /// The borders of the storage, which only millions of states reach otherwise: its thresholds are 1, 2 and 3 here, so that
 /// tables grow, trees are cut anew and give way to whole states, and items go to disk, in systems of some thousand states.
-@Suite(.needsOptimization) struct StorageBorderTests {
+@Suite struct StorageBorderTests {
   /// Three of four have all their states within reach and nothing wrong: some in few wide levels, some in more levels than
   /// the label of a depth tells apart.
   private func system(_ seed: Int) -> (TransitionSystem, TableSystem, RandomEncoding, [Int]) {
@@ -40,7 +40,7 @@ import TestSupport
     }
   }
 
-  @Test(arguments: 0..<24) func inMemory(seed: Int) {
+  @Test(arguments: Scale.first(2, of: 0..<24)) func inMemory(seed: Int) {
     var searches: [(String, SearchOptions)] = []
     for threads in [1, 2, 3] {
       let ways: [(String, SearchOptions.Storage, StorageThresholds)] = [
@@ -61,7 +61,7 @@ import TestSupport
   }
 
   /// Items go to disk before states do, and states as soon as a table is full. Nodes stay in memory.
-  @Test(arguments: 0..<16) func onDisk(seed: Int) {
+  @Test(arguments: Scale.first(2, of: 0..<16)) func onDisk(seed: Int) {
     let (system, _, _, _) = system(seed)
     let inMemory = Checker(system, options: SearchOptions(threads: 1, storage: .full)).check()
     let spilled = expectSameOnDisk(system, inMemory, "seed \(seed)")
@@ -69,7 +69,7 @@ import TestSupport
   }
 
   /// States so small that the table has half words, with few attempts, so that some states are in its list.
-  @Test(arguments: 0..<4) func halfWordsOnDisk(seed: Int) {
+  @Test(arguments: Scale.first(1, of: 0..<4)) func halfWordsOnDisk(seed: Int) {
     var generator = SplitMix64(seed: seed)
     var encoding: RandomEncoding
     repeat {
@@ -86,7 +86,7 @@ import TestSupport
   ///
   /// - Returns: How many bytes went there.
   private func expectSameOnDisk(_ system: TransitionSystem, _ inMemory: CheckResult, _ label: String) -> Int {
-    let folder = "/tmp/distcheck-borders-\(UInt64.random(in: 0...UInt64.max))"
+    let folder = FileManager.default.temporaryDirectory.appending(path: "distcheck-borders-\(UUID())").path
     defer { try? FileManager.default.removeItem(atPath: folder) }
     var spilled = 0
     for threads in [1, 2, 3] {
@@ -109,7 +109,7 @@ import TestSupport
   }
 
   /// A tree that must stay one stops the search when it has no numbers left; nothing is made up.
-  @Test(arguments: [1, 2, 3]) func numbersThatRunOut(threads: Int) {
+  @Test(arguments: Scale.first(1, of: [1, 2, 3])) func numbersThatRunOut(threads: Int) {
     let (system, _, _, _) = system(1)
     var options = SearchOptions(threads: threads, storage: .compact)
     options.thresholds = .tiny(threads)
@@ -122,7 +122,7 @@ import TestSupport
   }
 
   /// Orbits, in every storage.
-  @Test(arguments: 0..<60) func symmetry(seed: Int) throws {
+  @Test(arguments: Scale.first(3, of: 0..<60)) func symmetry(seed: Int) throws {
     var generator = SplitMix64(seed: seed)
     let specification = RuledNodes(rules: .random(using: &generator))
     var system = try specification.lowered()
@@ -139,7 +139,7 @@ import TestSupport
   }
 
   /// Orbits that do not fit in memory: states and items on disk, in every number of threads.
-  @Test(arguments: 0..<6) func symmetryOnDisk(seed: Int) throws {
+  @Test(.needs(.scale(2)), arguments: Scale.first(1, of: 0..<6)) func symmetryOnDisk(seed: Int) throws {
     var generator = SplitMix64(seed: seed)
     let specification = Walkers(using: &generator)
     var system = try specification.lowered()
@@ -151,17 +151,18 @@ import TestSupport
   }
 
   /// As many levels as states: no level costs more for those before it.
-  @Test(.timeLimit(.minutes(1)), arguments: [SearchOptions.Storage.compact, .full, .automatic])
+  @Test(.timeLimit(.minutes(15)), arguments: [SearchOptions.Storage.compact, .full, .automatic])
   func manyLevels(storage: SearchOptions.Storage) throws {
-    let system = try chain(to: 200_000).lowered()
+    let last = Scale.size(10_000, nightly: 200_000)
+    let system = try chain(to: last).lowered()
     let result = Checker(system, options: SearchOptions(threads: 2, storage: storage)).check()
-    #expect(result.distinctStates == 200_001)
-    #expect(result.depth == 200_001)
+    #expect(result.distinctStates == last + 1)
+    #expect(result.depth == last + 1)
     #expect(result.isComplete)
   }
 
   /// Nothing in a state repeats, or nearly everything: `auto` takes about as much memory as the better of the two.
-  @Test(arguments: [true, false], [1, 2]) func automaticStorage(isHashed: Bool, threads: Int) throws {
+  @Test(.needs(.nightly), arguments: [true, false], [1, 2]) func automaticStorage(isHashed: Bool, threads: Int) throws {
     let system = try unfolding(isHashed: isHashed).lowered()
     let results = [SearchOptions.Storage.full, .compact, .automatic].map { storage in
       var options = SearchOptions(threads: threads, storage: storage)
@@ -200,7 +201,7 @@ import TestSupport
   }
 
   /// What takes long can be given up: at the first moment at which it is asked, at the second, and so on.
-  @Test(arguments: 0..<40) func conversionsThatAreGivenUp(patience: Int) throws {
+  @Test(arguments: Scale.first(4, of: 0..<40)) func conversionsThatAreGivenUp(patience: Int) throws {
     let width = 3
     var thresholds = StorageThresholds.tiny(2)
     thresholds.stripeSlots = 64

@@ -5,7 +5,7 @@ import Testing
 import TestSupport
 
 /// What is written to disk is read back as it was, or not at all; and no file of anybody else is touched.
-@Suite(.needsOptimization) struct WordFileTests {
+@Suite struct WordFileTests {
   private let folder: URL
 
   init() throws {

@@ -51,7 +51,7 @@ import Testing
   }
 
   /// In a browser: the model and the step that the address names are chosen, and changed values are marked.
-  @Test(.enabled(if: Browser.path != nil)) func inABrowser() async throws {
+  @Test(.needs(.browser)) func inABrowser() async throws {
     let workspace = try Workspace()
     let file = try workspace.write("page.html", page)
     let outcome = try await Outcome.of(

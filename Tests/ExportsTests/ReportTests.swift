@@ -28,7 +28,7 @@ import Testing
     #expect(reader.attributes.contains { $0["name"] == "\\u{1B}[31mred\\u{1B}[0m" })
   }
 
-  @Test(.enabled { await Python.has("junitparser") }) func junitparser() async throws {
+  @Test(.needs(.python(module: "junitparser"))) func junitparser() async throws {
     let outcome = try await Python.run(
       """
       from junitparser import JUnitXml
@@ -61,7 +61,7 @@ import Testing
     #expect(run.sarif(version: "1").contains(#""uri":"odd%20%3Cfile%3E.swift"},"region":{"startLine":7}"#))
   }
 
-  @Test(.enabled { await Python.has("sarif_pydantic") }) func sarifModel() async throws {
+  @Test(.needs(.python(module: "sarif_pydantic"))) func sarifModel() async throws {
     let outcome = try await Python.run(
       """
       from sarif_pydantic import Sarif

@@ -10,7 +10,7 @@ import Testing
 /// The lattice, the order of checks, and what is printed.
 @Suite struct HistoryReportTests {
   /// The implications are those that the oracle has tried out.
-  @Test(.enabled(if: Python.isThere, "needs python3")) func lattice() async throws {
+  @Test(.needs(.python)) func lattice() async throws {
     let output = try await Python.oracle(["--lattice"])
     let expected = try JSONSerialization.jsonObject(with: Data(output.utf8)) as! [String: [String]]
     for entry in Lattice.objects.entries + Lattice.transactions.entries {
@@ -22,7 +22,7 @@ import Testing
   @Test(arguments: [Lattice.objects, Lattice.transactions]) func findings(lattice: Lattice) {
     var generator = SplitMix64(seed: 1)
     var most = 0
-    for _ in 0..<500 {
+    for _ in Scale.first(25, of: 0..<500) {
       // Some models are violated, and what implies them.
       let broken = lattice.entries.filter { _ in Int.random(in: 0..<8, using: &generator) == 0 }.map(\.model)
       func holds(_ model: ConsistencyModel) -> Bool { !broken.contains { lattice.implies(model, $0) } }
@@ -109,7 +109,7 @@ import Testing
   }
 
   /// A browser draws the core in its colour.
-  @Test(.enabled(if: Browser.path != nil, "needs Chromium")) func picture() async throws {
+  @Test(.needs(.browser)) func picture() async throws {
     let folder = FileManager.default.temporaryDirectory.appending(path: "history-\(UUID())")
     try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
     defer { try? FileManager.default.removeItem(at: folder) }

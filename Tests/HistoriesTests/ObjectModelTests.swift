@@ -33,7 +33,7 @@ import Testing
   /// Operations that take effect at a moment within their times satisfy all models; with one stale read they are not linearizable.
   @Test(arguments: ["register", "kv", "cas-register", "set", "queue", "stack", "mutex", "counter"])
   func construction(kind: String) {
-    for seed in 0..<20 {
+    for seed in Scale.first(1, of: 0..<20) {
       var generator = SplitMix64(seed: seed)
       let history = Simulation.history(kind, operations: 300, processes: 5, using: &generator)
       for model in Lattice.models(for: history.type).entries.map(\.model) {

@@ -7,16 +7,18 @@ import Testing
 ///
 /// `Tests/histories` runs this with many more: `DISTCHECK_HISTORIES` is how many of each kind, `DISTCHECK_HISTORIES_SEED` the
 /// seed, and `DISTCHECK_HISTORIES_KIND` the only kind.
-@Suite(.enabled(if: Python.isThere, "needs python3"))
+@Suite(.needs(.python))
 struct OracleTests {
-  @Test(arguments: [
-    "register", "kv", "repeated", "cas-register", "set", "queue", "stack", "mutex", "counter", "text",
-    "rw-register", "list-append",
-  ])
+  private static let kinds =
+    ProcessInfo.processInfo.environment["DISTCHECK_HISTORIES_KIND"].map { [$0] } ?? [
+      "register", "kv", "repeated", "cas-register", "set", "queue", "stack", "mutex", "counter", "text",
+      "rw-register", "list-append",
+    ]
+
+  @Test(arguments: kinds)
   func verdicts(kind: String) async throws {
     let environment = ProcessInfo.processInfo.environment
-    if let only = environment["DISTCHECK_HISTORIES_KIND"], only != kind { return }
-    let count = environment["DISTCHECK_HISTORIES"] ?? "200"
+    let count = environment["DISTCHECK_HISTORIES"] ?? "\(20 * Scale.factor)"
     let seed = environment["DISTCHECK_HISTORIES_SEED"] ?? "1"
     let output = try await Python.oracle(["--random", seed, count, "--kind", kind])
     let lines = output.split(separator: "\n")
@@ -33,11 +35,7 @@ struct OracleTests {
   }
 }
 
-enum Python {
-  static let isThere = (ProcessInfo.processInfo.environment["PATH"] ?? "").split(separator: ":").contains {
-    FileManager.default.isExecutableFile(atPath: "\($0)/python3")
-  }
-
+extension Python {
   /// What the oracle prints.
   static func oracle(_ arguments: [String]) async throws -> String {
     let tests = URL(filePath: #filePath).resolvingSymlinksInPath().deletingLastPathComponent()

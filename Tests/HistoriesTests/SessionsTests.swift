@@ -1,17 +1,18 @@
 import DistCheck
 import Foundation
+import TestSupport
 import Testing
 
 /// What a specification says of its clients' sessions, compared with the verdicts of `Tests/Oracles/consistency.py` on the same
 /// operations.
 ///
 /// `Tests/histories` runs this with many more.
-@Suite(.enabled(if: Python.isThere, "needs python3"))
+@Suite(.needs(.python))
 struct SessionsTests {
   @Test(arguments: ["register", "kv", "repeated"])
   func verdicts(kind: String) async throws {
     let environment = ProcessInfo.processInfo.environment
-    let count = environment["DISTCHECK_HISTORIES"] ?? "1500"
+    let count = environment["DISTCHECK_HISTORIES"] ?? "\(75 * Scale.factor)"
     let seed = environment["DISTCHECK_HISTORIES_SEED"] ?? "2"
     let lines = try await Python.oracle(["--random", seed, count, "--kind", kind]).split(separator: "\n")
     #expect(lines.count == Int(count))

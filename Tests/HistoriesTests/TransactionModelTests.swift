@@ -13,7 +13,7 @@ import Testing
       (.committed, "strong-session-read-committed", "read-atomic"),
     ] {
       var violations = 0
-      for seed in 0..<10 {
+      for seed in Scale.first(3, of: 0..<10) {
         var generator = SplitMix64(seed: seed)
         let history = try StoreSimulation.history(isolation, type: type, using: &generator)
         let checks = TransactionChecks()
@@ -28,7 +28,7 @@ import Testing
         #expect((1...8).contains(violation.core.count), "\(type) \(isolation) \(seed): \(violation.core)")
       }
       // Not every run has the luck to show it.
-      #expect(stronger == nil || violations > 5, "\(type) \(isolation)")
+      #expect(stronger == nil || violations > Scale.share(of: 5), "\(type) \(isolation)")
     }
   }
 }

@@ -1,5 +1,6 @@
 import DistCheck
 import Foundation
+import TestSupport
 import Testing
 
 @testable import Specs
@@ -18,7 +19,7 @@ import Testing
   }
   let models = ConsistencyModels<1, 1>.models.filter { $0.name.contains(" does not imply ") }
   #expect(models.count == witnesses.count)
-  for model in models {
+  for model in Scale.first(3, of: models) {
     let witness = witnesses.first { model.name == "\($0.holds) does not imply \($0.fails)" }
     let trace = try check(model).counterexample
     let operations = trace?.steps.filter { ["Read", "Write"].contains($0.action) }

@@ -1,5 +1,6 @@
 import DistCheck
 import Foundation
+import TestSupport
 import Testing
 
 @testable import Specs
@@ -34,9 +35,10 @@ struct LogMonitorTests {
       for _ in 0..<count { try monitor.observe(Self.line("RMRcvCommitMsg", "a")) }
       return Self.processorTime - start
     }
-    let first = try time(20_000)
-    _ = try time(100_000)
-    let last = try time(20_000)
+    let count = Scale.size(1000, nightly: 20_000)
+    let first = try time(count)
+    _ = try time(5 * count)
+    let last = try time(count)
     #expect(monitor.verdict == .fits(states: 1))
     #expect(last < first * 3, "\(first), then \(last)")
   }

@@ -1,4 +1,5 @@
 import DistCheck
+import TestSupport
 import Testing
 
 @testable import DistCheckEngine
@@ -52,6 +53,9 @@ import Testing
   @Test func twoPhaseCommit() throws {
     #expect(orbits(try TwoPhaseCommit<3>().lowered()).count == 80)
     #expect(orbits(try TwoPhaseCommit<5>().lowered()).count == 314)
+  }
+
+  @Test(.needs(.scale(2))) func largerTwoPhaseCommit() throws {
     #expect(orbits(try TwoPhaseCommit<7>().lowered()).count == 920)
     #expect(orbits(try TwoPhaseCommit<9>().lowered()).count == 2_232)
   }
@@ -113,10 +117,11 @@ import Testing
     return items.flatMap { item in arrangements(items.filter { $0 != item }).map { [item] + $0 } }
   }
 
-  @Test func paxos() throws { compare(try Paxos<3, 2, 1>().lowered()) }
-  @Test func voting() throws { compare(try Voting<3, 2, 2>().lowered()) }
-  @Test func raft() throws { compare(try Raft<3>().lowered()) }
-  @Test func raftInOrder() throws {
+  @Test func smallTwoPhaseCommit() throws { compare(try TwoPhaseCommit<3>().lowered()) }
+  @Test(.needs(.scale(2))) func paxos() throws { compare(try Paxos<3, 2, 1>().lowered()) }
+  @Test(.needs(.scale(2))) func voting() throws { compare(try Voting<3, 2, 2>().lowered()) }
+  @Test(.needs(.nightly)) func raft() throws { compare(try Raft<3>().lowered()) }
+  @Test(.needs(.nightly)) func raftInOrder() throws {
     compare(try Raft<3>(maxTerm: 1, maxMessages: 3, transport: .fifo).lowered())
   }
 }

@@ -1,4 +1,5 @@
 import DistCheck
+import TestSupport
 import Testing
 
 @testable import Specs
@@ -22,7 +23,7 @@ struct SpecsTests {
   }
 
   @Test func smallModelsAreAsExpected() throws {
-    for model in TwoPhaseCommit<1>.models.prefix(5) + Voting<1, 1, 1>.models.suffix(2) {
+    for model in Scale.first(2, of: TwoPhaseCommit<1>.models.prefix(5) + Voting<1, 1, 1>.models.suffix(2)) {
       #expect(model.expectation.mismatches(try check(model)) == [], "\(model.name)")
     }
   }
