@@ -16,9 +16,14 @@ struct ReferencePage {
 
   private static let sections = [
     ("Specification", "What a specification is made of"), ("Types", "Types of states"),
-    ("Histories", "Histories of shared objects"), ("Logs", "Logs of real systems"),
+    ("Faults", "Faults"), ("Histories", "Histories of shared objects"), ("Logs", "Logs of real systems"),
     ("Program", "Checking in a test"), ("Lowering", "What can be wrong before a search"),
   ]
+
+  /// Folders with public declarations that the page would leave out.
+  var foldersWithoutSection: Set<String> {
+    Set(symbols.filter { $0.pathComponents.count == 1 }.map(\.folder)).subtracting(Self.sections.map(\.0))
+  }
 
   var markdown: String {
     var text = """

@@ -4,16 +4,20 @@ import Testing
 /// `Documentation/Reference.md` has every public declaration of the library, with its docstring.
 ///
 /// It is made of the symbol graph that comes with the compiler. After a change to a declaration or a docstring:
-/// `DISTCHECK_WRITE_REFERENCE=1 swift test -c release --filter ReferenceTests`.
+/// `DISTCHECK_WRITE_REFERENCE=1 swift test --filter ReferenceTests`.
 @Suite struct ReferenceTests {
   private static let page = Package.root.appending(path: "Documentation/Reference.md")
 
-  @Test func isThatOfTheLibrary() throws {
-    // Without the tool that tells it there is nothing to compare.
-    guard let library = try SymbolGraph.extracted("DistCheck"),
-      let engine = try SymbolGraph.extracted("DistCheckEngine")
-    else { return }
-    let text = ReferencePage(library, engine: engine).markdown
+  @Test func isThatOfTheLibrary() async throws {
+    let page = ReferencePage(
+      try await SymbolGraph.extracted("DistCheck", "DistCheckLanguage"),
+      engine: try await SymbolGraph.extracted(
+        "DistCheckCore", "DistCheckLogs", "DistCheckSearch", "DistCheckSimulation"))
+    #expect(page.foldersWithoutSection == [])
+    let text = page.markdown
+    for type in ["Clocks", "CrashPoint", "Disk", "FaultBudget", "FaultKind", "Links", "Volatile"] {
+      #expect(text.contains("\n### `\(type)`\n"))
+    }
     if ProcessInfo.processInfo.environment["DISTCHECK_WRITE_REFERENCE"] != nil {
       try Data(text.utf8).write(to: Self.page)
     }

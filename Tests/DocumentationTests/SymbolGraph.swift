@@ -1,9 +1,11 @@
 import Foundation
 import TestSupport
+import Testing
 
-/// What the compiler knows of the public declarations of a module.
+/// What the compiler knows of the public declarations of modules.
 struct SymbolGraph: Decodable {
   struct Symbol: Decodable {
+    struct Identifier: Decodable { var precise: String }
     struct Kind: Decodable { var identifier: String }
     struct Fragment: Decodable { var spelling: String }
     struct Names: Decodable { var subHeading: [Fragment]? }
@@ -17,6 +19,7 @@ struct SymbolGraph: Decodable {
       var position: Position
     }
 
+    var identifier: Identifier
     var kind: Kind
     var pathComponents: [String]
     var names: Names
@@ -26,28 +29,32 @@ struct SymbolGraph: Decodable {
 
   var symbols: [Symbol]
 
-  /// Nil where the toolchain cannot say.
-  static func extracted(_ module: String) throws -> SymbolGraph? {
+  /// The declarations of these modules, also those with which they extend other modules' types.
+  static func extracted(_ modules: String...) async throws -> SymbolGraph {
     let path = (ProcessInfo.processInfo.environment["PATH"] ?? "").split(separator: ":").map(String.init)
-    let tool = path.map { URL(fileURLWithPath: $0).appending(path: "swiftc").resolvingSymlinksInPath() }
+    let tools = path.map { URL(fileURLWithPath: $0).appending(path: "swiftc").resolvingSymlinksInPath() }
       .map { $0.deletingLastPathComponent().appending(path: "swift-symbolgraph-extract") }
-      .first { FileManager.default.isExecutableFile(atPath: $0.path) }
-    guard let tool else { return nil }
-    let build = Executable.url.deletingLastPathComponent()
+      .filter { FileManager.default.isExecutableFile(atPath: $0.path) }
+    let tool = try #require(tools.first, "swift-symbolgraph-extract is not beside swiftc")
+    let build = Executable.url.deletingLastPathComponent().path
+    let moduleMaps = try FileManager.default.contentsOfDirectory(atPath: build)
+      .filter { $0.hasPrefix("CDistCheck") && $0.hasSuffix(".build") }
+      .flatMap { ["-Xcc", "-fmodule-map-file=\(build)/\($0)/module.modulemap"] }
     let workspace = try Workspace()
-    let process = Process()
-    process.executableURL = tool
-    process.arguments = [
-      "-module-name", module, "-target", target, "-I", build.appending(path: "Modules").path, "-Xcc",
-      "-fmodule-map-file=\(build.appending(path: "CDistCheckEngine.build/module.modulemap").path)",
-      "-minimum-access-level", "public", "-skip-synthesized-members", "-output-dir", workspace.folder.path,
-    ]
-    process.standardError = FileHandle.nullDevice
-    try process.run()
-    process.waitUntilExit()
-    guard process.terminationStatus == 0 else { return nil }
-    let data = try Data(contentsOf: workspace.folder.appending(path: "\(module).symbols.json"))
-    return try JSONDecoder().decode(SymbolGraph.self, from: data)
+    for module in modules {
+      let arguments = [
+        "-module-name", module, "-target", target, "-I", "\(build)/Modules", "-minimum-access-level", "public",
+        "-skip-synthesized-members", "-output-dir", workspace.folder.path,
+      ]
+      let outcome = try await Outcome.of(tool, arguments + moduleMaps, in: workspace.folder)
+      try #require(outcome.code == 0, "\(module): \(outcome.errors)")
+    }
+    let symbols = try workspace.names().flatMap { name in
+      try JSONDecoder().decode(SymbolGraph.self, from: Data(workspace.contents(of: name).utf8)).symbols
+    }
+    // A module may repeat the declarations that it re-exports.
+    var seen: Set<String> = []
+    return SymbolGraph(symbols: symbols.filter { seen.insert($0.identifier.precise).inserted })
   }
 
   private static var target: String {
