@@ -42,7 +42,7 @@ struct AllocationTests {
   @Test func whatAllocatesIsSaid() async throws {
     let workspace = try Workspace()
     try workspace.write(Self.counters.name, Self.counters.source)
-    let outcome = try await workspace.run(Self.counters.name)
+    let outcome = try await workspace.run(Self.counters.name, environment: Workspace.optimized)
     #expect(outcome.code == 0)
     let remarks = outcome.output.split(separator: "\n").filter { $0.contains("allocates") }
     #expect(

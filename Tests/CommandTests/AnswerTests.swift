@@ -11,7 +11,7 @@ import Testing
   ) -> String {
     """
     import DistCheck
-    import Foundation
+    \(Hooks.source)
 
     \(before)
     struct Tick: Specification {
@@ -30,17 +30,16 @@ import Testing
     """
   }
 
-  @Test(arguments: ["\\u{2028}", "\\u{2029}", "\\u{85}", "\\n", "\\r", "\\u{0}", "R {}", "\\\"", "="])
-  func namesOfModels(separator: String) async throws {
+  @Test func namesOfModels() async throws {
+    let separators = ["\\u{2028}", "\\u{2029}", "\\u{85}", "\\n", "\\r", "\\u{0}", "R {}", "\\\"", "="]
+    let odd = separators.map { "Model(\"a\($0)b\", Tick()); " }.joined()
     try workspace.write(
-      "tick.swift",
-      specification(
-        models: "Model(\"a\(separator)b\", Tick()); Model(\"good\", Tick()); Model(\"bad\", Tick(limit: 4))"))
+      "tick.swift", specification(models: odd + "Model(\"good\", Tick()); Model(\"bad\", Tick(limit: 4))"))
     let bad = try await workspace.run("tick.swift", "--model", "bad", "--json", "--no-self-check")
     #expect(bad.code == 12)
     #expect(bad.report?["model"] as? String == "bad")
     let list = try await workspace.run("tick.swift", "--list", "--json")
-    #expect(list.output.split(separator: "\n").count == 3)
+    #expect(list.output.split(separator: "\n").count == separators.count + 2)
   }
 
   /// Into every descriptor that there is: never another verdict, and mostly a fault of the specification.
@@ -71,15 +70,26 @@ import Testing
   }
 
   @Test(arguments: [
-    ("exit(0)", "tick.swift: good: the specification ended its own process (exit code 0)"),
-    ("_exit(3)", "tick.swift: good: the specification ended its own process (exit code 3)"),
-    ("kill(getpid(), SIGTERM); sleep(5)", "ended by signal 15: by the specification itself"),
-    ("kill(getpid(), SIGKILL)", "ended by signal 9: by the specification itself, or the system, for want of memory"),
+    ("exit", "tick.swift: good: the specification ended its own process (exit code 0)"),
+    ("_exit", "tick.swift: good: the specification ended its own process (exit code 3)"),
+    ("SIGTERM", "ended by signal 15: by the specification itself"),
+    ("SIGKILL", "ended by signal 9: by the specification itself, or the system, for want of memory"),
   ])
-  func endsItself(code: String, message: String) async throws {
+  func endsItself(way: String, message: String) async throws {
+    let end = """
+      func end() {
+        switch String(cString: getenv("WAY")) {
+        case "exit": exit(0)
+        case "_exit": _exit(3)
+        case "SIGTERM": kill(getpid(), SIGTERM); sleep(600)
+        default: kill(getpid(), SIGKILL)
+        }
+      }
+      """
     try workspace.write(
-      "tick.swift", specification(models: "Model(\"good\", Tick())", effect: "if s.n == 3 { \(code) }; s.n += 1"))
-    let outcome = try await workspace.run("tick.swift", "--no-self-check")
+      "tick.swift",
+      specification(before: end, models: "Model(\"good\", Tick())", effect: "if s.n == 3 { end() }; s.n += 1"))
+    let outcome = try await workspace.run("tick.swift", "--no-self-check", environment: ["WAY": way])
     #expect(outcome.code == 75)
     #expect(outcome.errors.contains(message))
     #expect(outcome.errors.split(separator: "\n").count == 1)
@@ -112,16 +122,20 @@ import Testing
     ("assumptions", "good: stopped while assumptions and initial states were being computed"),
   ])
   func timeLimit(place: String, message: String) async throws {
-    let spin = "@inline(never) func spin<T>(_ value: T) -> T { while true { usleep(10_000) }; return value }"
-    let models = place == "models" ? "Model(\"good\", spin(Tick()))" : "Model(\"good\", Tick())"
-    var source = specification(before: spin, models: models)
-    if place == "initial" { source = source.replacing("{ State() }", with: "{ spin(State()) }") }
-    if place == "assumptions" {
-      source = source.replacing(
-        "  func mayStop", with: "  var assumptions: Assumptions { Assume(\"a\") { spin(limit > 0) } }\n  func mayStop")
-    }
+    let spin = """
+      func spin<T>(in place: String, _ value: T) -> T {
+        while getenv("PLACE").map({ String(cString: $0) }) == place { usleep(10_000) }
+        return value
+      }
+      """
+    let source = specification(
+      before: spin, models: "Model(\"good\", spin(in: \"models\", Tick()))",
+      members: "var assumptions: Assumptions { Assume(\"a\") { spin(in: \"assumptions\", limit > 0) } }"
+    ).replacing("{ State() }", with: "{ spin(in: \"initial\", State()) }")
     try workspace.write("tick.swift", source)
-    let outcome = try await workspace.run("tick.swift", "--no-self-check", "--timeout", "500ms")
+    try #require(try await workspace.run("tick.swift", "--list").code == 0)
+    let outcome = try await workspace.run(
+      "tick.swift", "--no-self-check", "--timeout", "2s", environment: ["PLACE": place], mostlyWaits: true)
     #expect(outcome.code == 20)
     #expect(outcome.errors.contains(message))
   }

@@ -6,7 +6,6 @@ import Testing
 @Suite struct CacheFolderTests {
   let workspace: Workspace
 
-  /// A swiftc that takes its time, and then does what a real one has done.
   init() async throws {
     workspace = try Workspace()
     try workspace.write("counter.swift", Fixture.counter.source)
@@ -17,6 +16,14 @@ import Testing
 
   private func run() async throws -> Outcome {
     try await workspace.run("counter.swift", "--no-self-check", environment: environment)
+  }
+
+  /// The entry of the specification. Beside it there may be one for the library.
+  private func entry() throws -> String {
+    let entries = try workspace.names(in: "cache").filter {
+      try workspace.contents(of: "cache/\($0)/manifest").contains("counter.swift")
+    }
+    return try #require(entries.first)
   }
 
   private func expectHolds(_ outcome: Outcome) {
@@ -42,7 +49,7 @@ import Testing
   /// Of more than two hundred entries the longest unused go; what lies between them stays.
   @Test func eviction() async throws {
     expectHolds(try await run())
-    let real = workspace.names(in: "cache")[0]
+    let real = try entry()
     let manifest = try String(contentsOfFile: "\(cache)/\(real)/manifest", encoding: .utf8)
     let inputs = manifest.split(separator: "\n", maxSplits: 2, omittingEmptySubsequences: false)[2]
     var old: [String] = []
@@ -83,7 +90,10 @@ import Testing
           "distcheck: \(cache): belongs to user \(geteuid()) and has mode \(String(mode, radix: 8)), so others "))
       #expect(workspace.names(in: "cache").isEmpty)
     }
-    guard geteuid() == 0 else { return }
+  }
+
+  @Test(.needs(.root)) func ofAnotherUser() async throws {
+    try FileManager.default.createDirectory(atPath: cache, withIntermediateDirectories: true)
     try FileManager.default.setAttributes([.posixPermissions: 0o700], ofItemAtPath: cache)
     chown(cache, 12345, 12345)
     let outcome = try await run()
@@ -100,7 +110,7 @@ import Testing
   }
 
   /// Where it cannot be, a temporary folder takes its place, and is gone afterwards.
-  @Test(arguments: ["/proc/distcheck", "/dev/null", "a file", "a\nb"])
+  @Test(arguments: Scale.first(1, of: ["/proc/distcheck", "/dev/null", "a file", "a\nb"]))
   func temporary(place: String) async throws {
     try workspace.write("a file", "mine")
     let temporary = workspace.folder.appending(path: "temporary")
@@ -114,9 +124,9 @@ import Testing
     #expect(try workspace.contents(of: "a file") == "mine")
   }
 
-  @Test func danglingLinks() async throws {
+  @Test(.needs(.scale(2))) func danglingLinks() async throws {
     expectHolds(try await run())
-    let entry = workspace.folder.appending(path: "cache/\(workspace.names(in: "cache")[0])")
+    let entry = workspace.folder.appending(path: "cache/\(try self.entry())")
     for file in [entry.appending(path: "program"), entry] {
       try FileManager.default.removeItem(at: file)
       try FileManager.default.createSymbolicLink(atPath: file.path, withDestinationPath: "/nonexistent/x")
@@ -134,12 +144,14 @@ import Testing
     try FileManager.default.removeItem(atPath: cache)
     try FileManager.default.createSymbolicLink(atPath: cache, withDestinationPath: "elsewhere/cache")
     expectHolds(try await run())
-    #expect(workspace.names(in: "elsewhere/cache").count == 1)
+    #expect(workspace.names(in: "elsewhere/cache").contains(entry.lastPathComponent))
   }
 
   /// From an empty cache, and with a cache whose only entry is damaged.
-  @Test func tenAtOnce() async throws {
-    expectHolds(try await run())
+  @Test(.needs(.scale(2))) func tenAtOnce() async throws {
+    // The optimised program needs nothing else from the cache.
+    let environment = environment + Workspace.optimized
+    expectHolds(try await workspace.run("counter.swift", "--no-self-check", environment: environment))
     let entry = workspace.names(in: "cache")[0]
     try FileManager.default.copyItem(
       atPath: "\(cache)/\(entry)/program", toPath: workspace.folder.appending(path: "prebuilt").path)
@@ -153,7 +165,7 @@ import Testing
       cp '\(workspace.folder.path)/prebuilt' "$output"
       """, isExecutable: true)
     let path = ProcessInfo.processInfo.environment["PATH"] ?? ""
-    for round in 0..<6 {
+    for round in Scale.first(1, of: 0..<6) {
       if round % 2 == 0 { try FileManager.default.removeItem(atPath: cache) }
       if round % 2 == 1 {
         for name in workspace.names(in: "cache") { try workspace.write("cache/\(name)/program", "damaged") }
@@ -168,9 +180,7 @@ import Testing
         cat out.* | grep -v holds | grep distcheck:
         exit 0
         """,
-        environment: [
-          "DISTCHECK_CACHE": cache, "PATH": "\(workspace.folder.appending(path: "bin").path):\(path)",
-        ])
+        environment: environment + ["PATH": "\(workspace.folder.appending(path: "bin").path):\(path)"])
       #expect(outcome.output == "100\n")
       #expect(workspace.names(in: "cache").count == 1)
     }

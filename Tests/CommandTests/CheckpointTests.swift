@@ -13,7 +13,13 @@ import Testing
 
   /// Runs the command on arguments that need no quoting.
   private func run(_ arguments: String) async throws -> Outcome {
-    try await workspace.shell("exec \"$distcheck\" \(arguments)")
+    try await workspace.search(arguments)
+  }
+
+  /// Stops a search, with a checkpoint in the folder `saved`.
+  private func stop(_ search: String) async throws {
+    let outcome = try await workspace.searchUntilTimeout("\(search) --checkpoint saved")
+    try #require(outcome.code == 20 && isThere("saved/checkpoint"), "\(outcome.output)\(outcome.errors)")
   }
 
   private func isThere(_ name: String) -> Bool {
@@ -22,28 +28,35 @@ import Testing
 
   // MARK: The same numbers
 
-  /// What is searched, and how soon it is interrupted.
-  @Test(arguments: [
-    ("--model narrow -D limit=30", 60), ("--model wide -D limit=15", 60), ("--model 'narrow constrained'", 60),
-    ("--model 'narrow wrong'", 60), ("--model 'wide wrong' -D limit=15 -D wrong=45", 60),
-    ("--model narrow -D nodes=8 -D limit=10 --symmetry", 40), ("--model narrow -D limit=30 --spill disk", 60),
-    ("--model narrow -D limit=35 --spill disk --memory 16M", 120),
-    ("--model narrow -D limit=30 --witness early --witness late", 60),
-  ])
-  func interruptedAgainAndAgain(search: String, milliseconds: Int) async throws {
+  private static let searches: [String] = {
+    let wide = "-D limit=\(Scale.size(5, nightly: 15))"
+    return [
+      Long.narrow, "--model wide \(wide)", Long.wrong, "\(Long.narrow) --spill disk",
+      "--model 'narrow constrained' -D limit=\(Long.limit) -D most=\(Long.limit * 5 / 2)",
+      "\(Long.narrow) --witness early --witness late",
+      "--model narrow \(Scale.isNightly ? "-D nodes=8" : "") -D limit=10 --symmetry",
+      "--model 'wide wrong' \(wide) -D wrong=\(Scale.size(15, nightly: 45))",
+      "--model narrow -D limit=\(Scale.size(6, nightly: 35)) --spill disk --memory 16M",
+    ]
+  }()
+
+  @Test(arguments: searches)
+  func interruptedAgainAndAgain(search: String) async throws {
     let whole = try #require(Numbers(try await run("../long.swift --json \(search)")))
-    var outcome = try await run("../long.swift \(search) --json --checkpoint saved --timeout \(milliseconds / 2)ms")
+    // The first two rounds are certain to be stopped. How many more there are does not matter to the result.
+    try await stop("../long.swift \(search)")
+    var outcome = try await workspace.searchUntilTimeout("resume saved --json --threads 3")
+    #expect(outcome.code == 20)
     var interruptions = 0
     while outcome.code == 20 {
+      try #require(interruptions < 30)
       #expect(isThere("saved/checkpoint"))
       #expect(!isThere("saved/checkpoint.new"))
-      interruptions += 1
-      // On a slow machine a round can be too short for any progress.
-      let limit = milliseconds << (interruptions / 2)
-      let threads = [1, 3, 2][interruptions % 3]
+      let limit = 60 << (Scale.isNightly ? interruptions / 2 : interruptions + 3)
+      let threads = [2, 1, 3][interruptions % 3]
       outcome = try await run("resume saved --json --threads \(threads) --timeout \(limit)ms")
+      interruptions += 1
     }
-    #expect(interruptions > 0)
     #expect([0, 12].contains(outcome.code))
     #expect(outcome.errors.isEmpty)
     // The level in which something is wrong can have been cut short; what is found is on a path as short as any.
@@ -63,9 +76,8 @@ import Testing
 
   /// A level that is explored to its end has one least violation, whoever resumes.
   @Test func violationAfterTheResumption() async throws {
-    let whole = try await run("../long.swift --model 'narrow wrong'")
-    let first = try await run("../long.swift --model 'narrow wrong' --checkpoint saved --timeout 20ms")
-    #expect(first.code == 20)
+    let whole = try await run("../long.swift \(Long.wrong)")
+    try await stop("../long.swift \(Long.wrong)")
     let resumed = try await run("resume saved")
     #expect(resumed.code == 12)
     #expect(resumed.token != nil)
@@ -74,26 +86,26 @@ import Testing
 
   /// (m+1)^n states, n·(m+1)^n+1 generated, paths of up to n·m+1.
   @Test func numbersAreThoseThatWereComputedByHand() async throws {
-    let first = try await run("../long.swift --model narrow -D limit=29 --checkpoint saved --timeout 30ms")
-    #expect(first.code == 20)
-    let numbers = try #require(Numbers(try await run("resume saved --json --coverage")))
-    #expect(numbers.distinct == 810_000)
-    #expect(numbers.generated == 3_240_001)
-    #expect(numbers.depth == 117)
-    // All but the last state can go up, all but 29^4 can go back; what goes up goes deeper.
-    #expect(numbers.coverage == [[809_999, 3_132_000, 3_132_000], [102_719, 108_000, 0]])
+    try await stop("../long.swift \(Long.narrow)")
+    // `--coverage` needs the optimised build.
+    let numbers = try #require(Numbers(try await run("resume saved --json \(Scale.factor > 1 ? "--coverage" : "")")))
+    #expect(numbers.distinct == Long.states)
+    #expect(numbers.generated == Long.generated)
+    #expect(numbers.depth == Long.depth)
+    #expect(numbers.coverage == Long.coverage)
   }
 
   // MARK: Stopping
 
   @Test func timeout() async throws {
-    let outcome = try await run("../long.swift --model narrow -D limit=40 --checkpoint 'my search' --timeout 50ms")
+    let outcome = try await workspace.searchUntilTimeout(
+      "../long.swift --model narrow -D limit=40 --checkpoint 'my search'")
     #expect(outcome.code == 20)
     #expect(outcome.errors.isEmpty)
     #expect(
       outcome.output.contains("  narrow: inconclusive: stopped by --timeout; nothing wrong in what was explored\n"))
     #expect(outcome.output.hasSuffix("\n    continue with: distcheck resume 'my search'\n"))
-    let json = try await run("resume 'my search' --json --timeout 50ms")
+    let json = try await workspace.searchUntilTimeout("resume 'my search' --json")
     #expect(json.code == 20)
     #expect((json.report?["checkpoint"] as? [String: Any])?["written"] as? Bool == true)
     #expect((json.report?["checkpoint"] as? [String: Any])?["failure"] is NSNull)
@@ -102,13 +114,12 @@ import Testing
   @Test(arguments: [SIGINT, SIGTERM])
   func signal(number: Int32) async throws {
     try await Library.compiled.wait(for: .large)
-    let outcome = try await workspace.run(
-      "../large.swift", "--checkpoint", "saved", signals: [(.milliseconds(1500), number)])
+    let outcome = try await workspace.interrupt("../large.swift --checkpoint saved", with: number)
     #expect(outcome.code == 20)
     #expect(outcome.errors.isEmpty)
     #expect(outcome.output.contains("  large: inconclusive: interrupted; nothing wrong in what was explored\n"))
     #expect(outcome.output.hasSuffix("\n    continue with: distcheck resume saved\n"))
-    let resumed = try await workspace.run("resume", "saved", "--json", signals: [(.milliseconds(1500), number)])
+    let resumed = try await workspace.interrupt("resume saved --json", with: number)
     #expect(resumed.code == 20)
     #expect(resumed.report?["stopReason"] as? String == "interrupt")
     #expect(workspace.names(in: "saved") == ["checkpoint"])
@@ -116,10 +127,9 @@ import Testing
 
   /// With bounds, the numbers of the resumed search are those of an uninterrupted one.
   @Test func boundsAreKept() async throws {
-    let whole = try #require(Numbers(try await run("../long.swift --model narrow -D limit=40 --max-depth 70 --json")))
-    let first = try await run(
-      "../long.swift --model narrow -D limit=40 --max-depth 70 --checkpoint saved --timeout 30ms")
-    #expect(first.code == 20)
+    let search = "../long.swift \(Long.narrow) --max-depth \(3 * Long.limit)"
+    let whole = try #require(Numbers(try await run("\(search) --json")))
+    try await stop(search)
     let resumed = try await run("resume saved --json")
     #expect(resumed.code == 20)
     #expect(resumed.report?["stopReason"] as? String == "max-depth")
@@ -143,7 +153,7 @@ import Testing
   }
 
   /// Memory that was used up can be had once more.
-  @Test(arguments: ["--model narrow -D limit=45", "--model wide -D limit=40"])
+  @Test(.needs(.nightly), arguments: ["--model narrow -D limit=45", "--model wide -D limit=40"])
   func resumedWithMoreMemory(search: String) async throws {
     let outcome = try await run("../long.swift \(search) --memory 16M --checkpoint saved --checkpoint-every 200ms")
     #expect(outcome.code == 20)
@@ -157,13 +167,12 @@ import Testing
 
   /// What is relative in the command line is so to the folder in which the search was begun.
   @Test func resumedFromAnotherFolder() async throws {
-    let first = try await run(
-      "../long.swift --model narrow -D limit=30 --spill disk --memory 16M --checkpoint saved --timeout 100ms")
-    #expect(first.code == 20)
-    let resumed = try await workspace.shell("mkdir other && cd other && exec \"$distcheck\" resume ../saved --json")
+    try await stop("../long.swift \(Long.narrow) --spill disk --memory 16M")
+    let resumed = try await workspace.shell(
+      "mkdir other && cd other && exec \"$distcheck\" resume ../saved --json", environment: Fixture.long.environment)
     #expect(resumed.code == 0)
     #expect(resumed.errors.isEmpty)
-    #expect(Numbers(resumed)?.distinct == 923_521)
+    #expect(Numbers(resumed)?.distinct == Long.states)
     #expect(workspace.names(in: "other") == [])
     #expect(workspace.names(in: "disk") == [])
   }
@@ -171,27 +180,21 @@ import Testing
   // MARK: Killed
 
   /// Both processes are killed at once, at whatever they are.
-  @Test(
-    .enabled(if: FileManager.default.isExecutableFile(atPath: "/usr/bin/setsid")),
-    arguments: ["--model narrow -D limit=32", "--model narrow -D limit=32 --spill disk --memory 16M"])
-  func killed(search: String) async throws {
-    let isSpilling = search.contains("--spill")
-    var command = "../long.swift \(search) --checkpoint saved --checkpoint-every 50ms"
-    for round in 0..<5 {
-      let delay = Double.random(in: 0.05...0.4)
-      _ = try await workspace.shell(
-        """
-        setsid "$distcheck" \(command) > out 2>&1 &
-        sleep \(delay)
-        kill -9 -$! 2>/dev/null
-        wait
-        exit 0
-        """)
+  @Test(.needs(.tool("setsid")), arguments: ["", "--spill disk --memory 16M"])
+  func killed(options: String) async throws {
+    let isSpilling = options.contains("--spill")
+    var command = "../long.swift \(Long.narrow) \(options) --checkpoint saved --checkpoint-every 50ms"
+    var generator = SplitMix64(seed: 1)
+    // The search waits in its last state, so it never ends before it is killed. A small one pauses, for checkpoints to be due.
+    let environment = Fixture.long.environment + Hooks.waiting + (Scale.isNightly ? [:] : Hooks.pausing)
+    for round in Scale.first(2, of: 0..<5) {
+      let steps = Int.random(in: 1...Long.states, using: &generator)
+      try await workspace.killSearch(command, afterSteps: steps, environment: environment)
+      #expect(try workspace.contents(of: "errors").isEmpty)
       if isThere("saved/checkpoint") {
         command = "resume saved"
       } else {
         let outcome = try await run("resume saved")
-        if try workspace.contents(of: "out").contains("holds") { return }  // it was done before it was killed
         #expect(outcome.code == 64)
         #expect(outcome.errors == "distcheck: saved: there is no checkpoint here\n")
         #expect(command != "resume saved", "round \(round): the checkpoint is gone")
@@ -201,11 +204,11 @@ import Testing
     #expect(outcome.code == 0)
     #expect(outcome.errors.isEmpty)
     let numbers = try #require(Numbers(outcome))
-    #expect(numbers.distinct == 1_185_921)
-    #expect(numbers.generated == 4_743_685)
-    #expect(numbers.depth == 129)
-    let back = isSpilling ? numbers.coverage[1][2] : 0
-    #expect(numbers.coverage == [[1_185_920, 4_599_936, 4_599_936], [137_345, 143_748, back]])
+    #expect(numbers.distinct == Long.states)
+    #expect(numbers.generated == Long.generated)
+    #expect(numbers.depth == Long.depth)
+    #expect(numbers.coverage[0] == Long.coverage[0])
+    #expect(numbers.ignoringDepths(isSpilling).coverage[1] == Long.coverage[1])
     #expect(workspace.names(in: "saved") == [])
     if isSpilling { #expect(workspace.names(in: "disk") == []) }
   }
@@ -214,11 +217,11 @@ import Testing
   @Test func killedBeforeTheFirstWord() async throws {
     for name in ["saved/checkpoint.new", "disk/states", "disk/items"] { try workspace.write(name, "") }
     let outcome = try await run(
-      "../long.swift --model narrow -D limit=30 --spill disk --memory 16M --checkpoint saved --checkpoint-every 50ms --json"
+      "../long.swift \(Long.narrow) --spill disk --memory 16M --checkpoint saved --checkpoint-every 50ms --json"
     )
     #expect(outcome.code == 0)
     #expect(outcome.errors.isEmpty)
-    #expect(Numbers(outcome)?.distinct == 923_521)
+    #expect(Numbers(outcome)?.distinct == Long.states)
     #expect(workspace.names(in: "saved") == [])
     #expect(workspace.names(in: "disk") == [])
   }
@@ -227,12 +230,11 @@ import Testing
 
   /// A checkpoint is changed, resuming is refused, and once the change is undone the search can be resumed.
   @Test func damaged() async throws {
-    let first = try await run("../long.swift --model narrow -D limit=30 --checkpoint saved --timeout 40ms")
-    #expect(first.code == 20)
+    try await stop("../long.swift \(Long.narrow)")
     let file = workspace.folder.appending(path: "saved/checkpoint")
     let intact = try Data(contentsOf: file)
     var format = intact
-    format[8] &+= 1
+    format[8] = 200
     var magic = intact
     magic[0] ^= 1
     var cases: [(Data, String)] = [
@@ -243,9 +245,11 @@ import Testing
       (format, "the checkpoint is of another version of distcheck (format \(format[8]))"),
       (magic, "is no checkpoint"), (Data("this is a text, and no checkpoint at all".utf8), "is no checkpoint"),
     ]
+    var generator = SplitMix64(seed: 1)
     for _ in 0..<4 {
       var flipped = intact
-      flipped[Int.random(in: 16..<intact.count)] ^= UInt8(1) << UInt8.random(in: 0..<8)
+      flipped[Int.random(in: 16..<intact.count, using: &generator)] ^=
+        UInt8(1) << UInt8.random(in: 0..<8, using: &generator)
       cases.append((flipped, "the checkpoint is torn: its checksum is wrong"))
     }
     for (data, message) in cases {
@@ -257,13 +261,12 @@ import Testing
       #expect(try Data(contentsOf: file) == data)
     }
     try intact.write(to: file)
-    #expect(Numbers(try await run("resume saved --json"))?.distinct == 923_521)
+    #expect(Numbers(try await run("resume saved --json"))?.distinct == Long.states)
   }
 
   @Test func otherSpecification() async throws {
     try workspace.write("long.swift", Fixture.long.source)
-    let first = try await run("long.swift --model narrow -D limit=30 --checkpoint saved --timeout 40ms")
-    #expect(first.code == 20)
+    try await stop("long.swift \(Long.narrow)")
     let path = workspace.folder.appending(path: "long.swift").path
     try workspace.write("long.swift", Fixture.long.source + "// changed\n")
     let changed = try await run("resume saved")
@@ -277,16 +280,18 @@ import Testing
     let again = try await run("long.swift --model narrow --checkpoint saved")
     #expect(again.code == 64)
     #expect(again.errors == "distcheck: saved: contains a checkpoint already; continue with: distcheck resume saved\n")
-    #expect(Numbers(try await run("resume saved --json"))?.distinct == 923_521)
+    #expect(Numbers(try await run("resume saved --json"))?.distinct == Long.states)
   }
 
-  @Test func disk() async throws {
-    let first = try await run(
-      "../long.swift --model narrow -D limit=45 --spill disk --memory 16M --checkpoint saved --timeout 1500ms")
-    #expect(first.code == 20)
+  @Test(.needs(.nightly)) func disk() async throws {
+    try await stop("../long.swift --model narrow -D limit=45 --spill disk --memory 16M")
     let file = workspace.folder.appending(path: "disk/states")
+    // With its pauses, the search gets at most ten of its 181 levels further in a round.
+    while try Data(contentsOf: file).count < 1 << 16 {
+      let outcome = try await workspace.search("resume saved --timeout 1s", environment: Hooks.pausing)
+      try #require(outcome.code == 20)
+    }
     let intact = try Data(contentsOf: file)
-    guard intact.count > 8 else { return }  // on a slow machine it has not come to that
     let path = file.path
     try intact.prefix(intact.count - 8).write(to: file)
     let short = try await run("resume saved")
@@ -361,7 +366,7 @@ import Testing
   }
 
   /// Root may write everywhere.
-  @Test(.enabled(if: geteuid() != 0)) func folderThatCannotBeWritten() async throws {
+  @Test(.needs(.notRoot)) func folderThatCannotBeWritten() async throws {
     try workspace.write("closed/.keep", "")
     let path = workspace.folder.appending(path: "closed").path
     try FileManager.default.setAttributes([.posixPermissions: 0o555], ofItemAtPath: path)

@@ -125,7 +125,7 @@ import Testing
     try workspace.write("steps.swift", Self.specification())
     try workspace.write("numbers.swift", Self.library(most: 999))
     let first = try await shell(
-      "steps.swift --with numbers.swift -D limit=999 --timeout 100ms --checkpoint saved --no-self-check")
+      "steps.swift --with numbers.swift -D limit=999 --max-depth 5 --checkpoint saved --no-self-check")
     #expect(first.code == 20)
     try workspace.write("numbers.swift", Self.library(most: 10))
     let changed = try await shell("resume saved")
@@ -140,6 +140,6 @@ import Testing
     try workspace.write("numbers.swift", Self.library(most: 999))
     let resumed = try await workspace.shell("mkdir other && cd other && exec \"$distcheck\" resume ../saved")
     #expect(resumed.errors.isEmpty)
-    #expect(resumed.code != 64)
+    #expect(resumed.code == 20 && resumed.output.contains("stopped at the depth given by --max-depth"))
   }
 }

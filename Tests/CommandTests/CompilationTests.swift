@@ -33,9 +33,13 @@ import Testing
     #expect(!outcome.errors.contains("contextual base"))
   }
 
-  @Test(arguments: [
-    ("var log: [Int] = []", "log", "[Int]"), ("var name = \"\"", "name", "String"), ("var o = Object()", "o", "Object"),
-  ])
+  @Test(
+    arguments: Scale.first(
+      1,
+      of: [
+        ("var log: [Int] = []", "log", "[Int]"), ("var name = \"\"", "name", "String"),
+        ("var o = Object()", "o", "Object"),
+      ]))
   func heapTypes(field: String, name: String, type: String) async throws {
     let object = field.contains("Object") ? "\nfinal class Object {}\n" : ""
     try workspace.write("heap.swift", Fixture.counter(fields: "    \(field)") + object)
@@ -51,10 +55,13 @@ import Testing
   }
 
   /// What Swift compiles, but distcheck does not take.
-  @Test(arguments: [
-    ("var m = ID<Never, 65>.Map<Bool>(false)", "State.m: there can be 1 to 64 identities of a kind, not 65"),
-    ("var s = Subset<Bounded<0, 99>>()", "State.s: a Subset has at most 64 possible elements, not 100"),
-  ])
+  @Test(
+    arguments: Scale.first(
+      1,
+      of: [
+        ("var m = ID<Never, 65>.Map<Bool>(false)", "State.m: there can be 1 to 64 identities of a kind, not 65"),
+        ("var s = Subset<Bounded<0, 99>>()", "State.s: a Subset has at most 64 possible elements, not 100"),
+      ]))
   func layout(field: String, reason: String) async throws {
     try workspace.write("layout.swift", Fixture.counter(fields: "    \(field)"))
     let outcome = try await workspace.run("layout.swift")
@@ -62,14 +69,17 @@ import Testing
     #expect(outcome.errors == "distcheck: layout.swift: model \"counter\": \(reason)\n")
   }
 
-  @Test(arguments: [
-    (#"Action("Up") { s in s.n < 3 } then: { s in s.n += 1 }"#, "", ": the specification has no actions"),
-    ("{ State() }", "{}", ": the specification has no initial state"),
-    (
-      "{ s in s.n += 1 }", "{ s in s.n += 1 }\n    Action(\"Up\") { s in false } then: { s in }",
-      "11: two actions or two properties are called \"Up\""
-    ),
-  ])
+  @Test(
+    arguments: Scale.first(
+      1,
+      of: [
+        (#"Action("Up") { s in s.n < 3 } then: { s in s.n += 1 }"#, "", ": the specification has no actions"),
+        ("{ State() }", "{}", ": the specification has no initial state"),
+        (
+          "{ s in s.n += 1 }", "{ s in s.n += 1 }\n    Action(\"Up\") { s in false } then: { s in }",
+          "11: two actions or two properties are called \"Up\""
+        ),
+      ]))
   func incomplete(part: String, replacement: String, lineAndReason: String) async throws {
     try workspace.write("incomplete.swift", Fixture.counter().replacing(part, with: replacement))
     let outcome = try await workspace.run("incomplete.swift")
@@ -119,13 +129,17 @@ import Testing
   }
 
   /// Where a declaration is found, whatever is around it.
-  @Test(arguments: [
-    "struct A: Specification {", "struct A:Specification{", "struct A<let n: Int>: Specification\n{",
-    "struct A\r\n  : Specification\r\n{", "struct /* of */ A : Sendable, DistCheck.Specification {",
-    "let s = \"\\(f(\"struct B: X {\"))\"\nstruct A: Specification {",
-    "let s = #\"\"struct\"#; struct A: Specification {",
-    "/* /* */ struct B: Specification { */\nstruct A: Specification {", "struct B: Other {} struct A: Specification {",
-  ])
+  @Test(
+    arguments: Scale.first(
+      2,
+      of: [
+        "struct A: Specification {", "struct A:Specification{", "struct A<let n: Int>: Specification\n{",
+        "struct A\r\n  : Specification\r\n{", "struct /* of */ A : Sendable, DistCheck.Specification {",
+        "let s = \"\\(f(\"struct B: X {\"))\"\nstruct A: Specification {",
+        "let s = #\"\"struct\"#; struct A: Specification {",
+        "/* /* */ struct B: Specification { */\nstruct A: Specification {",
+        "struct B: Other {} struct A: Specification {",
+      ]))
   func declarations(text: String) async throws {
     // Compiled with what is missing, it is a specification of that name.
     try workspace.write("a.swift", text + "\n")
@@ -149,11 +163,12 @@ import Testing
     )
   }
 
-  /// Four megabytes, of the kinds that are tedious: a moment, not hours.
+  /// Up to four megabytes, of the kinds that are tedious: a moment, not hours.
   @Test(arguments: ["struct A: B, ", "\"\\(", "/*", "#", "\n", "struct A<", "\"\"\"", "x"])
   func longFiles(piece: String) async throws {
-    try workspace.write("a.swift", String(repeating: piece, count: (4 << 20) / piece.utf8.count))
-    let outcome = try await workspace.run("a.swift", "--no-self-check")  // is killed after 90 s
+    try workspace.write(
+      "a.swift", String(repeating: piece, count: Scale.size(1 << 17, nightly: 4 << 20) / piece.utf8.count))
+    let outcome = try await workspace.run("a.swift", "--no-self-check")
     #expect(outcome.code == 65)
   }
 

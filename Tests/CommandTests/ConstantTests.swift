@@ -219,7 +219,7 @@ import Testing
     """
 
   /// 2 has no identity 2.
-  @Test func constantsAreKeptAtAnotherSize() async throws {
+  @Test(.needs(.scale(2))) func constantsAreKeptAtAnotherSize() async throws {
     let workspace = try Workspace()
     try workspace.write("carried.swift", Self.carried)
     for (model, size, code) in [
@@ -258,7 +258,7 @@ import Testing
     #expect(outcome.code == 0, "\(outcome.errors)")
   }
 
-  @Test func listOfModelsWhoseConstantsFail() async throws {
+  @Test(.needs(.scale(2))) func listOfModelsWhoseConstantsFail() async throws {
     let workspace = try Workspace()
     try workspace.write(
       "failing.swift",
@@ -279,13 +279,13 @@ import Testing
       }
 
       """)
-    let list = try await workspace.run("failing.swift", "--list")
+    let list = try await workspace.run("failing.swift", "--list", environment: Workspace.optimized)
     #expect(list.code == 75)
     #expect(list.output == "failing.swift\n  failing: holds\n")
     #expect(
       list.errors
         == "distcheck: failing.swift:5: model \"failing\": its constants cannot be shown: arithmetic overflow\n")
-    let check = try await workspace.run("failing.swift")
+    let check = try await workspace.run("failing.swift", environment: Workspace.optimized)
     #expect(check.code == 75)
     #expect(
       check.errors

@@ -113,7 +113,7 @@ import Testing
     try Library.workspace.write(
       "hashed.swift", source.replacing("s.n < 3 }", with: "s.n < 3 && Set([1, 2, 3, 4, 5]).first! > 2 }"))
     var outputs: Set<String> = []
-    for _ in 0..<8 {
+    for _ in Scale.first(4, of: 0..<8) {
       outputs.insert(try await Library.workspace.run("hashed.swift", "--no-self-check").stableOutput)
     }
     #expect(outputs.count == 1)

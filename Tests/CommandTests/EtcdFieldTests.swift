@@ -9,13 +9,14 @@ import Testing
     .deletingLastPathComponent()
   private static let log = root.appending(path: "../shared/traces/etcd-raft/first-1000.ndjson").path
 
-  @Test(.enabled(if: FileManager.default.fileExists(atPath: log))) func everyFieldMatters() async throws {
+  @Test(.needs(.nightly, .python, .shared("traces/etcd-raft/first-1000.ndjson"))) func everyFieldMatters() async throws
+  {
     let workspace = try Workspace()
     let outcome = try await workspace.shell(
       """
       cd '\(Self.root.path)' && python3 Tests/Oracles/etcd-mutations.py "$distcheck" Specs/etcd-raft.swift \
         Specs/Logs/etcd-raft-go.swift '\(Self.log)' --count 378 --last 250 -D entries=16 -D messages=32 -D outbox=12
-      """, limit: .seconds(3600))
+      """, environment: Workspace.optimized, limit: .seconds(7200))
     #expect(outcome.code == 0, "\(outcome.output)\(outcome.errors)")
     #expect(outcome.output.contains("378 kinds of mutations\n") && outcome.output.hasSuffix("\n0 wrong\n"))
   }

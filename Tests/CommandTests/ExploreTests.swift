@@ -66,7 +66,7 @@ import Testing
   }
 
   /// The page's own questions, put by a program; and what it refuses.
-  @Test func server() async throws {
+  @Test(.needs(.python)) func server() async throws {
     try workspace.write(
       "ask.py",
       """
@@ -138,8 +138,8 @@ import Testing
       "$distcheck" watch lock.swift --no-self-check > output 2> errors & watcher=$!
       until grep -q '^models:' output; do kill -0 $watcher || exit 1; sleep 0.1; done
       sed 's/"overtaken", Lock<2>())/&.fairness(.strong.each, of: "Grant")/' lock.swift > new && mv new lock.swift
-      until grep -q changed output; do kill -0 $watcher || exit 1; sleep 0.1; done
-      sleep 0.3; kill -INT $watcher; wait $watcher; cat output
+      until grep -q '→ holds' output; do kill -0 $watcher || exit 1; sleep 0.1; done
+      kill -INT $watcher; wait $watcher; cat output
       """)
     #expect(outcome.output.contains("changed:\n  lock.swift: overtaken: violates \"served\" (as expected) → holds"))
   }

@@ -28,7 +28,7 @@ import Testing
         [sys.argv[1], "--headless", "--no-sandbox", "--disable-gpu", "--remote-debugging-port=0",
          "--remote-allow-origins=*", "--user-data-dir=browser", page], stderr=subprocess.PIPE, text=True)
     def until(what, find):
-        for _ in range(600):
+        for _ in range(3000):
             found = find()
             if found: return found
             time.sleep(0.1)
@@ -38,7 +38,7 @@ import Testing
         def tab():
             tabs = json.load(urllib.request.urlopen(f"http://127.0.0.1:{port}/json"))
             return next((tab for tab in tabs if tab["type"] == "page" and tab["url"].startswith(page)), None)
-        socket = websocket.create_connection(until("a page", tab)["webSocketDebuggerUrl"], timeout=60)
+        socket = websocket.create_connection(until("a page", tab)["webSocketDebuggerUrl"], timeout=300)
         def run(script):
             question = {"expression": script, "returnByValue": True}
             socket.send(json.dumps({"id": 1, "method": "Runtime.evaluate", "params": question}))
@@ -75,10 +75,7 @@ import Testing
         browser.kill()
     """
 
-  @Test(
-    .enabled("Chromium is missing, or pip install websocket-client") {
-      Browser.path == nil ? false : await Python.has("websocket")
-    })
+  @Test(.needs(.browser, .python(module: "websocket"), .scale(2)))
   func visit() async throws {
     let workspace = try Workspace()
     try workspace.write("page.swift", Self.specification)
@@ -90,7 +87,7 @@ import Testing
       python3 visit.py \(try #require(Browser.path)); code=$?
       kill -INT $server; wait $server
       exit $code
-      """)
+      """, environment: Workspace.optimized)
     #expect(outcome.code == 0 && outcome.output == "right\n", "\(outcome.output)\(outcome.errors)")
   }
 }

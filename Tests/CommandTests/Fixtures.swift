@@ -1,3 +1,5 @@
+import TestSupport
+
 extension Fixture {
   /// Counts to three, and may stop there.
   static let counter = Fixture(name: "counter.swift", source: counter())
@@ -191,7 +193,9 @@ extension Fixture {
         }
       }
 
-      """)
+      """,
+    // Only the optimised build tells one kind of trap from another.
+    environment: Workspace.optimized)
 
   /// A state with every kind of value, and a trace that changes each of them.
   static let values = Fixture(
@@ -282,22 +286,29 @@ extension Fixture {
 
       """)
 
-  /// More states than can be explored in a minute.
+  /// More states than any machine explores, with `Hooks`. With `-D hangs=true` the first step never ends.
   static let large = Fixture(
     name: "large.swift",
     source: """
       import DistCheck
+      \(Hooks.source)
 
       struct Large: Specification {
         enum Kind {}
         typealias Node = ID<Kind, 8>
+        var hangs = false
         struct State: BitwiseCopyable {
           var counts = Node.Map<Bounded<0, 31>>(0)
         }
         var initial: Initial<State> { State() }
         var actions: Actions<State> {
-          Action("Up", for: Node.self) { s, n in s.counts[n] < 31 } then: { s, n in s.counts[n] += 1 }
+          Action("Up", for: Node.self) { s, n in s.counts[n] < 31 } then: { s, n in
+            noteStep()
+            while hangs { usleep(10_000) }
+            s.counts[n] += 1
+          }
         }
+        func mayStop(_ s: State) -> Bool { true }
         static var models: Models { Model("large", Large()) }
       }
 

@@ -45,29 +45,28 @@ import Testing
   /// their parts: one that another state can have is not told from it, but it is no fault of distcheck.
   @Test(arguments: ["narrow", "wide"])
   func numbers(model: String) async throws {
-    let search = "../long.swift --model \(model) -D nodes=3 -D limit=60"
-    let whole = try #require(Numbers(try await workspace.shell("\"$distcheck\" \(search) --json")))
-    let first = try await workspace.shell("\"$distcheck\" \(search) --checkpoint saved --timeout 30ms")
+    let size = Scale.isNightly ? "-D nodes=3 -D limit=60" : "-D limit=5"
+    let search = "../long.swift --model \(model) \(size)"
+    let whole = try #require(Numbers(try await workspace.search("\(search) --json")))
+    let first = try await workspace.searchUntilTimeout("\(search) --checkpoint saved")
     try #require(first.code == 20)
     let intact = try Data(contentsOf: file)
     let body = Array(words(intact).dropLast(2))
     try #require(sealed(body) == intact)
-    var random = SystemRandomNumberGenerator()
+    var random = SplitMix64(seed: model.count)
     // Notes, identity, spill, counters, coverage, lengths of two witnesses.
     let head = beginning(of: body)
-    let changes: [(UInt64) -> UInt64] = [
-      { _ in 0 }, { $0 &+ 1 }, { $0 &- 1 }, { _ in 1 << 63 }, { _ in 1 << 40 }, { _ in .max >> 1 },
-      { $0 ^ 1 << UInt64.random(in: 0..<64) },
-    ]
-    for _ in 0..<60 {
-      let place = Bool.random() ? Int.random(in: 2..<head) : Int.random(in: 2..<body.count)
+    for _ in Scale.first(6, of: 0..<60) {
+      let place = Int.random(in: 2..<(random.chance(0.5) ? head : body.count), using: &random)
+      let (word, bit): (UInt64, UInt64) = (body[place], 1 << (random.next() % 64))
+      let others: [UInt64] = [0, word &+ 1, word &- 1, 1 << 63, 1 << 40, .max >> 1, word ^ bit]
       var forged = body
-      forged[place] = changes.randomElement(using: &random)!(body[place])
+      forged[place] = others.randomElement(using: &random)!
       if forged == body { continue }
       try FileManager.default.createDirectory(
         at: file.deletingLastPathComponent(), withIntermediateDirectories: true)
       try sealed(forged).write(to: file)
-      let outcome = try await workspace.shell("exec \"$distcheck\" resume saved --json --threads 1 --timeout 20s")
+      let outcome = try await workspace.search("resume saved --json --threads 1 --timeout 300s")
       if outcome.code == 64 {
         #expect(outcome.errors.split(separator: "\n").count == 1)
         #expect(try words(Data(contentsOf: file)) == words(sealed(forged)), "it is not touched")
@@ -86,29 +85,31 @@ import Testing
 
   /// What a checkpoint names is compiled and run.
   @Test func ofOthers() async throws {
-    let first = try await workspace.shell(
-      "\"$distcheck\" ../long.swift --model narrow -D limit=30 --checkpoint saved --timeout 40ms")
+    let first = try await workspace.searchUntilTimeout("../long.swift \(Long.narrow) --checkpoint saved")
     #expect(first.code == 20)
     try FileManager.default.setAttributes([.posixPermissions: 0o666], ofItemAtPath: file.path)
     let refused = try await workspace.run("resume", "saved")
     #expect(refused.code == 64)
     #expect(refused.errors.contains("saved/checkpoint: belongs to user \(geteuid()) and has mode 666; with --trust "))
-    if geteuid() == 0 {
-      try FileManager.default.setAttributes([.posixPermissions: 0o644], ofItemAtPath: file.path)
-      chown(file.path, 12345, 12345)
-      let others = try await workspace.run("resume", "saved")
-      #expect(others.code == 64)
-      #expect(others.errors.contains("belongs to user 12345 and has mode 644; with --trust "))
-    }
-    let outcome = try await workspace.run("resume", "saved", "--trust", "--json")
-    #expect(Numbers(outcome)?.distinct == 923_521)
+    let outcome = try await workspace.search("resume saved --trust --json")
+    #expect(Numbers(outcome)?.distinct == Long.states)
+  }
+
+  @Test(.needs(.root)) func ofAnotherUser() async throws {
+    #expect(try await workspace.search("../long.swift --model narrow --max-depth 3 --checkpoint saved").code == 20)
+    try FileManager.default.setAttributes([.posixPermissions: 0o644], ofItemAtPath: file.path)
+    chown(file.path, 12345, 12345)
+    let refused = try await workspace.run("resume", "saved")
+    #expect(refused.code == 64)
+    #expect(refused.errors.contains("belongs to user 12345 and has mode 644; with --trust "))
+    let trusted = try await workspace.search("resume saved --trust --json")
+    #expect(trusted.report?["stopReason"] as? String == "max-depth")
   }
 
   /// Notes that are arguments of another kind are none of ours.
   @Test(arguments: ["--help", "-h", "--version", "--replay=x", "../long.swift", "--self-check"])
   func notes(argument: String) async throws {
-    let first = try await workspace.shell(
-      "\"$distcheck\" ../long.swift --model narrow -D limit=30 --checkpoint saved --timeout 40ms")
+    let first = try await workspace.searchUntilTimeout("../long.swift \(Long.narrow) --checkpoint saved")
     #expect(first.code == 20)
     var body = Array(words(try Data(contentsOf: file)).dropLast(2))
     body[2] += 1
@@ -131,10 +132,11 @@ import Testing
   @Test func namesThatBeginWithADash() async throws {
     try workspace.write("-x/dash.swift", Fixture.long.source.replacing("\"narrow\"", with: "\"--up\""))
     let first = try await workspace.shell(
-      "cd ./-x && \"$distcheck\" dash.swift --model=--up -D limit=30 --checkpoint=-saved --timeout 40ms")
+      "cd ./-x && \"$distcheck\" dash.swift --model=--up -D limit=6 --checkpoint=-saved --timeout 200ms",
+      environment: Hooks.pausing)
     #expect(first.code == 20)
     #expect(first.output.hasSuffix("    continue with: distcheck resume ./-saved\n"))
     let outcome = try await workspace.shell("cd ./-x && \"$distcheck\" resume --json -- -saved")
-    #expect(Numbers(outcome)?.distinct == 923_521)
+    #expect(Numbers(outcome)?.distinct == 7 * 7 * 7 * 7)
   }
 }

@@ -59,10 +59,10 @@ import Testing
     let picture = try String(contentsOf: workspace.folder.appending(path: "picture.svg"), encoding: .utf8)
     #expect(picture.hasPrefix("<svg ") && picture.hasSuffix("</svg>\n"))
   }
-  /// Recorded histories with the verdicts of others, where they are.
-  @Test func sharedHistories() async throws {
+  /// Recorded histories with the verdicts of others.
+  @Test(.needs(.shared("histories/verdicts.tsv"), .scale(2))) func sharedHistories() async throws {
     let folder = Self.root.appending(path: "../shared/histories")
-    guard let table = try? String(contentsOf: folder.appending(path: "verdicts.tsv"), encoding: .utf8) else { return }
+    let table = try String(contentsOf: folder.appending(path: "verdicts.tsv"), encoding: .utf8)
     let rows = table.split(separator: "\n").dropFirst().map { $0.components(separatedBy: "\t") }
     let outcome = try await workspace.shell(
       "cd '\(folder.path)' && \"$distcheck\" history --json \(rows.map { "'\($0[0])'" }.joined(separator: " "))")

@@ -2,16 +2,17 @@ import Foundation
 import TestSupport
 import Testing
 
-/// Fifty kills at random times, of searches that write checkpoints, go to disk and check temporal properties: whenever one
+/// Up to fifty kills at random points, of searches that write checkpoints, go to disk and check temporal properties: whenever one
 /// comes to its end, it has come to what can be computed by hand.
-@Suite(.enabled(if: FileManager.default.isExecutableFile(atPath: "/usr/bin/setsid"))) struct KillTests {
-  private static let kills = 50
-  private static let limit = 30
+@Suite(.needs(.tool("setsid"))) struct KillTests {
+  private static let kills = Scale.first(3, of: 0..<50).count
+  private static let limit = Scale.size(4, nightly: 30)
 
   /// Each of four nodes counts to a limit and falls back to zero. Of each step, the sum changes by one, or by the limit, which
   /// is even; so it is odd again and again.
   private static let source = """
     import DistCheck
+    \(Hooks.source)
 
     struct Counters: Specification {
       enum Kind {}
@@ -23,12 +24,16 @@ import Testing
       }
       var initial: Initial<State> { State() }
       var actions: Actions<State> {
-        Action("Up", for: Node.self, fairness: .weak) { s, n in s.counts[n].value < limit } then: { s, n in s.counts[n] += 1 }
+        Action("Up", for: Node.self, fairness: .weak) { s, n in s.counts[n].value < limit } then: { s, n in
+          noteStep()
+          s.counts[n] += 1
+        }
         Action("Back", for: Node.self, fairness: .weak) { s, n in s.counts[n].value == limit } then: { s, n in
           s.counts[n] = 0
         }
       }
       var properties: Properties<State> {
+        Always("noted") { s in noteLevel(s.sum, last: 4 * limit) }
         Sometimes("late") { s in s.sum == 4 * limit }
         AlwaysEventually("odd") { s in s.sum % 2 == 1 }
       }
@@ -39,33 +44,32 @@ import Testing
 
   @Test(arguments: ["", "--spill disk --memory 64M"])
   func killedAgainAndAgain(options: String) async throws {
-    try await Library.compiled.wait(for: .long)
     let workspace = try Workspace(in: Library.workspace)
     try workspace.write("counters.swift", Self.source)
-    #expect(try await workspace.run("counters.swift", "--list").code == 0)
+    let build = Scale.isNightly ? Workspace.optimized : [:]
+    var generator = SplitMix64(seed: options.count)
     let checkpoint = workspace.folder.appending(path: "saved/checkpoint").path
     let begin = "counters.swift --no-self-check \(options) --checkpoint saved --checkpoint-every 30ms"
     var (kills, ends) = (0, 0)
     while kills < Self.kills || ends == 0 {
-      try #require(kills < 2 * Self.kills)
+      try #require(kills + ends < 10 * Self.kills)
       let resumes = FileManager.default.fileExists(atPath: checkpoint)
       let command = resumes ? "resume saved" : begin
       // A kill between the removal of a checkpoint that is done with and of its files on disk leaves the latter behind.
       if !resumes { try? FileManager.default.removeItem(at: workspace.folder.appending(path: "disk")) }
-      let isKilled = kills < Self.kills
-      let delay = Double.random(in: 0.05...0.4)
-      // Both processes are killed at once, at whatever they are.
-      let outcome = try await workspace.shell(
-        isKilled
-          ? """
-          setsid "$distcheck" \(command) --json > out 2> errors &
-          sleep \(delay)
-          kill -9 -$! 2>/dev/null
-          wait $!
-          """ : "exec \"$distcheck\" \(command) --json > out 2> errors")
+      if kills < Self.kills {
+        // Every other round waits in the last state, so some are certain to be killed. A small search pauses, for
+        // checkpoints to be due.
+        let waiting = (kills + ends) % 2 == 0 ? Hooks.waiting : [:]
+        try await workspace.killSearch(
+          "\(command) --json", afterSteps: Int.random(in: 1...2 * Self.states, using: &generator),
+          environment: build + waiting + (Scale.isNightly ? [:] : Hooks.pausing))
+      } else {
+        _ = try await workspace.shell("exec \"$distcheck\" \(command) --json > out 2> errors", environment: build)
+      }
       #expect(try workspace.contents(of: "errors").isEmpty, "\(command)")
       let output = try workspace.contents(of: "out")
-      guard output.contains("\"verdict\""), let report = Outcome(code: outcome.code, output: output, errors: "").report
+      guard output.contains("\"verdict\""), let report = Outcome(code: 0, output: output, errors: "").report
       else {
         kills += 1
         continue

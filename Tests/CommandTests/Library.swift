@@ -6,7 +6,7 @@ enum Library {
   static let workspace: Workspace = {
     do {
       let workspace = try Workspace()
-      for fixture in [Fixture.counter, .constants, .faults, .values, .verdicts, .large, .long, .waiting, .lock] {
+      for fixture in [Fixture.counter, .constants, .faults, .values, .verdicts, .large, .long, .lock] {
         try workspace.write(fixture.name, fixture.source)
       }
       atexit { try? FileManager.default.removeItem(at: Library.workspace.folder) }
@@ -16,7 +16,8 @@ enum Library {
     }
   }()
 
-  static var cache: URL { workspace.folder.appending(path: "cache") }
+  /// In the build folder, so that the next run of the tests finds it too.
+  static var cache: URL { Executable.url.deletingLastPathComponent().appending(path: "test-cache") }
 
   /// Runs the command in the folder, on a fixture that is compiled by now.
   static func run(
@@ -25,7 +26,7 @@ enum Library {
     try await compiled.wait(for: fixture)
     return try await workspace.shell(
       "exec \"$distcheck\" \(([fixture.name] + arguments).map { "'\($0)'" }.joined(separator: " "))",
-      environment: environment)
+      environment: fixture.environment + environment)
   }
 
   static let compiled = Compiled()
@@ -35,7 +36,11 @@ enum Library {
     private var tasks: [String: Task<Void, any Error>] = [:]
 
     func wait(for fixture: Fixture) async throws {
-      let task = tasks[fixture.name] ?? Task { _ = try await Library.workspace.run("--list", fixture.name) }
+      let task =
+        tasks[fixture.name]
+        ?? Task {
+          _ = try await Library.workspace.run("--list", fixture.name, environment: fixture.environment)
+        }
       tasks[fixture.name] = task
       try await task.value
     }
@@ -46,4 +51,6 @@ enum Library {
 struct Fixture {
   var name: String
   var source: String
+  /// What `Library.run` adds to the environment.
+  var environment: [String: String?] = [:]
 }

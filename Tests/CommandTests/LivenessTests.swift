@@ -202,7 +202,7 @@ import Testing
   /// A search that ends before properties are looked at says so.
   @Test func timeout() async throws {
     let workspace = try Workspace()
-    let large = Fixture.lock.source.replacing("Lock<2>()", with: "Lock<18>()")
+    let large = Fixture.lock.source.replacing("Lock<2>()", with: "Lock<40>()")
     try workspace.write("lock.swift", large)
     let outcome = try await workspace.run("lock.swift", "--model", "fair", "--timeout", "500ms")
     #expect(outcome.code == 20)
@@ -227,13 +227,16 @@ import Testing
 
   // MARK: Mistakes
 
-  @Test(arguments: [
-    (".fairness(.weak, of: \"Gnarl\")", "the model sets the fairness of \"Gnarl\", but there is no such action"),
-    (
-      ".fairness(.weak.each(1), of: \"Ask\")",
-      "the fairness of action Ask is for each value of parameter 1, which it does not have; the first is 0"
-    ),
-  ])
+  @Test(
+    arguments: Scale.first(
+      1,
+      of: [
+        (".fairness(.weak, of: \"Gnarl\")", "the model sets the fairness of \"Gnarl\", but there is no such action"),
+        (
+          ".fairness(.weak.each(1), of: \"Ask\")",
+          "the fairness of action Ask is for each value of parameter 1, which it does not have; the first is 0"
+        ),
+      ]))
   func wrongFairness(fairness: String, message: String) async throws {
     let workspace = try Workspace()
     try workspace.write(
@@ -304,11 +307,14 @@ import Testing
       }
 
       """
-    for (second, parameters) in [
-      ("each: \\.members, fairness: .weak.each.together(\"step\")) { s, p in true }", "s, p"),
-      ("for: Process.self, Bool.self, fairness: .weak.each(0).together(\"step\")) { s, p, b in true }", "s, p, b"),
-      ("for: Bool.self, Process.self, fairness: .weak.each(1).together(\"step\")) { s, b, p in true }", "s, b, p"),
-    ] {
+    for (second, parameters) in Scale.first(
+      1,
+      of: [
+        ("each: \\.members, fairness: .weak.each.together(\"step\")) { s, p in true }", "s, p"),
+        ("for: Process.self, Bool.self, fairness: .weak.each(0).together(\"step\")) { s, p, b in true }", "s, p, b"),
+        ("for: Bool.self, Process.self, fairness: .weak.each(1).together(\"step\")) { s, b, p in true }", "s, b, p"),
+      ])
+    {
       let text = source.replacing("SECOND", with: second).replacing("PARAMETERS", with: parameters)
       try workspace.write("group.swift", text)
       // A alone for ever is fair to the group.
@@ -355,7 +361,9 @@ import Testing
   }
 
   /// What leaves the constraint is left out, and a remark says so. Where nothing stays, nothing was checked.
-  @Test(arguments: [("s.now < 9", true), ("s.now < 9 && s.now != 7", true), ("!s.hasStopped && s.now < 9", false)])
+  @Test(
+    arguments: Scale.first(
+      2, of: [("s.now < 9", true), ("!s.hasStopped && s.now < 9", false), ("s.now < 9 && s.now != 7", true)]))
   func behaviourWithinTheConstraint(constraint: String, someStays: Bool) async throws {
     let workspace = try Workspace()
     try workspace.write(

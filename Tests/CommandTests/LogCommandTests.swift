@@ -11,7 +11,9 @@ import Testing
 
   init() throws { workspace = try Workspace() }
 
-  private func shell(_ line: String) async throws -> Outcome { try await workspace.shell(line) }
+  private func shell(_ line: String) async throws -> Outcome {
+    try await workspace.shell(line, environment: Scale.isNightly ? Workspace.optimized : [:])
+  }
 
   private static func specification(_ name: String) -> String { root.appending(path: "Specs/\(name).swift").path }
 
@@ -21,10 +23,10 @@ import Testing
   ]
 
   /// What a specification writes is accepted, by both strategies; a changed log is judged as it says.
-  @Test(arguments: models) func writtenLogs(name: String, model: String) async throws {
+  @Test(arguments: Scale.first(1, of: models)) func writtenLogs(name: String, model: String) async throws {
     let specification = Self.specification(name)
     let choice = model.isEmpty ? "" : "--model '\(model)'"
-    for seed in 1...3 {
+    for seed in Scale.first(1, of: 1...3) {
       let log = try await shell(
         "\"$distcheck\" log '\(specification)' \(choice) --length 40 --seed \(seed) > log.ndjson")
       #expect(log.code == 0, "\(log.errors)")
@@ -34,7 +36,7 @@ import Testing
         #expect(outcome.code == 0, "\(name) \(seed): \(outcome.output)\(outcome.errors)")
       }
     }
-    for seed in 1...6 {
+    for seed in Scale.first(3, of: 1...6) {
       let log = try await shell(
         "\"$distcheck\" log '\(specification)' \(choice) --length 15 --seed \(seed) --mutate | tee log.ndjson | head -1"
       )
@@ -66,6 +68,10 @@ import Testing
     }
     // 1,146 generated states, one of which is the initial one: so say TLC and the model.
     #expect(transitions.count == 1_145)
+  }
+
+  @Test(.needs(.scale(2))) func tourOfALargeModel() async throws {
+    let specification = Self.specification("two-phase-commit")
     let large = try await shell("\"$distcheck\" log '\(specification)' --model seven --tour")
     #expect(large.code == 20)
     #expect(large.errors.contains("--tour: the model has more than 10,000 states"))

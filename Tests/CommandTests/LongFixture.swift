@@ -1,34 +1,20 @@
-import Foundation
+import TestSupport
 
 extension Fixture {
-  /// Searches of about a second, whose numbers can be computed by hand: each node counts to a limit, and falls back to
+  /// Searches of any size, whose numbers can be computed by hand: each node counts to a limit, and falls back to
   /// zero from there. A state of `Narrow` has one word, one of `Wide` several.
   ///
   /// With n nodes and the limit m there are (m+1)^n states. An instance of `Up` is taken in m of m+1 states, one of
   /// `Back` in the others, so n·(m+1)^n transitions and one initial state are generated; the longest shortest path has
-  /// n·m+1 states.
+  /// n·m+1 states. The specifications have `Hooks`.
   static let long = Fixture(
     name: "long.swift",
-    source: "import DistCheck\n\n"
+    source: "import DistCheck\n" + Hooks.source
       + specification("Narrow", field: "", effect: "")
       + specification(
         "Wide", field: "var shadow = Node.Map<UInt64>(0)",
-        effect: "s.shadow[n] = UInt64(s.counts[n].value) &* 0x9E37_79B9_7F4A_7C15"))
-
-  /// The same as `Narrow`, for tests that do something while a search is going on, however fast that is. In its last state the
-  /// search makes the folder `waits`, and waits for the file `go`.
-  static let waiting = Fixture(
-    name: "waiting.swift",
-    source: "import DistCheck\nimport Foundation\n\n"
-      + specification("Narrow", field: "", effect: "").replacing(
-        "s.sum < wrong",
-        with: """
-          while s.sum == limit * nodes && access("go", F_OK) != 0 {
-            mkdir("waits", 0o700)
-            usleep(10_000)
-          }
-          return true
-          """))
+        effect: "s.shadow[n] = UInt64(s.counts[n].value) &* 0x9E37_79B9_7F4A_7C15"),
+    environment: Scale.isNightly ? Workspace.optimized : [:])
 
   private static func specification(_ name: String, field: String, effect: String) -> String {
     """
@@ -51,6 +37,7 @@ extension Fixture {
       var interchangeable: Interchangeable { Node.self }
       var actions: Actions<State> {
         Action("Up", for: Node.self) { s, n in s.counts[n].value < limit } then: { s, n in
+          noteStep()
           s.counts[n] += 1
           \(effect)
         }
@@ -62,7 +49,7 @@ extension Fixture {
       var properties: Properties<State> {
         Sometimes("early") { s in s.sum == 2 }
         Sometimes("late") { s in s.sum == min(most, limit * nodes) }
-        Always("right") { s in s.sum < wrong }
+        Always("right") { s in noteLevel(s.sum, last: limit * nodes) && s.sum < wrong }
       }
       func constraint(_ s: State) -> Bool { s.sum <= most }
       static var models: Models {
@@ -74,5 +61,38 @@ extension Fixture {
 
 
     """
+  }
+}
+
+/// The size at which tests search `Fixture.long`, with four nodes, and the numbers that follow from it.
+enum Long {
+  static let limit = Scale.size(6, nightly: 32)
+  static let narrow = "--model narrow -D limit=\(limit)"
+  /// The invariant is false from about two thirds of the depth on.
+  static let wrong = "--model 'narrow wrong' -D limit=\(limit) -D wrong=\(limit * 5 / 2)"
+
+  static let states = (limit + 1) * (limit + 1) * (limit + 1) * (limit + 1)
+  static let generated = 4 * states + 1
+  static let depth = 4 * limit + 1
+
+  /// All but the last state can go up, all but m^4 can go back; only what goes up goes deeper.
+  static var coverage: [[Int]] {
+    let back = 4 * states / (limit + 1)
+    let up = 4 * states - back
+    return [[states - 1, up, up], [states - limit * limit * limit * limit, back, 0]]
+  }
+}
+
+extension Workspace {
+  /// Runs `distcheck` on `Fixture.long`, or resumes such a search.
+  func search(_ arguments: String, environment: [String: String?] = [:]) async throws -> Outcome {
+    try await shell("exec \"$distcheck\" \(arguments)", environment: Fixture.long.environment + environment)
+  }
+
+  /// The same, but `--timeout` stops the search: its pauses alone take many times as long.
+  func searchUntilTimeout(_ arguments: String) async throws -> Outcome {
+    try await shell(
+      "exec \"$distcheck\" \(arguments) --timeout 200ms", environment: Fixture.long.environment + Hooks.pausing,
+      mostlyWaits: true)
   }
 }

@@ -102,31 +102,35 @@ import Testing
     }
   }
 
-  @Test func logThatCannotBeWritten() async throws {
+  @Test(.needs(.scale(2))) func logThatCannotBeWritten() async throws {
     func line(_ reason: String) -> String {
       "  large: inconclusive: stopped because the disk failed (\(reason)); nothing wrong in a lossy search (expected "
     }
     let nowhere = try await Library.run(
-      .large, "--max-states", "1000000", "--lossy", "bits=32", environment: ["DISTCHECK_TMP": "/nowhere"])
+      .large, "--max-states", "1000000", "--lossy", "bits=32",
+      environment: Workspace.optimized + ["DISTCHECK_TMP": "/nowhere"])
     #expect(nowhere.code == 20)
     #expect(nowhere.output.contains(line("/nowhere: No such file or directory")))
     // A limit on the size of files, in blocks of 512 bytes, is like a disk that is full.
     try await Library.compiled.wait(for: .large)
     let full = try await Library.workspace.shell(
-      "export DISTCHECK_TMP=/tmp; ulimit -f 400; exec \"$distcheck\" large.swift --max-states 1000000 --lossy bits=32")
+      "export DISTCHECK_TMP=/tmp; ulimit -f 400; exec \"$distcheck\" large.swift --max-states 1000000 --lossy bits=32",
+      environment: Workspace.optimized)
     #expect(full.code == 20)
     #expect(full.output.contains(line("/tmp: File too large")))
     #expect(full.errors.isEmpty)
-    let room = try await Library.run(.large, "--max-states", "100000", "--lossy", "bits=32")
+    let room = try await Library.run(
+      .large, "--max-states", "100000", "--lossy", "bits=32", environment: Workspace.optimized)
     #expect(room.output.contains("stopped at the number of states"))
   }
 
   /// Nothing is left in the folder.
-  @Test func logHasNoName() async throws {
+  @Test(.needs(.scale(2))) func logHasNoName() async throws {
     let folder = Library.workspace.folder.appending(path: "log")
     try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
     let outcome = try await Library.run(
-      .large, "--max-states", "100000", "--lossy", "bits=32", environment: ["DISTCHECK_TMP": folder.path])
+      .large, "--max-states", "100000", "--lossy", "bits=32",
+      environment: Workspace.optimized + ["DISTCHECK_TMP": folder.path])
     #expect(outcome.output.contains("  large: inconclusive: stopped at the number of states"))
     #expect(Library.workspace.names(in: "log").isEmpty)
   }

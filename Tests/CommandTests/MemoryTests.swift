@@ -11,12 +11,13 @@ import Testing
     workspace = try Workspace(in: Library.workspace)
   }
 
-  private func run(_ arguments: String) async throws -> Outcome {
-    try await workspace.shell("exec \"$distcheck\" ../long.swift \(arguments)")
+  /// Searches that fill the memory need the optimised build.
+  private func run(_ arguments: String, environment: [String: String?] = Workspace.optimized) async throws -> Outcome {
+    try await workspace.search("../long.swift \(arguments)", environment: environment)
   }
 
   /// 46^4 and 41^4 states, of which none takes less than four bytes.
-  @Test(arguments: ["--model narrow -D limit=45", "--model wide -D limit=40"])
+  @Test(.needs(.nightly), arguments: ["--model narrow -D limit=45", "--model wide -D limit=40"])
   func memoryIsUsedUp(search: String) async throws {
     let outcome = try await run("\(search) --memory 16M")
     #expect(outcome.code == 20)
@@ -37,7 +38,7 @@ import Testing
   }
 
   /// 46^4 states of four bytes are more than 16 MB.
-  @Test func goesOnOnDisk() async throws {
+  @Test(.needs(.scale(2))) func goesOnOnDisk() async throws {
     let whole = try #require(Numbers(try await run("--model narrow -D limit=45 --json")))
     let outcome = try await run("--model narrow -D limit=45 --memory 16M --spill disk --json")
     #expect(outcome.code == 0)
@@ -56,7 +57,7 @@ import Testing
   }
 
   /// States of a few bits take half a word in a table that is at least three fifths full.
-  @Test func smallStatesAndContention() async throws {
+  @Test(.needs(.nightly)) func smallStatesAndContention() async throws {
     let report = try #require(try await run("--model narrow -D limit=30 --threads 2 --json").report)
     #expect(report["distinctStates"] as? Int == 31 * 31 * 31 * 31)
     #expect(try #require(report["searchMemoryBytes"] as? Int) < 7 * 31 * 31 * 31 * 31)
@@ -66,7 +67,7 @@ import Testing
   }
 
   /// What is found is the same, with some of the states before it on disk.
-  @Test func violationOnDisk() async throws {
+  @Test(.needs(.nightly)) func violationOnDisk() async throws {
     let search = "--model 'narrow wrong' -D limit=45 -D wrong=100 --json"
     let whole = try #require(Numbers(try await run(search)))
     let outcome = try await run("\(search) --memory 16M --spill disk")
@@ -77,9 +78,10 @@ import Testing
   }
 
   /// Items go to disk before states do. What is there is under the cuts that trees had then, and they stay.
-  @Test func cutsStayOnceItemsAreOnDisk() async throws {
+  @Test(.needs(.nightly)) func cutsStayOnceItemsAreOnDisk() async throws {
     try workspace.write("cuts.swift", Self.cuts)
-    let outcome = try await workspace.shell("exec \"$distcheck\" cuts.swift --memory 16M --spill disk --json")
+    let outcome = try await workspace.shell(
+      "exec \"$distcheck\" cuts.swift --memory 16M --spill disk --json", environment: Workspace.optimized)
     #expect(outcome.errors.isEmpty)
     let numbers = try #require(Numbers(outcome))
     // 1 + 600 + 600 × 600, and the one in which the property is false.
@@ -120,10 +122,11 @@ import Testing
     """
 
   /// A disk that is full, as far as this process can tell.
-  @Test func diskIsFull() async throws {
+  @Test(.needs(.scale(2))) func diskIsFull() async throws {
     try workspace.write("disk/.keep", "")
     let outcome = try await workspace.shell(
-      "ulimit -f 4096; exec \"$distcheck\" ../long.swift --model narrow -D limit=45 --memory 16M --spill disk")
+      "ulimit -f 4096; exec \"$distcheck\" ../long.swift --model narrow -D limit=45 --memory 16M --spill disk",
+      environment: Workspace.optimized)
     #expect(outcome.code == 20)
     #expect(outcome.errors.isEmpty)
     #expect(
@@ -139,14 +142,14 @@ import Testing
       """
       "$distcheck" ../long.swift --model narrow -D limit=30 --checkpoint saved --max-depth 20 > /dev/null
       cp saved/checkpoint before
-      ulimit -f 64; exec "$distcheck" resume saved --timeout 100ms
+      ulimit -f 64; exec "$distcheck" resume saved
       """)
     #expect(outcome.code == 20)
     #expect(outcome.errors.isEmpty)
     #expect(outcome.output.contains(": inconclusive: stopped "))
     let first = try await workspace.shell(
       """
-      ulimit -f 64; exec "$distcheck" ../long.swift --model narrow -D limit=40 --checkpoint other --timeout 200ms
+      ulimit -f 64; exec "$distcheck" ../long.swift --model narrow -D limit=40 --checkpoint other --max-depth 22
       """)
     #expect(first.code == 20)
     #expect(first.errors.isEmpty)
@@ -167,7 +170,7 @@ import Testing
 
   @Test(arguments: ["16M", "16m", "16MB", "16MiB", "16384K", "0.5G"])
   func sizesThatAreTaken(size: String) async throws {
-    let outcome = try await run("--model narrow -D limit=2 --memory \(size)")
+    let outcome = try await run("--model narrow -D limit=2 --memory \(size)", environment: [:])
     #expect(outcome.code == 0)
     #expect(outcome.errors.isEmpty)
   }

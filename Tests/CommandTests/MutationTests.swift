@@ -36,7 +36,7 @@ import Testing
     """
   }
 
-  private func run(_ source: String, _ arguments: String = "") async throws -> Outcome {
+  private static func run(_ source: String, _ arguments: String = "") async throws -> Outcome {
     let workspace = try Workspace()
     try workspace.write("counter.swift", source)
     let outcome = try await workspace.shell("exec \"$distcheck\" mutate counter.swift \(arguments)")
@@ -44,8 +44,11 @@ import Testing
     return outcome
   }
 
+  /// Several tests look at this run.
+  private static let plain = Task { try await run(counter()) }
+
   @Test func showsWhatNoPropertyNotices() async throws {
-    let outcome = try await run(Self.counter())
+    let outcome = try await Self.plain.value
     #expect(outcome.code == 0, "\(outcome.errors)")
     #expect(
       outcome.output.contains(
@@ -62,13 +65,13 @@ import Testing
   }
 
   @Test func endlessMutantsAreGivenUp() async throws {
-    let outcome = try await run(Self.counter())
+    let outcome = try await Self.plain.value
     let unfinished = try #require(outcome.output.split(separator: "did not come to its end").last)
     #expect(unfinished.contains("− while s.n > 0 { s.n -= 1 }"), "\(outcome.output)")
   }
 
-  @Test func functionsOfActionsAreChanged() async throws {
-    let outcome = try await run(Self.counter(), "--json")
+  @Test(.needs(.scale(2))) func functionsOfActionsAreChanged() async throws {
+    let outcome = try await Self.run(Self.counter(), "--json")
     let report = try #require(
       try JSONSerialization.jsonObject(with: Data(outcome.output.utf8)) as? [String: Any])
     let mutants = try #require(report["mutants"] as? [[String: Any]])
@@ -76,28 +79,28 @@ import Testing
     #expect(mutants.contains { $0["finding"] as? String == "violates \"bounded\"" })
   }
 
-  @Test func functionsOfPropertiesAreNot() async throws {
-    let outcome = try await run(Self.counter("s.n <= 3 || isLate(s)"), "--json")
+  @Test(.needs(.scale(2))) func functionsOfPropertiesAreNot() async throws {
+    let outcome = try await Self.run(Self.counter("s.n <= 3 || isLate(s)"), "--json")
     #expect(outcome.code == 0 && !outcome.output.contains("\"in\":\"isLate\""), "\(outcome.output)")
   }
 
-  @Test func strictEndsWithOne() async throws {
-    #expect(try await run(Self.counter(), "--strict").code == 1)
+  @Test(.needs(.scale(2))) func strictEndsWithOne() async throws {
+    #expect(try await Self.run(Self.counter(), "--strict").code == 1)
   }
 
   @Test func stopsInTime() async throws {
-    let outcome = try await run(Self.counter(), "--timeout 1ms")
+    let outcome = try await Self.run(Self.counter(), "--timeout 1ms")
     #expect(outcome.code == 20)
     #expect(outcome.errors == "distcheck: counter.swift: stopped before any change was tried\n")
   }
 
   @Test func needsAModelThatHolds() async throws {
-    let failing = try await run(Self.counter("s.n < 3", expectation: ".violates(\"bounded\")"))
+    let failing = try await Self.run(Self.counter("s.n < 3", expectation: ".violates(\"bounded\")"))
     #expect(failing.code == 64)
     #expect(
       failing.errors
         == "distcheck: counter.swift: no model is expected to hold, and only such a model notices a change\n")
-    let wrong = try await run(Self.counter("s.n < 3"))
+    let wrong = try await Self.run(Self.counter("s.n < 3"))
     #expect(wrong.code == 12)
     #expect(
       wrong.errors

@@ -2,14 +2,8 @@ import Foundation
 import TestSupport
 import Testing
 
-/// Proofs, with the real solver. Where its library is missing, only that is tested.
+/// Proofs, with the real solver. Each specification costs an optimised compilation, so scale 1 has few of them.
 @Suite struct ProveTests {
-  static let hasSolver = ["libz3.so.4", "libz3.so", "libz3.dylib"].contains { name in
-    guard let library = dlopen(name, RTLD_NOW) else { return false }
-    dlclose(library)
-    return true
-  }
-
   private static let specifications = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
     .deletingLastPathComponent().appending(path: "Specs").path
 
@@ -69,14 +63,14 @@ import Testing
     return try await workspace.shell("exec \"$distcheck\" prove tickets.swift \(arguments)")
   }
 
-  @Test(.enabled(if: hasSolver, "the library of Z3 is missing")) func proves() async throws {
+  @Test(.needs(.z3)) func proves() async throws {
     let outcome = try await run(Self.specification(Self.strengthening))
     #expect(outcome.code == 0, "\(outcome.output)\(outcome.errors)")
     #expect(outcome.output.contains("three clients: proves \"one inside\" for any number of steps"))
     #expect(outcome.output.contains("with the help of \"tickets differ\""))
   }
 
-  @Test(.enabled(if: hasSolver, "the library of Z3 is missing")) func showsTheStepThatBreaksIt() async throws {
+  @Test(.needs(.z3)) func showsTheStepThatBreaksIt() async throws {
     let outcome = try await run(Self.specification(""))
     #expect(outcome.code == 20, "\(outcome.output)\(outcome.errors)")
     #expect(outcome.output.contains("three clients: cannot prove \"one inside\""))
@@ -85,7 +79,7 @@ import Testing
   }
 
   /// What is false from the beginning, or can be reached, is no matter of a missing invariant.
-  @Test(.enabled(if: hasSolver, "the library of Z3 is missing")) func findsWhatIsFalse() async throws {
+  @Test(.needs(.z3, .scale(2))) func findsWhatIsFalse() async throws {
     let claim = "Always(\"nothing happens\") { s in s.next == 1 && s.served == 1 }"
     let first = try await run(Self.specification("\(Self.strengthening)\n\(claim)"))
     #expect(first.code == 12, "\(first.output)\(first.errors)")
@@ -95,12 +89,13 @@ import Testing
     #expect(second.output.contains("it is false in an initial state"))
   }
 
-  @Test func nothingToProve() async throws {
+  @Test(.needs(.scale(2))) func nothingToProve() async throws {
     let workspace = try Workspace()
     let source = Self.specification("").replacing("Always(\"one inside\")", with: "Sometimes(\"one inside\")")
     try workspace.write("tickets.swift", source)
     let outcome = try await workspace.shell("exec \"$distcheck\" prove tickets.swift")
-    #expect(outcome.code == (Self.hasSolver ? 64 : 70), "\(outcome.output)\(outcome.errors)")
+    let hasSolver = await Requirement.z3.isMet()
+    #expect(outcome.code == (hasSolver ? 64 : 70), "\(outcome.output)\(outcome.errors)")
   }
 
   /// The lock is taken while somebody is inside: without that, one more could enter.
@@ -133,7 +128,7 @@ import Testing
     }
     """
 
-  @Test(.enabled(if: hasSolver, "the library of Z3 is missing")) func findsWhatIsMissing() async throws {
+  @Test(.needs(.z3, .scale(2))) func findsWhatIsMissing() async throws {
     let outcome = try await run(Self.lock)
     #expect(outcome.code == 0, "\(outcome.output)\(outcome.errors)")
     #expect(outcome.output.contains("proves \"mutual exclusion\", \"one at a time\" for any number of steps"))
@@ -141,7 +136,7 @@ import Testing
   }
 
   /// What was found can be pasted, and the questions can be asked of another solver.
-  @Test(.enabled(if: hasSolver, "the library of Z3 is missing")) func provesOneProperty() async throws {
+  @Test(.needs(.z3, .scale(2))) func provesOneProperty() async throws {
     let found = "Inductive(\"taken\") { s in s.inside.isEmpty || s.isTaken }\n    Step("
     let workspace = try Workspace()
     try workspace.write("lock.swift", Self.lock.replacing("Step(", with: found))
@@ -158,27 +153,22 @@ import Testing
   }
 
   /// What was shown until then is said, and the questions are written.
-  @Test(.enabled(if: hasSolver, "the library of Z3 is missing")) func stopsInTime() async throws {
+  @Test(.needs(.z3, .nightly)) func stopsInTime() async throws {
     let workspace = try Workspace()
-    // With little time, a busy machine is still translating, or has not even begun.
-    var errors = ""
-    for seconds in [5, 20, 60] {
-      let outcome = try await workspace.shell(
+    // The solver never ends this proof. The time is doubled until the translation fits into it.
+    var outcome = Outcome(code: 20, output: "", errors: "stopped")
+    for seconds in [5, 10, 20, 40, 80, 160] where outcome.output.isEmpty && outcome.errors.contains("stopped") {
+      outcome = try await workspace.shell(
         "exec \"$distcheck\" prove '\(Self.specifications)/voting.swift' --timeout \(seconds) --smt questions.smt2")
       #expect(outcome.code == 20, "\(outcome.output)\(outcome.errors)")
-      errors = outcome.errors
-      if outcome.output.isEmpty, errors.contains("stopped") { continue }
-      #expect(outcome.output.contains("three ballots: stopped by --timeout before "), "\(outcome.output)")
-      #expect(outcome.output.contains("no step was looked at yet for "), "\(outcome.output)")
-      let questions = try String(contentsOf: workspace.folder.appending(path: "questions.smt2"), encoding: .utf8)
-      #expect(questions.contains("(check-sat)"))
-      return
     }
-    Issue.record("it never came to a question: \(errors)")
+    #expect(outcome.output.contains("three ballots: stopped by --timeout before "), "\(outcome.output)")
+    #expect(outcome.output.contains("no step was looked at yet for "), "\(outcome.output)")
+    #expect(try workspace.contents(of: "questions.smt2").contains("(check-sat)"))
   }
 
   /// What is said of constants is true of their values, or no model.
-  @Test func assumptionsAreProvedByTheirValues() async throws {
+  @Test(.needs(.scale(2))) func assumptionsAreProvedByTheirValues() async throws {
     let assumption = "var assumptions: Assumptions { Assume(\"somebody is there\") { clients > 1 } }\n  func mayStop"
     let source = Self.specification("").replacing("func mayStop", with: assumption)
     let outcome = try await run(source, "--property 'somebody is there'")
@@ -191,10 +181,8 @@ import Testing
 
   /// A solver that has no code in common with Z3 gives the same answers, be they proofs or steps that break something.
   @Test(
-    .enabled("the library of Z3 is missing, or cvc5: pip install cvc5") {
-      hasSolver ? await Python.has("cvc5") : false
-    },
-    arguments: ["two-phase-commit", "paxos-proof", "peterson", "tickets"])
+    .needs(.z3, .cvc5),
+    arguments: Scale.first(1, of: ["tickets", "peterson", "two-phase-commit", "paxos-proof"]))
   func anotherSolverAgrees(_ name: String) async throws {
     let workspace = try Workspace()
     try workspace.write("tickets.swift", Self.specification(""))
@@ -209,7 +197,10 @@ import Testing
 
   /// Formulas and compiled code say the same of networks, lists, sets and maps, and of choices from what a state holds.
   /// `Tests/agreement` asks that of all specifications.
-  @Test(arguments: ["paxos", "raft", "pbft", "two-phase-commit", "crdt-set", "crdt-operations", "token-ring"])
+  @Test(
+    .needs(.scale(2)),
+    arguments: Scale.first(
+      1, of: ["token-ring", "two-phase-commit", "paxos", "raft", "pbft", "crdt-set", "crdt-operations"]))
   func formulasAgreeWithTheCode(_ name: String) async throws {
     let workspace = try Workspace()
     let outcome = try await workspace.shell(
@@ -221,7 +212,7 @@ import Testing
 
   /// Only the last of many initial states leads to a violation, and only after four million states. An invariant that was true
   /// of the first states once proved that it does not.
-  @Test(.enabled(if: hasSolver, "the library of Z3 is missing")) func nothingIsProvedFromTheFirstStatesAlone()
+  @Test(.needs(.z3, .nightly)) func nothingIsProvedFromTheFirstStatesAlone()
     async throws
   {
     let workspace = try Workspace()
@@ -261,7 +252,7 @@ import Testing
 
   /// Formulas speak of the transport that the first initial state has.
   @Test(
-    .enabled(if: hasSolver, "the library of Z3 is missing"),
+    .needs(.z3, .scale(2)),
     arguments: [
       ("State()", ".unordered", "the state after Switch"),
       ("State(); State(network: Network(.unordered))", ".fifo", "an initial state"),
@@ -295,18 +286,25 @@ import Testing
   }
 
   /// While Z3 looks for an answer it takes SIGINT for itself.
-  @Test(.enabled(if: hasSolver, "the library of Z3 is missing")) func controlCEndsAProof() async throws {
+  @Test(.needs(.z3, .file("/proc/self/maps"), .nightly)) func controlCEndsAProof() async throws {
     let workspace = try Workspace()
-    let command = "\"$distcheck\" prove '\(Self.specifications)/voting.swift'"
-    // The first run compiles it.
-    _ = try await workspace.shell("exec \(command) --timeout 1")
-    let outcome = try await workspace.shell("exec timeout --preserve-status --signal INT --kill-after 15 15 \(command)")
+    // As a terminal does, the signal goes to both processes: once Z3 is loaded and has had five seconds of processor time.
+    let outcome = try await workspace.shell(
+      """
+      "$distcheck" prove '\(Self.specifications)/voting.swift' &
+      \(Hooks.until("solver=$(pgrep -n -P $!) && grep -qs libz3 /proc/$solver/maps"))
+      ticks() { cut -d ' ' -f 14 /proc/$solver/stat; }
+      enough=$(($(ticks) + 5 * $(getconf CLK_TCK)))
+      \(Hooks.until("[ $(ticks) -ge $enough ]"))
+      kill -INT $solver $!
+      wait $!
+      """)
     #expect(outcome.code == 20, "\(outcome.output)\(outcome.errors)")
     #expect((outcome.output + outcome.errors).contains("interrupted"), "\(outcome.output)\(outcome.errors)")
   }
 
   /// Of the second element's place it is only known that it is one less than a count.
-  @Test func indicesBelowACount() async throws {
+  @Test(.needs(.scale(2))) func indicesBelowACount() async throws {
     let workspace = try Workspace()
     let source = """
       import DistCheck

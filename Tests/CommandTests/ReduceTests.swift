@@ -4,7 +4,8 @@ import Testing
 
 /// Reduced searches of the specifications that there are, against full ones.
 @Suite struct ReduceTests {
-  private static let specifications = ["bloom-filter", "dining-philosophers", "peterson", "ring-election"]
+  private static let specifications = Scale.first(
+    1, of: ["peterson", "ring-election", "bloom-filter", "dining-philosophers"])
 
   private static let root = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
     .deletingLastPathComponent()
@@ -19,7 +20,8 @@ import Testing
   {
     let workspace = try Workspace()
     let path = Self.root.appending(path: "Specs/\(name).swift").path
-    let run = try await workspace.shell("exec \"$distcheck\" '\(path)' --safety --json --no-self-check \(arguments)")
+    let run = try await workspace.shell(
+      "exec \"$distcheck\" '\(path)' --safety --json --no-self-check \(arguments)", environment: Workspace.optimized)
     var results: [String: (Result, Int)] = [:]
     for line in run.output.split(separator: "\n") {
       guard let report = try JSONSerialization.jsonObject(with: Data(line.utf8)) as? [String: Any],
@@ -45,16 +47,18 @@ import Testing
     }
   }
 
-  @Test func aRingNeedsFewStates() async throws {
+  @Test(.needs(.scale(2))) func aRingNeedsFewStates() async throws {
     let reduced = try await results("ring-election", "--reduce --model 'five nodes'")
     #expect(reduced["five nodes"]?.states ?? .max < 1_000)
   }
 
-  @Test(arguments: [
-    ("", "speaks of whole behaviours; leave such properties out with --safety"),
-    ("--safety --strategy depth-first", "exclude each other"),
-    ("--safety --spill x", "all states have to be in memory"),
-  ])
+  @Test(
+    .needs(.scale(2)),
+    arguments: [
+      ("", "speaks of whole behaviours; leave such properties out with --safety"),
+      ("--safety --strategy depth-first", "exclude each other"),
+      ("--safety --spill x", "all states have to be in memory"),
+    ])
   func refusals(arguments: String, reason: String) async throws {
     let workspace = try Workspace()
     let path = Self.root.appending(path: "Specs/ring-election.swift").path

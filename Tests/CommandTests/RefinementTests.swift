@@ -52,7 +52,7 @@ import Testing
     return try await workspace.shell("exec \"$distcheck\" \(arguments)")
   }
 
-  @Test(arguments: ["", "--threads 2 --storage compact", "--strategy depth-first", "--reduce"])
+  @Test(arguments: Scale.first(3, of: ["", "--threads 2 --storage compact", "--strategy depth-first", "--reduce"]))
   func everySearchChecksIt(_ options: String) async throws {
     let outcome = try await run("clock.swift \(options)")
     #expect(outcome.code == 0, "\(outcome.output)\(outcome.errors)")
@@ -90,7 +90,7 @@ import Testing
     #expect(outcome.output.contains("violates \"hours\""), "\(outcome.output)\(outcome.errors)")
   }
 
-  @Test(.enabled(if: ProveTests.hasSolver, "the library of Z3 is missing")) func isProved() async throws {
+  @Test(.needs(.z3, .scale(2))) func isProved() async throws {
     let proof = try await run("prove clock.swift")
     #expect(proof.code == 0, "\(proof.output)\(proof.errors)")
     #expect(proof.output.contains("right: proves \"hours\" for any number of steps"))

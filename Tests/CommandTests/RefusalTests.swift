@@ -17,14 +17,25 @@ import Testing
     #expect(Set(examples).subtracting(rows) == [], "examples without a row in Documentation/Limits.md")
   }
 
-  @Test(arguments: try Set(Example.all().map(\.file)).sorted())
-  func saysWhatTheTableSays(file: String) async throws {
+  /// Files with examples that need the optimised build: to name the kind of a trap, and to fill the memory.
+  private static let optimized: Set = ["declarations.swift", "running.swift"]
+
+  @Test(arguments: try Set(Example.all().map(\.file)).subtracting(optimized).sorted())
+  func saysWhatTheTableSays(file: String) async throws { try await compare(file, environment: [:]) }
+
+  @Test(.needs(.scale(2)), arguments: optimized.sorted())
+  func optimizedBuildSaysWhatTheTableSays(file: String) async throws {
+    try await compare(file, environment: Workspace.optimized)
+  }
+
+  private func compare(_ file: String, environment: [String: String?]) async throws {
     let workspace = try Workspace()
     try workspace.write(file, try String(contentsOf: Example.folder.appending(path: file), encoding: .utf8))
     let rows = try Row.all()
     for example in try Example.all() where example.file == file {
       guard let row = rows.first(where: { $0.what == example.row }) else { continue }  // told by the other test
-      let outcome = try await workspace.shell("exec \"$distcheck\" \(file) \(example.options)")
+      let outcome = try await workspace.shell(
+        "exec \"$distcheck\" \(file) \(example.options)", environment: environment)
       let printed = outcome.output + outcome.errors
       #expect(outcome.code == row.code, "\(row.what)\n\(printed)")
       for message in row.messages { #expect(printed.contains(message), "\(row.what)\n\(printed)") }

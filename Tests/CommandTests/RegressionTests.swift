@@ -49,7 +49,7 @@ import Testing
       outcome.errors == "distcheck: double.swift: model \"counter\": State.time: Double is not a finite type\n")
   }
 
-  @Test(arguments: ["ID<Never, 300>", "Bounded<0, 70000>"])
+  @Test(arguments: Scale.first(1, of: ["ID<Never, 300>", "Bounded<0, 70000>"]))
   func parameterThatIsTooLarge(type: String) async throws {
     let action = "    Action(\"Wide\", for: \(type).self) { s, _ in s.n == 0 } then: { s, _ in s.n = 1 }\n"
     try workspace.write(

@@ -24,8 +24,8 @@ import Testing
       """)
   }
 
-  @Test func models() async throws {
-    let outcome = try await workspace.run("\(Self.example)/replicated-store.swift")
+  @Test(.needs(.scale(2))) func models() async throws {
+    let outcome = try await workspace.run("\(Self.example)/replicated-store.swift", environment: Workspace.optimized)
     #expect(outcome.code == 0, "\(outcome.output)")
   }
 

@@ -73,7 +73,8 @@ import Testing
 
   private func run(_ arguments: String) async throws -> Outcome {
     try await Self.compiled.wait()
-    return try await Library.workspace.shell("exec \"$distcheck\" shaky.swift \(arguments)")
+    return try await Library.workspace.shell(
+      "exec \"$distcheck\" shaky.swift \(arguments)", environment: Workspace.optimized)
   }
 
   @Test func nothingIsWrong() async throws {
@@ -96,7 +97,7 @@ import Testing
     #expect(Numbers(try await run("--model none --json --self-check --threads 2")) == plain)
   }
 
-  @Test func violationIsTheSame() async throws {
+  @Test(.needs(.scale(2))) func violationIsTheSame() async throws {
     let plain = try await Library.run(.verdicts, "--model", "always")
     let checked = try await Library.run(.verdicts, "--model", "always", "--self-check")
     #expect(checked.code == 12)

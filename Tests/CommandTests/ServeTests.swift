@@ -61,12 +61,13 @@ import Testing
     ] { #expect(answer.contains("\"error\":{\"code\":\(code),\"message\":\"\(message)"), "\(answer)") }
   }
 
-  @Test(arguments: [
-    "python3 lock_test.py \"$distcheck\"", "java LockTest.java \"$distcheck\" ../Logs/lock-server.swift",
-  ])
-  func clients(command: String) async throws {
-    let tool = command.split(separator: " ")[0]
-    guard try await workspace.shell("command -v \(tool)").code == 0 else { return }
+  @Test(.needs(.python)) func pythonClient() async throws { try await compare("python3 lock_test.py \"$distcheck\"") }
+
+  @Test(.needs(.java)) func javaClient() async throws {
+    try await compare("java LockTest.java \"$distcheck\" ../Logs/lock-server.swift")
+  }
+
+  private func compare(_ command: String) async throws {
     let folder = Self.root.appending(path: "Examples/Serve").path
     let good = try await workspace.shell("cd '\(folder)' && \(command)")
     #expect(good.code == 0 && good.output == "200 steps agree\n", "\(good.output)\(good.errors)")

@@ -7,13 +7,21 @@ import Testing
   private let workspace: Workspace
 
   init() async throws {
-    try await Library.compiled.wait(for: .waiting)
+    try await Library.compiled.wait(for: .long)
     workspace = try Workspace(in: Library.workspace)
   }
 
-  private static let search = "\"$distcheck\" ../waiting.swift --model narrow -D limit=45 --threads 1 --memory 16M"
+  /// Only the large search puts states on disk.
+  private static let limit = Scale.size(4, nightly: 45)
+  /// (m+1)^n states.
+  private static let states = (limit + 1) * (limit + 1) * (limit + 1) * (limit + 1)
+  private static let search = "\"$distcheck\" ../long.swift --model narrow -D limit=\(limit) --threads 1 --memory 16M"
   /// Returns when the search in the background has come to its last state.
-  private static let untilItWaits = "until [ -e waits ]; do kill -0 $! || exit 1; sleep 0.02; done"
+  private static let untilItWaits = Hooks.until("[ -e waits ]")
+
+  private func shell(_ line: String, environment: [String: String?] = Hooks.waiting) async throws -> Outcome {
+    try await workspace.shell(line, environment: Fixture.long.environment + environment)
+  }
 
   /// The second is refused and told who has the folder; the first comes to the right numbers.
   @Test(arguments: [
@@ -24,7 +32,7 @@ import Testing
       folders.replacing("CK", with: "saved"), folders.replacing("CK", with: "other")
     )
     let search = folders.contains("--spill") ? Self.search : Self.search.replacing("16M", with: "256M")
-    let outcome = try await workspace.shell(
+    let outcome = try await shell(
       """
       \(search) \(first) --json > first &
       \(Self.untilItWaits)
@@ -38,16 +46,16 @@ import Testing
     let errors = try workspace.contents(of: "errors")
     #expect(errors.contains(/another search is going on here, process \d+\n$/))
     #expect(errors.split(separator: "\n").count == 1)
-    // (m+1)^n states.
     let report = try JSONSerialization.jsonObject(with: Data(try workspace.contents(of: "first").utf8))
-    #expect((report as? [String: Any])?["distinctStates"] as? Int == 4_477_456)
+    #expect((report as? [String: Any])?["distinctStates"] as? Int == Self.states)
     #expect(!workspace.names().contains { $0.hasPrefix(".distcheck") })
   }
 
   @Test func twoResumptions() async throws {
-    let first = try await workspace.shell("\(Self.search) --spill disk --checkpoint saved --timeout 500ms")
+    let first = try await shell(
+      "\(Self.search) --spill disk --checkpoint saved --timeout 200ms", environment: Hooks.pausing)
     #expect(first.code == 20)
-    let outcome = try await workspace.shell(
+    let outcome = try await shell(
       """
       "$distcheck" resume saved --threads 1 --json > first &
       \(Self.untilItWaits)
@@ -60,7 +68,7 @@ import Testing
     #expect(outcome.output == "64\n0\n")
     #expect(try workspace.contents(of: "errors").contains("saved: another search is going on here, process "))
     let report = try JSONSerialization.jsonObject(with: Data(try workspace.contents(of: "first").utf8))
-    #expect((report as? [String: Any])?["distinctStates"] as? Int == 4_477_456)
+    #expect((report as? [String: Any])?["distinctStates"] as? Int == Self.states)
     #expect(workspace.names(in: "saved").isEmpty && workspace.names(in: "disk").isEmpty)
   }
 
@@ -76,7 +84,7 @@ import Testing
     } else {
       try workspace.write("here/\(name)", "precious\n")
     }
-    let outcome = try await workspace.shell(
+    let outcome = try await shell(
       "cd here && \(Self.search.replacing("../", with: "../../")) --spill . --checkpoint .")
     #expect(outcome.code == 64)
     #expect(outcome.errors.contains("\(name): exists already, and is not"))
@@ -86,8 +94,8 @@ import Testing
   }
 
   /// A state that is lost on disk meanwhile is no verdict.
-  @Test func changedMeanwhile() async throws {
-    let outcome = try await workspace.shell(
+  @Test(.needs(.nightly)) func changedMeanwhile() async throws {
+    let outcome = try await shell(
       """
       \(Self.search) --spill disk --checkpoint saved > out 2>&1 &
       \(Self.untilItWaits)

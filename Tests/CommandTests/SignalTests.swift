@@ -14,19 +14,24 @@ import Testing
     private static let loaderTells = false
   #endif
 
-  @Test(.enabled(if: loaderTells), arguments: [0, 5, 10, 15, 20, 30, 50, 80, 120, 200], numbers)
-  func early(milliseconds: Int, number: Int32) async throws {
+  /// Conditions of the shell: the first instruction of the command is next; `main` is; it has a child; the search is under way.
+  private static let moments = [
+    "grep -qs 'calling preinit' loader.$!", "grep -qs 'transferring control' loader.$!",
+    "pgrep -P $! > /dev/null", "[ -e begun ]",
+  ]
+
+  @Test(.enabled(if: loaderTells, "needs the loader of glibc"), arguments: moments, numbers)
+  func early(moment: String, number: Int32) async throws {
     try await Library.compiled.wait(for: .large)
     // A process is ended by the system until its libraries are loaded, however long that takes on a busy machine. The loader
     // says when the first instruction of its own is next.
     let outcome = try await workspace.shell(
       """
       LD_DEBUG=files LD_DEBUG_OUTPUT=loader "$distcheck" ../large.swift --no-self-check &
-      until grep -q 'calling preinit' loader.$! 2> /dev/null; do kill -0 $! || exit 1; done
-      sleep \(Double(milliseconds) / 1000)
+      until \(moment); do kill -0 $! || exit 1; done
       kill -\(number) $!
       wait $!
-      """)
+      """, environment: Hooks.announcing())
     #expect(outcome.code == 20)
     #expect(outcome.output.contains("interrupted") || outcome.errors.contains("interrupted"))
     #expect(!(outcome.output + outcome.errors).contains("fault of distcheck"))
@@ -36,14 +41,19 @@ import Testing
   @Test(arguments: numbers) func whileCompiling(number: Int32) async throws {
     try workspace.write("counter.swift", Fixture.counter.source)
     try workspace.write(
-      "bin/swiftc", "#!/bin/sh\necho $$ > compiler\nsleep 60 &\necho $! > child\nwait\n", isExecutable: true)
+      "bin/swiftc", "#!/bin/sh\necho $$ > compiler\nsleep 900 &\necho $! > child\nwait\n", isExecutable: true)
     let path = ProcessInfo.processInfo.environment["PATH"] ?? ""
-    let outcome = try await workspace.run(
-      "counter.swift", "--no-self-check",
-      environment: [
+    let outcome = try await workspace.shell(
+      """
+      "$distcheck" counter.swift --no-self-check &
+      \(Hooks.until("[ -s child ]"))
+      kill -\(number) $!
+      wait $!
+      """,
+      environment: Workspace.optimized + [
         "PATH": "\(workspace.folder.appending(path: "bin").path):\(path)",
         "DISTCHECK_CACHE": workspace.folder.appending(path: "cache").path,
-      ], signals: [(.seconds(1), number)])
+      ])
     #expect(outcome.code == 20)
     #expect(outcome.errors == "distcheck: counter.swift: interrupted while it was compiled\n")
     for name in ["compiler", "child"] {
@@ -53,7 +63,7 @@ import Testing
   }
 
   private func isGone(_ process: pid_t) async throws -> Bool {
-    for _ in 0..<100 {
+    for _ in 0..<1200 {
       if kill(process, 0) != 0 && errno == ESRCH { return true }
       // Nobody may have asked yet how it has ended.
       let status = (try? String(contentsOfFile: "/proc/\(process)/stat", encoding: .utf8)) ?? ""
@@ -63,55 +73,56 @@ import Testing
     return false
   }
 
-  /// Whatever the parent dies of, what it has started ends, also in an endless guard.
-  @Test(arguments: [SIGHUP, SIGKILL], ["faults.swift --model endless", "large.swift"])
-  func orphans(number: Int32, search: String) async throws {
-    for fixture in [Fixture.faults, .large] { try await Library.compiled.wait(for: fixture) }
-    let outcome = try await Library.workspace.shell(
+  /// Whatever the parent dies of, what it has started ends, also in an endless effect.
+  @Test(arguments: [SIGHUP, SIGKILL], ["-D hangs=true", ""])
+  func orphans(number: Int32, options: String) async throws {
+    try await Library.compiled.wait(for: .large)
+    let outcome = try await workspace.shell(
       """
-      "$distcheck" \(search) --no-self-check > /dev/null 2>&1 &
-      sleep 1
+      "$distcheck" ../large.swift \(options) --no-self-check > /dev/null 2>&1 &
+      \(Hooks.until("[ -e begun ]"))
       pgrep -P $!
       kill -\(number) $!
       wait $!
       exit 0
-      """)
+      """, environment: Hooks.announcing(after: 1))
     let children = outcome.output.split(separator: "\n").compactMap { pid_t($0) }
     #expect(!children.isEmpty)
     for child in children { #expect(try await isGone(child)) }
   }
 
-  /// One signal is enough, even where a guard does not come to its end.
+  /// One signal is enough, even where an effect does not come to its end.
   @Test func endless() async throws {
-    try await Library.compiled.wait(for: .faults)
-    let outcome = try await Library.workspace.run(
-      "faults.swift", "--model", "endless", "--no-self-check", signals: [(.seconds(1), SIGTERM)])
+    try await Library.compiled.wait(for: .large)
+    let outcome = try await workspace.interrupt(
+      "../large.swift -D hangs=true --no-self-check", with: SIGTERM, afterSteps: 1)
     #expect(outcome.code == 20)
     #expect(outcome.errors.isEmpty)
-    #expect(outcome.output.contains("\n    action Endless was still running in some state when the search was stopped"))
+    #expect(outcome.output.contains("\n    action Up was still running in some state when the search was stopped"))
   }
 
   @Test(arguments: numbers) func simulation(number: Int32) async throws {
     try await Library.compiled.wait(for: .large)
-    let outcome = try await Library.workspace.run(
-      "simulate", "large.swift", "--timeout", "60", signals: [(.seconds(1), number)])
+    let outcome = try await workspace.interrupt("simulate ../large.swift --timeout 600", with: number)
     #expect(outcome.code == 20)
     #expect(outcome.errors.isEmpty)
   }
 
   /// A SIGHUP that the parent has set aside stays so.
   @Test func withoutHangup() async throws {
-    try await Library.compiled.wait(for: .counter)
-    let outcome = try await Library.workspace.shell(
+    try await Library.compiled.wait(for: .long)
+    // The search cannot end before the signal is sent, and pauses in many levels after it.
+    let outcome = try await workspace.shell(
       """
       trap '' HUP
-      "$distcheck" large.swift --no-self-check --timeout 2 > out.hup &
-      sleep 1
+      "$distcheck" ../long.swift --model narrow -D limit=3 --no-self-check &
+      \(Hooks.until("[ -e begun ]"))
       kill -HUP $!
+      touch go
       wait $!
-      grep -c "stopped by --timeout" out.hup
-      """)
-    #expect(outcome.output == "1\n")
+      """, environment: Hooks.announcing(after: 1) + Hooks.pausing + Hooks.waiting, mostlyWaits: true)
+    #expect(outcome.code == 0)
+    #expect(outcome.output.contains("  narrow: holds\n"))
   }
 
   /// Two signals at once, as `timeout` sends them, are one. The command is stopped so that both arrive in the same moment.
@@ -132,8 +143,7 @@ import Testing
   /// With its last checkpoint.
   @Test func checkpointAtHangup() async throws {
     try await Library.compiled.wait(for: .large)
-    let outcome = try await workspace.run(
-      "../large.swift", "--checkpoint", "saved", "--no-self-check", signals: [(.milliseconds(1500), SIGHUP)])
+    let outcome = try await workspace.interrupt("../large.swift --checkpoint saved --no-self-check", with: SIGHUP)
     #expect(outcome.code == 20)
     #expect(outcome.output.hasSuffix("\n    continue with: distcheck resume saved\n"))
     #expect(workspace.names(in: "saved") == ["checkpoint"])
@@ -150,7 +160,8 @@ import Testing
     let outcome = try await Library.workspace.shell(
       """
       exec 3>&2
-      { sleep 0.3; "$distcheck" counter.swift --no-self-check 2>&3; echo $? >&3; } \(redirection)
+      writable() { (trap '' PIPE; echo) 2> /dev/null; }
+      { while writable; do sleep 0.02; done; "$distcheck" counter.swift --no-self-check 2>&3; echo $? >&3; } \(redirection)
       exit 0
       """)
     #expect(outcome.errors == "\(complaint)70\n")

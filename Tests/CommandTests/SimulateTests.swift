@@ -7,7 +7,7 @@ import Testing
   private func simulate(_ fixture: Fixture, _ arguments: String...) async throws -> Outcome {
     try await Library.compiled.wait(for: fixture)
     let words = (["simulate", fixture.name] + arguments).map { "'\($0)'" }.joined(separator: " ")
-    return try await Library.workspace.shell("exec \"$distcheck\" \(words)")
+    return try await Library.workspace.shell("exec \"$distcheck\" \(words)", environment: fixture.environment)
   }
 
   @Test(arguments: [
@@ -24,7 +24,8 @@ import Testing
   ])
   func verdict(model: String, code: Int32, line: String) async throws {
     for strategy in ["swarm", "uniform", "pct"] {
-      let outcome = try await simulate(.verdicts, "--model", model, "--walks", "50", "--strategy", strategy)
+      let outcome = try await simulate(
+        .verdicts, "--model", model, "--walks", "50", "--strategy", strategy, "--seed", "1")
       #expect(outcome.code == code)
       #expect(outcome.output.contains(line))
       #expect(!outcome.output.contains("holds\n"))
@@ -70,21 +71,21 @@ import Testing
   }
 
   @Test func allModels() async throws {
-    let outcome = try await simulate(.verdicts, "--walks", "20")
+    let outcome = try await simulate(.verdicts, "--walks", "20", "--seed", "1")
     #expect(outcome.code == 12)
     #expect(outcome.output.hasSuffix("models: 5 passed, 6 failed\n"))
     #expect(outcome.errors.contains("the assumption \"the limit is positive\" is false"))
   }
 
   @Test func specificationFault() async throws {
-    let outcome = try await simulate(.faults, "--model", "index", "--walks", "50")
+    let outcome = try await simulate(.faults, "--model", "index", "--walks", "50", "--seed", "1")
     #expect(outcome.code == 75)
     #expect(outcome.output.contains("  index: fails: a log with 0 entries has none at index 2 in random walk 1\n"))
     #expect(outcome.output.contains(/faults\.swift:\d+: action Index: a log with 0 entries has none at index 2\n/))
   }
 
   @Test func somethingEndless() async throws {
-    let outcome = try await simulate(.faults, "--model", "endless", "--timeout", "300ms")
+    let outcome = try await simulate(.faults, "--model", "endless", "--timeout", "1s")
     #expect(outcome.code == 20)
     #expect(
       outcome.errors
@@ -108,14 +109,14 @@ import Testing
   private func stable(_ outcome: Outcome) -> String { outcome.stableOutput.replacing(/[\d,]+ steps\/s/, with: "RATE") }
 
   @Test func tokenReplays() async throws {
-    let found = try await simulate(.values, "--walks", "100")
+    let found = try await simulate(.values, "--walks", "100", "--seed", "1")
     let replayed = try await Library.run(.values, "--replay", try #require(found.token))
     #expect(replayed.code == 0)
     #expect(replayed.output.contains("    violates \"unfinished\"\n    because "))
   }
 
   @Test func constants() async throws {
-    let outcome = try await simulate(.verdicts, "-D", "always=2", "--walks", "5")
+    let outcome = try await simulate(.verdicts, "-D", "always=2", "--walks", "5", "--seed", "1")
     #expect(outcome.code == 12)
     #expect(outcome.output.contains("    replay: distcheck verdicts.swift -D always=2 --replay "))
   }
@@ -124,19 +125,20 @@ import Testing
 
   @Test func timeout() async throws {
     let outcome = try await simulate(.large, "--timeout", "400ms", "--strategy", "uniform")
-    #expect(outcome.code == 12 || outcome.code == 0 || outcome.code == 11)
+    #expect(outcome.code == 0)
     let stopped = try await simulate(.constants, "--model", "small", "--timeout", "400ms")
     #expect(stopped.code == 0)
     #expect(
-      stopped.output.contains(/small: inconclusive: nothing wrong in [\d,]+ random walks, stopped by its time limit\n/))
+      stopped.output.contains(/small: inconclusive: nothing wrong in [\d,]+ random walks?, stopped by its time limit\n/)
+    )
   }
 
   @Test(arguments: [SIGINT, SIGTERM]) func signal(number: Int32) async throws {
-    try await Library.compiled.wait(for: .constants)
-    let outcome = try await Library.workspace.run(
-      "simulate", "constants.swift", "--timeout", "60s", signals: [(.seconds(2), number)])
-    #expect(outcome.output.contains(/small: inconclusive: nothing wrong in [\d,]+ random walks, interrupted\n/))
-    #expect(!outcome.output.contains("blind"))
+    try await Library.compiled.wait(for: .long)
+    let workspace = try Workspace(in: Library.workspace)
+    let outcome = try await workspace.interrupt("simulate ../long.swift --timeout 600s", with: number)
+    #expect(outcome.output.contains(/narrow: inconclusive: nothing wrong in [\d,]+ random walks?, interrupted\n/))
+    #expect(!outcome.output.contains("constrained"))
   }
 
   // MARK: Output

@@ -3,6 +3,8 @@ import Testing
 
 /// A search that time or a signal ends: what it has covered is still reported.
 @Suite struct StopTests {
+  let workspace = try! Workspace(in: Library.workspace)
+
   @Test func timeout() async throws {
     let outcome = try await Library.run(.large, "--timeout", "300ms")
     #expect(outcome.code == 20)
@@ -11,14 +13,18 @@ import Testing
     #expect(outcome.errors.isEmpty)
   }
 
+  /// The search pauses for 100 ms in each of its 97 levels, so its depth says how late it has stopped.
   @Test func timeoutIsKept() async throws {
-    let outcome = try await Library.run(.large, "--timeout", "0.5s", "--json")
-    let seconds = try #require(outcome.output.firstMatch(of: /"seconds":(\d+\.\d+)/)).output.1
-    #expect((0.5..<2).contains(try #require(Double(seconds))))
+    let outcome = try await Library.run(
+      .long, "--model", "narrow", "--timeout", "0.5s", "--json", environment: Hooks.pausing)
+    let report = try #require(outcome.report)
+    #expect(report["stopReason"] as? String == "timeout")
+    #expect(try #require(report["seconds"] as? Double) >= 0.5)
+    #expect(try #require(report["depth"] as? Int) <= 20)
   }
 
   @Test func timeoutOfSomethingEndless() async throws {
-    let outcome = try await Library.run(.faults, "--model", "endless", "--timeout", "300ms")
+    let outcome = try await Library.run(.faults, "--model", "endless", "--timeout", "1s")
     #expect(outcome.code == 20)
     #expect(outcome.errors.isEmpty)
     #expect(outcome.output.contains("  endless: inconclusive: stopped by --timeout; "))
@@ -28,23 +34,28 @@ import Testing
   @Test(arguments: [SIGINT, SIGTERM])
   func signal(number: Int32) async throws {
     try await Library.compiled.wait(for: .large)
-    let outcome = try await Library.workspace.run("large.swift", signals: [(.seconds(1), number)])
+    let outcome = try await workspace.interrupt("../large.swift", with: number)
     #expect(outcome.code == 20)
     #expect(outcome.output.contains("  large: inconclusive: interrupted; nothing wrong in what was explored\n"))
     #expect(outcome.errors.isEmpty)
   }
 
   @Test func secondSignalEndsSomethingEndless() async throws {
-    try await Library.compiled.wait(for: .faults)
-    let outcome = try await Library.workspace.run(
-      "faults.swift", "--model", "endless", signals: [(.seconds(1), SIGINT), (.milliseconds(1200), SIGINT)])
+    try await Library.compiled.wait(for: .large)
+    // Signals within 100 ms count as one.
+    let outcome = try await workspace.shell(
+      """
+      "$distcheck" ../large.swift -D hangs=true &
+      \(Hooks.until("[ -e begun ]"))
+      while kill -INT $! 2> /dev/null; do sleep 0.2; done
+      wait $!
+      """, environment: Hooks.announcing(after: 1), mostlyWaits: true)
     #expect(outcome.code == 20)
   }
 
   @Test func interruptionSkipsTheOtherFiles() async throws {
     try await Library.compiled.wait(for: .large)
-    let outcome = try await Library.workspace.run(
-      "large.swift", "counter.swift", signals: [(.seconds(1), SIGINT)])
+    let outcome = try await workspace.interrupt("../large.swift ../counter.swift", with: SIGINT)
     #expect(outcome.code == 20)
     #expect(!outcome.output.contains("counter"))
   }

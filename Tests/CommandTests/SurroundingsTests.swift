@@ -30,7 +30,7 @@ import Testing
         + "from the folder it was built in, or set DISTCHECK_LIBRARY to that folder\n")
   }
 
-  @Test func noHome() async throws {
+  @Test(.needs(.scale(2))) func noHome() async throws {
     let outcome = try await workspace.run(
       "counter.swift", environment: ["DISTCHECK_CACHE": nil, "XDG_CACHE_HOME": nil, "HOME": nil])
     #expect(outcome.code == 0)
@@ -45,28 +45,28 @@ import Testing
     let environment = ["DISTCHECK_CACHE": nil, "XDG_CACHE_HOME": nil, "HOME": home]
     let outcome = try await workspace.run("counter.swift", environment: environment)
     #expect(outcome.code == 0)
-    #expect(workspace.names(in: "home/.cache/distcheck").count == 3)  // optimised, not, and the shared library
+    let entries = workspace.names(in: "home/.cache/distcheck")
+    #expect(entries.contains { workspace.names(in: "home/.cache/distcheck/\($0)").contains("program") })
   }
 
   /// With room for next to nothing, and for all but the linked program.
-  @Test(arguments: ["300k", "3m"]) func fullDisk(size: String) async throws {
+  @Test(.needs(.mounting), arguments: ["300k", "3m"]) func fullDisk(size: String) async throws {
     try workspace.write("small/.keep", "")
     let outcome = try await workspace.shell(
       """
-      mount -t tmpfs -o size=\(size),mode=700 none small 2>/dev/null || exit 99
+      mount -t tmpfs -o size=\(size),mode=700 none small || exit 99
       "$distcheck" counter.swift
       code=$?
       ls small
       umount -l small
       exit $code
       """, environment: ["DISTCHECK_CACHE": workspace.folder.appending(path: "small").path])
-    if outcome.code == 99 { return }  // mounting takes privileges that not everybody has
     #expect(outcome.code == 70)
     #expect(outcome.errors.hasSuffix("distcheck: \(workspace.folder.path)/small: No space left on device\n"))
     #expect(outcome.output.isEmpty, "something is left behind")
   }
 
-  @Test(.enabled(if: FileManager.default.fileExists(atPath: "/dev/full"))) func outputCannotBeWritten() async throws {
+  @Test(.needs(.file("/dev/full"))) func outputCannotBeWritten() async throws {
     try await Library.compiled.wait(for: .verdicts)
     let outcome = try await Library.workspace.shell("exec \"$distcheck\" verdicts.swift > /dev/full")
     #expect(outcome.code == 70)

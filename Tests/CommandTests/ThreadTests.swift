@@ -14,21 +14,27 @@ import Testing
       case "counter": .counter
       default: .faults
       }
-    // One of the faults is that a loop does not end.
-    let options = ["--coverage"] + (name == "faults" ? ["--timeout", "400ms"] : [])
+    // `--coverage` needs the optimised build. One of the faults is a loop that does not end: that model is left out.
+    var options = name == "constants" || Scale.factor > 1 ? ["--coverage"] : []
+    if name == "faults" {
+      let models = try await Library.run(fixture, "--list", "--json").output.matches(of: /"model":"(\w+)"/)
+      try #require(models.count > 20)
+      options += models.map { "--model=\($0.output.1)" }.filter { $0 != "--model=endless" }
+    }
     var outcomes: [Outcome] = []
     for threads in ["1", "2"] {
       try await Library.compiled.wait(for: fixture)
       outcomes.append(
         try await Library.workspace.shell(
-          "exec \"$distcheck\" \(fixture.name) --threads \(threads) \(options.joined(separator: " "))"))
+          "exec \"$distcheck\" \(fixture.name) --threads \(threads) \(options.joined(separator: " "))",
+          environment: fixture.environment))
     }
     #expect(outcomes[0].code == outcomes[1].code)
     #expect(outcomes[0].errors == outcomes[1].errors)
     #expect(withoutCosts(outcomes[0]) == withoutCosts(outcomes[1]))
   }
 
-  /// Levels of thousands of states, and as many violations in the last one.
+  /// Levels of hundreds or thousands of states, and as many violations in the last one.
   @Test(arguments: ["narrow wrong", "wide wrong"])
   func sameViolation(model: String) async throws {
     var numbers: [Numbers?] = []
@@ -36,7 +42,8 @@ import Testing
       numbers.append(
         Numbers(
           try await Library.run(
-            .long, "--model", model, "--threads", threads, "--json", "-D", "limit=14", "-D", "wrong=35")))
+            .long, "--model", model, "--threads", threads, "--json", "-D", "limit=\(Scale.size(6, nightly: 14))", "-D",
+            "wrong=\(Scale.size(13, nightly: 35))")))
     }
     #expect(numbers[0] != nil)
     #expect(numbers[1] == numbers[0])

@@ -136,20 +136,22 @@ import Testing
     #expect(outcome.code == 12 && outcome.output.hasPrefix("standard input: rejected at line 2"))
   }
 
-  /// A signal is heard before the first line comes, and after it.
+  /// A signal is heard before the first line is complete, and after it.
   @Test func signals() async throws {
-    try write("good.ndjson", Self.good)
-    // Compiled before, so that the signal meets what it is for.
-    #expect(try await verify("good.ndjson -D resourceManagers=2").code == 0)
+    // A pipe holds much less than these files: once one is written, the command is reading its log.
+    let padding = String(repeating: " ", count: 4096)
+    try write("early", [String(repeating: padding, count: 128)], ending: "")
+    try write("late", Self.good + Array(repeating: Self.good[6] + padding, count: 128))
     let outcome = try await workspace.shell(
       """
-      mkfifo early late; (exec sleep 90) > early & first=$!; (cat good.ndjson; exec sleep 90) > late & second=$!
-      for pipe in early late; do
+      for log in early late; do
+        mkfifo $log.pipe
         "$distcheck" verify '\(Self.specification)' --log '\(Self.mapping)' --config conf.ndjson -D resourceManagers=2 \
-          < $pipe > $pipe.out 2> $pipe.err & tool=$!
-        sleep 10; kill -TERM $tool; wait $tool; echo $? >> codes
+          < $log.pipe > $log.out 2> $log.err &
+        { cat $log; kill -TERM $!; wait $!; } > $log.pipe
+        echo $? >> codes
       done
-      kill $first $second; cat codes early.err late.out
+      cat codes early.err late.out
       """)
     #expect(
       outcome.output.hasPrefix(
@@ -250,58 +252,57 @@ import Testing
 
   // MARK: The logs of others
 
-  /// Logs with known verdicts, where they are.
-  @Test(arguments: ["E", "EA", "V", "VEA", "VpEA"]) func sharedLogs(suffix: String) async throws {
+  /// Logs with known verdicts.
+  @Test(.needs(.shared("traces/two-phase-commit"), .scale(2)), arguments: ["E", "EA", "V", "VEA", "VpEA"])
+  func sharedLogs(suffix: String) async throws {
     let traces = Self.root.appending(path: "../shared/traces/two-phase-commit").path
-    guard FileManager.default.fileExists(atPath: traces) else { return }
-    for (size, kind) in [("4RM", "4RM"), ("8RM", "8RM"), ("4RM", "BUG-4RM")] {
+    let buggy = ["EA", "VEA"].contains(suffix) ? [("4RM", "BUG-4RM")] : []
+    for (size, kind) in [("4RM", "4RM"), ("8RM", "8RM")] + buggy {
       let log = "\(traces)/trace.ndjson.\(kind).\(suffix)"
-      guard FileManager.default.fileExists(atPath: log) else { continue }
       for strategy in ["auto", "breadth", "depth"] {
         let outcome = try await workspace.shell(
           "\"$distcheck\" verify '\(Self.specification)' --log '\(Self.mapping)' --config \(traces)/conf.\(size).ndjson "
-            + "--strategy \(strategy) '\(log)'")
+            + "--strategy \(strategy) '\(log)'", environment: Workspace.optimized)
         #expect(outcome.code == (kind == "BUG-4RM" ? 12 : 0), "\(log) \(strategy): \(outcome.output)\(outcome.errors)")
         if kind == "BUG-4RM" { #expect(outcome.output.contains("rejected at line 8")) }
       }
     }
   }
 
-  @Test(arguments: ["E", "EA", "V", "VEA", "VpEA"]) func sharedStores(suffix: String) async throws {
+  @Test(.needs(.shared("traces/key-value-store"), .scale(2)), arguments: ["E", "EA", "V", "VEA", "VpEA"])
+  func sharedStores(suffix: String) async throws {
     let traces = Self.root.appending(path: "../shared/traces/key-value-store").path
-    guard FileManager.default.fileExists(atPath: traces) else { return }
     let specification = Self.root.appending(path: "Specs/key-value-store.swift").path
     let mapping = Self.root.appending(path: "Specs/Logs/key-value-store-java.swift").path
     for clients in ["4C", "8C"] {
       let outcome = try await workspace.shell(
         "\"$distcheck\" verify '\(specification)' --log '\(mapping)' --config \(traces)/conf.10-20-5.ndjson "
-          + "'\(traces)/trace.ndjson.\(clients).\(suffix)'")
+          + "'\(traces)/trace.ndjson.\(clients).\(suffix)'", environment: Workspace.optimized)
       #expect(outcome.code == 0, "\(clients).\(suffix): \(outcome.output)\(outcome.errors)")
     }
   }
 
   /// A thousand lines of etcd, and the same with one field changed: rejected at that line. `Tests/Oracles/etcd-mutations.py`
   /// changes every field that the mapping reads.
-  @Test func sharedRaft() async throws {
+  @Test(.needs(.shared("traces/etcd-raft/first-1000.ndjson"), .scale(2))) func sharedRaft() async throws {
     let log = Self.root.appending(path: "../shared/traces/etcd-raft/first-1000.ndjson").path
-    guard FileManager.default.fileExists(atPath: log) else { return }
     let specification = Self.root.appending(path: "Specs/etcd-raft.swift").path
     let mapping = Self.root.appending(path: "Specs/Logs/etcd-raft-go.swift").path
-    let outcome = try await workspace.shell("\"$distcheck\" verify '\(specification)' --log '\(mapping)' '\(log)'")
+    let outcome = try await workspace.shell(
+      "\"$distcheck\" verify '\(specification)' --log '\(mapping)' '\(log)'", environment: Workspace.optimized)
     #expect(outcome.code == 0, "\(outcome.output)\(outcome.errors)")
     #expect(outcome.output.contains("  1,000 lines, 1 state at the end, "))
     let lines = try String(contentsOfFile: log, encoding: .utf8).split(separator: "\n").map(String.init)
     for (number, old, new) in [
       (300, "\"commit\":", "\"commit\":1"), (500, "\"term\":2", "\"term\":3"), (90, "StateFollower", "StateCandidate"),
     ] {
-      guard let place = lines[number...].firstIndex(where: { $0.contains(old) }),
-        let range = lines[place].range(of: old)
-      else { continue }
+      let place = try #require(lines[number...].firstIndex { $0.contains(old) })
+      let range = try #require(lines[place].range(of: old))
       var changed = lines
       changed[place].replaceSubrange(range, with: new)
       try write("changed.ndjson", changed)
       let outcome = try await workspace.shell(
-        "\"$distcheck\" verify '\(specification)' --log '\(mapping)' changed.ndjson")
+        "\"$distcheck\" verify '\(specification)' --log '\(mapping)' changed.ndjson", environment: Workspace.optimized)
       #expect(outcome.code == 12, "\(outcome.errors)")
       #expect(outcome.output.hasPrefix("changed.ndjson: rejected at line \(place + 1)\n"), "\(outcome.output)")
     }

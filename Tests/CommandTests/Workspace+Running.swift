@@ -3,43 +3,51 @@ import TestSupport
 
 // The command, run in a workspace.
 extension Workspace {
+  /// The environment for a test that needs the optimised build. It costs seconds for each new specification.
+  static let optimized: [String: String?] = ["DISTCHECK_OPTIMIZE": "always"]
+
   /// Runs `distcheck` here.
   ///
   /// - Parameters:
-  ///   - environment: Changes to the environment of the tests; nil removes a variable. Compiled specifications go to a
-  ///     cache that all tests share, unless `DISTCHECK_CACHE` says otherwise.
-  ///   - signals: Sent to the process, each after a time.
+  ///   - environment: Changes to the environment of the tests; nil removes a variable. Unless it says otherwise,
+  ///     specifications are not optimised, and go to a cache that all tests share.
+  ///   - mostlyWaits: Whether the command sleeps for most of its time, so that it needs no core of its own.
   func run(
-    _ arguments: String..., environment: [String: String?] = [:], signals: [(after: Duration, number: Int32)] = []
+    _ arguments: String..., environment: [String: String?] = [:], mostlyWaits: Bool = false
   ) async throws -> Outcome {
-    try await run(Executable.url, arguments, environment: environment, signals: signals)
+    try await run(Executable.url, arguments, environment: environment, mostlyWaits: mostlyWaits)
   }
 
   /// Runs a line of shell here, in which `$distcheck` is the executable.
   ///
   /// - Parameter limit: After that time it is killed.
   func shell(
-    _ line: String, environment: [String: String?] = [:], limit: Duration = .seconds(300)
+    _ line: String, environment: [String: String?] = [:], mostlyWaits: Bool = false, limit: Duration = .seconds(900)
   ) async throws -> Outcome {
     try await run(
-      URL(fileURLWithPath: "/bin/sh"), ["-c", line],
-      environment: environment.merging(["distcheck": Executable.url.path]) { own, _ in own }, limit: limit)
+      URL(fileURLWithPath: "/bin/sh"), ["-c", line], environment: ["distcheck": Executable.url.path] + environment,
+      mostlyWaits: mostlyWaits, limit: limit)
   }
 
   private func run(
-    _ program: URL, _ arguments: [String], environment: [String: String?],
-    signals: [(after: Duration, number: Int32)] = [], limit: Duration = .seconds(300)
+    _ program: URL, _ arguments: [String], environment: [String: String?], mostlyWaits: Bool,
+    limit: Duration = .seconds(900)
   ) async throws -> Outcome {
-    await Turnstile.shared.enter()
-    defer { Task { await Turnstile.shared.leave() } }
+    let turnstile = mostlyWaits ? Turnstile.sleepers : Turnstile.workers
+    await turnstile.enter()
+    defer { Task { await turnstile.leave() } }
     // Under GitHub Actions the command has more to say.
     let usual: [String: String?] = [
-      "DISTCHECK_CACHE": Library.cache.path, "NO_COLOR": nil, "TERM": "xterm", "GITHUB_ACTIONS": nil, "COLUMNS": nil,
+      "DISTCHECK_CACHE": Library.cache.path, "DISTCHECK_OPTIMIZE": "never", "NO_COLOR": nil, "TERM": "xterm",
+      "GITHUB_ACTIONS": nil, "COLUMNS": nil,
     ]
-    return try await Outcome.of(
-      program, arguments, in: folder, environment: usual.merging(environment) { _, own in own }, signals: signals,
-      limit: limit)
+    return try await Outcome.of(program, arguments, in: folder, environment: usual + environment, limit: limit)
   }
+}
+
+extension [String: String?] {
+  /// Both sets of changes to an environment; the second prevails.
+  static func + (first: Self, second: Self) -> Self { first.merging(second) { _, later in later } }
 }
 
 extension Outcome {
@@ -53,10 +61,13 @@ extension Outcome {
   var token: String? { output.firstMatch(of: /--replay ([0-9a-z]+)/).map { String($0.output.1) } }
 }
 
-/// Lets two processes in at a time: more compilers than cores would only wait for each other.
+/// Admits one process for each core: more compilers than cores would only wait for each other.
 private actor Turnstile {
-  static let shared = Turnstile()
-  private var free = 2
+  static let workers = Turnstile()
+  /// Commands that mostly sleep keep no worker out. They are limited too, since it takes a core to start one.
+  static let sleepers = Turnstile()
+
+  private var free = ProcessInfo.processInfo.activeProcessorCount
   private var waiting: [CheckedContinuation<Void, Never>] = []
 
   func enter() async {
