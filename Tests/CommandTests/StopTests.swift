@@ -1,4 +1,5 @@
 import Foundation
+import TestSupport
 import Testing
 
 /// A search that time or a signal ends: what it has covered is still reported.
