@@ -5,7 +5,7 @@ import Testing
 @testable import DistCheckSymmetry
 
 /// What is not symmetric is found, and named.
-@Suite(.needsOptimization) struct AsymmetryTests {
+@Suite struct AsymmetryTests {
   enum Worker {}
   typealias W = ID<Worker, 3>
 
