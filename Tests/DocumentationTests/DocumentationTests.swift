@@ -62,6 +62,56 @@ import Testing
   }
 }
 
+/// A reader can get from the README to every page, and no link leads nowhere.
+@Suite struct LinkTests {
+  @Test func readmeListsEveryPage() throws {
+    let rows = try prose(of: Package.root.appending(path: "README.md")).filter { $0.hasPrefix("|") }
+    let listed = rows.flatMap(links).filter { $0.hasPrefix("Documentation/") }
+    let pages = try Document.all().map(\.name).filter { $0 != "README.md" }.map { "Documentation/\($0)" }
+    #expect(listed.sorted() == pages.sorted())
+  }
+
+  @Test(arguments: try Package.markdownFiles())
+  func relativeLinksResolve(_ name: String) throws {
+    let file = Package.root.appending(path: name)
+    for link in try prose(of: file).flatMap(links) where !link.contains("://") {
+      let parts = link.split(separator: "#", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
+      let target = parts[0].isEmpty ? file : file.deletingLastPathComponent().appending(path: parts[0])
+      let exists = FileManager.default.fileExists(atPath: target.path)
+      #expect(exists, "\(name): \(link) names no file")
+      if exists, parts.count == 2 {
+        let headings = try prose(of: target).filter { $0.hasPrefix("#") }
+        #expect(headings.map(anchor).contains(parts[1]), "\(name): \(link) names no heading")
+      }
+    }
+  }
+
+  /// The lines of a Markdown file outside its code blocks.
+  private func prose(of file: URL) throws -> [String] {
+    var isInBlock = false
+    var lines: [String] = []
+    for line in try String(contentsOf: file, encoding: .utf8).split(separator: "\n") {
+      if line.hasPrefix("```") {
+        isInBlock.toggle()
+      } else if !isInBlock {
+        lines.append(String(line))
+      }
+    }
+    return lines
+  }
+
+  /// The targets of a line's links and images. Inline code such as `handlers[i](s)` is no link.
+  private func links(in line: String) -> [String] {
+    line.replacing(#/`[^`]*`/#, with: "").matches(of: #/\]\(([^)\s]+)\)/#).map { String($0.output.1) }
+  }
+
+  /// The name that Git hosts give a heading in links.
+  private func anchor(of heading: String) -> String {
+    let title = heading.drop { $0 == "#" || $0 == " " }.lowercased()
+    return title.filter { $0.isLetter || $0.isNumber || "_- ".contains($0) }.replacing(" ", with: "-")
+  }
+}
+
 // MARK: Comparison
 
 /// Whether the lines of a fragment occur in a source, in this order, indentation and what lies between them aside.
@@ -168,6 +218,16 @@ struct Document: CustomTestStringConvertible, Sendable {
 enum Package {
   static let root = URL(fileURLWithPath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
     .deletingLastPathComponent()
+
+  /// The paths of the Markdown files, from the root.
+  static func markdownFiles() throws -> [String] {
+    var paths = try FileManager.default.contentsOfDirectory(atPath: root.path)
+    for folder in ["Benchmarks", "Documentation", "Examples", "Specs", "Tests"] {
+      let names = try FileManager.default.subpathsOfDirectory(atPath: root.appending(path: folder).path)
+      paths += names.map { "\(folder)/\($0)" }
+    }
+    return paths.filter { $0.hasSuffix(".md") && !$0.contains(".build/") }.sorted()
+  }
 
   static func swiftSources() throws -> [String] {
     try ["Specs", "Tests", "Examples"].map { root.appending(path: $0) }.flatMap { folder in
