@@ -45,6 +45,8 @@ let package = Package(
     .target(name: "CDistCheckEngine", path: "Sources/CEngine"),
     // Signals of the command, from before its first line on.
     .target(name: "CDistCheckCommand", path: "Sources/CCommand"),
+    // Compiles specifications, keeps them in a cache, and runs them.
+    .target(name: "DistCheckDriver", path: "Sources/Driver"),
     // Named apart from the library, so that a file system that ignores case keeps their build folders apart.
     .executableTarget(
       name: "distcheck-cli",

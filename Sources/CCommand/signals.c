@@ -11,15 +11,22 @@
 
 static volatile sig_atomic_t count = 0;
 static volatile pid_t foreground = 0;
-static volatile pid_t background = 0;
+enum { MOST_GROUPS = 64 };
+static _Atomic pid_t groups[MOST_GROUPS];
 
 // A process takes all three signals for the same, but while Z3 looks for an answer, it keeps SIGINT to itself.
 enum { REQUEST = SIGTERM };
 
 static void passOn(void) {
   pid_t process = foreground;
-  if (process < 0) kill(process, SIGKILL);
   if (process > 0) kill(process, count > 1 ? SIGKILL : REQUEST);
+}
+
+static void killGroups(void) {
+  for (int k = 0; k < MOST_GROUPS; k++) {
+    pid_t group = groups[k];
+    if (group > 0) kill(-group, SIGKILL);
+  }
 }
 
 // `timeout` sends its signal twice: to the command, and to its group. That must not cost the report and the checkpoint.
@@ -37,7 +44,7 @@ static void handle(int signal) {
   if (isEcho()) return;
   int before = errno;
   count = count + 1;
-  cc_kill_background(0);
+  killGroups();
   passOn();
   errno = before;
 }
@@ -54,15 +61,19 @@ void cc_stop_foreground(void) {
   if (process > 0) kill(process, REQUEST);
 }
 
-void cc_set_background(pid_t group) {
-  background = group;
-  if (count > 0) cc_kill_background(0);
+static void replaceGroup(pid_t old, pid_t new) {
+  for (int k = 0; k < MOST_GROUPS; k++) {
+    pid_t expected = old;
+    if (atomic_compare_exchange_strong(&groups[k], &expected, new)) return;
+  }
 }
 
-void cc_kill_background(pid_t group) {
-  pid_t current = background;
-  if (current > 0 && (group == 0 || group == current)) kill(-current, SIGKILL);
+void cc_add_group(pid_t group) {
+  replaceGroup(0, group);
+  if (count > 0) kill(-group, SIGKILL);
 }
+
+void cc_remove_group(pid_t group) { replaceGroup(group, 0); }
 
 static void begin(void) {
   static int hasBegun = 0;

@@ -14,6 +14,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#if defined(__linux__)
+#include <sys/auxv.h>
+#endif
 #include <sys/mman.h>
 #include <ucontext.h>
 #include <unistd.h>
@@ -39,6 +42,17 @@ enum { caughtCount = sizeof caught / sizeof caught[0] };
 static struct sigaction previous[caughtCount];
 static pthread_once_t installation = PTHREAD_ONCE_INIT;
 
+// Lines are looked up in the program, so an address in a shared library would be given a wrong one.
+static bool isProgram(void *image) {
+#if defined(__linux__)
+  Dl_info info;
+  return dladdr((void *)getauxval(AT_PHDR), &info) == 0 || info.dli_fbase == image;
+#else
+  (void)image;
+  return true;
+#endif
+}
+
 void ce_note_frames(ce_fault *fault, uintptr_t at) {
 #if __has_include(<execinfo.h>)
   void *addresses[CE_FRAMES + 8];
@@ -48,7 +62,7 @@ void ce_note_frames(ce_fault *fault, uintptr_t at) {
     if ((uintptr_t)addresses[k] == at) first = k;  // what lies before is the signal's delivery
   for (int k = first; k < count && fault->frameCount < CE_FRAMES; k++) {
     Dl_info info;
-    if (dladdr(addresses[k], &info) == 0 || info.dli_fbase == NULL) continue;
+    if (dladdr(addresses[k], &info) == 0 || info.dli_fbase == NULL || !isProgram(info.dli_fbase)) continue;
     uintptr_t address = (uintptr_t)addresses[k] - (k == first && at != 0 ? 0 : 1);  // a return address lies past its call
     fault->frames[fault->frameCount++] = address - (uintptr_t)info.dli_fbase;
   }

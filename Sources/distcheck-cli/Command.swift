@@ -1,17 +1,9 @@
 import ArgumentParser
+import DistCheckDriver
+import DistCheckReporting
 
 /// The command line: `distcheck Specs/raft.swift`.
 struct Command: AsyncParsableCommand {
-  static let version = "0.1.0"
-  /// Whether it was built to search, or only to be tried out.
-  static var isOptimized: Bool {
-    #if DEBUG
-      false
-    #else
-      true
-    #endif
-  }
-
   static let configuration = CommandConfiguration(
     commandName: "distcheck",
     abstract: "Checks specifications of distributed protocols, and shows how to break them.",
@@ -30,7 +22,7 @@ struct Command: AsyncParsableCommand {
         75  a specification failed while running: overflow, capacity, index; it is not deterministic; two builds differ
       With several models, the most serious result decides: 70, 65, 64, 75, 12, 13, 11, 10, 20.
       """,
-    version: version,
+    version: Product.version,
     subcommands: [
       CheckCommand.self, SimulateCommand.self, VerifyCommand.self, OutcomesCommand.self, FallaciesCommand.self,
       ProveCommand.self, HistoryCommand.self,
@@ -62,15 +54,21 @@ enum Main {
       return nil
     } catch let error as CommandError {
       Terminal.complain(error.message)
-      return ExitCode(Int32(error.status.rawValue))
+      return ExitCode(error.status)
     } catch let code as ExitCode {
       return code
     } catch  where Command.exitCode(for: error) == .success {
       return error  // --help and --version
     } catch {
-      Terminal.complain(Command.message(for: error) + " (see distcheck --help)")
-      return ExitCode(Int32(Status.usage.rawValue))
+      Terminal.complain(message(for: error) + " (see distcheck --help)")
+      return ExitCode(.usage)
     }
+  }
+
+  /// An option's own refusal of a value names both already, so the parser's words before it are left out.
+  private static func message(for error: any Error) -> String {
+    let message = Command.message(for: error)
+    return message.firstMatch(of: /(?s)' is invalid for '[^']*': (--.*)/).map { String($0.1) } ?? message
   }
 }
 

@@ -7,20 +7,22 @@
 // something that refuses, so that no other file gets their number.
 #pragma once
 
+#include <stdint.h>
 #include <sys/types.h>
 
 /// How many signals have come.
 int cc_signal_count(void);
 
-/// The process that is waited for, or 0. A negative number is that of a group, which is killed at once: it has nothing to
-/// report. Signals that have come already are passed on.
+/// The process that is waited for, or 0. Signals that have come already are passed on.
 void cc_set_foreground(pid_t process);
 
 /// Asks the process that is waited for to stop and report, though no signal has come.
 void cc_stop_foreground(void);
 
-/// The group of processes in the background, or 0; nobody has to be polite to it.
-void cc_set_background(pid_t group);
+/// From now on a signal kills this group of processes, which has nothing to report. There is room for 64.
+void cc_add_group(pid_t group);
 
-/// Kills the group in the background; with an argument that is not 0 only if it is that one.
-void cc_kill_background(pid_t group);
+void cc_remove_group(pid_t group);
+
+/// A hash of megabytes, against damage. In C, since unoptimised Swift would take a second for it.
+uint64_t cc_checksum(const void *start, size_t count);

@@ -1,3 +1,4 @@
+import DistCheckDriver
 import DistCheckMessages
 import DistCheckReporting
 
@@ -57,9 +58,10 @@ struct Exploration: Sendable {
 
   /// Why an action is not enabled, or a property is false, at the end of an execution.
   func explain(_ name: String, at token: String) async throws -> ExplanationReport {
-    let explaining = Request.Explaining(code: try await chosen.code().path, name: name, token: token)
+    let (ir, program) = try await chosen.code()
+    let explaining = Request.Explaining(code: ir.path, name: name, token: token)
     let events = try await chosen.runner.ask(
-      chosen.program, .explain(chosen.subject, explaining), about: chosen.model,
+      program, .explain(chosen.subject, explaining), about: chosen.model,
       deadline: .init(limit: .seconds(30), grace: .zero))
     guard case .explained(let report?)? = events.last else {
       throw CommandError(.usage, "the execution belongs to another model")
@@ -69,6 +71,6 @@ struct Exploration: Sendable {
 
   /// The command that shows an execution again.
   func replayCommand(_ token: String) -> String {
-    chosen.runner.replayCommand(choice.constants, choice.compilation.companions, token)
+    chosen.runner.replayCommand(choice.constants.settings, choice.compilation.companions, token)
   }
 }

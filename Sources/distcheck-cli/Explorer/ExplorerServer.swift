@@ -1,3 +1,4 @@
+import DistCheckDriver
 import DistCheckExports
 import DistCheckMessages
 import DistCheckReporting
@@ -9,10 +10,19 @@ import Foundation
 /// Whoever may open it has the address with its secret. Other sites in the same browser cannot read or send anything: the names
 /// in `Host` and `Origin` have to be those of this server.
 struct ExplorerServer: Sendable {
-  private let choice: ExploreCommand.Choice
+  /// What is explored, unless the page chooses another model or other constants.
+  struct Choice: Sendable {
+    var model: ModelChoice
+    var faults: String?
+
+    /// Changes when one of the files is saved.
+    var savedFiles: SavedFiles { SavedFiles(at: [model.path], with: model.compilation.companions) }
+  }
+
+  private let choice: Choice
   private let secret = (0..<4).map { _ in String(UInt32.random(in: .min ... .max), radix: 36) }.joined()
 
-  init(_ choice: ExploreCommand.Choice) { self.choice = choice }
+  init(_ choice: Choice) { self.choice = choice }
 
   /// Serves until a signal comes.
   ///
@@ -85,12 +95,14 @@ struct ExplorerServer: Sendable {
     if name == "version" { return .object(["version": .string("\(choice.savedFiles)")]) }
     var choice = choice
     if let model = question["model"].string, !model.isEmpty { choice.model.model = model }
-    if question["constants"] != .null { choice.model.constants = question["constants"].array.compactMap(\.string) }
+    if question["constants"] != .null {
+      choice.model.constants.settings = question["constants"].array.compactMap(\.string)
+    }
     if name == "load" { return try await load(question["text"].string ?? "", choice) }
     let exploration = try await Exploration(choice.model, faults: choice.faults)
     switch name {
     case "models":
-      return exploration.models.with("given", .array(self.choice.model.constants.map { .string($0) }))
+      return exploration.models.with("given", .array(self.choice.model.constants.settings.map { .string($0) }))
     case "why":
       let report = try await exploration.explain(question["name"].string ?? "", at: question["token"].string ?? "")
       let lines = report.text(.plain).dropFirst(report.reasons.isEmpty ? 0 : 1)
@@ -107,15 +119,16 @@ struct ExplorerServer: Sendable {
   }
 
   /// Finds the model and the constants of a counterexample, of which somebody has copied the token or the whole `replay:` line.
-  private func load(_ text: String, _ choice: ExploreCommand.Choice) async throws -> JSON {
+  private func load(_ text: String, _ choice: Choice) async throws -> JSON {
     var choice = choice
     choice.model.model = nil
     let token = text.firstMatch(of: /--replay[ =](\S+)/).map { String($0.1) }
-    if token != nil { choice.model.constants = text.matches(of: /-D (\S+=\S+)/).map { String($0.1) } }
+    if token != nil { choice.model.constants.settings = text.matches(of: /-D (\S+=\S+)/).map { String($0.1) } }
     let found = token ?? text.trimmingCharacters(in: .whitespacesAndNewlines)
     let model = try await Exploration(choice.model, faults: choice.faults).model(of: found)
     return .object([
-      "model": .string(model), "constants": .array(choice.model.constants.map { .string($0) }), "token": .string(found),
+      "model": .string(model), "constants": .array(choice.model.constants.settings.map { .string($0) }),
+      "token": .string(found),
     ])
   }
 

@@ -1,3 +1,4 @@
+import DistCheckDriver
 import DistCheckMessages
 import DistCheckReporting
 

@@ -1,3 +1,4 @@
+import DistCheckDriver
 import DistCheckMessages
 import DistCheckReporting
 import Foundation
@@ -33,7 +34,7 @@ struct MutantTrial {
       guard let report, report.verdict != .inconclusive else { continue }
       guard report.verdict == .holds else {
         throw CommandError(
-          FileCheck.status(of: report),
+          Status(of: report),
           "\(runner.file.path): \(model.name): \(report.finding), as it is written; correct that first")
       }
       self.models.append((model, report))

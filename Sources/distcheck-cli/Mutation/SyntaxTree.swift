@@ -1,3 +1,4 @@
+import DistCheckDriver
 import DistCheckReporting
 import Foundation
 
@@ -7,15 +8,17 @@ struct SyntaxTree {
   let root: JSON
 
   /// Has the compiler write it down.
-  init(of file: SpecificationFile, _ compiler: SpecificationCompiler) async throws {
+  init(_ builds: Builds) async throws {
+    let file = builds.file
     text = Array(file.source.utf8)
     let output = try PrivateFolder.make().appending(path: "syntax.json")
-    let (status, errors) = try await compiler.examine(
+    let result = try await builds.examine(
       file, ["-dump-ast", "-dump-ast-format", "json", "-o", output.path], onlyFirst: true)
-    guard status.isSuccess, let data = FileManager.default.contents(atPath: output.path),
+    guard result.isSuccess, let data = FileManager.default.contents(atPath: output.path),
       let json = JSON(parsing: String(decoding: data, as: UTF8.self))
     else {
-      throw CommandError(.internalFault, "\(file.path): the compiler does not say what is in it: \(errors.prefix(200))")
+      throw CommandError(
+        .internalFault, "\(file.path): the compiler does not say what is in it: \(result.errors.prefix(200))")
     }
     root = json
   }

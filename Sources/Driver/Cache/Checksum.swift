@@ -1,0 +1,13 @@
+import CDistCheckCommand
+import Foundation
+
+/// 64-bit hashes of bytes: against damage and for names, not against forgery.
+package enum Checksum {
+  /// For megabytes.
+  static func ofFile(_ data: Data) -> UInt64 { data.withUnsafeBytes { cc_checksum($0.baseAddress, $0.count) } }
+
+  /// For short texts, as digits and letters that can be part of a file's name.
+  package static func name(of text: some StringProtocol) -> String {
+    String(text.utf8.reduce(0xCBF2_9CE4_8422_2325 as UInt64) { ($0 ^ UInt64($1)) &* 0x100_0000_01B3 }, radix: 36)
+  }
+}

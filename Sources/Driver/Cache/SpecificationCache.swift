@@ -1,0 +1,149 @@
+import DistCheckReporting
+import Foundation
+
+/// Compiled specifications, by all that went into them: contents, sizes, flags, compiler and distcheck itself.
+///
+/// An entry comes into being by renaming a finished folder, so there are no half-written ones; several distchecks may work
+/// on one cache. Changes are made under a lock on the folder, and no entry is removed that another distcheck uses. Where the
+/// folder cannot be used, a private one takes its place for this command.
+final class SpecificationCache: @unchecked Sendable {
+  /// How many entries are kept, and how many bytes of programs. The longest unused ones go first.
+  private static let mostEntries = 1000
+  private static let mostBytes = 4 << 30
+
+  /// The one of this command.
+  static let shared = Result { try SpecificationCache() }.mapError(CommandError.init)
+
+  private let lock = NSLock()
+  private var current: URL
+  private var isPrivate = false
+  private var toolchainIdentity: String?
+  /// What this command has found intact or has made, so that it is looked at once; the last few, for each holds a file open.
+  private var leases: [(inputs: String, lease: CacheEntry.Lease)] = []
+  private static let leaseLimit = 32
+
+  private init() throws {
+    do {
+      let path = try CacheFolder.path()
+      try CacheFolder.prepare(path)
+      current = URL(fileURLWithPath: path)
+    } catch let error as CacheFolder.Unusable {
+      current = try Self.privateFolder(error.reason)
+      isPrivate = true
+    }
+  }
+
+  private static func privateFolder(_ reason: String) throws(CommandError) -> URL {
+    Terminal.complain("\(reason); a temporary folder is used; set DISTCHECK_CACHE")
+    return try PrivateFolder.make()
+  }
+
+  var folder: URL { lock.withLock { current } }
+
+  /// For the compiler, whose own cache is where the other one could not be, too; nil for where it wants to have it.
+  var moduleCache: URL? { lock.withLock { isPrivate ? current.appending(path: "modules") : nil } }
+
+  /// Changes with the compiler and with the contents of distcheck, but not with their times.
+  func identity(of toolchain: Toolchain) -> String {
+    lock.withLock {
+      let identity =
+        toolchainIdentity
+        ?? "\(toolchain.compilerIdentity)\ndistcheck \(ContentDigest.of(toolchain.files, rememberedIn: current))"
+      toolchainIdentity = identity
+      return identity
+    }
+  }
+
+  /// The program compiled from these inputs, if there is an intact one.
+  func program(for inputs: String) -> URL? {
+    if let found = lock.withLock({ leases.last { $0.inputs == inputs } }) { return found.lease.program }
+    return CacheEntry(inputs: inputs, in: folder).lease(inputs: inputs).map { keep($0, inputs) }
+  }
+
+  private func keep(_ lease: CacheEntry.Lease, _ inputs: String) -> URL {
+    lock.withLock {
+      if leases.count == Self.leaseLimit { leases.removeFirst() }
+      leases.append((inputs, lease))
+    }
+    return lease.program
+  }
+
+  func workFolder() throws(CommandError) -> WorkFolder {
+    let work = folder.appending(path: CacheFolder.workName)
+    if mkdir(work.path, 0o700) == 0 { return WorkFolder(work) }
+    let reason = String(cString: strerror(errno))
+    if !lock.withLock({ isPrivate }) {
+      let place = try Self.privateFolder("\(folder.path): no place for compiled specifications: \(reason)")
+      lock.withLock { (current, isPrivate) = (place, true) }
+      return try workFolder()
+    }
+    throw CommandError(.internalFault, "\(folder.path): no place for compiled specifications: \(reason)")
+  }
+
+  /// Makes the program in a work folder an entry, and returns where it is then.
+  func add(_ work: WorkFolder, inputs: String) throws(CommandError) -> URL {
+    do { try CacheEntry.writeManifest(inputs: inputs, in: work.url) } catch { throw cannotBeKept(systemReason(error)) }
+    try? FileManager.default.removeItem(at: work.scratch)
+    let (lease, reason) = locked { () -> (CacheEntry.Lease?, String) in
+      let entry = CacheEntry(inputs: inputs, in: folder)
+      // Another distcheck may have made the same entry in the meantime, and be running it.
+      if let lease = entry.lease(inputs: inputs) { return (lease, "") }
+      entry.clear()
+      guard rename(work.url.path, entry.folder.path) == 0 else { return (nil, String(cString: strerror(errno))) }
+      return (entry.lease(inputs: inputs), "it is not what was written")
+    }
+    guard let lease else { throw cannotBeKept(reason) }
+    defer { locked { evict() } }
+    return keep(lease, inputs)
+  }
+
+  private func cannotBeKept(_ reason: String) -> CommandError {
+    CommandError(.internalFault, "\(folder.path): the compiled specification cannot be kept: \(reason)")
+  }
+
+  /// Keeps other distchecks from changing the folder meanwhile. Where folders cannot be locked, renaming has to do.
+  private func locked<T>(_ body: () -> T) -> T {
+    let descriptor = open(folder.path, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
+    defer { if descriptor >= 0 { close(descriptor) } }
+    if descriptor >= 0 { flock(descriptor, LOCK_EX) }
+    return body()
+  }
+
+  private func evict() {
+    let path = folder.path
+    let names = (try? FileManager.default.contentsOfDirectory(atPath: path)) ?? []
+    func lastUse(_ name: String) -> Int {
+      var status = stat()
+      let isFolder = lstat("\(path)/\(name)", &status) == 0 && status.st_mode & S_IFMT == S_IFDIR
+      return isFolder ? modificationSeconds(status) : Int.max
+    }
+    for name in names {
+      // Left behind by a process that was killed; here, or on another machine that shares the folder.
+      guard let worker = CacheFolder.worker(name), kill(worker, 0) != 0, errno == ESRCH else { continue }
+      if lastUse(name) < time(nil) - 3600 { removeWork(name) }
+    }
+    let entries = names.filter(CacheEntry.isName).map { (name: $0, time: lastUse($0)) }.sorted { $0.time > $1.time }
+    var bytes = 0
+    for (count, entry) in entries.enumerated() {
+      var status = stat()
+      if lstat("\(path)/\(entry.name)/program", &status) == 0 { bytes += Int(status.st_size) }
+      if count >= Self.mostEntries || bytes > Self.mostBytes { CacheEntry(folder.appending(path: entry.name)).remove() }
+    }
+  }
+
+  /// Removes what a compilation leaves in its folder; what else lies there stays.
+  private func removeWork(_ name: String) {
+    let work = folder.appending(path: name)
+    try? FileManager.default.removeItem(at: work.appending(path: WorkFolder.scratchName))
+    for file in ["program", "manifest"] { unlink(work.appending(path: file).path) }
+    rmdir(work.path)
+  }
+}
+
+private func modificationSeconds(_ status: stat) -> Int {
+  #if os(Linux)
+    status.st_mtim.tv_sec
+  #else
+    status.st_mtimespec.tv_sec
+  #endif
+}

@@ -1,0 +1,32 @@
+import DistCheckReporting
+import Foundation
+
+/// Something that ends the command, or the work on one file: one line for standard error, and an exit code.
+package struct CommandError: Error {
+  package var status: Status
+  package var message: String
+  /// The message less the name of the model that it is about, the same for every model that has the same reason.
+  package var reason: String
+
+  package init(_ status: Status, _ message: String, reason: String? = nil) {
+    self.status = status
+    self.message = message
+    self.reason = reason ?? message
+  }
+
+  init(_ error: any Error) { self = error as? CommandError ?? CommandError(.internalFault, "\(error)") }
+}
+
+/// Why a file could not be read or written, in the words of the operating system.
+package func systemReason(_ error: any Error) -> String {
+  let chain = sequence(first: error as NSError) { $0.userInfo[NSUnderlyingErrorKey] as? NSError }
+  if let code = chain.first(where: { $0.domain == NSPOSIXErrorDomain })?.code {
+    return String(cString: strerror(Int32(code)))
+  }
+  return switch (error as? CocoaError)?.code {
+  case .fileNoSuchFile, .fileReadNoSuchFile: String(cString: strerror(ENOENT))
+  case .fileWriteFileExists: String(cString: strerror(EEXIST))
+  case .fileWriteNoPermission, .fileReadNoPermission: String(cString: strerror(EACCES))
+  default: error.localizedDescription
+  }
+}

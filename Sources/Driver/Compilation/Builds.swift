@@ -1,0 +1,89 @@
+import Foundation
+import Synchronization
+
+/// The builds of one specification file. Each is made once, however many tasks ask for it at a time.
+package final class Builds: Sendable {
+  /// Who asks for a build.
+  package enum Manner: Sendable {
+    /// The user waits for it, and sees progress and what the compiler says.
+    case shown
+    /// Nothing is printed. Whoever asks for it again to show it gets the diagnostics.
+    case quiet
+    /// The same, with a low priority.
+    case background
+  }
+
+  private struct State {
+    /// A task comes to nil if it is cancelled.
+    var tasks: [Build: Task<SpecificationCompiler.Outcome?, Never>] = [:]
+    var printed: Set<String> = []
+    var usesEarlierOperators = false
+    var pendingIR: String?
+  }
+
+  let compiler: SpecificationCompiler
+  private let state = Mutex(State())
+
+  package init(of file: SpecificationFile) throws(CommandError) { compiler = try SpecificationCompiler(file) }
+
+  package var file: SpecificationFile { compiler.file }
+
+  /// The LLVM IR of the optimised build, while LLVM works on it.
+  var pendingIR: String? { state.withLock { $0.pendingIR } }
+
+  package func isCached(_ build: Build) -> Bool { compiler.cached(build) != nil }
+
+  /// The program, from the cache or newly compiled. Cancelling the caller kills the compiler.
+  package func program(_ build: Build, _ manner: Manner = .shown) async throws -> URL {
+    if manner == .shown, Terminal.showsProgress, !isCached(build) { Terminal.showProgress("compiling \(file.path) …") }
+    let outcome = try await outcome(build, role: manner == .background ? .background : .disposable)
+    if outcome.usesEarlierOperators { state.withLock { $0.usesEarlierOperators = true } }
+    if manner == .shown { show(outcome) }
+    return try outcome.program.get()
+  }
+
+  /// Has the compiler look at this file, or at another version of it, and write no program.
+  package func examine(
+    _ version: SpecificationFile, _ arguments: [String], onlyFirst: Bool = false
+  ) async throws -> ChildProcess.Result {
+    try await SpecificationCompiler(version).examine(
+      arguments, onlyFirst: onlyFirst, earlierOperators: state.withLock { $0.usesEarlierOperators })
+  }
+
+  private func outcome(_ build: Build, role: ChildProcess.Role) async throws -> SpecificationCompiler.Outcome {
+    while true {
+      try Task.checkCancellation()
+      let task = state.withLock { state in
+        let task = state.tasks[build] ?? Task { await make(build, role: role) }
+        state.tasks[build] = task
+        return task
+      }
+      if let outcome = await withTaskCancellationHandler(operation: { await task.value }, onCancel: { task.cancel() }) {
+        return outcome
+      }
+      // If it was another caller that gave up, this one begins again.
+      state.withLock { if $0.tasks[build] == task { $0.tasks[build] = nil } }
+    }
+  }
+
+  private func make(_ build: Build, role: ChildProcess.Role) async -> SpecificationCompiler.Outcome? {
+    var compiler = compiler
+    compiler.role = role
+    compiler.receiveIR = { [self] ir in state.withLock { $0.pendingIR = ir } }
+    let outcome = await compiler.make(build)
+    if build.kind == .optimized { state.withLock { $0.pendingIR = nil } }
+    return Task.isCancelled ? nil : outcome
+  }
+
+  /// Two builds of a file have the same warnings, which are printed once.
+  private func show(_ outcome: SpecificationCompiler.Outcome) {
+    func isNew(_ text: String) -> Bool { !text.isEmpty && state.withLock { $0.printed.insert(text).inserted } }
+    Terminal.clearProgress()
+    if isNew(outcome.diagnostics) {
+      Terminal.passOn(outcome.diagnostics)
+      if case .failure = outcome.program { CompilerAdvice.lines(for: outcome.diagnostics).forEach(Terminal.complain) }
+    }
+    let notice = GeneratedSource.earlierOperatorsNotice(for: file)
+    if outcome.usesEarlierOperators, isNew(notice) { Terminal.complain(notice) }
+  }
+}

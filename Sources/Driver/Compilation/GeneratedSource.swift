@@ -1,0 +1,51 @@
+/// The Swift code that is compiled beside a specification.
+enum GeneratedSource {
+  static let mainName = "distcheck-main.swift"
+
+  /// The program's entry point: it names the specifications and their sizes.
+  static func main(for file: SpecificationFile, sizes: Build.Sizes?) -> String {
+    func type(_ name: String, _ values: [Int]) -> String {
+      values.isEmpty ? name : "\(name)<\(values.map(String.init).joined(separator: ", "))>"
+    }
+    let entries = file.specifications.map { specification in
+      let any = type(specification.name, specification.sizeNames.map { _ in 1 })
+      let names = specification.sizeNames.map { "\"\($0)\"" }.joined(separator: ", ")
+      var entry = ".init(name: \"\(specification.name)\", sizeNames: [\(names)], models: { \(any).models }"
+      if let sizes, sizes.type == specification.name {
+        entry += ", resize: { $0.resized(to: \(type(specification.name, sizes.values)).self) }"
+      }
+      return "  \(entry)),\n"
+    }
+    let log = file.mapping.map { mapping in
+      let values = sizes.flatMap { $0.type == mapping.name ? $0.values : nil } ?? mapping.sizeNames.map { _ in 1 }
+      let names = mapping.sizeNames.map { "\"\($0)\"" }.joined(separator: ", ")
+      return ", log: .init(\(type(mapping.name, values)).self, name: \"\(mapping.name)\", sizeNames: [\(names)])"
+    }
+    return """
+      import DistCheck
+      @main enum CheckedSpecificationMain {
+        static func main() { SpecificationProgram.run([
+      \(entries.joined())  ]\(log ?? "")) }
+      }
+
+      """
+  }
+
+  /// For files in which `bounded + 1` is a `Bounded`, as the first release had it. These shadow the library's operators,
+  /// which prefer `Int`. They are tried only on a file that does not compile without them, so no other file changes its meaning.
+  static let earlierOperators = """
+    import DistCheck
+    extension Bounded {
+      @inline(__always) static func + (left: Self, right: Int) -> Self { Self(left.value + right) }
+      @inline(__always) static func - (left: Self, right: Int) -> Self { Self(left.value - right) }
+      @inline(__always) @_disfavoredOverload static func + (left: Self, right: Int) -> Int { left.value + right }
+      @inline(__always) @_disfavoredOverload static func - (left: Self, right: Int) -> Int { left.value - right }
+    }
+
+    """
+
+  static func earlierOperatorsNotice(for file: SpecificationFile) -> String {
+    "\(file.path): compiled with the earlier operators, by which a Bounded plus or minus an Int is a Bounded; "
+      + "to update it, write Bounded(i - 1) for i - 1 where a Bounded is needed"
+  }
+}

@@ -1,0 +1,76 @@
+import Foundation
+
+extension SpecificationCompiler {
+  /// Makes a program of LLVM IR, in which guards and properties are inlined and read the state in place.
+  ///
+  /// `ClosureInlining` says what is to be inlined. LLVM does that, and finds out which arguments are only read; `CopyRemoval` takes
+  /// out the copies of them, and LLVM optimises what is left.
+  ///
+  /// - Parameter work: Its program is the IR, and then the program.
+  /// - Returns: Whether that was possible.
+  func optimize(in work: WorkFolder, with optimizer: URL) async throws -> Bool {
+    guard let ir = try? String(contentsOf: work.program, encoding: .utf8) else { return false }
+    receiveIR(ir)
+    let prepared = ClosureInlining.apply(to: LLVMText.replacingFunctions(in: ir, by: Self.prepared))
+    guard let output = try await translate(prepared, by: optimizer, ["-O1", "-S", "-emit-llvm"], in: work),
+      let inlined = try? String(contentsOfFile: output, encoding: .utf8),
+      let object = try await translate(CopyRemoval.apply(to: inlined), by: optimizer, ["-O2", "-c"], in: work)
+    else { return false }
+    return try await link(object, in: work, sharing: nil)
+  }
+
+  /// Lends a program that Swift has optimised and LLVM has not. It is ready several seconds before the optimised one, and
+  /// takes about ten times as long to search; the unoptimised one takes some hundred times as long.
+  ///
+  /// - Parameter body: Is not called where the program could not be made.
+  func withDraft(of ir: String, _ body: (URL) async -> Void) async throws {
+    guard let optimizer = toolchain.optimizer else { return }
+    var compiler = self
+    compiler.role = .background
+    let work = try cache.workFolder()
+    defer { withExtendedLifetime(work) {} }
+    guard let object = try await compiler.translate(ir, by: optimizer, ["-O0", "-c"], in: work),
+      try await compiler.link(object, in: work, sharing: sharedLibrary())
+    else { return }
+    await body(work.program)
+  }
+
+  /// - Returns: The path of what clang has made of the IR; nil where it has failed.
+  private func translate(_ ir: String, by clang: URL, _ options: [String], in work: WorkFolder) async throws -> String?
+  {
+    guard let input = try? work.write(ir, to: "program.ll") else { return nil }
+    let output = work.scratch.appending(path: "program.o").path
+    return try await run(clang, options + ["-x", "ir", input, "-o", output], in: work).isSuccess ? output : nil
+  }
+
+  private func link(_ object: String, in work: WorkFolder, sharing library: URL?) async throws -> Bool {
+    let arguments = [object] + linkArguments(sharing: library) + ["-o", work.program.path]
+    return try await run(toolchain.compiler, arguments, in: work).isSuccess
+  }
+
+  /// A function as one that nobody else can call: only of these LLVM trusts what it finds out. Half of the code is there to be
+  /// run once at most. It is left as it is, or left out if nobody calls it, which takes half the time.
+  private static func prepared(_ function: Substring) -> String {
+    let first = LLVMText.head(of: function)
+    let isSeldomRun = first.has(" swiftcc ") && isSeldomRun(first)
+    var head = String(first)
+    if isSeldomRun, let attributes = head.lastIndex(of: "#") {
+      head.insert(contentsOf: "noinline optnone ", at: attributes)
+    }
+    // Proofs call the accessors of types by their names.
+    let mayGo = isSeldomRun && !first.has("Ma\"(")
+    for linkage in ["linkonce_odr hidden "] + (mayGo ? ["hidden "] : []) where head.hasPrefix(linkage) {
+      head = "internal " + head.dropFirst(linkage.count)
+    }
+    return head + function[first.endIndex...]
+  }
+
+  /// Whether it makes a model or the list of them, or is generic, and not specialised for the types of the specification: then
+  /// it has arguments for those, which are the only ones with names.
+  private static func isSeldomRun(_ head: Substring) -> Bool {
+    head.has("6models") || head.has("@\"$s9DistCheck5ModelV")
+      || LLVMText.arguments(of: head).contains { argument in
+        LLVMText.names(in: argument).last.map { !$0.dropFirst().allSatisfy(\.isNumber) } ?? false
+      }
+  }
+}

@@ -1,0 +1,165 @@
+import DistCheckReporting
+import Foundation
+
+/// Turns one specification file into programs, or finds them in the cache. It prints nothing.
+struct SpecificationCompiler: Sendable {
+  let file: SpecificationFile
+  var toolchain: Toolchain
+  let cache: SpecificationCache
+  var role = ChildProcess.Role.disposable
+  /// Is given the LLVM IR of an optimised build before LLVM works on it. `withDraft` makes a program of that.
+  var receiveIR: @Sendable (String) -> Void = { _ in }
+  private let identity: String
+
+  /// What has come of a build.
+  struct Outcome: Sendable {
+    var program: Result<URL, CommandError>
+    /// The compiler's errors and warnings; empty for a program from the cache.
+    var diagnostics = ""
+    var usesEarlierOperators = false
+  }
+
+  init(_ file: SpecificationFile) throws(CommandError) {
+    self.file = file
+    toolchain = try Toolchain.shared.get()
+    cache = try SpecificationCache.shared.get()
+    identity = cache.identity(of: toolchain)
+  }
+
+  /// From the cache; nil where it has to be compiled.
+  func cached(_ build: Build) -> Outcome? {
+    for earlier in [false, true] {
+      guard let program = cache.program(for: inputs(build, earlierOperators: earlier)) else { continue }
+      // It is to load no other library than one that was just found intact.
+      if sharesLibrary(build) && cache.program(for: sharedLibraryInputs) == nil { return nil }
+      return Outcome(program: .success(program), usesEarlierOperators: earlier)
+    }
+    return nil
+  }
+
+  /// From the cache, or newly compiled.
+  func make(_ build: Build) async -> Outcome {
+    if let outcome = cached(build) { return outcome }
+    let first = await make(build, earlierOperators: false)
+    guard case .failure(let error) = first.program, error.status == .notASpecification,
+      file.sources.contains(where: { $0.source[...].has("Bounded") })
+    else { return first }
+    let second = await make(build, earlierOperators: true)
+    if case .failure(let error) = second.program, error.status == .notASpecification { return first }
+    return second
+  }
+
+  private func make(_ build: Build, earlierOperators: Bool) async -> Outcome {
+    var diagnostics = ""
+    do {
+      let inputs = inputs(build, earlierOperators: earlierOperators)
+      let work = try cache.workFolder()
+      try await compile(build, main: main(build, earlierOperators: earlierOperators), in: work, &diagnostics)
+      // Entries of the cache can be run, even if nobody will run this one.
+      if build.kind == .ir { chmod(work.program.path, 0o700) }
+      let program = try cache.add(work, inputs: inputs)
+      return Outcome(program: .success(program), diagnostics: diagnostics, usesEarlierOperators: earlierOperators)
+    } catch { return Outcome(program: .failure(CommandError(error)), diagnostics: diagnostics) }
+  }
+
+  /// Has the compiler look at the files where they are, and write no program.
+  ///
+  /// - Parameter onlyFirst: Whether companions are looked at only as far as the specification needs them.
+  func examine(_ arguments: [String], onlyFirst: Bool, earlierOperators: Bool) async throws -> ChildProcess.Result {
+    let work = try cache.workFolder()
+    let generated =
+      earlierOperators ? [try work.write(GeneratedSource.earlierOperators, to: GeneratedSource.mainName)] : []
+    let arguments =
+      ["-frontend"] + arguments + ["-swift-version", "6", "-parse-as-library"] + moduleArguments
+      + (onlyFirst ? ["-primary-file"] : []) + file.sources.map(\.url.path) + generated
+    return try await run(toolchain.compiler, arguments, in: work)
+  }
+
+  // MARK: The key of the cache
+
+  private func main(_ build: Build, earlierOperators: Bool) -> String {
+    GeneratedSource.main(for: file, sizes: build.sizes) + (earlierOperators ? GeneratedSource.earlierOperators : "")
+  }
+
+  /// All that goes into a build. The folder of a source does not, unless the source asks for it.
+  private func inputs(_ build: Build, earlierOperators: Bool) -> String {
+    // A program names the shared library by its path.
+    let kind = sharesLibrary(build) ? "\(build.kind) in \(cache.folder.path)" : "\(build.kind)"
+    return
+      ([identity, Processor.identity, kind, main(build, earlierOperators: earlierOperators)]
+      + file.sources.flatMap { [$0.knowsItsPath ? $0.original.standardizedFileURL.path : $0.name, $0.source] })
+      .joined(separator: "\n--\n")
+  }
+
+  var sharedLibraryInputs: String { "\(identity)\n--\nshared library" }
+
+  private func sharesLibrary(_ build: Build) -> Bool { build.kind == .unoptimized && canShareLibrary }
+
+  // MARK: Compiling
+
+  /// What the files are compiled as, and against.
+  private var moduleArguments: [String] {
+    [
+      "-module-name", "CheckedSpecification", "-I", toolchain.modules.path, "-Xcc",
+      "-fmodule-map-file=\(toolchain.moduleMap.path)",
+    ] + (cache.moduleCache.map { ["-module-cache-path", $0.path] } ?? [])
+  }
+
+  private func compile(_ build: Build, main: String, in work: WorkFolder, _ diagnostics: inout String) async throws {
+    let generated = try work.write(main, to: GeneratedSource.mainName)
+    // Copies, so that the program is made of the text that the cache knows it by, even if a file is saved meanwhile.
+    let sources = try file.sources.map {
+      (path: $0.path, compiled: $0.knowsItsPath ? $0.url.path : try work.write($0.source, to: $0.name))
+    }
+    let optimizer = build.kind == .optimized ? toolchain.optimizer : nil
+    let product =
+      optimizer != nil || build.kind == .ir
+      ? ["-emit-irgen"] : linkArguments(sharing: sharesLibrary(build) ? try await sharedLibrary() : nil)
+    let result = try await run(
+      toolchain.compiler,
+      build.flags + moduleArguments + [generated] + sources.map(\.compiled) + ["-o", work.program.path] + product,
+      in: work)
+    let output = result.output + result.errors
+    // The compiler may end well although it could not write all. Lines that it quotes from the source are indented or numbered.
+    if !output.isEmpty, output.contains(/(?m)^[^\s\d].*No space left on device/) {
+      throw CommandError(.internalFault, "\(cache.folder.path): No space left on device")
+    }
+    var plain = self
+    if toolchain.usesLLD, !result.isSuccess, output.contains("link command failed") {
+      // A full disk, for one, makes lld crash. The default linker says what is wrong.
+      plain.toolchain.usesLLD = false
+      return try await plain.compile(build, main: main, in: work, &diagnostics)
+    }
+    if let failure = CompilerFailure(output, result.status) {
+      throw CommandError(.internalFault, "\(file.path): \(failure.message(keptIn: cache, for: file))")
+    }
+    diagnostics = Diagnostics.filter(output, sources: sources, generated: generated)
+    guard result.isSuccess else {
+      // The compiler has said why, or it is not the specification that is wrong.
+      guard output.contains(/:\d+:\d+: error:/) else {
+        throw CommandError(.internalFault, "\(file.path): \(toolchain.compiler.path) failed (\(result.status))")
+      }
+      let reason =
+        diagnostics.contains("error:")
+        ? "" : "; a specification is a struct at the top level of its file, and not private"
+      throw CommandError(.notASpecification, "\(file.path): does not compile\(reason)")
+    }
+    if let optimizer, try await !optimize(in: work, with: optimizer) {
+      plain.toolchain.optimizer = nil
+      try await plain.compile(build, main: main, in: work, &diagnostics)
+    }
+  }
+
+  /// Runs the compiler, or what else turns a specification into a program.
+  func run(_ tool: URL, _ arguments: [String], in work: WorkFolder) async throws -> ChildProcess.Result {
+    var process = ChildProcess(tool.path, arguments, role: role)
+    // A compiler that is killed leaves its temporary files behind.
+    process.environment = ["TMPDIR": work.scratch.path]
+    let result: ChildProcess.Result
+    do { result = try await process.run() } catch {
+      throw CommandError(.internalFault, "\(tool.path): cannot be run: \(error)")
+    }
+    if Interrupts.count > 0 { throw CommandError(.inconclusive, "\(file.path): interrupted while it was compiled") }
+    return result
+  }
+}

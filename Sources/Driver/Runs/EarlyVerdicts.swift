@@ -1,0 +1,172 @@
+import DistCheckMessages
+import DistCheckReporting
+import Foundation
+import Synchronization
+
+/// The verdicts that can be had before the optimised build of a file is there.
+///
+/// Optimising takes most of the time after an edit. The unoptimised build is ready after a fifth of it, and finishes small
+/// models at once. Those need no optimised build, and no comparison with one. The searches are tried in their order; the
+/// first that does not finish is left to the optimised build, with all that follow.
+package final class EarlyVerdicts: Sendable {
+  package struct Search: Sendable {
+    package var model: ModelRunner.Model
+    package var values: [(name: String, value: String)]
+    package var request: Request.Check
+
+    package init(_ model: ModelRunner.Model, _ values: [(name: String, value: String)], _ request: Request.Check) {
+      self.model = model
+      self.values = values
+      self.request = request
+    }
+  }
+
+  /// How long the unoptimised build may search.
+  package enum Patience: Sendable {
+    /// Until the optimised build is ready, which is begun at once on another core.
+    ///
+    /// A draft is a program that Swift has optimised and LLVM has not. It is ready some seconds before the optimised build.
+    case untilOptimized(usesDraft: Bool)
+    /// This long in all, where the other cores have better things to do.
+    case limited(Duration)
+  }
+
+  // Reports are plain values, though not declared `Sendable`.
+  package enum Finding: @unchecked Sendable {
+    /// Comes first, if anything does.
+    case models([ModelRunner.Model])
+    /// - Parameters:
+    ///   - printed: What the specification has printed.
+    ///   - isOfDraft: Whether the optimiser has had a hand in it, so that the builds have to be compared.
+    case report(Report, printed: String, isOfDraft: Bool)
+  }
+
+  private let runner: ModelRunner
+  private let patience: Patience
+  private let manner: Builds.Manner
+  private let sender: AsyncStream<Finding>.Continuation
+  package let findings: AsyncStream<Finding>
+  private let isOvertaken = Atomic(false)
+  /// How long the unoptimised build has run.
+  private let spent = Mutex(Duration.zero)
+
+  /// A draft takes about this long to make, so a search that has been shorter is not given up for one.
+  private static let draftTime = Duration.milliseconds(700)
+
+  package init(_ runner: ModelRunner, patience: Patience, manner: Builds.Manner) {
+    self.runner = runner
+    self.patience = patience
+    self.manner = manner
+    (findings, sender) = AsyncStream.makeStream()
+  }
+
+  /// Fills `findings`, and then makes the optimised build if a search is left for it. Cancel it when the file is done.
+  ///
+  /// - Parameter plan: The searches that are wanted, given the models of the file.
+  package func run(_ plan: ([ModelRunner.Model]) -> [Search]) async {
+    await withDiscardingTaskGroup { group in
+      if case .untilOptimized = patience {
+        group.addTask { [self] in
+          _ = try? await runner.builds.program(Build(.optimized), manner)
+          isOvertaken.store(true, ordering: .relaxed)
+        }
+      }
+      let left = await search(plan)
+      sender.finish()
+      if let left { _ = try? await runner.configure(left.model, left.values, .optimized, manner) }
+    }
+  }
+
+  /// - Returns: The first search that is not finished.
+  private func search(_ plan: ([ModelRunner.Model]) -> [Search]) async -> Search? {
+    guard let program = try? await runner.builds.program(Build(.unoptimized), manner),
+      let models = await models(of: program)
+    else { return nil }
+    sender.yield(.models(models))
+    var searches = plan(models)[...]
+    while let search = searches.first,
+      let (program, subject) = try? await runner.configure(search.model, search.values, .unoptimized, manner),
+      await finish(search, subject, program, isDraft: false)
+    {
+      searches.removeFirst()
+    }
+    if !searches.isEmpty, case .untilOptimized(usesDraft: true) = patience, let ir = await nextIR() {
+      await cancelling(once: { [self] in isOvertaken.load(ordering: .relaxed) }) { [self, searches] in
+        try? await runner.builds.compiler.withDraft(of: ir) { draft in
+          for search in searches {
+            guard await finish(search, runner.subject(search.model), draft, isDraft: true) else { return }
+          }
+        }
+      }
+    }
+    return searches.first
+  }
+
+  private func models(of program: URL) async -> [ModelRunner.Model]? {
+    if let models = CacheEntry.models(of: program) { return models }
+    guard let answer = await answer(of: program, to: .list, isDraft: false), answer.printed.isEmpty else { return nil }
+    let models = answer.events.compactMap(\.model)
+    guard !models.isEmpty, models.allSatisfy({ $0.failure == nil }) else { return nil }
+    CacheEntry.keep(models, of: program)
+    return models
+  }
+
+  /// - Returns: False where the search has not finished, or has something else to report than the verdicts on properties.
+  private func finish(_ search: Search, _ subject: Request.Subject, _ program: URL, isDraft: Bool) async -> Bool {
+    guard let answer = await answer(of: program, to: .check(subject, search.request), isDraft: isDraft),
+      case .report(var report)? = answer.events.last, report.fault == nil,
+      report.verdict != .inconclusive || report.stopReason == .maxStates || report.stopReason == .maxDepth,
+      report.stopReason != .timeout, report.stopReason != .interrupt
+    else { return false }
+    report.allocations = []  // without the optimiser everything allocates
+    sender.yield(.report(report, printed: answer.printed, isOfDraft: isDraft))
+    return true
+  }
+
+  /// Nil where anything goes wrong: the optimised build will tell.
+  private func answer(of program: URL, to task: Request.Task, isDraft: Bool) async -> SpecificationProcess.Answer? {
+    let start = ContinuousClock.now
+    defer { spent.withLock { $0 += .now - start } }
+    let role: ChildProcess.Role = if case .limited = patience { .disposable } else { .background }
+    let process = SpecificationProcess(program: program, subject: "", role: role)
+    let answer = await cancelling(once: { [self] in !isDraft && isOver(after: .now - start) }) { [runner] in
+      try? await process.run(runner.file.path, task)
+    }
+    return answer?.ending == .done ? answer : nil
+  }
+
+  private func isOver(after time: Duration) -> Bool {
+    switch patience {
+    case .limited(let limit): spent.withLock { $0 } + time > limit
+    case .untilOptimized(let usesDraft):
+      isOvertaken.load(ordering: .relaxed) || usesDraft && time > Self.draftTime && runner.builds.pendingIR != nil
+    }
+  }
+
+  /// Nil where the optimised build ends without any.
+  private func nextIR() async -> String? {
+    while !isOvertaken.load(ordering: .relaxed) {
+      if let ir = runner.builds.pendingIR { return ir }
+      guard (try? await Task.sleep(for: pollingInterval)) != nil else { break }
+    }
+    return nil
+  }
+}
+
+private let pollingInterval = Duration.milliseconds(10)
+
+/// Does some work, and cancels it once a condition holds.
+@discardableResult
+private func cancelling<Value: Sendable>(
+  once condition: @escaping @Sendable () -> Bool, _ work: @escaping @Sendable () async -> Value?
+) async -> Value? {
+  await withTaskGroup(of: Value?.self) { group in
+    group.addTask(operation: work)
+    group.addTask {
+      while !condition(), (try? await Task.sleep(for: pollingInterval)) != nil {}
+      return nil
+    }
+    defer { group.cancelAll() }
+    return await group.next() ?? nil
+  }
+}

@@ -1,0 +1,158 @@
+import DistCheckMessages
+import DistCheckReporting
+import Foundation
+
+/// What every command that runs the models of a file needs: the models, a choice among them, other constants, and the
+/// talk with the compiled specification.
+package struct ModelRunner: Sendable {
+  package let builds: Builds
+  /// The build that answers, unless another one is asked for.
+  package let kind: Build.Kind
+  /// How often faults may happen, in place of what the models say.
+  private let faults: String?
+  /// The only ones that traces show of the values that are declared with `Show`; empty for all.
+  private let shownValues: [String]
+
+  package typealias Model = Event.ModelDescription
+
+  package init(
+    _ file: SpecificationFile, optimization: Optimization, faults: String? = nil, shownValues: [String] = []
+  ) throws(CommandError) {
+    builds = try Builds(of: file)
+    kind = optimization == .never ? .unoptimized : .optimized
+    self.faults = faults
+    self.shownValues = shownValues
+  }
+
+  package var file: SpecificationFile { builds.file }
+
+  /// - Parameter limit: The time that the specification has to list them.
+  package func models(limit: Duration? = nil) async throws -> [Model] {
+    let program = try await builds.program(Build(kind))
+    if let models = CacheEntry.models(of: program) { return models }
+    let events = try await ask(program, .list, about: nil, deadline: limit.map { .init(limit: $0) })
+    let models = events.compactMap(\.model)
+    if models.isEmpty {
+      throw CommandError(
+        .notASpecification, "\(file.path): the specification has no models; add static var models: Models { … }")
+    }
+    if models.allSatisfy({ $0.failure == nil }) { CacheEntry.keep(models, of: program) }
+    return models
+  }
+
+  /// The models with these names; without a name all, or the first where constants are set.
+  package func choose(from all: [Model], named names: [String], setsConstants: Bool) throws -> [Model] {
+    for name in names where !all.contains(where: { $0.name == name }) {
+      let others = all.map { "\"\($0.name)\"" }.joined(separator: ", ")
+      throw CommandError(.usage, "\(file.path): no model \"\(name)\"; there are \(others)")
+    }
+    if !names.isEmpty { return all.filter { names.contains($0.name) } }
+    return setsConstants ? [all[0]] : all
+  }
+
+  // MARK: Running
+
+  package func subject(_ model: Model, isChanged: Bool = false) -> Request.Subject {
+    Request.Subject(
+      model: model.index, name: model.name, faults: faults, shownValues: shownValues.isEmpty ? nil : shownValues,
+      isChanged: isChanged || faults != nil)
+  }
+
+  /// The program and the subject of a request that give a model other constants.
+  package func configure(
+    _ model: Model, _ values: [(name: String, value: String)], _ kind: Build.Kind? = nil,
+    _ manner: Builds.Manner = .shown
+  ) async throws -> (program: URL, subject: Request.Subject) {
+    var sizes = model.sizes.members.compactMap(\.value.integer)
+    var subject = subject(model, isChanged: !values.isEmpty)
+    for (name, value) in values {
+      if let place = model.sizes.members.firstIndex(where: { $0.key == name }) {
+        guard let size = Int(value) else { throw CommandError(.usage, "-D \(name): \"\(value)\" is not an integer") }
+        guard (0...65_535).contains(size) else { throw CommandError(.usage, "-D \(name): \(size) is not in 0...65535") }
+        sizes[place] = size
+      } else {
+        subject.constants.append(Request.Constant(name: name, text: value))
+      }
+    }
+    let isResized = sizes != model.sizes.members.compactMap(\.value.integer)
+    let build = Build(kind ?? self.kind, sizes: isResized ? Build.Sizes(of: model.specification, sizes) : nil)
+    return (try await builds.program(build, manner), subject)
+  }
+
+  /// What a program answers, less its progress, which is shown.
+  ///
+  /// - Throws: `CommandError` for what it says is wrong, and where it does not come to its end.
+  package func ask(
+    _ program: URL, _ task: Request.Task, about model: Model?, deadline: SpecificationProcess.Deadline? = nil,
+    progress: @escaping (Event) -> String = { _ in "" }
+  ) async throws -> [Event] {
+    let subject = "\(file.path)\(model.map { ": \($0.name)" } ?? "")"
+    let process = SpecificationProcess(program: program, subject: subject)
+    let answer = try await process.run(file.path, task, deadline: deadline) { event in
+      Terminal.showProgress(progress(event))
+    }
+    Terminal.clearProgress()
+    for case .failed(let failure) in answer.events { throw await error(failure, program) }
+    switch answer.ending {
+    case .done: return answer.events
+    case .interrupted(during: .models), .interrupted(during: .start):
+      throw CommandError(.inconclusive, "\(subject): interrupted")
+    case .outOfTime(during: .models):
+      throw CommandError(.inconclusive, "\(subject): stopped while the list of models was being computed")
+    case .outOfTime(during: .start):
+      throw CommandError(
+        .inconclusive, "\(subject): stopped while assumptions and initial states were being computed")
+    case .outOfTime(during: .search), .interrupted(during: .search):
+      throw CommandError(
+        .inconclusive, "\(subject): stopped while a guard, effect or property was still running")
+    }
+  }
+
+  /// What a program says of why it cannot go on, with the line of the specification where there is one.
+  package func error(_ failure: Event.Failure, _ program: URL) async -> CommandError {
+    var fault = Report.Fault(message: failure.fault ?? "", line: failure.line, frames: failure.frames)
+    fault = await symbolizer.locate(fault, in: program, of: file)
+    let place = failure.isInSpecification ? "\(file.path)\(fault.line.map { ":\($0)" } ?? ""): " : ""
+    let model = failure.model.map { "model \"\($0)\": " } ?? ""
+    let reason = failure.message + fault.message
+    return CommandError(
+      Status(rawValue: failure.code) ?? .internalFault, place + model + reason, reason: place + reason)
+  }
+
+  /// The fault with its line. Where several checks of an effect were merged into one there is none; the action's own is
+  /// better than none.
+  package func locate(
+    _ fault: Report.Fault, _ actions: [(name: String, line: Int)], in program: URL
+  ) async -> Report.Fault {
+    var fault = await symbolizer.locate(fault, in: program, of: file)
+    if fault.line == nil { fault.line = actions.first { fault.place.hasPrefix("action \($0.name)") }?.line }
+    return fault
+  }
+
+  /// The allocations of an optimised build with their lines. Without the optimiser everything allocates, so there are none.
+  package func locate(_ allocations: [Report.Allocation], in program: URL) async -> [Report.Allocation] {
+    kind == .optimized ? await symbolizer.locate(allocations, in: program, of: file) : []
+  }
+
+  private var symbolizer: Symbolizer { Symbolizer(toolchain: builds.compiler.toolchain) }
+
+  // MARK: Text
+
+  /// The command that shows an execution again.
+  package func replayCommand(_ constants: [String], _ companions: [String], _ token: String) -> String {
+    (["distcheck", Self.quoted(file.path)] + companions.map { "--with \(Self.quoted($0))" }
+      + constants.map { "-D \($0)" }
+      + ["--replay", token]).joined(separator: " ")
+  }
+
+  package static func quoted(_ path: String) -> String {
+    if path.hasPrefix("-") { return quoted("./\(path)") }
+    let isPlain = path.allSatisfy { $0.isLetter || $0.isNumber || "/._-+,:@%".contains($0) }
+    return isPlain ? path : "'\(path.replacing("'", with: "'\\''"))'"
+  }
+}
+
+extension Event {
+  /// The model that it lists.
+  var model: ModelDescription? { if case .model(let model) = self { model } else { nil } }
+}

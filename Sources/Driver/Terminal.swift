@@ -1,0 +1,104 @@
+import DistCheckReporting
+import Foundation
+
+/// Standard output and standard error, and what they can show.
+package enum Terminal {
+  package static let outputStyle = Style(isColored: isatty(1) == 1 && allowsColor)
+  package static let errorStyle = Style(isColored: isatty(2) == 1 && allowsColor)
+  package static let showsProgress = isatty(2) == 1
+  /// Whether a person reads the results as they come.
+  package static let showsResults = isatty(1) == 1
+
+  private static var allowsColor: Bool {
+    let environment = ProcessInfo.processInfo.environment
+    return (environment["NO_COLOR"] ?? "").isEmpty && environment["TERM"] != "dumb"
+  }
+
+  /// A line of text.
+  package static func print(_ line: String) { put(line.visible(keepsColors: outputStyle.isColored)) }
+
+  /// A line for a machine.
+  package static func print(_ json: JSON) { put(json.description) }
+
+  /// What stands before a line that is typed; nothing where no person types it.
+  package static func prompt(_ text: String) { if isatty(0) == 1 { writeAll(text, to: 1) } }
+
+  /// What writes results on standard output.
+  package static func recorders(writesJSON: Bool, _ options: TextRecorder.Options) -> [any Recorder] {
+    writesJSON ? [JSONRecorder { print($0) }] : [TextRecorder(style: outputStyle, options: options) { print($0) }]
+  }
+
+  private static func put(_ line: String) { put(text: line + "\n") }
+
+  /// Text for standard output as it is, one line or many.
+  package static func put(text: String) {
+    clearProgress()
+    guard !writeAll(text, to: 1) else { return }
+    let reason = errno
+    // Whoever stopped reading, such as `head`, has seen enough and knows it.
+    if reason != EPIPE { complain("standard output: \(String(cString: strerror(reason)))") }
+    PrivateFolder.removeAll()
+    exit(Status.internalFault.exitCode)
+  }
+
+  /// One line on standard error, with the name of the tool.
+  package static func complain(_ message: String) {
+    clearProgress()
+    writeAll("distcheck: \(message.visible())\n", to: 2)
+  }
+
+  /// Text of another tool on standard error, as it is.
+  package static func passOn(_ text: String) {
+    clearProgress()
+    writeAll(text.hasSuffix("\n") || text.isEmpty ? text : text + "\n", to: 2)
+  }
+
+  // MARK: Progress
+
+  nonisolated(unsafe) private static var isProgressShown = false
+
+  /// Replaces the line of progress, on a terminal. What it has no room for is left out: a line that wraps could not be
+  /// cleared.
+  package static func showProgress(_ line: String) {
+    guard showsProgress, !line.isEmpty else { return }
+    let (line, room) = (line.visible(), width - 1)
+    writeAll("\r\u{1B}[K\(line.count <= room ? line : line.prefix(room - 1) + "…")", to: 2)
+    isProgressShown = true
+  }
+
+  /// Columns of the terminal that standard error is.
+  private static var width: Int { width(of: 2) ?? 80 }
+
+  /// Columns that results may take; where they go to a file, as many as `COLUMNS` says, or 100.
+  package static var columns: Int {
+    width(of: 1) ?? ProcessInfo.processInfo.environment["COLUMNS"].flatMap { Int($0) }.map { max(20, $0) } ?? 100
+  }
+
+  private static func width(of descriptor: Int32) -> Int? {
+    var size = winsize()
+    guard ioctl(descriptor, UInt(TIOCGWINSZ), &size) == 0, size.ws_col > 2 else { return nil }
+    return Int(size.ws_col)
+  }
+
+  package static func clearProgress() {
+    guard isProgressShown else { return }
+    writeAll("\r\u{1B}[K", to: 2)
+    isProgressShown = false
+  }
+
+  /// - Returns: Whether all was written. For what cannot be said on standard error there is no other place.
+  @discardableResult
+  private static func writeAll(_ text: String, to descriptor: Int32) -> Bool {
+    var text = text
+    return text.withUTF8 { bytes in
+      var written = 0
+      while written < bytes.count {
+        let count = write(descriptor, bytes.baseAddress! + written, bytes.count - written)
+        if count < 0 && errno == EINTR { continue }
+        if count <= 0 { return false }
+        written += count
+      }
+      return true
+    }
+  }
+}

@@ -1,0 +1,39 @@
+/// Exit codes, the same for every command. The help and Documentation/Commands.md list them.
+package enum Status: Int, Sendable {
+  case success = 0
+  /// Only of `distcheck mutate --strict`.
+  case unnoticed = 1
+  case assumption = 10
+  case deadlock = 11
+  case safety = 12
+  case liveness = 13
+  case inconclusive = 20
+  case usage = 64
+  case notASpecification = 65
+  case internalFault = 70
+  case specificationFault = 75
+
+  package var exitCode: Int32 { Int32(rawValue) }
+
+  /// Of several, the one that a script must not overlook.
+  package static func mostSerious(_ statuses: [Status]) -> Status {
+    let order: [Status] = [
+      .internalFault, .notASpecification, .usage, .specificationFault, .safety, .liveness, .deadlock, .assumption,
+      .inconclusive, .success,
+    ]
+    return order.first { statuses.contains($0) } ?? .success
+  }
+
+  /// What a search means for a script: success if its result is as expected.
+  package init(of report: Report) {
+    switch (report.verdict, report.violatedProperty?.kind) {
+    case _ where report.expectation.isMet: self = .success
+    case (.holds, _): self = .assumption
+    case (.violated, .deadlock): self = .deadlock
+    case (.violated, .temporal): self = .liveness
+    case (.violated, _): self = .safety
+    case (.specificationError, _): self = .specificationFault
+    case (.inconclusive, _): self = .inconclusive
+    }
+  }
+}

@@ -1,0 +1,49 @@
+import DistCheckDriver
+import DistCheckMessages
+
+// What the options ask of a compiled specification.
+extension CheckCommand {
+  /// Whether the first states are compared with those of an unoptimised build: in every search that begins at the
+  /// beginning; the thorough self-check compares all of them.
+  var comparesBuilds: Bool {
+    !noSelfCheck && !selfCheck && resumeFrom == nil && !list && replay == nil
+  }
+
+  /// The models that are to be checked.
+  func choose(from all: [ModelRunner.Model], _ runner: ModelRunner) throws -> [ModelRunner.Model] {
+    if !models.names.isEmpty || !constants.settings.isEmpty {
+      return try runner.choose(from: all, named: models.names, setsConstants: !constants.settings.isEmpty)
+    }
+    // A token can be of any model.
+    return nightly || replay != nil ? all : all.filter { !$0.isNightly }
+  }
+
+  /// What the options ask of the search.
+  func request(_ model: ModelRunner.Model, of file: SpecificationFile) -> Request.Check {
+    var request = Request.Check()
+    request.maxDepth = maxDepth
+    request.maxStates = maxStates.count
+    request.timeoutMilliseconds = timeout.limit?.milliseconds
+    request.memory = memory.size?.bytes
+    request.strategy = strategy
+    request.storage = storage
+    request.threads = threads.count
+    request.lossy = lossy?.kind
+    // A search can be resumed from another folder.
+    request.spillFolder = spill.map { checkpoint == nil ? $0 : Checkpoint.absolute($0) }
+    request.checkpoint = checkpoint.map {
+      Request.Checkpoint(
+        folder: $0, everyMilliseconds: checkpointEvery?.milliseconds,
+        notes: Checkpoint.notes(file, model, self))
+    }
+    request.resumeFolder = resumeFrom
+    request.usesSymmetry = symmetry
+    request.checksItself = selfCheck
+    request.leavesTemporalOut = safety
+    request.explains = explain
+    request.minimizes = minimize
+    request.fewestFaults = fewestFaults
+    request.witnesses = witness
+    return request
+  }
+}

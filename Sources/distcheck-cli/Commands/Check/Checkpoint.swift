@@ -1,0 +1,93 @@
+import DistCheckDriver
+import DistCheckEngine
+import DistCheckReporting
+import Foundation
+
+/// What the command line notes in a checkpoint, to run the same search again.
+struct Checkpoint {
+  var path: String
+  /// The arguments of `distcheck check`, but for the path.
+  var arguments: [String]
+  var isOfFirstFormat: Bool
+
+  /// - Throws: `CommandError` when there is none, when it is another user's, or when the specification has changed.
+  init(folder: String, isTrusted: Bool) throws(CommandError) {
+    let notes: [String]
+    do throws(FileError) {
+      if !isTrusted { try Self.refuseOthers(folder) }
+      notes = try checkpointNotes(in: folder)
+      isOfFirstFormat = try CheckpointReader(folder: folder).isOfFirstFormat
+    } catch { throw CommandError(.usage, "\(error)") }
+    guard notes.count > 2, let arguments = Self.arguments(notes[2...], areSeparate: isOfFirstFormat) else {
+      throw CommandError(.usage, "\(folder): the checkpoint has notes that this command cannot read")
+    }
+    path = notes[0]
+    self.arguments = arguments + ["--checkpoint=\(folder)"]
+    let companions = arguments.compactMap { $0.hasPrefix("--with=") ? String($0.dropFirst("--with=".count)) : nil }
+    for path in [path] + companions where !FileManager.default.isReadableFile(atPath: path) {
+      throw CommandError(.usage, "\(folder): the checkpoint belongs to \(path), which cannot be read")
+    }
+    guard Self.fingerprint(try? SpecificationFile(path: path, with: companions)) == notes[1] else {
+      throw CommandError(.usage, "\(folder): the checkpoint belongs to another version of \(path)")
+    }
+  }
+
+  /// The specification that a checkpoint names is compiled and run: it has to be this user who has named it.
+  private static func refuseOthers(_ folder: String) throws(FileError) {
+    let path = checkpointPath(in: folder)
+    var status = stat()
+    guard lstat(path, &status) == 0, status.st_uid != geteuid() || status.st_mode & 0o022 != 0 else { return }
+    throw FileError(
+      path,
+      reason: "belongs to user \(status.st_uid) and has mode \(String(status.st_mode & 0o7777, radix: 8)); "
+        + "with --trust the specification that it names is compiled and run all the same")
+  }
+
+  /// Options that have a value; `-D` is followed by one.
+  private static let options = [
+    "--model", "--with", "--witness", "--max-depth", "--max-states", "--storage", "--spill", "--memory",
+    "--checkpoint-every", "--faults", "--show",
+  ]
+  private static let flags = ["--symmetry", "--safety", "--explain", "--minimize"]
+
+  static func notes(_ file: SpecificationFile, _ model: ModelRunner.Model, _ options: CheckCommand) -> [String] {
+    let values: [(String, String?)] =
+      [
+        ("--model", model.name), ("--max-depth", options.maxDepth.map(String.init)),
+        ("--max-states", options.maxStates.count.map(String.init)), ("--storage", options.storage),
+        ("--spill", options.spill.map { absolute($0) }), ("--memory", options.memory.size?.text),
+        ("--checkpoint-every", options.checkpointEvery?.text), ("--faults", options.environment.faults),
+      ] + options.compilation.companions.map { ("--with", absolute($0)) } + options.witness.map { ("--witness", $0) }
+      + options.show.names.map { ("--show", $0) }
+    let flags = zip(Self.flags, [options.symmetry, options.safety, options.explain, options.minimize]).filter { $1 }.map
+    { $0.0 }
+    return [file.url.standardizedFileURL.path, fingerprint(file)]
+      + values.compactMap { name, value in value.map { "\(name)=\($0)" } } + flags
+      + options.constants.settings.map { "-D\($0)" }
+  }
+
+  /// The arguments that were noted; nil where they are not what is noted here.
+  ///
+  /// - Parameter areSeparate: Whether an option and its value are two notes, as in format 1.
+  private static func arguments(_ notes: ArraySlice<String>, areSeparate: Bool) -> [String]? {
+    var (arguments, notes): ([String], _) = ([], notes)
+    while var note = notes.popFirst() {
+      if areSeparate, !flags.contains(note), let value = notes.popFirst() { note += note == "-D" ? value : "=\(value)" }
+      if note.hasPrefix("-D") {
+        arguments += ["-D", String(note.dropFirst(2))]
+      } else if flags.contains(note) || options.contains(where: { note.hasPrefix("\($0)=") }) {
+        arguments.append(note)
+      } else {
+        return nil
+      }
+    }
+    return arguments
+  }
+
+  static func absolute(_ path: String) -> String { URL(fileURLWithPath: path).standardizedFileURL.path }
+
+  /// Of all that is compiled; nil is a file that is no specification any more.
+  private static func fingerprint(_ file: SpecificationFile?) -> String {
+    Checksum.name(of: file?.sources.map(\.source).joined(separator: "\n--\n") ?? "")
+  }
+}

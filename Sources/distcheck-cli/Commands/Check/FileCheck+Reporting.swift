@@ -1,0 +1,17 @@
+import DistCheckDriver
+import DistCheckReporting
+
+// What people and scripts are told of a search.
+extension FileCheck {
+  func show(_ report: Report, _ values: [(name: String, value: String)] = [], isChosen: Bool) {
+    tally.count(Status(of: report), passes: report.expectation.isMet)
+    var context = RunEvent.Context(values: values, isChosen: isChosen)
+    if let folder = options.checkpoint, report.checkpoint?.isWritten ?? false, report.verdict == .inconclusive {
+      context.resumeCommand = "distcheck resume \(ModelRunner.quoted(folder))"
+    }
+    context.replayCommand = report.counterexample.map {
+      runner.replayCommand(options.constants.settings, options.compilation.companions, $0.token)
+    }
+    tally.record(.checked(report, context))
+  }
+}

@@ -1,0 +1,84 @@
+import DistCheckDriver
+import DistCheckMessages
+import DistCheckReporting
+import Foundation
+
+// One search: what is asked of the compiled specification, and what comes of it.
+extension FileCheck {
+  /// The report on a model with other constants; in the self-check, of two builds that agree.
+  ///
+  /// - Returns: With it the comparison with an unoptimised build, if that is not done yet.
+  func check(
+    _ model: ModelRunner.Model, _ values: [(name: String, value: String)]
+  ) async throws -> (Report, Comparisons.Entry?) {
+    let (program, subject) = try await runner.configure(model, values)
+    func search() async throws -> Report {
+      var report = try await check(model, values, program, subject)
+      report.allocations = await runner.locate(report.allocations, in: program)
+      return report
+    }
+    if options.comparesBuilds && runner.kind == .optimized {
+      let comparison = comparisons.begin(try await BuildComparison(of: model, values, runner))
+      guard let comparison else { return (try await search(), nil) }
+      var report: Report
+      do {
+        report = try await comparison.during(search)
+      } catch {
+        // The difference ends the search, which may not have begun.
+        guard case .differs(let difference) = comparison.outcome else { throw error }
+        throw CommandError(.specificationFault, "\(file.path): \(model.name): \(difference)")
+      }
+      // One object is printed for each model, so that has to wait.
+      if options.json.isSet { await comparison.wait() }
+      guard case .differs(let difference) = comparison.outcome else { return (report, comparison) }
+      report.differ(difference)
+      return (report, nil)
+    }
+    var report = try await search()
+    guard options.selfCheck, report.verdict != .inconclusive else { return (report, nil) }
+    let (other, otherSubject) = try await runner.configure(model, values, .unoptimized)
+    let unoptimized = try await check(model, values, other, otherSubject)
+    if let difference = report.difference(to: unoptimized) { report.differ(difference) }
+    return (report, nil)
+  }
+
+  private func check(
+    _ model: ModelRunner.Model, _ values: [(name: String, value: String)], _ program: URL, _ subject: Request.Subject
+  ) async throws -> Report {
+    var request = options.request(model, of: file)
+    if options.reduce || options.coverage.isSet {
+      let code = try await runner.configure(model, values, .ir).program.path
+      (request.reductionCode, request.coverageCode) = (options.reduce ? code : nil, options.coverage.isSet ? code : nil)
+    }
+    let events = try await runner.ask(
+      program, .check(subject, request), about: model,
+      deadline: options.timeout.deadline, progress: Self.progress())
+    guard case .report(var report)? = events.last else {
+      throw CommandError(.internalFault, "the compiled specification gave no report")
+    }
+    if let fault = report.fault {
+      report.fault = await runner.locate(fault, report.actions.map { ($0.name, $0.line) }, in: program)
+    }
+    try validateWitnesses(report, of: model)
+    return report
+  }
+
+  func validateWitnesses(_ report: Report, of model: ModelRunner.Model) throws {
+    for name in options.witness where !report.properties.contains(where: { $0.name == name && $0.kind == .sometimes }) {
+      throw CommandError(.usage, "--witness: \(model.name) has no Sometimes property \"\(name)\"")
+    }
+  }
+
+  private static func progress() -> (Event) -> String {
+    let rate = Rate()
+    return { event in
+      guard case .searched(let progress) = event else { return "" }
+      return [
+        "\(grouped(progress.distinctStates)) states",
+        "\(grouped(rate.note(progress.distinctStates, at: progress.seconds)))/s", "depth \(progress.depth)",
+        "\(grouped(progress.queued)) queued", formatted(bytes: progress.memory), formatted(seconds: progress.seconds),
+      ].joined(separator: ", ") + (progress.property.map { ", checking \"\($0)\"" } ?? "")
+        + (progress.activity.map { ", \($0)" } ?? "")
+    }
+  }
+}

@@ -1,0 +1,126 @@
+import DistCheckDriver
+import DistCheckEngine
+import DistCheckMessages
+import DistCheckReporting
+import Foundation
+
+/// One specification file: compiled, its models chosen, run and reported.
+struct FileCheck {
+  let prepared: PreparedFile
+  let options: CheckCommand
+  let comparisons: Comparisons
+  let tally: Tally
+
+  var runner: ModelRunner { prepared.runner }
+  var file: SpecificationFile { runner.file }
+
+  typealias Findings = AsyncStream<EarlyVerdicts.Finding>.Iterator
+
+  func run() async throws {
+    var findings = prepared.early?.findings.makeAsyncIterator()
+    let early = try await earlyModels(&findings)
+    let all = if let early { early } else { try await runner.models(limit: options.timeout.limit?.duration) }
+    if options.list { return try await list(all) }
+    let settings = prepared.settings
+    let chosen = try options.choose(from: all, runner)
+    if options.models.names.isEmpty && settings.isEmpty { tally.leftOut += all.count - chosen.count }
+    try validateCheckpoint(chosen, settings)
+    if options.whyNot != nil || options.explainGuards { return try await explain(chosen, settings) }
+    if let token = options.replay {
+      return try await replay(token, chosen, settings, early == nil ? runner.kind : .unoptimized)
+    }
+    var drafts: [(ModelRunner.Model, Report)] = []
+    for model in chosen {
+      if Interrupts.count > 0 {
+        tally.noteInterruption(before: model)
+        continue
+      }
+      try await sweep(model, &findings, &drafts)
+    }
+    for (model, report) in drafts where options.comparesBuilds {
+      comparisons.begin(try await BuildComparison(of: model, [], runner))?.shown = report
+    }
+  }
+
+  /// The models as the unoptimised build lists them. Nil where that build is not tried, or leaves it to the optimised one.
+  private func earlyModels(_ findings: inout Findings?) async throws -> [ModelRunner.Model]? {
+    guard findings != nil else { return nil }
+    do {
+      _ = try await runner.builds.program(Build(.unoptimized))
+    } catch let error as CommandError where error.status == .internalFault {
+      return nil  // the compiler may fail on this build alone
+    }
+    guard case .models(let models)? = await findings?.next() else { return nil }
+    return models
+  }
+
+  // MARK: Models
+
+  /// A folder holds the checkpoint of one search.
+  private func validateCheckpoint(_ models: [ModelRunner.Model], _ settings: [ConstantSetting]) throws {
+    guard let folder = options.checkpoint else { return }
+    if models.count > 1 {
+      let count =
+        options.models.names.isEmpty ? "\(file.path) has \(models.count) models" : "\(models.count) models are named"
+      throw CommandError(.usage, "--checkpoint: \(count); name one with --model")
+    }
+    if settings.contains(where: { $0.values.count > 1 }) {
+      throw CommandError(.usage, "--checkpoint and a sweep exclude each other")
+    }
+    if options.resumeFrom == nil && FileManager.default.fileExists(atPath: "\(folder)/checkpoint") {
+      guard (try? checkpointNotes(in: folder)) != nil else {
+        throw CommandError(.usage, "\(folder)/checkpoint: exists already, and is not a checkpoint of distcheck")
+      }
+      throw CommandError(
+        .usage,
+        "\(folder): contains a checkpoint already; continue with: distcheck resume \(ModelRunner.quoted(folder))")
+    }
+  }
+
+  private func list(_ models: [ModelRunner.Model]) async throws {
+    let listings = models.map {
+      RunEvent.Listing(
+        model: $0.name, constants: $0.allConstants, expectation: $0.expectation, isSymmetric: $0.isSymmetric,
+        isNightly: $0.isNightly)
+    }
+    tally.record(.listed(listings, of: file.path))
+    guard let failure = models.lazy.compactMap(\.failure).first else { return }
+    tally.fail(await runner.error(failure, try await runner.builds.program(Build(runner.kind))))
+  }
+
+  // MARK: Sweeps
+
+  /// One model under every combination of constants; without -D there is one, which is empty.
+  ///
+  /// - Parameter drafts: Gets the reports that have come from a draft, whose builds are still to be compared.
+  private func sweep(
+    _ model: ModelRunner.Model, _ findings: inout Findings?, _ drafts: inout [(ModelRunner.Model, Report)]
+  ) async throws {
+    let combinations = ConstantSetting.combinations(prepared.settings)
+    let isChosen = !options.models.names.isEmpty || !prepared.settings.isEmpty
+    if combinations.count > 1 {
+      tally.record(.beganSweep(of: model.name, in: file.path, over: prepared.settings.map(\.name)))
+    }
+    for combination in combinations {
+      if Interrupts.count > 0 {
+        tally.noteInterruption(before: model, combination)
+        continue
+      }
+      if findings != nil { Terminal.showProgress("checking \(file.path): \(model.name) …") }
+      if case .report(let report, let printed, let isOfDraft)? = await findings?.next() {
+        try validateWitnesses(report, of: model)
+        Terminal.passOn(printed)
+        show(report, combination, isChosen: isChosen)
+        if isOfDraft { drafts.append((model, report)) }
+        continue
+      }
+      findings = nil
+      try await tally.attempt(model, combination) {
+        let (report, comparison) = try await check(model, combination)
+        show(report, combination, isChosen: isChosen)
+        comparison?.shown = report
+      }
+    }
+    if combinations.count > 1 { tally.record(.endedSweep) }
+  }
+}

@@ -1,0 +1,64 @@
+import DistCheckDriver
+import DistCheckReporting
+import Foundation
+
+/// A specification file whose builds are under way, and with them the searches that need no optimised build.
+struct PreparedFile {
+  let runner: ModelRunner
+  let settings: [ConstantSetting]
+  /// Nil where the unoptimised build is not tried first.
+  let early: EarlyVerdicts?
+  private let work: Task<Void, Never>
+
+  /// How long the unoptimised build may search where no optimised one is made beside it.
+  private static let patience = Duration.seconds(1)
+
+  /// - Parameters:
+  ///   - isAlone: Whether it is the only file, so that the other cores are idle.
+  ///   - isAhead: Whether another file is searched meanwhile.
+  init(
+    _ file: SpecificationFile, _ options: CheckCommand, _ optimization: Optimization, isAlone: Bool, isAhead: Bool
+  ) throws(CommandError) {
+    let settings = try ConstantSetting.all(options.constants.settings)
+    let runner = try ModelRunner(
+      file, optimization: optimization, faults: options.environment.faults, shownValues: options.show.names)
+    (self.runner, self.settings) = (runner, settings)
+    let manner: Builds.Manner = isAhead ? .background : .quiet
+    // A search that writes files must not be begun twice, and a lossy one is meant for large models.
+    let mayRepeat = options.checkpoint == nil && options.spill == nil && options.lossy == nil
+    let isCompiled = runner.builds.isCached(Build(runner.kind))
+    let searches = !options.list && options.replay == nil
+    guard optimization == .auto, mayRepeat, !isCompiled else {
+      early = nil
+      let willCompare =
+        !isCompiled && !isAhead && runner.kind == .optimized && options.comparesBuilds && settings.isEmpty
+      work = Task {
+        async let other = willCompare ? try? runner.builds.program(Build(.unoptimized), .background) : nil
+        _ = try? await runner.builds.program(Build(runner.kind), manner)
+        _ = await other
+      }
+      return
+    }
+    let races = isAlone && searches && settings.isEmpty && ProcessInfo.processInfo.activeProcessorCount > 1
+    let early = EarlyVerdicts(
+      runner,
+      patience: races
+        ? .untilOptimized(usesDraft: Terminal.showsResults && !options.json.isSet) : .limited(Self.patience),
+      manner: manner)
+    self.early = early
+    work = Task {
+      await early.run { all in
+        guard searches, let models = try? options.choose(from: all, runner) else { return [] }
+        return models.flatMap { model in
+          ConstantSetting.combinations(settings).map { .init(model, $0, options.request(model, of: file)) }
+        }
+      }
+    }
+  }
+
+  /// Ends a build that nobody has needed.
+  func stop() async {
+    work.cancel()
+    await work.value
+  }
+}

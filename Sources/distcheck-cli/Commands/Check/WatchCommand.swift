@@ -1,0 +1,46 @@
+import ArgumentParser
+import DistCheckDriver
+import DistCheckExports
+import DistCheckReporting
+import Foundation
+
+/// `distcheck watch`: checks again whenever a specification is saved, and says which verdicts are others than before.
+struct WatchCommand: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "watch", abstract: "Check specifications again whenever they are saved, until Ctrl-C.")
+
+  @OptionGroup var command: CheckCommand
+
+  func run() async throws {
+    var verdicts: [String: String] = [:]
+    var status = Status.success
+    while Interrupts.count == 0 {
+      let saved = SavedFiles(at: command.paths, with: command.compilation.companions)
+      let run: Run
+      (run, status) = try await command.check()
+      // Of a file that does not compile, the compiler has said enough.
+      if !verdicts.isEmpty, run.models.contains(where: { $0.status != .notChecked }) {
+        tell(changesOf(run, since: verdicts))
+      }
+      for model in run.models { verdicts[model.title] = model.verdict }
+      Terminal.showProgress("waiting for a change, Ctrl-C ends this")
+      while Interrupts.count == 0, saved == SavedFiles(at: command.paths, with: command.compilation.companions) {
+        try? await Task.sleep(for: .milliseconds(150))
+      }
+      Terminal.clearProgress()
+    }
+    if status != .success { throw ExitCode(status) }
+  }
+
+  private func changesOf(_ run: Run, since verdicts: [String: String]) -> [String] {
+    run.models.compactMap { model in
+      guard let before = verdicts[model.title], before != model.verdict else { return nil }
+      return "\(model.title): \(before) → \(model.verdict)"
+    }
+  }
+
+  private func tell(_ changes: [String]) {
+    Terminal.print(changes.isEmpty ? "no verdict has changed" : "changed:")
+    for change in changes { Terminal.print("  \(change)") }
+  }
+}

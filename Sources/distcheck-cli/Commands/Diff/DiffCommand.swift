@@ -1,0 +1,124 @@
+import ArgumentParser
+import DistCheckDriver
+import DistCheckMessages
+import DistCheckReporting
+import Foundation
+
+/// `distcheck diff`: what two versions of a specification do differently.
+struct DiffCommand: AsyncParsableCommand, TimeLimited {
+  static let configuration = CommandConfiguration(
+    commandName: "diff",
+    abstract: "Say which verdicts, actions, states and steps differ between two versions of a specification.",
+    discussion: """
+      A version is a file, or REVISION:FILE of a git repository, as in HEAD~1:Specs/raft.swift. In models of up to 200,000 \
+      states, the states are compared, too, by the fields that both versions have.
+      """)
+
+  @Argument(help: "The old version.")
+  var old: String
+
+  @Argument(help: "The new version.")
+  var new: String
+
+  @OptionGroup var models: ModelsOption
+
+  @OptionGroup var timeout: TimeoutOption<Self>
+  static let timeoutHelp = "Search each model no longer than this: 90, 90s, 5m. (default: 60s)"
+  var limit: TimeLimit { timeout.limit ?? TimeLimit(seconds: 60, "60s") }
+
+  @OptionGroup var optimization: OptimizationOption
+
+  func run() async throws {
+    let (old, new) = (
+      try await SpecificationVersion(old, optimization.value), try await SpecificationVersion(new, optimization.value)
+    )
+    let names = new.models.map(\.name)
+    let all = names + old.models.map(\.name).filter { !names.contains($0) }
+    for name in models.names where !all.contains(name) {
+      throw CommandError(.usage, "--model: neither has a model \"\(name)\"")
+    }
+    for name in all where models.names.isEmpty || models.names.contains(name) {
+      if Interrupts.count > 0 { throw CommandError(.inconclusive, "interrupted") }
+      guard let before = old.models.first(where: { $0.name == name }) else {
+        Terminal.print("\(name): only in \(new.name)")
+        continue
+      }
+      guard let after = new.models.first(where: { $0.name == name }) else {
+        Terminal.print("\(name): only in \(old.name)")
+        continue
+      }
+      try await compare(old, before, new, after)
+    }
+  }
+
+  private func compare(
+    _ old: SpecificationVersion, _ before: ModelRunner.Model, _ new: SpecificationVersion, _ after: ModelRunner.Model
+  ) async throws {
+    let milliseconds = limit.milliseconds
+    let (first, second) = (
+      try await old.check(before, milliseconds: milliseconds), try await new.check(after, milliseconds: milliseconds)
+    )
+    var lines: [String] = []
+    if first.finding != second.finding {
+      lines.append("\(first.finding) → \(second.finding)")
+      lines += counterexample(of: second, in: new) ?? counterexample(of: first, in: old) ?? []
+    }
+    lines += difference("actions", first.actions.map(\.name), second.actions.map(\.name))
+    lines += difference("properties", first.properties.map(\.name), second.properties.map(\.name))
+    lines += try await states(old, before, new, after)
+    let title = Terminal.outputStyle.bold(after.name)
+    Terminal.print(lines.isEmpty ? "\(title): the same, \(second.finding)" : "\(title):")
+    for line in lines { Terminal.print("  \(line)") }
+  }
+
+  private func counterexample(of report: Report, in version: SpecificationVersion) -> [String]? {
+    guard let trace = report.counterexample else { return nil }
+    let lines = trace.text(Terminal.outputStyle, columns: Terminal.columns - 4)
+    return ["\(report.finding) in \(version.name):"] + (lines + trace.reasons).map { "  \($0)" }
+  }
+
+  private func states(
+    _ old: SpecificationVersion, _ before: ModelRunner.Model, _ new: SpecificationVersion, _ after: ModelRunner.Model
+  ) async throws -> [String] {
+    guard var first = try await old.summary(before), var second = try await new.summary(after) else {
+      return ["there are too many states to compare them"]
+    }
+    var lines: [String] = []
+    if first.fields != second.fields {
+      let common = first.fields.filter { second.fields.contains($0) }
+      lines = difference("fields", first.fields, second.fields)
+      guard !common.isEmpty, let one = try await old.summary(before, fields: common),
+        let other = try await new.summary(after, fields: common)
+      else { return lines }
+      (first, second) = (one, other)
+    }
+    lines += try await missing(from: first, in: second, new, after, "new")
+    lines += try await missing(from: second, in: first, old, before, "gone")
+    guard lines.isEmpty else { return lines }
+    let (old, new) = (Set(first.transitions), Set(second.transitions))
+    if old == new { return [] }
+    let (added, removed) = (grouped(new.subtracting(old).count), grouped(old.subtracting(new).count))
+    return ["the same states, but \(added) steps between them are new and \(removed) are gone"]
+  }
+
+  /// A line with what came and what went, if anything did.
+  private func difference(_ what: String, _ old: [String], _ new: [String]) -> [String] {
+    let changes =
+      new.filter { !old.contains($0) }.map { "+ \($0)" } + old.filter { !new.contains($0) }.map { "− \($0)" }
+    return changes.isEmpty ? [] : ["\(what): \(changes.joined(separator: ", "))"]
+  }
+
+  /// How many states only one version has, with a shortest way to one of them.
+  private func missing(
+    from others: Event.Summary, in summary: Event.Summary, _ version: SpecificationVersion, _ model: ModelRunner.Model,
+    _ word: String
+  ) async throws -> [String] {
+    let known = Set(others.states)
+    let count = Set(summary.states).subtracting(known).count
+    guard let place = summary.states.firstIndex(where: { !known.contains($0) }) else { return [] }
+    let head =
+      "\(grouped(count)) \(count == 1 ? "state is" : "states are") \(word); a shortest way to one, in \(version.name):"
+    let trace = try await version.trace(to: place, of: model)
+    return [head] + (trace?.text(Terminal.outputStyle) ?? []).map { "  \($0)" }
+  }
+}

@@ -1,0 +1,71 @@
+import DistCheckDriver
+import DistCheckMessages
+import DistCheckReporting
+import Foundation
+
+/// One of two versions of a specification that are compared: a file, or one that git has kept.
+struct SpecificationVersion {
+  /// As it was named on the command line.
+  let name: String
+  let models: [ModelRunner.Model]
+  private let runner: ModelRunner
+  private let program: URL
+
+  init(_ name: String, _ optimization: Optimization) async throws {
+    self.name = name
+    let path = FileManager.default.fileExists(atPath: name) ? name : try await Self.checkout(name) ?? name
+    runner = try ModelRunner(SpecificationFile.file(at: path, with: [], command: "diff"), optimization: optimization)
+    program = try await runner.builds.program(Build(runner.kind))
+    models = try await runner.models()
+  }
+
+  /// Writes REVISION:FILE, and what it is compiled with, to a folder of our own.
+  ///
+  /// - Returns: nil where the name is no such thing.
+  private static func checkout(_ name: String) async throws -> String? {
+    let parts = name.split(separator: ":", maxSplits: 1)
+    guard parts.count == 2 else { return nil }
+    let folder = try PrivateFolder.make()
+    var (open, done) = ([String(parts[1])], Set<String>())
+    while let path = open.popLast() {
+      guard done.insert(path).inserted else { continue }
+      let result = try? await ChildProcess("git", ["show", "\(parts[0]):\(path)"]).run()
+      guard let result, result.isSuccess else {
+        let reason = result?.errors.split(separator: "\n").first.map(String.init) ?? "git cannot be run"
+        throw CommandError(.usage, "\(name): \(reason)")
+      }
+      let file = folder.appending(path: path)
+      try FileManager.default.createDirectory(at: file.deletingLastPathComponent(), withIntermediateDirectories: true)
+      try Data(result.output.utf8).write(to: file)
+      let place = URL(fileURLWithPath: path, relativeTo: URL(fileURLWithPath: "/")).deletingLastPathComponent()
+      for match in result.output.matches(of: /(?m)^\/\/ distcheck: with (.+)$/) {
+        open.append(String(place.appending(path: match.output.1).standardizedFileURL.path.dropFirst()))
+      }
+    }
+    return folder.appending(path: parts[1]).path
+  }
+
+  private func subject(_ model: ModelRunner.Model) -> Request.Subject { .init(model: model.index, name: model.name) }
+
+  func check(_ model: ModelRunner.Model, milliseconds: Int) async throws -> Report {
+    var options = Request.Check()
+    options.timeoutMilliseconds = milliseconds
+    let events = try await runner.ask(program, .check(subject(model), options), about: model)
+    guard case .report(let report)? = events.last(where: { if case .report = $0 { true } else { false } }) else {
+      throw CommandError(.internalFault, "\(name): \(model.name): the compiled specification gave no report")
+    }
+    return report
+  }
+
+  /// Nil where there are too many states.
+  func summary(_ model: ModelRunner.Model, fields: [String]? = nil) async throws -> Event.Summary? {
+    let events = try await runner.ask(program, .summarize(subject(model), .init(fields: fields)), about: model)
+    return events.lazy.compactMap { if case .summary(let summary) = $0 { summary } else { nil } }.first
+  }
+
+  /// A shortest way to a state, by its number in the summary.
+  func trace(to state: Int, of model: ModelRunner.Model) async throws -> Report.Trace? {
+    let events = try await runner.ask(program, .summarize(subject(model), .init(state: state)), about: model)
+    return events.lazy.compactMap { if case .replayed(let replay) = $0 { replay.trace } else { nil } }.first
+  }
+}

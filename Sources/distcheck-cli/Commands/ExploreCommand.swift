@@ -1,0 +1,59 @@
+import ArgumentParser
+import DistCheckDriver
+import DistCheckMessages
+import DistCheckReporting
+import Foundation
+
+/// `distcheck explore`: a model, step by step, by hand.
+struct ExploreCommand: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "explore",
+    abstract: "Take the steps of a model by hand, in a browser or in the terminal, and see what each leads to.")
+
+  @OptionGroup var model: ModelChoice
+  @OptionGroup var environment: EnvironmentOptions
+
+  @Option(help: ArgumentHelp("Begin at the end of the execution that a token stands for.", valueName: "token"))
+  var replay: String?
+
+  @Flag(help: "Explore in the terminal.")
+  var terminal = false
+
+  @Option(help: "The port of the page on this machine; 0 means a free one.")
+  var port: UInt16 = 0
+
+  @Flag(help: "Print the address of the page, and open no browser.")
+  var noBrowser = false
+
+  func run() async throws {
+    var model = model
+    if let replay, model.model == nil {
+      model.model = try await ChosenModel(model, command: "explore", faults: environment.faults).model(of: replay)
+    }
+    let choice = ExplorerServer.Choice(model: model, faults: environment.faults)
+    let exploration = try await Exploration(model, faults: environment.faults)
+    if terminal {
+      var explorer = TerminalExplorer(exploration)
+      return try await explorer.run(from: replay)
+    }
+    // What is wrong with the token or the model is told here, not in the browser.
+    _ = try await exploration.look(Request.Exploring(token: replay))
+    try await ExplorerServer(choice).run(port: port) { address in
+      let page = address + (replay.map { "#\($0)" } ?? "")
+      Terminal.print(page)
+      if !noBrowser { Self.open(page) }
+    }
+  }
+
+  /// Where there is no browser, the printed address is enough.
+  private static func open(_ page: String) {
+    #if os(macOS)
+      let (tool, arguments) = ("/usr/bin/open", [page])
+    #else
+      let (tool, arguments) = ("/usr/bin/xdg-open", [page])
+      let environment = ProcessInfo.processInfo.environment
+      guard environment["DISPLAY"] != nil || environment["WAYLAND_DISPLAY"] != nil else { return }
+    #endif
+    ChildProcess(tool, arguments).start()
+  }
+}

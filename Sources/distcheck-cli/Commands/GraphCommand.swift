@@ -1,0 +1,68 @@
+import ArgumentParser
+import DistCheckDriver
+import DistCheckMessages
+import DistCheckReporting
+import Foundation
+
+/// `distcheck graph`: the reachable states of a small model as a drawing.
+struct GraphCommand: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "graph",
+    abstract: "Draw the reachable states of a small model, or how its actions depend on each other.",
+    discussion: """
+      Prints text for Graphviz. With --output FILE.svg (or .png, .pdf) the program dot, of the package graphviz, draws it.
+      """)
+
+  @OptionGroup var choice: ModelChoice
+  @OptionGroup var environment: EnvironmentOptions
+
+  @Option(
+    help: ArgumentHelp(
+      "Draw states that agree in these fields as one: --by role,currentTerm.",
+      valueName: "fields"))
+  var by: String?
+
+  @Flag(help: "Draw the actions instead: which others each one enables and disables.")
+  var actions = false
+
+  @Option(name: [.customShort("o"), .long], help: ArgumentHelp("Write to this file.", valueName: "file"))
+  var output: String?
+
+  private static let formats = ["dot", "svg", "png", "pdf"]
+
+  private var format: String { output.map { URL(fileURLWithPath: $0).pathExtension.lowercased() } ?? "dot" }
+
+  func validate() throws {
+    if let output, !Self.formats.contains(format) {
+      throw ValidationError("--output \(output): the name has to end in .dot, .svg, .png or .pdf")
+    }
+    if by != nil && actions { throw ValidationError("--by is about states: leave out --actions") }
+  }
+
+  func run() async throws {
+    let chosen = try await ChosenModel(choice, command: "graph", faults: environment.faults)
+    var drawing = Request.Drawing(showsActions: actions)
+    drawing.fields = by?.split(separator: ",").map { $0.trimmingCharacters(in: .whitespaces) } ?? []
+    let events = try await chosen.runner.ask(chosen.program, .draw(chosen.subject, drawing), about: chosen.model)
+    guard case .drawn(let text)? = events.last else {
+      throw CommandError(.internalFault, "the compiled specification gave no drawing")
+    }
+    guard let output else { return Terminal.put(text: text) }
+    do {
+      try await contents(text).write(to: URL(fileURLWithPath: output), options: .atomic)
+    } catch let error as CommandError { throw error } catch {
+      throw CommandError(.internalFault, "--output \(output): cannot be written: \(systemReason(error))")
+    }
+  }
+
+  private func contents(_ text: String) async throws -> Data {
+    if format == "dot" { return Data(text.utf8) }
+    let result = try? await ChildProcess("dot", ["-T\(format)"]).run(input: Array(text.utf8))
+    guard let result, result.isSuccess else {
+      throw CommandError(
+        .internalFault,
+        "the program dot has not drawn it; install graphviz, or write a .dot file: distcheck graph -o FILE.dot")
+    }
+    return Data(result.bytes)
+  }
+}

@@ -1,0 +1,71 @@
+import ArgumentParser
+import DistCheckDriver
+import DistCheckReporting
+
+/// `distcheck mutate`: what the properties of a specification do not check.
+struct MutateCommand: AsyncParsableCommand, TimeLimited {
+  static let configuration = CommandConfiguration(
+    commandName: "mutate",
+    abstract: "Change a specification in small ways, and list the changes that no property notices.",
+    discussion: """
+      Conditions are left out or negated, comparisons and integers are off by one, statements are left out \
+      (Documentation/Mutation.md). Without --model, each change is tried on the models that are expected to hold and have up to \
+      50,000 states.
+      """)
+
+  @Argument(help: "A specification file.")
+  var path: String
+
+  @OptionGroup var models: ModelsOption
+
+  @OptionGroup var timeout: TimeoutOption<Self>
+  static let timeoutHelp = "Try changes no longer than this: 90, 90s, 5m. (default: 10m)"
+  var limit: TimeLimit { timeout.limit ?? TimeLimit(seconds: 600, "10m") }
+
+  @Flag(help: "End with exit code 1 if no property notices some change.")
+  var strict = false
+
+  @OptionGroup var json: JSONFlag
+
+  @OptionGroup var compilation: CompilationOptions
+
+  func run() async throws {
+    let file = try SpecificationFile.file(at: path, with: compilation.companions, command: "mutate")
+    let runner = try ModelRunner(file, optimization: compilation.optimization.value)
+    let all = try await runner.models()
+    let chosen = try choose(from: all, runner)
+    let tree = try await SyntaxTree(runner.builds)
+    let (program, mutants) = try await runner.program(with: MutantFinder.mutants(in: tree))
+    let trial = try await MutantTrial(
+      chosen, isChosen: !models.names.isEmpty, runner, program, limit: limit.duration)
+    if trial.models.isEmpty {
+      let most = grouped(MutantTrial.mostStates)
+      throw CommandError(
+        .usage, "\(path): each model that is expected to hold has more than \(most) states; name one with --model")
+    }
+    var report = MutationReport(
+      specification: path,
+      models: trial.models.map { .init(name: $0.model.name, distinctStates: $0.report.distinctStates) }, mutants: [])
+    for (place, (number, mutant)) in mutants.enumerated() {
+      Terminal.showProgress("mutant \(place + 1) of \(mutants.count), \(report.count("unnoticed")) unnoticed")
+      report.mutants.append(mutant.reported(try await trial.outcome(of: number), in: tree.text))
+    }
+    Terminal.recorders(writesJSON: json.isSet, TextRecorder.Options()).record(.mutated(report))
+    if report.count("untried") > 0 { throw ExitCode(.inconclusive) }
+    if strict && report.count("unnoticed") > 0 { throw ExitCode(.unnoticed) }
+  }
+
+  /// The models that have to hold: where one is to fail, a mutant would be noticed by what is missing.
+  private func choose(from all: [ModelRunner.Model], _ runner: ModelRunner) throws -> [ModelRunner.Model] {
+    let named = try runner.choose(from: all, named: models.names, setsConstants: false)
+    if !models.names.isEmpty, let other = named.first(where: { $0.expectation != "holds" }) {
+      throw CommandError(
+        .usage, "--model \"\(other.name)\": is not expected to hold, and only such a model notices a change")
+    }
+    let holding = named.filter { $0.expectation == "holds" && (!$0.isNightly || !models.names.isEmpty) }
+    if holding.isEmpty {
+      throw CommandError(.usage, "\(path): no model is expected to hold, and only such a model notices a change")
+    }
+    return holding
+  }
+}

@@ -1,0 +1,88 @@
+import DistCheckDriver
+import DistCheckMessages
+import DistCheckReporting
+import Foundation
+
+/// One specification file: compiled, its models chosen, walked through at random and reported.
+struct FileSimulation {
+  let runner: ModelRunner
+  var options: SimulateCommand
+  var seed: Int
+  var limit: TimeLimit?
+  let tally: Tally
+
+  func run() async throws {
+    let values = try ConstantSetting.values(options.constants.settings, command: "simulate")
+    let all = try await runner.models(limit: limit?.duration)
+    for model in try runner.choose(from: all, named: options.models.names, setsConstants: !values.isEmpty) {
+      if Interrupts.count > 0 {
+        tally.noteInterruption(before: model, values)
+        continue
+      }
+      try await tally.attempt(model, values) {
+        let (program, subject) = try await runner.configure(model, values)
+        show(try await simulate(model, program, subject), values)
+      }
+    }
+  }
+
+  private func simulate(
+    _ model: ModelRunner.Model, _ program: URL, _ subject: Request.Subject
+  ) async throws -> SimulationReport {
+    let strategy: Request.Simulation.Strategy =
+      switch options.strategy {
+      case .swarm: .swarm
+      case .uniform: .uniform
+      case .pct: .priorities(changePoints: options.changePoints ?? 3)
+      }
+    let request = Request.Simulation(
+      strategy: strategy, seed: seed, depth: options.depth,
+      threads: options.threads.count ?? min(256, ProcessInfo.processInfo.activeProcessorCount), walks: options.walks,
+      timeoutMilliseconds: limit?.milliseconds)
+    let events = try await runner.ask(
+      program, .simulate(subject, request), about: model, deadline: limit.map { .init(limit: $0.duration) },
+      progress: Self.progress())
+    guard case .simulationReport(var report)? = events.last else {
+      throw CommandError(.internalFault, "the compiled specification gave no report")
+    }
+    if let fault = report.fault {
+      report.fault = await runner.locate(fault, report.actions.map { ($0.name, $0.line) }, in: program)
+    }
+    return report
+  }
+
+  private static func progress() -> (Event) -> String {
+    let rate = Rate()
+    return { event in
+      guard case .walked(let progress) = event else { return "" }
+      return [
+        "\(grouped(progress.walks)) walks", "\(grouped(progress.steps)) steps",
+        "\(grouped(rate.note(progress.steps, at: progress.seconds)))/s", formatted(seconds: progress.seconds),
+      ].joined(separator: ", ")
+    }
+  }
+
+  // MARK: Reporting
+
+  /// What a report means for a script: success when it does not contradict what is expected.
+  static func status(of report: SimulationReport) -> Status {
+    if report.stopReason == .interrupt && report.verdict == .inconclusive { return .inconclusive }
+    if report.expectation.isMet { return .success }
+    switch report.verdict {
+    case .violated: return report.violatedProperty?.kind == .deadlock ? .deadlock : .safety
+    case .specificationError: return .specificationFault
+    case .inconclusive, .holds: return .inconclusive
+    }
+  }
+
+  private func show(_ report: SimulationReport, _ values: [(name: String, value: String)]) {
+    let status = Self.status(of: report)
+    tally.count(status, passes: status == .success)
+    var context = RunEvent.Context(
+      values: values, isChosen: !options.models.names.isEmpty || !options.constants.settings.isEmpty)
+    context.replayCommand = report.counterexample.map {
+      runner.replayCommand(options.constants.settings, options.compilation.companions, $0.token)
+    }
+    tally.record(.simulated(report, context))
+  }
+}

@@ -1,0 +1,113 @@
+import ArgumentParser
+import DistCheckDriver
+import DistCheckExports
+import DistCheckReporting
+import Foundation
+
+/// `distcheck simulate`: random walks through models, for what is too large to be explored.
+struct SimulateCommand: AsyncParsableCommand, TimeLimited {
+  static let configuration = CommandConfiguration(
+    commandName: "simulate",
+    abstract: "Walk at random through the models of a specification, and shorten what is found.",
+    discussion: """
+      This proves nothing: if nothing is found in a model, the verdict is inconclusive. The exit code is then 0 if the model \
+      is expected to hold, and 20 if it is not.
+      """)
+
+  enum Strategy: String, ExpressibleByArgument, CaseIterable { case swarm, uniform, pct }
+
+  @Argument(help: "A specification file.")
+  var path: String
+
+  @OptionGroup var models: ModelsOption
+
+  @OptionGroup var constants: ConstantsOption
+
+  @OptionGroup var compilation: CompilationOptions
+  @OptionGroup var environment: EnvironmentOptions
+
+  @OptionGroup var seed: SeedOption
+
+  @Option(help: "The most states on a walk.")
+  var depth = 100
+
+  @Option(help: "Stop each model after this many walks.")
+  var walks: Int?
+
+  @OptionGroup var timeout: TimeoutOption<Self>
+  static let timeoutHelp =
+    "Stop each model after this time: 90, 90s, 5m, 2h. (default: 10s without --walks, none with it)"
+
+  @Option(help: "How a walk chooses its steps: by weights drawn for each walk, by even chances, or by priorities.")
+  var strategy = Strategy.swarm
+
+  @Option(help: "How often a walk of --strategy pct changes priorities. (default: 3)")
+  var changePoints: Int?
+
+  @OptionGroup var threads: ThreadsOption
+
+  @Flag(help: "Show how long walks were, how they ended, and how often each action was enabled and taken.")
+  var statistics = false
+
+  @OptionGroup var json: JSONFlag
+
+  @OptionGroup(title: "Reports") var exports: ExportOptions
+
+  @OptionGroup var full: FullFlag
+
+  @OptionGroup var show: ShowOption
+
+  @Flag(help: .hidden)
+  var minimize = false
+
+  func validate() throws {
+    if minimize {
+      throw ValidationError("--minimize compares shortest counterexamples, and random walks do not find those")
+    }
+    for (name, value, limit) in [
+      ("--walks", walks, Int.max), ("--depth", depth, 100_000), ("--threads", threads.count, 256),
+    ] {
+      guard let value else { continue }
+      if value < 1 { throw ValidationError("\(name) \(value): must be at least 1") }
+      if value > limit { throw ValidationError("\(name) \(value): must be at most \(grouped(limit))") }
+    }
+    if let changePoints {
+      if strategy != .pct { throw ValidationError("--change-points is for --strategy pct") }
+      if changePoints < 0 { throw ValidationError("--change-points \(changePoints): must be at least 0") }
+      if changePoints > 1000 { throw ValidationError("--change-points \(changePoints): must be at most 1,000") }
+    }
+    if json.isSet && statistics { throw ValidationError("--json has the statistics already: leave out --statistics") }
+    if json.isSet && full.isSet { throw ValidationError("--json shows whole states already: leave out --full") }
+  }
+
+  func run() async throws {
+    let collector = RunRecorder()
+    let recorders = [collector] + (exports.takesOutput ? [] : Terminal.recorders(writesJSON: json.isSet, textOptions))
+    let tally = Tally(path: path, recorders: recorders)
+    do {
+      let runner = try ModelRunner(
+        SpecificationFile.file(at: path, with: compilation.companions, command: "simulate"),
+        optimization: compilation.optimization.value, faults: environment.faults, shownValues: show.names)
+      let simulation = FileSimulation(
+        runner: runner, options: self,
+        seed: seed.choose(),
+        limit: timeout.limit ?? (walks == nil ? TimeLimit(seconds: 10, "10s") : nil), tally: tally)
+      try await simulation.run()
+    } catch let error as CommandError {
+      tally.fail(error)
+    }
+    tally.finish()
+    tally.record(.ended(passed: tally.passed, failed: tally.failed))
+    let status = Status.mostSerious(tally.statuses + exports.write(collector.run))
+    if status != .success { throw ExitCode(status) }
+  }
+
+  private var textOptions: TextRecorder.Options {
+    var options = TextRecorder.Options()
+    options.isFull = full.isSet
+    options.showsCoverage = statistics
+    options.drawing = exports.drawing
+    options.columns = Terminal.columns
+    return options
+  }
+}

@@ -1,0 +1,118 @@
+import ArgumentParser
+import DistCheckDriver
+import DistCheckMessages
+import DistCheckReporting
+import Foundation
+
+/// `distcheck verify`: whether the log of a real system is a behaviour of a specification.
+struct VerifyCommand: AsyncParsableCommand, StateLimited, TimeLimited {
+  static let configuration = CommandConfiguration(
+    commandName: "verify",
+    abstract: "Verify the log of a real system against a specification.",
+    discussion: """
+      The mapping, a Swift file beside the specification, says what the lines of the log mean \
+      (Documentation/Logs.md). Exit code 0: the log is a behaviour of the specification, or the beginning of one; \
+      12: it is not; 65: a line cannot be read; 20: a limit or a signal stopped it.
+      """)
+
+  enum Strategy: String, ExpressibleByArgument, CaseIterable { case auto, breadth, depth }
+
+  @Argument(help: "A specification file.")
+  var path: String
+
+  @Option(
+    name: .customLong("log"),
+    help: ArgumentHelp(
+      "The Swift file that says what lines of the log mean. Without it, the log has to be in the form of \"distcheck log\".",
+      valueName: "file"))
+  var mapping: String?
+
+  @Option(
+    name: .customLong("model"),
+    help: "Without --log: the model that has written the log. (default: the first)")
+  var model: String?
+
+  @Argument(
+    help: "Files of the log; those that end in .gz are unpacked. Without a file, or for \"-\", standard input.")
+  var logs: [String] = []
+
+  @Option(
+    name: .customLong("config"), parsing: .singleValue,
+    help: ArgumentHelp("A file of JSON lines from which the mapping takes sizes and names.", valueName: "file"))
+  var configurations: [String] = []
+
+  @Option(
+    help: ArgumentHelp(
+      "For logs of text: a regular expression, whose named groups are the fields of a line.", valueName: "regex"))
+  var pattern: String?
+
+  @OptionGroup var constants: ConstantsOption
+
+  @OptionGroup var compilation: CompilationOptions
+
+  @Option(
+    help:
+      "Follow all behaviours at once, or one at a time. auto changes to one at a time when a line needs too much work.")
+  var strategy = Strategy.auto
+
+  @OptionGroup var maxStates: MaxStatesOption<Self>
+  static let maxStatesHelp = "Stop if more states than this fit the log. (default: 1,000,000)"
+
+  @OptionGroup var timeout: TimeoutOption<Self>
+  static let timeoutHelp = "Stop after this time: 90, 90s, 5m, 2h."
+
+  @Flag(help: "Draw the behaviours that fit the last lines.")
+  var explain = false
+
+  @Flag(help: "Show which actions the lines stood for, and how often each was enabled.")
+  var coverage = false
+
+  @Option(
+    help: ArgumentHelp(
+      "Add the numbers of --coverage up over many logs, in this file. It is created if it does not exist.",
+      valueName: "file"))
+  var coverageFile: String?
+
+  @OptionGroup var json: JSONFlag
+
+  @Flag(help: "Show the longest behaviour that fits.")
+  var full = false
+
+  func validate() throws {
+    if model != nil && mapping != nil {
+      throw ValidationError("--model: the mapping of --log says already with which constants the log is compared")
+    }
+    if mapping == nil && pattern != nil { throw ValidationError("--pattern: needs a mapping; give one with --log") }
+    if mapping == nil && !configurations.isEmpty {
+      throw ValidationError("--config: needs a mapping; give one with --log")
+    }
+    if strategy == .depth && explain {
+      throw ValidationError("--explain: draws all behaviours that fit; leave out --strategy depth")
+    }
+    if json.isSet && full { throw ValidationError("--json has the behaviour already: leave out --full") }
+    if logs.contains("-") && logs.count > 1 { throw ValidationError("-: standard input cannot be combined with files") }
+  }
+
+  func run() async throws {
+    var textOptions = TextRecorder.Options()
+    textOptions.isFull = full
+    textOptions.countsModels = false
+    let tally = Tally(path: path, recorders: Terminal.recorders(writesJSON: json.isSet, textOptions))
+    do {
+      try await FileVerification(
+        runner: ModelRunner(file(), optimization: compilation.optimization.value), options: self, limit: timeout.limit,
+        tally: tally
+      ).run()
+    } catch let error as CommandError {
+      tally.fail(error)
+    }
+    let status = Status.mostSerious(tally.statuses)
+    if status != .success { throw ExitCode(status) }
+  }
+
+  private func file() throws -> SpecificationFile {
+    var file = try SpecificationFile.file(at: path, with: compilation.companions, command: "verify")
+    if let mapping { try file.addMapping(mapping) }
+    return file
+  }
+}

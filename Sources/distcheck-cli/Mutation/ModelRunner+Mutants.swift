@@ -1,0 +1,27 @@
+import DistCheckDriver
+import Foundation
+
+extension ModelRunner {
+  /// One program with all mutants in it that the compiler takes, and these with the numbers that the program knows them by.
+  func program(
+    with mutants: [Mutant]
+  ) async throws -> (program: URL, mutants: [(number: Int, mutant: Mutant)]) {
+    var mutants = mutants.enumerated().map { (number: $0 + 1, mutant: $1) }
+    while true {
+      let source = MutatedSource(Array(file.source.utf8), mutants)
+      let mutated = try file.with(source: String(decoding: source.text, as: UTF8.self))
+      let (builds, build) = (try Builds(of: mutated), Build(kind == .optimized ? .mutated : kind))
+      let wrong = builds.isCached(build) ? [] : try await refused(source, mutated)
+      // Warnings would be about a text that the user has not written.
+      if wrong.isEmpty { return (try await builds.program(build, .quiet), mutants) }
+      mutants.removeAll { wrong.contains($0.number) }
+    }
+  }
+
+  /// The numbers of the mutants that have other types than what they replace, or are wrong in another way.
+  private func refused(_ source: MutatedSource, _ file: SpecificationFile) async throws -> Set<Int> {
+    let output = try await builds.examine(file, ["-emit-sil", "-Onone", "-suppress-warnings", "-o", "/dev/null"]).errors
+    let errors = output.matches(of: /(?m)^(\/.+?):(\d+):(\d+): error:/).filter { $0.output.1 == file.url.path }
+    return Set(errors.flatMap { source.mutants(line: Int($0.output.2)!, column: Int($0.output.3)!) })
+  }
+}
