@@ -1,6 +1,23 @@
 // swift-tools-version: 6.2
 import PackageDescription
 
+/// The folder `Sources/X` is the module `DistCheckX`, and `Sources/CX` is `CDistCheckX`.
+func modules(_ folders: [String]) -> [Target.Dependency] {
+  folders.map {
+    .target(name: ["CEngine", "CCommand"].contains($0) ? "CDistCheck\($0.dropFirst())" : "DistCheck\($0)")
+  }
+}
+
+extension Target {
+  static func module(_ folder: String, uses: [String] = [], products: [Dependency] = [], resources: [Resource]? = nil)
+    -> Target
+  {
+    .target(
+      name: "DistCheck\(folder)", dependencies: modules(uses) + products, path: "Sources/\(folder)",
+      resources: resources)
+  }
+}
+
 let package = Package(
   name: "distcheck",
   products: [
@@ -16,48 +33,60 @@ let package = Package(
     .package(url: "https://github.com/swhitty/FlyingFox", from: "0.27.1"),
   ],
   targets: [
-    // What a specification imports: the typed shell.
+    // The library. Documentation/Engine.md says what each module is for.
+    .target(name: "CDistCheckEngine", path: "Sources/CEngine"),
+    .module("Runtime", uses: ["CEngine"]),
+    .module("JSON"),
+    .module("Graphs"),
+    .module("Temporal", uses: ["Graphs"]),
+    .module("Core", uses: ["CEngine", "Runtime"]),
+    .module("Symmetry", uses: ["Core", "Runtime"]),
+    .module("StateSpace", uses: ["CEngine", "Core", "Graphs", "Runtime", "Temporal"]),
+    .module("Simulation", uses: ["CEngine", "Core", "Runtime"]),
+    .module("Conformance", uses: ["CEngine", "Core", "Runtime", "StateSpace", "Symmetry"]),
+    .module("Search", uses: ["CEngine", "Core", "Runtime", "StateSpace", "Symmetry", "Temporal"]),
+    .module("Engine", uses: ["Conformance", "Core", "Runtime", "Search", "Simulation", "StateSpace", "Symmetry"]),
+    .module("Symbolic", uses: ["CEngine", "Core", "Runtime"]),
+    .module("Language", uses: ["CEngine", "Core", "Runtime", "Symmetry", "Temporal"]),
+    .module("Logs", uses: ["JSON"]),
+    .module("Reporting", uses: ["Core", "JSON", "Runtime"]),
+    .module("Messages", uses: ["Reporting"]),
+    // Engine is not imported here, but specifications may import it.
     .target(
       name: "DistCheck",
-      dependencies: [
-        "CDistCheckEngine", "DistCheckEngine", "DistCheckLogs", "DistCheckMessages", "DistCheckReporting",
-        "DistCheckSymbolic",
-      ]),
-    // What the command asks of a compiled specification, and what that answers.
-    .target(name: "DistCheckMessages", dependencies: ["DistCheckReporting"], path: "Sources/Messages"),
-    // Text and JSON of what the engine found.
-    .target(name: "DistCheckReporting", dependencies: ["DistCheckEngine"], path: "Sources/Reporting"),
-    // A whole run as files that other programs and people open.
-    .target(
-      name: "DistCheckExports", dependencies: ["DistCheckEngine", "DistCheckReporting"], path: "Sources/Exports"),
-    // Words, ordinals and functions: layout, visited set, search, traces.
-    .target(
-      name: "DistCheckEngine", dependencies: ["CDistCheckEngine", "DistCheckTemporal"], path: "Sources/Engine"),
-    // The compiled code of a specification as formulas, and proofs about them.
-    .target(
-      name: "DistCheckSymbolic", dependencies: ["CDistCheckEngine", "DistCheckEngine"], path: "Sources/Symbolic"),
-    // Lines of logs: files, JSON, regular expressions.
-    .target(name: "DistCheckLogs", path: "Sources/Logs"),
-    // Recorded histories of stores: files, consistency models, reports.
-    .target(name: "DistCheckHistories", dependencies: ["DistCheckLogs"], path: "Sources/Histories"),
-    // Formulas of temporal logic, and automata for them.
-    .target(name: "DistCheckTemporal", path: "Sources/Temporal"),
-    .target(name: "CDistCheckEngine", path: "Sources/CEngine"),
-    // Signals of the command, from before its first line on.
+      dependencies: modules([
+        "CEngine", "Conformance", "Core", "Engine", "Language", "Logs", "Messages", "Reporting", "Runtime", "Search",
+        "Simulation", "StateSpace", "Symbolic",
+      ])),
+
+    // The command.
     .target(name: "CDistCheckCommand", path: "Sources/CCommand"),
-    // Compiles specifications, keeps them in a cache, and runs them.
-    .target(name: "DistCheckDriver", path: "Sources/Driver"),
+    .module("XML"),
+    .module(
+      "Exports", uses: ["Core", "Reporting", "XML"],
+      resources: [
+        "report.html", "report.css", "report.js", "tables.js", "viewer.js", "explorer.html", "explorer.css",
+        "explorer.js",
+      ].map { .embedInCode("HTML/Resources/\($0)") }),
+    .module(
+      "Histories", uses: ["Graphs", "JSON", "Logs", "XML"], resources: [.embedInCode("Reporting/Resources/history.css")]
+    ),
+    .module(
+      "Driver", uses: ["CCommand", "Core", "Messages", "Reporting", "Runtime"],
+      products: [
+        .product(name: "SystemPackage", package: "swift-system"),
+        .product(name: "Subprocess", package: "swift-subprocess"),
+      ]),
     // Named apart from the library, so that a file system that ignores case keeps their build folders apart.
     .executableTarget(
       name: "distcheck-cli",
-      dependencies: [
-        "CDistCheckCommand", "DistCheckEngine", "DistCheckExports", "DistCheckHistories", "DistCheckLogs",
-        "DistCheckMessages", "DistCheckReporting", "DistCheckSymbolic",
+      dependencies: modules([
+        "Core", "Driver", "Exports", "Histories", "Logs", "Messages", "Reporting", "Runtime", "Symbolic",
+      ]) + [
         .product(name: "ArgumentParser", package: "swift-argument-parser"),
-        .product(name: "SystemPackage", package: "swift-system"),
-        .product(name: "Subprocess", package: "swift-subprocess"),
         .product(name: "FlyingFox", package: "FlyingFox"),
       ]),
+
     // The specifications as a module, so that editors complete them and tests import them.
     .target(
       name: "Specs", dependencies: ["DistCheck"], path: "Specs",
@@ -70,25 +99,34 @@ let package = Package(
     .executableTarget(name: "ReplicatedStore", dependencies: ["DistCheck"], path: "Examples/ReplicatedStore"),
     // Seeded random numbers and formulas, and how the executable is run: what tests have in common.
     .target(name: "TestSupport", dependencies: ["DistCheckTemporal"], path: "Tests/TestSupport"),
-    .testTarget(name: "DistCheckTests", dependencies: ["DistCheck", "DistCheckEngine", "TestSupport"]),
+    .testTarget(
+      name: "CommandTests", dependencies: ["distcheck-cli", "DistCheckDriver", "DistCheckReporting", "TestSupport"],
+      exclude: ["Shapes"]),
+    .testTarget(
+      name: "DistCheckTests", dependencies: ["DistCheck", "DistCheckCore", "DistCheckEngine", "TestSupport"]),
+    .testTarget(name: "DocumentationTests", dependencies: ["distcheck-cli", "DistCheck", "Specs", "TestSupport"]),
     .testTarget(
       name: "EngineTests",
-      dependencies: ["DistCheck", "DistCheckEngine", "DistCheckTemporal", "CDistCheckEngine", "TestSupport"]),
-    .testTarget(name: "ExportsTests", dependencies: ["DistCheckExports", "DistCheckLogs", "TestSupport"]),
+      dependencies: [
+        "CDistCheckEngine", "DistCheck", "DistCheckConformance", "DistCheckCore", "DistCheckEngine",
+        "DistCheckLanguage", "DistCheckRuntime", "DistCheckSearch", "DistCheckStateSpace", "DistCheckSymmetry",
+        "DistCheckTemporal", "TestSupport",
+      ]),
+    .testTarget(
+      name: "ExportsTests", dependencies: ["DistCheckExports", "DistCheckLogs", "DistCheckReporting", "TestSupport"]),
+    .testTarget(name: "GraphsTests", dependencies: ["DistCheckGraphs", "TestSupport"]),
     .testTarget(
       name: "HistoriesTests", dependencies: ["DistCheck", "DistCheckHistories", "DistCheckLogs", "TestSupport"],
       exclude: ["Fixtures"]),
     .testTarget(name: "LogsTests", dependencies: ["DistCheckLogs", "TestSupport"], exclude: ["Corpus"]),
     .testTarget(name: "MessagesTests", dependencies: ["DistCheckMessages", "DistCheckReporting"]),
-    .testTarget(name: "SymbolicTests", dependencies: ["DistCheckSymbolic", "TestSupport"]),
-    .testTarget(name: "TemporalTests", dependencies: ["DistCheckTemporal", "TestSupport"]),
-    .testTarget(name: "SpecsTests", dependencies: ["Specs", "DistCheck", "DistCheckEngine"]),
-    .testTarget(
-      name: "CommandTests", dependencies: ["distcheck-cli", "DistCheckReporting", "TestSupport"],
-      exclude: ["Shapes"]),  // specifications that the tests compile with the executable
+    .testTarget(name: "PromiseTests", dependencies: ["distcheck-cli", "TestSupport"], exclude: ["Released"]),
     // Imports nothing of the library: it has its own idea of what a specification means.
     .testTarget(name: "RandomSpecificationTests", dependencies: ["distcheck-cli", "TestSupport"]),
-    .testTarget(name: "DocumentationTests", dependencies: ["distcheck-cli", "Specs", "DistCheck", "TestSupport"]),
+    .testTarget(
+      name: "SpecsTests", dependencies: ["DistCheck", "DistCheckCore", "DistCheckSymmetry", "Specs", "TestSupport"]),
+    .testTarget(name: "SymbolicTests", dependencies: ["DistCheckSymbolic", "TestSupport"]),
+    .testTarget(name: "TemporalTests", dependencies: ["DistCheckTemporal", "TestSupport"]),
   ],
   swiftLanguageModes: [.v6]
 )

@@ -1,6 +1,6 @@
 import Testing
 
-@testable import distcheck_cli
+@testable import DistCheckDriver
 
 /// Which functions LLVM is told of: those that a closure has certainly captured.
 struct ClosureInliningTests {

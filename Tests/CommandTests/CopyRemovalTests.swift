@@ -1,6 +1,6 @@
 import Testing
 
-@testable import distcheck_cli
+@testable import DistCheckDriver
 
 /// Which copies in LLVM's text go, and which stay because somebody could tell.
 struct CopyRemovalTests {

@@ -1,4 +1,5 @@
 import CDistCheckCommand
+import DistCheckRuntime
 import Foundation
 
 /// 64-bit hashes of bytes: against damage and for names, not against forgery.
@@ -8,6 +9,6 @@ package enum Checksum {
 
   /// For short texts, as digits and letters that can be part of a file's name.
   package static func name(of text: some StringProtocol) -> String {
-    String(text.utf8.reduce(0xCBF2_9CE4_8422_2325 as UInt64) { ($0 ^ UInt64($1)) &* 0x100_0000_01B3 }, radix: 36)
+    String(fnv1a(text.utf8), radix: 36)
   }
 }

@@ -68,7 +68,7 @@ extension SpecificationCompiler {
   /// Whether it makes a model or the list of them, or is generic, and not specialised for the types of the specification: then
   /// it has arguments for those, which are the only ones with names.
   private static func isSeldomRun(_ head: Substring) -> Bool {
-    head.has("6models") || head.has("@\"$s9DistCheck5ModelV")
+    head.has("6models") || head.has("@\"$s17DistCheckLanguage5ModelV")
       || LLVMText.arguments(of: head).contains { argument in
         LLVMText.names(in: argument).last.map { !$0.dropFirst().allSatisfy(\.isNumber) } ?? false
       }

@@ -49,10 +49,11 @@ package struct Toolchain: Sendable {
   var compilerIdentity: String { compiler.resolvingSymlinksInPath().path }
 
   /// The targets that `DistCheck` depends on, directly or not.
-  private static let libraryTargets = [
-    "DistCheck", "DistCheckMessages", "DistCheckReporting", "DistCheckEngine", "DistCheckLogs",
-    "DistCheckTemporal", "DistCheckSymbolic", "CDistCheckEngine",
-  ]
+  private static let libraryTargets =
+    [
+      "", "Conformance", "Core", "Engine", "Graphs", "JSON", "Language", "Logs", "Messages", "Reporting", "Runtime",
+      "Search", "Simulation", "StateSpace", "Symbolic", "Symmetry", "Temporal",
+    ].map { "DistCheck\($0)" } + ["CDistCheckEngine"]
 
   /// The objects of the library: those that this executable was linked from, since a build folder may hold others, of
   /// source files that are gone.

@@ -1,5 +1,6 @@
 import DistCheckDriver
-import DistCheckEngine
+import DistCheckCore
+import DistCheckRuntime
 import DistCheckMessages
 import DistCheckReporting
 import Foundation
