@@ -39,7 +39,7 @@ let package = Package(
     .module("JSON"),
     .module("Graphs"),
     .module("Temporal", uses: ["Graphs"]),
-    .module("Core", uses: ["CEngine", "Runtime"]),
+    .module("Core", uses: ["CEngine", "Runtime", "Temporal"]),
     .module("Symmetry", uses: ["Core", "Runtime"]),
     .module("StateSpace", uses: ["CEngine", "Core", "Graphs", "Runtime", "Temporal"]),
     .module("Simulation", uses: ["CEngine", "Core", "Runtime"]),

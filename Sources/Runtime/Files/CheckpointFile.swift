@@ -124,6 +124,9 @@ package struct CheckpointReader {
   private var next = 0
   private var buffer: [UInt64] = []
   private var bufferStart = 0
+  /// Format 1 can lack findings, so only its notes and the name of its spill folder are of use. Its seal has one word.
+  package private(set) var isOfFirstFormat = false
+  private var sealWords: Int { isOfFirstFormat ? 1 : CheckpointSeal.words }
 
   /// Opens a checkpoint, and reads it once to see whether it is whole.
   package init(folder: String) throws(FileError) {
@@ -144,11 +147,12 @@ package struct CheckpointReader {
     file = try WordFile(opening: path, count: words)
     next = 1
     let format = try readUnchecked()
-    guard format == CheckpointFile.format else {
+    isOfFirstFormat = format == 1
+    guard format == CheckpointFile.format || isOfFirstFormat else {
       throw FileError(path, reason: "the checkpoint is of another version of distcheck (format \(format))")
     }
     var seal = CheckpointSeal()
-    var rest = words - CheckpointSeal.words
+    var rest = words - sealWords
     var last: [UInt64] = []
     try file.learn { words in
       for word in words {
@@ -156,7 +160,7 @@ package struct CheckpointReader {
         rest -= 1
       }
     }
-    guard last == [seal.second, seal.first] else {
+    guard last[...] == [seal.second, seal.first].suffix(sealWords) else {
       throw FileError(path, reason: "the checkpoint is torn: its checksum is wrong")
     }
     next = 2
@@ -165,7 +169,7 @@ package struct CheckpointReader {
   package var path: String { file.path }
 
   /// Words that were not read yet, less the checksums.
-  package var rest: Int { file.count - CheckpointSeal.words - next }
+  package var rest: Int { file.count - sealWords - next }
 
   /// A number of the checkpoint is none that it can be.
   package func damaged(_ what: String) -> FileError { FileError(path, reason: "the checkpoint is damaged: \(what)") }
