@@ -200,7 +200,8 @@ extension Report {
     }
     fault = result.fault.map {
       Fault(
-        message: $0.fault.message, place: $0.place, line: nil, frames: $0.fault.frames,
+        message: $0.fault.message, place: $0.place, line: $0.action.map { result.actions[$0].location.line },
+        frames: $0.fault.frames,
         trace: $0.trace.map { Trace($0) })
     }
     faults = result.faults

@@ -91,7 +91,8 @@ public struct SimulationReport: Equatable {
     }
     fault = result.fault.map {
       Report.Fault(
-        message: $0.fault.message, place: $0.place, line: nil, frames: $0.fault.frames,
+        message: $0.fault.message, place: $0.place, line: $0.action.map { result.actions[$0].location.line },
+        frames: $0.fault.frames,
         trace: $0.trace.map { Report.Trace($0) })
     }
   }

@@ -31,9 +31,12 @@ public struct Checker {
   ///
   /// With `options.lossy` states may be omitted: the verdict is never `holds`, counterexamples are real but perhaps not
   /// shortest, and with several threads counts can differ from run to run.
-  public func check() -> CheckResult {
+  public func check() -> CheckResult { check(taking: nil) }
+
+  /// - Parameter checkpoints: Of a folder that is taken already.
+  private func check(taking checkpoints: CheckpointSchedule?) -> CheckResult {
     withFaultFindings {
-      var result = explore()
+      var result = explore(taking: checkpoints)
       checkPossibilities(&result)
       minimizeWithoutSymmetry(&result)
       addReasons(&result)
@@ -52,7 +55,7 @@ public struct Checker {
     return result
   }
 
-  private func explore() -> CheckResult {
+  private func explore(taking taken: CheckpointSchedule? = nil) -> CheckResult {
     let packing = system.packing
     if options.strategy != .breadthFirst { return checkDepthFirst(packing) }
     switch options.lossy {
@@ -82,7 +85,9 @@ public struct Checker {
     var spill: Spill?
     var checkpoints: CheckpointSchedule?
     do throws(FileError) {
-      if let checkpoint = options.checkpoint { checkpoints = try CheckpointSchedule(checkpoint, resumes: false) }
+      if let checkpoint = options.checkpoint {
+        checkpoints = if let taken { taken } else { try CheckpointSchedule(checkpoint, resumes: false) }
+      }
       if let folder = options.spillFolder { spill = try Spill(folder: folder, isNameless: options.checkpoint == nil) }
       spill?.itemShare = options.thresholds.itemShare
     } catch {
@@ -102,6 +107,8 @@ public struct Checker {
 
   /// Goes on with a search that was written down, to the same counts as if it had never been interrupted.
   ///
+  /// A checkpoint of format 1 can lack findings, so its states are rebuilt by a search from the initial states.
+  ///
   /// - Throws: `FileError` when the checkpoint is torn, or does not belong to this system.
   public func resume(from folder: String) throws(FileError) -> CheckResult {
     let packing = system.packing
@@ -113,6 +120,10 @@ public struct Checker {
       options.checkpoint ?? CheckpointOptions(folder: folder), resumes: true)
     var reader = try CheckpointReader(folder: folder)
     for _ in 0..<(try reader.readCount("the number of notes")) { _ = try reader.readText() }
+    if reader.isOfFirstFormat {
+      try reader.removeSpillOfFirstFormat(in: options.spillFolder)
+      return check(taking: checkpoints)
+    }
     guard try reader.readWords() == CheckpointIdentity(system, packing).words else {
       throw FileError(reader.path, reason: "the checkpoint belongs to another specification, or to other constants")
     }
@@ -225,7 +236,7 @@ public struct Checker {
   ///   ended it.
   /// - Throws: `ReplayFailure` when the token does not fit the system.
   public func replay(_ token: ReplayToken) throws(ReplayFailure) -> Replay {
-    guard token.fingerprint == system.fingerprint else { throw .otherSystem }
+    guard system.accepts(token) else { throw .otherSystem }
     if let loop = token.loop { return try replay(Lasso(path: token.path, loop: loop)) }
     var path = token.path
     var outcome: Result<Trace, ReplayFailure>?

@@ -20,7 +20,8 @@ extension Simulation {
       result.properties[system.properties.count].trace = trace
     case .fault(let place, let fault):
       result.verdict = .specificationError
-      result.fault = CheckResult.Fault(fault: fault, place: describe(place, trace), trace: trace)
+      let action: Int? = if case .action(let index) = place { index } else { nil }
+      result.fault = CheckResult.Fault(fault: fault, place: describe(place, trace), trace: trace, action: action)
     }
   }
 

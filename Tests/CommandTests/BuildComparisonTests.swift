@@ -46,12 +46,13 @@ import Testing
 
   private static let compiled = Task {
     try Library.workspace.write(builds.name, builds.source)
-    _ = try await Library.workspace.run(builds.name, "--model", "none")
+    _ = try await Library.workspace.run(builds.name, "--model", "none", environment: Workspace.optimized)
   }
 
   private func run(_ arguments: String) async throws -> Outcome {
     try await Self.compiled.value
-    return try await Library.workspace.shell("exec \"$distcheck\" builds.swift \(arguments)")
+    return try await Library.workspace.shell(
+      "exec \"$distcheck\" builds.swift \(arguments)", environment: Workspace.optimized)
   }
 
   @Test func nothingIsSaid() async throws {
@@ -146,7 +147,7 @@ import Testing
     let path = ProcessInfo.processInfo.environment["PATH"] ?? ""
     return [
       "PATH": "\(workspace.folder.appending(path: "bin").path):\(path)",
-      "DISTCHECK_CACHE": workspace.folder.appending(path: "cache").path,
+      "DISTCHECK_CACHE": workspace.folder.appending(path: "cache").path, "DISTCHECK_OPTIMIZE": "always",
     ]
   }
 
@@ -167,7 +168,7 @@ import Testing
     let workspace = try Workspace()
     let script = "if [ -e '\(workspace.folder.path)/broken' ]; then exit 1; fi"
     #expect(try await run(unoptimized: script, in: workspace, "").code == 0)
-    let entries = workspace.names(in: "cache")
+    let entries = workspace.entries()
     #expect(entries.count == 2)
     #expect(entries.flatMap { workspace.names(in: "cache/\($0)") }.count { $0.hasPrefix("compared-") } == 1)
     for entry in entries where !workspace.names(in: "cache/\(entry)").contains(where: { $0.hasPrefix("compared-") }) {

@@ -20,7 +20,7 @@ import Testing
 
   /// The entry of the specification. Beside it there may be one for the library.
   private func entry() throws -> String {
-    let entries = try workspace.names(in: "cache").filter {
+    let entries = try workspace.entries().filter {
       try workspace.contents(of: "cache/\($0)/manifest").contains("counter.swift")
     }
     return try #require(entries.first)
@@ -35,25 +35,25 @@ import Testing
     for number in 0..<220 { try workspace.write("cache/photo-\(number).jpg", "x") }
     try workspace.write("cache/work-thesis/thesis.tex", "precious")
     try workspace.write("cache/1abc/letter", "precious")
-    let names = workspace.names(in: "cache")
+    let names = workspace.entries()
     let outcome = try await run()
     #expect(outcome.code == 64)
     #expect(
       outcome.errors.hasPrefix("distcheck: \(cache): holds photo-0.jpg, so it is no cache of compiled specifications; ")
     )
     #expect(outcome.errors.split(separator: "\n").count == 1)
-    #expect(workspace.names(in: "cache") == names)
+    #expect(workspace.entries() == names)
     #expect(workspace.names(in: "cache/work-thesis") == ["thesis.tex"])
   }
 
-  /// Of more than two hundred entries the longest unused go; what lies between them stays.
+  /// Of more than a thousand entries the longest unused go; what lies between them stays.
   @Test func eviction() async throws {
     expectHolds(try await run())
     let real = try entry()
     let manifest = try String(contentsOfFile: "\(cache)/\(real)/manifest", encoding: .utf8)
     let inputs = manifest.split(separator: "\n", maxSplits: 2, omittingEmptySubsequences: false)[2]
     var old: [String] = []
-    for number in 0..<210 {
+    for number in 0..<1010 {
       let inputs = "\(number)\n\(inputs)"
       let hash = inputs.utf8.reduce(0xCBF2_9CE4_8422_2325 as UInt64) { ($0 ^ UInt64($1)) &* 0x100_0000_01B3 }
       let name = String(hash, radix: 36)
@@ -71,10 +71,10 @@ import Testing
     try FileManager.default.setAttributes([.modificationDate: Date.distantPast], ofItemAtPath: "\(cache)/zzz")
     try workspace.write("counter.swift", Fixture.counter.source + "// changed\n")
     expectHolds(try await run())
-    let names = workspace.names(in: "cache")
+    let names = workspace.entries()
     #expect(names.contains(real))
-    #expect(old.filter { names.contains($0) }.count < 210)
-    #expect(old.suffix(190).allSatisfy { names.contains($0) })
+    #expect(old.filter { names.contains($0) }.count < 1010)
+    #expect(old.suffix(990).allSatisfy { names.contains($0) })
     #expect(try workspace.contents(of: "cache/\(old[0])/notes of the user") == "precious")
     #expect(try workspace.contents(of: "cache/zzz/program") == "precious")
   }
@@ -88,7 +88,7 @@ import Testing
       #expect(
         outcome.errors.hasPrefix(
           "distcheck: \(cache): belongs to user \(geteuid()) and has mode \(String(mode, radix: 8)), so others "))
-      #expect(workspace.names(in: "cache").isEmpty)
+      #expect(workspace.entries().isEmpty)
     }
   }
 
@@ -104,7 +104,7 @@ import Testing
   /// Made by distcheck, nobody else may even look into it.
   @Test func mode() async throws {
     expectHolds(try await run())
-    for path in [cache, "\(cache)/\(workspace.names(in: "cache")[0])"] {
+    for path in [cache, "\(cache)/\(workspace.entries()[0])"] {
       #expect(try FileManager.default.attributesOfItem(atPath: path)[.posixPermissions] as? Int == 0o700)
     }
   }
@@ -144,7 +144,7 @@ import Testing
     try FileManager.default.removeItem(atPath: cache)
     try FileManager.default.createSymbolicLink(atPath: cache, withDestinationPath: "elsewhere/cache")
     expectHolds(try await run())
-    #expect(workspace.names(in: "elsewhere/cache").contains(entry.lastPathComponent))
+    #expect(workspace.entries(in: "elsewhere/cache").contains(entry.lastPathComponent))
   }
 
   /// From an empty cache, and with a cache whose only entry is damaged.
@@ -152,7 +152,7 @@ import Testing
     // The optimised program needs nothing else from the cache.
     let environment = environment + Workspace.optimized
     expectHolds(try await workspace.run("counter.swift", "--no-self-check", environment: environment))
-    let entry = workspace.names(in: "cache")[0]
+    let entry = workspace.entries()[0]
     try FileManager.default.copyItem(
       atPath: "\(cache)/\(entry)/program", toPath: workspace.folder.appending(path: "prebuilt").path)
     // Stands in for a compilation, so that they come to its end together.
@@ -168,7 +168,7 @@ import Testing
     for round in Scale.first(1, of: 0..<6) {
       if round % 2 == 0 { try FileManager.default.removeItem(atPath: cache) }
       if round % 2 == 1 {
-        for name in workspace.names(in: "cache") { try workspace.write("cache/\(name)/program", "damaged") }
+        for name in workspace.entries() { try workspace.write("cache/\(name)/program", "damaged") }
       }
       let outcome = try await workspace.shell(
         """
@@ -182,7 +182,7 @@ import Testing
         """,
         environment: environment + ["PATH": "\(workspace.folder.appending(path: "bin").path):\(path)"])
       #expect(outcome.output == "100\n")
-      #expect(workspace.names(in: "cache").count == 1)
+      #expect(workspace.entries().count == 1)
     }
   }
 }

@@ -46,8 +46,8 @@ import Testing
     try await check()
     try await check("--full --model counter counter.swift")
     #expect(compilations == 1)
-    #expect(workspace.names(in: "cache").count == 1)
-    let entry = workspace.names(in: "cache")[0]
+    #expect(workspace.entries().count == 1)
+    let entry = workspace.entries()[0]
     #expect(workspace.names(in: "cache/\(entry)") == ["manifest", "models", "program"])
 
     try workspace.write("counter.swift", Fixture.counter.source + "// changed\n")
@@ -58,10 +58,36 @@ import Testing
     #expect(compilations == 2)
   }
 
+  /// A fresh checkout has other folders and times, and a build writes the same library anew.
+  @Test func keyedByContent() async throws {
+    let built = Executable.url.deletingLastPathComponent().path
+    let copied = try await workspace.shell(
+      """
+      set -e
+      mkdir library
+      cd '\(built)'
+      cp -s "$PWD"/Modules/DistCheck*.swiftmodule "$(mkdir "$OLDPWD/library/Modules" && echo "$OLDPWD/library/Modules")"
+      ln -s "$PWD"/distcheck.product "$PWD"/DistCheck*.build "$OLDPWD/library"
+      cp -r CDistCheckEngine.build "$OLDPWD/library"
+      """)
+    try #require(copied.code == 0)
+    try await self.check()
+    try workspace.write("elsewhere/counter.swift", Fixture.counter.source)
+    func checkElsewhere() async throws -> Int32 {
+      try await workspace.run("elsewhere/counter.swift", environment: environment + ["DISTCHECK_LIBRARY": "library"])
+        .code
+    }
+    #expect(try await checkElsewhere() == 0)
+    #expect(compilations == 1)
+    _ = try await workspace.shell("for file in library/CDistCheckEngine.build/*.o; do echo >> $file; done")
+    #expect(try await checkElsewhere() == 0)
+    #expect(compilations == 2)
+  }
+
   /// Each way to damage an entry is repaired without a word.
   @Test func repaired() async throws {
     try await check()
-    let entry = "cache/\(workspace.names(in: "cache")[0])"
+    let entry = "cache/\(workspace.entries()[0])"
     let program = workspace.folder.appending(path: "\(entry)/program")
     let manifest = workspace.folder.appending(path: "\(entry)/manifest")
     let damages: [() throws -> Void] = [
@@ -85,13 +111,13 @@ import Testing
     }
     try await check()
     #expect(compilations == damages.count + 1)
-    #expect(workspace.names(in: "cache").count == 1)
+    #expect(workspace.entries().count == 1)
   }
 
   @Test func whatDoesNotCompileIsNotKept() async throws {
     try workspace.write("counter.swift", Fixture.counter().replacing("s.n += 1", with: "s.m += 1"))
     let outcome = try await workspace.run("counter.swift", environment: environment)
     #expect(outcome.code == 65)
-    #expect(workspace.names(in: "cache").isEmpty)
+    #expect(workspace.entries().isEmpty)
   }
 }

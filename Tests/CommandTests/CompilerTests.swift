@@ -27,7 +27,7 @@ import Testing
   ])
   func shapesAreCheckedRightly(name: String, models: Int) async throws {
     try workspace.write(name, try shapes(name))
-    let outcome = try await workspace.run(name, "--no-self-check")
+    let outcome = try await workspace.run(name, "--no-self-check", environment: Workspace.optimized)
     #expect(outcome.code == 0)
     #expect(outcome.errors.isEmpty)
     #expect(outcome.output.hasSuffix("models: \(models) passed, 0 failed\n"))
@@ -56,14 +56,14 @@ import Testing
     let outcome = try await run("echo 'Basic Block does not have terminator!' >&2; \(script)")
     #expect(outcome.code == 70)
     #expect(outcome.output.isEmpty)
-    let logs = workspace.names(in: "cache").filter { $0.hasPrefix("compiler-") }
+    let logs = workspace.entries().filter { $0.hasPrefix("compiler-") }
     let log = try #require(logs.first)
     #expect(logs.count == 1)
     #expect(
       outcome.errors
         == "distcheck: counter.swift: the Swift compiler failed on it (\(cause)); what it said is in \(cache)/\(log)\n")
     #expect(try workspace.contents(of: "cache/\(log)").hasPrefix("Basic Block does not have terminator!\n"))
-    #expect(workspace.names(in: "cache") == [log])
+    #expect(workspace.entries() == [log])
   }
 
   /// What it finds wrong in the file it says itself, whatever it dies of afterwards.

@@ -2,9 +2,9 @@ import Foundation
 import TestSupport
 import Testing
 
-#if os(Linux) && !DEBUG
+#if os(Linux)
   /// The builds of a file that was just saved run a race. Here a clang that waits decides who wins it.
-  @Suite(.enabled(if: FileManager.default.isExecutableFile(atPath: "/usr/bin/script"))) struct FirstVerdictTests {
+  @Suite(.needs(.tool("script"))) struct FirstVerdictTests {
     let workspace: Workspace
 
     init() throws {
@@ -49,9 +49,9 @@ import Testing
           isExecutable: true)
       }
       let outcome = try await workspace.shell(
-        "PATH=$PWD/bin:$PATH DISTCHECK_CACHE=$PWD/cache exec script -qfec '\"$distcheck\" counters.swift \(options)' shown"
+        "PATH=$PWD/bin:$PATH DISTCHECK_OPTIMIZE=auto DISTCHECK_CACHE=$PWD/cache exec script -qfec '\"$distcheck\" counters.swift \(options)' shown"
       )
-      #expect(!workspace.names(in: "cache").contains { $0.hasPrefix("work-") })
+      #expect(!workspace.entries().contains { $0.hasPrefix("work-") })
       return outcome
     }
 
@@ -67,35 +67,36 @@ import Testing
       #expect(workspace.names().contains("drafted"))
     }
 
-    @Test func draftComesFirst() async throws {
+    @Test(.needs(.scale(2))) func draftComesFirst() async throws {
       try await check(draft: "touch drafted", optimized: "until grep -q '65,536 distinct' shown; do sleep 0.2; done")
     }
 
-    @Test(arguments: ["sleep 1000", "exit 1"]) func draftNeverComes(because script: String) async throws {
+    @Test(.needs(.nightly), arguments: ["sleep 1000", "exit 1"]) func draftNeverComes(because script: String)
+      async throws
+    {
       try await check(draft: "touch drafted; \(script)", optimized: "until [ -e drafted ]; do sleep 0.2; done")
     }
 
-    /// As long as no draft can be made, the unoptimised build may take its time.
-    @Test func swiftIsSlow() async throws {
-      let source = try workspace.contents(of: "counters.swift")
-      try workspace.write(
-        "counters.swift", source.replacing("usleep(300) <= 0", with: "s.counts.contains(0) || sleep(2) <= 2"))
-      let outcome = try await run(swiftc: "-O) until grep -q '256 distinct' shown; do sleep 0.2; done", "--model small")
+    /// The optimised build never comes, and nobody waits for it.
+    @Test(arguments: ["--model small", "--model small --json | cat"])
+    func smallModelNeedsNoOptimizedBuild(options: String) async throws {
+      let outcome = try await run(swiftc: "-O) sleep 1000", options)
       #expect(outcome.code == 0)
-      #expect(outcome.output.matches(of: /([\d,]+) distinct/).map(\.1) == ["256"])
+      #expect(outcome.output.contains("256"))
     }
 
     @Test func interruptedBeforeClangHasReadAnything() async throws {
-      let outcome = try await run(clang: "-O1) kill -INT $PPID; sleep 1000")
+      let outcome = try await run(clang: "-O1) kill -INT $PPID; sleep 1000", "--optimize always")
       #expect(outcome.code == 20)
       #expect(outcome.output.contains("counters.swift: interrupted while it was compiled"))
     }
 
     /// The unoptimised build is still in the cache, and needs the library for its next comparison.
-    @Test func sharedLibraryIsDamagedOrMoved() async throws {
+    @Test(.needs(.scale(2))) func sharedLibraryIsDamagedOrMoved() async throws {
       let outcome = try await workspace.shell(
         """
         set -e
+        export DISTCHECK_OPTIMIZE=always
         DISTCHECK_CACHE=cache "$distcheck" counters.swift --model small
         library=$(grep -lx 'shared library' cache/*/manifest)
         echo damaged > "$(dirname "$library")/program"

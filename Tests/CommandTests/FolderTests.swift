@@ -21,6 +21,17 @@ import Testing
     }
   }
 
+  /// Files that are compiled ahead keep their place in the output, and so do their errors.
+  @Test func filesAheadKeepTheirOrder() async throws {
+    let names = ["a", "b", "c", "d"].map { "specs/\($0).swift" }
+    for name in names { try workspace.write(name, Fixture.counter()) }
+    try workspace.write(names[2], Fixture.counter().replacing("s.n += 1", with: "s.m += 1"))
+    let outcome = try await workspace.shell("exec \"$distcheck\" specs --optimize auto 2>&1")
+    #expect(outcome.code == 65)
+    #expect(outcome.output.matches(of: /(?m)^specs\/\w\.swift/).map { String($0.0) } == names)
+    #expect(outcome.output.hasSuffix("models: 3 passed, 1 failed\n"))
+  }
+
   @Test func folderWithoutSpecifications() async throws {
     try workspace.write("empty/helpers.swift", "func unrelated() -> Int { 1 }\n")
     let outcome = try await workspace.run("empty")
@@ -46,7 +57,7 @@ import Testing
   @Test func spacesAndOtherLetters() async throws {
     let path = "ein Ordner/Größe ✓ (2).swift"
     try workspace.write(path, Fixture.counter(mayStop: "s.n == 3 && UInt8(Int(s.n) + 253) == 0"))
-    let failed = try await workspace.run(path)
+    let failed = try await workspace.run(path, environment: Workspace.optimized)
     #expect(failed.code == 75)
     #expect(failed.errors.isEmpty)
     #expect(failed.output.contains("    \(path):12: mayStop: Not enough bits to represent the passed value\n"))

@@ -6,6 +6,9 @@ extension Workspace {
   /// The environment for a test that needs the optimised build. It costs seconds for each new specification.
   static let optimized: [String: String?] = ["DISTCHECK_OPTIMIZE": "always"]
 
+  /// The names in a cache, less its hidden file of digests.
+  func entries(in cache: String = "cache") -> [String] { names(in: cache).filter { !$0.hasPrefix(".") } }
+
   /// Runs `distcheck` here.
   ///
   /// - Parameters:

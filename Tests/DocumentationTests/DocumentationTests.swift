@@ -254,7 +254,11 @@ extension Workspace {
   /// What a run prints on standard output, and after it what it prints on standard error.
   fileprivate func distcheck(_ arguments: [String]) async throws -> (status: Int32, output: String) {
     let outcome = try await Outcome.of(
-      Executable.url, arguments, in: folder, environment: ["DISTCHECK_CACHE": folder.appending(path: "cache").path],
+      Executable.url, arguments, in: folder,
+      environment: [
+        "DISTCHECK_CACHE": Executable.url.deletingLastPathComponent().appending(path: "test-cache").path,
+        "DISTCHECK_OPTIMIZE": nil,
+      ],
       limit: .seconds(600))
     return (outcome.code, outcome.output + outcome.errors)
   }

@@ -20,7 +20,9 @@ struct Command {
   func run(_ arguments: [String]) async throws -> Outcome {
     try await Outcome.of(
       executable, arguments, in: folder,
-      environment: ["DISTCHECK_CACHE": folder.appending(path: "cache").path, "NO_COLOR": "1"],
+      environment: [
+        "DISTCHECK_CACHE": folder.appending(path: "cache").path, "NO_COLOR": "1", "DISTCHECK_OPTIMIZE": "always",
+      ],
       limit: .seconds(Self.mostSeconds))
   }
 }

@@ -1,11 +1,13 @@
 import Foundation
+import TestSupport
 import Testing
 
 /// Random specifications, each explored by the executable in several ways and by an interpreter that shares nothing
 /// with it.
 ///
 /// Variables of the environment say what is run:
-/// - `DISTCHECK_RANDOM_SECONDS`: no specification is begun after so many seconds, by default 120;
+/// - `DISTCHECK_RANDOM_SECONDS`: new specifications are begun for that long. Without it, the test takes the seeds that
+///   notice the faults of `Tests/seed-faults`, and more at a higher `Scale`;
 /// - `DISTCHECK_RANDOM_SEED`: the first seed, by default 1; the others follow it;
 /// - `DISTCHECK_RANDOM_SHRINK`: a seed whose specification is made as small as it gets while it differs; nothing else is
 ///   run then. `Tests/shrink` sets it;
@@ -22,9 +24,14 @@ import Testing
   /// How many specifications are compiled together: more in a file cost less each.
   private static let batchSize = 8
 
+  /// Each is the first to notice a fault of `Tests/seed-faults`; Documentation/Testing.md says which.
+  private static let tellingSeeds = [3, 4, 8, 9, 10, 14, 21, 34, 53, 55, 66, 77, 131, 152]
+
   @Test(.disabled(if: isShrinking)) func randomSpecificationsAreExploredRightly() async throws {
-    let seconds = Self.variable("SECONDS") ?? 120
-    let seeds = Seeds(first: Self.variable("SEED") ?? 1, time: .seconds(seconds))
+    let first = Self.variable("SEED") ?? 1
+    let seconds = Self.variable("SECONDS")
+    let others = (first...).lazy.filter { !Self.tellingSeeds.contains($0) }.prefix(Self.batchSize * (Scale.factor - 1))
+    let seeds = seconds.map { Seeds(first..., time: .seconds($0)) } ?? Seeds(Self.tellingSeeds + others, time: nil)
     try await withThrowingTaskGroup(of: Void.self) { group in
       for _ in 0..<2 {
         group.addTask {
@@ -46,9 +53,9 @@ import Testing
       }
       try await group.waitForAll()
     }
-    print("random specifications: seeds \(seeds.first) to \(await seeds.last)")
-    let last = await seeds.last
-    #expect(last > seeds.first)
+    let count = await seeds.count
+    print("random specifications: \(count) seeds from \(first) on")
+    #expect(count > 0)
   }
 
   @Test(.enabled(if: isShrinking)) func shrunk() async throws {
@@ -67,28 +74,25 @@ import Testing
   }
 }
 
-/// The seeds, handed out in batches until time is up.
+/// The seeds, handed out in batches until there are no more, or time is up.
 private actor Seeds {
-  let first: Int
-  private var following: Int
-  private let time: Duration
+  private var rest: AnyIterator<Int>
+  private let time: Duration?
   /// Set by who comes first: other tests can keep all threads busy for minutes before.
   private var deadline: ContinuousClock.Instant?
+  /// How many were handed out.
+  private(set) var count = 0
 
-  init(first: Int, time: Duration) {
-    self.first = first
-    following = first
+  init(_ seeds: some Sequence<Int> & Sendable, time: Duration?) {
+    rest = AnyIterator(seeds.makeIterator())
     self.time = time
   }
 
-  /// The last one that was handed out.
-  var last: Int { following - 1 }
-
-  func next(_ count: Int) -> Range<Int>? {
-    let end = deadline ?? .now + time
-    deadline = end
-    if ContinuousClock.now > end { return nil }
-    defer { following += count }
-    return following..<following + count
+  func next(_ most: Int) -> [Int]? {
+    deadline = deadline ?? time.map { .now + $0 }
+    if let deadline, .now > deadline { return nil }
+    let batch = (0..<most).compactMap { _ in rest.next() }
+    count += batch.count
+    return batch.isEmpty ? nil : batch
   }
 }

@@ -89,8 +89,11 @@ public struct CheckResult {
     public var place: String
     /// The steps that lead there; the last one has no state when it is the one that failed.
     public var trace: Trace?
+    /// The index of the action that has failed, if it is one.
+    package var action: Int?
 
-    package init(fault: SpecificationFault, place: String, trace: Trace? = nil) {
+    package init(fault: SpecificationFault, place: String, trace: Trace? = nil, action: Int? = nil) {
+      self.action = action
       self.fault = fault
       self.place = place
       self.trace = trace

@@ -1,5 +1,5 @@
 /// Something that a specification says, which is evaluated in a state.
-package enum SpecificationPart: Equatable {
+package enum SpecificationPart: Equatable, Sendable {
   case action(Int)
   case property(Int)
   case constraint

@@ -1,8 +1,8 @@
 /// An execution by its choices alone: where it begins, and which instance of which action it takes at each step.
 @usableFromInline
-package struct Path: Equatable {
+package struct Path: Equatable, Sendable {
   @usableFromInline
-  package struct Choice: Equatable {
+  package struct Choice: Equatable, Sendable {
     @usableFromInline package var action: Int
     @usableFromInline package var ordinal: Int
 

@@ -92,6 +92,20 @@ extension TransitionSystem {
   /// Tells apart systems in which the same choices mean something else: other constants, actions, fairness, layout or
   /// initial states.
   public var fingerprint: UInt32 {
+    // An execution is the same one whatever else the budget for faults allows.
+    let layout = ownLayout ?? layout
+    return fingerprint(
+      layout, ownLayout.map { Packing($0) } ?? packing, initialStates.lazy.map { Array($0.prefix(layout.words)) })
+  }
+
+  /// Whether a token was made for this system, by this release or by the first.
+  package func accepts(_ token: ReplayToken) -> Bool {
+    if token.fingerprint == fingerprint { return true }
+    let first = FirstLayout(ownLayout ?? layout)
+    return token.fingerprint == fingerprint(first.layout, Packing(first.layout), initialStates.lazy.map(first.state))
+  }
+
+  private func fingerprint(_ layout: Layout, _ packing: Packing, _ initialStates: some Sequence<[UInt64]>) -> UInt32 {
     var hash: UInt64 = 0x9E37_79B9_7F4A_7C15
     func add(_ text: String) { hash = mix(hash, text) }
     for constant in constants {
@@ -102,12 +116,9 @@ extension TransitionSystem {
       add(action.name)
       if action.fairness != .none { add("\(action.fairness)\(action.isFair == nil ? "" : " of a part")") }
     }
-    // An execution is the same one whatever else the budget for faults allows.
-    let layout = ownLayout ?? layout
-    let packing = ownLayout.map { Packing($0) } ?? packing
     for word in Packing.significantBits(layout) { hash = mix(hash, word) }
     for state in initialStates {
-      for word in packing.pack(Array(state.prefix(layout.words))) { hash = mix(hash, word) }
+      for word in packing.pack(state) { hash = mix(hash, word) }
     }
     return UInt32(truncatingIfNeeded: hash ^ hash >> 32)
   }

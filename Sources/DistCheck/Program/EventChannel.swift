@@ -74,7 +74,7 @@ final class EventChannel: Sendable {
 
   private static func refuse(_ message: String) -> Never {
     _ = Array(message.utf8).withUnsafeBytes { writeBytes(2, $0.baseAddress!, $0.count) }
-    exit(64)
+    exit(Status.usage.exitCode)
   }
 
   /// Any thread may send.
@@ -82,7 +82,9 @@ final class EventChannel: Sendable {
     frameCount.withLock { number in
       let bytes: [UInt8]
       if let count = number {
-        guard let frame = try? Frame.bytes(of: event, number: count, key: request.key) else { _exit(70) }
+        guard let frame = try? Frame.bytes(of: event, number: count, key: request.key) else {
+          _exit(Status.internalFault.exitCode)
+        }
         bytes = frame
         number = count + 1
       } else {
@@ -98,7 +100,7 @@ final class EventChannel: Sendable {
       while done < bytes.count {
         let count = writeBytes(output, bytes.baseAddress! + done, bytes.count - done)
         if count < 0 && errno == EINTR { continue }
-        if count <= 0 { _exit(70) }  // nobody listens any more
+        if count <= 0 { _exit(Status.internalFault.exitCode) }  // nobody listens any more
         done += count
       }
     }

@@ -12,7 +12,7 @@ extension Program {
   ) throws(Event.Failure) {
     let options = SearchOptions(request, system, expected: model.expectation.outcome)
     for folder in [options.spillFolder, options.checkpoint?.folder].compactMap({ $0 }) {
-      do { try Folder.make(folder) } catch { throw Event.Failure(code: 70, message: "\(error)") }
+      do { try Folder.make(folder) } catch { throw Event.Failure(status: .internalFault, message: "\(error)") }
     }
     channel.beginSearch(timeoutMilliseconds: request.timeoutMilliseconds)
     var checker = Checker(
@@ -25,15 +25,19 @@ extension Program {
     checker.onProgress = { [channel] in channel.send(.searched(Event.SearchProgress($0))) }
     let result: CheckResult
     if let folder = request.resumeFolder {
-      do { result = try checker.resume(from: folder) } catch { throw Event.Failure(code: 64, message: "\(error)") }
+      do { result = try checker.resume(from: folder) } catch {
+        throw Event.Failure(status: .usage, message: "\(error)")
+      }
     } else {
       let budget = self.request.task.subject?.faults.flatMap { FaultBudget($0) } ?? .unlimited
       result =
         request.fewestFaults.map { checker.checkWithFewestFaults(limit: $0, within: budget) } ?? checker.check()
     }
-    if let failure = result.diskFailure, failure.isRefusal { throw Event.Failure(code: 64, message: "\(failure)") }
+    if let failure = result.diskFailure, failure.isRefusal {
+      throw Event.Failure(status: .usage, message: "\(failure)")
+    }
     if result.isEngineFault, let message = result.fault?.fault.message {
-      throw .specification(70, message, model: model)
+      throw .specification(.internalFault, message, model: model)
     }
     let keepsCounts =
       !isChanged && request.fewestFaults == nil && (!request.usesSymmetry || model.isSymmetric)
@@ -57,7 +61,7 @@ extension Program {
   /// Shows the execution that a token stands for. It may have been found with more faults than the model allows.
   func replay(_ text: String, _ system: TransitionSystem, withoutBudget: TransitionSystem?) throws(Event.Failure) {
     guard let token = ReplayToken(text) else {
-      throw Event.Failure(code: 64, message: "--replay: \"\(text)\" is no token")
+      throw Event.Failure(status: .usage, message: "--replay: \"\(text)\" is no token")
     }
     let replay: Replay
     do throws(ReplayFailure) {
@@ -71,12 +75,12 @@ extension Program {
       switch error {
       case .otherSystem: return channel.send(.replayed(Event.Replay(trace: nil)))
       case .noSuchInitialState(let number):
-        throw Event.Failure(code: 64, message: "--replay: there is no initial state \(number)")
+        throw Event.Failure(status: .usage, message: "--replay: there is no initial state \(number)")
       case .notEnabled(let step):
-        throw Event.Failure(code: 64, message: "--replay: step \(step) of the token is not enabled")
-      case .stopped: throw Event.Failure(code: 20, message: "--replay: interrupted")
+        throw Event.Failure(status: .usage, message: "--replay: step \(step) of the token is not enabled")
+      case .stopped: throw Event.Failure(status: .inconclusive, message: "--replay: interrupted")
       case .noLoop:
-        throw Event.Failure(code: 64, message: "--replay: the token does not lead back to where its loop begins")
+        throw Event.Failure(status: .usage, message: "--replay: the token does not lead back to where its loop begins")
       }
     }
     channel.send(

@@ -15,7 +15,10 @@ extension Program {
     channel.beginSearch(timeoutMilliseconds: nil)
     guard let program = ProgramCode(path: options.code, specification: request.path),
       let explainer = Explainer(system, program, specification: request.path)
-    else { throw Event.Failure(code: 70, message: "--why-not needs Linux, where a program can read its own file") }
+    else {
+      throw Event.Failure(
+        status: .internalFault, message: "--why-not needs Linux, where a program can read its own file")
+    }
     guard let name = options.name else { return try explainGuards(system, explainer, model) }
     let last = try options.token.map { token throws(Event.Failure) in try lastState(of: token, system) }
     if let last, last == nil { return channel.send(.explained(nil)) }
@@ -37,7 +40,7 @@ extension Program {
         throw ExplanationError(reason: "there is none; there are \(names.joined(separator: ", "))")
       }
     } catch {
-      throw .specification(64, "--why-not \(name): \(error.reason)", model: model)
+      throw .specification(.usage, "--why-not \(name): \(error.reason)", model: model)
     }
     channel.send(.explained(report))
   }
@@ -91,11 +94,11 @@ extension Program {
   /// Nil within where the token is of another system.
   private func lastState(of token: String, _ system: TransitionSystem) throws(Event.Failure) -> [UInt64]? {
     guard let token = ReplayToken(token) else {
-      throw Event.Failure(code: 64, message: "--replay: \"\(token)\" is no token")
+      throw Event.Failure(status: .usage, message: "--replay: \"\(token)\" is no token")
     }
     do throws(ReplayFailure) { return try Checker(system).replay(token).trace.lastState } catch {
       if case .otherSystem = error { return nil }
-      throw Event.Failure(code: 64, message: "--replay: the token does not fit this model")
+      throw Event.Failure(status: .usage, message: "--replay: the token does not fit this model")
     }
   }
 

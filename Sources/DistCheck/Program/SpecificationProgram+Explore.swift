@@ -30,7 +30,8 @@ extension Program {
     if let goal = try goal(options, system, replay.trace) {
       guard execution.isWithinConstraint else {
         throw Event.Failure(
-          code: 64, message: "a search begins within the state constraint, and this state is outside: go back first")
+          status: .usage,
+          message: "a search begins within the state constraint, and this state is outside: go back first")
       }
       switch execution.search(for: goal, bounds: Bounds(timeout: .milliseconds(options.timeoutMilliseconds))) {
       case .found(let token):
@@ -61,12 +62,13 @@ extension Program {
     guard let text = options.token else {
       guard let execution = try? GuidedExecution(of: system, initial: options.initial) else {
         throw Event.Failure(
-          code: 64, message: "there is no initial state \(options.initial + 1); there are \(system.initialStates.count)"
+          status: .usage,
+          message: "there is no initial state \(options.initial + 1); there are \(system.initialStates.count)"
         )
       }
       return try replay(execution.token, system)
     }
-    guard let token = ReplayToken(text) else { throw Event.Failure(code: 64, message: "\"\(text)\" is no token") }
+    guard let token = ReplayToken(text) else { throw Event.Failure(status: .usage, message: "\"\(text)\" is no token") }
     return try replay(token, system)
   }
 
@@ -78,7 +80,7 @@ extension Program {
         case .notEnabled(let step): "step \(step) of the execution is not possible any more"
         default: "the execution is not possible any more"
         }
-      throw Event.Failure(code: 64, message: reason)
+      throw Event.Failure(status: .usage, message: reason)
     }
   }
 
@@ -88,7 +90,7 @@ extension Program {
   ) throws(Event.Failure) -> PropertyTable.Predicate? {
     if let name = options.property {
       guard let property = system.properties.first(where: { $0.name == name }) else {
-        throw Event.Failure(code: 64, message: "there is no property \"\(name)\"")
+        throw Event.Failure(status: .usage, message: "there is no property \"\(name)\"")
       }
       return property.predicate
     }
@@ -97,6 +99,6 @@ extension Program {
       let layout = system.layout
       let condition = try FieldCondition(text, of: layout.value(at: trace.lastState))
       return .sometimes { condition.isTrue(of: layout.value(at: $0)) }
-    } catch { throw Event.Failure(code: 64, message: error.reason) }
+    } catch { throw Event.Failure(status: .usage, message: error.reason) }
   }
 }

@@ -17,7 +17,7 @@ extension Program {
     guard diagram.nodes.count <= options.maxNodes else {
       let count = grouped(diagram.nodes.count)
       throw Event.Failure(
-        code: 20,
+        status: .inconclusive,
         message: "\(count) different states are too many for a drawing: merge them with --by, or take a smaller model")
     }
     let legend = options.showsActions ? "; green: enables, red: disables" : ""
@@ -29,11 +29,12 @@ extension Program {
     switch obstacle {
     case .tooManyStates:
       Event.Failure(
-        code: 20, message: "there are more than \(grouped(options.maxStates)) states: take a smaller model")
-    case .stopped: Event.Failure(code: 20, message: "interrupted")
+        status: .inconclusive, message: "there are more than \(grouped(options.maxStates)) states: take a smaller model"
+      )
+    case .stopped: Event.Failure(status: .inconclusive, message: "interrupted")
     case .noSuchField(let name, let others):
       Event.Failure(
-        code: 64, message: "--by: there is no field \"\(name)\"; there are \(others.joined(separator: ", "))")
+        status: .usage, message: "--by: there is no field \"\(name)\"; there are \(others.joined(separator: ", "))")
     case .fault(let fault): .fault(fault, in: "the specification fails", model: model)
     }
   }

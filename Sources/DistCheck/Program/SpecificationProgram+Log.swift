@@ -15,7 +15,8 @@ extension Program {
       if let limit = request.tourLimit {
         guard let tours = try writer.tour(limit: limit) else {
           throw Event.Failure(
-            code: 20, message: "--tour: the model has more than \(grouped(limit)) states; choose a smaller one")
+            status: .inconclusive,
+            message: "--tour: the model has more than \(grouped(limit)) states; choose a smaller one")
         }
         for (number, tour) in tours.enumerated() {
           for (index, step) in tour.enumerated() {
@@ -33,7 +34,7 @@ extension Program {
       throw failure
     } catch let fault as SpecificationFault {
       throw .fault(fault, in: "the specification fails", model: model)
-    } catch { throw Event.Failure(code: 70, message: "\(error)") }
+    } catch { throw Event.Failure(status: .internalFault, message: "\(error)") }
   }
 
   // MARK: Requests of programs
@@ -48,7 +49,7 @@ extension Program {
         if line.allSatisfy({ $0 == " " || $0 == "\t" }) { continue }
         if let answer = server.answer(line) { channel.send(.line(answer.description)) }
       }
-    } catch { throw Event.Failure(code: 65, message: "\(error)") }
+    } catch { throw Event.Failure(status: .notASpecification, message: "\(error)") }
   }
 
   // MARK: Mutations

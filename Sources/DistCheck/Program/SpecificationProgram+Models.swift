@@ -4,19 +4,28 @@ import DistCheckMessages
 import DistCheckReporting
 
 extension Event.Failure {
+  init(
+    status: Status, message: String, model: String? = nil, isInSpecification: Bool = false, line: Int? = nil,
+    fault: String? = nil, frames: [UInt64] = []
+  ) {
+    self.init(
+      code: status.rawValue, message: message, model: model, isInSpecification: isInSpecification, line: line,
+      fault: fault, frames: frames)
+  }
+
   /// Something about the specification, or about one of its models.
   static func specification(
-    _ code: Int, _ message: String, line: Int? = nil, model: Model? = nil
+    _ status: Status, _ message: String, line: Int? = nil, model: Model? = nil
   ) -> Event.Failure {
-    Event.Failure(code: code, message: message, model: model?.name, isInSpecification: true, line: line)
+    Event.Failure(status: status, message: message, model: model?.name, isInSpecification: true, line: line)
   }
 
   /// The specification's code failed.
   static func fault(
-    _ fault: SpecificationFault, in place: String, model: Model? = nil, code: Int = 75
+    _ fault: SpecificationFault, in place: String, model: Model? = nil, status: Status = .specificationFault
   ) -> Event.Failure {
     Event.Failure(
-      code: code, message: "\(place): ", model: model?.name, isInSpecification: true, fault: fault.message,
+      status: status, message: "\(place): ", model: model?.name, isInSpecification: true, fault: fault.message,
       frames: fault.frames)
   }
 }
@@ -30,7 +39,7 @@ extension Program {
     } catch { throw .fault(error, in: "the list of models fails") }
     var known: Set<[String]> = []
     for (entry, model) in all where !known.insert([entry.name, model.name]).inserted {
-      throw .specification(65, "\(entry.name) has two models named \"\(model.name)\"")
+      throw .specification(.notASpecification, "\(entry.name) has two models named \"\(model.name)\"")
     }
     return all
   }
@@ -73,11 +82,11 @@ extension Program {
       return try result.get()
     } catch {
       guard error.reason == ConstantError.noSuchConstant else {
-        throw Event.Failure(code: 64, message: "-D \(error.name): \(error.reason)")
+        throw Event.Failure(status: .usage, message: "-D \(error.name): \(error.reason)")
       }
       let names = entry.sizeNames + StoredProperty.all(of: model.type).map(\.name)
       let list = names.isEmpty ? "it has none" : "it has \(names.joined(separator: ", "))"
-      throw Event.Failure(code: 64, message: "\(entry.name) has no constant \"\(error.name)\": \(list)")
+      throw Event.Failure(status: .usage, message: "\(entry.name) has no constant \"\(error.name)\": \(list)")
     }
   }
 
@@ -99,7 +108,7 @@ extension Program {
     let names = system.views.map(\.name)
     for name in wanted where !names.contains(name) {
       throw Event.Failure(
-        code: 64,
+        status: .usage,
         message: names.isEmpty
           ? "--show \(name): \(entry.name) declares no values with Show"
           : "--show \(name): \(entry.name) shows no such value; there are \(names.map { "\"\($0)\"" }.joined(separator: ", "))"
@@ -109,27 +118,28 @@ extension Program {
   }
 
   func failure(_ error: SpecificationError, of model: Model) -> Event.Failure {
-    func refusal(_ code: Int, at location: SourceLocation? = nil) -> Event.Failure {
+    func refusal(_ status: Status, at location: SourceLocation? = nil) -> Event.Failure {
       // The line is told as one of the specification's own file.
       let file = self.request.path.split(separator: "/").last
       let line = location.flatMap { $0.file.split(separator: "/").last == file ? $0.line : nil }
-      return .specification(code, "\(error)", line: line, model: model)
+      return .specification(status, "\(error)", line: line, model: model)
     }
     switch error {
     case .fault(let fault): return .fault(fault, in: "the specification fails before its first step", model: model)
     case .typeFault(let type, let fault):
       // What the library's own types refuse is wrong as it is written; everything else has failed while running.
-      return .fault(fault, in: "\(type) fails", model: model, code: fault.isTrap ? 75 : 65)
-    case .assumption(_, let location): return refusal(10, at: location)
+      return .fault(
+        fault, in: "\(type) fails", model: model, status: fault.isTrap ? .specificationFault : .notASpecification)
+    case .assumption(_, let location): return refusal(.assumption, at: location)
     case .group(_, _, _, let location), .tooManyInstances(_, let location), .action(_, let location, _),
       .duplicateName(_, let location), .formula(_, let location, _):
-      return refusal(65, at: location)
+      return refusal(.notASpecification, at: location)
     case .noSuchFault:
       return request.task.subject?.faults == nil
-        ? refusal(65, at: model.location) : Event.Failure(code: 64, message: "--faults: \(error)")
-    case .noSuchAction, .noSuchProperty, .nothingInterchangeable: return refusal(65, at: model.location)
-    case .constant: return refusal(64)
-    default: return refusal(65)
+        ? refusal(.notASpecification, at: model.location) : Event.Failure(status: .usage, message: "--faults: \(error)")
+    case .noSuchAction, .noSuchProperty, .nothingInterchangeable: return refusal(.notASpecification, at: model.location)
+    case .constant: return refusal(.usage)
+    default: return refusal(.notASpecification)
     }
   }
 }

@@ -24,19 +24,20 @@ extension Program {
       switch error {
       case .noGoals:
         throw .specification(
-          64, "there is no goal: a Sometimes, or an Eventually, says what to look for", model: model)
+          .usage, "there is no goal: a Sometimes, or an Eventually, says what to look for", model: model)
       case .tooManyGoals:
-        throw Event.Failure(code: 64, message: "there are more than 64 goals; choose some with --goal")
+        throw Event.Failure(status: .usage, message: "there are more than 64 goals; choose some with --goal")
       case .noSuchGoal(let name, let others):
         let list = others.map { "\"\($0)\"" }.joined(separator: ", ")
         throw Event.Failure(
-          code: 64,
+          status: .usage,
           message: "--goal: there is no Sometimes or Eventually \"\(name)\"; "
             + (others.isEmpty ? "there is none at all" : "there are \(list)"))
       case .tooManyStates:
-        throw Event.Failure(code: 20, message: "the model has too many states for this: choose a smaller one")
+        throw Event.Failure(
+          status: .inconclusive, message: "the model has too many states for this: choose a smaller one")
       case .stopped:
-        throw Event.Failure(code: 20, message: ce_interrupted() ? "interrupted" : "stopped by --timeout")
+        throw Event.Failure(status: .inconclusive, message: ce_interrupted() ? "interrupted" : "stopped by --timeout")
       case .fault(let fault): throw .fault(fault, in: "the specification fails", model: model)
       }
     }

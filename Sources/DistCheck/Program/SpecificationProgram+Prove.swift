@@ -18,7 +18,7 @@ extension Program {
       return Double(duration.seconds) + Double(duration.attoseconds) / 1e18
     }
     guard let program = ProgramCode(path: options.code, specification: request.path) else {
-      throw Event.Failure(code: 70, message: "proofs need Linux, where a program can read its own file")
+      throw Event.Failure(status: .internalFault, message: "proofs need Linux, where a program can read its own file")
     }
     if let count = options.comparedStates {
       let agreement = Agreement.compare(
@@ -49,7 +49,7 @@ extension Program {
     }
     if let file = options.questions, let transcript = result.transcript {
       do { try WholeFile.write(transcript, to: file) } catch {
-        throw Event.Failure(code: 74, message: "cannot write \(file): \(error.reason)")
+        throw Event.Failure(status: .internalFault, message: "cannot write \(file): \(error.reason)")
       }
     }
     var report = ProofReport(
@@ -74,7 +74,7 @@ extension Program {
     if !chosen.assumptions.isEmpty { return chosen }
     guard chosen.properties.contains(where: { $0.name == name }) else {
       let names = (system.properties.map(\.name) + system.assumptions).map { "\"\($0)\"" }.joined(separator: ", ")
-      throw .specification(64, "there is no property \"\(name)\"; there are \(names)", model: model)
+      throw .specification(.usage, "there is no property \"\(name)\"; there are \(names)", model: model)
     }
     return chosen
   }
@@ -125,17 +125,21 @@ extension Program {
   private func failure(_ stop: Prover.Stop, _ model: Model) -> Event.Failure {
     switch stop {
     case .noSolver:
-      Event.Failure(code: 70, message: "proofs need the library of Z3; install the package libz3-4, or libz3-dev")
-    case .nothingToProve: .specification(64, "there is nothing to prove: no Always and no Step", model: model)
+      Event.Failure(
+        status: .internalFault, message: "proofs need the library of Z3; install the package libz3-4, or libz3-dev")
+    case .nothingToProve: .specification(.usage, "there is nothing to prove: no Always and no Step", model: model)
     case .untranslatable(let part, let reason, let line):
       Event.Failure(
-        code: 20, message: "\(request.path)\(line.map { ":\($0)" } ?? ""): \(part) has no translation: \(reason)")
+        status: .inconclusive,
+        message: "\(request.path)\(line.map { ":\($0)" } ?? ""): \(part) has no translation: \(reason)")
     case .disagreement(let difference):
       Event.Failure(
-        code: 70, message: "the formulas are not what the compiled code does, so nothing is proved: \(difference)")
+        status: .internalFault,
+        message: "the formulas are not what the compiled code does, so nothing is proved: \(difference)")
     case .stopped:
       Event.Failure(
-        code: 20, message: "\(Self.stopReason) while the specification was translated; nothing was asked yet")
+        status: .inconclusive,
+        message: "\(Self.stopReason) while the specification was translated; nothing was asked yet")
     }
   }
 

@@ -2,6 +2,7 @@ import CDistCheckEngine
 import DistCheckCore
 import DistCheckLanguage
 import DistCheckMessages
+import DistCheckReporting
 import DistCheckSymbolic
 
 extension Program {
@@ -34,14 +35,17 @@ extension Program {
         throw refusal("\(part)\(line.map { " (line \($0))" } ?? "") has no translation: \(reason)")
       case .disagreement(let flaw):
         throw Event.Failure(
-          code: 70,
+          status: .internalFault,
           message: "--reduce: the formulas are not what the compiled code does: \(flaw)")
-      case .stopped: throw Event.Failure(code: 20, message: ce_interrupted() ? "interrupted" : "stopped by --timeout")
+      case .stopped:
+        throw Event.Failure(status: .inconclusive, message: ce_interrupted() ? "interrupted" : "stopped by --timeout")
       }
     }
   }
 
-  private func refusal(_ reason: String) -> Event.Failure { Event.Failure(code: 64, message: "--reduce: \(reason)") }
+  private func refusal(_ reason: String) -> Event.Failure {
+    Event.Failure(status: .usage, message: "--reduce: \(reason)")
+  }
 }
 
 extension PropertyTable {

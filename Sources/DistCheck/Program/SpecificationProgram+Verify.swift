@@ -44,7 +44,7 @@ extension Program {
 
   /// Tells the sizes that a log calls for.
   func tellSizes(_ log: Request.Log) throws(Event.Failure) {
-    guard let entry = logEntry else { throw Event.Failure(code: 70, message: "there is no mapping") }
+    guard let entry = logEntry else { throw Event.Failure(status: .internalFault, message: "there is no mapping") }
     let preview = try preview(of: log, pattern: entry.pattern(), context: LogContext())
     let outcome = Outcome<[Int]>()
     do {
@@ -52,18 +52,19 @@ extension Program {
         do { outcome.value = try entry.sizes(preview) } catch { outcome.error = error }
       }
     } catch { throw .fault(error, in: "the sizes that \(entry.name) gives fail") }
-    if let error = outcome.error { throw Event.Failure(code: 65, message: "\(error)") }
+    if let error = outcome.error { throw Event.Failure(status: .notASpecification, message: "\(error)") }
     let sizes = outcome.value ?? []
     guard sizes.count == entry.sizeNames.count else {
       let names = entry.sizeNames.joined(separator: ", ")
       throw .specification(
-        65,
+        .notASpecification,
         sizes.isEmpty
           ? "\(entry.name) has the sizes \(names): give them in sizes(_:), or with -D"
           : "\(entry.name) has the sizes \(names), and sizes(_:) gives \(sizes.count)")
     }
     for (name, size) in zip(entry.sizeNames, sizes) where size < 1 {
-      throw .specification(65, "sizes(_:) of \(entry.name) gives \(name) = \(size); it must be at least 1")
+      throw .specification(
+        .notASpecification, "sizes(_:) of \(entry.name) gives \(name) = \(size); it must be at least 1")
     }
     channel.send(.sizes(sizes))
   }
@@ -107,7 +108,7 @@ extension Program {
           }
         }
       }
-    } catch { throw Event.Failure(code: 65, message: "\(error)") }
+    } catch { throw Event.Failure(status: .notASpecification, message: "\(error)") }
   }
 
   // MARK: Verification
@@ -144,7 +145,7 @@ extension Program {
         do { try interpreter.begin(preview) } catch { outcome.error = error }
       }
     } catch { throw .fault(error, in: "\(name) fails before the first line") }
-    if let error = outcome.error { throw Event.Failure(code: 65, message: "\(error)") }
+    if let error = outcome.error { throw Event.Failure(status: .notASpecification, message: "\(error)") }
     var system = system
     let states = interpreter.initialStates(system.layout)
     if let states { system.initialStates = states.map { system.canonical($0) } }
@@ -157,10 +158,10 @@ extension Program {
       channel.send(.verified(Event.Verification(report)))
     } catch {
       switch error {
-      case .log(let error): throw Event.Failure(code: 65, message: "\(error)")
-      case .usage(let reason): throw Event.Failure(code: 64, message: reason)
+      case .log(let error): throw Event.Failure(status: .notASpecification, message: "\(error)")
+      case .usage(let reason): throw Event.Failure(status: .usage, message: reason)
       case .mapping(let reason, let place):
-        throw Event.Failure(code: 65, message: "\(place.file == nil ? "" : place.position)\(reason)")
+        throw Event.Failure(status: .notASpecification, message: "\(place.file == nil ? "" : place.position)\(reason)")
       case .fault(let fault, let place):
         throw .fault(fault, in: "the mapping fails at \(place.file ?? ""):\(place.line ?? 0)")
       }

@@ -1,6 +1,7 @@
 import DistCheckCore
 import DistCheckLanguage
 import DistCheckMessages
+import DistCheckReporting
 
 #if canImport(Glibc)
   import Glibc
@@ -56,7 +57,8 @@ struct Program {
 
   func run() throws(Event.Failure) {
     guard request.version == Request.currentVersion else {
-      throw Event.Failure(code: 70, message: "the compiled specification is of another version of distcheck")
+      throw Event.Failure(
+        status: .internalFault, message: "the compiled specification is of another version of distcheck")
     }
     channel.send(.began(.models))
     SpecificationProgram.mutant = request.task.subject?.mutant ?? 0
@@ -128,7 +130,8 @@ struct Program {
   ) throws(Event.Failure) -> (SpecificationProgram.Entry, Model) {
     guard all.indices.contains(subject.model), all[subject.model].model.name == subject.name else {
       throw .specification(
-        75, "the specification does not list the same models in every run: \"\(subject.name)\" is not there")
+        .specificationFault,
+        "the specification does not list the same models in every run: \"\(subject.name)\" is not there")
     }
     let (entry, model) = all[subject.model]
     let chosen = try configured(model, of: entry, subject.constants)
@@ -153,7 +156,7 @@ struct Program {
     _ system: TransitionSystem, _ model: Model, of entry: SpecificationProgram.Entry
   ) throws(Event.Failure) -> TransitionSystem {
     guard !system.interchangeable.isEmpty else {
-      throw Event.Failure(code: 64, message: "--symmetry: \(entry.name) declares nothing interchangeable")
+      throw Event.Failure(status: .usage, message: "--symmetry: \(entry.name) declares nothing interchangeable")
     }
     do { return try system.symmetric() } catch { throw failure(error, of: model) }
   }

@@ -119,14 +119,10 @@ package struct ModelRunner: Sendable {
       Status(rawValue: failure.code) ?? .internalFault, place + model + reason, reason: place + reason)
   }
 
-  /// The fault with its line. Where several checks of an effect were merged into one there is none; the action's own is
-  /// better than none.
-  package func locate(
-    _ fault: Report.Fault, _ actions: [(name: String, line: Int)], in program: URL
-  ) async -> Report.Fault {
-    var fault = await symbolizer.locate(fault, in: program, of: file)
-    if fault.line == nil { fault.line = actions.first { fault.place.hasPrefix("action \($0.name)") }?.line }
-    return fault
+  /// The fault with its exact line. Where several checks of an effect were merged into one there is none, and the fault keeps
+  /// the line of its action.
+  package func locate(_ fault: Report.Fault, in program: URL) async -> Report.Fault {
+    await symbolizer.locate(fault, in: program, of: file)
   }
 
   /// The allocations of an optimised build with their lines. Without the optimiser everything allocates, so there are none.

@@ -180,14 +180,16 @@ struct FindingsReport {
     result.isEngineFault = flaw.place == Flaw.otherWhenRestored.place
     result.fault = CheckResult.Fault(
       fault: SpecificationFault(message: message, frames: [], isTrap: false), place: flaw.place,
-      trace: trace ?? position.flatMap { paths([$0])[0] }.flatMap { try? Trace($0, of: system) })
+      trace: trace ?? position.flatMap { paths([$0])[0] }.flatMap { try? Trace($0, of: system) },
+      action: system.actions.indices.first { SpecificationPart.action($0).name(in: system) == flaw.place })
   }
 
   // MARK: Faults
 
   private func locate(_ found: Findings.Fault, _ path: Path?) -> CheckResult.Fault {
     func fault(at place: String, _ trace: Trace?) -> CheckResult.Fault {
-      CheckResult.Fault(fault: found.fault, place: place, trace: trace)
+      let action: Int? = if case .action(let index) = found.place { index } else { nil }
+      return CheckResult.Fault(fault: found.fault, place: place, trace: trace, action: action)
     }
     let place = found.place.name(in: system)
     guard case .action = found.place else { return fault(at: place, path.flatMap { trace($0) }) }

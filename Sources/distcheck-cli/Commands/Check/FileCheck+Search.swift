@@ -57,7 +57,7 @@ extension FileCheck {
       throw CommandError(.internalFault, "the compiled specification gave no report")
     }
     if let fault = report.fault {
-      report.fault = await runner.locate(fault, report.actions.map { ($0.name, $0.line) }, in: program)
+      report.fault = await runner.locate(fault, in: program)
     }
     try validateWitnesses(report, of: model)
     return report

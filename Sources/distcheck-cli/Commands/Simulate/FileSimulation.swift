@@ -46,7 +46,7 @@ struct FileSimulation {
       throw CommandError(.internalFault, "the compiled specification gave no report")
     }
     if let fault = report.fault {
-      report.fault = await runner.locate(fault, report.actions.map { ($0.name, $0.line) }, in: program)
+      report.fault = await runner.locate(fault, in: program)
     }
     return report
   }
