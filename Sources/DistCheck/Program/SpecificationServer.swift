@@ -107,8 +107,10 @@ final class SpecificationServer {
       explanation = follower.explanation(
         of: observation, number: follower.tracker.lineCount, text: event.description)
       throw Refusal(code: 12, message: "no behaviour fits", data: .string(explanation))
-    case .tooMany, .stopped: throw Refusal(status: .inconclusive, message: "more states fit than can be kept")
-    case .fails(let fault, let place): throw Refusal(status: .specificationFault, message: "\(place): \(fault.message)")
+    case .tooMany, .stopped:
+      throw Refusal(code: Status.inconclusive.rawValue, message: "more states fit than can be kept")
+    case .fails(let fault, let place):
+      throw Refusal(code: Status.specificationFault.rawValue, message: "\(place): \(fault.message)")
     }
   }
 
@@ -142,7 +144,7 @@ final class SpecificationServer {
       case .log(let error):
         throw Refusal(code: -32602, message: error.path.isEmpty ? error.reason : "\(error.path): \(error.reason)")
       case .mapping(let reason, _), .usage(let reason): throw Refusal(code: -32602, message: reason)
-      case .fault(let fault, _): throw Refusal(status: .specificationFault, message: fault.message)
+      case .fault(let fault, _): throw Refusal(code: Status.specificationFault.rawValue, message: fault.message)
       }
     }
   }
