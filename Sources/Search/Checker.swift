@@ -167,13 +167,13 @@ public struct Checker {
       checksItself: options.checksItself, sumsSteps: options.sumsSteps, thresholds: options.searchThresholds,
       report: onProgress)
     search.check(Liveness(system, options))
-    let before = ce_work_for(search.watch.identity)
+    let before = ce_work_for(search.watchdog.identity)
     defer { _ = ce_work_for(before) }
     // Of an orbit's representatives it is not known who acts.
     let comparedStates = options.minimizes && !system.isSymmetric ? options.comparedStates : nil
     try run(search)
-    if search.isOutdone, let trees = search as? BreadthFirstSearch<CompactStore> {
-      if let wholes = trees.withWholeStates() {
+    if search.needsMigration, let trees = search as? BreadthFirstSearch<CompactStore> {
+      if let wholes = trees.withUncompressedStates() {
         wholes.goOn()
         return wholes.result(wantedWitnesses: wantedWitnesses, comparedStates: comparedStates)
       }
@@ -208,7 +208,7 @@ public struct Checker {
       let search = DepthFirstSearch(
         system, packing, store, try ItemArena(itemWords: store.itemWords), options: options, bounds: bounds,
         report: onProgress)
-      let before = ce_work_for(search.watch.identity)
+      let before = ce_work_for(search.watchdog.identity)
       defer { _ = ce_work_for(before) }
       search.run()
       return search.result(wantedWitnesses: wantedWitnesses)

@@ -32,7 +32,7 @@ public struct Simulation {
     let ledger = WalkLedger(system, walks: options.walks)
     let clock = SimulationClock(start: start, timeout: options.timeout)
     var nextReport = start + .milliseconds(500)
-    WorkerTeam(count: options.threads).run { thread in
+    WorkerPool(count: options.threads).run { thread in
       let walker = RandomWalker(system, options)
       defer { walker.deallocate() }
       while let (number, walks) = ledger.claim() {

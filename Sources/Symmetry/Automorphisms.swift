@@ -1,17 +1,17 @@
 /// The automorphisms of a state that the search for its canonical form has met: permutations of identities that leave it as it
 /// is. Without them, a state of k parts that are alike takes the time of all arrangements of these parts.
 ///
-/// The search sets apart one identity at each level. Two ways that end in the same image of the state differ by an
-/// automorphism. Where that maps the best way so far to the one at hand, up to the level at which they part, everything below
+/// The search sets apart one identity at each level. Two paths that end in the same image of the state differ by an
+/// automorphism. Where that maps the best path so far to the one at hand, up to the level at which they part, everything below
 /// that level has the images that are known already (McKay, "Practical graph isomorphism", 1981, section 2.23 ff.).
 struct Automorphisms {
   private let identityCount: Int
   /// By identity: where its kind begins.
   private let base: UnsafeMutablePointer<UInt8>
-  /// The identities set apart on the way at hand, and on the best one, by level.
-  private let way: UnsafeMutablePointer<UInt8>
-  private let bestWay: UnsafeMutablePointer<UInt8>
-  /// By identity, the image on the best way; and by image, the identity on the way at hand.
+  /// The identities set apart on the current path, and on the best one, by level.
+  private let path: UnsafeMutablePointer<UInt8>
+  private let bestPath: UnsafeMutablePointer<UInt8>
+  /// By identity, the image on the best path; and by image, the identity on the current path.
   private let bestImages: UnsafeMutablePointer<UInt8>
   private let inverse: UnsafeMutablePointer<UInt8>
   /// By level and identity: one that it can be exchanged for while what was set apart on earlier levels stays; a forest.
@@ -21,16 +21,16 @@ struct Automorphisms {
     self.identityCount = identityCount
     let count = max(1, identityCount)
     base = .allocate(capacity: count)
-    way = .allocate(capacity: count + 1)
-    bestWay = .allocate(capacity: count + 1)
+    path = .allocate(capacity: count + 1)
+    bestPath = .allocate(capacity: count + 1)
     bestImages = .allocate(capacity: count)
     inverse = .allocate(capacity: count)
     parents = .allocate(capacity: (count + 1) * count)
     for identity in 0..<identityCount {
       (base + identity).initialize(to: UInt8(truncatingIfNeeded: bases.last { $0 <= identity } ?? 0))
     }
-    way.initialize(repeating: 0, count: count + 1)
-    bestWay.initialize(repeating: 0, count: count + 1)
+    path.initialize(repeating: 0, count: count + 1)
+    bestPath.initialize(repeating: 0, count: count + 1)
     bestImages.initialize(repeating: 0, count: count)
     inverse.initialize(repeating: 0, count: count)
     parents.initialize(repeating: 0, count: (count + 1) * count)
@@ -38,8 +38,8 @@ struct Automorphisms {
 
   func deallocate() {
     base.deallocate()
-    way.deallocate()
-    bestWay.deallocate()
+    path.deallocate()
+    bestPath.deallocate()
     bestImages.deallocate()
     inverse.deallocate()
     parents.deallocate()
@@ -52,7 +52,7 @@ struct Automorphisms {
   }
 
   /// An identity is set apart.
-  func choose(_ identity: Int, level: Int) { way[level] = UInt8(truncatingIfNeeded: identity) }
+  func choose(_ identity: Int, level: Int) { path[level] = UInt8(truncatingIfNeeded: identity) }
 
   func areAlike(_ first: Int, _ second: Int, level: Int) -> Bool {
     let parents = parents + level &* identityCount
@@ -65,13 +65,13 @@ struct Automorphisms {
     return identity
   }
 
-  /// The way at hand is the best one.
+  /// The current path is the best one.
   func keep(_ images: UnsafePointer<UInt8>) {
     for identity in 0..<identityCount { bestImages[identity] = images[identity] }
-    for level in 0..<identityCount { bestWay[level] = way[level] }
+    for level in 0..<identityCount { bestPath[level] = path[level] }
   }
 
-  /// The way at hand, down to a level, ends in the same image as the best one.
+  /// The current path, down to a level, ends in the same image as the best one.
   ///
   /// - Returns: The level to go on at.
   func note(_ images: UnsafePointer<UInt8>, level: Int) -> Int {
@@ -86,8 +86,8 @@ struct Automorphisms {
         let (left, right) = (root(identity, parents), root(image(identity), parents))
         if left != right { parents[max(left, right)] = UInt8(truncatingIfNeeded: min(left, right)) }
       }
-      if image(Int(bestWay[place])) != Int(way[place]) { return level }
-      if bestWay[place] != way[place] { return place }
+      if image(Int(bestPath[place])) != Int(path[place]) { return level }
+      if bestPath[place] != path[place] { return place }
       place &+= 1
     }
     return level

@@ -7,7 +7,7 @@ import DistCheckRuntime
 /// and whose exchange leaves the state as it is are left in any order. Of what is left, one after another is set apart
 /// from the others and the rest told apart again, and the least state that comes out is taken. Everything that decides
 /// is the same in all states of an orbit, so the result is, too; it is the state's image under a permutation, so states
-/// of different orbits never meet. Two ways of setting apart that end in the same image show an automorphism of the state,
+/// of different orbits never meet. Two paths of the search that end in the same image show an automorphism of the state,
 /// and what it makes of a part of the search is not gone through again (`Automorphisms`).
 ///
 /// McKay, "Practical graph isomorphism", 1981, for the refinement and the automorphisms; Ip, Dill, "Better verification through symmetry", 1996,

@@ -95,14 +95,14 @@ import Testing
 
   /// Of all workers that insert a key, exactly one is told that it is new.
   @Test(arguments: [1, 8]) func races(attempts: Int) throws {
-    let team = WorkerTeam(count: 4)
+    let pool = WorkerPool(count: 4)
     for _ in Scale.first(2, of: 0..<30) {
       let table = try table(KeyTable.Size(keyBits: 24, slots: 1 << 15), attempts: attempts)
       defer { table.release() }
       let keys = 0..<UInt64(table.size.capacity)
       var wins = [0, 0, 0, 0]
       wins.withUnsafeMutableBufferPointer { wins in
-        team.run { [wins] worker in wins[worker] = keys.count { table.insert($0, label: 7) == 0 } }
+        pool.run { [wins] worker in wins[worker] = keys.count { table.insert($0, label: 7) == 0 } }
       }
       #expect(wins.reduce(0, +) == keys.count)
       #expect(holds(table, Dictionary(uniqueKeysWithValues: keys.map { ($0, 7) })))

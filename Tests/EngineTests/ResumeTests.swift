@@ -159,7 +159,7 @@ import TestSupport
     var first = SearchOptions(threads: 1, spillFolder: "\(folder)/disk")
     first.checkpoint = CheckpointOptions(folder: "\(folder)/saved")
     first.thresholds.itemShare = 1 << 40
-    (first.searchThresholds.restsPerCheckpoint, first.searchThresholds.restsBeforeDeath) = (200, 200)
+    (first.searchThresholds.rendezvousPerCheckpoint, first.searchThresholds.rendezvousBeforeDeath) = (200, 200)
     try #require(Checker(system, options: first).check().isAbandoned)
     var second = SearchOptions(threads: 1)
     second.thresholds = .goingOver(at: 1, 3)
@@ -188,8 +188,8 @@ import TestSupport
     let folder = workspace.folder.appending(path: "\(UUID())").path
     let witnesses = Set(system.properties.map(\.name))
     var options = SearchOptions(threads: 1, storage: .full)
-    options.searchThresholds.firstLook = 16
-    options.searchThresholds.lookFactor = 2
+    options.searchThresholds.firstPeriodicCheck = 16
+    options.searchThresholds.periodicCheckFactor = 2
     let whole = Checker(system, options: options, wantedWitnesses: witnesses).check()
 
     options.storage = .automatic
@@ -205,12 +205,13 @@ import TestSupport
       options.searchThresholds.sources = [1, 1, 2, 3, 64].randomElement(using: &generator)!
       options.searchThresholds.successors = [1, 2, 3, 512].randomElement(using: &generator)!
       let rests = memory == nil ? 1...3 : 1...20
-      options.searchThresholds.restsPerCheckpoint = Int.random(in: rests, using: &generator)
+      options.searchThresholds.rendezvousPerCheckpoint = Int.random(in: rests, using: &generator)
       // What ends the search is not written down, so a search that is always given up before the end of a level would never
       // come to its end.
-      options.searchThresholds.restsBeforeDeath =
+      options.searchThresholds.rendezvousBeforeDeath =
         rounds > 40
-        ? nil : options.searchThresholds.restsPerCheckpoint! * Int.random(in: 1...3, using: &generator) + rounds / 4
+        ? nil
+        : options.searchThresholds.rendezvousPerCheckpoint! * Int.random(in: 1...3, using: &generator) + rounds / 4
       let checker = Checker(
         system, bounds: memory.map { Bounds(memory: $0) } ?? Bounds(), options: options, wantedWitnesses: witnesses)
       let isThere = FileManager.default.fileExists(atPath: "\(folder)/saved/checkpoint")

@@ -210,14 +210,14 @@ import TestSupport
     let workers = 1 + patience % 2
     let store = try CompactStore(width: width, bits: 180, workers: workers, thresholds)
     defer { store.deallocate() }
-    let team = WorkerTeam(count: workers)
+    let pool = WorkerPool(count: workers)
     var generator = SplitMix64(seed: patience)
     var states: [[UInt64]] = []
     var items: [UInt64] = []
     var (asked, heard) = (0, 0)
     func work() -> StoreWork {
       asked = 0
-      return StoreWork(team: team, mostBytes: 1 << 30, elapsed: .seconds(1)) {
+      return StoreWork(pool: pool, mostBytes: 1 << 30, elapsed: .seconds(1)) {
         asked += 1
         if asked > patience { heard += 1 }
         return asked > patience
@@ -242,7 +242,7 @@ import TestSupport
     for _ in 0..<8 {
       try insert(200)
       items.withUnsafeMutableBufferPointer { items in
-        store.reshape(items: [ItemRun(items: items.baseAddress!, count: items.count, depth: 1)], work())
+        store.rebuild(items: [ItemRun(items: items.baseAddress!, count: items.count, depth: 1)], work())
       }
       // Every item still is the state that it was, and every state is there.
       let probe = store.probe(worker: 0)

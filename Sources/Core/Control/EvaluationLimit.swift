@@ -4,14 +4,14 @@ internal import CDistCheckEngine
 /// as if it had failed, and what comes after it goes on.
 final class EvaluationLimit {
   private let control: UnsafeMutablePointer<SearchControl>
-  private let watch: Watch
+  private let watchdog: Watchdog
   private let workedFor: UInt64
 
   init(_ limit: Duration) {
     control = .allocate(capacity: 1)
     control.initialize(to: SearchControl())
-    watch = Watch(control, deadline: .now + limit)
-    workedFor = ce_work_for(watch.identity)
+    watchdog = Watchdog(control, deadline: .now + limit)
+    workedFor = ce_work_for(watchdog.identity)
   }
 
   /// Whether the time is over.
@@ -20,7 +20,7 @@ final class EvaluationLimit {
   /// To be called by the same thread, once.
   func end() {
     _ = ce_work_for(workedFor)
-    watch.end()
+    watchdog.end()
     control.deallocate()
   }
 }

@@ -12,8 +12,8 @@ package struct SearchControl {
   private let gap = CacheLineGap()
   /// The bound on distinct states.
   package var maxStates = UInt64.max
-  /// Not 0 when the workers are to rest once their blocks are done.
-  @usableFromInline package var rest: UInt64 = 0
+  /// Not 0 when the workers are to come to a rendezvous once their blocks are done.
+  @usableFromInline package var rendezvous: UInt64 = 0
   @usableFromInline var stop: UInt64 = 0
   @usableFromInline var left: UInt64 = 0
   /// What is done is done in phases; each has a moment of its own to come to its end once the search is to stop.
@@ -43,5 +43,5 @@ package struct SearchControl {
     _ = ce_add(&phase, 1)
   }
   @inlinable package var isLeft: Bool { mutating get { ce_load(&left) != 0 } }
-  @inlinable package var isResting: Bool { mutating get { ce_load(&rest) != 0 } }
+  @inlinable package var wantsRendezvous: Bool { mutating get { ce_load(&rendezvous) != 0 } }
 }

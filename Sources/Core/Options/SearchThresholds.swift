@@ -13,17 +13,17 @@ package struct SearchThresholds: Equatable, Sendable {
   package var narrowLevel = 24
   /// A deep level that is expected to take less time than this is not worth waking other workers for.
   package var leastSharedWork = Duration.microseconds(150)
-  /// Stored states at which temporal properties are looked at on the way, and by what that number grows.
-  package var firstLook = 1 << 14
-  package var lookFactor = 8
+  /// Stored states at which the first periodic liveness check runs, and the factor by which that number grows.
+  package var firstPeriodicCheck = 1 << 14
+  package var periodicCheckFactor = 8
   /// Stored states from which on several workers check a temporal property together.
   package var leastShared = 1 << 12
   /// Explored states after which a reduced search asks itself whether it is worth the time.
   package var reductionTrial = 4096
-  /// Lets the workers rest after every block, writes a checkpoint at each of so many rests, and gives the search up at one of
+  /// Has a rendezvous after every block, writes a checkpoint after that many of them, and gives the search up at one of
   /// them, as if the process had been killed.
-  package var restsPerCheckpoint: Int?
-  package var restsBeforeDeath: Int?
+  package var rendezvousPerCheckpoint: Int?
+  package var rendezvousBeforeDeath: Int?
 
   package init() {}
 }

@@ -67,7 +67,7 @@ private func guarded(_ body: @escaping () -> Void, wantsFrames: Bool) -> ce_faul
   return fault
 }
 
-/// Evaluates a part of the specification so that a search that is stopped can leave it, see `Watch`.
+/// Evaluates a part of the specification so that a search that is stopped can leave it, see `Watchdog`.
 @inlinable @inline(__always)
 package func evaluating<Value>(_ body: () -> Value) -> Value {
   ce_enter()

@@ -2,13 +2,13 @@ import DistCheckCore
 import DistCheckRuntime
 
 extension BreadthFirstSearch {
-  /// Writes the search down, if it is to be. No worker is at work, and none has a block.
+  /// Writes a checkpoint, if the search has checkpoints. No worker is at work, and none has a block.
   func writeCheckpoint() {
     guard let disk, let checkpoints = disk.checkpoints else { return }
     checkpoints.write { options throws(FileError) in try write(options, disk.store) }
   }
 
-  /// Writes down all that the search needs to go on.
+  /// Checkpoints all that the search needs to resume.
   private func write(_ options: CheckpointOptions, _ store: any SavedStore) throws(FileError) {
     guard prepareForCheckpoint() else {
       throw fileError ?? FileError(options.folder, reason: "a bound was reached in the midst of a state's successors")
@@ -41,8 +41,8 @@ extension BreadthFirstSearch {
       try writer.put(depth)
     }
 
-    try writer.put(liveness?.nextLook ?? 0)
-    try writer.put(hasLedOn ? 1 : 0)
+    try writer.put(liveness?.nextPeriodicCheck ?? 0)
+    try writer.put(isAcyclicSoFar ? 1 : 0)
 
     try store.save(to: &writer)
     try put(frontier, to: &writer)
@@ -100,10 +100,10 @@ extension BreadthFirstSearch where Store: SavedStore {
       findings.properties[index] = .state(
         state, depth: try reader.readNumber("the depth of a state", atMost: depth + 1), nil)
     }
-    let nextLook = try reader.readNumber()
-    guard liveness == nil || nextLook > 0 else { throw reader.damaged("the next look at temporal properties") }
-    liveness?.nextLook = nextLook
-    earlier.hasLedOn = try reader.readNumber("whether every step led on", atMost: 1) == 1
+    let nextPeriodicCheck = try reader.readNumber()
+    guard liveness == nil || nextPeriodicCheck > 0 else { throw reader.damaged("the next look at temporal properties") }
+    liveness?.nextPeriodicCheck = nextPeriodicCheck
+    earlier.isAcyclicSoFar = try reader.readNumber("whether every step led on", atMost: 1) == 1
     try store.restore(from: &reader)
     guard store.newEntryCount + (spill?.states.count ?? 0) == earlier.storedStates else {
       throw reader.damaged("it does not hold \(earlier.storedStates) states")

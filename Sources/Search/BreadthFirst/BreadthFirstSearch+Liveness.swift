@@ -4,10 +4,10 @@ import DistCheckRuntime
 import DistCheckSymmetry
 
 extension BreadthFirstSearch {
-  /// Looks at the temporal properties between two levels, now and then.
-  func lookAtLiveness() {
-    guard let liveness, storedStates >= liveness.nextLook, !isOver, !frontier.isEmpty else { return }
-    liveness.noteLook(at: storedStates)
+  /// Runs the periodic liveness check between two levels, if one is due.
+  func checkLivenessPeriodically() {
+    guard let liveness, storedStates >= liveness.nextPeriodicCheck, !isOver, !frontier.isEmpty else { return }
+    liveness.notePeriodicCheck(at: storedStates)
     checkLiveness(isFinal: false, mostVisits: storedStates / 32)
   }
 
@@ -27,20 +27,20 @@ extension BreadthFirstSearch where Store: NumberedStore {
   private func check(_ liveness: Liveness, _ isFinal: Bool, _ mostVisits: Int?) {
     if let obstacle = livenessObstacle { return liveness.refuse(obstacle) }
     let initial = initialNumbers
-    let oneWayBits = isFinal ? BitChanges.oneWayBits(lives.map(\.pointee.changes)) : []
+    let oneWayBits = isFinal ? BitChanges.oneWayBits(workerStates.map(\.pointee.changes)) : []
     var round = LivenessRound(
       liveness: liveness, isFinal: isFinal, isClosed: isExplored && counters.statesOutsideConstraint == initial.outside,
       initial: initial.numbers, items: store.keepsItems ? (kept + [next]).flatMap(\.runs) : [],
-      expansions: (0..<min(team.count, NodeOrder.mostSearches)).map { worker in
+      expansions: (0..<min(pool.count, NodeOrder.mostSearches)).map { worker in
         NumberedExpansion(
           system.copy(), packing, store, worker: worker, excludesMany: excludesMany, oneWayBits: oneWayBits)
-      }, results: LivenessResults(count: liveness.properties.count, workers: team.count))
+      }, results: LivenessResults(count: liveness.properties.count, workers: pool.count))
     defer { round.results.deallocate() }
-    if isFinal && !alwaysLeadsOn {
+    if isFinal && !isAcyclic {
       let automata = liveness.properties.map {
         $0.beginsWithEnding(isClosed: round.isClosed) ? $0.ending! : $0.automaton
       }
-      round.entries = EntryStates.find(for: automata, by: crew(round))
+      round.entries = EntryStates.find(for: automata, by: livenessPool(round))
       round.results.commonBytes = round.entries.reduce(0) { $0 + $1.byteCount }
     }
     let rest = isFinal ? checkTogether(round) : Array(liveness.properties.indices)
@@ -56,12 +56,12 @@ extension BreadthFirstSearch where Store: NumberedStore {
     if isFinal { takeBackWithoutBehaviour(liveness, round.initial, round.items) }
   }
 
-  private var sharesProperties: Bool { team.count > 1 && storedStates >= thresholds.leastShared }
+  private var sharesProperties: Bool { pool.count > 1 && storedStates >= thresholds.leastShared }
 
   /// All workers, or the first one where there are few states.
-  private func crew(_ round: LivenessRound<Store>) -> LivenessCrew<Store> {
+  private func livenessPool(_ round: LivenessRound<Store>) -> LivenessWorkerPool<Store> {
     let expansions = sharesProperties ? round.expansions : [round.expansions[0]]
-    return LivenessCrew(team, store, round.items, expansions, report: { [self] in pause() }) { [self] in
+    return LivenessWorkerPool(pool, store, round.items, expansions, report: { [self] in pause() }) { [self] in
       livenessPause(round.results, $0, $1)
     }
   }
@@ -71,16 +71,16 @@ extension BreadthFirstSearch where Store: NumberedStore {
   /// - Returns: The numbers of those that are left, as one thread can do as much for them.
   private func checkTogether(_ round: LivenessRound<Store>) -> [Int] {
     let properties = round.liveness.properties
-    let crew = sharesProperties ? crew(round) : nil
+    let livenessPool = sharesProperties ? livenessPool(round) : nil
     var rest: [Int] = []
-    team.run(alone: true) { _ in
+    pool.run(alone: true) { _ in
       var holdByEnds = properties.map { _ in false }
       var ends: EndSearch<Store>?
-      if alwaysLeadsOn {
+      if isAcyclic {
         let conditions = properties[0].conditions
         let search = EndSearch(
           expansion: round.expansions[0], items: round.items, conditions: conditions,
-          pause: { [self] in livenessPause(round.results, 0, $0) }, crew: crew)
+          pause: { [self] in livenessPause(round.results, 0, $0) }, livenessPool: livenessPool)
         ends = search
         let found = FoundEnds()
         // Should the specification fail, the check of one of the properties will say how.
@@ -92,8 +92,8 @@ extension BreadthFirstSearch where Store: NumberedStore {
       for (number, property) in properties.enumerated() {
         let canShare =
           property.automaton.automaton.pairsAll || round.isClosed && property.ending != nil
-        if holdByEnds[number] || crew != nil && canShare {
-          check(number, round, ends: ends, holdsByEnds: holdByEnds[number], crew: crew)
+        if holdByEnds[number] || livenessPool != nil && canShare {
+          check(number, round, ends: ends, holdsByEnds: holdByEnds[number], livenessPool: livenessPool)
         } else {
           rest.append(number)
         }
@@ -107,37 +107,41 @@ extension BreadthFirstSearch where Store: NumberedStore {
     let (properties, results) = (round.liveness.properties, round.results)
     let arrayBytes = (numbers.map { properties[$0].automaton.stateCount }.max() ?? 0) * store.numberLimit * 4
     let atOnce = max(1, min(round.expansions.count, numbers.count, store.byteCount / max(1, arrayBytes)))
-    team.run(alone: atOnce == 1, whileWaiting: { [self] in pause() }) { [self] worker in
+    pool.run(alone: atOnce == 1, whileWaiting: { [self] in pause() }) { [self] worker in
       guard worker < atOnce else { return }
-      let look = mostVisits.map {
-        LivenessCheck.Look(first: FirstStates(round.expansions[worker], initial: round.initial), mostVisits: $0)
+      let periodicCheck = mostVisits.map {
+        LivenessCheck.PeriodicCheck(
+          first: FirstStates(round.expansions[worker], initial: round.initial), mostVisits: $0)
       }
       while true {
         let next = Int(ce_add(results.next, 1))
         guard next < numbers.count else { break }
-        check(numbers[next], round, worker: worker, look)
+        check(numbers[next], round, worker: worker, periodicCheck)
       }
     }
   }
 
   private func check(
-    _ number: Int, _ round: LivenessRound<Store>, worker: Int = 0, _ look: LivenessCheck<Store>.Look? = nil,
-    ends: EndSearch<Store>? = nil, holdsByEnds: Bool = false, crew: LivenessCrew<Store>? = nil
+    _ number: Int, _ round: LivenessRound<Store>, worker: Int = 0,
+    _ periodicCheck: LivenessCheck<Store>.PeriodicCheck? = nil,
+    ends: EndSearch<Store>? = nil, holdsByEnds: Bool = false, livenessPool: LivenessWorkerPool<Store>? = nil
   ) {
     let (liveness, results, expansion) = (round.liveness, round.results, round.expansions[worker])
     if worker == 0 { liveness.current = liveness.properties[number].index }
     let check = LivenessCheck(
       property: liveness.properties[number], explains: liveness.explains,
       expansion: expansion, ends: ends, holdsByEnds: holdsByEnds, stateCount: storedStates, isClosed: round.isClosed,
-      initial: round.initial, items: round.items, entries: round.entries, crew: crew,
+      initial: round.initial, items: round.items, entries: round.entries, livenessPool: livenessPool,
       pause: { [self] in livenessPause(results, worker, $0) },
       obstacle: { [self] _ in byteCount + results.byteCount > bounds.memory ? .memory : .stopped })
     do throws(SpecificationFault) {
-      try catchingFaults { results.outcomes[number] = check.check(isFinal: round.isFinal, look: look) }
+      try catchingFaults {
+        results.outcomes[number] = check.check(isFinal: round.isFinal, periodicCheck: periodicCheck)
+      }
     } catch {
       if !error.isEndless { results.faults[number] = (error, expansion.packedState) }
     }
-    if crew != nil { results.forgetBytes() } else { results.bytes[worker] = 0 }
+    if livenessPool != nil { results.forgetBytes() } else { results.bytes[worker] = 0 }
   }
 
   private func livenessPause(_ results: LivenessResults, _ worker: Int, _ bytes: Int) -> Bool {
@@ -215,7 +219,7 @@ extension BreadthFirstSearch where Store: NumberedStore {
   }
 }
 
-/// What all checks of one look at the temporal properties have in common.
+/// What the checks of all temporal properties share in one round.
 private struct LivenessRound<Store: NumberedStore> {
   let liveness: Liveness
   let isFinal: Bool

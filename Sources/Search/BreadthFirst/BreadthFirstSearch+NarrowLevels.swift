@@ -8,14 +8,14 @@ extension BreadthFirstSearch {
   ///
   /// The last of these levels is explored but not ended: whatever has happened in it is left to `endLevel`.
   func passNarrowLevels() {
-    let (expander, live) = (expanders[0], lives[0])
+    let (expander, workerState) = (expanders[0], workerStates[0])
     let most = min(thresholds.narrowLevel, thresholds.sources)
     guard depth > DepthLabel.exact, depth % Self.levelsAtOnce != 0, var level = frontier.onlyRun, level.count <= most,
       keeps(depth), spill == nil, expander.sums == nil, system.relation == nil, next.isEmpty,
-      lives.allSatisfy({ !$0.pointee.isBusy && $0.pointee.cursor.runs.isEmpty })
+      workerStates.allSatisfy({ !$0.pointee.isBusy && $0.pointee.cursor.runs.isEmpty })
     else { return }
     let lastDepth = min(depth | (Self.levelsAtOnce - 1), (bounds.maxDepth ?? .max) - 1)
-    let (findingCount, nextLook) = (live.pointee.findings.count, liveness?.nextLook ?? .max)
+    let (findingCount, nextPeriodicCheck) = (workerState.pointee.findings.count, liveness?.nextPeriodicCheck ?? .max)
     var stored = storedStates
     frontier = Frontier()
     while true {
@@ -23,22 +23,22 @@ extension BreadthFirstSearch {
       expander.checkSymmetry()
       expander.checkDeterminism()
       expander.advanceGuarded()
-      guard depth < lastDepth, !expander.isBusy, !isStopped, live.pointee.findings.count == findingCount,
-        let found = live.pointee.cursor.onlyRun, found.count <= most, stored + found.count < nextLook
+      guard depth < lastDepth, !expander.isBusy, !isStopped, workerState.pointee.findings.count == findingCount,
+        let found = workerState.pointee.cursor.onlyRun, found.count <= most, stored + found.count < nextPeriodicCheck
       else { break }
       level = found
       depth += 1
       stored += level.count
       kept.append(level)
-      live.pointee.storedBefore = stored
-      live.pointee.cursor = ItemCursor(after: live.pointee.cursor, depth: depth + 1, sharesChunks: true)
+      workerState.pointee.storedBefore = stored
+      workerState.pointee.cursor = ItemCursor(after: workerState.pointee.cursor, depth: depth + 1, sharesChunks: true)
     }
-    while attend() { expander.advanceGuarded() }
+    while rendezvous() { expander.advanceGuarded() }
   }
 
   /// Whether the first worker is to explore a level, or a part of one, without the others.
   func isForOneWorker(_ blocks: FrontierBlocks) -> Bool {
-    if lives.contains(where: { $0.pointee.isBusy }) { return false }
+    if workerStates.contains(where: { $0.pointee.isBusy }) { return false }
     return blocks.count < 4 || depth > DepthLabel.exact && workPerState * blocks.states < thresholds.leastSharedWork
   }
 }

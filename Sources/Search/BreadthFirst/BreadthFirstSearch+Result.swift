@@ -21,7 +21,7 @@ extension BreadthFirstSearch {
     result.diskFailure = fileError
     result.checkpoint = checkpoints.map { .init(isWritten: $0.isWritten, failure: $0.failure) }
     result.stateBits = packing.bits
-    result.threads = team.count
+    result.threads = pool.count
     result.contention = contention
     result.searchMemory = byteCount
     let lossy = store as? any LossyStore
@@ -33,11 +33,11 @@ extension BreadthFirstSearch {
     result.noteWhetherAnythingWasChecked()
     if result.isComplete { for k in result.properties.indices { result.properties[k].verdict = .holds } }
     liveness?.add(to: &result, system, control)
-    let finder = PathFinder(system: system, packing: packing, team: team, control: control) { [self] in
+    let finder = PathFinder(system: system, packing: packing, pool: pool, control: control) { [self] in
       forEachState(depth: $0, part: $1, of: $2, $3)
     }
     let simplest = comparedStates.map {
-      SimplestPathFinder(system: system, packing: packing, team: team, control: control, mostStates: $0) { [self] in
+      SimplestPathFinder(system: system, packing: packing, pool: pool, control: control, mostStates: $0) { [self] in
         forEachState(depth: $0, part: $1, of: $2, $3)
       }
     }

@@ -10,18 +10,18 @@ import Synchronization
 /// other. A level is explored to its end even when something is wrong in it. So which states there are at which depth, what
 /// is counted, and what is reported depend on the specification alone.
 ///
-/// Nothing is stored to find the way back to a state; its predecessors are recomputed, level by level, when a trace is
+/// Nothing is stored to find the path back to a state; its predecessors are recomputed, level by level, when a trace is
 /// asked for. With a lossy store, which of two states that it cannot tell apart is kept depends on which came first, and a
-/// log on disk tells the way.
+/// log on disk records the path.
 final class BreadthFirstSearch<Store: StateStore> {
   let system: TransitionSystem
   let packing: Packing
   let store: Store
   let arena: ItemArena
-  let team: WorkerTeam
+  let pool: WorkerPool
   let expanders: [Expander<Store>]
-  /// What changes in them.
-  let lives: [UnsafeMutablePointer<Expander<Store>.Live>]
+  /// The mutable state of each expander.
+  let workerStates: [UnsafeMutablePointer<Expander<Store>.WorkerState>]
   let control: UnsafeMutablePointer<SearchControl>
   let bounds: Bounds
   /// Nil where the store cannot be on disk.
@@ -35,12 +35,12 @@ final class BreadthFirstSearch<Store: StateStore> {
   let thresholds: SearchThresholds
   /// What a state of the last level took.
   private(set) var workPerState = Duration.zero
-  /// How many times the workers have rested.
-  private var rests = 0
+  /// How many rendezvous there have been.
+  private var rendezvousCount = 0
   /// Whether the search was given up, and nothing is to be done any more.
   private(set) var isAbandoned = false
   /// Says when a signal or the limit of time ends the search.
-  let watch: Watch
+  let watchdog: Watchdog
   private let report: ((Progress) -> Void)?
   private var nextReport: ContinuousClock.Instant
   /// The temporal properties, if there are any.
@@ -66,15 +66,15 @@ final class BreadthFirstSearch<Store: StateStore> {
   private var otherItemBytes = 0
   /// Whether every state was explored. Temporal properties are checked after that, and that can be stopped by itself.
   private(set) var isExplored = false
-  /// Whether a store of whole states is to take the place of this one, see `BreadthFirstSearch+WholeStates`.
-  private(set) var isOutdone = false
+  /// Whether a store of uncompressed states is to take the place of this one, see `BreadthFirstSearch+Migration`.
+  private(set) var needsMigration = false
   /// Whether another search goes on with the workers of this one.
   private var isTakenOver = false
-  /// What the workers rest for.
+  /// What is being done at the current rendezvous.
   private var activity: Progress.Activity?
   /// Why the disk was given up.
   private(set) var fileError: FileError?
-  /// Why states could not be read back when ways to them were sought, by several threads.
+  /// Why states could not be read back when paths to them were sought, by several threads.
   let readFailure = Mutex<FileError?>(nil)
 
   init(
@@ -98,15 +98,15 @@ final class BreadthFirstSearch<Store: StateStore> {
     control.initialize(to: SearchControl())
     if let most = bounds.maxStates { control.pointee.maxStates = UInt64(most) }
     self.control = control
-    watch = Watch(control, deadline: bounds.timeout.map { [start] in start + $0 })
-    team = WorkerTeam(count: workers)
-    team.identity = watch.identity
+    watchdog = Watchdog(control, deadline: bounds.timeout.map { [start] in start + $0 })
+    pool = WorkerPool(count: workers)
+    pool.identity = watchdog.identity
     expanders = (0..<workers).map {
       Expander(
         system, packing, store, arena, worker: $0, control: control, checksItself: checksItself,
         sumsSteps: sumsSteps, capacity: thresholds.successors)
     }
-    lives = expanders.map(\.live)
+    workerStates = expanders.map(\.workerState)
     kept = KeptLevels([Frontier()], itemWords: arena.itemWords)
     copies = (ItemCursor(arena), 0)
     findings = Findings(propertyCount: system.properties.count)
@@ -125,15 +125,15 @@ final class BreadthFirstSearch<Store: StateStore> {
     (disk, spill, checkpoints) = (nil, nil, nil)
     adaptable = nil
     thresholds = other.thresholds
-    rests = other.rests
-    watch = other.watch
+    rendezvousCount = other.rendezvousCount
+    watchdog = other.watchdog
     report = other.report
     start = other.start
     nextReport = other.nextReport
     control = other.control
-    team = other.team
+    pool = other.pool
     expanders = other.expanders.map { Expander(takingOver: $0, store, arena, depth: other.depth + 1) }
-    lives = expanders.map(\.live)
+    workerStates = expanders.map(\.workerState)
     liveness = other.liveness
     self.kept = kept
     isFrontierKept = true
@@ -149,7 +149,7 @@ final class BreadthFirstSearch<Store: StateStore> {
 
   deinit {
     if !isTakenOver {
-      watch.end()
+      watchdog.end()
       for expander in expanders { expander.deallocate() }
       control.deallocate()
     }
@@ -161,21 +161,21 @@ final class BreadthFirstSearch<Store: StateStore> {
   func check(_ liveness: Liveness?) {
     self.liveness = liveness
     guard let liveness, liveness.isWanted else { return }
-    for live in lives {
-      live.pointee.hasLedOn = true
+    for workerState in workerStates {
+      workerState.pointee.isAcyclicSoFar = true
       if liveness.properties.contains(where: { $0.beginsWithEnding(isClosed: true) }) {
-        live.pointee.changes = BitChanges(width: packing.width)
+        workerState.pointee.changes = BitChanges(width: packing.width)
       }
     }
   }
 
   /// Whether every step so far has led to the next level, or changed nothing.
-  var hasLedOn: Bool { earlier.hasLedOn && lives.allSatisfy { $0.pointee.hasLedOn } }
+  var isAcyclicSoFar: Bool { earlier.isAcyclicSoFar && workerStates.allSatisfy { $0.pointee.isAcyclicSoFar } }
 
   /// Whether no behaviour comes to a state twice.
-  var alwaysLeadsOn: Bool {
+  var isAcyclic: Bool {
     // Beyond that depth, a label stands for several levels.
-    isExplored && hasLedOn && counters.statesOutsideConstraint == 0 && depth < DepthLabel.exact
+    isExplored && isAcyclicSoFar && counters.statesOutsideConstraint == 0 && depth < DepthLabel.exact
   }
 
   // MARK: Levels
@@ -187,7 +187,7 @@ final class BreadthFirstSearch<Store: StateStore> {
     var first = 0
     while first < system.initialStates.count && !isStopped {
       first += expanders[0].beginInitial(from: first)
-      repeat { expanders[0].advanceGuarded() } while attend()
+      repeat { expanders[0].advanceGuarded() } while rendezvous()
     }
     endLevel()
     goOn()
@@ -199,17 +199,17 @@ final class BreadthFirstSearch<Store: StateStore> {
     control.pointee.takenStates = UInt64(storedStates)
     // A search that was stopped at the very end of a level has only the next one left; one that was taken over there may
     // have nothing but the last blocks of its workers.
-    while !isOver && !(frontier.isEmpty && next.isEmpty && !lives.contains { $0.pointee.isBusy }) {
+    while !isOver && !(frontier.isEmpty && next.isEmpty && !workerStates.contains { $0.pointee.isBusy }) {
       if depth >= bounds.maxDepth ?? Int.max {
         control.pointee.request(.maxDepth)
         break
       }
       passNarrowLevels()
-      if !isOutdone { exploreLevel() }
-      if isOutdone { return }
+      if !needsMigration { exploreLevel() }
+      if needsMigration { return }
       if isStopped { break }
       endLevel()
-      lookAtLiveness()
+      checkLivenessPeriodically()
     }
     if isAbandoned { return }
     checkDeterminismAgain()
@@ -221,11 +221,11 @@ final class BreadthFirstSearch<Store: StateStore> {
     if isExplored && isStopped && !(liveness?.isViolated ?? false) { writeCheckpoint() }
   }
 
-  /// Goes on with the trees all the same, where there was no memory for whole states beside them.
+  /// Goes on with the trees all the same, where there was no memory for uncompressed states beside them.
   func stayWithTrees() where Store == CompactStore {
-    isOutdone = false
+    needsMigration = false
     store.endReview()
-    if lives.contains(where: { $0.pointee.wantsRoom }) { control.pointee.request(.memory) }
+    if workerStates.contains(where: { $0.pointee.wantsRoom }) { control.pointee.request(.memory) }
     goOn()
   }
 
@@ -240,16 +240,18 @@ final class BreadthFirstSearch<Store: StateStore> {
 
   /// Takes over what the workers have found. What is known of the whole search is in `findings` then, and nowhere else.
   private func gatherFindings() {
-    for live in lives where !live.pointee.findings.isEmpty { findings.merge(live.pointee.findings) }
+    for workerState in workerStates where !workerState.pointee.findings.isEmpty {
+      findings.merge(workerState.pointee.findings)
+    }
   }
 
   /// Writes a checkpoint in the midst of a level, when it is time for one.
   ///
-  /// What ends the search is not written down: the level is explored to its end instead, and then the search is over.
+  /// What ends the search is not checkpointed: the level is explored to its end instead, and then the search is over.
   private func writeCheckpointIfDue() {
-    rests += 1
-    let isTime = thresholds.restsPerCheckpoint.map { rests % $0 == 0 } ?? checkpoints?.isDue ?? false
-    guard checkpoints != nil, isTime, lives.allSatisfy({ !$0.pointee.isBusy }) else { return }
+    rendezvousCount += 1
+    let isTime = thresholds.rendezvousPerCheckpoint.map { rendezvousCount % $0 == 0 } ?? checkpoints?.isDue ?? false
+    guard checkpoints != nil, isTime, workerStates.allSatisfy({ !$0.pointee.isBusy }) else { return }
     gatherFindings()
     if !findings.endSearch(system) { writeCheckpoint() }
   }
@@ -257,13 +259,13 @@ final class BreadthFirstSearch<Store: StateStore> {
   /// Moves what the workers have found to where a checkpoint looks for it. False when the disk fails, and when successors
   /// are left over that nobody would look at again.
   func prepareForCheckpoint() -> Bool {
-    fileError == nil && lives.allSatisfy { !$0.pointee.isBusy && !$0.pointee.hasOmitted } && settleNextLevel()
+    fileError == nil && workerStates.allSatisfy { !$0.pointee.isBusy && !$0.pointee.hasOmitted } && settleNextLevel()
   }
 
   /// Lets the workers go on with the level that was read from a checkpoint.
   func resumeWorkers() {
     // A checkpoint does not say how the steps before it have changed bits.
-    for live in lives { live.pointee.changes = nil }
+    for workerState in workerStates { workerState.pointee.changes = nil }
     beginWriting(depth: depth + 1)
     refreshProbes()
   }
@@ -275,18 +277,18 @@ final class BreadthFirstSearch<Store: StateStore> {
 
   private func exploreLevel() {
     while let segment = loadSegment(), !isStopped {
-      let blocks = FrontierBlocks(segment, workers: team.count, most: thresholds.sources)
+      let blocks = FrontierBlocks(segment, workers: pool.count, most: thresholds.sources)
       control.pointee.nextBlock = 0
       let isSmall = isForOneWorker(blocks)
       let before = workTime
       repeat {
-        team.run(alone: isSmall) { worker in work(expanders[worker], blocks, isFirst: worker == 0) }
+        pool.run(alone: isSmall) { worker in work(expanders[worker], blocks, isFirst: worker == 0) }
         // What nobody has taken yet is what a checkpoint has to hold.
         frontier.segment = blocks.rest(after: Int(control.pointee.nextBlock), itemWords: arena.itemWords)
-      } while attend()
+      } while rendezvous()
       workPerState = (workTime - before) / max(1, blocks.states)
-      if isOutdone { (frontier.runs, frontier.segment) = (frontier.segment + frontier.runs, []) }
-      if isStopped || isOutdone { return }
+      if needsMigration { (frontier.runs, frontier.segment) = (frontier.segment + frontier.runs, []) }
+      if isStopped || needsMigration { return }
       if !isFrontierKept { arena.recycle(segment) }
       frontier.segment = []
     }
@@ -294,10 +296,10 @@ final class BreadthFirstSearch<Store: StateStore> {
 
   /// The next states of the level, as many as there is memory for.
   private func loadSegment() -> [ItemRun]? {
-    let found = next.runs + lives.flatMap { $0.pointee.cursor.runs }
+    let found = next.runs + workerStates.flatMap { $0.pointee.cursor.runs }
     defer { otherItemBytes = arena.byteCount - found.reduce(0) { $0 + $1.count * arena.itemWords * 8 } }
     // Workers that were taken over may have the last blocks of the level.
-    if !frontier.runs.isEmpty || lives.contains(where: { $0.pointee.isBusy }) {
+    if !frontier.runs.isEmpty || workerStates.contains(where: { $0.pointee.isBusy }) {
       frontier.segment = frontier.runs
       frontier.runs = []
       return frontier.segment
@@ -318,17 +320,17 @@ final class BreadthFirstSearch<Store: StateStore> {
     return frontier.segment
   }
 
-  /// What a worker does in a level, until nothing is left of it or it has to rest.
+  /// What a worker does in a level, until nothing is left of it or a rendezvous is due.
   private func work(_ expander: Expander<Store>, _ blocks: FrontierBlocks, isFirst: Bool) {
     while true {
       if expander.isBusy {
         expander.advanceGuarded()
-        if expander.live.pointee.wantsRoom {
-          ce_store(&control.pointee.rest, 1)
+        if expander.workerState.pointee.wantsRoom {
+          ce_store(&control.pointee.rendezvous, 1)
           return
         }
       }
-      if control.pointee.isResting || control.pointee.isStopped { return }
+      if control.pointee.wantsRendezvous || control.pointee.isStopped { return }
       let number = Int(ce_add(&control.pointee.nextBlock, 1))
       guard let block = blocks[number, arena.itemWords] else { return }
       expander.begin(block.items, count: block.count, depth: depth)
@@ -348,7 +350,7 @@ final class BreadthFirstSearch<Store: StateStore> {
     if !frontier.isEmpty { depth += 1 }
     keepFrontier()
     gatherFindings()
-    if wantsReshape { reshape() }
+    if wantsRebuild { rebuild() }
     reviewReduction()
     setGoals()
   }
@@ -356,20 +358,20 @@ final class BreadthFirstSearch<Store: StateStore> {
   /// Gives up choosing steps where little comes of it.
   private func reviewReduction() {
     guard system.relation != nil, counters.exploredStates > thresholds.reductionTrial,
-      lives.reduce(0, { $0 + $1.pointee.reducedStates }) * 32 < counters.exploredStates
+      workerStates.reduce(0, { $0 + $1.pointee.reducedStates }) * 32 < counters.exploredStates
     else { return }
-    for live in lives { live.pointee.isReducing = false }
+    for workerState in workerStates { workerState.pointee.isReducing = false }
   }
 
-  private var wantsReshape: Bool { adaptable?.wantsReshape ?? false }
+  private var wantsRebuild: Bool { adaptable?.wantsRebuild ?? false }
 
   /// Adapts how states are kept. No worker has a block, and what they have found is in `next`.
   ///
   /// Not where anything is on disk: what is there would have to get its new form, too.
-  private func reshape() {
+  private func rebuild() {
     guard let adaptable, spill?.isEmpty ?? true else { return }
     let items = kept.flatMap(\.runs) + (isFrontierKept ? [] : frontier.segment + frontier.runs) + next.runs
-    during(.choosingTrees) { adaptable.reshape(items: items, $0) }
+    during(.choosingTrees) { adaptable.rebuild(items: items, $0) }
     refreshProbes()
   }
 
@@ -383,7 +385,7 @@ final class BreadthFirstSearch<Store: StateStore> {
     defer { self.activity = nil }
     return try body(
       StoreWork(
-        team: team, mostBytes: storeMemory, elapsed: elapsed,
+        pool: pool, mostBytes: storeMemory, elapsed: elapsed,
         isToStop: { [self] in
           pause()
           return isStopped && mayGiveUp
@@ -393,14 +395,14 @@ final class BreadthFirstSearch<Store: StateStore> {
   /// What the workers have written of the next level; they go on behind it.
   private func takeRuns() -> [ItemRun] {
     defer { beginWriting(depth: depth + 1) }
-    return lives.flatMap { $0.pointee.cursor.runs }
+    return workerStates.flatMap { $0.pointee.cursor.runs }
   }
 
   /// The workers write items of a depth from here on.
   private func beginWriting(depth: Int) {
-    for live in lives {
-      live.pointee.cursor = ItemCursor(
-        after: live.pointee.cursor, depth: depth, sharesChunks: keeps(depth - 1) && spill == nil)
+    for workerState in workerStates {
+      workerState.pointee.cursor = ItemCursor(
+        after: workerState.pointee.cursor, depth: depth, sharesChunks: keeps(depth - 1) && spill == nil)
     }
   }
 
@@ -416,7 +418,7 @@ final class BreadthFirstSearch<Store: StateStore> {
   private func checkDeterminismAgain() {
     for expander in expanders {
       expander.checkDeterminismAgain()
-      if let (flaw, position) = expander.live.pointee.findings.flaw { findings.note(flaw, at: position) }
+      if let (flaw, position) = expander.workerState.pointee.findings.flaw { findings.note(flaw, at: position) }
     }
   }
 
@@ -424,9 +426,9 @@ final class BreadthFirstSearch<Store: StateStore> {
     // In the level that a witness was found in, one that comes first by content may still be found.
     goals = PropertyChecks(system).goals.filter { findings.properties[$0.index].map { $0.length > depth } ?? true }
     let storedStates = storedStates
-    for live in lives {
-      live.pointee.goals = goals
-      live.pointee.storedBefore = storedStates
+    for workerState in workerStates {
+      workerState.pointee.goals = goals
+      workerState.pointee.storedBefore = storedStates
     }
   }
 
@@ -437,46 +439,48 @@ final class BreadthFirstSearch<Store: StateStore> {
     }
   }
 
-  // MARK: While the workers rest
+  // MARK: Rendezvous
 
   /// Does what can only be done while no worker is at work: makes room, moves to disk, writes a checkpoint.
   ///
-  /// - Returns: Whether the workers have rested for that, and are to go on.
-  func attend() -> Bool {
-    guard control.pointee.isResting || lives.contains(where: { $0.pointee.wantsRoom }) else { return false }
-    // At the end, because what is done here may ask for another rest. The workers might then never take a block again.
-    defer { control.pointee.rest = 0 }
-    if lives.contains(where: { $0.pointee.wantsRoom }) {
+  /// - Returns: Whether there was a rendezvous, and the workers are to go on.
+  func rendezvous() -> Bool {
+    guard control.pointee.wantsRendezvous || workerStates.contains(where: { $0.pointee.wantsRoom }) else {
+      return false
+    }
+    // At the end, because what is done here may ask for another rendezvous. The workers might then never take a block again.
+    defer { control.pointee.rendezvous = 0 }
+    if workerStates.contains(where: { $0.pointee.wantsRoom }) {
       guard makeRoom() else {
         // In the midst of the initial states there is no level to go on with.
-        if let adaptable, adaptable.mayBeOutdone, depth > 0, !isStopped {
-          isOutdone = true
+        if let adaptable, adaptable.mayNeedMigration, depth > 0, !isStopped {
+          needsMigration = true
         } else {
           control.pointee.request(.memory)
         }
         return false
       }
-      for live in lives { live.pointee.wantsRoom = false }
+      for workerState in workerStates { workerState.pointee.wantsRoom = false }
     }
-    if depth > 0, let adaptable, adaptable.isOutdone(itemBytes: arena.byteCount) {
-      isOutdone = true
+    if depth > 0, let adaptable, adaptable.needsMigration(itemBytes: arena.byteCount) {
+      needsMigration = true
       return false
     }
-    if depth > 0, wantsReshape, lives.allSatisfy({ !$0.pointee.isBusy }), settleNextLevel() { reshape() }
+    if depth > 0, wantsRebuild, workerStates.allSatisfy({ !$0.pointee.isBusy }), settleNextLevel() { rebuild() }
     if nextItemBytes > itemMemory / 2 { moveNextToDisk() }
     writeCheckpointIfDue()
-    if rests == thresholds.restsBeforeDeath {
+    if rendezvousCount == thresholds.rendezvousBeforeDeath {
       isAbandoned = true
       control.pointee.request(.interrupt)
     }
     refreshProbes()
-    return !isStopped || lives.contains { $0.pointee.isBusy }
+    return !isStopped || workerStates.contains { $0.pointee.isBusy }
   }
 
   private func makeRoom() -> Bool {
-    let current = lives.flatMap { $0.pointee.cursor.runs }
+    let current = workerStates.flatMap { $0.pointee.cursor.runs }
     let items = store.keepsItems ? kept.flatMap(\.runs) + next.runs + current : []
-    // What is written down has to be whole, so it is not given up there.
+    // What is checkpointed has to be whole, so it is not given up there.
     let mayGiveUp = spill == nil && checkpoints == nil
     if (try? during(.growing, mayGiveUp: mayGiveUp) { work throws(OutOfMemory) in try store.grow(items: items, work) })
       != nil
@@ -541,16 +545,16 @@ final class BreadthFirstSearch<Store: StateStore> {
   }
 
   /// What did not come to its end when the search was stopped.
-  var unfinished: Int? { lives.lazy.compactMap { $0.pointee.unfinished }.first }
+  var unfinished: Int? { workerStates.lazy.compactMap { $0.pointee.unfinished }.first }
 
   /// Now and then, by the first worker: has a bound been reached, is it time to report?
   func pause() {
     let now = ContinuousClock.now
     if spill == nil && byteCount > bounds.memory { control.pointee.request(.memory) }
-    if nextItemBytes > itemMemory / 2 || checkpoints?.isDue ?? false || thresholds.restsPerCheckpoint != nil
-      || wantsReshape && spill?.isEmpty ?? true
+    if nextItemBytes > itemMemory / 2 || checkpoints?.isDue ?? false || thresholds.rendezvousPerCheckpoint != nil
+      || wantsRebuild && spill?.isEmpty ?? true
     {
-      ce_store(&control.pointee.rest, 1)
+      ce_store(&control.pointee.rendezvous, 1)
     }
     if now >= nextReport, let report {
       nextReport = now + .milliseconds(500)
@@ -570,13 +574,13 @@ final class BreadthFirstSearch<Store: StateStore> {
   var elapsed: Duration { earlier.elapsed + (ContinuousClock.now - start) }
 
   /// How long the workers of this process have been at work, all added up.
-  private var workTime: Duration { ContinuousClock.now - start + team.gainedTime }
+  private var workTime: Duration { ContinuousClock.now - start + pool.gainedTime }
 
   /// Nil with one worker.
   var contention: Contention? {
-    guard team.count > 1 else { return nil }
-    let idle = (ContinuousClock.now - start) * team.count - workTime
-    return Contention(meetings: team.meetings, idleSeconds: idle / .seconds(1), lostExchanges: team.lostExchanges)
+    guard pool.count > 1 else { return nil }
+    let idle = (ContinuousClock.now - start) * pool.count - workTime
+    return Contention(meetings: pool.meetings, idleSeconds: idle / .seconds(1), lostExchanges: pool.lostExchanges)
   }
 
   var storedStates: Int { counters.storedStates - duplicates }
@@ -584,19 +588,19 @@ final class BreadthFirstSearch<Store: StateStore> {
   /// All that was counted, before a resumption and since.
   var counters: SearchCounters {
     var counters = earlier
-    for live in lives {
+    for workerState in workerStates {
       // Field by field: the others change while the first worker looks.
-      counters.storedStates += live.pointee.storedStates
-      counters.exploredStates += live.pointee.exploredStates
-      counters.generatedStates += live.pointee.generatedStates
-      counters.statesOutsideConstraint += live.pointee.statesOutsideConstraint
+      counters.storedStates += workerState.pointee.storedStates
+      counters.exploredStates += workerState.pointee.exploredStates
+      counters.generatedStates += workerState.pointee.generatedStates
+      counters.statesOutsideConstraint += workerState.pointee.statesOutsideConstraint
     }
     return counters
   }
 
   var coverage: [ActionCoverage] {
     system.actions.indices.map { action in
-      lives.reduce(into: earlier.coverage.isEmpty ? ActionCoverage() : earlier.coverage[action]) {
+      workerStates.reduce(into: earlier.coverage.isEmpty ? ActionCoverage() : earlier.coverage[action]) {
         $0 += $1.pointee.coverage[action]
       }
     }

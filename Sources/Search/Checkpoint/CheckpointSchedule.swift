@@ -1,7 +1,7 @@
 import DistCheckCore
 import DistCheckRuntime
 
-/// Writes a search down every so often, and when it is stopped.
+/// Checkpoints a search periodically, and when it is stopped.
 final class CheckpointSchedule {
   private let options: CheckpointOptions
   private let lock: FolderLock

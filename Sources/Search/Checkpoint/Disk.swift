@@ -3,6 +3,6 @@ struct Disk {
   let store: any SpillableStore & SavedStore
   /// Where to go when memory is full; nil to stop then.
   let spill: Spill?
-  /// Writes the search down, now and then.
+  /// Checkpoints the search periodically.
   let checkpoints: CheckpointSchedule?
 }

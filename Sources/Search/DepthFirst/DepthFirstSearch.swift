@@ -28,11 +28,11 @@ final class DepthFirstSearch {
   let store: DepthStore
   let options: SearchOptions
   private let arena: ItemArena
-  private let team = WorkerTeam(count: 1)
+  private let pool = WorkerPool(count: 1)
   private let expander: Expander<DepthStore>
   let control: UnsafeMutablePointer<SearchControl>
   /// Says when a signal or the limit of time ends the search.
-  let watch: Watch
+  let watchdog: Watchdog
   private let bounds: Bounds
   private let start = ContinuousClock.now
   private let report: ((Progress) -> Void)?
@@ -70,20 +70,20 @@ final class DepthFirstSearch {
     nextReport = start + .milliseconds(500)
     control = .allocate(capacity: 1)
     control.initialize(to: SearchControl())
-    watch = Watch(control, deadline: bounds.timeout.map { [start] in start + $0 })
-    team.identity = watch.identity
+    watchdog = Watchdog(control, deadline: bounds.timeout.map { [start] in start + $0 })
+    pool.identity = watchdog.identity
     expander = Expander(system, packing, store, arena, worker: 0, control: control)
     var cursor = ItemCursor(arena)
     if !cursor.ensurePlace(arena) { control.pointee.request(.memory) }
     emptyCursor = cursor
-    expander.live.pointee.cursor = cursor
+    expander.workerState.pointee.cursor = cursor
     let checks = PropertyChecks(system)
     goals = checks.goals
     violable = (checks.invariants.map(\.index) + checks.steps.map(\.index)).sorted()
   }
 
   deinit {
-    watch.end()
+    watchdog.end()
     expander.deallocate()
     control.deallocate()
     store.deallocate()
@@ -93,7 +93,7 @@ final class DepthFirstSearch {
   // MARK: Passes
 
   func run() {
-    expander.live.pointee.goals = goals
+    expander.workerState.pointee.goals = goals
     expander.checkInitialSymmetry()
     let most = min(max(1, bounds.maxDepth ?? Self.defaultBound), DepthStore.greatestDepth)
     if options.strategy == .iterativeDeepening {
@@ -117,10 +117,10 @@ final class DepthFirstSearch {
 
   /// Whether something was found after which there is no use in going on.
   private var isFound: Bool {
-    let live = expander.live
-    if live.pointee.findings.deadlock != nil || live.pointee.findings.fault != nil { return true }
-    if live.pointee.findings.flaw != nil { return true }
-    for index in violable where live.pointee.findings.properties[index] != nil { return true }
+    let workerState = expander.workerState
+    if workerState.pointee.findings.deadlock != nil || workerState.pointee.findings.fault != nil { return true }
+    if workerState.pointee.findings.flaw != nil { return true }
+    for index in violable where workerState.pointee.findings.properties[index] != nil { return true }
     return false
   }
 
@@ -156,7 +156,7 @@ final class DepthFirstSearch {
     store.noteExpanded(entry.item)
     store.meet(at: entry.depth + 1)
     withUnsafePointer(to: entry.item) { expander.begin($0, count: 1, depth: depth) }
-    expander.live.pointee.storedBefore = expander.live.pointee.storedStates
+    expander.workerState.pointee.storedBefore = expander.workerState.pointee.storedStates
     expander.checkSymmetry()
     expander.checkDeterminism()
     advance()
@@ -166,18 +166,18 @@ final class DepthFirstSearch {
   private func advance() {
     while expander.isBusy && !isStopped {
       expander.advanceGuarded()
-      guard expander.live.pointee.wantsRoom else { continue }
+      guard expander.workerState.pointee.wantsRoom else { continue }
       do {
         try store.grow(
           items: [],
-          StoreWork(team: team, mostBytes: Int.max, elapsed: elapsed) { [self] in
+          StoreWork(pool: pool, mostBytes: Int.max, elapsed: elapsed) { [self] in
             pause(atOnce: true)
             return isStopped
           })
       } catch {
         control.pointee.request(.memory)
       }
-      expander.live.pointee.wantsRoom = false
+      expander.workerState.pointee.wantsRoom = false
       expander.probe.pointee = store.probe(worker: 0)
     }
     if store.isFull { control.pointee.request(.maxStates) }
@@ -187,16 +187,16 @@ final class DepthFirstSearch {
   /// Puts what was found last onto the stack, the first on top; at the bound it stays where it is.
   private func push(depth: UInt32, bound: Int) {
     let first = emptyCursor.place
-    let count = expander.live.pointee.cursor.place - first
+    let count = expander.workerState.pointee.cursor.place - first
     if count == 0 { return }
     if 0 < count && count < arena.chunkItems {
       if depth < bound { push(first, count, depth) }
     } else {
-      let runs = expander.live.pointee.cursor.runs
+      let runs = expander.workerState.pointee.cursor.runs
       if depth < bound { for run in runs.reversed() { push(run.items, run.count, depth) } }
       arena.recycle(Array(runs.dropFirst()))
     }
-    expander.live.pointee.cursor = emptyCursor
+    expander.workerState.pointee.cursor = emptyCursor
   }
 
   private func push(_ items: UnsafePointer<UInt64>, _ count: Int, _ depth: UInt32) {
@@ -209,14 +209,14 @@ final class DepthFirstSearch {
 
   /// Keeps the first path to what a `sometimes` property asks for.
   private func keepWitnesses() {
-    let live = expander.live
+    let workerState = expander.workerState
     for goal in goals {
-      guard let position = live.pointee.findings.properties[goal.index] else { continue }
+      guard let position = workerState.pointee.findings.properties[goal.index] else { continue }
       witnesses.append((position, chain(to: position)))
     }
-    if goals.contains(where: { live.pointee.findings.properties[$0.index] != nil }) {
-      goals.removeAll { live.pointee.findings.properties[$0.index] != nil }
-      live.pointee.goals = goals
+    if goals.contains(where: { workerState.pointee.findings.properties[$0.index] != nil }) {
+      goals.removeAll { workerState.pointee.findings.properties[$0.index] != nil }
+      workerState.pointee.goals = goals
     }
   }
 
@@ -255,14 +255,14 @@ final class DepthFirstSearch {
 
   // MARK: What was counted
 
-  var unfinished: Int? { expander.live.pointee.unfinished }
+  var unfinished: Int? { expander.workerState.pointee.unfinished }
 
   var elapsed: Duration { ContinuousClock.now - start }
   var byteCount: Int {
     store.byteCount + arena.byteCount + stack.capacity * MemoryLayout<Entry>.stride + path.capacity * 8
   }
-  var findings: Findings { expander.live.pointee.findings }
-  var generatedStates: Int { expander.live.pointee.generatedStates }
-  var statesOutsideConstraint: Int { expander.live.pointee.statesOutsideConstraint }
-  var coverage: [ActionCoverage] { system.actions.indices.map { expander.live.pointee.coverage[$0] } }
+  var findings: Findings { expander.workerState.pointee.findings }
+  var generatedStates: Int { expander.workerState.pointee.generatedStates }
+  var statesOutsideConstraint: Int { expander.workerState.pointee.statesOutsideConstraint }
+  var coverage: [ActionCoverage] { system.actions.indices.map { expander.workerState.pointee.coverage[$0] } }
 }

@@ -9,7 +9,7 @@ extension CheckResult {
     stopReason = .constraint
   }
 
-  /// What was found stands, but the ways to it could not be read back from disk.
+  /// What was found stands, but the paths to it could not be read back from disk.
   mutating func noteNoTraces(_ failure: FileError, _ findings: Findings) {
     diskFailure = failure
     stopReason = .disk

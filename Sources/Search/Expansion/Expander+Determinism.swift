@@ -3,10 +3,12 @@ import DistCheckCore
 extension Expander {
   /// Evaluates sources of the block again, those of the sample or in the self-check all.
   func checkDeterminism() {
-    defer { live.pointee.unfinished = live.pointee.unfinished ?? determinism.unfinished }
-    let (depth, count, explored) = (live.pointee.depth, live.pointee.sourceCount, live.pointee.exploredStates)
+    defer { workerState.pointee.unfinished = workerState.pointee.unfinished ?? determinism.unfinished }
+    let (depth, count, explored) = (
+      workerState.pointee.depth, workerState.pointee.sourceCount, workerState.pointee.exploredStates
+    )
     func note(_ flaw: Flaw?, _ source: Int) {
-      if let flaw { live.pointee.findings.note(flaw, at: position(ofSource: source)) }
+      if let flaw { workerState.pointee.findings.note(flaw, at: position(ofSource: source)) }
     }
     if let sums, sums.isThorough {
       for source in 0..<count {
@@ -27,6 +29,6 @@ extension Expander {
 
   /// Evaluates some of the first states once more.
   func checkDeterminismAgain() {
-    if let (flaw, position) = determinism.examineAgain() { live.pointee.findings.note(flaw, at: position) }
+    if let (flaw, position) = determinism.examineAgain() { workerState.pointee.findings.note(flaw, at: position) }
   }
 }

@@ -4,7 +4,7 @@ import DistCheckCore
 extension Expander {
   /// Works on the block under a guard until it is done or the store has to grow, whatever fails in it.
   func advanceGuarded() {
-    while isBusy && !live.pointee.wantsRoom {
+    while isBusy && !workerState.pointee.wantsRoom {
       do {
         try catchingFaults { self.advance() }
       } catch {
@@ -17,52 +17,52 @@ extension Expander {
   private func recover(_ fault: SpecificationFault) {
     if fault.isEndless {
       let place =
-        switch live.pointee.site {
-        case .none, .flushing: live.pointee.place
-        case .choosing, .expanding: live.pointee.action
+        switch workerState.pointee.site {
+        case .none, .flushing: workerState.pointee.place
+        case .choosing, .expanding: workerState.pointee.action
         case .stopping: determinism.mayStopPlace
         }
       return leaveBlock(unfinished: place)
     }
-    switch live.pointee.site {
+    switch workerState.pointee.site {
     case .none: preconditionFailure("a fault outside the specification: \(fault.message)")
     case .choosing:
       // All its steps are taken, and the one that fails is found among them.
-      live.pointee.site = .none
-      live.pointee.source += 1
+      workerState.pointee.site = .none
+      workerState.pointee.source += 1
     case .expanding: recoverExpanding(fault)
     case .flushing:
-      precondition(!live.pointee.isCareful, "a fault outside the specification: \(fault.message)")
-      live.pointee.isCareful = true
+      precondition(!workerState.pointee.isCareful, "a fault outside the specification: \(fault.message)")
+      workerState.pointee.isCareful = true
     case .stopping:
-      live.pointee.findings.note(
-        Findings.Fault(place: .mayStop, at: position(ofSource: live.pointee.source), fault: fault))
-      live.pointee.source += 1
+      workerState.pointee.findings.note(
+        Findings.Fault(place: .mayStop, at: position(ofSource: workerState.pointee.source), fault: fault))
+      workerState.pointee.source += 1
     }
   }
 
   /// Tries the instances of the action one by one, each under its own guard, until one fails again.
   private func recoverExpanding(_ fault: SpecificationFault) {
     let words = packing.stateWords
-    let state = block.sources + live.pointee.source * words
-    let action = system.actions[live.pointee.action]
+    let state = block.sources + workerState.pointee.source * words
+    let action = system.actions[workerState.pointee.action]
     func note(_ fault: SpecificationFault, ordinal: Int) {
-      block.successorCounts[live.pointee.source] += 1  // a state with an action that fails is no deadlock
-      live.pointee.findings.note(
-        Findings.Fault(place: .action(live.pointee.action), at: transition(ordinal: ordinal), fault: fault))
+      block.successorCounts[workerState.pointee.source] += 1  // a state with an action that fails is no deadlock
+      workerState.pointee.findings.note(
+        Findings.Fault(place: .action(workerState.pointee.action), at: transition(ordinal: ordinal), fault: fault))
     }
     var instances = 0
     do {
       try catchingFaults { instances = evaluating { action.instanceCount(state) } }
     } catch {
-      if error.isEndless { return leaveBlock(unfinished: live.pointee.action) }
+      if error.isEndless { return leaveBlock(unfinished: workerState.pointee.action) }
       note(error, ordinal: -1)  // not even how many instances there are can be told
       return finishSource()
     }
-    while live.pointee.ordinal < instances {
-      if live.pointee.count == block.capacity { return }  // `advance` makes room, and comes back
-      let (count, ordinal) = (live.pointee.count, live.pointee.ordinal)
-      live.pointee.ordinal += 1
+    while workerState.pointee.ordinal < instances {
+      if workerState.pointee.count == block.capacity { return }  // `advance` makes room, and comes back
+      let (count, ordinal) = (workerState.pointee.count, workerState.pointee.ordinal)
+      workerState.pointee.ordinal += 1
       do {
         try catchingFaults { [self] in
           // Not captured: a jump would leave Swift's record of exclusive accesses to a captured variable behind.
@@ -72,10 +72,10 @@ extension Expander {
           ce_enter()
           _ = action.expand(state, &buffer, ordinal, ordinal + 1)
           ce_leave()
-          keep(1 - buffer.room, of: live.pointee.source)
+          keep(1 - buffer.room, of: workerState.pointee.source)
         }
       } catch {
-        if error.isEndless { return leaveBlock(unfinished: live.pointee.action) }
+        if error.isEndless { return leaveBlock(unfinished: workerState.pointee.action) }
         return note(error, ordinal: ordinal)
       }
     }
@@ -88,13 +88,13 @@ extension Expander {
     let words = packing.stateWords
     var outside = 0
     for index in 0..<newCount {
-      let k = block.newcomers[index]
+      let k = block.newStates[index]
       let state = block.successors + k * words
       for property in invariants where evaluate(.property(property.index), k, { property.holds(state) }) == false {
-        live.pointee.findings.note(property: property.index, position(ofSuccessor: k))
+        workerState.pointee.findings.note(property: property.index, position(ofSuccessor: k))
       }
-      for goal in live.pointee.goals where evaluate(.property(goal.index), k, { goal.holds(state) }) == true {
-        live.pointee.findings.note(property: goal.index, position(ofSuccessor: k))
+      for goal in workerState.pointee.goals where evaluate(.property(goal.index), k, { goal.holds(state) }) == true {
+        workerState.pointee.findings.note(property: goal.index, position(ofSuccessor: k))
       }
       block.isOutside[index] = evaluate(.constraint, k) { self.system.isWithinConstraint(state) } != true
       if block.isOutside[index] { outside += 1 }
@@ -115,7 +115,7 @@ extension Expander {
       return value.pointee
     } catch {
       if error.isEndless { return nil }
-      live.pointee.findings.note(Findings.Fault(place: place, at: position, fault: error))
+      workerState.pointee.findings.note(Findings.Fault(place: place, at: position, fault: error))
       return nil
     }
   }
@@ -123,13 +123,13 @@ extension Expander {
   func checkStepsCarefully() {
     let words = packing.stateWords
     var k = 0
-    for run in 0..<live.pointee.runCount where block.runs[run].action >= 0 {
+    for run in 0..<workerState.pointee.runCount where block.runs[run].action >= 0 {
       let before = block.sources + block.runs[run].source * words
       while k < block.runs[run].end {
         let (after, position) = (block.successors + k * words, transition(k, in: block.runs[run]))
         for property in stepProperties
         where evaluate(.property(property.index), position, { property.holds(before, after) }) == false {
-          live.pointee.findings.note(property: property.index, position)
+          workerState.pointee.findings.note(property: property.index, position)
         }
         k += 1
       }

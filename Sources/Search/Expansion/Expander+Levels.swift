@@ -10,19 +10,19 @@ extension Expander {
   func checkLevels() {
     let width = packing.width
     var first = 0
-    for run in 0..<live.pointee.runCount {
+    for run in 0..<workerState.pointee.runCount {
       let (end, source) = (block.runs[run].end, block.runs[run].source)
       var rest = end &- first &- block.runs[run].deeper
       if source >= 0 && rest > 0 {
         // Under symmetry, a step from one member of an orbit to another leads back to the same representative.
         guard canonicalizer == nil else {
-          live.pointee.hasLedOn = false
+          workerState.pointee.isAcyclicSoFar = false
           return
         }
         let state = block.packedSources + source &* width
         for k in first..<end where equal(block.packed + k &* width, state, width: width) { rest &-= 1 }
         if rest > 0 {
-          live.pointee.hasLedOn = false
+          workerState.pointee.isAcyclicSoFar = false
           return
         }
       }

@@ -1,16 +1,16 @@
 internal import CDistCheckEngine
 
-/// Looking up the successors of a block: which the store does not have. They are listed as newcomers.
+/// Looking up the successors of a block: which the store does not have. They are listed as new states.
 extension Expander {
   /// For stores whose keys tell states apart.
   ///
   /// Most successors were met lately, or are there twice in the block. The table is asked for the rest only. Those that the
   /// constraint excludes need no care: the table has none of them.
   ///
-  /// - Returns: How many newcomers there are. What is the same as one of them is among the repeats.
+  /// - Returns: How many new states there are. What is the same as one of them is among the repeats.
   func lookUpKeys(_ label: UInt64) -> Int {
     let (block, recent, labels) = (block, recent, block.labels)
-    let (unknownCount, repeatCount) = recent.sort(block, count: live.pointee.count)
+    let (unknownCount, repeatCount) = recent.sort(block, count: workerState.pointee.count)
     probe.pointee.findUnknown(block, count: unknownCount)
     // Without branches: everything is written to the end of a list, which grows only if it belongs there.
     var newCount = 0
@@ -18,7 +18,7 @@ extension Expander {
       let (k, found) = (block.unknown[index], block.entries[index] &>> 56)
       labels[k] = UInt8(truncatingIfNeeded: found)
       block.numbers[k] = Int32(truncatingIfNeeded: newCount)
-      block.newcomers[newCount] = k
+      block.newStates[newCount] = k
       newCount &+= ce_one_if(found == 0)
       recent.remember(block.keys[k], label: found)
     }
@@ -30,31 +30,31 @@ extension Expander {
       block.repeats[newRepeats] = ce_repeat(place: place, first: UInt32(bitPattern: block.numbers[first]))
       newRepeats &+= ce_one_if(found == 0)
     }
-    live.pointee.repeatCount = newRepeats
+    workerState.pointee.repeatCount = newRepeats
     // Each run gets the sum up to its end, and then the difference.
     var (deeper, before) = (0, 0)
-    for k in 0..<live.pointee.count {
+    for k in 0..<workerState.pointee.count {
       deeper &+= UInt64(labels[k]) == label ? 1 : 0
       block.runs[Int(block.runOf[k])].deeper = deeper
     }
-    for run in 0..<live.pointee.runCount {
+    for run in 0..<workerState.pointee.runCount {
       (block.runs[run].deeper, before) = (block.runs[run].deeper &- before, block.runs[run].deeper)
     }
     return newCount
   }
 
-  /// Counts each repeat of a newcomer as what that is.
+  /// Counts each repeat of a new state as what that is.
   ///
   /// - Returns: How many the constraint excludes.
   func settleRepeats() -> Int {
     var outside = 0
-    for index in 0..<live.pointee.repeatCount {
+    for index in 0..<workerState.pointee.repeatCount {
       let run = Int(block.runOf[Int(block.repeats[index].place)])
       if block.isOutside[Int(block.repeats[index].first)] {
         outside &+= 1
       } else {
         block.runs[run].deeper &+= 1
-        if live.pointee.isSelecting { block.leadsOn[block.runs[run].source] = true }
+        if workerState.pointee.isSelecting { block.reachesNextLevel[block.runs[run].source] = true }
       }
     }
     return outside
@@ -68,7 +68,7 @@ extension Expander {
     for k in 0..<SuccessorBlock.slotDistance { probe.prefetch(key: keys[k]) }
     for k in 0..<stateDistance { probe.prefetchState(key: keys[k]) }
     var (newCount, k) = (0, 0)
-    for run in 0..<live.pointee.runCount {
+    for run in 0..<workerState.pointee.runCount {
       let end = block.runs[run].end
       var deeper = 0
       while k < end {
@@ -77,7 +77,7 @@ extension Expander {
         let isExcluded = if let excluded { excluded[k] } else { false }
         let found = isExcluded ? 0 : probe.find(key: keys[k], packed + k &* width)
         if found == 0 {
-          block.newcomers[newCount] = k
+          block.newStates[newCount] = k
           newCount &+= 1
         } else if found == label {
           deeper &+= 1

@@ -30,36 +30,36 @@ extension Expander {
   ///
   /// - Returns: False where the block has to wait, or was given up.
   func advanceSelection(_ selection: StepSelection) -> Bool {
-    if live.pointee.site == .flushing && !flushSelection() { return false }
-    while live.pointee.source < live.pointee.sourceCount {
+    if workerState.pointee.site == .flushing && !flushSelection() { return false }
+    while workerState.pointee.source < workerState.pointee.sourceCount {
       if control.pointee.isLeft {
         leaveBlock()
         return false
       }
-      let source = live.pointee.source
+      let source = workerState.pointee.source
       selection.states[source] = .none
-      live.pointee.site = .choosing
+      workerState.pointee.site = .choosing
       let isWhole = select(selection, source)
-      live.pointee.site = .none
+      workerState.pointee.site = .none
       // Others are in the way of its successors, or it has more than a block can hold.
-      if !isWhole && live.pointee.count > 0 {
+      if !isWhole && workerState.pointee.count > 0 {
         if !flushSelection() { return false }
         continue
       }
-      live.pointee.source &+= 1
+      workerState.pointee.source &+= 1
     }
-    if live.pointee.count > 0 && !flushSelection() { return false }
-    for source in 0..<live.pointee.sourceCount { settle(selection, source) }
-    live.pointee.isSelecting = false
-    live.pointee.action = 0
-    live.pointee.source = 0
+    if workerState.pointee.count > 0 && !flushSelection() { return false }
+    for source in 0..<workerState.pointee.sourceCount { settle(selection, source) }
+    workerState.pointee.isSelecting = false
+    workerState.pointee.action = 0
+    workerState.pointee.source = 0
     return true
   }
 
   /// False where the store has to grow first, or the block was given up.
   private func flushSelection() -> Bool {
     flush()
-    return !live.pointee.wantsRoom && live.pointee.sourceCount > 0
+    return !workerState.pointee.wantsRoom && workerState.pointee.sourceCount > 0
   }
 
   /// Puts the successors under the chosen steps of a source into the block. Nothing is changed where a step fails.
@@ -68,11 +68,11 @@ extension Expander {
   private func select(_ selection: StepSelection, _ source: Int) -> Bool {
     let (words, chooser) = (packing.stateWords, selection.chooser)
     let state = block.sources + source &* words
-    let first = live.pointee.count
+    let first = workerState.pointee.count
     var end = first
     chooser.begin()
     for action in 0..<selection.actionCount {
-      live.pointee.action = action
+      workerState.pointee.action = action
       var buffer = SuccessorBuffer(
         next: UnsafeMutableRawPointer(block.successors + end &* words), room: block.capacity &- end,
         stride: words &* 8, ordinals: block.ordinals + end)
@@ -114,39 +114,39 @@ extension Expander {
       }
       selection.taken[source &* selection.actionCount &+ action] = place &- begin
       if place == begin { continue }
-      block.runs[live.pointee.runCount] = SuccessorRun(end: place, source: source, action: action)
-      live.pointee.runCount &+= 1
+      block.runs[workerState.pointee.runCount] = SuccessorRun(end: place, source: source, action: action)
+      workerState.pointee.runCount &+= 1
     }
-    live.pointee.count = place
+    workerState.pointee.count = place
   }
 
   /// Notes which sources lead to the next level. The successors of the block were just looked up.
   func noteNextLevel(_ newCount: Int) {
     // Beyond that, a label stands for several levels.
-    if !Store.isLossy && live.pointee.depth < DepthLabel.exact {
-      for run in 0..<live.pointee.runCount where block.runs[run].deeper > 0 {
-        block.leadsOn[block.runs[run].source] = true
+    if !Store.isLossy && workerState.pointee.depth < DepthLabel.exact {
+      for run in 0..<workerState.pointee.runCount where block.runs[run].deeper > 0 {
+        block.reachesNextLevel[block.runs[run].source] = true
       }
     }
     for index in 0..<newCount where !block.isOutside[index] {
-      let run = Int(block.runOf[block.newcomers[index]])
-      block.leadsOn[block.runs[run].source] = true
+      let run = Int(block.runOf[block.newStates[index]])
+      block.reachesNextLevel[block.runs[run].source] = true
     }
   }
 
   /// A source is done if all its steps were taken, or if those that were chosen are enough.
   private func settle(_ selection: StepSelection, _ source: Int) {
-    let isDone = selection.states[source] == .all || selection.states[source] == .some && block.leadsOn[source]
+    let isDone = selection.states[source] == .all || selection.states[source] == .some && block.reachesNextLevel[source]
     block.isSettled[source] = isDone
     if !isDone { return }
-    if selection.states[source] == .some { live.pointee.reducedStates &+= 1 }
+    if selection.states[source] == .some { workerState.pointee.reducedStates &+= 1 }
     for action in 0..<selection.actionCount {
       let taken = selection.taken[source &* selection.actionCount &+ action]
       if taken == 0 { continue }
       block.successorCounts[source] &+= taken
-      live.pointee.coverage[action].enabled &+= 1
-      live.pointee.coverage[action].taken &+= taken
-      live.pointee.generatedStates &+= taken
+      workerState.pointee.coverage[action].enabled &+= 1
+      workerState.pointee.coverage[action].taken &+= taken
+      workerState.pointee.generatedStates &+= taken
     }
   }
 }

@@ -7,8 +7,8 @@ extension Expander {
   /// self-check; a sample later on. Which ones does not depend on who explores them.
   func checkSymmetry() {
     guard let symmetryCheck else { return }
-    let isThorough = live.pointee.storedBefore < 10_000 || sums != nil
-    for source in 0..<live.pointee.sourceCount where !control.pointee.isLeft {
+    let isThorough = workerState.pointee.storedBefore < 10_000 || sums != nil
+    for source in 0..<workerState.pointee.sourceCount where !control.pointee.isLeft {
       let seed = hash(block.packedSources + source * packing.width, width: packing.width)
       guard isThorough || seed & 63 == 0 else { continue }
       let state = block.sources + source * packing.stateWords
@@ -19,7 +19,7 @@ extension Expander {
         found.pointee = symmetryCheck.asymmetry(
           of: state, thorough: isThorough, seed: Int(truncatingIfNeeded: seed >> 8))
       }
-      if let asymmetry = found.pointee { live.pointee.findings.note(asymmetry, at: position(ofSource: source)) }
+      if let asymmetry = found.pointee { workerState.pointee.findings.note(asymmetry, at: position(ofSource: source)) }
       found.deinitialize(count: 1)
       found.deallocate()
     }
@@ -27,7 +27,7 @@ extension Expander {
 
   func checkInitialSymmetry() {
     if let asymmetry = symmetryCheck?.asymmetryOfInitialStates() {
-      live.pointee.findings.flaw = (asymmetry, .state(packing.pack(system.initialStates[0]), depth: 1, nil))
+      workerState.pointee.findings.flaw = (asymmetry, .state(packing.pack(system.initialStates[0]), depth: 1, nil))
     }
   }
 }

@@ -37,11 +37,11 @@ final class Expander<Store: StateStore> {
   let sums: EvaluationSums?
 
   /// All that changes, and what looks into the store until that grows.
-  let live: UnsafeMutablePointer<Live>
+  let workerState: UnsafeMutablePointer<WorkerState>
   let probe: UnsafeMutablePointer<Store.Probe>
 
   /// Nothing in it depends on the store, so that an expander with another one can go on with it.
-  struct Live {
+  struct WorkerState {
     var cursor: ItemCursor
     var findings: Findings
     let coverage: UnsafeMutablePointer<ActionCoverage>
@@ -57,7 +57,7 @@ final class Expander<Store: StateStore> {
     var storedBefore = 0
 
     /// Whether every step so far has led to the next level, or changed nothing; false where nobody wants to know.
-    var hasLedOn = false
+    var isAcyclicSoFar = false
     /// How all steps so far have changed bits; nil where nobody wants to know.
     var changes: BitChanges?
 
@@ -83,7 +83,7 @@ final class Expander<Store: StateStore> {
     /// Successors and runs gathered.
     var count = 0
     var runCount = 0
-    /// Successors that are the same as a newcomer of the block.
+    /// Successors that are the same as a new state of the block.
     var repeatCount = 0
     /// Whether what is gathered is packed, and its step properties are checked.
     var isPrepared = false
@@ -128,9 +128,9 @@ final class Expander<Store: StateStore> {
       stateWords: packing.stateWords, width: packing.width, memoWidth: store.memoWidth, capacity: capacity)
     let coverage = UnsafeMutablePointer<ActionCoverage>.allocate(capacity: system.actions.count)
     coverage.initialize(repeating: ActionCoverage(), count: system.actions.count)
-    live = .allocate(capacity: 1)
-    live.initialize(
-      to: Live(
+    workerState = .allocate(capacity: 1)
+    workerState.initialize(
+      to: WorkerState(
         cursor: ItemCursor(arena), findings: Findings(propertyCount: system.properties.count), coverage: coverage))
     probe = .allocate(capacity: 1)
     probe.initialize(to: store.probe(worker: worker))
@@ -138,7 +138,7 @@ final class Expander<Store: StateStore> {
 
   /// Goes on with the block that another expander has in work, in another store.
   ///
-  /// Relies on `Live` being the same whatever the store is: it is not copied, so that nothing of it can be forgotten. What
+  /// Relies on `WorkerState` being the same whatever the store is: it is not copied, so that nothing of it can be forgotten. What
   /// of the block was looked up is looked up once more.
   ///
   /// - Parameter depth: Of the successors.
@@ -158,10 +158,10 @@ final class Expander<Store: StateStore> {
     stepProperties = other.stepProperties
     determinism = other.determinism
     sums = other.sums
-    precondition(MemoryLayout<Live>.size == MemoryLayout<Expander<CompactStore>.Live>.size)
-    live = UnsafeMutableRawPointer(other.live).bindMemory(to: Live.self, capacity: 1)
-    live.pointee.cursor = ItemCursor(arena, depth: depth)
-    live.pointee.wantsRoom = false
+    precondition(MemoryLayout<WorkerState>.size == MemoryLayout<Expander<CompactStore>.WorkerState>.size)
+    workerState = UnsafeMutableRawPointer(other.workerState).bindMemory(to: WorkerState.self, capacity: 1)
+    workerState.pointee.cursor = ItemCursor(arena, depth: depth)
+    workerState.pointee.wantsRoom = false
     probe = .allocate(capacity: 1)
     probe.initialize(to: store.probe(worker: other.worker))
     other.probe.deallocate()
@@ -169,9 +169,9 @@ final class Expander<Store: StateStore> {
   }
 
   func deallocate() {
-    live.pointee.coverage.deallocate()
-    live.deinitialize(count: 1)
-    live.deallocate()
+    workerState.pointee.coverage.deallocate()
+    workerState.deinitialize(count: 1)
+    workerState.deallocate()
     probe.deallocate()
     block.deallocate()
     recent.deallocate()
@@ -192,120 +192,120 @@ final class Expander<Store: StateStore> {
         memo: block.memos + k &* store.memoWidth)
       block.successorCounts[k] = 0
       block.isSettled[k] = false
-      block.leadsOn[k] = false
+      block.reachesNextLevel[k] = false
     }
     packing.unpack(block.packedSources, into: block.sources, count: count)
-    live.pointee.isSelecting = selection != nil && live.pointee.isReducing
-    live.pointee.depth = depth
-    live.pointee.sourceCount = count
-    live.pointee.action = 0
-    live.pointee.source = 0
-    live.pointee.ordinal = 0
-    live.pointee.taken = 0
+    workerState.pointee.isSelecting = selection != nil && workerState.pointee.isReducing
+    workerState.pointee.depth = depth
+    workerState.pointee.sourceCount = count
+    workerState.pointee.action = 0
+    workerState.pointee.source = 0
+    workerState.pointee.ordinal = 0
+    workerState.pointee.taken = 0
   }
 
   /// Whether a block is in work.
-  var isBusy: Bool { live.pointee.isBusy }
+  var isBusy: Bool { workerState.pointee.isBusy }
 
   /// Works on the block until it is done, or until the store has to grow.
   func advance() {
-    if live.pointee.isSelecting, let selection, !advanceSelection(selection) { return }
+    if workerState.pointee.isSelecting, let selection, !advanceSelection(selection) { return }
     let words = packing.stateWords
-    let sourceCount = live.pointee.sourceCount
+    let sourceCount = workerState.pointee.sourceCount
     let actionCount = system.actions.count
-    while live.pointee.action < actionCount && sourceCount > 0 {
-      let action = live.pointee.action
+    while workerState.pointee.action < actionCount && sourceCount > 0 {
+      let action = workerState.pointee.action
       let expand = system.actions[action].expand
-      while live.pointee.source < sourceCount {
-        let source = live.pointee.source
+      while workerState.pointee.source < sourceCount {
+        let source = workerState.pointee.source
         if block.isSettled[source] {
-          live.pointee.source &+= 1
+          workerState.pointee.source &+= 1
           continue
         }
         if control.pointee.isLeft { return leaveBlock() }
-        if live.pointee.count == block.capacity {
+        if workerState.pointee.count == block.capacity {
           flush()
-          if live.pointee.wantsRoom { return }
+          if workerState.pointee.wantsRoom { return }
         }
-        let count = live.pointee.count
-        live.pointee.site = .expanding
+        let count = workerState.pointee.count
+        workerState.pointee.site = .expanding
         var buffer = SuccessorBuffer(
           next: UnsafeMutableRawPointer(block.successors + count &* words), room: block.capacity &- count,
           stride: words &* 8, ordinals: block.ordinals + count)
         ce_enter()
-        let next = expand(block.sources + source &* words, &buffer, live.pointee.ordinal, Int.max)
+        let next = expand(block.sources + source &* words, &buffer, workerState.pointee.ordinal, Int.max)
         ce_leave()
         keep(block.capacity &- buffer.room &- count, of: source)
         if next >= 0 {
-          live.pointee.ordinal = next
+          workerState.pointee.ordinal = next
           flush()
-          if live.pointee.wantsRoom { return }
+          if workerState.pointee.wantsRoom { return }
         } else {
           finishSource()
         }
       }
-      live.pointee.action += 1
-      live.pointee.source = 0
+      workerState.pointee.action += 1
+      workerState.pointee.source = 0
     }
-    if live.pointee.count > 0 {
+    if workerState.pointee.count > 0 {
       flush()
-      if live.pointee.wantsRoom { return }
+      if workerState.pointee.wantsRoom { return }
     }
-    live.pointee.site = .stopping
-    while live.pointee.source < sourceCount {
-      let source = live.pointee.source
+    workerState.pointee.site = .stopping
+    while workerState.pointee.source < sourceCount {
+      let source = workerState.pointee.source
       if block.successorCounts[source] == 0 {
         ce_enter()
         let mayStop = system.mayStop(block.sources + source &* words)
         ce_leave()
-        if !mayStop { live.pointee.findings.note(deadlock: position(ofSource: source)) }
+        if !mayStop { workerState.pointee.findings.note(deadlock: position(ofSource: source)) }
       }
-      live.pointee.source += 1
+      workerState.pointee.source += 1
     }
-    live.pointee.site = .none
-    live.pointee.exploredStates += sourceCount
-    live.pointee.sourceCount = 0
+    workerState.pointee.site = .none
+    workerState.pointee.exploredStates += sourceCount
+    workerState.pointee.sourceCount = 0
   }
 
   /// Gives the block up, because the search was stopped and is not to wait for it.
   func leaveBlock(unfinished place: Int? = nil) {
-    live.pointee.site = .none
-    live.pointee.hasOmitted = true
-    live.pointee.unfinished = live.pointee.unfinished ?? place
-    live.pointee.sourceCount = 0
-    live.pointee.count = 0
-    live.pointee.runCount = 0
-    live.pointee.isPrepared = false
-    live.pointee.knowsExcluded = false
-    live.pointee.isCareful = false
-    live.pointee.isSelecting = false
+    workerState.pointee.site = .none
+    workerState.pointee.hasOmitted = true
+    workerState.pointee.unfinished = workerState.pointee.unfinished ?? place
+    workerState.pointee.sourceCount = 0
+    workerState.pointee.count = 0
+    workerState.pointee.runCount = 0
+    workerState.pointee.isPrepared = false
+    workerState.pointee.knowsExcluded = false
+    workerState.pointee.isCareful = false
+    workerState.pointee.isSelecting = false
   }
 
   /// Takes note of successors that were just written behind the others.
   @inline(__always)
   func keep(_ added: Int, of source: Int) {
     if added == 0 { return }
-    live.pointee.count &+= added
-    block.runs[live.pointee.runCount] = SuccessorRun(
-      end: live.pointee.count, source: source, action: live.pointee.action)
-    live.pointee.runCount &+= 1
-    live.pointee.taken &+= added
+    workerState.pointee.count &+= added
+    block.runs[workerState.pointee.runCount] = SuccessorRun(
+      end: workerState.pointee.count, source: source, action: workerState.pointee.action)
+    workerState.pointee.runCount &+= 1
+    workerState.pointee.taken &+= added
   }
 
   /// Every instance of the action was tried for the source.
   @inline(__always)
   func finishSource() {
-    let taken = live.pointee.taken
+    let taken = workerState.pointee.taken
     if taken > 0 {
-      let coverage = live.pointee.coverage + live.pointee.action
-      block.successorCounts[live.pointee.source] &+= taken
+      let coverage = workerState.pointee.coverage + workerState.pointee.action
+      block.successorCounts[workerState.pointee.source] &+= taken
       coverage.pointee.enabled &+= 1
       coverage.pointee.taken &+= taken
-      live.pointee.generatedStates &+= taken
-      live.pointee.taken = 0
+      workerState.pointee.generatedStates &+= taken
+      workerState.pointee.taken = 0
     }
-    live.pointee.ordinal = 0
-    live.pointee.source &+= 1
+    workerState.pointee.ordinal = 0
+    workerState.pointee.source &+= 1
   }
 
   /// Puts initial states into the block, as many as fit, and says how many there were; `advance` then adds them.
@@ -316,11 +316,11 @@ final class Expander<Store: StateStore> {
       block.ordinals[k] = UInt32(first + k)
     }
     block.runs[0] = SuccessorRun(end: states.count, source: -1, action: -1)
-    live.pointee.runCount = 1
-    live.pointee.count = states.count
-    live.pointee.generatedStates += states.count
-    live.pointee.depth = 0
-    live.pointee.sourceCount = 0
+    workerState.pointee.runCount = 1
+    workerState.pointee.count = states.count
+    workerState.pointee.generatedStates += states.count
+    workerState.pointee.depth = 0
+    workerState.pointee.sourceCount = 0
     return states.count
   }
 
@@ -330,43 +330,43 @@ final class Expander<Store: StateStore> {
   ///
   /// Nothing is counted before everything is evaluated, so that it can be left and done once more.
   func flush() {
-    live.pointee.site = .flushing
-    live.pointee.repeatCount = 0
-    let count = live.pointee.count
+    workerState.pointee.site = .flushing
+    workerState.pointee.repeatCount = 0
+    let count = workerState.pointee.count
     let keys = block.keys
-    if !live.pointee.isPrepared { prepare() }
+    if !workerState.pointee.isPrepared { prepare() }
     if control.pointee.isLeft { return leaveBlock() }
     let probe = probe.pointee
-    let excluded = live.pointee.knowsExcluded ? block.isExcluded : nil
+    let excluded = workerState.pointee.knowsExcluded ? block.isExcluded : nil
     probe.encode(
       EncodingBlock(
         count: count, packed: block.packed, sources: block.packedSources, memos: block.memos, runs: block.runs,
-        runCount: live.pointee.runCount, excluded: excluded), into: keys)
-    let label = DepthLabel.label(depth: live.pointee.depth &+ 1)
+        runCount: workerState.pointee.runCount, excluded: excluded), into: keys)
+    let label = DepthLabel.label(depth: workerState.pointee.depth &+ 1)
     let newCount = Store.Probe.hasExactKeys ? lookUpKeys(label) : lookUpStates(excluded, label)
-    let outside = live.pointee.isCareful ? checkCarefully(newCount) : check(newCount)
-    if live.pointee.isSelecting { noteNextLevel(newCount) }
+    let outside = workerState.pointee.isCareful ? checkCarefully(newCount) : check(newCount)
+    if workerState.pointee.isSelecting { noteNextLevel(newCount) }
     if newCount > outside {
       guard store.claim(newCount - outside) else {
-        live.pointee.wantsRoom = true
+        workerState.pointee.wantsRoom = true
         return
       }
       insert(newCount, claimed: newCount - outside, label: label)
     }
     if Store.isLossy && outside > 0 {
-      for index in 0..<newCount where block.isOutside[index] { probe.weigh(key: keys[block.newcomers[index]]) }
+      for index in 0..<newCount where block.isOutside[index] { probe.weigh(key: keys[block.newStates[index]]) }
     }
-    live.pointee.statesOutsideConstraint &+= outside &+ settleRepeats()
-    if live.pointee.hasLedOn { checkLevels() }
-    for run in 0..<live.pointee.runCount where block.runs[run].action >= 0 {
-      live.pointee.coverage[block.runs[run].action].newStates &+= block.runs[run].deeper
+    workerState.pointee.statesOutsideConstraint &+= outside &+ settleRepeats()
+    if workerState.pointee.isAcyclicSoFar { checkLevels() }
+    for run in 0..<workerState.pointee.runCount where block.runs[run].action >= 0 {
+      workerState.pointee.coverage[block.runs[run].action].newStates &+= block.runs[run].deeper
     }
-    live.pointee.count = 0
-    live.pointee.runCount = 0
-    live.pointee.isPrepared = false
-    live.pointee.knowsExcluded = false
-    live.pointee.isCareful = false
-    live.pointee.site = .none
+    workerState.pointee.count = 0
+    workerState.pointee.runCount = 0
+    workerState.pointee.isPrepared = false
+    workerState.pointee.knowsExcluded = false
+    workerState.pointee.isCareful = false
+    workerState.pointee.site = .none
   }
 
   /// Inserts the new states that the constraint admits.
@@ -376,13 +376,13 @@ final class Expander<Store: StateStore> {
     let isBounded = control.pointee.maxStates != UInt64.max
     var inserted = 0
     for index in 0..<newCount where !block.isOutside[index] {
-      let k = block.newcomers[index]
+      let k = block.newStates[index]
       let run = Int(block.runOf[k])
       // A lossy store remembers no depths: there, a state of the next level counts once only.
       if !Store.isLossy { block.runs[run].deeper &+= 1 }
-      guard live.pointee.cursor.ensurePlace(arena) else {
+      guard workerState.pointee.cursor.ensurePlace(arena) else {
         control.pointee.request(.memory)
-        live.pointee.hasOmitted = true
+        workerState.pointee.hasOmitted = true
         break
       }
       if Store.isLossy && !probe.ensureLogRoom() {
@@ -390,28 +390,28 @@ final class Expander<Store: StateStore> {
         break
       }
       if isBounded && !takeOne() {
-        live.pointee.hasOmitted = true
+        workerState.pointee.hasOmitted = true
         break
       }
       // Two successors in the block can be the same state, and another worker can have been faster.
-      let found = probe.insert(key: keys[k], packed + k &* width, label: label, item: live.pointee.cursor.place)
+      let found = probe.insert(key: keys[k], packed + k &* width, label: label, item: workerState.pointee.cursor.place)
       if found == 0 {
         if Store.isLossy {
           block.runs[run].deeper &+= 1
           let entry = LogEntry(
             source: logEntry(ofSource: block.runs[run].source),
             action: UInt32(truncatingIfNeeded: block.runs[run].action), ordinal: block.ordinals[k])
-          probe.record(entry, in: live.pointee.cursor.place)
+          probe.record(entry, in: workerState.pointee.cursor.place)
         }
         // A state with nodes that were not numbered had no key before.
-        if Store.Probe.hasExactKeys { recent.remember(live.pointee.cursor.place[0], label: label) }
-        live.pointee.cursor.commit()
+        if Store.Probe.hasExactKeys { recent.remember(workerState.pointee.cursor.place[0], label: label) }
+        workerState.pointee.cursor.commit()
         inserted &+= 1
       } else if isBounded {
         _ = ce_add(&control.pointee.takenStates, UInt64.max)
       }
     }
-    live.pointee.storedStates &+= inserted
+    workerState.pointee.storedStates &+= inserted
     store.settle(claimed, inserted: inserted, worker: worker)
   }
 
@@ -424,30 +424,32 @@ final class Expander<Store: StateStore> {
   }
 
   private func prepare() {
-    block.noteRuns(live.pointee.runCount, successors: live.pointee.count)
-    if !stepProperties.isEmpty { if live.pointee.isCareful { checkStepsCarefully() } else { checkSteps() } }
-    packing.clearBlanks(block.successors, count: live.pointee.count)
+    block.noteRuns(workerState.pointee.runCount, successors: workerState.pointee.count)
+    if !stepProperties.isEmpty { if workerState.pointee.isCareful { checkStepsCarefully() } else { checkSteps() } }
+    packing.clearBlanks(block.successors, count: workerState.pointee.count)
     if let canonicalizer {
-      for k in 0..<live.pointee.count { canonicalizer.canonicalize(block.successors + k &* packing.stateWords) }
+      for k in 0..<workerState.pointee.count { canonicalizer.canonicalize(block.successors + k &* packing.stateWords) }
     }
     let excludesMany = SearchCounters.excludesMany(
-      live.pointee.statesOutsideConstraint, of: live.pointee.generatedStates)
-    if !Store.isLossy && excludesMany && !live.pointee.isCareful { findExcluded() }
-    let omitted = live.pointee.knowsExcluded && sums == nil ? block.isExcluded : nil
+      workerState.pointee.statesOutsideConstraint, of: workerState.pointee.generatedStates)
+    if !Store.isLossy && excludesMany && !workerState.pointee.isCareful { findExcluded() }
+    let omitted = workerState.pointee.knowsExcluded && sums == nil ? block.isExcluded : nil
     if packing.packsDifferences && canonicalizer == nil {
       packDifferences(omitted: omitted)
     } else {
-      packing.pack(block.successors, into: block.packed, count: live.pointee.count, omitted: omitted)
+      packing.pack(block.successors, into: block.packed, count: workerState.pointee.count, omitted: omitted)
     }
-    if live.pointee.depth > 0 { live.pointee.changes?.note(block, count: live.pointee.count, omitted: omitted) }
-    live.pointee.isPrepared = true
-    sums?.add(block, runCount: live.pointee.runCount)
+    if workerState.pointee.depth > 0 {
+      workerState.pointee.changes?.note(block, count: workerState.pointee.count, omitted: omitted)
+    }
+    workerState.pointee.isPrepared = true
+    sums?.add(block, runCount: workerState.pointee.runCount)
   }
 
   private func packDifferences(omitted: UnsafeMutablePointer<Bool>?) {
     let (words, width) = (packing.stateWords, packing.width)
     var k = 0
-    for run in 0..<live.pointee.runCount {
+    for run in 0..<workerState.pointee.runCount {
       let (source, count) = (block.runs[run].source, block.runs[run].end &- k)
       let (states, packed) = (block.successors + k &* words, block.packed + k &* width)
       if source < 0 {
@@ -465,20 +467,20 @@ final class Expander<Store: StateStore> {
   private func findExcluded() {
     let words = packing.stateWords
     let isWithinConstraint = system.isWithinConstraint
-    live.pointee.place = determinism.constraintPlace
+    workerState.pointee.place = determinism.constraintPlace
     ce_enter()
-    for k in 0..<live.pointee.count {
+    for k in 0..<workerState.pointee.count {
       block.isExcluded[k] = !isWithinConstraint(block.successors + k &* words)
       ce_go_on()
     }
     ce_leave()
-    live.pointee.knowsExcluded = true
+    workerState.pointee.knowsExcluded = true
   }
 
   // MARK: Positions
 
   func position(ofSource source: Int) -> Position {
-    .state(packedSource(source), depth: live.pointee.depth, lineage(ofSource: source))
+    .state(packedSource(source), depth: workerState.pointee.depth, parent(ofSource: source))
   }
 
   private func packedSource(_ source: Int) -> [UInt64] {
@@ -487,19 +489,19 @@ final class Expander<Store: StateStore> {
 
   func position(ofSuccessor k: Int) -> Position {
     let state = UnsafeBufferPointer(start: block.successors + k * packing.stateWords, count: packing.stateWords)
-    return .state(packing.pack(Array(state)), depth: live.pointee.depth + 1, lineage(ofSuccessor: k))
+    return .state(packing.pack(Array(state)), depth: workerState.pointee.depth + 1, parent(ofSuccessor: k))
   }
 
   func transition(_ k: Int, in run: SuccessorRun) -> Position {
     .transition(
-      from: packedSource(run.source), depth: live.pointee.depth,
-      Path.Choice(action: run.action, ordinal: Int(block.ordinals[k])), lineage(ofSource: run.source))
+      from: packedSource(run.source), depth: workerState.pointee.depth,
+      Path.Choice(action: run.action, ordinal: Int(block.ordinals[k])), parent(ofSource: run.source))
   }
 
   func transition(ordinal: Int) -> Position {
     .transition(
-      from: packedSource(live.pointee.source), depth: live.pointee.depth,
-      Path.Choice(action: live.pointee.action, ordinal: ordinal), lineage(ofSource: live.pointee.source))
+      from: packedSource(workerState.pointee.source), depth: workerState.pointee.depth,
+      Path.Choice(action: workerState.pointee.action, ordinal: ordinal), parent(ofSource: workerState.pointee.source))
   }
 
   // Where the log of a lossy search tells how a state was reached.
@@ -511,14 +513,14 @@ final class Expander<Store: StateStore> {
     return UInt64(memo[0]) | UInt64(memo[1]) &<< 32
   }
 
-  private func lineage(ofSource source: Int) -> Lineage? {
-    Store.isLossy ? Lineage(entry: logEntry(ofSource: source)) : nil
+  private func parent(ofSource source: Int) -> ParentPointer? {
+    Store.isLossy ? ParentPointer(entry: logEntry(ofSource: source)) : nil
   }
 
-  private func lineage(ofSuccessor k: Int) -> Lineage? {
+  private func parent(ofSuccessor k: Int) -> ParentPointer? {
     guard Store.isLossy else { return nil }
     let run = Int(block.runOf[k])
-    return Lineage(
+    return ParentPointer(
       entry: logEntry(ofSource: block.runs[run].source),
       choice: Path.Choice(action: block.runs[run].action, ordinal: Int(block.ordinals[k])))
   }
@@ -532,26 +534,26 @@ final class Expander<Store: StateStore> {
     let words = packing.stateWords
     for property in invariants {
       let holds = property.holds
-      live.pointee.place = system.actions.count &+ property.index
+      workerState.pointee.place = system.actions.count &+ property.index
       ce_enter()
       for index in 0..<newCount {
-        if !holds(block.successors + block.newcomers[index] &* words) {
+        if !holds(block.successors + block.newStates[index] &* words) {
           ce_leave()
-          live.pointee.findings.note(property: property.index, position(ofSuccessor: block.newcomers[index]))
+          workerState.pointee.findings.note(property: property.index, position(ofSuccessor: block.newStates[index]))
           ce_enter()
         }
         ce_go_on()
       }
       ce_leave()
     }
-    for goal in live.pointee.goals {
+    for goal in workerState.pointee.goals {
       let isReached = goal.holds
-      live.pointee.place = system.actions.count &+ goal.index
+      workerState.pointee.place = system.actions.count &+ goal.index
       ce_enter()
       for index in 0..<newCount {
-        if isReached(block.successors + block.newcomers[index] &* words) {
+        if isReached(block.successors + block.newStates[index] &* words) {
           ce_leave()
-          live.pointee.findings.note(property: goal.index, position(ofSuccessor: block.newcomers[index]))
+          workerState.pointee.findings.note(property: goal.index, position(ofSuccessor: block.newStates[index]))
           ce_enter()
         }
         ce_go_on()
@@ -560,18 +562,18 @@ final class Expander<Store: StateStore> {
     }
     let isWithinConstraint = system.isWithinConstraint
     var outside = 0
-    live.pointee.place = determinism.constraintPlace
+    workerState.pointee.place = determinism.constraintPlace
     for index in 0..<newCount {
       let isOutside: Bool
-      if live.pointee.knowsExcluded {
-        isOutside = block.isExcluded[block.newcomers[index]]
+      if workerState.pointee.knowsExcluded {
+        isOutside = block.isExcluded[block.newStates[index]]
       } else {
         ce_enter()
-        isOutside = !isWithinConstraint(block.successors + block.newcomers[index] &* words)
+        isOutside = !isWithinConstraint(block.successors + block.newStates[index] &* words)
         ce_leave()
       }
       block.isOutside[index] = isOutside
-      if isOutside { outside &+= 1 } else { sampleCanonical(block.newcomers[index]) }
+      if isOutside { outside &+= 1 } else { sampleCanonical(block.newStates[index]) }
     }
     return outside
   }
@@ -580,15 +582,15 @@ final class Expander<Store: StateStore> {
     let words = packing.stateWords
     for property in stepProperties {
       let holds = property.holds
-      live.pointee.place = system.actions.count &+ property.index
+      workerState.pointee.place = system.actions.count &+ property.index
       ce_enter()
       var k = 0
-      for run in 0..<live.pointee.runCount where block.runs[run].action >= 0 {
+      for run in 0..<workerState.pointee.runCount where block.runs[run].action >= 0 {
         let before = block.sources + block.runs[run].source &* words
         while k < block.runs[run].end {
           if !holds(before, block.successors + k &* words) {
             ce_leave()
-            live.pointee.findings.note(property: property.index, transition(k, in: block.runs[run]))
+            workerState.pointee.findings.note(property: property.index, transition(k, in: block.runs[run]))
             ce_enter()
           }
           ce_go_on()
@@ -604,18 +606,18 @@ final class Expander<Store: StateStore> {
   @inline(__always)
   private func sampleCanonical(_ k: Int) {
     let words = block.packed + k &* packing.width
-    if live.pointee.canonicalSamples < 256 || sums != nil || hash(words, width: packing.width) & 1023 == 0 {
+    if workerState.pointee.canonicalSamples < 256 || sums != nil || hash(words, width: packing.width) & 1023 == 0 {
       checkCanonical(k)
     }
   }
 
   @inline(never)
   private func checkCanonical(_ k: Int) {
-    live.pointee.canonicalSamples += 1
+    workerState.pointee.canonicalSamples += 1
     let words = packing.stateWords
     let state = Array(UnsafeBufferPointer(start: block.successors + k * words, count: words))
     if let flaw = system.layout.flaw(of: state, packing) {
-      live.pointee.findings.note(flaw, at: position(ofSuccessor: k))
+      workerState.pointee.findings.note(flaw, at: position(ofSuccessor: k))
     }
   }
 }

@@ -7,9 +7,9 @@ public struct Progress {
   /// States that are found but not yet explored.
   public var queued: Int
   public var elapsed: Duration
-  /// The temporal property that is being checked, while the search rests.
+  /// The temporal property that is being checked, while the workers are at a rendezvous.
   public var property: String?
-  /// What the search rests for, where that is not a temporal property.
+  /// What is being done at a rendezvous, where that is not a temporal property.
   public var activity: Activity?
   /// The most memory that the process had in use, in bytes.
   public var memory: Int

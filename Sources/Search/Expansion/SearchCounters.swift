@@ -9,7 +9,7 @@ struct SearchCounters {
   var coverage: [ActionCoverage] = []
   var elapsed = Duration.zero
   /// Whether every step led to the next level, or changed nothing.
-  var hasLedOn = true
+  var isAcyclicSoFar = true
 
   /// Whether the constraint excludes so many successors that it pays to ask it before they are looked up.
   @inline(__always)

@@ -11,21 +11,21 @@ struct EndSearch<Store: NumberedStore> {
   /// Called now and then; true to give up.
   let pause: (Int) -> Bool
   /// Who helps; nil for a search by one thread.
-  let crew: LivenessCrew<Store>?
+  let livenessPool: LivenessWorkerPool<Store>?
 
   /// Which properties hold for that reason; false also where there was no time to look.
   ///
   /// - Parameter strengths: By assumption; nil to leave it out.
   func holding(_ properties: [ProductAutomaton], _ strengths: [Fairness.Strength?]) -> [Bool] {
-    guard let crew else {
+    guard let livenessPool else {
       let worker = EndSearchWorker(properties, conditions, strengths, expansion, pause)
       expansion.store.forEachNumber(items: items) { worker.visit($0) }
       return worker.mayHold
     }
-    let workers = crew.members.map { member in
+    let workers = livenessPool.members.map { member in
       EndSearchWorker(properties.map { $0.copy() }, member.conditions, strengths, member.expansion, member.pause)
     }
-    let isDone = crew.forEachNumber { worker, number in workers[worker].visit(number) }
+    let isDone = livenessPool.forEachNumber { worker, number in workers[worker].visit(number) }
     return properties.indices.map { property in isDone && workers.allSatisfy { $0.mayHold[property] } }
   }
 }

@@ -33,24 +33,25 @@ final class EntryStates {
   ///
   /// - Returns: None if that would save nothing, if the search is to stop, or if the specification fails. The check of each
   ///   property then finds that out for itself.
-  static func find<Store>(for automata: [ProductAutomaton], by crew: LivenessCrew<Store>) -> [EntryStates] {
-    let limit = crew.members[0].expansion.store.numberLimit
+  static func find<Store>(for automata: [ProductAutomaton], by livenessPool: LivenessWorkerPool<Store>) -> [EntryStates]
+  {
+    let limit = livenessPool.members[0].expansion.store.numberLimit
     // So many take as much memory as the nodes of one product.
     let all = automata.filter(\.isChoosy).prefix(32).compactMap { EntryStates($0, numberLimit: limit) }
     guard all.count > 1 else { return [] }
-    let workers = crew.members.map { Worker(all, $0) }
-    let isDone = crew.forEachNumber { worker, number in workers[worker].visit(number) }
+    let workers = livenessPool.members.map { Worker(all, $0) }
+    let isDone = livenessPool.forEachNumber { worker, number in workers[worker].visit(number) }
     return isDone && !workers.contains(where: \.isGivenUp) ? all : []
   }
 
   private final class Worker<Store: NumberedStore> {
     /// Unmanaged, or a reference to each would be counted for every state.
     private let sets: [(automaton: Unmanaged<ProductAutomaton>, words: UnsafeMutablePointer<UInt64>)]
-    private let member: LivenessCrew<Store>.Member
+    private let member: LivenessWorkerPool<Store>.Member
     private var visited = 0
     private(set) var isGivenUp = false
 
-    init(_ all: [EntryStates], _ member: LivenessCrew<Store>.Member) {
+    init(_ all: [EntryStates], _ member: LivenessWorkerPool<Store>.Member) {
       sets = all.map { (.passRetained($0.automaton.copy()), $0.words) }
       self.member = member
     }

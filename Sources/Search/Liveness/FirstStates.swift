@@ -1,6 +1,6 @@
 /// The states of a breadth-first search by number, in its order, as far as somebody asks for them.
 ///
-/// A look on the way begins with these. Numbers depend on which worker was faster; what is found by a look that is given up when it
+/// A periodic check begins with these. Numbers depend on which worker was faster; what is found by a check that is given up when it
 /// has visited enough must not.
 final class FirstStates<Store: NumberedStore> {
   private let expansion: NumberedExpansion<Store>

@@ -18,7 +18,7 @@ extension Lasso {
     var candidates: [(length: Int, lasso: Lasso)] = []
     for end in states.indices {
       for start in 0...end where states[start] == states[end] {
-        // The shortest way to the start along the path: from each state on from where it occurs last.
+        // The shortest path to the start along the given one: from each state on from where it occurs last.
         var stem: [Path.Choice] = []
         var place = 0
         while true {

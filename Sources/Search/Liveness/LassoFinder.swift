@@ -5,7 +5,7 @@ import DistCheckTemporal
 ///
 /// Goes through the product once more, breadth-first from the initial states, until no lasso that is left to find can be
 /// shorter than the shortest found: its stem alone would be as long. For each node on a fair cycle, and each in which one
-/// may stop, the shortest fair loop through it is looked for; exactly, over nodes and what is known of the way to them,
+/// may stop, the shortest fair loop through it is looked for; exactly, over nodes and what is known of the path to them,
 /// while there is a budget for that, and greedily beyond it (from one missing mark to the nearest next).
 ///
 /// Levels are gone through in the order of their contents, so the lasso depends on the specification alone.
@@ -18,7 +18,7 @@ final class LassoFinder<Store: NumberedStore> {
   private let pause: () -> Bool
   /// Whether there is no time left: asked for again and again, wherever something takes its time.
   private var isGivenUp = false
-  /// Of nodes on fair cycles: what leads on.
+  /// The outgoing edges of nodes on fair cycles.
   private var cache: [Int: Outgoing] = [:]
   /// How many pairs of a node and a set the search for shortest loops may look at, all together.
   private var budget = 1 << 20
@@ -43,7 +43,7 @@ final class LassoFinder<Store: NumberedStore> {
     var canStop: Bool
   }
 
-  /// A node on the way of a loop, and what is known of the way.
+  /// A node on the path of a loop, and what is known of the path.
   private struct Visit {
     var node: Int
     var parent = -1
@@ -155,7 +155,7 @@ final class LassoFinder<Store: NumberedStore> {
     return successors
   }
 
-  /// What leads on from a node, in the order of exploration.
+  /// The outgoing edges of a node, in the order of exploration.
   private func expand(_ node: Int) -> Outgoing {
     if let known = cache[node] { return known }
     let (automatonState, number) = (node / limit, node % limit)
@@ -236,7 +236,7 @@ final class LassoFinder<Store: NumberedStore> {
       for edge in outgoing.edges where search.isFair(edge.target) {
         let after = search.sets.union(set, edge.set)
         if edge.target == start && search.sets.isFair(after) {
-          return way(through: edge, from: index, in: visits)
+          return path(through: edge, from: index, in: visits)
         }
         if seen.insert(UInt64(edge.target) << 32 | UInt64(after)).inserted {
           visits.append(Visit(node: edge.target, parent: index, edge: edge, set: after, depth: visit.depth + 1))
@@ -266,22 +266,22 @@ final class LassoFinder<Store: NumberedStore> {
     while true {
       let lacking = search.sets.lacking(search.sets.union(set, expand(node).set), of: whole)
       if lacking == 0 && node == start { return loop }
-      let way = self.way(from: node) { edge in
+      let path = self.path(from: node) { edge in
         if lacking == 0 { return edge.target == start }
         let after = search.sets.union(search.sets.union(set, edge.set), expand(edge.target).set)
         return search.sets.lacking(after, of: whole) < lacking
       }
-      guard let way else { return nil }
-      for edge in way {
+      guard let path else { return nil }
+      for edge in path {
         set = search.sets.union(search.sets.union(set, expand(node).set), edge.set)
         node = edge.target
       }
-      loop += way
+      loop += path
     }
   }
 
-  /// The shortest way from a node over edges between fair nodes, up to an edge that is sought. Nil when there is no time left.
-  private func way(from start: Int, to isSought: (Edge) -> Bool) -> [Edge]? {
+  /// The shortest path from a node over edges between fair nodes, up to an edge that is sought. Nil when there is no time left.
+  private func path(from start: Int, to isSought: (Edge) -> Bool) -> [Edge]? {
     var visits = [Visit(node: start)]
     var known: Set<Int> = [start]
     var index = 0
@@ -289,7 +289,7 @@ final class LassoFinder<Store: NumberedStore> {
       if mustGiveUp() { return nil }
       for edge in expand(visits[index].node).edges where search.isFair(edge.target) {
         if isSought(edge) {
-          return way(through: edge, from: index, in: visits)
+          return path(through: edge, from: index, in: visits)
         }
         if known.insert(edge.target).inserted { visits.append(Visit(node: edge.target, parent: index, edge: edge)) }
       }
@@ -299,14 +299,14 @@ final class LassoFinder<Store: NumberedStore> {
   }
 
   /// The edges that led to a visit, and one more.
-  private func way(through last: Edge, from index: Int, in visits: [Visit]) -> [Edge] {
-    var way = [last]
+  private func path(through last: Edge, from index: Int, in visits: [Visit]) -> [Edge] {
+    var path = [last]
     var index = index
     while let edge = visits[index].edge {
-      way.append(edge)
+      path.append(edge)
       index = visits[index].parent
     }
-    return way.reversed()
+    return path.reversed()
   }
 
   // MARK: The result

@@ -28,11 +28,11 @@ final class Liveness {
 
   let properties: [Property]
   var outcomes: [Int: LivenessOutcome] = [:]
-  /// A search that goes on is interrupted for a look at what there is so far when it has so many states, and then at eight
-  /// times as many. A look visits an eighth of them for each property, so all looks together take a seventh of the time of
+  /// A search that goes on is interrupted for a periodic check when it has so many states, and then at eight
+  /// times as many. A check visits an eighth of them for each property, so all of them together take a seventh of the time of
   /// the check at the end; and a violation that is everywhere is found early.
-  var nextLook: Int
-  private let lookFactor: Int
+  var nextPeriodicCheck: Int
+  private let periodicCheckFactor: Int
   /// The property that is being checked.
   var current: Int?
   /// Whether to check them at all.
@@ -44,8 +44,8 @@ final class Liveness {
   init?(_ system: TransitionSystem, _ options: SearchOptions = SearchOptions()) {
     isWanted = options.checksLiveness
     explains = options.explains
-    nextLook = options.looksAtLivenessOnTheWay ? options.searchThresholds.firstLook : .max
-    lookFactor = options.searchThresholds.lookFactor
+    nextPeriodicCheck = options.looksAtLivenessOnTheWay ? options.searchThresholds.firstPeriodicCheck : .max
+    periodicCheckFactor = options.searchThresholds.periodicCheckFactor
     var properties: [Property] = []
     for (index, property) in system.properties.enumerated() {
       guard case .temporal(let temporal) = property.predicate else { continue }
@@ -60,8 +60,10 @@ final class Liveness {
     self.properties = properties
   }
 
-  /// The next look is at more states than there are.
-  func noteLook(at storedStates: Int) { while nextLook <= storedStates { nextLook *= lookFactor } }
+  /// The next periodic check is at more states than there are.
+  func notePeriodicCheck(at storedStates: Int) {
+    while nextPeriodicCheck <= storedStates { nextPeriodicCheck *= periodicCheckFactor }
+  }
 
   /// None of the properties can be checked.
   func refuse(_ obstacle: LivenessOutcome.Obstacle) {

@@ -2,7 +2,7 @@ import DistCheckCore
 import DistCheckRuntime
 import DistCheckTemporal
 
-/// Checks a temporal property on the states that a search has stored, while the search rests.
+/// Checks a temporal property on the states that a search has stored, while the workers are at a rendezvous.
 struct LivenessCheck<Store: NumberedStore> {
   let property: Liveness.Property
   /// Whether to say which fairness it needs, whatever that costs.
@@ -20,14 +20,14 @@ struct LivenessCheck<Store: NumberedStore> {
   /// Where some automata can be entered.
   var entries: [EntryStates] = []
   /// Who helps; nil for a check by one thread.
-  var crew: LivenessCrew<Store>?
+  var livenessPool: LivenessWorkerPool<Store>?
   /// Called now and then with the bytes in use; true to give up.
   let pause: (Int) -> Bool
   /// Why it was given up, with so many bytes in use.
   let obstacle: (Int) -> LivenessOutcome.Obstacle
 
-  /// A look on the way: the states that it begins with, and how many nodes of the product it visits before it gives up.
-  struct Look {
+  /// A periodic check: the states that it begins with, and how many nodes of the product it visits before it gives up.
+  struct PeriodicCheck {
     let first: FirstStates<Store>
     let mostVisits: Int
   }
@@ -36,14 +36,14 @@ struct LivenessCheck<Store: NumberedStore> {
   ///
   /// - Parameters:
   ///   - isFinal: Whether the states are all there are: a property that is not violated holds, and is explained.
-  ///   - look: For a look on the way; nil for all that can be found.
-  func check(isFinal: Bool, look: Look? = nil) -> LivenessOutcome {
+  ///   - periodicCheck: For a periodic check; nil for all that can be found.
+  func check(isFinal: Bool, periodicCheck: PeriodicCheck? = nil) -> LivenessOutcome {
     let strengths = declared
     var outcome = LivenessOutcome()
     do throws(OutOfMemory) {
-      if let look {
+      if let periodicCheck {
         // Whether it finds something depends on the order in which it goes, which is one and the same for all searches.
-        if try !glance(look, strengths).isViolated {
+        if try !glance(periodicCheck, strengths).isViolated {
           outcome.obstacle = .stopped
           return outcome
         }
@@ -113,7 +113,7 @@ struct LivenessCheck<Store: NumberedStore> {
   ///   search is no dearer.
   private func holdsHoweverItBegins(_ strengths: [Fairness.Strength?]) throws(OutOfMemory) -> Bool {
     // A search from the initial states alone cannot be shared.
-    let isShared = crew != nil && isClosed && !property.automaton.automaton.pairsAll
+    let isShared = livenessPool != nil && isClosed && !property.automaton.automaton.pairsAll
     // Under less fairness, the whole search mostly ends soon.
     let pays =
       strengths == declared
@@ -132,8 +132,8 @@ struct LivenessCheck<Store: NumberedStore> {
   ) throws(OutOfMemory) -> ProductSearch<Store> {
     let automaton = ofEnding ? property.ending! : property.automaton
     let known = entries.first { $0.automaton === automaton }
-    if let crew, automaton.automaton.pairsAll,
-      let search = try sharedProduct(automaton, known, strengths, crew, isQuick: isQuick, postponed: postponed)
+    if let livenessPool, automaton.automaton.pairsAll,
+      let search = try sharedProduct(automaton, known, strengths, livenessPool, isQuick: isQuick, postponed: postponed)
     {
       return search
     }
@@ -151,24 +151,24 @@ struct LivenessCheck<Store: NumberedStore> {
     return search
   }
 
-  /// The same by all workers of a crew; each begins with other states. Nil where the specification failed: a search by one thread
+  /// The same by all workers of a pool; each begins with other states. Nil where the specification failed: a search by one thread
   /// will say how.
   private func sharedProduct(
     _ automaton: ProductAutomaton, _ known: EntryStates?, _ strengths: [Fairness.Strength?],
-    _ crew: LivenessCrew<Store>, isQuick: Bool, postponed: UInt64
+    _ livenessPool: LivenessWorkerPool<Store>, isQuick: Bool, postponed: UInt64
   ) throws(OutOfMemory) -> ProductSearch<Store>? {
     let search = try ProductSearch(
       automaton, property.conditions, strengths: strengths, expansion, isShared: true, isQuick: isQuick,
-      postponed: postponed, pause: crew.members[0].pause)
-    let automata = crew.members.dropFirst().map { _ in automaton.copy() }
+      postponed: postponed, pause: livenessPool.members[0].pause)
+    let automata = livenessPool.members.dropFirst().map { _ in automaton.copy() }
     var searches = [search]
-    for (member, automaton) in zip(crew.members.dropFirst(), automata) {
+    for (member, automaton) in zip(livenessPool.members.dropFirst(), automata) {
       searches.append(
         try ProductSearch(
           beside: search, number: searches.count, automaton, member.conditions, strengths: strengths, member.expansion,
           pause: member.pause))
     }
-    let isDone = crew.forEachNumber { [searches] worker, number in
+    let isDone = livenessPool.forEachNumber { [searches] worker, number in
       searches[worker].enter(number, known: known)
       return !searches[worker].isGivenUp
     }
@@ -177,13 +177,15 @@ struct LivenessCheck<Store: NumberedStore> {
   }
 
   /// A quick search from the first states alone.
-  private func glance(_ look: Look, _ strengths: [Fairness.Strength?]) throws(OutOfMemory) -> ProductSearch<Store> {
+  private func glance(_ periodicCheck: PeriodicCheck, _ strengths: [Fairness.Strength?]) throws(OutOfMemory)
+    -> ProductSearch<Store>
+  {
     let search = try ProductSearch(
       property.automaton, property.conditions, strengths: strengths, expansion, isQuick: true,
-      mostVisits: look.mostVisits, pause: pause)
+      mostVisits: periodicCheck.mostVisits, pause: pause)
     if property.automaton.automaton.entersAnywhere {
       var place = 0
-      while place < look.mostVisits && !search.isGivenUp, let number = look.first[place] {
+      while place < periodicCheck.mostVisits && !search.isGivenUp, let number = periodicCheck.first[place] {
         search.enter(number)
         place += 1
       }

@@ -9,7 +9,7 @@ import DistCheckSymmetry
 struct PathFinder {
   let system: TransitionSystem
   let packing: Packing
-  let team: WorkerTeam
+  let pool: WorkerPool
   /// Of the search, which can be stopped; there are no paths then.
   let control: UnsafeMutablePointer<SearchControl>
   /// Calls a body with the packed form of every state of a part of a level.
@@ -44,14 +44,14 @@ struct PathFinder {
 
   /// For each target the least state of a level that leads to it.
   private func predecessors(of targets: [[UInt64]], depth: Int) -> [[UInt64]?] {
-    let (parts, symmetry) = (team.count, system.symmetry)
+    let (parts, symmetry) = (pool.count, system.symmetry)
     let results = UnsafeMutablePointer<[[UInt64]?]>.allocate(capacity: parts)
     results.initialize(repeating: targets.map { _ in nil }, count: parts)
     defer {
       results.deinitialize(count: parts)
       results.deallocate()
     }
-    team.run { part in
+    pool.run { part in
       let search = PredecessorSearch(system, packing, symmetry, targets, control)
       forEachState(depth, part, parts) { search.visit($0) }
       search.finish()

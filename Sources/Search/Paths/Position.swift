@@ -4,10 +4,10 @@ import DistCheckCore
 enum Position: Equatable {
   /// A state that was first met at a depth, in its packed form.
   ///
-  /// A lossy search cannot restore the states before it, and notes where its log tells the way.
-  case state([UInt64], depth: Int, Lineage?)
+  /// A lossy search cannot restore the states before it, and notes where its log records the path.
+  case state([UInt64], depth: Int, ParentPointer?)
   /// The transition of a state by an instance of an action.
-  case transition(from: [UInt64], depth: Int, Path.Choice, Lineage?)
+  case transition(from: [UInt64], depth: Int, Path.Choice, ParentPointer?)
 
   /// States on the path that ends here.
   var length: Int {

@@ -5,9 +5,9 @@ import DistCheckRuntime
 /// processes, then fewest switches between them, then fewest faults, then fewest changed fields.
 ///
 /// Goes from the last level of the search to the first, as `PathFinder` does, and keeps of each level the states from which a
-/// violation can still be reached in time, each with the best ways to it. A way is dropped only where another is as good whatever
+/// violation can still be reached in time, each with the best paths to it. A path is dropped only where another is as good whatever
 /// comes before it, so the result is exact (dynamic programming) as long as no level has more than `mostStates` such states, and
-/// none of them more than `mostWays` ways. Beyond that the simplest are kept: a beam search.
+/// none of them more than `mostSuffixes` paths. Beyond that the simplest are kept: a beam search.
 ///
 /// Takes about as much time as the search did, and memory for the states that it keeps.
 struct SimplestPathFinder {
@@ -19,11 +19,11 @@ struct SimplestPathFinder {
 
   let system: TransitionSystem
   let packing: Packing
-  let team: WorkerTeam
+  let pool: WorkerPool
   /// Of the search, which can be stopped; there is no path then.
   let control: UnsafeMutablePointer<SearchControl>
   let mostStates: Int
-  private let mostWays = 32
+  private let mostSuffixes = 32
   /// As in `PathFinder`.
   let forEachState: (_ depth: Int, _ part: Int, _ parts: Int, _ body: (UnsafePointer<UInt64>) -> Void) -> Void
 
@@ -44,7 +44,7 @@ struct SimplestPathFinder {
       let next = levels.last!
       if edges.isEmpty { edges = self.edges(depth) { _, _, packed in next.places[packed] != nil } }
       if control.pointee.isLeft { return nil }
-      var level = Level(edges, to: next, reader, mostWays: mostWays)
+      var level = Level(edges, to: next, reader, mostSuffixes: mostSuffixes)
       level.keepSimplest(mostStates)
       levels.append(level)
       edges = []
@@ -54,17 +54,17 @@ struct SimplestPathFinder {
 
   /// - Parameter levels: The first one first.
   private func simplest(_ levels: [Level]) -> (path: Path, simplicity: Simplicity)? {
-    let ways = levels[0].ways
-    let beginnings = ways.indices.flatMap { state in ways[state].indices.map { (state: state, way: $0) } }
-    guard var place = beginnings.min(by: { ways[$0.state][$0.way] < ways[$1.state][$1.way] }),
+    let suffixes = levels[0].suffixes
+    let beginnings = suffixes.indices.flatMap { state in suffixes[state].indices.map { (state: state, suffix: $0) } }
+    guard var place = beginnings.min(by: { suffixes[$0.state][$0.suffix] < suffixes[$1.state][$1.suffix] }),
       let initial = system.initialStates.firstIndex(where: { packing.pack($0) == levels[0].states[place.state] })
     else { return nil }
-    let whole = ways[place.state][place.way]
+    let whole = suffixes[place.state][place.suffix]
     var path = Path(initial: initial, choices: [])
     for level in levels.dropLast() {
-      let way = level.ways[place.state][place.way]
-      path.choices.append(way.choice)
-      place = (way.target, way.rest)
+      let suffix = level.suffixes[place.state][place.suffix]
+      path.choices.append(suffix.choice)
+      place = (suffix.target, suffix.rest)
     }
     let simplicity = Simplicity(
       processes: whole.processes.nonzeroBitCount, switches: whole.switches, faults: whole.faults,
@@ -102,14 +102,14 @@ struct SimplestPathFinder {
 
   /// What all workers have found, one after the other.
   private func gather<Element>(_ body: (_ part: Int, _ parts: Int) -> [Element]) -> [Element] {
-    let results = UnsafeMutablePointer<[Element]>.allocate(capacity: team.count)
-    results.initialize(repeating: [], count: team.count)
+    let results = UnsafeMutablePointer<[Element]>.allocate(capacity: pool.count)
+    results.initialize(repeating: [], count: pool.count)
     defer {
-      results.deinitialize(count: team.count)
+      results.deinitialize(count: pool.count)
       results.deallocate()
     }
-    team.run { results[$0] = body($0, team.count) }
-    return (0..<team.count).flatMap { results[$0] }
+    pool.run { results[$0] = body($0, pool.count) }
+    return (0..<pool.count).flatMap { results[$0] }
   }
 
   private func isViolated(

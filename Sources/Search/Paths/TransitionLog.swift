@@ -39,11 +39,11 @@ final class TransitionLog {
   /// The path that a log entry is the end of. No worker is at work.
   ///
   /// - Returns: nil when the log cannot be read.
-  private func path(to lineage: Lineage) -> Path? {
+  private func path(to parent: ParentPointer) -> Path? {
     var choices: [Path.Choice] = []
-    var entry = lineage.entry
-    if entry == LogEntry.origin { return Path(initial: lineage.choice!.ordinal, choices: []) }
-    if let choice = lineage.choice { choices.append(choice) }
+    var entry = parent.entry
+    if entry == LogEntry.origin { return Path(initial: parent.choice!.ordinal, choices: []) }
+    if let choice = parent.choice { choices.append(choice) }
     while true {
       guard let found = writers[Int(entry >> LogWriter.positionBits)].read(entry) else { return nil }
       if found.source == LogEntry.origin {
@@ -58,8 +58,8 @@ final class TransitionLog {
   func paths(to positions: [Position], of system: TransitionSystem, _ packing: Packing) -> [Path?] {
     positions.map { position in
       switch position {
-      case .state(_, _, let lineage), .transition(_, _, _, let lineage):
-        guard let path = path(to: lineage!) else { preconditionFailure("the log of a lossy search cannot be read") }
+      case .state(_, _, let parent), .transition(_, _, _, let parent):
+        guard let path = path(to: parent!) else { preconditionFailure("the log of a lossy search cannot be read") }
         guard let symmetry = system.symmetry else { return path.extended(to: position) }
         let chain = Self.representatives(along: path, of: system, packing, symmetry)
         return Path(through: chain, of: system, packing)?.extended(to: position)
@@ -97,7 +97,7 @@ struct LogEntry {
 }
 
 /// Where in the log a path ends: at the state of an entry, or one choice behind it.
-struct Lineage: Equatable {
+struct ParentPointer: Equatable {
   var entry: UInt64
   var choice: Path.Choice?
 }

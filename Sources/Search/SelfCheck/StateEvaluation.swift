@@ -15,11 +15,11 @@ final class StateEvaluation {
   private let packing: Packing
   private let scan: SuccessorScan
   private let packed: UnsafeMutablePointer<UInt64>
-  private let live: UnsafeMutablePointer<Live>
+  private let workerState: UnsafeMutablePointer<WorkerState>
   let count: Int
   let hashes: UnsafeMutablePointer<UInt64>
 
-  private struct Live {
+  private struct WorkerState {
     var place = 0
     var hash: UInt64 = 0
     var repeats = false
@@ -36,8 +36,8 @@ final class StateEvaluation {
     self.packing = packing
     scan = SuccessorScan(system)
     packed = .allocate(capacity: packing.width)
-    live = .allocate(capacity: 1)
-    live.initialize(to: Live())
+    workerState = .allocate(capacity: 1)
+    workerState.initialize(to: WorkerState())
     count = system.actions.count + system.properties.count + 2
     hashes = .allocate(capacity: count)
     hashes.initialize(repeating: 0, count: count)
@@ -46,7 +46,7 @@ final class StateEvaluation {
   deinit {
     scan.deallocate()
     packed.deallocate()
-    live.deallocate()
+    workerState.deallocate()
     hashes.deallocate()
   }
 
@@ -56,7 +56,7 @@ final class StateEvaluation {
   var mayStop: Int { count - 1 }
 
   /// What is being evaluated, or was when it was left by force.
-  var place: Int { live.pointee.place }
+  var place: Int { workerState.pointee.place }
 
   /// `action Up`, `property "calm"`.
   static func name(of place: Int, in system: TransitionSystem) -> String {
@@ -79,7 +79,7 @@ final class StateEvaluation {
   ///   - repeats: Evaluates each thing twice in a row; where the results differ, the hash is one of both.
   ///   - found: Called with the packed form of each successor of a state within the constraint.
   func evaluate(_ state: [UInt64], repeats: Bool = false, found: ((UnsafePointer<UInt64>) -> Void)? = nil) {
-    live.pointee.repeats = repeats
+    workerState.pointee.repeats = repeats
     isCut = false
     evaluate(constraint..<count, of: state, found: nil)
     // Outside the constraint no action is tried, and no search asks whether the system may stop.
@@ -90,39 +90,39 @@ final class StateEvaluation {
   }
 
   private func evaluate(_ places: Range<Int>, of state: [UInt64], found: ((UnsafePointer<UInt64>) -> Void)?) {
-    live.pointee.place = places.lowerBound
-    while live.pointee.place < places.upperBound {
+    workerState.pointee.place = places.lowerBound
+    while workerState.pointee.place < places.upperBound {
       do {
         try catchingFaults { [self] in
-          while live.pointee.place < places.upperBound {
-            live.pointee.hash = 0
+          while workerState.pointee.place < places.upperBound {
+            workerState.pointee.hash = 0
             evaluatePlace(state, found)
-            hashes[live.pointee.place] = live.pointee.hash
-            if live.pointee.repeats { repeatPlace(state) }
-            live.pointee.place += 1
+            hashes[workerState.pointee.place] = workerState.pointee.hash
+            if workerState.pointee.repeats { repeatPlace(state) }
+            workerState.pointee.place += 1
           }
         }
       } catch {
         isCut = error.isEndless
         if Stopwatch.hasExpired || isCut { return }
-        hashes[live.pointee.place] = Self.failed
-        live.pointee.place += 1
+        hashes[workerState.pointee.place] = Self.failed
+        workerState.pointee.place += 1
       }
     }
   }
 
   private func repeatPlace(_ state: [UInt64]) {
-    live.pointee.hash = 0
+    workerState.pointee.hash = 0
     evaluatePlace(state, nil)
-    let once = hashes[live.pointee.place]
-    if live.pointee.hash != once { hashes[live.pointee.place] = mix(once, live.pointee.hash) }
+    let once = hashes[workerState.pointee.place]
+    if workerState.pointee.hash != once { hashes[workerState.pointee.place] = mix(once, workerState.pointee.hash) }
   }
 
   private func evaluatePlace(_ state: [UInt64], _ found: ((UnsafePointer<UInt64>) -> Void)?) {
-    let (live, place, actions) = (live, live.pointee.place, system.actions.count)
+    let (workerState, place, actions) = (workerState, workerState.pointee.place, system.actions.count)
     func forEachStep(_ value: (UnsafePointer<UInt64>) -> UInt64) {
       scan.forEachSuccessor(of: state) { _, successor in
-        live.pointee.hash = mix(live.pointee.hash &+ 1, value(successor))
+        workerState.pointee.hash = mix(workerState.pointee.hash &+ 1, value(successor))
         return true
       }
     }
@@ -131,22 +131,22 @@ final class StateEvaluation {
       scan.forEachSuccessor(of: state, action: place) { choice, successor in
         packing.pack(successor, into: packed)
         let step = mix(hash(packed, width: packing.width), UInt64(choice.ordinal))
-        live.pointee.hash = mix(live.pointee.hash &+ 1, step)
+        workerState.pointee.hash = mix(workerState.pointee.hash &+ 1, step)
         found?(packed)
         return true
       }
     } else if place == constraint {
-      live.pointee.hash = evaluating { system.isWithinConstraint(state) } ? 1 : 0
+      workerState.pointee.hash = evaluating { system.isWithinConstraint(state) } ? 1 : 0
     } else if place == mayStop {
-      live.pointee.hash = evaluating { system.mayStop(state) } ? 1 : 0
+      workerState.pointee.hash = evaluating { system.mayStop(state) } ? 1 : 0
     } else {
       switch system.properties[place - actions].predicate {
       case .always(let holds), .sometimes(let holds), .possible(let holds):
-        live.pointee.hash = evaluating { holds(state) } ? 1 : 0
+        workerState.pointee.hash = evaluating { holds(state) } ? 1 : 0
       case .step(let holds): forEachStep { after in evaluating { holds(state, after) } ? 1 : 2 }
       case .temporal(let property) where property.hasSteps:
         forEachStep { after in evaluating { property.letter(state, after) } | 1 << 63 }
-      case .temporal(let property): live.pointee.hash = evaluating { property.letter(state, state) }
+      case .temporal(let property): workerState.pointee.hash = evaluating { property.letter(state, state) }
       }
     }
   }

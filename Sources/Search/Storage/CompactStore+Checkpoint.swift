@@ -6,8 +6,8 @@ extension CompactStore: SavedStore {
   }
 
   func save(to writer: inout CheckpointWriter) throws(FileError) {
-    let cuts = shapeCuts
-    try writer.put(cuts.map { UInt64($0) })
+    let splitPoints = shapeSplitPoints
+    try writer.put(splitPoints.map { UInt64($0) })
     try writer.put(nodes?.entryCount ?? 0)
     if let nodes {
       var failure: FileError?
@@ -25,15 +25,18 @@ extension CompactStore: SavedStore {
   }
 
   func restore(from reader: inout CheckpointReader) throws(FileError) {
-    var cuts: [Int] = []
+    var splitPoints: [Int] = []
     for word in try reader.readWords() {
       guard word < UInt64(bits) else { throw reader.damaged("a cut of trees is at \(word)") }
-      cuts.append(Int(word))
+      splitPoints.append(Int(word))
     }
-    guard cuts == shapeCuts || TreeShape.isShape(cuts, width: width, bits: bits) && !shapeCuts.isEmpty else {
-      throw reader.damaged("the cuts of trees are \(cuts)")
+    guard
+      splitPoints == shapeSplitPoints
+        || TreeShape.isShape(splitPoints, width: width, bits: bits) && !shapeSplitPoints.isEmpty
+    else {
+      throw reader.damaged("the cuts of trees are \(splitPoints)")
     }
-    do throws(OutOfMemory) { try adopt(cuts: cuts) } catch { throw noMemory(reader) }
+    do throws(OutOfMemory) { try adopt(splitPoints: splitPoints) } catch { throw noMemory(reader) }
     let nodeCount = try reader.readCount("the number of nodes", words: 2)
     guard nodes != nil || nodeCount == 0 else { throw reader.damaged("the number of nodes is \(nodeCount)") }
     var check: TreeCheck?
@@ -50,7 +53,8 @@ extension CompactStore: SavedStore {
         nodes.restore(id, value)
       }
       check = TreeCheck(
-        shape: TreeShape(width: width, bits: bits, cuts: cuts), nodes: nodes.probe(worker: 0), numbers: seen)
+        shape: TreeShape(width: width, bits: bits, splitPoints: splitPoints), nodes: nodes.probe(worker: 0),
+        numbers: seen)
     }
     let count = try reader.readCount("the number of states in memory")
     do throws(OutOfMemory) { try reserve(count) } catch { throw noMemory(reader) }
@@ -117,18 +121,19 @@ private struct TreeCheck {
 }
 
 extension TreeShape {
-  /// Whether states can be cut at these places, see `cuts`.
-  fileprivate static func isShape(_ cuts: [Int], width: Int, bits: Int) -> Bool {
-    var rest = cuts[...]
+  /// Whether states can be split at these points, see `splitPoints`.
+  fileprivate static func isShape(_ splitPoints: [Int], width: Int, bits: Int) -> Bool {
+    var rest = splitPoints[...]
     var ranges = [0..<bits]
     var nodes = 0
     while let range = ranges.popLast() {
       nodes += 1
       if range.count <= 64 && nodes > 1 { continue }
-      guard let cut = rest.popFirst(), range.dropFirst().contains(cut), nodes <= nodeLimit(width: width) else {
+      guard let splitPoint = rest.popFirst(), range.dropFirst().contains(splitPoint), nodes <= nodeLimit(width: width)
+      else {
         return false
       }
-      ranges += [cut..<range.upperBound, range.lowerBound..<cut]
+      ranges += [splitPoint..<range.upperBound, range.lowerBound..<splitPoint]
     }
     return rest.isEmpty && nodes <= nodeLimit(width: width)
   }

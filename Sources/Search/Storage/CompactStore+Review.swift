@@ -5,10 +5,10 @@ enum TreeCost {
   /// Entries of eight bytes in a table that is between three and four fifths full, and nodes.
   static func bytes(states: Int, nodes: Int) -> Int { states * 12 + nodes * 20 }
   /// Entries in a table that is between half and three quarters full, and the states.
-  static func wholeBytes(states: Int, width: Int) -> Int { states * (13 + 8 * width) }
+  static func uncompressedBytes(states: Int, width: Int) -> Int { states * (13 + 8 * width) }
 }
 
-/// Compares trees with whole states while the store grows.
+/// Compares trees with uncompressed states while the store grows.
 ///
 /// What it compares is both all that there is and what came since the last time: trees cost most at the beginning, where
 /// every part of a state is new.
@@ -33,29 +33,30 @@ struct TreeReview {
     next = max(next, states + states / 4)
   }
 
-  /// Whether trees take about as much memory as whole states would, or more. Whole states take less time.
-  mutating func isOutdone(states: Int, nodes: Int, itemBytes: Int, width: Int) -> Bool {
+  /// Whether trees take about as much memory as uncompressed states would, or more. Uncompressed states take less time.
+  mutating func needsMigration(states: Int, nodes: Int, itemBytes: Int, width: Int) -> Bool {
     guard states >= next else { return false }
     let bytes = TreeCost.bytes(states: states, nodes: nodes) + itemBytes
     defer {
       (lastStates, lastBytes) = (states, bytes)
       next = states + states / 4 + 1
     }
-    let wholeBytes = TreeCost.wholeBytes(states: states, width: width)
-    let newWholeBytes = TreeCost.wholeBytes(states: states - lastStates, width: width)
-    return Double(bytes) > ratio * Double(wholeBytes) && Double(bytes - lastBytes) > ratioOfNew * Double(newWholeBytes)
+    let uncompressedBytes = TreeCost.uncompressedBytes(states: states, width: width)
+    let newUncompressedBytes = TreeCost.uncompressedBytes(states: states - lastStates, width: width)
+    return Double(bytes) > ratio * Double(uncompressedBytes)
+      && Double(bytes - lastBytes) > ratioOfNew * Double(newUncompressedBytes)
   }
 }
 
 extension CompactStore {
-  func isOutdone(itemBytes: Int) -> Bool {
+  func needsMigration(itemBytes: Int) -> Bool {
     guard let nodes = shared.pointee.nodes else { return false }
-    return shared.pointee.review?.isOutdone(
+    return shared.pointee.review?.needsMigration(
       states: shared.pointee.claims.count, nodes: nodes.count, itemBytes: itemBytes, width: width) ?? false
   }
 
-  var mayBeOutdone: Bool { shared.pointee.review != nil }
+  var mayNeedMigration: Bool { shared.pointee.review != nil }
 
-  /// From now on this store stays what it is, whatever that costs: there is no memory for whole states beside it.
+  /// From now on this store stays what it is, whatever that costs: there is no memory for uncompressed states beside it.
   func endReview() { shared.pointee.review = nil }
 }

@@ -6,13 +6,13 @@ extension CompactStore: SpillableStore {
   /// - Returns: How many there are.
   func markDuplicates(_ spill: Spill, label: UInt64, _ work: StoreWork) throws(FileError) -> Int {
     var duplicates: UInt64 = 0
-    var failures: [FileError?] = Array(repeating: nil, count: work.team.count)
+    var failures: [FileError?] = Array(repeating: nil, count: work.pool.count)
     withUnsafeMutablePointer(to: &duplicates) { duplicates in
       failures.withUnsafeMutableBufferPointer { failures in
-        work.team.run { worker in
+        work.pool.run { worker in
           let probe = probe(worker: worker)
           do throws(FileError) {
-            try spill.states.forEach(part: worker, of: work.team.count) { entries in
+            try spill.states.forEach(part: worker, of: work.pool.count) { entries in
               probe.markDuplicates(entries, label: label, count: duplicates)
               if worker == 0 { _ = work.isToStop() }
             }

@@ -8,7 +8,7 @@ import DistCheckRuntime
 /// `NodeTable`, pairs of numbers are values again and are numbered in turn, and so on until two numbers are left, which
 /// are stored (Laarman, van de Pol, Weber: "Parallel Recursive State Compression for Free", 2011). States share most of
 /// their nodes, so the nodes are few. A successor differs from its source in a few places; only what lies above those is
-/// looked up again. Where the tree cuts a state is chosen anew as the store grows, see `reshape`.
+/// looked up again. Where the tree splits a state is chosen anew as the store grows, see `rebuild`.
 ///
 /// The table grows by a third when it is four fifths full. As a state's slot grows with its hash, the larger table is
 /// filled in the order of the smaller one, whose pages are given back on the way: both together never take much more
@@ -40,7 +40,7 @@ struct CompactStore: NumberedStore, RestorableStore {
   /// - Parameters:
   ///   - width: Words of a packed state.
   ///   - bits: Significant bits of it.
-  ///   - isReviewed: Whether to find out if whole states would take less memory than trees.
+  ///   - isReviewed: Whether to find out if uncompressed states would take less memory than trees.
   init(
     width: Int, bits: Int, workers: Int, isReviewed: Bool = false,
     _ thresholds: StorageThresholds = StorageThresholds()
@@ -118,7 +118,7 @@ struct CompactStore: NumberedStore, RestorableStore {
     let larger = try KeyTable(size, thresholds)
     shared.pointee.table = larger
     // What is moved is gone from the old table, so it is empty but for what is left where this is given up.
-    let isDone = work.team.forEachRange(of: old.count, by: stripe) { worker, range in
+    let isDone = work.pool.forEachRange(of: old.count, by: stripe) { worker, range in
       larger.enter(range, of: old)
       old.clear(range)
       return worker > 0 || !work.isToStop()
@@ -163,15 +163,15 @@ struct CompactStore: NumberedStore, RestorableStore {
 
   // MARK: Checkpoints
 
-  var shapeCuts: [Int] { shared.pointee.shape.cuts }
+  var shapeSplitPoints: [Int] { shared.pointee.shape.splitPoints }
   var nodes: NodeTable? { shared.pointee.nodes }
   var table: KeyTable { shared.pointee.table }
   var entryCount: Int { table.reduce(0) { $0 + ($1 != 0 ? 1 : 0) } }
 
-  /// Takes the cuts of another store over. This one is empty.
-  func adopt(cuts: [Int]) throws(OutOfMemory) {
-    if cuts == shapeCuts { return }
-    let shape = TreeShape(width: width, bits: bits, cuts: cuts)
+  /// Takes the split points of another store over. This one is empty.
+  func adopt(splitPoints: [Int]) throws(OutOfMemory) {
+    if splitPoints == shapeSplitPoints { return }
+    let shape = TreeShape(width: width, bits: bits, splitPoints: splitPoints)
     let nodes = try Self.nodes(for: shape, workers: workers, thresholds)
     shared.pointee.nodes?.deallocate()
     shared.pointee.shape.deallocate()

@@ -98,7 +98,7 @@ struct FullStore: NumberedStore {
 
   /// Enters all states into an empty table. False when that was given up.
   private func fill(_ items: [ItemRun], _ work: StoreWork) -> Bool {
-    work.team.forEachRange(of: items.count, by: 1) { worker, range in
+    work.pool.forEachRange(of: items.count, by: 1) { worker, range in
       let probe = probe(worker: worker)
       let block = 64
       withUnsafeTemporaryAllocation(of: UInt64.self, capacity: block) { keys in

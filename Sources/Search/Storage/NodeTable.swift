@@ -122,7 +122,7 @@ struct NodeTable {
     let old = shared.pointee.index
     shared.pointee.index = larger
     let slots = old.base.assumingMemoryBound(to: UInt32.self)
-    let isDone = work.team.forEachRange(of: old.byteCount / 4, by: stripe) { worker, range in
+    let isDone = work.pool.forEachRange(of: old.byteCount / 4, by: stripe) { worker, range in
       let probe = probe(worker: worker)
       for slot in range where slots[slot] != 0 { probe.enter(Int(slots[slot] & Self.idMask) - 1) }
       return worker > 0 || !work.isToStop()

@@ -2,7 +2,7 @@ internal import CDistCheckEngine
 import DistCheckCore
 import DistCheckRuntime
 
-/// Moves the states of a compact store to a store of whole states, where those of one level lie side by side.
+/// Moves the states of a compact store to a store of uncompressed states, where those of one level lie side by side.
 ///
 /// The table of a compact store knows the depths up to `DepthLabel.exact`; deeper levels are in the items that the search
 /// keeps. Nothing of the compact store is changed.
@@ -110,7 +110,7 @@ private struct StateCopy {
         ItemRun(items: run.items + first, count: min(thresholds.conversionBlock, run.count - first), depth: depth)
       }
     }
-    return work.team.forEachRange(of: blocks.count, by: 1) { worker, range in
+    return work.pool.forEachRange(of: blocks.count, by: 1) { worker, range in
       let (probe, targetProbe) = (source.probe(worker: worker), target.probe(worker: worker))
       let block = blocks[range.lowerBound]
       probe.forEachItem(block.items, count: block.count) { _, packed in
@@ -124,7 +124,7 @@ private struct StateCopy {
   ///
   /// - Parameter level: Some of that depth were copied before.
   func table(labels: Range<Int>, checking level: Int) -> Bool {
-    work.team.forEachRange(of: source.table.count, by: thresholds.conversionBlock) { worker, range in
+    work.pool.forEachRange(of: source.table.count, by: thresholds.conversionBlock) { worker, range in
       let (probe, targetProbe) = (source.probe(worker: worker), target.probe(worker: worker))
       probe.forEachState(slots: range) { entry, packed in
         let depth = Int(entry &>> 56)

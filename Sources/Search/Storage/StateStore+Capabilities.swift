@@ -40,21 +40,21 @@ protocol RestorableStore: StateStore {
 
 /// A store that changes how it keeps states with the states that there are.
 protocol AdaptableStore: StateStore {
-  /// Whether it is time for `reshape`.
-  var wantsReshape: Bool { get }
+  /// Whether it is time for `rebuild`.
+  var wantsRebuild: Bool { get }
   /// Adapts how states are kept to the states that there are. No worker is at work, and none has a block.
   ///
   /// Is left undone where it would take too much memory or time, or where the system refuses memory; everything is
   /// then as it was.
   ///
   /// - Parameter items: All items that are still wanted; they may be rewritten. None is on disk.
-  func reshape(items: [ItemRun], _ work: StoreWork)
-  /// Whether a store of whole states would take less memory than this one, and is to take its place.
+  func rebuild(items: [ItemRun], _ work: StoreWork)
+  /// Whether a store of uncompressed states would take less memory than this one, and is to take its place.
   ///
   /// - Parameter itemBytes: What items take beside the store.
-  func isOutdone(itemBytes: Int) -> Bool
-  /// Whether that can be at all.
-  var mayBeOutdone: Bool { get }
+  func needsMigration(itemBytes: Int) -> Bool
+  /// Whether `needsMigration` can ever be true.
+  var mayNeedMigration: Bool { get }
 }
 
 /// A store that goes on when memory is full, with its states on disk.

@@ -4,7 +4,7 @@ import DistCheckRuntime
 ///
 /// Shared by all workers. The table has no locks: an insertion is one compare-and-exchange, and whoever comes second finds
 /// what the first has put there. It grows only while no worker is at work, so a worker first claims the room for a block
-/// of states, and goes to rest when there is none.
+/// of states, and asks for a rendezvous when there is none.
 ///
 /// `FullStore` keeps states as they are packed; `CompactStore` keeps 56 bits of each, from which it can be restored.
 /// `HashStore` and `BitStore` keep so little that states can be taken for others; the search is then lossy. What not every
@@ -146,7 +146,7 @@ enum DepthLabel {
 
 /// What a store is given for work that takes long.
 struct StoreWork {
-  let team: WorkerTeam
+  let pool: WorkerPool
   /// What the store may take.
   let mostBytes: Int
   /// How long the search has been at work.

@@ -18,7 +18,7 @@ struct SuccessorBlock {
   let successorCounts: UnsafeMutablePointer<Int>
   /// In a reduced search: whether enough steps of a source were taken, and whether one led to the next level.
   let isSettled: UnsafeMutablePointer<Bool>
-  let leadsOn: UnsafeMutablePointer<Bool>
+  let reachesNextLevel: UnsafeMutablePointer<Bool>
   /// The successors.
   let successors: UnsafeMutablePointer<UInt64>
   let ordinals: UnsafeMutablePointer<UInt32>
@@ -38,12 +38,12 @@ struct SuccessorBlock {
   let entries: UnsafeMutablePointer<UInt64>
   /// Those of them that are not decided by their first line.
   let postponed: UnsafeMutablePointer<Int>
-  /// For each that is looked for, its number among the newcomers, if it is one.
+  /// For each that is looked for, its number among the new states, if it is one.
   let numbers: UnsafeMutablePointer<Int32>
   /// Successors that are the same as an earlier one.
   let repeats: UnsafeMutablePointer<ce_repeat>
   /// The successors that were not in the store, and whether the constraint excludes them.
-  let newcomers: UnsafeMutablePointer<Int>
+  let newStates: UnsafeMutablePointer<Int>
   let isOutside: UnsafeMutablePointer<Bool>
 
   /// Keys beyond the block are read and prefetched for nothing; that is cheaper than to ask.
@@ -57,7 +57,7 @@ struct SuccessorBlock {
     memos = .allocate(capacity: max(1, Self.sourceLimit * memoWidth))
     successorCounts = .allocate(capacity: Self.sourceLimit)
     isSettled = .allocate(capacity: Self.sourceLimit)
-    leadsOn = .allocate(capacity: Self.sourceLimit)
+    reachesNextLevel = .allocate(capacity: Self.sourceLimit)
     successors = .allocate(capacity: capacity * stateWords)
     // A successor's last word may hold bytes that the specification never writes.
     successors.initialize(repeating: 0, count: capacity * stateWords)
@@ -76,7 +76,7 @@ struct SuccessorBlock {
     postponed = .allocate(capacity: capacity)
     numbers = .allocate(capacity: capacity)
     repeats = .allocate(capacity: capacity + 1)
-    newcomers = .allocate(capacity: capacity)
+    newStates = .allocate(capacity: capacity)
     isOutside = .allocate(capacity: capacity)
   }
 
@@ -98,7 +98,7 @@ struct SuccessorBlock {
     memos.deallocate()
     successorCounts.deallocate()
     isSettled.deallocate()
-    leadsOn.deallocate()
+    reachesNextLevel.deallocate()
     successors.deallocate()
     ordinals.deallocate()
     packed.deallocate()
@@ -114,7 +114,7 @@ struct SuccessorBlock {
     postponed.deallocate()
     numbers.deallocate()
     repeats.deallocate()
-    newcomers.deallocate()
+    newStates.deallocate()
     isOutside.deallocate()
   }
 }

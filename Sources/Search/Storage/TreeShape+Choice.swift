@@ -1,9 +1,9 @@
 import DistCheckRuntime
 
 extension TreeShape {
-  /// Cut where a sample of states has the fewest different values on both sides together.
+  /// Split where a sample of states has the fewest different values on both sides together.
   ///
-  /// A side of more than 64 bits is cut again, and each of its values can need a node for each of its parts. So a value
+  /// A side of more than 64 bits is split again, and each of its values can need a node for each of its parts. So a value
   /// counts as often as its side will have nodes; as nothing, where the side is its own number.
   ///
   /// Takes time in proportion to the bits of the sample and to the logarithm of the bits of a state: about 50 ms for 14,000
@@ -52,9 +52,9 @@ final class TreeSample {
     return distinct(range) * (2 * leaves - 1)
   }
 
-  /// How many nodes the trees of the sample have if states are cut at these places.
-  func nodeCount(bits: Int, cuts: [Int]) -> Int {
-    var rest = cuts[...]
+  /// How many nodes the trees of the sample have if states are split at these points.
+  func nodeCount(bits: Int, splitPoints: [Int]) -> Int {
+    var rest = splitPoints[...]
     func nodes(_ range: Range<Int>, isRoot: Bool) -> Int {
       if range.count <= NodeTable.idBits && !isRoot { return 0 }
       let own = isRoot ? 0 : distinct(range)

@@ -1,8 +1,8 @@
-/// How the bits of a packed state become 56: cut into leaves, which are numbered, and whose numbers are paired and numbered
+/// How the bits of a packed state become 56: split into leaves, which are numbered, and whose numbers are paired and numbered
 /// again until two are left.
 ///
-/// How many nodes there are depends on where the bits are cut: where the two halves vary independently of each other,
-/// there are few of each. So the cuts are chosen by a sample of the states, see `init(sample:)`.
+/// How many nodes there are depends on where the bits are split: where the two halves vary independently of each other,
+/// there are few of each. So the split points are chosen by a sample of the states, see `init(sample:)`.
 struct TreeShape {
   /// Adjacent bits, at most 64. A leaf of at most 28 bits is its own number.
   struct Leaf {
@@ -34,31 +34,31 @@ struct TreeShape {
   private let leafMemory: UnsafeMutablePointer<Place>
   let pairs: UnsafeBufferPointer<Pair>
   let root: (left: Int, right: Int)
-  /// Where ranges of bits are cut, the outermost range first, then what is left of its cut, then what is right.
-  var cuts: [Int] { Array(cutMemory) }
+  /// Where ranges of bits are split, the outermost range first, then what is left of its split point, then what is right.
+  var splitPoints: [Int] { Array(splitPointMemory) }
   /// No array: all workers copy the shape for every block, and would count references to it.
-  private let cutMemory: UnsafeMutableBufferPointer<Int>
+  private let splitPointMemory: UnsafeMutableBufferPointer<Int>
 
   /// No shape of states of that width has more nodes.
   static func nodeLimit(width: Int) -> Int { 16 * width }
 
   /// No tree: the state is its own key.
   init(directWidth: Int) {
-    self.init(width: directWidth, leaves: [], pairs: [], root: (0, 0), cuts: [])
+    self.init(width: directWidth, leaves: [], pairs: [], root: (0, 0), splitPoints: [])
   }
 
-  /// Cut in the middle, again and again.
+  /// Split in the middle, again and again.
   init(width: Int, bits: Int) { self.init(width: width, bits: bits) { ($0.lowerBound + $0.upperBound) / 2 } }
 
-  /// Cut at given places, in the order in which `cuts` names them.
-  init(width: Int, bits: Int, cuts: [Int]) {
-    var rest = cuts[...]
+  /// Split at given points, in the order in which `splitPoints` names them.
+  init(width: Int, bits: Int, splitPoints: [Int]) {
+    var rest = splitPoints[...]
     self.init(width: width, bits: bits) { _ in rest.popFirst()! }
   }
 
-  init(width: Int, bits: Int, cut: (Range<Int>) -> Int) {
+  init(width: Int, bits: Int, split: (Range<Int>) -> Int) {
     var leaves: [Leaf] = []
-    var cuts: [Int] = []
+    var splitPoints: [Int] = []
     indirect enum Tree {
       case leaf(Int)
       case pair(Tree, Tree)
@@ -68,8 +68,8 @@ struct TreeShape {
         leaves.append(Leaf(bits: range))
         return .leaf(leaves.count - 1)
       }
-      let place = cut(range)
-      cuts.append(place)
+      let place = split(range)
+      splitPoints.append(place)
       return .pair(
         tree(range.lowerBound..<place, isRoot: false), tree(place..<range.upperBound, isRoot: false))
     }
@@ -85,14 +85,14 @@ struct TreeShape {
       return pairs.last!.node
     }
     let root = (number(left), number(right))
-    self.init(width: width, leaves: leaves, pairs: pairs, root: root, cuts: cuts)
+    self.init(width: width, leaves: leaves, pairs: pairs, root: root, splitPoints: splitPoints)
   }
 
-  private init(width: Int, leaves: [Leaf], pairs: [Pair], root: (Int, Int), cuts: [Int]) {
+  private init(width: Int, leaves: [Leaf], pairs: [Pair], root: (Int, Int), splitPoints: [Int]) {
     self.width = width
     self.root = root
-    cutMemory = .allocate(capacity: cuts.count)
-    _ = cutMemory.initialize(from: cuts)
+    splitPointMemory = .allocate(capacity: splitPoints.count)
+    _ = splitPointMemory.initialize(from: splitPoints)
     leafCount = leaves.count
     nodeCount = leaves.count + pairs.count
     leafMemory = .allocate(capacity: max(1, leaves.count))
@@ -110,7 +110,7 @@ struct TreeShape {
   func deallocate() {
     leafMemory.deallocate()
     pairs.deallocate()
-    cutMemory.deallocate()
+    splitPointMemory.deallocate()
   }
 
   // MARK: Leaves

@@ -3,9 +3,9 @@ import DistCheckCore
 import DistCheckRuntime
 
 /// Workers that check one temporal property together, each with what it needs for itself.
-final class LivenessCrew<Store: NumberedStore> {
+final class LivenessWorkerPool<Store: NumberedStore> {
   let members: [Member]
-  private let team: WorkerTeam
+  private let pool: WorkerPool
   private let store: Store
   private let items: [ItemRun]
   /// The next part of the states that nobody has taken yet.
@@ -25,10 +25,10 @@ final class LivenessCrew<Store: NumberedStore> {
   }
 
   init(
-    _ team: WorkerTeam, _ store: Store, _ items: [ItemRun], _ expansions: [NumberedExpansion<Store>],
+    _ pool: WorkerPool, _ store: Store, _ items: [ItemRun], _ expansions: [NumberedExpansion<Store>],
     report: @escaping () -> Void, pause: @escaping (_ worker: Int, _ bytes: Int) -> Bool
   ) {
-    self.team = team
+    self.pool = pool
     self.store = store
     self.items = items
     self.report = report
@@ -52,7 +52,7 @@ final class LivenessCrew<Store: NumberedStore> {
   /// - Returns: false where the specification failed meanwhile. What it was doing is left as it was then.
   func forEachNumber(_ visit: @escaping (_ worker: Int, _ number: Int) -> Bool) -> Bool {
     for word in [next, isOver, hasFailed] { ce_store(word, 0) }
-    team.run(alone: members.count == 1, whileWaiting: report) { [self] worker in
+    pool.run(alone: members.count == 1, whileWaiting: report) { [self] worker in
       guard worker < members.count else { return }
       do throws(SpecificationFault) {
         try catchingFaults { [self] in

@@ -14,8 +14,8 @@ extension SimplestPathFinder {
     }
   }
 
-  /// A way from a state to the end, and what there is to read on it.
-  struct Way: Comparable {
+  /// A path from a state to the end, and what there is to read on it.
+  struct PathSuffix: Comparable {
     /// A bit for each process that takes a step.
     var processes: UInt64 = 0
     var switches = 0
@@ -23,29 +23,29 @@ extension SimplestPathFinder {
     var changes = 0
     /// The process of the first step, by number, or -1 for nobody; nil at the end, where there is none.
     var first: Int?
-    /// The first step, the place of the state that it leads to in the next level, and which of the ways from there it goes on with.
+    /// The first step, the place of the state that it leads to in the next level, and which of the paths from there it goes on with.
     var choice = Path.Choice(action: 0, ordinal: 0)
     var target = 0
     var rest = 0
 
-    static func < (left: Way, right: Way) -> Bool {
+    static func < (left: PathSuffix, right: PathSuffix) -> Bool {
       (left.processes.nonzeroBitCount, left.switches, left.faults, left.changes)
         < (right.processes.nonzeroBitCount, right.switches, right.faults, right.changes)
     }
 
-    /// Whether it is no worse than another way from the same state, whatever leads there: who has taken the step before can make a
+    /// Whether it is no worse than another path from the same state, whatever leads there: who has taken the step before can make a
     /// difference of one switch.
-    func isAsGood(as other: Way) -> Bool {
+    func isAsGood(as other: PathSuffix) -> Bool {
       processes & ~other.processes == 0
         && (switches + (first == other.first ? 0 : 1), faults, changes) <= (other.switches, other.faults, other.changes)
     }
   }
 
-  /// States of one depth from which the end can be reached in time, and the ways that are worth keeping.
+  /// States of one depth from which the end can be reached in time, and the paths that are worth keeping.
   struct Level {
     var states: [[UInt64]] = []
     var places: [[UInt64]: Int] = [:]
-    var ways: [[Way]] = []
+    var suffixes: [[PathSuffix]] = []
     /// Whether nothing was left out that could have been better.
     var isWhole = true
 
@@ -54,49 +54,50 @@ extension SimplestPathFinder {
       for state in ends where places[state] == nil {
         places[state] = states.count
         states.append(state)
-        ways.append([Way()])
+        suffixes.append([PathSuffix()])
       }
     }
 
     /// - Parameter edges: Those to the next level, in their order.
-    init(_ edges: [Edge], to next: Level, _ reader: StepReader, mostWays: Int) {
+    init(_ edges: [Edge], to next: Level, _ reader: StepReader, mostSuffixes: Int) {
       for edge in edges {
         if states.last != edge.source {
           places[edge.source] = states.count
           states.append(edge.source)
-          ways.append([])
+          suffixes.append([])
         }
         let (target, step) = (next.places[edge.target]!, reader.read(edge))
-        for (rest, way) in next.ways[target].enumerated() {
+        for (rest, suffix) in next.suffixes[target].enumerated() {
           add(
-            Way(
-              processes: way.processes | (step.process < 0 ? 0 : 1 << UInt64(step.process)),
-              switches: way.switches + ((way.first ?? step.process) == step.process ? 0 : 1),
-              faults: way.faults + (step.isFault ? 1 : 0), changes: way.changes + step.changes, first: step.process,
+            PathSuffix(
+              processes: suffix.processes | (step.process < 0 ? 0 : 1 << UInt64(step.process)),
+              switches: suffix.switches + ((suffix.first ?? step.process) == step.process ? 0 : 1),
+              faults: suffix.faults + (step.isFault ? 1 : 0), changes: suffix.changes + step.changes,
+              first: step.process,
               choice: edge.choice, target: target, rest: rest))
         }
-        if ways[states.count - 1].count > mostWays {
-          ways[states.count - 1] = Array(ways[states.count - 1].sorted().prefix(mostWays))
+        if suffixes[states.count - 1].count > mostSuffixes {
+          suffixes[states.count - 1] = Array(suffixes[states.count - 1].sorted().prefix(mostSuffixes))
           isWhole = false
         }
       }
     }
 
-    /// Adds a way from the last of the states.
-    private mutating func add(_ way: Way) {
+    /// Adds a path from the last of the states.
+    private mutating func add(_ suffix: PathSuffix) {
       let place = states.count - 1
-      if ways[place].contains(where: { $0.isAsGood(as: way) }) { return }
-      ways[place].removeAll { way.isAsGood(as: $0) }
-      ways[place].append(way)
+      if suffixes[place].contains(where: { $0.isAsGood(as: suffix) }) { return }
+      suffixes[place].removeAll { suffix.isAsGood(as: $0) }
+      suffixes[place].append(suffix)
     }
 
-    /// Leaves out the states with the worst ways, if there are more than so many.
+    /// Leaves out the states with the worst paths, if there are more than so many.
     mutating func keepSimplest(_ count: Int) {
       guard states.count > count else { return }
-      let best = ways.map { $0.min()! }
+      let best = suffixes.map { $0.min()! }
       let kept = states.indices.sorted { best[$0] < best[$1] || !(best[$1] < best[$0]) && $0 < $1 }.prefix(count)
         .sorted()
-      (states, ways, isWhole) = (kept.map { states[$0] }, kept.map { ways[$0] }, false)
+      (states, suffixes, isWhole) = (kept.map { states[$0] }, kept.map { suffixes[$0] }, false)
       places = Dictionary(uniqueKeysWithValues: states.enumerated().map { ($1, $0) })
     }
   }

@@ -4,9 +4,9 @@ internal import CDistCheckEngine
 ///
 /// The thread that calls `run` is worker 0. The others are made when they are first wanted and wait in between, so that a
 /// small search pays for no thread.
-package final class WorkerTeam {
+package final class WorkerPool {
   package let count: Int
-  /// What its members work for while they work, see `ce_work_for`.
+  /// What its workers work for while they work, see `ce_work_for`.
   package var identity: UInt64 = 0
   private let shared: UnsafeMutablePointer<Shared>
   private var threads: [SystemThread] = []
@@ -104,7 +104,7 @@ package final class WorkerTeam {
   private func startThreads() {
     while threads.count < count - 1 {
       let worker = threads.count + 1
-      threads.append(SystemThread { [shared, condition] in WorkerTeam.serve(as: worker, shared, condition) })
+      threads.append(SystemThread { [shared, condition] in WorkerPool.serve(as: worker, shared, condition) })
     }
   }
 

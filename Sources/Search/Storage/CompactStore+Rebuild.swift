@@ -2,7 +2,7 @@ internal import CDistCheckEngine
 import DistCheckCore
 import DistCheckRuntime
 
-/// When the cuts of trees are chosen anew, and what that has cost.
+/// When the split points of trees are chosen anew, and what that has cost.
 struct TreeChoice {
   /// How many states there are when they are chosen next.
   private(set) var next: Int
@@ -23,14 +23,14 @@ struct TreeChoice {
 }
 
 extension CompactStore: AdaptableStore {
-  var wantsReshape: Bool { shared.pointee.nodes != nil && shared.pointee.claims.count >= shared.pointee.choice.next }
+  var wantsRebuild: Bool { shared.pointee.nodes != nil && shared.pointee.claims.count >= shared.pointee.choice.next }
 
-  /// Chooses the tree's cuts by the states that there are, and gives every state its new key, by all workers.
+  /// Chooses the tree's split points by the states that there are, and gives every state its new key, by all workers.
   ///
   /// For that time the old and the new table are both in memory. Nothing is changed before everything has its new key, so
   /// that it can be given up at any time.
-  func reshape(items: [ItemRun], _ work: StoreWork) {
-    guard let nodes = shared.pointee.nodes, wantsReshape else { return }
+  func rebuild(items: [ItemRun], _ work: StoreWork) {
+    guard let nodes = shared.pointee.nodes, wantsRebuild else { return }
     let states = shared.pointee.claims.count
     let start = ContinuousClock.now
     let share = work.elapsed * thresholds.reshapeShare
@@ -43,14 +43,14 @@ extension CompactStore: AdaptableStore {
 
     let sample = TreeSample(width: width, states: sampleStates(count: max(1, thresholds.sampleBits / bits)))
     let shape = TreeShape(width: width, bits: bits, sample: sample)
-    let nodesBefore = sample.nodeCount(bits: bits, cuts: shapeCuts)
-    let nodesAfter = sample.nodeCount(bits: bits, cuts: shape.cuts)
+    let nodesBefore = sample.nodeCount(bits: bits, splitPoints: shapeSplitPoints)
+    let nodesAfter = sample.nodeCount(bits: bits, splitPoints: shape.splitPoints)
     // Nodes that are few by now are not worth the time that it takes.
     let expected = Int(Double(nodes.count) * Double(nodesAfter) / Double(max(1, nodesBefore)))
     let (bytes, expectedBytes) = (
       TreeCost.bytes(states: states, nodes: nodes.count), TreeCost.bytes(states: states, nodes: expected)
     )
-    guard shape.cuts != shapeCuts, Double(expectedBytes) < thresholds.reshapeGain * Double(bytes),
+    guard shape.splitPoints != shapeSplitPoints, Double(expectedBytes) < thresholds.reshapeGain * Double(bytes),
       let conversion = try? TreeConversion(self, to: shape, items, expectedNodes: expected, work)
     else { return shape.deallocate() }
 
@@ -146,7 +146,7 @@ final class TreeConversion {
 
   /// False when it was given up: for lack of time or memory, or because the search is to end.
   func run(until deadline: ContinuousClock.Instant) -> Bool {
-    let workers = work.team.count
+    let workers = work.pool.count
     let signal = UnsafeMutablePointer<UInt64>.allocate(capacity: 2)
     signal.initialize(repeating: 0, count: 2)
     let nextBlock = signal + 1
@@ -161,7 +161,7 @@ final class TreeConversion {
     let total = slotCount + itemCount
     while true {
       signal.pointee = 0
-      work.team.run(alone: total <= 4 * block) { worker in
+      work.pool.run(alone: total <= 4 * block) { worker in
         let probe = CompactProbe(
           shape: shape, nodes: nodes.probe(worker: worker), table: table, memoWidth: old.memoWidth)
         let oldProbe = old.probe(worker: worker)

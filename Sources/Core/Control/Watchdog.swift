@@ -6,7 +6,7 @@ import DistCheckRuntime
 ///
 /// Once the search is to stop, workers have a moment to finish what they have begun, so that a checkpoint can be written. After
 /// that they leave it. A worker that is still within one and the same evaluation of the specification is taken out of it.
-package final class Watch {
+package final class Watchdog {
   private static let tick = 50
   /// Ticks after which workers leave what they have begun, and for which an evaluation may go on once the search is to stop.
   private static let patience = 8
@@ -30,7 +30,7 @@ package final class Watch {
     shared.initialize(to: Shared(control: control, deadline: deadline, identity: identity))
     // Nothing else stops a search without bounds that is called as a library.
     guard deadline != nil || ce_catches_interrupts() else { return }
-    thread = SystemThread { [shared] in Watch.main(shared) }
+    thread = SystemThread { [shared] in Watchdog.main(shared) }
   }
 
   /// Nothing more is to be watched.
