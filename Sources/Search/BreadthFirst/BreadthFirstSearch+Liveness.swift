@@ -199,7 +199,7 @@ extension BreadthFirstSearch where Store: NumberedStore {
   private var livenessObstacle: LivenessOutcome.Obstacle? {
     if !(liveness?.isWanted ?? false) { return .unwanted }
     if system.relation != nil { return .reduction }
-    if spill?.hasStates ?? false { return .disk }
+    if spiller?.spill.hasStates ?? false { return .disk }
     let isOfInstances = system.actions.contains { action in
       action.fairness.strength != nil && (action.fairness.scope != .action || action.isFair != nil)
     }

@@ -17,9 +17,9 @@ extension BreadthFirstSearch {
     result.depth = depth
     result.unexploredStates = storedStates - counters.exploredStates
     result.statesOutsideConstraint = counters.statesOutsideConstraint
-    result.spilledBytes = spill?.byteCount ?? 0
-    result.diskFailure = fileError
-    result.checkpoint = checkpoints.map { .init(isWritten: $0.isWritten, failure: $0.failure) }
+    result.spilledBytes = spiller?.spill.byteCount ?? 0
+    result.diskFailure = spiller?.failure
+    result.checkpoint = checkpointer.map { .init(isWritten: $0.schedule.isWritten, failure: $0.schedule.failure) }
     result.stateBits = packing.bits
     result.threads = pool.count
     result.contention = contention
@@ -51,15 +51,15 @@ extension BreadthFirstSearch {
     if liveness?.outcomes.values.contains(where: \.isNoExecution) ?? false {
       report.refuse(report.noExecution, at: nil, in: &result)
     }
-    if let failure = readFailure.withLock({ $0 }) { result.noteNoTraces(failure, findings) }
+    if let failure = spiller?.readFailure { result.noteNoTraces(failure, findings) }
     // A signal can come when nothing is left to do.
     if result.verdict == .holds { result.stopReason = nil }
     // Nothing is left to resume where the search is done, or has found what it was to find.
-    if checkpoints != nil && result.diskFailure == nil
+    if checkpointer != nil && result.diskFailure == nil
       && (result.stopReason == nil || !isStopped || findings.endSearch(system))
     {
-      checkpoints?.remove()
-      spill?.remove()
+      checkpointer?.schedule.remove()
+      spiller?.spill.remove()
     }
     result.peakMemory = MachineMemory.peak
     return result

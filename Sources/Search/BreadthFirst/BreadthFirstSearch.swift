@@ -1,7 +1,6 @@
 internal import CDistCheckEngine
 import DistCheckCore
 import DistCheckRuntime
-import Synchronization
 
 /// Breadth-first search, level by level, by all workers at once: every counterexample is as short as any, unless the store
 /// is lossy.
@@ -24,21 +23,20 @@ final class BreadthFirstSearch<Store: StateStore> {
   let workerStates: [UnsafeMutablePointer<Expander<Store>.WorkerState>]
   let control: UnsafeMutablePointer<SearchControl>
   let bounds: Bounds
-  /// Nil where the store cannot be on disk.
-  let disk: Disk?
-  /// Where to go when memory is full; nil to stop then.
-  let spill: Spill?
-  let checkpoints: CheckpointSchedule?
-  /// The store again, if it adapts to the states that there are.
-  private let adaptable: (any AdaptableStore)?
+  /// Nil where the search stops when memory is full.
+  let spiller: Spiller?
+  /// Nil where no checkpoints are written.
+  let checkpointer: Checkpointer?
+  /// Nil where the store does not adapt to its states.
+  let rebuilder: Rebuilder?
   private let start: ContinuousClock.Instant
   let thresholds: SearchThresholds
   /// What a state of the last level took.
   private(set) var workPerState = Duration.zero
   /// How many rendezvous there have been.
-  private var rendezvousCount = 0
+  var rendezvousCount = 0
   /// Whether the search was given up, and nothing is to be done any more.
-  private(set) var isAbandoned = false
+  var isAbandoned = false
   /// Says when a signal or the limit of time ends the search.
   let watchdog: Watchdog
   private let report: ((Progress) -> Void)?
@@ -52,30 +50,19 @@ final class BreadthFirstSearch<Store: StateStore> {
   var kept: KeptLevels
   /// Whether the items of `frontier` are those in `kept`. Otherwise `kept` has copies of them, or nothing.
   var isFrontierKept = false
-  /// Where the next of these copies goes, and how many there are in memory.
-  var copies: (cursor: ItemCursor, count: Int)
   /// States on the longest shortest path, the initial state being 1; 0 before there is any state.
   var depth = 0
   var findings: Findings
   /// The `sometimes` properties that have no witness yet.
   private var goals: [PropertyChecks.StateCheck] = []
-  /// What was counted before a resumption, and states that were taken for new until they were found on disk.
+  /// What was counted before a resumption.
   var earlier = SearchCounters()
-  private(set) var duplicates = 0
-  /// Bytes of the arena that are not for the next level.
-  private var otherItemBytes = 0
   /// Whether every state was explored. Temporal properties are checked after that, and that can be stopped by itself.
   private(set) var isExplored = false
-  /// Whether a store of uncompressed states is to take the place of this one, see `BreadthFirstSearch+Migration`.
-  private(set) var needsMigration = false
   /// Whether another search goes on with the workers of this one.
   private var isTakenOver = false
   /// What is being done at the current rendezvous.
   private var activity: Progress.Activity?
-  /// Why the disk was given up.
-  private(set) var fileError: FileError?
-  /// Why states could not be read back when paths to them were sought, by several threads.
-  let readFailure = Mutex<FileError?>(nil)
 
   init(
     _ system: TransitionSystem, _ packing: Packing, _ store: Store, _ arena: ItemArena, workers: Int, bounds: Bounds,
@@ -87,9 +74,9 @@ final class BreadthFirstSearch<Store: StateStore> {
     self.store = store
     self.arena = arena
     self.bounds = bounds
-    self.disk = disk
-    (spill, checkpoints) = (disk?.spill, disk?.checkpoints)
-    adaptable = store as? any AdaptableStore
+    spiller = disk.flatMap { Spiller($0, arena, memory: bounds.memory) }
+    checkpointer = disk.flatMap { Checkpointer($0, system, packing, thresholds) }
+    rebuilder = Rebuilder(store, spill: disk?.spill)
     self.thresholds = thresholds
     self.report = report
     start = ContinuousClock.now
@@ -108,7 +95,6 @@ final class BreadthFirstSearch<Store: StateStore> {
     }
     workerStates = expanders.map(\.workerState)
     kept = KeptLevels([Frontier()], itemWords: arena.itemWords)
-    copies = (ItemCursor(arena), 0)
     findings = Findings(propertyCount: system.properties.count)
   }
 
@@ -122,8 +108,9 @@ final class BreadthFirstSearch<Store: StateStore> {
     self.store = store
     self.arena = arena
     bounds = other.bounds
-    (disk, spill, checkpoints) = (nil, nil, nil)
-    adaptable = nil
+    spiller = nil
+    checkpointer = nil
+    rebuilder = nil
     thresholds = other.thresholds
     rendezvousCount = other.rendezvousCount
     watchdog = other.watchdog
@@ -137,7 +124,6 @@ final class BreadthFirstSearch<Store: StateStore> {
     liveness = other.liveness
     self.kept = kept
     isFrontierKept = true
-    copies = (ItemCursor(arena), 0)
     self.frontier = frontier
     self.next = next
     depth = other.depth
@@ -223,7 +209,7 @@ final class BreadthFirstSearch<Store: StateStore> {
 
   /// Goes on with the trees all the same, where there was no memory for uncompressed states beside them.
   func stayWithTrees() where Store == CompactStore {
-    needsMigration = false
+    rebuilder?.cancelMigration()
     store.endReview()
     if workerStates.contains(where: { $0.pointee.wantsRoom }) { control.pointee.request(.memory) }
     goOn()
@@ -231,7 +217,7 @@ final class BreadthFirstSearch<Store: StateStore> {
 
   /// What a stopped search has come to.
   private func endEarly() {
-    if stopReason != .disk && fileError == nil { _ = settleNextLevel() }
+    if stopReason != .disk && spiller?.failure == nil { _ = settleNextLevel() }
     gatherFindings()
     if findings.endSearch(system) { return }
     writeCheckpoint()
@@ -239,41 +225,18 @@ final class BreadthFirstSearch<Store: StateStore> {
   }
 
   /// Takes over what the workers have found. What is known of the whole search is in `findings` then, and nowhere else.
-  private func gatherFindings() {
+  func gatherFindings() {
     for workerState in workerStates where !workerState.pointee.findings.isEmpty {
       findings.merge(workerState.pointee.findings)
     }
-  }
-
-  /// Writes a checkpoint in the midst of a level, when it is time for one.
-  ///
-  /// What ends the search is not checkpointed: the level is explored to its end instead, and then the search is over.
-  private func writeCheckpointIfDue() {
-    rendezvousCount += 1
-    let isTime = thresholds.rendezvousPerCheckpoint.map { rendezvousCount % $0 == 0 } ?? checkpoints?.isDue ?? false
-    guard checkpoints != nil, isTime, workerStates.allSatisfy({ !$0.pointee.isBusy }) else { return }
-    gatherFindings()
-    if !findings.endSearch(system) { writeCheckpoint() }
-  }
-
-  /// Moves what the workers have found to where a checkpoint looks for it. False when the disk fails, and when successors
-  /// are left over that nobody would look at again.
-  func prepareForCheckpoint() -> Bool {
-    fileError == nil && workerStates.allSatisfy { !$0.pointee.isBusy && !$0.pointee.hasOmitted } && settleNextLevel()
-  }
-
-  /// Lets the workers go on with the level that was read from a checkpoint.
-  func resumeWorkers() {
-    // A checkpoint does not say how the steps before it have changed bits.
-    for workerState in workerStates { workerState.pointee.changes = nil }
-    beginWriting(depth: depth + 1)
-    refreshProbes()
   }
 
   /// What was found, what was wrong with the specification, or why the search was stopped.
   var isOver: Bool { isStopped || findings.endSearch(system) || liveness?.isViolated ?? false }
   var isStopped: Bool { control.pointee.isStopped }
   var stopReason: StopReason? { control.pointee.stopReason }
+  /// Whether a store of uncompressed states is to take the place of this one, see `BreadthFirstSearch+Migration`.
+  var needsMigration: Bool { rebuilder?.needsMigration ?? false }
 
   private func exploreLevel() {
     while let segment = loadSegment(), !isStopped {
@@ -297,22 +260,17 @@ final class BreadthFirstSearch<Store: StateStore> {
   /// The next states of the level, as many as there is memory for.
   private func loadSegment() -> [ItemRun]? {
     let found = next.runs + workerStates.flatMap { $0.pointee.cursor.runs }
-    defer { otherItemBytes = arena.byteCount - found.reduce(0) { $0 + $1.count * arena.itemWords * 8 } }
+    defer { spiller?.noteNextLevel(found) }
     // Workers that were taken over may have the last blocks of the level.
     if !frontier.runs.isEmpty || workerStates.contains(where: { $0.pointee.isBusy }) {
       frontier.segment = frontier.runs
       frontier.runs = []
       return frontier.segment
     }
-    guard let spill, let run = frontier.spilled.popLast() else { return nil }
-    let most = max(arena.chunkItems, itemMemory / 16)
-    var part = run
-    if run.count > most {
-      part.count = most
-      frontier.spilled.append(SpilledRun(first: run.first + most, count: run.count - most))
-    }
+    guard let spiller, !frontier.spilled.isEmpty else { return nil }
     do throws(FileError) {
-      frontier.segment = try arena.fill(part, from: spill.items, depth: depth)
+      let segment = try spiller.loadSegment(of: &frontier.spilled, depth: depth)
+      frontier.segment = segment
     } catch {
       giveUp(error)
       return nil
@@ -350,7 +308,7 @@ final class BreadthFirstSearch<Store: StateStore> {
     if !frontier.isEmpty { depth += 1 }
     keepFrontier()
     gatherFindings()
-    if wantsRebuild { rebuild() }
+    if rebuilder?.isDue ?? false { rebuild() }
     reviewReduction()
     setGoals()
   }
@@ -363,18 +321,6 @@ final class BreadthFirstSearch<Store: StateStore> {
     for workerState in workerStates { workerState.pointee.isReducing = false }
   }
 
-  private var wantsRebuild: Bool { adaptable?.wantsRebuild ?? false }
-
-  /// Adapts how states are kept. No worker has a block, and what they have found is in `next`.
-  ///
-  /// Not where anything is on disk: what is there would have to get its new form, too.
-  private func rebuild() {
-    guard let adaptable, spill?.isEmpty ?? true else { return }
-    let items = kept.flatMap(\.runs) + (isFrontierKept ? [] : frontier.segment + frontier.runs) + next.runs
-    during(.choosingTrees) { adaptable.rebuild(items: items, $0) }
-    refreshProbes()
-  }
-
   /// Does what takes long while no worker explores: progress is reported, and signals and the clock are heard.
   ///
   /// - Parameter mayGiveUp: Whether it is to be given up when the search is to end.
@@ -385,7 +331,7 @@ final class BreadthFirstSearch<Store: StateStore> {
     defer { self.activity = nil }
     return try body(
       StoreWork(
-        pool: pool, mostBytes: storeMemory, elapsed: elapsed,
+        pool: pool, mostBytes: bounds.memory - (spiller?.itemMemory ?? arena.byteCount), elapsed: elapsed,
         isToStop: { [self] in
           pause()
           return isStopped && mayGiveUp
@@ -393,16 +339,16 @@ final class BreadthFirstSearch<Store: StateStore> {
   }
 
   /// What the workers have written of the next level; they go on behind it.
-  private func takeRuns() -> [ItemRun] {
+  func takeRuns() -> [ItemRun] {
     defer { beginWriting(depth: depth + 1) }
     return workerStates.flatMap { $0.pointee.cursor.runs }
   }
 
   /// The workers write items of a depth from here on.
-  private func beginWriting(depth: Int) {
+  func beginWriting(depth: Int) {
     for workerState in workerStates {
       workerState.pointee.cursor = ItemCursor(
-        after: workerState.pointee.cursor, depth: depth, sharesChunks: keeps(depth - 1) && spill == nil)
+        after: workerState.pointee.cursor, depth: depth, sharesChunks: keeps(depth - 1) && spiller == nil)
     }
   }
 
@@ -432,117 +378,14 @@ final class BreadthFirstSearch<Store: StateStore> {
     }
   }
 
-  private func refreshProbes() {
+  func refreshProbes() {
     for (worker, expander) in expanders.enumerated() {
       expander.probe.pointee = store.probe(worker: worker)
       expander.recent.clear()
     }
   }
 
-  // MARK: Rendezvous
-
-  /// Does what can only be done while no worker is at work: makes room, moves to disk, writes a checkpoint.
-  ///
-  /// - Returns: Whether there was a rendezvous, and the workers are to go on.
-  func rendezvous() -> Bool {
-    guard control.pointee.wantsRendezvous || workerStates.contains(where: { $0.pointee.wantsRoom }) else {
-      return false
-    }
-    // At the end, because what is done here may ask for another rendezvous. The workers might then never take a block again.
-    defer { control.pointee.rendezvous = 0 }
-    if workerStates.contains(where: { $0.pointee.wantsRoom }) {
-      guard makeRoom() else {
-        // In the midst of the initial states there is no level to go on with.
-        if let adaptable, adaptable.mayNeedMigration, depth > 0, !isStopped {
-          needsMigration = true
-        } else {
-          control.pointee.request(.memory)
-        }
-        return false
-      }
-      for workerState in workerStates { workerState.pointee.wantsRoom = false }
-    }
-    if depth > 0, let adaptable, adaptable.needsMigration(itemBytes: arena.byteCount) {
-      needsMigration = true
-      return false
-    }
-    if depth > 0, wantsRebuild, workerStates.allSatisfy({ !$0.pointee.isBusy }), settleNextLevel() { rebuild() }
-    if nextItemBytes > itemMemory / 2 { moveNextToDisk() }
-    writeCheckpointIfDue()
-    if rendezvousCount == thresholds.rendezvousBeforeDeath {
-      isAbandoned = true
-      control.pointee.request(.interrupt)
-    }
-    refreshProbes()
-    return !isStopped || workerStates.contains { $0.pointee.isBusy }
-  }
-
-  private func makeRoom() -> Bool {
-    let current = workerStates.flatMap { $0.pointee.cursor.runs }
-    let items = store.keepsItems ? kept.flatMap(\.runs) + next.runs + current : []
-    // What is checkpointed has to be whole, so it is not given up there.
-    let mayGiveUp = spill == nil && checkpoints == nil
-    if (try? during(.growing, mayGiveUp: mayGiveUp) { work throws(OutOfMemory) in try store.grow(items: items, work) })
-      != nil
-    {
-      return true
-    }
-    guard let disk, let spill, settleNextLevel() else { return false }
-    do throws(FileError) {
-      try during(.spilling, mayGiveUp: false) { work throws(FileError) in try disk.store.moveStates(to: spill, work) }
-    } catch {
-      giveUp(error)
-      return false
-    }
-    return
-      (try? during(.growing, mayGiveUp: false) { work throws(OutOfMemory) in try store.grow(items: [], work) }) != nil
-  }
-
-  /// Memory for the store and for items: where there is a disk to go to, a quarter is for the items.
-  private var storeMemory: Int { spill == nil ? bounds.memory - arena.byteCount : bounds.memory - itemMemory }
-  var itemMemory: Int { spill.map { bounds.memory / $0.itemShare } ?? Int.max / 16 }
-
-  /// Bytes of the items found for the next level that are in memory.
-  private var nextItemBytes: Int { spill == nil ? 0 : arena.byteCount - otherItemBytes }
-
-  /// Tells which states of the next level are new, and drops the others: those that are on disk. What is left is in
-  /// `next`, and is not looked at again: a state of it can be found once more in this level, and only that one is dropped.
-  ///
-  /// - Returns: False when the disk fails; the search is over then.
-  private func settleNextLevel() -> Bool {
-    var runs = takeRuns()
-    if let disk, let spill, spill.hasStates {
-      do throws(FileError) {
-        duplicates += try during(.merging, mayGiveUp: false) { work throws(FileError) in
-          try disk.store.markDuplicates(spill, label: DepthLabel.label(depth: depth + 1), work)
-        }
-      } catch {
-        giveUp(error)
-        return false
-      }
-      control.pointee.takenStates = UInt64(storedStates)
-      let verified = runs.map { disk.store.withoutDuplicates($0) }
-      arena.recycle(verified.filter { $0.count == 0 })
-      runs = verified.filter { $0.count > 0 }
-    }
-    next.runs += runs
-    return true
-  }
-
-  private func moveNextToDisk() {
-    guard let spill, settleNextLevel() else { return }
-    do throws(FileError) {
-      let moved = try spill.write(next)
-      try spill.items.flush()
-      arena.recycle(next.runs)
-      next = moved
-    } catch { giveUp(error) }
-  }
-
-  func giveUp(_ error: FileError) {
-    fileError = fileError ?? error
-    control.pointee.request(.disk)
-  }
+  // MARK: Bounds and progress
 
   /// What did not come to its end when the search was stopped.
   var unfinished: Int? { workerStates.lazy.compactMap { $0.pointee.unfinished }.first }
@@ -550,9 +393,9 @@ final class BreadthFirstSearch<Store: StateStore> {
   /// Now and then, by the first worker: has a bound been reached, is it time to report?
   func pause() {
     let now = ContinuousClock.now
-    if spill == nil && byteCount > bounds.memory { control.pointee.request(.memory) }
-    if nextItemBytes > itemMemory / 2 || checkpoints?.isDue ?? false || thresholds.rendezvousPerCheckpoint != nil
-      || wantsRebuild && spill?.isEmpty ?? true
+    if spiller == nil && byteCount > bounds.memory { control.pointee.request(.memory) }
+    if spiller?.isNextLevelTooLarge ?? false || checkpointer?.schedule.isDue ?? false
+      || thresholds.rendezvousPerCheckpoint != nil || rebuilder?.wantsRendezvous ?? false
     {
       ce_store(&control.pointee.rendezvous, 1)
     }
@@ -583,7 +426,7 @@ final class BreadthFirstSearch<Store: StateStore> {
     return Contention(meetings: pool.meetings, idleSeconds: idle / .seconds(1), lostExchanges: pool.lostExchanges)
   }
 
-  var storedStates: Int { counters.storedStates - duplicates }
+  var storedStates: Int { counters.storedStates - (spiller?.duplicates ?? 0) }
 
   /// All that was counted, before a resumption and since.
   var counters: SearchCounters {
@@ -623,11 +466,7 @@ final class BreadthFirstSearch<Store: StateStore> {
     if !keeps(depth), let store = store as? any RestorableStore {
       let label = DepthLabel.label(depth: depth)
       store.forEachState(label: label, part: part, of: parts, body)
-      if let disk, let spill {
-        do throws(FileError) {
-          try disk.store.forEachState(label: label, part: part, of: parts, in: spill, body)
-        } catch { readFailure.withLock { $0 = $0 ?? error } }
-      }
+      spiller?.forEachState(label: label, part: part, of: parts, body)
       return
     }
     guard depth < kept.count else { return }
@@ -641,13 +480,7 @@ final class BreadthFirstSearch<Store: StateStore> {
         for (number, run) in kept[depth].runs.enumerated() where number % parts == part {
           for k in 0..<run.count { visit(run.items + k * store.itemWords) }
         }
-        for run in kept[depth].spilled where part == 0 {
-          do throws(FileError) {
-            try spill!.items.forEach(in: run.first..<(run.first + run.count)) { items in
-              for k in 0..<items.count { visit(items.baseAddress! + k) }
-            }
-          } catch { readFailure.withLock { $0 = $0 ?? error } }
-        }
+        for run in kept[depth].spilled where part == 0 { spiller!.forEachItem(in: run, visit) }
       }
     }
   }

@@ -1,0 +1,105 @@
+import DistCheckCore
+import DistCheckRuntime
+
+/// What the search does while all workers wait: it decides when the store grows, spills or is rebuilt.
+extension BreadthFirstSearch {
+  /// Does what can only be done while no worker is at work: makes room, moves to disk, writes a checkpoint.
+  ///
+  /// - Returns: Whether there was a rendezvous, and the workers are to go on.
+  func rendezvous() -> Bool {
+    guard control.pointee.wantsRendezvous || workerStates.contains(where: { $0.pointee.wantsRoom }) else {
+      return false
+    }
+    // At the end, because what is done here may ask for another rendezvous. The workers might then never take a block again.
+    defer { control.pointee.rendezvous = 0 }
+    if workerStates.contains(where: { $0.pointee.wantsRoom }) {
+      guard makeRoom() else {
+        // In the midst of the initial states there is no level to go on with.
+        if let rebuilder, rebuilder.mayNeedMigration, depth > 0, !isStopped {
+          rebuilder.requestMigration()
+        } else {
+          control.pointee.request(.memory)
+        }
+        return false
+      }
+      for workerState in workerStates { workerState.pointee.wantsRoom = false }
+    }
+    if depth > 0, let rebuilder {
+      if rebuilder.needsMigrationAfterReview(itemBytes: arena.byteCount) { return false }
+      if rebuilder.isDue, workerStates.allSatisfy({ !$0.pointee.isBusy }), settleNextLevel() { rebuild() }
+    }
+    if spiller?.isNextLevelTooLarge ?? false { moveNextToDisk() }
+    rendezvousCount += 1
+    writeCheckpointIfDue()
+    if rendezvousCount == thresholds.rendezvousBeforeDeath {
+      isAbandoned = true
+      control.pointee.request(.interrupt)
+    }
+    refreshProbes()
+    return !isStopped || workerStates.contains { $0.pointee.isBusy }
+  }
+
+  private func makeRoom() -> Bool {
+    let current = workerStates.flatMap { $0.pointee.cursor.runs }
+    let items = store.keepsItems ? kept.flatMap(\.runs) + next.runs + current : []
+    // What is checkpointed has to be whole, so it is not given up there.
+    let mayGiveUp = spiller == nil && checkpointer == nil
+    if (try? during(.growing, mayGiveUp: mayGiveUp) { work throws(OutOfMemory) in try store.grow(items: items, work) })
+      != nil
+    {
+      return true
+    }
+    guard let spiller, settleNextLevel() else { return false }
+    do throws(FileError) {
+      try during(.spilling, mayGiveUp: false) { work throws(FileError) in try spiller.moveStates(work) }
+    } catch {
+      giveUp(error)
+      return false
+    }
+    return
+      (try? during(.growing, mayGiveUp: false) { work throws(OutOfMemory) in try store.grow(items: [], work) }) != nil
+  }
+
+  /// Tells which states of the next level are new, and drops the others: those that are on disk. What is left is in
+  /// `next`, and is not looked at again: a state of it can be found once more in this level, and only that one is dropped.
+  ///
+  /// - Returns: False when the disk fails; the search is over then.
+  func settleNextLevel() -> Bool {
+    var runs = takeRuns()
+    if let spiller, spiller.spill.hasStates {
+      do throws(FileError) {
+        try during(.merging, mayGiveUp: false) { work throws(FileError) in
+          try spiller.markDuplicates(depth: depth + 1, work)
+        }
+      } catch {
+        giveUp(error)
+        return false
+      }
+      control.pointee.takenStates = UInt64(storedStates)
+      runs = spiller.withoutDuplicates(runs)
+    }
+    next.runs += runs
+    return true
+  }
+
+  private func moveNextToDisk() {
+    guard let spiller, settleNextLevel() else { return }
+    do throws(FileError) {
+      next = try spiller.moveToDisk(next)
+    } catch { giveUp(error) }
+  }
+
+  /// Rebuilds the store. No worker has a block, and what they have found is in `next`.
+  func rebuild() {
+    guard let rebuilder, rebuilder.isPossible else { return }
+    let items = kept.flatMap(\.runs) + (isFrontierKept ? [] : frontier.segment + frontier.runs) + next.runs
+    during(.choosingTrees) { rebuilder.rebuild(items: items, $0) }
+    refreshProbes()
+  }
+
+  /// Stops the search because the spill has failed.
+  func giveUp(_ error: FileError) {
+    spiller?.noteFailure(error)
+    control.pointee.request(.disk)
+  }
+}
