@@ -1,7 +1,6 @@
 internal import CDistCheckEngine
 import DistCheckCore
 import DistCheckRuntime
-import Synchronization
 
 /// Breadth-first search, level by level, by all workers at once: every counterexample is as short as any, unless the store
 /// is lossy.
@@ -10,37 +9,36 @@ import Synchronization
 /// other. A level is explored to its end even when something is wrong in it. So which states there are at which depth, what
 /// is counted, and what is reported depend on the specification alone.
 ///
-/// Nothing is stored to find the way back to a state; its predecessors are recomputed, level by level, when a trace is
+/// Nothing is stored to find the path back to a state; its predecessors are recomputed, level by level, when a trace is
 /// asked for. With a lossy store, which of two states that it cannot tell apart is kept depends on which came first, and a
-/// log on disk tells the way.
+/// log on disk records the path.
 final class BreadthFirstSearch<Store: StateStore> {
   let system: TransitionSystem
   let packing: Packing
   let store: Store
   let arena: ItemArena
-  let team: WorkerTeam
+  let pool: WorkerPool
   let expanders: [Expander<Store>]
-  /// What changes in them.
-  let lives: [UnsafeMutablePointer<Expander<Store>.Live>]
+  /// The mutable state of each expander.
+  let workerStates: [UnsafeMutablePointer<Expander<Store>.WorkerState>]
   let control: UnsafeMutablePointer<SearchControl>
   let bounds: Bounds
-  /// Nil where the store cannot be on disk.
-  let disk: Disk?
-  /// Where to go when memory is full; nil to stop then.
-  let spill: Spill?
-  let checkpoints: CheckpointSchedule?
-  /// The store again, if it adapts to the states that there are.
-  private let adaptable: (any AdaptableStore)?
+  /// Nil where the search stops when memory is full.
+  let spiller: Spiller?
+  /// Nil where no checkpoints are written.
+  let checkpointer: Checkpointer?
+  /// Nil where the store does not adapt to its states.
+  let rebuilder: Rebuilder?
   private let start: ContinuousClock.Instant
   let thresholds: SearchThresholds
   /// What a state of the last level took.
   private(set) var workPerState = Duration.zero
-  /// How many times the workers have rested.
-  private var rests = 0
+  /// How many rendezvous there have been.
+  var rendezvousCount = 0
   /// Whether the search was given up, and nothing is to be done any more.
-  private(set) var isAbandoned = false
+  var isAbandoned = false
   /// Says when a signal or the limit of time ends the search.
-  let watch: Watch
+  let watchdog: Watchdog
   private let report: ((Progress) -> Void)?
   private var nextReport: ContinuousClock.Instant
   /// The temporal properties, if there are any.
@@ -52,30 +50,19 @@ final class BreadthFirstSearch<Store: StateStore> {
   var kept: KeptLevels
   /// Whether the items of `frontier` are those in `kept`. Otherwise `kept` has copies of them, or nothing.
   var isFrontierKept = false
-  /// Where the next of these copies goes, and how many there are in memory.
-  var copies: (cursor: ItemCursor, count: Int)
   /// States on the longest shortest path, the initial state being 1; 0 before there is any state.
   var depth = 0
   var findings: Findings
   /// The `sometimes` properties that have no witness yet.
   private var goals: [PropertyChecks.StateCheck] = []
-  /// What was counted before a resumption, and states that were taken for new until they were found on disk.
+  /// What was counted before a resumption.
   var earlier = SearchCounters()
-  private(set) var duplicates = 0
-  /// Bytes of the arena that are not for the next level.
-  private var otherItemBytes = 0
   /// Whether every state was explored. Temporal properties are checked after that, and that can be stopped by itself.
   private(set) var isExplored = false
-  /// Whether a store of whole states is to take the place of this one, see `BreadthFirstSearch+WholeStates`.
-  private(set) var isOutdone = false
   /// Whether another search goes on with the workers of this one.
   private var isTakenOver = false
-  /// What the workers rest for.
+  /// What is being done at the current rendezvous.
   private var activity: Progress.Activity?
-  /// Why the disk was given up.
-  private(set) var fileError: FileError?
-  /// Why states could not be read back when ways to them were sought, by several threads.
-  let readFailure = Mutex<FileError?>(nil)
 
   init(
     _ system: TransitionSystem, _ packing: Packing, _ store: Store, _ arena: ItemArena, workers: Int, bounds: Bounds,
@@ -87,9 +74,9 @@ final class BreadthFirstSearch<Store: StateStore> {
     self.store = store
     self.arena = arena
     self.bounds = bounds
-    self.disk = disk
-    (spill, checkpoints) = (disk?.spill, disk?.checkpoints)
-    adaptable = store as? any AdaptableStore
+    spiller = disk.flatMap { Spiller($0, arena, memory: bounds.memory) }
+    checkpointer = disk.flatMap { Checkpointer($0, system, packing, thresholds) }
+    rebuilder = Rebuilder(store, spill: disk?.spill)
     self.thresholds = thresholds
     self.report = report
     start = ContinuousClock.now
@@ -98,17 +85,16 @@ final class BreadthFirstSearch<Store: StateStore> {
     control.initialize(to: SearchControl())
     if let most = bounds.maxStates { control.pointee.maxStates = UInt64(most) }
     self.control = control
-    watch = Watch(control, deadline: bounds.timeout.map { [start] in start + $0 })
-    team = WorkerTeam(count: workers)
-    team.identity = watch.identity
+    watchdog = Watchdog(control, deadline: bounds.timeout.map { [start] in start + $0 })
+    pool = WorkerPool(count: workers)
+    pool.identity = watchdog.identity
     expanders = (0..<workers).map {
       Expander(
         system, packing, store, arena, worker: $0, control: control, checksItself: checksItself,
         sumsSteps: sumsSteps, capacity: thresholds.successors)
     }
-    lives = expanders.map(\.live)
+    workerStates = expanders.map(\.workerState)
     kept = KeptLevels([Frontier()], itemWords: arena.itemWords)
-    copies = (ItemCursor(arena), 0)
     findings = Findings(propertyCount: system.properties.count)
   }
 
@@ -122,22 +108,22 @@ final class BreadthFirstSearch<Store: StateStore> {
     self.store = store
     self.arena = arena
     bounds = other.bounds
-    (disk, spill, checkpoints) = (nil, nil, nil)
-    adaptable = nil
+    spiller = nil
+    checkpointer = nil
+    rebuilder = nil
     thresholds = other.thresholds
-    rests = other.rests
-    watch = other.watch
+    rendezvousCount = other.rendezvousCount
+    watchdog = other.watchdog
     report = other.report
     start = other.start
     nextReport = other.nextReport
     control = other.control
-    team = other.team
+    pool = other.pool
     expanders = other.expanders.map { Expander(takingOver: $0, store, arena, depth: other.depth + 1) }
-    lives = expanders.map(\.live)
+    workerStates = expanders.map(\.workerState)
     liveness = other.liveness
     self.kept = kept
     isFrontierKept = true
-    copies = (ItemCursor(arena), 0)
     self.frontier = frontier
     self.next = next
     depth = other.depth
@@ -149,7 +135,7 @@ final class BreadthFirstSearch<Store: StateStore> {
 
   deinit {
     if !isTakenOver {
-      watch.end()
+      watchdog.end()
       for expander in expanders { expander.deallocate() }
       control.deallocate()
     }
@@ -161,21 +147,21 @@ final class BreadthFirstSearch<Store: StateStore> {
   func check(_ liveness: Liveness?) {
     self.liveness = liveness
     guard let liveness, liveness.isWanted else { return }
-    for live in lives {
-      live.pointee.hasLedOn = true
+    for workerState in workerStates {
+      workerState.pointee.isAcyclicSoFar = true
       if liveness.properties.contains(where: { $0.beginsWithEnding(isClosed: true) }) {
-        live.pointee.changes = BitChanges(width: packing.width)
+        workerState.pointee.changes = BitChanges(width: packing.width)
       }
     }
   }
 
   /// Whether every step so far has led to the next level, or changed nothing.
-  var hasLedOn: Bool { earlier.hasLedOn && lives.allSatisfy { $0.pointee.hasLedOn } }
+  var isAcyclicSoFar: Bool { earlier.isAcyclicSoFar && workerStates.allSatisfy { $0.pointee.isAcyclicSoFar } }
 
   /// Whether no behaviour comes to a state twice.
-  var alwaysLeadsOn: Bool {
+  var isAcyclic: Bool {
     // Beyond that depth, a label stands for several levels.
-    isExplored && hasLedOn && counters.statesOutsideConstraint == 0 && depth < DepthLabel.exact
+    isExplored && isAcyclicSoFar && counters.statesOutsideConstraint == 0 && depth < DepthLabel.exact
   }
 
   // MARK: Levels
@@ -187,7 +173,7 @@ final class BreadthFirstSearch<Store: StateStore> {
     var first = 0
     while first < system.initialStates.count && !isStopped {
       first += expanders[0].beginInitial(from: first)
-      repeat { expanders[0].advanceGuarded() } while attend()
+      repeat { expanders[0].advanceGuarded() } while rendezvous()
     }
     endLevel()
     goOn()
@@ -199,17 +185,17 @@ final class BreadthFirstSearch<Store: StateStore> {
     control.pointee.takenStates = UInt64(storedStates)
     // A search that was stopped at the very end of a level has only the next one left; one that was taken over there may
     // have nothing but the last blocks of its workers.
-    while !isOver && !(frontier.isEmpty && next.isEmpty && !lives.contains { $0.pointee.isBusy }) {
+    while !isOver && !(frontier.isEmpty && next.isEmpty && !workerStates.contains { $0.pointee.isBusy }) {
       if depth >= bounds.maxDepth ?? Int.max {
         control.pointee.request(.maxDepth)
         break
       }
       passNarrowLevels()
-      if !isOutdone { exploreLevel() }
-      if isOutdone { return }
+      if !needsMigration { exploreLevel() }
+      if needsMigration { return }
       if isStopped { break }
       endLevel()
-      lookAtLiveness()
+      checkLivenessPeriodically()
     }
     if isAbandoned { return }
     checkDeterminismAgain()
@@ -221,17 +207,17 @@ final class BreadthFirstSearch<Store: StateStore> {
     if isExplored && isStopped && !(liveness?.isViolated ?? false) { writeCheckpoint() }
   }
 
-  /// Goes on with the trees all the same, where there was no memory for whole states beside them.
+  /// Goes on with the trees all the same, where there was no memory for uncompressed states beside them.
   func stayWithTrees() where Store == CompactStore {
-    isOutdone = false
+    rebuilder?.cancelMigration()
     store.endReview()
-    if lives.contains(where: { $0.pointee.wantsRoom }) { control.pointee.request(.memory) }
+    if workerStates.contains(where: { $0.pointee.wantsRoom }) { control.pointee.request(.memory) }
     goOn()
   }
 
   /// What a stopped search has come to.
   private func endEarly() {
-    if stopReason != .disk && fileError == nil { _ = settleNextLevel() }
+    if stopReason != .disk && spiller?.failure == nil { _ = settleNextLevel() }
     gatherFindings()
     if findings.endSearch(system) { return }
     writeCheckpoint()
@@ -239,54 +225,33 @@ final class BreadthFirstSearch<Store: StateStore> {
   }
 
   /// Takes over what the workers have found. What is known of the whole search is in `findings` then, and nowhere else.
-  private func gatherFindings() {
-    for live in lives where !live.pointee.findings.isEmpty { findings.merge(live.pointee.findings) }
-  }
-
-  /// Writes a checkpoint in the midst of a level, when it is time for one.
-  ///
-  /// What ends the search is not written down: the level is explored to its end instead, and then the search is over.
-  private func writeCheckpointIfDue() {
-    rests += 1
-    let isTime = thresholds.restsPerCheckpoint.map { rests % $0 == 0 } ?? checkpoints?.isDue ?? false
-    guard checkpoints != nil, isTime, lives.allSatisfy({ !$0.pointee.isBusy }) else { return }
-    gatherFindings()
-    if !findings.endSearch(system) { writeCheckpoint() }
-  }
-
-  /// Moves what the workers have found to where a checkpoint looks for it. False when the disk fails, and when successors
-  /// are left over that nobody would look at again.
-  func prepareForCheckpoint() -> Bool {
-    fileError == nil && lives.allSatisfy { !$0.pointee.isBusy && !$0.pointee.hasOmitted } && settleNextLevel()
-  }
-
-  /// Lets the workers go on with the level that was read from a checkpoint.
-  func resumeWorkers() {
-    // A checkpoint does not say how the steps before it have changed bits.
-    for live in lives { live.pointee.changes = nil }
-    beginWriting(depth: depth + 1)
-    refreshProbes()
+  func gatherFindings() {
+    for workerState in workerStates where !workerState.pointee.findings.isEmpty {
+      findings.merge(workerState.pointee.findings)
+    }
   }
 
   /// What was found, what was wrong with the specification, or why the search was stopped.
   var isOver: Bool { isStopped || findings.endSearch(system) || liveness?.isViolated ?? false }
   var isStopped: Bool { control.pointee.isStopped }
   var stopReason: StopReason? { control.pointee.stopReason }
+  /// Whether a store of uncompressed states is to take the place of this one, see `BreadthFirstSearch+Migration`.
+  var needsMigration: Bool { rebuilder?.needsMigration ?? false }
 
   private func exploreLevel() {
     while let segment = loadSegment(), !isStopped {
-      let blocks = FrontierBlocks(segment, workers: team.count, most: thresholds.sources)
+      let blocks = FrontierBlocks(segment, workers: pool.count, most: thresholds.sources)
       control.pointee.nextBlock = 0
       let isSmall = isForOneWorker(blocks)
       let before = workTime
       repeat {
-        team.run(alone: isSmall) { worker in work(expanders[worker], blocks, isFirst: worker == 0) }
+        pool.run(alone: isSmall) { worker in work(expanders[worker], blocks, isFirst: worker == 0) }
         // What nobody has taken yet is what a checkpoint has to hold.
         frontier.segment = blocks.rest(after: Int(control.pointee.nextBlock), itemWords: arena.itemWords)
-      } while attend()
+      } while rendezvous()
       workPerState = (workTime - before) / max(1, blocks.states)
-      if isOutdone { (frontier.runs, frontier.segment) = (frontier.segment + frontier.runs, []) }
-      if isStopped || isOutdone { return }
+      if needsMigration { (frontier.runs, frontier.segment) = (frontier.segment + frontier.runs, []) }
+      if isStopped || needsMigration { return }
       if !isFrontierKept { arena.recycle(segment) }
       frontier.segment = []
     }
@@ -294,23 +259,18 @@ final class BreadthFirstSearch<Store: StateStore> {
 
   /// The next states of the level, as many as there is memory for.
   private func loadSegment() -> [ItemRun]? {
-    let found = next.runs + lives.flatMap { $0.pointee.cursor.runs }
-    defer { otherItemBytes = arena.byteCount - found.reduce(0) { $0 + $1.count * arena.itemWords * 8 } }
+    let found = next.runs + workerStates.flatMap { $0.pointee.cursor.runs }
+    defer { spiller?.noteNextLevel(found) }
     // Workers that were taken over may have the last blocks of the level.
-    if !frontier.runs.isEmpty || lives.contains(where: { $0.pointee.isBusy }) {
+    if !frontier.runs.isEmpty || workerStates.contains(where: { $0.pointee.isBusy }) {
       frontier.segment = frontier.runs
       frontier.runs = []
       return frontier.segment
     }
-    guard let spill, let run = frontier.spilled.popLast() else { return nil }
-    let most = max(arena.chunkItems, itemMemory / 16)
-    var part = run
-    if run.count > most {
-      part.count = most
-      frontier.spilled.append(SpilledRun(first: run.first + most, count: run.count - most))
-    }
+    guard let spiller, !frontier.spilled.isEmpty else { return nil }
     do throws(FileError) {
-      frontier.segment = try arena.fill(part, from: spill.items, depth: depth)
+      let segment = try spiller.loadSegment(of: &frontier.spilled, depth: depth)
+      frontier.segment = segment
     } catch {
       giveUp(error)
       return nil
@@ -318,17 +278,17 @@ final class BreadthFirstSearch<Store: StateStore> {
     return frontier.segment
   }
 
-  /// What a worker does in a level, until nothing is left of it or it has to rest.
+  /// What a worker does in a level, until nothing is left of it or a rendezvous is due.
   private func work(_ expander: Expander<Store>, _ blocks: FrontierBlocks, isFirst: Bool) {
     while true {
       if expander.isBusy {
         expander.advanceGuarded()
-        if expander.live.pointee.wantsRoom {
-          ce_store(&control.pointee.rest, 1)
+        if expander.workerState.pointee.wantsRoom {
+          ce_store(&control.pointee.rendezvous, 1)
           return
         }
       }
-      if control.pointee.isResting || control.pointee.isStopped { return }
+      if control.pointee.wantsRendezvous || control.pointee.isStopped { return }
       let number = Int(ce_add(&control.pointee.nextBlock, 1))
       guard let block = blocks[number, arena.itemWords] else { return }
       expander.begin(block.items, count: block.count, depth: depth)
@@ -348,7 +308,7 @@ final class BreadthFirstSearch<Store: StateStore> {
     if !frontier.isEmpty { depth += 1 }
     keepFrontier()
     gatherFindings()
-    if wantsReshape { reshape() }
+    if rebuilder?.isDue ?? false { rebuild() }
     reviewReduction()
     setGoals()
   }
@@ -356,21 +316,9 @@ final class BreadthFirstSearch<Store: StateStore> {
   /// Gives up choosing steps where little comes of it.
   private func reviewReduction() {
     guard system.relation != nil, counters.exploredStates > thresholds.reductionTrial,
-      lives.reduce(0, { $0 + $1.pointee.reducedStates }) * 32 < counters.exploredStates
+      workerStates.reduce(0, { $0 + $1.pointee.reducedStates }) * 32 < counters.exploredStates
     else { return }
-    for live in lives { live.pointee.isReducing = false }
-  }
-
-  private var wantsReshape: Bool { adaptable?.wantsReshape ?? false }
-
-  /// Adapts how states are kept. No worker has a block, and what they have found is in `next`.
-  ///
-  /// Not where anything is on disk: what is there would have to get its new form, too.
-  private func reshape() {
-    guard let adaptable, spill?.isEmpty ?? true else { return }
-    let items = kept.flatMap(\.runs) + (isFrontierKept ? [] : frontier.segment + frontier.runs) + next.runs
-    during(.choosingTrees) { adaptable.reshape(items: items, $0) }
-    refreshProbes()
+    for workerState in workerStates { workerState.pointee.isReducing = false }
   }
 
   /// Does what takes long while no worker explores: progress is reported, and signals and the clock are heard.
@@ -383,7 +331,7 @@ final class BreadthFirstSearch<Store: StateStore> {
     defer { self.activity = nil }
     return try body(
       StoreWork(
-        team: team, mostBytes: storeMemory, elapsed: elapsed,
+        pool: pool, mostBytes: bounds.memory - (spiller?.itemMemory ?? arena.byteCount), elapsed: elapsed,
         isToStop: { [self] in
           pause()
           return isStopped && mayGiveUp
@@ -391,16 +339,16 @@ final class BreadthFirstSearch<Store: StateStore> {
   }
 
   /// What the workers have written of the next level; they go on behind it.
-  private func takeRuns() -> [ItemRun] {
+  func takeRuns() -> [ItemRun] {
     defer { beginWriting(depth: depth + 1) }
-    return lives.flatMap { $0.pointee.cursor.runs }
+    return workerStates.flatMap { $0.pointee.cursor.runs }
   }
 
   /// The workers write items of a depth from here on.
-  private func beginWriting(depth: Int) {
-    for live in lives {
-      live.pointee.cursor = ItemCursor(
-        after: live.pointee.cursor, depth: depth, sharesChunks: keeps(depth - 1) && spill == nil)
+  func beginWriting(depth: Int) {
+    for workerState in workerStates {
+      workerState.pointee.cursor = ItemCursor(
+        after: workerState.pointee.cursor, depth: depth, sharesChunks: keeps(depth - 1) && spiller == nil)
     }
   }
 
@@ -416,7 +364,7 @@ final class BreadthFirstSearch<Store: StateStore> {
   private func checkDeterminismAgain() {
     for expander in expanders {
       expander.checkDeterminismAgain()
-      if let (flaw, position) = expander.live.pointee.findings.flaw { findings.note(flaw, at: position) }
+      if let (flaw, position) = expander.workerState.pointee.findings.flaw { findings.note(flaw, at: position) }
     }
   }
 
@@ -424,133 +372,32 @@ final class BreadthFirstSearch<Store: StateStore> {
     // In the level that a witness was found in, one that comes first by content may still be found.
     goals = PropertyChecks(system).goals.filter { findings.properties[$0.index].map { $0.length > depth } ?? true }
     let storedStates = storedStates
-    for live in lives {
-      live.pointee.goals = goals
-      live.pointee.storedBefore = storedStates
+    for workerState in workerStates {
+      workerState.pointee.goals = goals
+      workerState.pointee.storedBefore = storedStates
     }
   }
 
-  private func refreshProbes() {
+  func refreshProbes() {
     for (worker, expander) in expanders.enumerated() {
       expander.probe.pointee = store.probe(worker: worker)
       expander.recent.clear()
     }
   }
 
-  // MARK: While the workers rest
-
-  /// Does what can only be done while no worker is at work: makes room, moves to disk, writes a checkpoint.
-  ///
-  /// - Returns: Whether the workers have rested for that, and are to go on.
-  func attend() -> Bool {
-    guard control.pointee.isResting || lives.contains(where: { $0.pointee.wantsRoom }) else { return false }
-    // At the end, because what is done here may ask for another rest. The workers might then never take a block again.
-    defer { control.pointee.rest = 0 }
-    if lives.contains(where: { $0.pointee.wantsRoom }) {
-      guard makeRoom() else {
-        // In the midst of the initial states there is no level to go on with.
-        if let adaptable, adaptable.mayBeOutdone, depth > 0, !isStopped {
-          isOutdone = true
-        } else {
-          control.pointee.request(.memory)
-        }
-        return false
-      }
-      for live in lives { live.pointee.wantsRoom = false }
-    }
-    if depth > 0, let adaptable, adaptable.isOutdone(itemBytes: arena.byteCount) {
-      isOutdone = true
-      return false
-    }
-    if depth > 0, wantsReshape, lives.allSatisfy({ !$0.pointee.isBusy }), settleNextLevel() { reshape() }
-    if nextItemBytes > itemMemory / 2 { moveNextToDisk() }
-    writeCheckpointIfDue()
-    if rests == thresholds.restsBeforeDeath {
-      isAbandoned = true
-      control.pointee.request(.interrupt)
-    }
-    refreshProbes()
-    return !isStopped || lives.contains { $0.pointee.isBusy }
-  }
-
-  private func makeRoom() -> Bool {
-    let current = lives.flatMap { $0.pointee.cursor.runs }
-    let items = store.keepsItems ? kept.flatMap(\.runs) + next.runs + current : []
-    // What is written down has to be whole, so it is not given up there.
-    let mayGiveUp = spill == nil && checkpoints == nil
-    if (try? during(.growing, mayGiveUp: mayGiveUp) { work throws(OutOfMemory) in try store.grow(items: items, work) })
-      != nil
-    {
-      return true
-    }
-    guard let disk, let spill, settleNextLevel() else { return false }
-    do throws(FileError) {
-      try during(.spilling, mayGiveUp: false) { work throws(FileError) in try disk.store.moveStates(to: spill, work) }
-    } catch {
-      giveUp(error)
-      return false
-    }
-    return
-      (try? during(.growing, mayGiveUp: false) { work throws(OutOfMemory) in try store.grow(items: [], work) }) != nil
-  }
-
-  /// Memory for the store and for items: where there is a disk to go to, a quarter is for the items.
-  private var storeMemory: Int { spill == nil ? bounds.memory - arena.byteCount : bounds.memory - itemMemory }
-  var itemMemory: Int { spill.map { bounds.memory / $0.itemShare } ?? Int.max / 16 }
-
-  /// Bytes of the items found for the next level that are in memory.
-  private var nextItemBytes: Int { spill == nil ? 0 : arena.byteCount - otherItemBytes }
-
-  /// Tells which states of the next level are new, and drops the others: those that are on disk. What is left is in
-  /// `next`, and is not looked at again: a state of it can be found once more in this level, and only that one is dropped.
-  ///
-  /// - Returns: False when the disk fails; the search is over then.
-  private func settleNextLevel() -> Bool {
-    var runs = takeRuns()
-    if let disk, let spill, spill.hasStates {
-      do throws(FileError) {
-        duplicates += try during(.merging, mayGiveUp: false) { work throws(FileError) in
-          try disk.store.markDuplicates(spill, label: DepthLabel.label(depth: depth + 1), work)
-        }
-      } catch {
-        giveUp(error)
-        return false
-      }
-      control.pointee.takenStates = UInt64(storedStates)
-      let verified = runs.map { disk.store.withoutDuplicates($0) }
-      arena.recycle(verified.filter { $0.count == 0 })
-      runs = verified.filter { $0.count > 0 }
-    }
-    next.runs += runs
-    return true
-  }
-
-  private func moveNextToDisk() {
-    guard let spill, settleNextLevel() else { return }
-    do throws(FileError) {
-      let moved = try spill.write(next)
-      try spill.items.flush()
-      arena.recycle(next.runs)
-      next = moved
-    } catch { giveUp(error) }
-  }
-
-  func giveUp(_ error: FileError) {
-    fileError = fileError ?? error
-    control.pointee.request(.disk)
-  }
+  // MARK: Bounds and progress
 
   /// What did not come to its end when the search was stopped.
-  var unfinished: Int? { lives.lazy.compactMap { $0.pointee.unfinished }.first }
+  var unfinished: Int? { workerStates.lazy.compactMap { $0.pointee.unfinished }.first }
 
   /// Now and then, by the first worker: has a bound been reached, is it time to report?
   func pause() {
     let now = ContinuousClock.now
-    if spill == nil && byteCount > bounds.memory { control.pointee.request(.memory) }
-    if nextItemBytes > itemMemory / 2 || checkpoints?.isDue ?? false || thresholds.restsPerCheckpoint != nil
-      || wantsReshape && spill?.isEmpty ?? true
+    if spiller == nil && byteCount > bounds.memory { control.pointee.request(.memory) }
+    if spiller?.isNextLevelTooLarge ?? false || checkpointer?.schedule.isDue ?? false
+      || thresholds.rendezvousPerCheckpoint != nil || rebuilder?.wantsRendezvous ?? false
     {
-      ce_store(&control.pointee.rest, 1)
+      ce_store(&control.pointee.rendezvous, 1)
     }
     if now >= nextReport, let report {
       nextReport = now + .milliseconds(500)
@@ -570,33 +417,33 @@ final class BreadthFirstSearch<Store: StateStore> {
   var elapsed: Duration { earlier.elapsed + (ContinuousClock.now - start) }
 
   /// How long the workers of this process have been at work, all added up.
-  private var workTime: Duration { ContinuousClock.now - start + team.gainedTime }
+  private var workTime: Duration { ContinuousClock.now - start + pool.gainedTime }
 
   /// Nil with one worker.
   var contention: Contention? {
-    guard team.count > 1 else { return nil }
-    let idle = (ContinuousClock.now - start) * team.count - workTime
-    return Contention(meetings: team.meetings, idleSeconds: idle / .seconds(1), lostExchanges: team.lostExchanges)
+    guard pool.count > 1 else { return nil }
+    let idle = (ContinuousClock.now - start) * pool.count - workTime
+    return Contention(meetings: pool.meetings, idleSeconds: idle / .seconds(1), lostExchanges: pool.lostExchanges)
   }
 
-  var storedStates: Int { counters.storedStates - duplicates }
+  var storedStates: Int { counters.storedStates - (spiller?.duplicates ?? 0) }
 
   /// All that was counted, before a resumption and since.
   var counters: SearchCounters {
     var counters = earlier
-    for live in lives {
+    for workerState in workerStates {
       // Field by field: the others change while the first worker looks.
-      counters.storedStates += live.pointee.storedStates
-      counters.exploredStates += live.pointee.exploredStates
-      counters.generatedStates += live.pointee.generatedStates
-      counters.statesOutsideConstraint += live.pointee.statesOutsideConstraint
+      counters.storedStates += workerState.pointee.storedStates
+      counters.exploredStates += workerState.pointee.exploredStates
+      counters.generatedStates += workerState.pointee.generatedStates
+      counters.statesOutsideConstraint += workerState.pointee.statesOutsideConstraint
     }
     return counters
   }
 
   var coverage: [ActionCoverage] {
     system.actions.indices.map { action in
-      lives.reduce(into: earlier.coverage.isEmpty ? ActionCoverage() : earlier.coverage[action]) {
+      workerStates.reduce(into: earlier.coverage.isEmpty ? ActionCoverage() : earlier.coverage[action]) {
         $0 += $1.pointee.coverage[action]
       }
     }
@@ -619,11 +466,7 @@ final class BreadthFirstSearch<Store: StateStore> {
     if !keeps(depth), let store = store as? any RestorableStore {
       let label = DepthLabel.label(depth: depth)
       store.forEachState(label: label, part: part, of: parts, body)
-      if let disk, let spill {
-        do throws(FileError) {
-          try disk.store.forEachState(label: label, part: part, of: parts, in: spill, body)
-        } catch { readFailure.withLock { $0 = $0 ?? error } }
-      }
+      spiller?.forEachState(label: label, part: part, of: parts, body)
       return
     }
     guard depth < kept.count else { return }
@@ -637,13 +480,7 @@ final class BreadthFirstSearch<Store: StateStore> {
         for (number, run) in kept[depth].runs.enumerated() where number % parts == part {
           for k in 0..<run.count { visit(run.items + k * store.itemWords) }
         }
-        for run in kept[depth].spilled where part == 0 {
-          do throws(FileError) {
-            try spill!.items.forEach(in: run.first..<(run.first + run.count)) { items in
-              for k in 0..<items.count { visit(items.baseAddress! + k) }
-            }
-          } catch { readFailure.withLock { $0 = $0 ?? error } }
-        }
+        for run in kept[depth].spilled where part == 0 { spiller!.forEachItem(in: run, visit) }
       }
     }
   }
