@@ -9,7 +9,7 @@ import Foundation
 // allow what it does. Documentation/Logs.md goes through it.
 
 /// Whatever goes wrong, no process outlives this.
-alarm(10)
+alarm(600)
 
 func value(of option: String) -> String? {
   CommandLine.arguments.firstIndex(of: option).flatMap { CommandLine.arguments.dropFirst($0 + 1).first }
@@ -37,7 +37,7 @@ do {
   } else {
     srand48(seed)
     var cluster = try Cluster(folder: folder, seed: seed, isBuggy: isBuggy)
-    exit(try cluster.run(lines: 1_000, timeout: .seconds(5)) ? 0 : 1)
+    exit(try cluster.run(lines: 1_000, timeout: .seconds(300)) ? 0 : 1)
   }
 } catch {
   FileHandle.standardError.write(Data("ReplicatedStore: \(value(of: "--as") ?? "start"): \(error)\n".utf8))

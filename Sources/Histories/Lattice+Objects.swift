@@ -45,9 +45,9 @@ extension Lattice {
       "A process does not lose sight of what it has read."),
     Entry(
       "writes-follow-reads", "writes follow reads", "Terry et al. 1994", implies: ["monotonic-writes"],
-      "Who sees a write sees what its process had read before."),
+      "A process that sees a write also sees every write that the writer had read."),
     Entry(
       "monotonic-writes", "monotonic writes", "Terry et al. 1994", implies: [],
-      "Who sees a write sees the earlier ones of its process."),
+      "A process that sees a write also sees the earlier writes of the writer."),
   ])
 }

@@ -71,7 +71,7 @@ extension Lattice {
       "Once a transaction has seen something of another, it sees all of it."),
     Entry(
       "item-cut-isolation", "item cut isolation", "Bailis et al. 2013", implies: [],
-      "Who reads a key twice in a transaction reads the same."),
+      "A transaction that reads a key twice gets the same value."),
     Entry(
       "read-committed", "read committed", "Adya 1999: PL-2", implies: ["read-uncommitted"],
       "Only what committed is read, and nothing is its own cause."),

@@ -105,7 +105,7 @@ public struct Checker {
     return search(packing, store, arena, disk) { $0.run() }
   }
 
-  /// Goes on with a search that was written down, to the same counts as if it had never been interrupted.
+  /// Goes on with a search that was checkpointed, to the same counts as if it had never been interrupted.
   ///
   /// A checkpoint of format 1 can lack findings, so its states are rebuilt by a search from the initial states.
   ///

@@ -59,15 +59,18 @@ package struct Toolchain: Sendable {
   /// source files that are gone.
   private static func objects(in folder: URL) -> [String] {
     let list = folder.appending(path: "distcheck.product/Objects.LinkFileList").path
+    // With its folder, since a file keeps its name when it moves to another target.
     let linked = Set(
-      String(decoding: FileManager.default.contents(atPath: list) ?? Data(), as: UTF8.self)
-        .split(separator: "\n").compactMap { $0.split(separator: "/").last }.map {
-          $0.hasSuffix("'") ? $0.dropLast() : $0
+      String(decoding: FileManager.default.contents(atPath: list) ?? Data(), as: UTF8.self).utf8
+        .split(separator: UInt8(ascii: "\n")).map { line in
+          let folder = line[..<(line.lastIndex(of: UInt8(ascii: "/")) ?? line.startIndex)]
+          let path = line[(folder.lastIndex(of: UInt8(ascii: "/")) ?? line.startIndex)...]
+          return String(Substring(path.last == UInt8(ascii: "'") ? path.dropLast() : path))
         })
     return libraryTargets.flatMap { target in
       let build = "\(folder.path)/\(target).build"
       let names = (try? FileManager.default.contentsOfDirectory(atPath: build)) ?? []
-      return names.filter { $0.hasSuffix(".o") && (linked.isEmpty || linked.contains($0[...])) }.sorted()
+      return names.filter { $0.hasSuffix(".o") && (linked.isEmpty || linked.contains("/\(target).build/\($0)")) }.sorted()
         .map { "\(build)/\($0)" }
     }
   }

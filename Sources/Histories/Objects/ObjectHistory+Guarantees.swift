@@ -7,9 +7,9 @@ struct SessionGuarantees: OptionSet, Hashable {
 
   static let readYourWrites = SessionGuarantees(rawValue: 1)
   static let monotonicReads = SessionGuarantees(rawValue: 2)
-  /// Who has a write has the earlier writes of its process, before it.
+  /// A process that has a write has the writer's earlier writes before it.
   static let monotonicWrites = SessionGuarantees(rawValue: 4)
-  /// Who has a write has those that its process had read before, before it.
+  /// A process that has a write has the writes that the writer had read before it.
   static let writesFollowReads = SessionGuarantees(rawValue: 8)
   static let all = SessionGuarantees(rawValue: 15)
 

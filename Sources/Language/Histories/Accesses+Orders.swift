@@ -55,7 +55,7 @@ extension Accesses {
     }
   }
 
-  /// Whether the condition is true of some order of the writes of each key that contains an order without circles.
+  /// Whether the condition is true of some order of the writes of each key that contains an order without cycles.
   func anyWriteOrder(of writes: Operations, _ order: Order, _ isRight: (Order) -> Bool) -> Bool {
     for first in writes {
       let open = sameKey[first].intersection(writes).subtracting(order[first])

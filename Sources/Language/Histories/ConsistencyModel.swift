@@ -24,9 +24,9 @@ public enum SessionGuarantee: Enumeration {
   case readYourWrites
   /// A client does not lose sight of what it has read.
   case monotonicReads
-  /// Who sees a write sees what its client had read before.
+  /// A client that sees a write also sees every write that the writer had read.
   case writesFollowReads
-  /// Who sees a write sees the earlier ones of its client.
+  /// A client that sees a write also sees the writer's earlier writes.
   case monotonicWrites
 }
 

@@ -176,7 +176,7 @@ public func MonotonicReads<State: BitwiseCopyable>(
   Always(name, file: file, line: line) { sessions($0).satisfies(.monotonicReads) }
 }
 
-/// Who sees a write sees what its client had read before.
+/// A client that sees a write also sees every write that the writer had read.
 @inlinable @inline(__always)
 public func WritesFollowReads<State: BitwiseCopyable>(
   _ sessions: @escaping (borrowing State) -> some SessionRecord, named name: String = "writes follow reads",
@@ -185,7 +185,7 @@ public func WritesFollowReads<State: BitwiseCopyable>(
   Always(name, file: file, line: line) { sessions($0).satisfies(.writesFollowReads) }
 }
 
-/// Who sees a write sees the earlier ones of its client.
+/// A client that sees a write also sees the writer's earlier writes.
 @inlinable @inline(__always)
 public func MonotonicWrites<State: BitwiseCopyable>(
   _ sessions: @escaping (borrowing State) -> some SessionRecord, named name: String = "monotonic writes",
