@@ -46,11 +46,12 @@ let package = Package(
     .module("Conformance", uses: ["CEngine", "Core", "Runtime", "StateSpace", "Symmetry"]),
     .module("Search", uses: ["CEngine", "Core", "Runtime", "StateSpace", "Symmetry", "Temporal"]),
     .module("Engine", uses: ["Conformance", "Core", "Runtime", "Search", "Simulation", "StateSpace", "Symmetry"]),
-    .module("Symbolic", uses: ["CEngine", "Core", "Runtime"]),
+    .module("Proofs", uses: ["CEngine", "Core", "Runtime"]),
+    .module("Symbolic", uses: ["Core", "Proofs", "Search"]),
     .module("Language", uses: ["CEngine", "Core", "Runtime", "Symmetry", "Temporal"]),
     .module("Logs", uses: ["JSON"]),
     .module("Reporting", uses: ["Core", "JSON", "Runtime"]),
-    .module("Messages", uses: ["Reporting"]),
+    .module("Messages", uses: ["JSON", "Reporting"]),
     // Engine is not imported here, but specifications may import it.
     .target(
       name: "DistCheck",
@@ -81,7 +82,7 @@ let package = Package(
     .executableTarget(
       name: "distcheck-cli",
       dependencies: modules([
-        "Core", "Driver", "Exports", "Histories", "Logs", "Messages", "Reporting", "Runtime", "Symbolic",
+        "Core", "Driver", "Exports", "Histories", "Logs", "Messages", "Reporting", "Runtime", "Proofs",
       ]) + [
         .product(name: "ArgumentParser", package: "swift-argument-parser"),
         .product(name: "FlyingFox", package: "FlyingFox"),
@@ -125,7 +126,7 @@ let package = Package(
     .testTarget(name: "RandomSpecificationTests", dependencies: ["distcheck-cli", "TestSupport"]),
     .testTarget(
       name: "SpecsTests", dependencies: ["DistCheck", "DistCheckCore", "DistCheckSymmetry", "Specs", "TestSupport"]),
-    .testTarget(name: "SymbolicTests", dependencies: ["DistCheckSymbolic", "TestSupport"]),
+    .testTarget(name: "SymbolicTests", dependencies: ["DistCheckProofs", "TestSupport"]),
     .testTarget(name: "TemporalTests", dependencies: ["DistCheckTemporal", "TestSupport"]),
   ],
   swiftLanguageModes: [.v6]

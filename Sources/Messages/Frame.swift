@@ -1,3 +1,5 @@
+// Programs reach the coding of JSON through this module, too.
+@_exported import DistCheckJSON
 import DistCheckReporting
 
 /// How requests and events travel: a magic number, the length of what follows and a seal, then the message as JSON. All

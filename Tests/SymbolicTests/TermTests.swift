@@ -1,7 +1,7 @@
 import TestSupport
 import Testing
 
-@testable import DistCheckSymbolic
+@testable import DistCheckProofs
 
 /// Terms are simplified as they are made. Random ones are compared with the same calculation on numbers.
 struct TermTests {

@@ -51,7 +51,8 @@ package struct Toolchain: Sendable {
   /// The targets that `DistCheck` depends on, directly or not.
   private static let libraryTargets =
     [
-      "", "Conformance", "Core", "Engine", "Graphs", "JSON", "Language", "Logs", "Messages", "Reporting", "Runtime",
+      "", "Conformance", "Core", "Engine", "Graphs", "JSON", "Language", "Logs", "Messages", "Proofs", "Reporting",
+      "Runtime",
       "Search", "Simulation", "StateSpace", "Symbolic", "Symmetry", "Temporal",
     ].map { "DistCheck\($0)" } + ["CDistCheckEngine"]
 
@@ -70,7 +71,8 @@ package struct Toolchain: Sendable {
     return libraryTargets.flatMap { target in
       let build = "\(folder.path)/\(target).build"
       let names = (try? FileManager.default.contentsOfDirectory(atPath: build)) ?? []
-      return names.filter { $0.hasSuffix(".o") && (linked.isEmpty || linked.contains("/\(target).build/\($0)")) }.sorted()
+      return names.filter { $0.hasSuffix(".o") && (linked.isEmpty || linked.contains("/\(target).build/\($0)")) }
+        .sorted()
         .map { "\(build)/\($0)" }
     }
   }

@@ -2,7 +2,7 @@ import ArgumentParser
 import DistCheckCore
 import DistCheckDriver
 import DistCheckReporting
-import DistCheckSymbolic
+import DistCheckProofs
 import Foundation
 
 /// `distcheck doctor`: what this machine has of what distcheck needs, or can use.

@@ -1,8 +1,8 @@
 import DistCheckCore
+@_exported import DistCheckProofs
 import DistCheckSearch
-import DistCheckSymbolic
 
-// The symbolic module does not import the search. This module imports both, and joins them.
+// DistCheckProofs does not import the search. This module imports both, and joins them.
 
 extension Prover {
   /// Proves the invariants of a system.
