@@ -120,7 +120,7 @@ let package = Package(
       name: "HistoriesTests", dependencies: ["DistCheck", "DistCheckHistories", "DistCheckLogs", "TestSupport"],
       exclude: ["Fixtures"]),
     .testTarget(name: "LogsTests", dependencies: ["DistCheckLogs", "TestSupport"], exclude: ["Corpus"]),
-    .testTarget(name: "MessagesTests", dependencies: ["DistCheckMessages", "DistCheckReporting"]),
+    .testTarget(name: "MessagesTests", dependencies: ["DistCheckMessages", "DistCheckReporting", "TestSupport"]),
     .testTarget(name: "PromiseTests", dependencies: ["distcheck-cli", "TestSupport"], exclude: ["Released"]),
     // Imports nothing of the library: it has its own idea of what a specification means.
     .testTarget(name: "RandomSpecificationTests", dependencies: ["distcheck-cli", "TestSupport"]),

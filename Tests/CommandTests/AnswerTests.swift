@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// The model that is asked for is the one that is checked, whatever names there are and whatever a specification does.
-@Suite struct AnswerTests {
+@Suite(.timed) struct AnswerTests {
   let workspace = try! Workspace(in: Library.workspace)
 
   private func specification(

@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// Every search is compared with an unoptimised build, and nothing is said of it unless they differ.
-@Suite struct BuildComparisonTests {
+@Suite(.timed) struct BuildComparisonTests {
   /// Counts to nine; something in it depends on the build.
   private static let builds = Fixture(
     name: "builds.swift",

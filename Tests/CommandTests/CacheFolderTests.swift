@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// The folder of compiled specifications: what may be in it, whose it is, and several that use it at once.
-@Suite struct CacheFolderTests {
+@Suite(.timed) struct CacheFolderTests {
   let workspace: Workspace
 
   init() async throws {

@@ -4,7 +4,7 @@ import Testing
 
 /// A specification is compiled when something that goes into it has changed, and only then. The builds that searches are
 /// compared with are another matter: `BuildComparisonTests`.
-@Suite struct CacheTests {
+@Suite(.timed) struct CacheTests {
   let workspace: Workspace
 
   /// A swiftc that notes each of its runs.

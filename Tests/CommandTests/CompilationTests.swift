@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// Files that do not compile, or are no specifications: exit code 65.
-@Suite struct CompilationTests {
+@Suite(.timed) struct CompilationTests {
   let workspace = try! Workspace()
 
   @Test func compilerSpeaksOfTheSpecificationOnly() async throws {

@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// What Swift itself gets wrong, and what is said where it does.
-@Suite struct CompilerTests {
+@Suite(.timed) struct CompilerTests {
   let workspace = try! Workspace()
 
   /// A file of specifications beside these tests; each of its models says how many states it has.

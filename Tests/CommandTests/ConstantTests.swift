@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// `-D name=value`.
-@Suite struct ConstantTests {
+@Suite(.timed) struct ConstantTests {
   /// Setting, distinct and generated states.
   @Test(arguments: [
     ("limit=1", 16, 57), ("byte=255", 32, 121), ("flag=false", 8, 15), ("color=green", 32, 129), ("level=4", 32, 121),

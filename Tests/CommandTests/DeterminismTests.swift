@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// What is not a function of the state is noticed in every search, without asking.
-@Suite struct DeterminismTests {
+@Suite(.timed) struct DeterminismTests {
   /// Counts to nine; something in it depends on more than the state.
   private static let hidden = Fixture(
     name: "hidden.swift",

@@ -4,7 +4,7 @@ import Testing
 
 /// Each field that the mapping of etcd's log reads, changed one at a time: the log is then rejected at that very line. It takes
 /// some minutes of one processor, and needs the log, which is not part of the package, and Python.
-@Suite struct EtcdFieldTests {
+@Suite(.timed) struct EtcdFieldTests {
   private static let root = URL(fileURLWithPath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
     .deletingLastPathComponent()
   private static let log = root.appending(path: "../shared/traces/etcd-raft/first-1000.ndjson").path

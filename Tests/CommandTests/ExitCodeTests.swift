@@ -1,8 +1,9 @@
 import Foundation
+import TestSupport
 import Testing
 
 /// What each verdict, met or not, means for a script.
-@Suite struct ExitCodeTests {
+@Suite(.timed) struct ExitCodeTests {
   @Test(arguments: [
     ("holds", 0, "  holds: holds\n"),
     ("expected violation", 0, "  expected violation: violates \"below\" (as expected)\n"),

@@ -2,7 +2,7 @@ import TestSupport
 import Testing
 
 /// `--why-not` and `--explain-guards` name the conditions of the source.
-@Suite struct ExplanationTests {
+@Suite(.timed) struct ExplanationTests {
   private static let lock = """
     import DistCheck
 

@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// `distcheck explore`, `graph`, `watch`, `diff` and `doctor`.
-@Suite struct ExploreTests {
+@Suite(.timed) struct ExploreTests {
   private let workspace: Workspace
 
   init() throws {

@@ -4,7 +4,7 @@ import Testing
 
 #if os(Linux)
   /// The builds of a file that was just saved run a race. Here a clang that waits decides who wins it.
-  @Suite(.needs(.tool("script"))) struct FirstVerdictTests {
+  @Suite(.timed, .needs(.tool("script"))) struct FirstVerdictTests {
     let workspace: Workspace
 
     init() throws {

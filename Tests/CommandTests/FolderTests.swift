@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// Paths: folders, several at once, and names that are not plain.
-@Suite struct FolderTests {
+@Suite(.timed) struct FolderTests {
   let workspace = try! Workspace()
 
   @Test func specificationsByName() async throws {

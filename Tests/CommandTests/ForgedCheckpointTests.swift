@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// Checkpoints whose checksums are right and whose numbers are not; and such as somebody else has written.
-@Suite struct ForgedCheckpointTests {
+@Suite(.timed) struct ForgedCheckpointTests {
   private let workspace: Workspace
 
   init() async throws {

@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// `distcheck history`: what it ends with, and its messages. The readers and models have tests of their own.
-@Suite struct HistoryTests {
+@Suite(.timed) struct HistoryTests {
   private static let root = URL(fileURLWithPath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
     .deletingLastPathComponent()
   private static let examples = root.appending(path: "Examples/Histories")

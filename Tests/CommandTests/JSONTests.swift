@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// `--json`, field by field as Documentation and DESIGN.md promise it.
-@Suite struct JSONTests {
+@Suite(.timed) struct JSONTests {
   typealias Object = [String: Any]
 
   private func reports(_ outcome: Outcome) throws -> [Object] {

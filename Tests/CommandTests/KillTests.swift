@@ -4,7 +4,7 @@ import Testing
 
 /// Up to fifty kills at random points, of searches that write checkpoints, go to disk and check temporal properties: whenever one
 /// comes to its end, it has come to what can be computed by hand.
-@Suite(.needs(.tool("setsid"))) struct KillTests {
+@Suite(.timed, .needs(.tool("setsid"))) struct KillTests {
   private static let kills = Scale.first(3, of: 0..<50).count
   private static let limit = Scale.size(4, nightly: 30)
 

@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// Temporal properties through the real executable: what is printed, with what it ends.
-@Suite struct LivenessTests {
+@Suite(.timed) struct LivenessTests {
   @Test func verdicts() async throws {
     let outcome = try await Library.run(.lock)
     #expect(outcome.code == 0)

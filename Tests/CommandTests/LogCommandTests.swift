@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// `distcheck log`, and `distcheck verify` of what it has written.
-@Suite struct LogCommandTests {
+@Suite(.timed) struct LogCommandTests {
   private static let root = URL(fileURLWithPath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
     .deletingLastPathComponent()
 

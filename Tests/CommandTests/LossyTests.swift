@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// `--lossy`: what it says, and what it means for a script.
-@Suite struct LossyTests {
+@Suite(.timed) struct LossyTests {
   @Test func neverHolds() async throws {
     let outcome = try await Library.run(.verdicts, "--model", "holds", "--lossy", "bits=32")
     #expect(outcome.code == 20)

@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// `--memory` and `--spill`: what a search does that does not fit.
-@Suite struct MemoryTests {
+@Suite(.timed) struct MemoryTests {
   private let workspace: Workspace
 
   init() async throws {

@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// `distcheck mutate` lists the changes that no property notices.
-@Suite struct MutationTests {
+@Suite(.timed) struct MutationTests {
   /// - Parameter property: What is always true of the state.
   private static func counter(_ property: String = "s.n <= 3", expectation: String = ".holds") -> String {
     """

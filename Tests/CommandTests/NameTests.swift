@@ -2,7 +2,7 @@ import TestSupport
 import Testing
 
 /// Names are whatever a specification says, and nothing on a terminal obeys them.
-@Suite struct NameTests {
+@Suite(.timed) struct NameTests {
   @Test func controlCharacters() async throws {
     let workspace = try Workspace()
     try workspace.write(

@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// Proofs, with the real solver. Each specification costs an optimised compilation, so scale 1 has few of them.
-@Suite struct ProveTests {
+@Suite(.timed) struct ProveTests {
   private static let specifications = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
     .deletingLastPathComponent().appending(path: "Specs").path
 

@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// Reduced searches of the specifications that there are, against full ones.
-@Suite struct ReduceTests {
+@Suite(.timed) struct ReduceTests {
   private static let specifications = Scale.first(
     1, of: ["peterson", "ring-election", "bloom-filter", "dining-philosophers"])
 

@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// `Refines`: each step is one of another specification, or changes nothing that it sees.
-@Suite struct RefinementTests {
+@Suite(.timed) struct RefinementTests {
   /// A clock with minutes is one with hours. It can be set back, jump, or begin at the wrong time.
   private static let clock = """
     import DistCheck

@@ -7,7 +7,7 @@ import Testing
 /// Each row has an example in a file of `Tests/Refusals`, which names it by its first cell and says with which options the
 /// file is run: `// row: …`, and below it `// options: …`. Such a file can have several examples. What is in backticks in
 /// the second cell has to be printed, and the command has to end with the code in the third.
-@Suite struct RefusalTests {
+@Suite(.timed) struct RefusalTests {
   @Test func everyRowHasAnExample() throws {
     let rows = try Row.all().map(\.what)
     let examples = try Example.all().map(\.row)

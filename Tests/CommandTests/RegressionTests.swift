@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// Mistakes that were made once.
-@Suite struct RegressionTests {
+@Suite(.timed) struct RegressionTests {
   let workspace = try! Workspace()
 
   /// A combination that cannot be checked does not keep the others from being shown.

@@ -1,8 +1,9 @@
 import Foundation
+import TestSupport
 import Testing
 
 /// The token of a counterexample shows it again; no other token does.
-@Suite struct ReplayTests {
+@Suite(.timed) struct ReplayTests {
   @Test func roundTrip() async throws {
     let found = try await Library.run(.values, "--full")
     let token = try #require(found.token)

@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// `Examples/ReplicatedStore`: the specification follows the processes while they run, and `distcheck verify` their logs.
-@Suite struct ReplicatedStoreTests {
+@Suite(.timed) struct ReplicatedStoreTests {
   private static let example = URL(fileURLWithPath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
     .deletingLastPathComponent().appending(path: "Examples/ReplicatedStore").path
 

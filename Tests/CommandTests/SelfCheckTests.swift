@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// `--self-check`: what a specification cannot be trusted in.
-@Suite struct SelfCheckTests {
+@Suite(.timed) struct SelfCheckTests {
   /// Counts to 200; from 100 on something in it is not a function of the state, or of the state alone.
   private static let shaky = Fixture(
     name: "shaky.swift",

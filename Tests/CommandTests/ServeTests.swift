@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// `distcheck serve`, and the clients of `Examples/Serve`.
-@Suite struct ServeTests {
+@Suite(.timed) struct ServeTests {
   private static let root = URL(fileURLWithPath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
     .deletingLastPathComponent()
   private static let specification = root.appending(path: "Examples/Logs/lock-server.swift").path

@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// Two searches in one folder, and files in it that are not ours.
-@Suite struct SharedFolderTests {
+@Suite(.timed) struct SharedFolderTests {
   private let workspace: Workspace
 
   init() async throws {

@@ -2,7 +2,7 @@ import TestSupport
 import Testing
 
 /// Values that traces show beside the state, and the choice among them.
-@Suite struct ShowTests {
+@Suite(.timed) struct ShowTests {
   private static let election = Fixture(
     name: "election.swift",
     source: """

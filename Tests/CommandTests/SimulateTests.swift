@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// `distcheck simulate`: what it prints, with which exit code, and what it refuses.
-@Suite struct SimulateTests {
+@Suite(.timed) struct SimulateTests {
   private func simulate(_ fixture: Fixture, _ arguments: String...) async throws -> Outcome {
     try await Library.compiled.wait(for: fixture)
     let words = (["simulate", fixture.name] + arguments).map { "'\($0)'" }.joined(separator: " ")

@@ -1,8 +1,9 @@
 import Foundation
+import TestSupport
 import Testing
 
 /// A specification that fails while it runs: exit code 75, where it failed, and the steps that lead there.
-@Suite struct SpecificationFaultTests {
+@Suite(.timed) struct SpecificationFaultTests {
   /// Model, line, place, message.
   private static let faults: [(String, Int, String, String)] = [
     ("guardOverflow", 33, "action Count", "arithmetic overflow"),

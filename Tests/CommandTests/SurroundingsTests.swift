@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// What is wrong around distcheck: exit code 70, one line, and nothing left behind.
-@Suite struct SurroundingsTests {
+@Suite(.timed) struct SurroundingsTests {
   let workspace: Workspace
 
   init() throws {

@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// Colour and progress are for terminals.
-@Suite struct TerminalTests {
+@Suite(.timed) struct TerminalTests {
   /// Runs with standard output and standard error on a terminal, except where the line redirects them.
   private func onTerminal(_ line: String, environment: [String: String?] = [:]) async throws -> Outcome {
     try await Library.workspace.shell(

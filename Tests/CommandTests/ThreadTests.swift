@@ -2,7 +2,7 @@ import TestSupport
 import Testing
 
 /// What is printed depends on the specification alone, not on how many threads explore it.
-@Suite struct ThreadTests {
+@Suite(.timed) struct ThreadTests {
   /// Violations, deadlocks, faults, traces and coverage.
   @Test(arguments: ["verdicts", "constants", "values", "counter", "faults"])
   func sameOutput(name: String) async throws {

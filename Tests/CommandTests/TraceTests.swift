@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// Counterexamples as a person reads them.
-@Suite struct TraceTests {
+@Suite(.timed) struct TraceTests {
   @Test func changes() async throws {
     let outcome = try await Library.run(.values)
     #expect(outcome.code == 12)

@@ -1,8 +1,9 @@
 import Foundation
+import TestSupport
 import Testing
 
 /// Wrong usage: exit code 64, and one line that says what is wrong.
-@Suite struct UsageTests {
+@Suite(.timed) struct UsageTests {
   @Test(arguments: [
     ([], "Missing expected argument '<paths> ...' (see distcheck --help)"),
     (["check"], "Missing expected argument '<paths> ...' (see distcheck --help)"),

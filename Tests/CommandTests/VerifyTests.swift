@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// `distcheck verify`: logs of two-phase commit that hold and that do not, in every form that they come in.
-@Suite struct VerifyTests {
+@Suite(.timed) struct VerifyTests {
   private static let root = URL(fileURLWithPath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
     .deletingLastPathComponent()
   private static let specification = root.appending(path: "Specs/two-phase-commit.swift").path

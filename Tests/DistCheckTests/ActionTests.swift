@@ -1,8 +1,9 @@
 import DistCheck
+import TestSupport
 import Testing
 
 /// The ways to write an action and an initial state.
-@Suite struct ActionTests {
+@Suite(.timed) struct ActionTests {
   struct State: BitwiseCopyable {
     var votes = Three.Map<Color>(.red)
     var pending: Three?

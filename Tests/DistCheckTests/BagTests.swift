@@ -3,7 +3,7 @@ import Testing
 import TestSupport
 
 /// Bags and sets of values beside arrays that are sorted.
-@Suite struct BagTests {
+@Suite(.timed) struct BagTests {
   enum Message: Hashable {
     case idle
     case vote(Three, granted: Bool)

@@ -9,7 +9,7 @@ import TestSupport
 /// Which bytes of a value mean nothing is found out without `Blanks`: those whose bits `Layout.canonicalize`, by way of the
 /// Swift runtime, all sets back when they are turned over. Bytes that hold nothing but an enum's tag are left alone, as Swift
 /// never writes any other tag; so are the places of lists, which are zero by construction beyond the count.
-@Suite struct BlanksTests {
+@Suite(.timed) struct BlanksTests {
   /// Values of a type, and what to expect of it.
   private func expectCleared<T: BitwiseCopyable>(
     _ values: [T], isPadded: Bool = false, sourceLocation: Testing.SourceLocation = #_sourceLocation

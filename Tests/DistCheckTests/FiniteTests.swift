@@ -1,9 +1,10 @@
 import DistCheck
 import DistCheckEngine
+import TestSupport
 import Testing
 
 /// Identities, bounded integers, enumerations and optionals.
-@Suite struct FiniteTests {
+@Suite(.timed) struct FiniteTests {
   typealias Signed = Bounded<-2, 2>
   typealias Wide = Bounded<-1000, 1000>
   enum Single: Enumeration { case only }

@@ -1,9 +1,10 @@
 import DistCheck
 import DistCheckEngine
+import TestSupport
 import Testing
 
 /// What may be part of a state, how it is printed, and that no two of its values are taken for one.
-@Suite struct LayoutTests {
+@Suite(.timed) struct LayoutTests {
   // MARK: Refusals
 
   private func refusal<State: BitwiseCopyable>(of state: State) -> String {

@@ -1,8 +1,9 @@
 import DistCheck
+import TestSupport
 import Testing
 
 /// What cannot be checked as it stands is thrown in a test, and does not end it.
-@Suite struct LoweringTests {
+@Suite(.timed) struct LoweringTests {
   /// A state with one part.
   struct Part<Value: BitwiseCopyable>: BitwiseCopyable { var part: Value }
 

@@ -4,7 +4,7 @@ import Testing
 import TestSupport
 
 /// Maps beside dictionaries.
-@Suite struct MapTests {
+@Suite(.timed) struct MapTests {
   private func expectLikeDictionaries<Key: Finite & Hashable, let count: Int>(
     _ type: Map<Key, count, UInt16>.Type, seed: Int
   ) throws {

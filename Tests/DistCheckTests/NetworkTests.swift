@@ -4,7 +4,7 @@ import Testing
 import TestSupport
 
 /// Networks of every transport, by themselves and in small specifications whose states can be counted by hand.
-@Suite struct NetworkTests {
+@Suite(.timed) struct NetworkTests {
   enum Body: Hashable {
     case ping(UInt8)
     case stop

@@ -3,7 +3,7 @@ import Testing
 import TestSupport
 
 /// Logs and queues beside arrays.
-@Suite struct SequenceTests {
+@Suite(.timed) struct SequenceTests {
   /// Padding would make equal entries unequal in their bytes.
   struct Entry: Equatable, Hashable {
     var term: UInt16

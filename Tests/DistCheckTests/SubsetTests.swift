@@ -3,7 +3,7 @@ import Testing
 import TestSupport
 
 /// Subsets beside Swift's own sets.
-@Suite struct SubsetTests {
+@Suite(.timed) struct SubsetTests {
   private func expectLikeSets<Element: Finite & Hashable>(_ type: Element.Type, seed: Int) {
     var generator = SplitMix64(seed: seed)
     let all = (0..<Element.count).map { Element(ordinal: $0) }

@@ -1,7 +1,8 @@
 import DistCheck
 @testable import Specs
+import TestSupport
 import Testing
 
-@Test func twoPhaseCommitIsConsistent() throws {
+@Test(.timed) func twoPhaseCommitIsConsistent() throws {
   #expect(try check(TwoPhaseCommit<3>()).holds)
 }

@@ -14,7 +14,7 @@ import Testing
 /// - Any language, `of=FILE`: lines that stand in this file of the package, one after the other.
 ///
 /// All other blocks are left alone. A file that no command names is checked by itself, and has to end with 0.
-@Suite struct DocumentationTests {
+@Suite(.timed) struct DocumentationTests {
   @Test(arguments: try Document.all())
   func saysWhatHappens(_ document: Document) async throws {
     let folder = try Workspace.forDocuments()
@@ -63,7 +63,7 @@ import Testing
 }
 
 /// A reader can get from the README to every page, and no link leads nowhere.
-@Suite struct LinkTests {
+@Suite(.timed) struct LinkTests {
   @Test func readmeListsEveryPage() throws {
     let rows = try prose(of: Package.root.appending(path: "README.md")).filter { $0.hasPrefix("|") }
     let listed = rows.flatMap(links).filter { $0.hasPrefix("Documentation/") }

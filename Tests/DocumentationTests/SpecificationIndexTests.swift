@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// `Specs/README.md` lists every model of every specification, and marks those that must fail.
-@Suite struct SpecificationIndexTests {
+@Suite(.timed) struct SpecificationIndexTests {
   @Test func listsEveryModel() throws {
     let folder = Package.root.appending(path: "Specs")
     let listed = try Self.listed(in: String(contentsOf: folder.appending(path: "README.md"), encoding: .utf8))

@@ -1,11 +1,12 @@
 import DistCheck
+import TestSupport
 import Testing
 
 @testable import DistCheckCore
 @testable import DistCheckSymmetry
 
 /// What is not symmetric is found, and named.
-@Suite struct AsymmetryTests {
+@Suite(.timed) struct AsymmetryTests {
   enum Worker {}
   typealias W = ID<Worker, 3>
 

@@ -1,9 +1,10 @@
 import DistCheck
 import DistCheckEngine
+import TestSupport
 import Testing
 
 /// A search that is cut short says so, and never that everything holds.
-@Suite struct BoundsTests {
+@Suite(.timed) struct BoundsTests {
   /// Never ends.
   private var counter: Sketch<UInt64> {
     Sketch(0) {

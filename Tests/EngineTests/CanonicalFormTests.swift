@@ -7,7 +7,7 @@ import Testing
 import TestSupport
 
 /// Canonical forms of random states over every type that can contain identities, against all permutations of them.
-@Suite struct CanonicalFormTests {
+@Suite(.timed) struct CanonicalFormTests {
   typealias A = ID<KindA, 3>
   typealias B = ID<KindB, 3>
   typealias C = ID<KindA, 4>

@@ -1,9 +1,10 @@
 import DistCheck
 import DistCheckEngine
+import TestSupport
 import Testing
 
 /// Depth-first search on graphs that can be computed by hand, and its bounds.
-@Suite struct DepthFirstGraphTests {
+@Suite(.timed) struct DepthFirstGraphTests {
   enum Item {}
 
   private func check<S: Specification>(

@@ -4,7 +4,7 @@ import Testing
 import TestSupport
 
 /// Depth-first search and iterative deepening, against breadth-first search over tables.
-@Suite struct DepthFirstTests {
+@Suite(.timed) struct DepthFirstTests {
   private typealias Strategy = SearchOptions.Strategy
 
   /// A random system, in two forms.

@@ -1,11 +1,12 @@
 import DistCheck
+import TestSupport
 import Testing
 
 @testable import DistCheckCore
 @testable import DistCheckSearch
 
 /// What is sampled in every search, also in a test, where hashing is not deterministic.
-@Suite struct DeterminismCheckTests {
+@Suite(.timed) struct DeterminismCheckTests {
   struct Coin: Specification {
     struct State: BitwiseCopyable { var n: UInt8 = 0 }
     var initial: Initial<State> { State() }

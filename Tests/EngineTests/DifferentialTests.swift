@@ -7,7 +7,7 @@ import TestSupport
 /// Random systems, explored by the engine and by a search over tables.
 ///
 /// Serialised, because the choice of the portable code is global.
-@Suite(.serialized) struct DifferentialTests {
+@Suite(.timed, .serialized) struct DifferentialTests {
   @Test(arguments: [false, true]) func systemsOverRandomLayouts(portably: Bool) {
     ce_work_portably(portably)
     defer { ce_work_portably(false) }

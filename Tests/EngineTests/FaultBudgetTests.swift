@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// Budgets for faults: random systems against tables in which each number of faults is a state of its own.
-@Suite struct FaultBudgetTests {
+@Suite(.timed) struct FaultBudgetTests {
   private static let kinds = [FaultKind("a"), FaultKind("b")]
 
   /// Which instances of an action are faults: all, or those of some ordinals, and of which kind.

@@ -49,7 +49,7 @@ private enum Kind: CaseIterable {
 nonisolated(unsafe) private var sink = 0
 
 /// What goes wrong inside a specification is reported as such, and the process survives.
-@Suite struct FaultTests {
+@Suite(.timed) struct FaultTests {
   /// Counts to 4; the fault happens where the counter is 3.
   private func check(
     guards: @escaping (Int, Int) -> Void = { _, _ in },

@@ -6,7 +6,7 @@ import Testing
 import TestSupport
 
 /// Graphs whose counts can be computed by hand.
-@Suite struct GraphTests {
+@Suite(.timed) struct GraphTests {
   enum Item {}
 
   private func expect<State>(

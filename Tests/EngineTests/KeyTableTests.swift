@@ -6,7 +6,7 @@ import Testing
 @testable import DistCheckSearch
 
 /// The table of the compact store against a dictionary, for keys of every length.
-@Suite struct KeyTableTests {
+@Suite(.timed) struct KeyTableTests {
   private func table(_ size: KeyTable.Size, attempts: Int = 8) throws -> KeyTable {
     var thresholds = StorageThresholds()
     thresholds.lineAttempts = attempts

@@ -7,7 +7,7 @@ import Testing
 import TestSupport
 
 /// Random systems with random fairness and random temporal properties.
-@Suite struct LivenessDifferentialTests {
+@Suite(.timed) struct LivenessDifferentialTests {
   private func table<State: Numbered>(_ type: State.Type, states: Int, using generator: inout SplitMix64) -> TableSystem
   {
     let radices = TableSpecification<State>.radices

@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 
 /// Random logs of random systems, followed by the engine, and by sets of numbers over tables.
-@Suite struct LogTrackerTests {
+@Suite(.timed) struct LogTrackerTests {
   private typealias Reference = LogReference
 
   @Test func randomLogs() throws {

@@ -8,7 +8,7 @@ import Testing
 
 /// The parts of a search's innermost loop that are written in C, against what they are to do, on tables so small that every border
 /// is crossed.
-@Suite(.serialized) struct LookUpTests {
+@Suite(.timed, .serialized) struct LookUpTests {
   private static let mask: UInt64 = (1 << 56) - 1
 
   /// Keys are found where a table has them, whatever its size and however full it is.

@@ -29,7 +29,7 @@ extension TableSystem {
 }
 
 /// Deep levels that one worker passes by itself, against the naive search.
-@Suite struct NarrowLevelTests {
+@Suite(.timed) struct NarrowLevelTests {
   private let workspace: Workspace
 
   init() throws { workspace = try Workspace() }

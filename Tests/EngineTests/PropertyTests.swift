@@ -1,9 +1,10 @@
 import DistCheck
 import DistCheckEngine
+import TestSupport
 import Testing
 
 /// Invariants, step properties, goals, deadlock and the state constraint.
-@Suite struct PropertyTests {
+@Suite(.timed) struct PropertyTests {
   private func property(_ name: String, of result: CheckResult) throws -> CheckResult.Property {
     try #require(result.properties.first { $0.name == name })
   }

@@ -5,7 +5,7 @@ import TestSupport
 @testable import DistCheckSearch
 
 /// Reduced searches against full ones: random systems, with what their steps have to do with each other found by trying.
-@Suite struct ReductionTests {
+@Suite(.timed) struct ReductionTests {
   /// Six actions of four processes.
   private static let mostSuccessors = 24
 

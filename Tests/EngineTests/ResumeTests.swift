@@ -9,7 +9,7 @@ import TestSupport
 
 /// Searches that are given up in their midst, as if the process had been killed, and gone on with from the last checkpoint
 /// until they are done. What they have found by then is what a search finds that runs through.
-@Suite struct ResumeTests {
+@Suite(.timed) struct ResumeTests {
   private let workspace: Workspace
 
   init() throws { workspace = try Workspace() }

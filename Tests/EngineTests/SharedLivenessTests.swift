@@ -54,7 +54,7 @@ private struct Maze: Specification {
 
 /// Several workers that check a temporal property together find what one finds. Graphs of small components, where they rarely
 /// meet, and of large ones, where they meet all the time.
-@Suite struct SharedLivenessTests {
+@Suite(.timed) struct SharedLivenessTests {
   @Test func asAlone() throws {
     var found = (holds: 0, violated: 0)
     for seed in Scale.first(5, of: 0..<30) {

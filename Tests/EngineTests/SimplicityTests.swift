@@ -6,7 +6,7 @@ import Testing
 @testable import DistCheckSearch
 
 /// The counterexample that is easiest to read, compared with all executions of its length.
-@Suite struct SimplicityTests {
+@Suite(.timed) struct SimplicityTests {
   private struct Ballot: BitwiseCopyable {
     typealias Voter = ID<Ballot, 3>
     var votes = Voter.Map<UInt8>(0)

@@ -6,7 +6,7 @@ import Testing
 @testable import DistCheckStateSpace
 
 /// Questions about whole graphs, against answers that are too simple to be wrong.
-@Suite struct StateGraphTests {
+@Suite(.timed) struct StateGraphTests {
   private func randomCase(seed: Int) -> (table: TableSystem, encoding: RandomEncoding, system: TransitionSystem) {
     var generator = SplitMix64(seed: 2_000_000 + seed)
     let encoding = RandomEncoding(

@@ -6,7 +6,7 @@ import Testing
 import TestSupport
 
 /// What is written to disk is read back as it was, or not at all; and no file of anybody else is touched.
-@Suite struct WordFileTests {
+@Suite(.timed) struct WordFileTests {
   private let folder: URL
 
   init() throws {

@@ -5,7 +5,7 @@ import TestSupport
 import Testing
 
 /// The page: what is in it, and what a browser makes of it.
-@Suite struct HTMLTests {
+@Suite(.timed) struct HTMLTests {
   private let page = HTMLPage(Fixture.run).text
 
   @Test func nothingFromASpecificationIsMarkup() {

@@ -9,7 +9,7 @@ import Testing
 #endif
 
 /// Files for other programs, read by other programs: whatever a specification calls things.
-@Suite struct ReportTests {
+@Suite(.timed) struct ReportTests {
   private let run = Fixture.run
 
   private func object(_ text: String) throws -> Any { try JSONSerialization.jsonObject(with: Data(text.utf8)) }

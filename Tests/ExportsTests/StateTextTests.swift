@@ -1,8 +1,9 @@
 import DistCheckReporting
+import TestSupport
 import Testing
 
 /// How a whole state stands on a terminal.
-@Suite struct StateTextTests {
+@Suite(.timed) struct StateTextTests {
   /// - Parameter lines: Path, text, and where that is long its elements.
   private func text(_ lines: [[String]], columns: Int) throws -> [String] {
     let step = JSON.object([

@@ -6,7 +6,7 @@ import TestSupport
 import Testing
 
 /// One execution in the forms of other programs.
-@Suite struct TraceFormatTests {
+@Suite(.timed) struct TraceFormatTests {
   private let exhibit = Fixture.run.trace!
 
   @Test func sequenceDiagram() {

@@ -2,7 +2,7 @@ import DistCheckGraphs
 import TestSupport
 import Testing
 
-@Suite struct CompressedRowsTests {
+@Suite(.timed) struct CompressedRowsTests {
   @Test func groupingKeepsTheOrderWithinEachRow() {
     for seed in 0..<100 {
       var random = SplitMix64(seed: seed)

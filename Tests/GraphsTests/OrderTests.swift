@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// Components and topological orders, against the transitive closure.
-@Suite struct OrderTests {
+@Suite(.timed) struct OrderTests {
   @Test func nodesShareAComponentIfEachReachesTheOther() {
     for seed in RandomGraph.seeds {
       var graph = RandomGraph(seed: seed)

@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// Reachability, shortest paths and cycles, against all-pairs distances and a list of all paths.
-@Suite struct PathTests {
+@Suite(.timed) struct PathTests {
   @Test func reachabilityAgreesWithTheTransitiveClosure() {
     for seed in RandomGraph.seeds {
       var graph = RandomGraph(seed: seed)

@@ -5,7 +5,7 @@ import TestSupport
 import Testing
 
 /// Files in every format, and what is wrong with others.
-@Suite struct HistoryReaderTests {
+@Suite(.timed) struct HistoryReaderTests {
   static let fixtures = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "Fixtures")
 
   /// The operations as text, with their process.

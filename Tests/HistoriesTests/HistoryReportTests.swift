@@ -8,7 +8,7 @@ import Testing
 #endif
 
 /// The lattice, the order of checks, and what is printed.
-@Suite struct HistoryReportTests {
+@Suite(.timed) struct HistoryReportTests {
   /// The implications are those that the oracle has tried out.
   @Test(.needs(.python)) func lattice() async throws {
     let output = try await Python.oracle(["--lattice"])

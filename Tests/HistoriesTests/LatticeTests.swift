@@ -6,7 +6,7 @@ import Testing
 /// `Documentation/Consistency.md` has the models as they are in the code.
 ///
 /// `DISTCHECK_WRITE_REFERENCE=1 swift test -c release --filter LatticeTests` draws the pictures again.
-@Suite struct LatticeTests {
+@Suite(.timed) struct LatticeTests {
   private static let documentation = URL(filePath: #filePath).resolvingSymlinksInPath().deletingLastPathComponent()
     .deletingLastPathComponent().deletingLastPathComponent().appending(path: "Documentation")
 

@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 
 /// Histories whose verdicts are known without the oracle.
-@Suite struct ObjectModelTests {
+@Suite(.timed) struct ObjectModelTests {
   /// For each implication that cannot be reversed a smallest history, printed by `consistency.py --witnesses`.
   @Test func witnesses() throws {
     let file = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "Fixtures/witnesses.ndjson")

@@ -7,7 +7,7 @@ import Testing
 ///
 /// `Tests/histories` runs this with many more: `DISTCHECK_HISTORIES` is how many of each kind, `DISTCHECK_HISTORIES_SEED` the
 /// seed, and `DISTCHECK_HISTORIES_KIND` the only kind.
-@Suite(.needs(.python))
+@Suite(.timed, .needs(.python))
 struct OracleTests {
   private static let kinds =
     ProcessInfo.processInfo.environment["DISTCHECK_HISTORIES_KIND"].map { [$0] } ?? [

@@ -7,7 +7,7 @@ import Testing
 /// operations.
 ///
 /// `Tests/histories` runs this with many more.
-@Suite(.needs(.python))
+@Suite(.timed, .needs(.python))
 struct SessionsTests {
   @Test(arguments: ["register", "kv", "repeated"])
   func verdicts(kind: String) async throws {

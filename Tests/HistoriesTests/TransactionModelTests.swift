@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// Histories of stores that have an isolation level by construction, and lack a stronger one.
-@Suite struct TransactionModelTests {
+@Suite(.timed) struct TransactionModelTests {
   @Test(arguments: [RecordedHistory.ObjectType.rwRegister, .listAppend])
   func construction(type: RecordedHistory.ObjectType) throws {
     for (isolation, level, stronger) in [

@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 
 /// The parser of lines, compared with Foundation's.
-@Suite struct JSONTextTests {
+@Suite(.timed) struct JSONTextTests {
   @Test(arguments: [
     "{}", "[]", "0", "-1.5e+3", "\"\\u00e9\\ud83d\\ude00\\n\"", "{\"a\":[1,{\"b\":null}],\"c\":\"x\"}",
     " [ true , false ] ",

@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 
 /// Lines of files, in every form that they come in.
-@Suite struct LogReaderTests {
+@Suite(.timed) struct LogReaderTests {
   private let folder: URL
 
   init() throws {

@@ -1,10 +1,11 @@
 import DistCheckReporting
+import TestSupport
 import Testing
 
 @testable import DistCheckMessages
 
 /// Requests and events survive framing, whatever they contain. Bytes that are not a frame are rejected.
-@Suite struct FrameTests {
+@Suite(.timed) struct FrameTests {
   private func frame(_ event: Event, number: UInt64 = 0) throws -> [UInt8] {
     try Frame.bytes(of: event, number: number, key: 7)
   }

@@ -1,8 +1,9 @@
 import DistCheckReporting
+import TestSupport
 import Testing
 
 /// JSON as programs in other languages write it.
-@Suite struct JSONTests {
+@Suite(.timed) struct JSONTests {
   @Test(arguments: [
     (#""\ud83d\ude00 \u00e9\b\f\n\/""#, "😀 é\u{8}\u{C}\n/"), (#""😀""#, "😀"), (#""""#, ""),
   ])

@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// Stored data opens: checkpoints that each release wrote in the midst of a search.
-@Suite(.serialized) struct CheckpointTests {
+@Suite(.timed, .serialized) struct CheckpointTests {
   @Test(arguments: Release.all, ["in-memory", "spilled"])
   func resumesToTheCountsOfAWholeSearch(release: Release, kind: String) async throws {
     let workspace = try Workspace()

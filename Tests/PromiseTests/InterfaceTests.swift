@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// Nothing that a release has offered goes away. `Released/lists.py`, which has recorded the lists, compares them.
-@Suite struct InterfaceTests {
+@Suite(.timed) struct InterfaceTests {
   private func compare(_ kind: String, of release: Release, build: URL = Release.build) async throws -> Outcome {
     try await release.shell(
       #"python3 -B ../../lists.py compare .. "$@""#, Workspace(), arguments: [Release.root.path, build.path, kind])

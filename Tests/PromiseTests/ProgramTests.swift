@@ -1,10 +1,11 @@
 import Foundation
+import TestSupport
 import Testing
 
 /// Programs keep working: specifications, mappings and command lines of each release, and its replay tokens.
 ///
 /// The tests run one after the other, so that each specification is compiled once.
-@Suite(.serialized) struct ProgramTests {
+@Suite(.timed, .serialized) struct ProgramTests {
   @Test(arguments: Release.all)
   func commandLines(release: Release) async throws {
     let commands = try ReleasedCommand.all(in: "commands.json", of: release).filter { $0.needsSolver != true }

@@ -12,7 +12,7 @@ import Testing
 /// - `DISTCHECK_RANDOM_SHRINK`: a seed whose specification is made as small as it gets while it differs; nothing else is
 ///   run then. `Tests/shrink` sets it;
 /// - `DISTCHECK_RANDOM_FORMULAS`: formulas are compared with compiled code, and nothing else is. `Tests/agreement` sets it.
-@Suite struct RandomSpecificationTests {
+@Suite(.timed) struct RandomSpecificationTests {
   private static func variable(_ name: String) -> Int? {
     ProcessInfo.processInfo.environment["DISTCHECK_RANDOM_\(name)"].flatMap { Int($0) }
   }

@@ -8,7 +8,7 @@ import Testing
 
 /// Numbers of orbits of the specifications: from a search over canonical forms that is too simple to be wrong, and from
 /// the full set of states.
-@Suite struct OrbitTests {
+@Suite(.timed) struct OrbitTests {
   /// Goes through the states of a system in the manner of a queue; each is looked at in the form that is given.
   private func explore(_ system: TransitionSystem, _ form: (inout [UInt64]) -> Void) -> Set<[UInt64]> {
     let words = system.layout.words

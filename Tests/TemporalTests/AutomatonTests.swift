@@ -3,7 +3,7 @@ import Testing
 @testable import DistCheckTemporal
 import TestSupport
 
-@Suite struct AutomatonTests {
+@Suite(.timed) struct AutomatonTests {
   @Test(arguments: 0..<8)
   func acceptsWhatTheFormulaSays(seed: Int) throws {
     var generator = SplitMix64(seed: seed)

@@ -2,7 +2,7 @@ import DistCheckTemporal
 import Testing
 import TestSupport
 
-@Suite struct EvaluationTests {
+@Suite(.timed) struct EvaluationTests {
   @Test(arguments: 0..<4)
   func agreesWithTheDefinition(seed: Int) {
     var generator = SplitMix64(seed: seed)

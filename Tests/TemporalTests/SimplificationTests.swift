@@ -1,7 +1,8 @@
 import DistCheckTemporal
+import TestSupport
 import Testing
 
-@Suite struct SimplificationTests {
+@Suite(.timed) struct SimplificationTests {
   private let p = LTL.atom(0)
   private let q = LTL.atom(1)
   private let r = LTL.atom(2)
