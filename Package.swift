@@ -64,7 +64,7 @@ let package = Package(
     .target(name: "CDistCheckCommand", path: "Sources/CCommand"),
     .module("XML"),
     .module(
-      "Exports", uses: ["Core", "Reporting", "XML"],
+      "Exports", uses: ["Core", "Reporting", "Runtime", "XML"],
       resources: [
         "report.html", "report.css", "report.js", "tables.js", "viewer.js", "explorer.html", "explorer.css",
         "explorer.js",

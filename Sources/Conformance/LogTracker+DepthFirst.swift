@@ -23,8 +23,8 @@ extension LogTracker {
       let prefix =
         hidden < 0
         ? [] : history.steps(to: hidden).map { Path.Choice(action: Int($0.action), ordinal: Int($0.ordinal)) }
-      live.pointee = Live(broken: sources.note(index).broken)
-      if live.pointee.broken >= 0 { limits.isBroken = true; continue }
+      workerState.pointee = WorkerState(broken: sources.note(index).broken)
+      if workerState.pointee.broken >= 0 { limits.isBroken = true; continue }
       matcher.wantsMore = true
       do {
         try catchingFaults { [self] in
@@ -51,7 +51,7 @@ extension LogTracker {
   ) {
     system.packing.clearPadding(UnsafeMutablePointer(mutating: state))
     if brokenOnTheWay(origin, state) >= 0 { return limits.isBroken = true }
-    live.pointee.broken = -1
+    workerState.pointee.broken = -1
     guard insert(state, into: target).isNew else { return }
     body(prefix + matcher.trail, prefix.count)
     limits.room -= 1

@@ -62,7 +62,7 @@ public final class LogTracker {
   /// Those before the line before that.
   private(set) var previous: StateSet
   private var next: StateSet
-  let live: UnsafeMutablePointer<Live>
+  let workerState: UnsafeMutablePointer<WorkerState>
   private var actors: [(line: Int, actor: (() -> Value)?)] = []
   /// Places in a set that hidden steps have changed.
   private var changed: [Int] = []
@@ -79,7 +79,7 @@ public final class LogTracker {
   public let coverage: LogCoverage
 
   /// What changes while the specification's code runs: a fault leaves that by a jump.
-  struct Live {
+  struct WorkerState {
     var source = 0
     var parent: Int32 = -1
     var broken: Int32 = -1
@@ -98,15 +98,15 @@ public final class LogTracker {
     current = StateSet(words: words)
     previous = StateSet(words: words)
     next = StateSet(words: words)
-    live = .allocate(capacity: 1)
-    live.initialize(to: Live())
+    workerState = .allocate(capacity: 1)
+    workerState.initialize(to: WorkerState())
     coverage = LogCoverage(system)
     let checks = PropertyChecks(system)
     (invariants, stepProperties) = (checks.invariants, checks.steps)
   }
 
   deinit {
-    live.deallocate()
+    workerState.deallocate()
   }
 
   /// Begins in the states of a set, whatever led to them.
@@ -176,8 +176,8 @@ public final class LogTracker {
 
   /// Adds a state that was reached in whatever way.
   func insert(_ state: UnsafePointer<UInt64>, into set: StateSet, broken: Int32) -> (index: Int, isNew: Bool) {
-    live.pointee = Live()
-    live.pointee.broken = broken
+    workerState.pointee = WorkerState()
+    workerState.pointee.broken = broken
     return insert(state, into: set)
   }
 
@@ -201,8 +201,8 @@ public final class LogTracker {
     let set = current
     try catchingFaults { [self] in
       for (number, state) in system.initialStates.enumerated() {
-        live.pointee = Live()
-        live.pointee.broken = state.withUnsafeBufferPointer { brokenInvariant($0.baseAddress!) }
+        workerState.pointee = WorkerState()
+        workerState.pointee.broken = state.withUnsafeBufferPointer { brokenInvariant($0.baseAddress!) }
         state.withUnsafeBufferPointer { state in
           let (index, isNew) = insert(state.baseAddress!, into: set)
           if isNew { set.setNode(history.addInitial(number), of: index) }
@@ -275,19 +275,20 @@ public final class LogTracker {
     for index in 0..<source.count {
       if index & 63 == 63 && options.isStopped() { return .stopped }
       if matcher.work &- work > lineWorkLimit { return .tooMany }
-      live.pointee = Live(source: index, parent: source.note(index).node, broken: source.note(index).broken)
+      workerState.pointee = WorkerState(
+        source: index, parent: source.note(index).node, broken: source.note(index).broken)
       do {
         try catchingFaults { [self] in match(observation, source, target) }
       } catch {
         if let failure = recover(error, observation, source, target) { fault = failure }
       }
-      if live.pointee.isTooMany { return .tooMany }
+      if workerState.pointee.isTooMany { return .tooMany }
     }
     return nil
   }
 
   private func match(_ observation: Observation, _ source: StateSet, _ target: StateSet) {
-    let origin = source[live.pointee.source]
+    let origin = source[workerState.pointee.source]
     if options.countsCoverage { coverage.noteEnabled(in: origin) }
     matcher.forEachMatch(from: origin, observation) { [self] state in reach(state, from: origin, target) }
   }
@@ -298,11 +299,11 @@ public final class LogTracker {
   private func recover(
     _ fault: SpecificationFault, _ observation: Observation, _ source: StateSet, _ target: StateSet
   ) -> (SpecificationFault, String)? {
-    let place = (live.pointee.place ?? matcher.place)?.name(in: system) ?? "specification"
+    let place = (workerState.pointee.place ?? matcher.place)?.name(in: system) ?? "specification"
     guard observation.alternatives.allSatisfy({ $0.count <= 1 }) else { return (fault, place) }
     refreshShown()
     var found = (fault, place)
-    let origin = source[live.pointee.source]
+    let origin = source[workerState.pointee.source]
     let patterns = observation.alternatives.isEmpty ? [.any] : observation.alternatives.compactMap(\.first)
     for pattern in patterns {
       for number in pattern.action.map({ $0..<$0 + 1 }) ?? system.actions.indices {
@@ -313,7 +314,7 @@ public final class LogTracker {
         }
         ordinals = collected.list
         for ordinal in ordinals {
-          live.pointee.place = nil
+          workerState.pointee.place = nil
           do {
             try catchingFaults { [self] in
               matcher.forEachMatch(from: origin, observation, only: Path.Choice(action: number, ordinal: ordinal)) {
@@ -322,7 +323,9 @@ public final class LogTracker {
             }
           } catch {
             let choice = Path.Choice(action: number, ordinal: ordinal)
-            found = (error, live.pointee.place?.name(in: system) ?? "action \(shown.title(of: choice, in: origin))")
+            found = (
+              error, workerState.pointee.place?.name(in: system) ?? "action \(shown.title(of: choice, in: origin))"
+            )
           }
         }
       }
@@ -335,44 +338,44 @@ public final class LogTracker {
   /// Takes note of a state that a line, or a hidden step, leads to.
   private func reach(_ state: UnsafePointer<UInt64>, from origin: UnsafePointer<UInt64>, _ target: StateSet) {
     system.packing.clearPadding(UnsafeMutablePointer(mutating: state))
-    let parent = live.pointee.broken
+    let parent = workerState.pointee.broken
     if parent < 0 {
-      live.pointee.broken = brokenOnTheWay(origin, state)
+      workerState.pointee.broken = brokenOnTheWay(origin, state)
     }
     let (index, isNew) = insert(state, into: target)
-    if isNew && live.pointee.isHidden { changed.append(index) }
+    if isNew && workerState.pointee.isHidden { changed.append(index) }
     if options.countsCoverage { coverage.noteTaken(matcher.trail, line: lineCount) }
     if isNew {
-      if parent < 0 && live.pointee.broken >= 0 && firstBroken == nil {
-        firstBroken = (Int(live.pointee.broken), lineCount)
+      if parent < 0 && workerState.pointee.broken >= 0 && firstBroken == nil {
+        firstBroken = (Int(workerState.pointee.broken), lineCount)
       }
-      var node = live.pointee.parent
+      var node = workerState.pointee.parent
       for choice in matcher.trail {
-        node = history.add(parent: node, choice, line: lineCount, isHidden: live.pointee.isHidden)
+        node = history.add(parent: node, choice, line: lineCount, isHidden: workerState.pointee.isHidden)
       }
       target.setNode(node, of: index)
-      if target.count > options.maxStates || target.memory > options.memory { live.pointee.isTooMany = true }
+      if target.count > options.maxStates || target.memory > options.memory { workerState.pointee.isTooMany = true }
     }
     if !isNew && options.keepsAllWays && matcher.trail.count == 1 {
-      history.addEdge(to: target.note(index).node, from: live.pointee.parent, matcher.trail[0])
+      history.addEdge(to: target.note(index).node, from: workerState.pointee.parent, matcher.trail[0])
     }
-    live.pointee.broken = parent
+    workerState.pointee.broken = parent
   }
 
   func insert(_ state: UnsafePointer<UInt64>, into set: StateSet) -> (index: Int, isNew: Bool) {
-    guard let merging, set.hasKeys else { return set.insert(state, broken: live.pointee.broken) }
+    guard let merging, set.hasKeys else { return set.insert(state, broken: workerState.pointee.broken) }
     return merging.key(of: state).withUnsafeBufferPointer {
-      set.insert(state, key: $0.baseAddress!, broken: live.pointee.broken)
+      set.insert(state, key: $0.baseAddress!, broken: workerState.pointee.broken)
     }
   }
 
   private func brokenInvariant(_ state: UnsafePointer<UInt64>) -> Int32 {
     for property in invariants {
-      live.pointee.place = .property(property.index)
+      workerState.pointee.place = .property(property.index)
       let holds = evaluating { property.holds(state) }
       if !holds { return Int32(property.index) }
     }
-    live.pointee.place = nil
+    workerState.pointee.place = nil
     return -1
   }
 
@@ -394,11 +397,11 @@ public final class LogTracker {
 
   private func brokenStep(_ before: UnsafePointer<UInt64>, _ after: UnsafePointer<UInt64>) -> Int32 {
     for property in stepProperties {
-      live.pointee.place = .property(property.index)
+      workerState.pointee.place = .property(property.index)
       let holds = evaluating { property.holds(before, after) }
       if !holds { return Int32(property.index) }
     }
-    live.pointee.place = nil
+    workerState.pointee.place = nil
     return -1
   }
 
@@ -424,7 +427,8 @@ public final class LogTracker {
       let sources = level.map { (index: $0, note: set.note($0)) }
       for (number, source) in sources.enumerated() {
         if number & 63 == 63 && options.isStopped() { return (false, fault) }
-        live.pointee = Live(source: source.index, parent: source.note.node, broken: source.note.broken, isHidden: true)
+        workerState.pointee = WorkerState(
+          source: source.index, parent: source.note.node, broken: source.note.broken, isHidden: true)
         // The set may move while it grows.
         let origin = Array(UnsafeBufferPointer(start: set[source.index], count: set.words))
         do {
@@ -434,9 +438,9 @@ public final class LogTracker {
             }
           }
         } catch {
-          fault = (error, (live.pointee.place ?? matcher.place)?.name(in: system) ?? "specification")
+          fault = (error, (workerState.pointee.place ?? matcher.place)?.name(in: system) ?? "specification")
         }
-        if live.pointee.isTooMany { return (false, fault) }
+        if workerState.pointee.isTooMany { return (false, fault) }
       }
       level = changed
     }

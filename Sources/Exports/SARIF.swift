@@ -1,3 +1,4 @@
+import DistCheckRuntime
 import DistCheckReporting
 
 extension Run {
@@ -79,8 +80,8 @@ extension Finding {
   /// A fingerprint that identifies the finding across runs, even if lines have moved.
   func fingerprint(in model: ModelRun) -> String {
     let text = [model.specification, model.label ?? "", rule, message].joined(separator: "\n")
-    // FNV-1a. Among ten thousand findings, a collision has a probability of 3 in 10^12.
-    let hash = text.utf8.reduce(0xCBF2_9CE4_8422_2325 as UInt64) { ($0 ^ UInt64($1)) &* 0x100_0000_01B3 }
+    // Among ten thousand findings, a collision has a probability of 3 in 10^12.
+    let hash = fnv1a(text.utf8)
     let digits = String(hash, radix: 16)
     return String(repeating: "0", count: 16 - digits.count) + digits
   }

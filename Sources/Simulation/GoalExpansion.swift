@@ -17,9 +17,9 @@ struct GoalExpansion {
   private let words: Int
   private let source: UnsafeMutablePointer<UInt64>
   private let scan: SuccessorScan
-  private let live: UnsafeMutablePointer<Live>
+  private let workerState: UnsafeMutablePointer<WorkerState>
 
-  private struct Live {
+  private struct WorkerState {
     var site = WalkSite()
     var reached: Path.Choice?
     var isReached = false
@@ -35,59 +35,60 @@ struct GoalExpansion {
     words = system.layout.words
     source = .allocate(capacity: words)
     scan = SuccessorScan(system)
-    live = .allocate(capacity: 1)
-    live.initialize(to: Live())
+    workerState = .allocate(capacity: 1)
+    workerState.initialize(to: WorkerState())
   }
 
   func deallocate() {
     source.deallocate()
     scan.deallocate()
-    live.deinitialize(count: 1)
-    live.deallocate()
+    workerState.deinitialize(count: 1)
+    workerState.deallocate()
   }
 
   func expand(_ state: [UInt64]) -> Outcome {
     state.withUnsafeBufferPointer { source.update(from: $0.baseAddress!, count: words) }
-    live.pointee.choices.removeAll(keepingCapacity: true)
-    live.pointee.states.removeAll(keepingCapacity: true)
-    live.pointee.isReached = false
-    live.pointee.reached = nil
-    live.pointee.isEnabled = false
-    live.pointee.site = WalkSite()
+    workerState.pointee.choices.removeAll(keepingCapacity: true)
+    workerState.pointee.states.removeAll(keepingCapacity: true)
+    workerState.pointee.isReached = false
+    workerState.pointee.reached = nil
+    workerState.pointee.isEnabled = false
+    workerState.pointee.site = WalkSite()
     do {
       try catchingFaults { [self] in generate() }
     } catch {
-      guard case .fault(let place?, let sought) = goal, error.message == sought.message, live.pointee.site.part == place
+      guard case .fault(let place?, let sought) = goal, error.message == sought.message,
+        workerState.pointee.site.part == place
       else { return .failed }
-      return .goal(live.pointee.site.last)
+      return .goal(workerState.pointee.site.last)
     }
-    return live.pointee.isReached ? .goal(live.pointee.reached) : .successors
+    return workerState.pointee.isReached ? .goal(workerState.pointee.reached) : .successors
   }
 
   private func generate() {
     for action in 0..<system.actions.count {
-      live.pointee.site = WalkSite(part: .action(action))
+      workerState.pointee.site = WalkSite(part: .action(action))
       let isDone = scan.forEachSuccessor(of: source, action: action) { choice, successor in
-        live.pointee.isEnabled = true
+        workerState.pointee.isEnabled = true
         if reaches(successor, by: choice) {
-          live.pointee.reached = choice
-          live.pointee.isReached = true
+          workerState.pointee.reached = choice
+          workerState.pointee.isReached = true
           return false
         }
-        live.pointee.site = WalkSite(part: .constraint, last: choice)
+        workerState.pointee.site = WalkSite(part: .constraint, last: choice)
         if system.isWithinConstraint(successor) {
-          live.pointee.choices.append(choice)
-          live.pointee.states.append(contentsOf: UnsafeBufferPointer(start: successor, count: words))
+          workerState.pointee.choices.append(choice)
+          workerState.pointee.states.append(contentsOf: UnsafeBufferPointer(start: successor, count: words))
         }
-        live.pointee.site = WalkSite(part: .action(action))
+        workerState.pointee.site = WalkSite(part: .action(action))
         return true
       }
       if !isDone { return }
     }
-    guard !live.pointee.isEnabled else { return }
-    live.pointee.site = WalkSite(part: .mayStop)
+    guard !workerState.pointee.isEnabled else { return }
+    workerState.pointee.site = WalkSite(part: .mayStop)
     let mayStop = system.mayStop(source)
-    if case .deadlock = goal, !mayStop { live.pointee.isReached = true }
+    if case .deadlock = goal, !mayStop { workerState.pointee.isReached = true }
   }
 
   /// Evaluates the property that the goal is about, which may be what fails.
@@ -97,7 +98,7 @@ struct GoalExpansion {
     case .violation(let index), .fault(.property(let index), _): property = index
     default: return false
     }
-    live.pointee.site = WalkSite(part: .property(property), last: choice)
+    workerState.pointee.site = WalkSite(part: .property(property), last: choice)
     let holds =
       switch system.properties[property].predicate {
       case .always(let holds): holds(successor)
@@ -112,22 +113,22 @@ struct GoalExpansion {
   // MARK: The successors of the state expanded last
 
   func forEachSuccessor(_ body: (Path.Choice, [UInt64]) -> Void) {
-    for index in live.pointee.choices.indices { body(live.pointee.choices[index], state(index)) }
+    for index in workerState.pointee.choices.indices { body(workerState.pointee.choices[index], state(index)) }
   }
 
   func successor(_ choice: Path.Choice) -> [UInt64]? {
-    live.pointee.choices.firstIndex(of: choice).map { state($0) }
+    workerState.pointee.choices.firstIndex(of: choice).map { state($0) }
   }
 
   /// The successor under the instance of an action that has these arguments here.
   func successor(of state: [UInt64], action: Int, arguments: [Value]) -> (choice: Path.Choice, state: [UInt64])? {
-    for (index, choice) in live.pointee.choices.enumerated() where choice.action == action {
+    for (index, choice) in workerState.pointee.choices.enumerated() where choice.action == action {
       if system.actions[action].arguments(state, choice.ordinal) == arguments { return (choice, self.state(index)) }
     }
     return nil
   }
 
   private func state(_ index: Int) -> [UInt64] {
-    Array(live.pointee.states[index * words..<(index + 1) * words])
+    Array(workerState.pointee.states[index * words..<(index + 1) * words])
   }
 }

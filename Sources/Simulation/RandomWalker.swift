@@ -37,9 +37,9 @@ struct RandomWalker {
   /// By goal: the last walk that reached it.
   private let reachedBy: UnsafeMutablePointer<Int>
   private let priorities: Priorities?
-  private let live: UnsafeMutablePointer<Live>
+  private let workerState: UnsafeMutablePointer<WorkerState>
 
-  private struct Live {
+  private struct WorkerState {
     var statistics: WalkStatistics
     var finding: WalkFinding.Kind?
     var site = WalkSite()
@@ -71,19 +71,19 @@ struct RandomWalker {
     weights.initialize(repeating: 1, count: max(1, system.actions.count))
     reachedBy = .allocate(capacity: max(1, goals.count))
     reachedBy.initialize(repeating: -1, count: max(1, goals.count))
-    live = .allocate(capacity: 1)
+    workerState = .allocate(capacity: 1)
     if case .priorities(let count) = options.strategy {
       priorities = Priorities(actionCount: system.actions.count, changePoints: count, depth: options.depth)
     } else {
       priorities = nil
     }
-    live.initialize(to: Live(statistics: WalkStatistics(system)))
+    workerState.initialize(to: WorkerState(statistics: WalkStatistics(system)))
   }
 
   func deallocate() {
     priorities?.deallocate()
-    live.deinitialize(count: 1)
-    live.deallocate()
+    workerState.deinitialize(count: 1)
+    workerState.deallocate()
     for memory in [state, trail, chosen, packed] { memory.deallocate() }
     scan.deallocate()
     choices.deallocate()
@@ -94,8 +94,8 @@ struct RandomWalker {
 
   /// What was done since this was asked the last time.
   func takeStatistics() -> WalkStatistics {
-    defer { live.pointee.statistics = WalkStatistics(system) }
-    return live.pointee.statistics
+    defer { workerState.pointee.statistics = WalkStatistics(system) }
+    return workerState.pointee.statistics
   }
 
   /// Makes one walk.
@@ -103,35 +103,36 @@ struct RandomWalker {
   /// - Parameter isOver: Asked now and then; a walk that is broken off counts as none, but its steps do.
   /// - Returns: What it ran into, if it did.
   func walk(_ number: Int, isOver: @escaping () -> Bool) -> WalkFinding? {
-    live.pointee.finding = nil
-    live.pointee.site = WalkSite()
+    workerState.pointee.finding = nil
+    workerState.pointee.site = WalkSite()
     do {
       try catchingFaults { [self] in
         if let ending = run(number, isOver) { end(ending) }
       }
     } catch {
-      live.pointee.finding = .fault(error, live.pointee.site)
+      workerState.pointee.finding = .fault(error, workerState.pointee.site)
     }
-    guard let kind = live.pointee.finding else { return nil }
+    guard let kind = workerState.pointee.finding else { return nil }
     end(\.found)
-    let count = live.pointee.length - 1
+    let count = workerState.pointee.length - 1
     return WalkFinding(
       walk: number, kind: kind,
-      path: Path(initial: live.pointee.initial, choices: Array(UnsafeBufferPointer(start: choices, count: count))))
+      path: Path(
+        initial: workerState.pointee.initial, choices: Array(UnsafeBufferPointer(start: choices, count: count))))
   }
 
   private func end(_ ending: WritableKeyPath<SimulationResult.Endings, Int>) {
-    live.pointee.statistics.end(length: live.pointee.longest, depth: options.depth, ending)
+    workerState.pointee.statistics.end(length: workerState.pointee.longest, depth: options.depth, ending)
   }
 
   /// - Returns: How the walk ended, or first had nowhere to go; nil when something was found, or when it was broken off.
   private func run(_ number: Int, _ isOver: () -> Bool) -> WritableKeyPath<SimulationResult.Endings, Int>? {
     var random = RandomSource(seed: options.seed, walk: number)
     let initial = random.below(system.initialStates.count)
-    live.pointee.initial = initial
+    workerState.pointee.initial = initial
     var steps = 0
-    live.pointee.length = 1
-    live.pointee.longest = 1
+    workerState.pointee.length = 1
+    workerState.pointee.longest = 1
     system.initialStates[initial].withUnsafeBufferPointer { state.update(from: $0.baseAddress!, count: words) }
     visited.clear()
     visited.insert(stateHash(state))
@@ -141,7 +142,7 @@ struct RandomWalker {
     trail.update(from: state, count: words)
     var retreats = 0
     var firstEnding: WritableKeyPath<SimulationResult.Endings, Int>?
-    while live.pointee.length < options.depth && steps < maxSteps {
+    while workerState.pointee.length < options.depth && steps < maxSteps {
       steps += 1
       if steps % Self.patience == 0 && isOver() { return nil }
       var selection = Selection()
@@ -153,9 +154,9 @@ struct RandomWalker {
         continue
       }
       if !selection.isEnabled {
-        live.pointee.site = WalkSite(part: .mayStop)
+        workerState.pointee.site = WalkSite(part: .mayStop)
         if !system.mayStop(state) {
-          live.pointee.finding = .deadlock
+          workerState.pointee.finding = .deadlock
           return nil
         }
       }
@@ -163,14 +164,14 @@ struct RandomWalker {
         firstEnding ?? (selection.isWithin ? \.exhausted : selection.isEnabled ? \.constraint : \.stopped)
       if !isSwarm || retreats == Self.maxRetreats { return firstEnding }
       retreats += 1
-      retreat(to: random.below(live.pointee.length))
+      retreat(to: random.below(workerState.pointee.length))
     }
-    return live.pointee.length < options.depth ? firstEnding ?? \.exhausted : \.depth
+    return workerState.pointee.length < options.depth ? firstEnding ?? \.exhausted : \.depth
   }
 
   /// Goes back to an earlier state of the walk; what came after it is no longer part of the walk's execution.
   private func retreat(to place: Int) {
-    live.pointee.length = place + 1
+    workerState.pointee.length = place + 1
     state.update(from: trail + place * words, count: words)
   }
 
@@ -194,15 +195,15 @@ struct RandomWalker {
   }
 
   private func take(_ choice: Path.Choice) {
-    choices[live.pointee.length - 1] = choice
+    choices[workerState.pointee.length - 1] = choice
     state.update(from: chosen, count: words)
     visited.insert(stateHash(state))
-    priorities?.take(choice.action, depth: live.pointee.length)
-    (trail + live.pointee.length * words).update(from: state, count: words)
-    live.pointee.length += 1
-    live.pointee.longest = max(live.pointee.longest, live.pointee.length)
-    live.pointee.statistics.steps += 1
-    live.pointee.statistics.taken[choice.action] += 1
+    priorities?.take(choice.action, depth: workerState.pointee.length)
+    (trail + workerState.pointee.length * words).update(from: state, count: words)
+    workerState.pointee.length += 1
+    workerState.pointee.longest = max(workerState.pointee.longest, workerState.pointee.length)
+    workerState.pointee.statistics.steps += 1
+    workerState.pointee.statistics.taken[choice.action] += 1
   }
 
   // MARK: One step
@@ -229,13 +230,13 @@ struct RandomWalker {
   ) -> Bool {
     if isSwarm { selection.count = 0 }
     var isEnabled = false
-    live.pointee.site = WalkSite(part: .action(action))
+    workerState.pointee.site = WalkSite(part: .action(action))
     let isDone = scan.forEachSuccessor(of: state, action: action) { choice, successor in
       isEnabled = true
       for property in stepProperties {
-        live.pointee.site = WalkSite(part: .property(property.index), last: choice)
+        workerState.pointee.site = WalkSite(part: .property(property.index), last: choice)
         if !property.holds(state, successor) {
-          live.pointee.finding = .violation(property: property.index, last: choice)
+          workerState.pointee.finding = .violation(property: property.index, last: choice)
           return false
         }
       }
@@ -244,13 +245,13 @@ struct RandomWalker {
         selection.isWithin = true
         if !visited.contains(stateHash(successor)) { consider(choice, successor, &selection, &random) }
       }
-      live.pointee.site = WalkSite(part: .action(action))
+      workerState.pointee.site = WalkSite(part: .action(action))
       return true
     }
     if !isDone { return false }
     if isEnabled {
       selection.isEnabled = true
-      live.pointee.statistics.enabled[action] += 1
+      workerState.pointee.statistics.enabled[action] += 1
     }
     return true
   }
@@ -292,28 +293,28 @@ struct RandomWalker {
   // MARK: Properties
 
   private func check(_ state: UnsafeRawPointer, _ number: Int, last: Path.Choice?) -> Bool {
-    live.pointee.statistics.checkedStates &+= 1
+    workerState.pointee.statistics.checkedStates &+= 1
     for property in invariants {
-      live.pointee.site = WalkSite(part: .property(property.index), last: last)
+      workerState.pointee.site = WalkSite(part: .property(property.index), last: last)
       if !property.holds(state) {
-        live.pointee.finding = .violation(property: property.index, last: last)
+        workerState.pointee.finding = .violation(property: property.index, last: last)
         return false
       }
     }
     for k in 0..<goals.count where reachedBy[k] != number {
-      live.pointee.site = WalkSite(part: .property(goals[k].index), last: last)
+      workerState.pointee.site = WalkSite(part: .property(goals[k].index), last: last)
       if goals[k].holds(state) {
         reachedBy[k] = number
-        live.pointee.statistics.reached[goals[k].index] += 1
+        workerState.pointee.statistics.reached[goals[k].index] += 1
       }
     }
     return true
   }
 
   private func isWithin(_ state: UnsafeRawPointer, last: Path.Choice?) -> Bool {
-    live.pointee.site = WalkSite(part: .constraint, last: last)
+    workerState.pointee.site = WalkSite(part: .constraint, last: last)
     let isWithin = system.isWithinConstraint(state)
-    if !isWithin { live.pointee.statistics.statesOutsideConstraint &+= 1 }
+    if !isWithin { workerState.pointee.statistics.statesOutsideConstraint &+= 1 }
     return isWithin
   }
 }

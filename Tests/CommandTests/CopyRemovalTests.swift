@@ -2,7 +2,7 @@ import Testing
 
 @testable import DistCheckDriver
 
-/// Which copies in LLVM's text go, and which stay because somebody could tell.
+/// Which copies in LLVM IR go, and which stay because somebody could tell.
 struct CopyRemovalTests {
   /// A function that reads an element of an array that lies eight bytes into its argument.
   private func function(

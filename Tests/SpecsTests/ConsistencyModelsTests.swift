@@ -6,7 +6,7 @@ import Testing
 @testable import Specs
 
 /// The smallest histories that tell models apart are as small as those that `Tests/Oracles/consistency.py --witnesses` finds.
-@Test(.timed, .needs(.nightly)) func witnessesAreSmallest() throws {
+@Test(.timed) func witnessesAreSmallest() throws {
   struct Witness: Decodable {
     var holds: String
     var fails: String

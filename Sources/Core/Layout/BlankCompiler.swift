@@ -22,6 +22,9 @@ struct BlankCompiler {
   /// - Parameter kept: By byte of the value, bits in which an enum around it keeps its tag.
   private mutating func emit(_ layout: Layout, at offset: Int, keeping kept: [UInt8]) {
     switch layout.kind {
+    case .list(let list) where list.needsClearing:
+      let slots = part(kept, list.elementsOffset, list.capacity * list.element.stride)
+      emitMap(count: list.capacity, list.element, at: offset + list.elementsOffset, keeping: slots)
     case .integer, .ordinal, .subset, .list: break
     case .record(let fields): emit(fields, at: offset, keeping: kept)
     case .packet(let from, let to, let body): emit([from, to, body], at: offset, keeping: kept)

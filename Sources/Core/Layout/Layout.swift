@@ -88,6 +88,8 @@ public struct Layout {
     public var links: Links?
     /// Whether the elements at two addresses are equal by `==`; nil where their type has no `==`.
     public var areEqual: ((UnsafeRawPointer, UnsafeRawPointer) -> Bool)?
+    /// Whether a copy can spoil the unused payload bytes of its slots. In other lists, these are cleared once, on insertion.
+    package var needsClearing = false
 
     public init(
       capacity: Int, countOffset: Int, elementsOffset: Int, element: Layout, isOrdered: Bool, links: Links? = nil,

@@ -14,8 +14,8 @@ struct ClosureInlining {
   /// - Parameter text: As Swift writes it. What LLVM is not to optimise is marked `optnone`.
   static func apply(to text: String) -> String {
     var inlining = Self()
-    LLVMText.forEachFunction(in: text) { inlining.note($0) }
-    var result = LLVMText.replacingFunctions(in: text) { inlining.inlining(in: $0) }
+    LLVMIR.forEachFunction(in: text) { inlining.note($0) }
+    var result = LLVMIR.replacingFunctions(in: text) { inlining.inlining(in: $0) }
     // Swift does not want closures inlined into the thunks that convert their arguments.
     if let thunks = result[...].first(" = { noinline }\n") {
       result.replaceSubrange(thunks, with: " = { alwaysinline }\n")
@@ -32,30 +32,30 @@ struct ClosureInlining {
     var places = FunctionPlaces()
     var functions: [Substring: [Substring: Substring]] = [:]
     var contexts: [Substring: Substring] = [:]
-    for line in LLVMText.lines(of: function).dropFirst() {
+    for line in LLVMIR.lines(of: function).dropFirst() {
       places.note(line)
-      if line.hasPrefix("  store ptr @"), let place = LLVMText.names(in: line).last.flatMap({ places[$0] }) {
-        functions[place.context, default: [:]][place.field] = LLVMText.symbols(in: line)[0]
+      if line.hasPrefix("  store ptr @"), let place = LLVMIR.names(in: line).last.flatMap({ places[$0] }) {
+        functions[place.context, default: [:]][place.field] = LLVMIR.symbols(in: line)[0]
       } else if line.has(" = ptrtoint ptr %") {
-        let names = LLVMText.names(in: line)
+        let names = LLVMIR.names(in: line)
         contexts[names[0]] = names[1]
       }
       guard Self.namesForwarder(line) else { continue }
-      for symbol in LLVMText.symbols(in: line) where Self.namesForwarder(symbol) {
+      for symbol in LLVMIR.symbols(in: line) where Self.namesForwarder(symbol) {
         let isKnown = captured[symbol] != nil
         // Behind it, alone or as a number.
         let rest = line[symbol.endIndex...]
-        let next = rest.hasPrefix(", ptr %") || rest.hasPrefix(" to i64), i64 %") ? LLVMText.names(in: rest).first : nil
+        let next = rest.hasPrefix(", ptr %") || rest.hasPrefix(" to i64), i64 %") ? LLVMIR.names(in: rest).first : nil
         captured[symbol] = isKnown ? [:] : next.flatMap { functions[contexts[$0] ?? $0] } ?? [:]
       }
     }
   }
 
   private func inlining(in function: Substring) -> String {
-    let head = LLVMText.head(of: function)
+    let head = LLVMIR.head(of: function)
     if head.has(" optnone ") { return String(function) }
     // The loop of an action is given guard and effect as arguments.
-    if let name = LLVMText.symbols(in: head).first, Self.namesForwarder(name) {
+    if let name = LLVMIR.symbols(in: head).first, Self.namesForwarder(name) {
       return Self.inliningCalls(in: naming(captured[name] ?? [:], in: function)[...], of: " @")
     }
     return head.has("SuccessorBuffer") ? Self.inliningCalls(in: function, of: " %") : String(function)
@@ -63,25 +63,25 @@ struct ClosureInlining {
 
   /// A forwarder that names what it is known to find in its context.
   private func naming(_ functions: [Substring: Substring], in forwarder: Substring) -> String {
-    let context = LLVMText.arguments(of: LLVMText.head(of: forwarder)).last { $0.has(" swiftself ") }
-    guard !functions.isEmpty, let context = context.flatMap({ LLVMText.names(in: $0).last }) else {
+    let context = LLVMIR.arguments(of: LLVMIR.head(of: forwarder)).last { $0.has(" swiftself ") }
+    guard !functions.isEmpty, let context = context.flatMap({ LLVMIR.names(in: $0).last }) else {
       return String(forwarder)
     }
     var places = FunctionPlaces()
-    return LLVMText.lines(of: forwarder).map { line in
+    return LLVMIR.lines(of: forwarder).map { line in
       places.note(line)
       guard line.has(" = load ptr, "),
-        let place = places[LLVMText.names(in: line)[1]], place.context == context,
+        let place = places[LLVMIR.names(in: line)[1]], place.context == context,
         let function = functions[place.field]
       else { return line }
-      return "  \(LLVMText.names(in: line)[0]) = bitcast ptr \(function) to ptr"
+      return "  \(LLVMIR.names(in: line)[0]) = bitcast ptr \(function) to ptr"
     }.joined(separator: "\n")
   }
 
   /// - Parameter called: How what is called begins, behind the type of the result.
   private static func inliningCalls(in function: Substring, of called: StaticString) -> String {
     guard function.has(" call swiftcc ") else { return String(function) }
-    return LLVMText.lines(of: function).map { line in
+    return LLVMIR.lines(of: function).map { line in
       // A call with attributes of its own may be one that is not to be inlined.
       guard let call = line.first(" call swiftcc "), let arguments = line[call.upperBound...].first("("),
         line[call.upperBound..<arguments.lowerBound].has(called), let end = line.lastIndex(of: ")"),
@@ -105,7 +105,7 @@ private struct FunctionPlaces {
 
   mutating func note(_ line: Substring) {
     guard line.has(" = getelementptr inbounds nuw ") else { return }
-    let names = LLVMText.names(in: line)
+    let names = LLVMIR.names(in: line)
     if line.has("nuw <{ %swift.refcounted, "), let index = line.first(", i32 0, i32 ") {
       fields[names[0]] = Place(context: names.last!, field: line[index.upperBound...].prefix { $0.isNumber })
     } else if line.has("nuw %swift.function, "), line.has(", i32 0, i32 0") {

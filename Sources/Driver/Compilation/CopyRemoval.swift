@@ -1,6 +1,6 @@
 import Foundation
 
-/// Takes copies out of a function in LLVM's text, so that a guard reads the state in place.
+/// Takes copies out of a function in LLVM IR, so that a guard reads the state in place.
 ///
 /// Swift 6.3 copies an `InlineArray` before it reads an element whose index is not known, and LLVM takes such a copy out only
 /// where it is one of a whole argument (`InstCombine`, `isOnlyCopiedFromConstantMemory`), not of a part of one. In Raft that is
@@ -25,12 +25,12 @@ struct CopyRemoval {
   /// - Parameter text: As LLVM writes it after it has optimised, with what it has found out of the arguments.
   static func apply(to text: String) -> String {
     var heads: [Substring: Substring] = [:]
-    LLVMText.forEachFunction(in: text) { function in
-      let head = LLVMText.head(of: function)
-      if let name = LLVMText.symbols(in: head).first { heads[name] = head }
+    LLVMIR.forEachFunction(in: text) { function in
+      let head = LLVMIR.head(of: function)
+      if let name = LLVMIR.symbols(in: head).first { heads[name] = head }
     }
     let patterns = Patterns()
-    return LLVMText.replacingFunctions(in: text) { function in
+    return LLVMIR.replacingFunctions(in: text) { function in
       function.has("@llvm.memcpy.") ? Self(function, heads, patterns).withoutCopies() : String(function)
     }
   }
@@ -38,17 +38,17 @@ struct CopyRemoval {
   private init(_ function: Substring, _ heads: [Substring: Substring], _ patterns: Patterns) {
     self.heads = heads
     self.patterns = patterns
-    lines = LLVMText.lines(of: function)
-    let arguments = LLVMText.arguments(of: lines[0])
+    lines = LLVMIR.lines(of: function)
+    let arguments = LLVMIR.arguments(of: lines[0])
     let takesStates = Self.takesStates(lines[0])
     for argument in arguments where argument.hasPrefix("ptr ") && argument.has(" readonly ") {
-      if takesStates || argument.has(" noalias "), let name = LLVMText.names(in: argument).last {
+      if takesStates || argument.has(" noalias "), let name = LLVMIR.names(in: argument).last {
         constants.insert(name)
       }
     }
     if constants.isEmpty { return }
     for (number, line) in lines.enumerated().dropFirst() {
-      var names = LLVMText.names(in: line)[...]
+      var names = LLVMIR.names(in: line)[...]
       if line.hasPrefix("  %"), let name = names.popFirst() { definitions[name] = number }
       for name in Set(names) { uses[name, default: []].append(number) }
     }
@@ -79,7 +79,7 @@ struct CopyRemoval {
 
   /// - Parameter number: The line of a local variable.
   private mutating func removeCopy(at number: Int) -> Bool {
-    let variable = LLVMText.names(in: lines[number])[0]
+    let variable = LLVMIR.names(in: lines[number])[0]
     var pointers = [variable]
     var copies: [Int] = []
     var marks: [Int] = []
@@ -94,7 +94,7 @@ struct CopyRemoval {
         if line.has(" call void @llvm.lifetime.") {
           marks.append(use)
         } else if line.has(" call void @llvm.memcpy.") {
-          let places = LLVMText.arguments(of: line).prefix(2).map { LLVMText.names(in: $0).last }
+          let places = LLVMIR.arguments(of: line).prefix(2).map { LLVMIR.names(in: $0).last }
           if places[0] != pointer {
             readers.append(use)
           } else if pointer == variable {
@@ -105,7 +105,7 @@ struct CopyRemoval {
         } else if line.has(" = load "), !line.has(" load volatile "), !line.has(" load atomic ") {
           readers.append(use)
         } else if line.has(" = getelementptr ") {
-          pointers.append(LLVMText.names(in: line)[0])
+          pointers.append(LLVMIR.names(in: line)[0])
         } else if isOnlyRead(pointer, by: line) {
           readers.append(use)
           isHandedOn = true
@@ -127,13 +127,13 @@ struct CopyRemoval {
 
   /// Whether a line calls a function that does nothing with a pointer but read what is there.
   private func isOnlyRead(_ pointer: Substring, by line: Substring) -> Bool {
-    guard line.has(" call "), let name = LLVMText.symbols(in: line).first, line[name.endIndex...].hasPrefix("("),
+    guard line.has(" call "), let name = LLVMIR.symbols(in: line).first, line[name.endIndex...].hasPrefix("("),
       let head = heads[name]
     else { return false }
-    let (arguments, parameters) = (LLVMText.arguments(of: line), LLVMText.arguments(of: head))
+    let (arguments, parameters) = (LLVMIR.arguments(of: line), LLVMIR.arguments(of: head))
     return arguments.count == parameters.count
       && zip(arguments, parameters).allSatisfy { argument, parameter in
-        LLVMText.names(in: argument).last != pointer
+        LLVMIR.names(in: argument).last != pointer
           || parameter.has(" readonly ") && parameter.has(" captures(none) ")
       }
   }
@@ -152,9 +152,9 @@ struct CopyRemoval {
 
   /// What a copy is one of; nil where that may be written.
   private func source(of copy: Int) -> Source? {
-    let arguments = LLVMText.arguments(of: lines[copy])
+    let arguments = LLVMIR.arguments(of: lines[copy])
     guard arguments.count == 4, let size = Int(arguments[2].dropFirst(4)), arguments[3] == "i1 false",
-      var name = LLVMText.names(in: arguments[1]).last
+      var name = LLVMIR.names(in: arguments[1]).last
     else { return nil }
     let alignment = Self.alignment(arguments[1])
     var offset = 0
@@ -174,7 +174,7 @@ struct CopyRemoval {
 
   /// How large a variable is by what says where its life begins and ends; nil where nothing says it.
   private func size(_ marks: [Int]) -> Int? {
-    let sizes = Set(marks.map { LLVMText.arguments(of: lines[$0])[0] })
+    let sizes = Set(marks.map { LLVMIR.arguments(of: lines[$0])[0] })
     return sizes.count == 1 ? Int(sizes.first!.dropFirst(4)) : nil
   }
 

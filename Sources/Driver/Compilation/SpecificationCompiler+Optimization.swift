@@ -11,7 +11,7 @@ extension SpecificationCompiler {
   func optimize(in work: WorkFolder, with optimizer: URL) async throws -> Bool {
     guard let ir = try? String(contentsOf: work.program, encoding: .utf8) else { return false }
     receiveIR(ir)
-    let prepared = ClosureInlining.apply(to: LLVMText.replacingFunctions(in: ir, by: Self.prepared))
+    let prepared = ClosureInlining.apply(to: LLVMIR.replacingFunctions(in: ir, by: Self.prepared))
     guard let output = try await translate(prepared, by: optimizer, ["-O1", "-S", "-emit-llvm"], in: work),
       let inlined = try? String(contentsOfFile: output, encoding: .utf8),
       let object = try await translate(CopyRemoval.apply(to: inlined), by: optimizer, ["-O2", "-c"], in: work)
@@ -51,7 +51,7 @@ extension SpecificationCompiler {
   /// A function as one that nobody else can call: only of these LLVM trusts what it finds out. Half of the code is there to be
   /// run once at most. It is left as it is, or left out if nobody calls it, which takes half the time.
   private static func prepared(_ function: Substring) -> String {
-    let first = LLVMText.head(of: function)
+    let first = LLVMIR.head(of: function)
     let isSeldomRun = first.has(" swiftcc ") && isSeldomRun(first)
     var head = String(first)
     if isSeldomRun, let attributes = head.lastIndex(of: "#") {
@@ -69,8 +69,8 @@ extension SpecificationCompiler {
   /// it has arguments for those, which are the only ones with names.
   private static func isSeldomRun(_ head: Substring) -> Bool {
     head.has("6models") || head.has("@\"$s17DistCheckLanguage5ModelV")
-      || LLVMText.arguments(of: head).contains { argument in
-        LLVMText.names(in: argument).last.map { !$0.dropFirst().allSatisfy(\.isNumber) } ?? false
+      || LLVMIR.arguments(of: head).contains { argument in
+        LLVMIR.names(in: argument).last.map { !$0.dropFirst().allSatisfy(\.isNumber) } ?? false
       }
   }
 }

@@ -179,7 +179,18 @@ extension Sessions: LayoutDescribing {
           name: "context", offset: MemoryLayout<Self>.offset(of: \.context)!, layout: try Layout.of(Context.self)),
         behind: Layout.Field(
           name: "accesses", offset: MemoryLayout<Self>.offset(of: \.accesses)!,
-          layout: try Map<Client, clients, Log<length, Access>>.layout())))
+          layout: try layoutOfAccesses())))
+  }
+
+  private static func layoutOfAccesses() throws(LayoutError) -> Layout {
+    var layout = try Map<Client, clients, Log<length, Access>>.layout()
+    // An unoptimised library copies an `Access` case by case, and leaves the rest of its bytes undefined.
+    if _isDebugAssertConfiguration(), case .map(let keys, var log) = layout.kind, case .list(var list) = log.kind {
+      list.needsClearing = true
+      log.kind = .list(list)
+      layout.kind = .map(keys: keys, value: log)
+    }
+    return layout
   }
 }
 

@@ -78,3 +78,9 @@ extension Bounded: LayoutDescribing {
     return Layout(typeName: "\(Self.self)", size: 2, stride: 2, kind: .ordinal((lower...upper).map { .integer($0) }))
   }
 }
+
+extension Bounded {
+  // Written out, since proofs see a derived `==` only where the library is optimised.
+  @inlinable @inline(__always)
+  public static func == (left: Self, right: Self) -> Bool { left.raw == right.raw }
+}

@@ -106,3 +106,9 @@ extension ID: LayoutDescribing {
     Layout.IdentityKind(name: "\(Kind.self)", count: size, type: Kind.self)
   }
 }
+
+extension ID {
+  // Written out, since proofs see a derived `==` only where the library is optimised.
+  @inlinable @inline(__always)
+  public static func == (left: Self, right: Self) -> Bool { left.raw == right.raw }
+}

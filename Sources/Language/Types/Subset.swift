@@ -193,3 +193,9 @@ extension Subset: LayoutDescribing {
     return Layout(typeName: "\(Self.self)", size: 8, stride: 8, kind: .subset(elements), domain: try Element.domain())
   }
 }
+
+extension Subset {
+  // Written out, since proofs see a derived `==` only where the library is optimised.
+  @inlinable @inline(__always)
+  public static func == (left: Self, right: Self) -> Bool { left.bits == right.bits }
+}

@@ -1,4 +1,4 @@
-/// Reads LLVM's text token by token.
+/// Reads LLVM IR token by token.
 struct CodeScanner {
   let text: [UInt8]
   var position: Int

@@ -1,4 +1,4 @@
-/// The functions of a compiled specification, read from LLVM's text when they are needed.
+/// The functions of a compiled specification, read from LLVM IR when they are needed.
 ///
 /// The text is what the compiler makes of optimised SIL before LLVM optimises it: the form in which conditions still are
 /// those of the source.

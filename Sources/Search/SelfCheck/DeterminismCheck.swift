@@ -22,6 +22,8 @@ import DistCheckRuntime
 final class DeterminismCheck {
   private static let thorough = 4
   private static let firstStates = 256
+  /// These are examined however long it takes, so that an unoptimised build notices what an optimised one does.
+  private static let leastStates = 32
   private static let firstInitialStates = 1024
   /// What evaluating the first states may take altogether.
   private static let firstTime = Duration.microseconds(500)
@@ -53,7 +55,7 @@ final class DeterminismCheck {
 
   /// Whether the next state belongs to the first ones.
   func wantsNext(depth: Int) -> Bool {
-    if examined < Self.thorough { return true }
+    if examined < Self.leastStates { return true }
     return depth == 1 ? examined < Self.firstInitialStates : examined < Self.firstStates && spent < Self.firstTime
   }
 

@@ -1,7 +1,7 @@
 import Foundation
 
 /// How LLVM writes a module down (LLVM Language Reference Manual).
-enum LLVMText {
+enum LLVMIR {
   /// The text with each function replaced, from behind the word `define` to the closing brace.
   static func replacingFunctions(in text: String, by replacement: (Substring) -> String) -> String {
     var result = ""
