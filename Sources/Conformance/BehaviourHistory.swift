@@ -71,7 +71,7 @@ final class BehaviourHistory {
       }
     }
     // What is dead may not be enough. Children lie behind their parents, so the oldest come first.
-    let workerState = isLive.count { $0 }
+    let live = isLive.count { $0 }
     var excess = max(0, live - limit / 2)
     var numbers = [Int32](repeating: -1, count: nodes.count)
     var kept: [Node] = []

@@ -23,7 +23,10 @@ import Testing
 
   @Test func aModuleThatCannotBeReadIsAFailure() async throws {
     let build = try Workspace()
-    try build.write("Modules/DistCheck.swiftmodule", "no module")
+    let modules = Executable.url.deletingLastPathComponent().appending(path: "Modules").path
+    for name in try FileManager.default.contentsOfDirectory(atPath: modules) where name.hasSuffix(".swiftmodule") {
+      try build.write("Modules/\(name)", "no module")
+    }
     let outcome = try await compare("symbols", of: .first, build: build.folder)
     withExtendedLifetime(build) {}
     #expect(outcome.code != 0)
