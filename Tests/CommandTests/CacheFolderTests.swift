@@ -124,7 +124,7 @@ import Testing
     #expect(try workspace.contents(of: "a file") == "mine")
   }
 
-  @Test(.needs(.scale(2))) func danglingLinks() async throws {
+  @Test(.needs(.slow)) func danglingLinks() async throws {
     expectHolds(try await run())
     let entry = workspace.folder.appending(path: "cache/\(try self.entry())")
     for file in [entry.appending(path: "program"), entry] {
@@ -148,7 +148,7 @@ import Testing
   }
 
   /// From an empty cache, and with a cache whose only entry is damaged.
-  @Test(.needs(.scale(2))) func tenAtOnce() async throws {
+  @Test(.needs(.slow)) func tenAtOnce() async throws {
     // The optimised program needs nothing else from the cache.
     let environment = environment + Workspace.optimized
     expectHolds(try await workspace.run("counter.swift", "--no-self-check", environment: environment))

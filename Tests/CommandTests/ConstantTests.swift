@@ -219,7 +219,7 @@ import Testing
     """
 
   /// 2 has no identity 2.
-  @Test(.needs(.scale(2))) func constantsAreKeptAtAnotherSize() async throws {
+  @Test(.needs(.slow)) func constantsAreKeptAtAnotherSize() async throws {
     let workspace = try Workspace()
     try workspace.write("carried.swift", Self.carried)
     for (model, size, code) in [
@@ -258,7 +258,7 @@ import Testing
     #expect(outcome.code == 0, "\(outcome.errors)")
   }
 
-  @Test(.needs(.scale(2))) func listOfModelsWhoseConstantsFail() async throws {
+  @Test(.needs(.slow)) func listOfModelsWhoseConstantsFail() async throws {
     let workspace = try Workspace()
     try workspace.write(
       "failing.swift",

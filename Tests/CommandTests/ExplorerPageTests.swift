@@ -75,7 +75,7 @@ import Testing
         browser.kill()
     """
 
-  @Test(.needs(.browser, .python(module: "websocket"), .scale(2)))
+  @Test(.needs(.browser, .python(module: "websocket"), .slow))
   func visit() async throws {
     let workspace = try Workspace()
     try workspace.write("page.swift", Self.specification)

@@ -67,7 +67,7 @@ import Testing
       #expect(workspace.names().contains("drafted"))
     }
 
-    @Test(.needs(.scale(2))) func draftComesFirst() async throws {
+    @Test(.needs(.slow)) func draftComesFirst() async throws {
       try await check(draft: "touch drafted", optimized: "until grep -q '65,536 distinct' shown; do sleep 0.2; done")
     }
 
@@ -92,7 +92,7 @@ import Testing
     }
 
     /// The unoptimised build is still in the cache, and needs the library for its next comparison.
-    @Test(.needs(.scale(2))) func sharedLibraryIsDamagedOrMoved() async throws {
+    @Test(.needs(.slow)) func sharedLibraryIsDamagedOrMoved() async throws {
       let outcome = try await workspace.shell(
         """
         set -e

@@ -60,7 +60,7 @@ import Testing
     #expect(picture.hasPrefix("<svg ") && picture.hasSuffix("</svg>\n"))
   }
   /// Recorded histories with the verdicts of others.
-  @Test(.needs(.shared("histories/verdicts.tsv"), .scale(2))) func sharedHistories() async throws {
+  @Test(.needs(.shared("histories/verdicts.tsv"), .slow)) func sharedHistories() async throws {
     let folder = Self.root.appending(path: "../shared/histories")
     let table = try String(contentsOf: folder.appending(path: "verdicts.tsv"), encoding: .utf8)
     let rows = table.split(separator: "\n").dropFirst().map { $0.components(separatedBy: "\t") }

@@ -70,7 +70,7 @@ import Testing
     #expect(transitions.count == 1_145)
   }
 
-  @Test(.needs(.scale(2))) func tourOfALargeModel() async throws {
+  @Test(.needs(.slow)) func tourOfALargeModel() async throws {
     let specification = Self.specification("two-phase-commit")
     let large = try await shell("\"$distcheck\" log '\(specification)' --model seven --tour")
     #expect(large.code == 20)

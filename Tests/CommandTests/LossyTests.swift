@@ -102,7 +102,7 @@ import Testing
     }
   }
 
-  @Test(.needs(.scale(2))) func logThatCannotBeWritten() async throws {
+  @Test(.needs(.slow)) func logThatCannotBeWritten() async throws {
     func line(_ reason: String) -> String {
       "  large: inconclusive: stopped because the disk failed (\(reason)); nothing wrong in a lossy search (expected "
     }
@@ -125,7 +125,7 @@ import Testing
   }
 
   /// Nothing is left in the folder.
-  @Test(.needs(.scale(2))) func logHasNoName() async throws {
+  @Test(.needs(.slow)) func logHasNoName() async throws {
     let folder = Library.workspace.folder.appending(path: "log")
     try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
     let outcome = try await Library.run(

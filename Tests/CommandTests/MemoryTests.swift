@@ -38,7 +38,7 @@ import Testing
   }
 
   /// 46^4 states of four bytes are more than 16 MB.
-  @Test(.needs(.scale(2))) func goesOnOnDisk() async throws {
+  @Test(.needs(.slow)) func goesOnOnDisk() async throws {
     let whole = try #require(Numbers(try await run("--model narrow -D limit=45 --json")))
     let outcome = try await run("--model narrow -D limit=45 --memory 16M --spill disk --json")
     #expect(outcome.code == 0)
@@ -122,7 +122,7 @@ import Testing
     """
 
   /// A disk that is full, as far as this process can tell.
-  @Test(.needs(.scale(2))) func diskIsFull() async throws {
+  @Test(.needs(.slow)) func diskIsFull() async throws {
     try workspace.write("disk/.keep", "")
     let outcome = try await workspace.shell(
       "ulimit -f 4096; exec \"$distcheck\" ../long.swift --model narrow -D limit=45 --memory 16M --spill disk",

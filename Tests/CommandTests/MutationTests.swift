@@ -70,7 +70,7 @@ import Testing
     #expect(unfinished.contains("− while s.n > 0 { s.n -= 1 }"), "\(outcome.output)")
   }
 
-  @Test(.needs(.scale(2))) func functionsOfActionsAreChanged() async throws {
+  @Test(.needs(.slow)) func functionsOfActionsAreChanged() async throws {
     let outcome = try await Self.run(Self.counter(), "--json")
     let report = try #require(
       try JSONSerialization.jsonObject(with: Data(outcome.output.utf8)) as? [String: Any])
@@ -79,12 +79,12 @@ import Testing
     #expect(mutants.contains { $0["finding"] as? String == "violates \"bounded\"" })
   }
 
-  @Test(.needs(.scale(2))) func functionsOfPropertiesAreNot() async throws {
+  @Test(.needs(.slow)) func functionsOfPropertiesAreNot() async throws {
     let outcome = try await Self.run(Self.counter("s.n <= 3 || isLate(s)"), "--json")
     #expect(outcome.code == 0 && !outcome.output.contains("\"in\":\"isLate\""), "\(outcome.output)")
   }
 
-  @Test(.needs(.scale(2))) func strictEndsWithOne() async throws {
+  @Test(.needs(.slow)) func strictEndsWithOne() async throws {
     #expect(try await Self.run(Self.counter(), "--strict").code == 1)
   }
 

@@ -79,7 +79,7 @@ import Testing
   }
 
   /// What is false from the beginning, or can be reached, is no matter of a missing invariant.
-  @Test(.needs(.z3, .scale(2))) func findsWhatIsFalse() async throws {
+  @Test(.needs(.z3, .slow)) func findsWhatIsFalse() async throws {
     let claim = "Always(\"nothing happens\") { s in s.next == 1 && s.served == 1 }"
     let first = try await run(Self.specification("\(Self.strengthening)\n\(claim)"))
     #expect(first.code == 12, "\(first.output)\(first.errors)")
@@ -89,7 +89,7 @@ import Testing
     #expect(second.output.contains("it is false in an initial state"))
   }
 
-  @Test(.needs(.scale(2))) func nothingToProve() async throws {
+  @Test(.needs(.slow)) func nothingToProve() async throws {
     let workspace = try Workspace()
     let source = Self.specification("").replacing("Always(\"one inside\")", with: "Sometimes(\"one inside\")")
     try workspace.write("tickets.swift", source)
@@ -128,7 +128,7 @@ import Testing
     }
     """
 
-  @Test(.needs(.z3, .scale(2))) func findsWhatIsMissing() async throws {
+  @Test(.needs(.z3, .slow)) func findsWhatIsMissing() async throws {
     let outcome = try await run(Self.lock)
     #expect(outcome.code == 0, "\(outcome.output)\(outcome.errors)")
     #expect(outcome.output.contains("proves \"mutual exclusion\", \"one at a time\" for any number of steps"))
@@ -136,7 +136,7 @@ import Testing
   }
 
   /// What was found can be pasted, and the questions can be asked of another solver.
-  @Test(.needs(.z3, .scale(2))) func provesOneProperty() async throws {
+  @Test(.needs(.z3, .slow)) func provesOneProperty() async throws {
     let found = "Inductive(\"taken\") { s in s.inside.isEmpty || s.isTaken }\n    Step("
     let workspace = try Workspace()
     try workspace.write("lock.swift", Self.lock.replacing("Step(", with: found))
@@ -168,7 +168,7 @@ import Testing
   }
 
   /// What is said of constants is true of their values, or no model.
-  @Test(.needs(.scale(2))) func assumptionsAreProvedByTheirValues() async throws {
+  @Test(.needs(.slow)) func assumptionsAreProvedByTheirValues() async throws {
     let assumption = "var assumptions: Assumptions { Assume(\"somebody is there\") { clients > 1 } }\n  func mayStop"
     let source = Self.specification("").replacing("func mayStop", with: assumption)
     let outcome = try await run(source, "--property 'somebody is there'")
@@ -198,7 +198,7 @@ import Testing
   /// Formulas and compiled code say the same of networks, lists, sets and maps, and of choices from what a state holds.
   /// `Tests/agreement` asks that of all specifications.
   @Test(
-    .needs(.scale(2)),
+    .needs(.slow),
     arguments: Scale.first(
       1, of: ["token-ring", "two-phase-commit", "paxos", "raft", "pbft", "crdt-set", "crdt-operations"]))
   func formulasAgreeWithTheCode(_ name: String) async throws {
@@ -252,7 +252,7 @@ import Testing
 
   /// Formulas speak of the transport that the first initial state has.
   @Test(
-    .needs(.z3, .scale(2)),
+    .needs(.z3, .slow),
     arguments: [
       ("State()", ".unordered", "the state after Switch"),
       ("State(); State(network: Network(.unordered))", ".fifo", "an initial state"),
@@ -304,7 +304,7 @@ import Testing
   }
 
   /// Of the second element's place it is only known that it is one less than a count.
-  @Test(.needs(.scale(2))) func indicesBelowACount() async throws {
+  @Test(.needs(.slow)) func indicesBelowACount() async throws {
     let workspace = try Workspace()
     let source = """
       import DistCheck

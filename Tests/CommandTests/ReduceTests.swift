@@ -47,13 +47,13 @@ import Testing
     }
   }
 
-  @Test(.needs(.scale(2))) func aRingNeedsFewStates() async throws {
+  @Test(.needs(.slow)) func aRingNeedsFewStates() async throws {
     let reduced = try await results("ring-election", "--reduce --model 'five nodes'")
     #expect(reduced["five nodes"]?.states ?? .max < 1_000)
   }
 
   @Test(
-    .needs(.scale(2)),
+    .needs(.slow),
     arguments: [
       ("", "speaks of whole behaviours; leave such properties out with --safety"),
       ("--safety --strategy depth-first", "exclude each other"),

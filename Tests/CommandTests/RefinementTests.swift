@@ -90,7 +90,7 @@ import Testing
     #expect(outcome.output.contains("violates \"hours\""), "\(outcome.output)\(outcome.errors)")
   }
 
-  @Test(.needs(.z3, .scale(2))) func isProved() async throws {
+  @Test(.needs(.z3, .slow)) func isProved() async throws {
     let proof = try await run("prove clock.swift")
     #expect(proof.code == 0, "\(proof.output)\(proof.errors)")
     #expect(proof.output.contains("right: proves \"hours\" for any number of steps"))

@@ -24,7 +24,7 @@ import Testing
       """)
   }
 
-  @Test(.needs(.scale(2))) func models() async throws {
+  @Test(.needs(.slow)) func models() async throws {
     let outcome = try await workspace.run("\(Self.example)/replicated-store.swift", environment: Workspace.optimized)
     #expect(outcome.code == 0, "\(outcome.output)")
   }

@@ -97,7 +97,7 @@ import Testing
     #expect(Numbers(try await run("--model none --json --self-check --threads 2")) == plain)
   }
 
-  @Test(.needs(.scale(2))) func violationIsTheSame() async throws {
+  @Test(.needs(.slow)) func violationIsTheSame() async throws {
     let plain = try await Library.run(.verdicts, "--model", "always")
     let checked = try await Library.run(.verdicts, "--model", "always", "--self-check")
     #expect(checked.code == 12)

@@ -30,7 +30,7 @@ import Testing
         + "from the folder it was built in, or set DISTCHECK_LIBRARY to that folder\n")
   }
 
-  @Test(.needs(.scale(2))) func noHome() async throws {
+  @Test(.needs(.slow)) func noHome() async throws {
     let outcome = try await workspace.run(
       "counter.swift", environment: ["DISTCHECK_CACHE": nil, "XDG_CACHE_HOME": nil, "HOME": nil])
     #expect(outcome.code == 0)

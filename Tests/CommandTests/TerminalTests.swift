@@ -42,7 +42,7 @@ import Testing
   }
 
   /// Whoever has just saved a file sees what it says when it is run again, only sooner.
-  @Test(.needs(.tool("script"), .scale(2))) func firstVerdicts() async throws {
+  @Test(.needs(.tool("script"), .slow)) func firstVerdicts() async throws {
     _ = try await Library.workspace.shell("{ cat verdicts.swift; echo '// \(UUID())'; } > saved.swift")
     func verdicts() async throws -> String {
       let outcome = try await onTerminal("saved.swift 2> /dev/null", environment: ["DISTCHECK_OPTIMIZE": "auto"])

@@ -177,7 +177,7 @@ import TestSupport
   // MARK: Counts that are known
 
   /// Binary relations up to isomorphism (OEIS A000595).
-  @Test(.needs(.scale(2))) func relationsOnFour() throws {
+  @Test(.needs(.slow)) func relationsOnFour() throws {
     let forms = try CanonicalForms<C.Map<C.Set>>(kinds: [C.kind])
     defer { forms.deallocate() }
     var seen: Set<[UInt64]> = []
@@ -188,7 +188,7 @@ import TestSupport
   }
 
   /// Graphs up to isomorphism (OEIS A000088): among them those whose vertices no refinement tells apart.
-  @Test(.needs(.scale(2))) func graphsOnSix() throws {
+  @Test(.needs(.slow)) func graphsOnSix() throws {
     typealias V = ID<KindA, 6>
     let forms = try CanonicalForms<V.Map<V.Set>>(kinds: [V.kind])
     defer { forms.deallocate() }

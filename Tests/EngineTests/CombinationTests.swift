@@ -63,7 +63,7 @@ struct CombinationTests {
   }
 
   /// States that do not fit in memory: tables of thousands of states in room for hundreds.
-  @Test(.needs(.scale(2)), arguments: Scale.first(1, of: 0..<6)) func statesOnDisk(seed: Int) throws {
+  @Test(.needs(.slow), arguments: Scale.first(1, of: 0..<6)) func statesOnDisk(seed: Int) throws {
     var generator = SplitMix64(seed: seed)
     // Trees of random states share no nodes, and nodes stay in memory. (Trees on disk: the command's tests.)
     var encoding: RandomEncoding

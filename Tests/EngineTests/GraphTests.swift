@@ -94,7 +94,7 @@ import TestSupport
   }
 
   /// Large enough for the table of states to grow many times.
-  @Test(.needs(.scale(2))) func hypercube() throws {
+  @Test(.needs(.slow)) func hypercube() throws {
     typealias Corner = ID<Item, 17>.Set
     let lattice = Sketch(Corner()) {
       Action("Insert", for: ID<Item, 17>.self) { s, k in

@@ -111,7 +111,7 @@ import TestSupport
       missing > 20 && Double(missing) / expected > 0.6 && Double(missing) / expected < 1.6, "\(missing), \(expected)")
   }
 
-  @Test(.needs(.scale(2))) func nothingIsMissingWith32Bits() throws {
+  @Test(.needs(.slow)) func nothingIsMissingWith32Bits() throws {
     for threads in [1, 3] {
       let options = SearchOptions(threads: threads, lossy: .hashCompaction(bits: 32))
       let result = Checker(try hypercube, options: options).check()

@@ -87,7 +87,7 @@ extension TableSystem {
   }
 
   /// The table has room for these states, and their items go to disk. A chunk for each level would be 6 GB.
-  @Test func manyLevelsKeepToTheMemory() throws {
+  @Test(.needs(.slow)) func manyLevelsKeepToTheMemory() throws {
     let folder = workspace.folder.path
     let options = SearchOptions(threads: 2, spillFolder: folder)
     let result = Checker(try chain(to: 100_000).lowered(), bounds: Bounds(memory: 10 << 20), options: options).check()

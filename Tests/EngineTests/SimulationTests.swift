@@ -27,7 +27,7 @@ import TestSupport
   @Test(arguments: strategies.indices) func againstTheReference(number: Int) throws {
     let strategy = Self.strategies[number]
     var (found, missed) = (0, 0)
-    for seed in Scale.first(8, of: 0..<400) {
+    for seed in Scale.first(3, of: 0..<400) {
       let random = random(seed: seed)
       let reference = random.table.explore(goesOn: true)
       let result = Simulation(

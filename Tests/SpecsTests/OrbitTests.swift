@@ -56,7 +56,7 @@ import Testing
     #expect(orbits(try TwoPhaseCommit<5>().lowered()).count == 314)
   }
 
-  @Test(.needs(.scale(2))) func largerTwoPhaseCommit() throws {
+  @Test(.needs(.slow)) func largerTwoPhaseCommit() throws {
     #expect(orbits(try TwoPhaseCommit<7>().lowered()).count == 920)
     #expect(orbits(try TwoPhaseCommit<9>().lowered()).count == 2_232)
   }
@@ -119,8 +119,8 @@ import Testing
   }
 
   @Test func smallTwoPhaseCommit() throws { compare(try TwoPhaseCommit<3>().lowered()) }
-  @Test(.needs(.scale(2))) func paxos() throws { compare(try Paxos<3, 2, 1>().lowered()) }
-  @Test(.needs(.scale(2))) func voting() throws { compare(try Voting<3, 2, 2>().lowered()) }
+  @Test(.needs(.slow)) func paxos() throws { compare(try Paxos<3, 2, 1>().lowered()) }
+  @Test(.needs(.slow)) func voting() throws { compare(try Voting<3, 2, 2>().lowered()) }
   @Test(.needs(.nightly)) func raft() throws { compare(try Raft<3>().lowered()) }
   @Test(.needs(.nightly)) func raftInOrder() throws {
     compare(try Raft<3>(maxTerm: 1, maxMessages: 3, transport: .fifo).lowered())

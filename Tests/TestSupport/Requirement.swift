@@ -54,13 +54,13 @@ package struct Requirement: Sendable {
     return (try? await Outcome.of(URL(filePath: "/bin/sh"), ["-c", line], in: workspace.folder))?.code == 0
   }
 
-  /// For tests that take too long for every run; see `Scale`.
-  package static func scale(_ least: Int) -> Requirement {
-    Requirement(name: "DISTCHECK_TEST_SCALE=\(least) or more (nightly)") { Scale.factor >= least }
-  }
+  /// For tests that take too long for every run, but not for CI.
+  package static let slow = Requirement(name: "CI=true, or DISTCHECK_TEST_SCALE=2 or more") { isCI || Scale.factor > 1 }
 
   /// For tests that take minutes without the optimiser.
-  package static let nightly = scale(Scale.nightly)
+  package static let nightly = Requirement(name: "DISTCHECK_TEST_SCALE=\(Scale.nightly) (nightly)") { Scale.isNightly }
+
+  fileprivate static let isCI = !(ProcessInfo.processInfo.environment["CI"] ?? "").isEmpty
 }
 
 extension Trait where Self == ConditionTrait {
@@ -70,7 +70,7 @@ extension Trait where Self == ConditionTrait {
   ) -> Self {
     let reason = "needs " + requirements.map(\.name).joined(separator: ", ")
     return .enabled(Comment(rawValue: reason), sourceLocation: sourceLocation) {
-      let isCI = !(ProcessInfo.processInfo.environment["CI"] ?? "").isEmpty
+      let isCI = Requirement.isCI
       var areMet = true
       for requirement in requirements where await !requirement.isMet() {
         if isCI && requirement.isMandatoryInCI { throw MissingTool(name: requirement.name) }
