@@ -1,8 +1,7 @@
 import DistCheck
 @testable import Specs
-import TestSupport
 import Testing
 
-@Test(.timed) func twoPhaseCommitIsConsistent() throws {
+@Test func twoPhaseCommitIsConsistent() throws {
   #expect(try check(TwoPhaseCommit<3>()).holds)
 }
