@@ -183,13 +183,17 @@ extension Sessions: LayoutDescribing {
   }
 
   private static func layoutOfAccesses() throws(LayoutError) -> Layout {
-    var layout = try Map<Client, clients, Log<length, Access>>.layout()
-    // An unoptimised library copies an `Access` case by case, and leaves the rest of its bytes undefined.
-    if _isDebugAssertConfiguration(), case .map(let keys, var log) = layout.kind, case .list(var list) = log.kind {
-      list.needsClearing = true
-      log.kind = .list(list)
-      layout.kind = .map(keys: keys, value: log)
-    }
+    let layout = try Map<Client, clients, Log<length, Access>>.layout()
+    #if DEBUG
+      // An unoptimised library copies an `Access` case by case, and leaves the rest of its bytes undefined.
+      if case .map(let keys, var log) = layout.kind, case .list(var list) = log.kind {
+        var cleared = layout
+        list.needsClearing = true
+        log.kind = .list(list)
+        cleared.kind = .map(keys: keys, value: log)
+        return cleared
+      }
+    #endif
     return layout
   }
 }
