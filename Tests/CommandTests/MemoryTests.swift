@@ -124,6 +124,8 @@ import Testing
   /// A disk that is full, as far as this process can tell.
   @Test(.needs(.slow)) func diskIsFull() async throws {
     try workspace.write("disk/.keep", "")
+    // The limit would stop the linker, too, so the optimised build is made before.
+    try #require(try await workspace.run("../long.swift", "--list", environment: Workspace.optimized).code == 0)
     let outcome = try await workspace.shell(
       "ulimit -f 4096; exec \"$distcheck\" ../long.swift --model narrow -D limit=45 --memory 16M --spill disk",
       environment: Workspace.optimized)

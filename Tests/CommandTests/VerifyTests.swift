@@ -253,7 +253,7 @@ import Testing
   // MARK: The logs of others
 
   /// Logs with known verdicts.
-  @Test(.needs(.shared("traces/two-phase-commit"), .slow), arguments: ["E", "EA", "V", "VEA", "VpEA"])
+  @Test(.needs(.shared("traces/two-phase-commit"), .nightly), arguments: ["E", "EA", "V", "VEA", "VpEA"])
   func sharedLogs(suffix: String) async throws {
     let traces = Self.root.appending(path: "../shared/traces/two-phase-commit").path
     let buggy = ["EA", "VEA"].contains(suffix) ? [("4RM", "BUG-4RM")] : []
@@ -269,7 +269,7 @@ import Testing
     }
   }
 
-  @Test(.needs(.shared("traces/key-value-store"), .slow), arguments: ["E", "EA", "V", "VEA", "VpEA"])
+  @Test(.needs(.shared("traces/key-value-store"), .nightly), arguments: ["E", "EA", "V", "VEA", "VpEA"])
   func sharedStores(suffix: String) async throws {
     let traces = Self.root.appending(path: "../shared/traces/key-value-store").path
     let specification = Self.root.appending(path: "Specs/key-value-store.swift").path
@@ -284,7 +284,7 @@ import Testing
 
   /// A thousand lines of etcd, and the same with one field changed: rejected at that line. `Tests/Oracles/etcd-mutations.py`
   /// changes every field that the mapping reads.
-  @Test(.needs(.shared("traces/etcd-raft/first-1000.ndjson"), .slow)) func sharedRaft() async throws {
+  @Test(.needs(.shared("traces/etcd-raft/first-1000.ndjson"), .nightly)) func sharedRaft() async throws {
     let log = Self.root.appending(path: "../shared/traces/etcd-raft/first-1000.ndjson").path
     let specification = Self.root.appending(path: "Specs/etcd-raft.swift").path
     let mapping = Self.root.appending(path: "Specs/Logs/etcd-raft-go.swift").path
