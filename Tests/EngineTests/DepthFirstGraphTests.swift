@@ -54,7 +54,7 @@ import Testing
   }
 
   /// More successors than fit into the expander's block, and into a chunk of the arena.
-  @Test(arguments: strategies) func star(strategy: SearchOptions.Strategy) throws {
+  @Test(.needs(.nightly), arguments: strategies) func star(strategy: SearchOptions.Strategy) throws {
     typealias Leaf = Bounded<0, 49_999>
     let star = Sketch(Leaf(0)) {
       Action("Go", for: Leaf.self) { s, _ in
