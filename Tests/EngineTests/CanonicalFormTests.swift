@@ -23,12 +23,9 @@ import TestSupport
     // A kind of three of which only one permutation is wanted is not permuted.
     let permutations = Permutation.all(a, b).map { b == 1 ? Permutation(a: $0.a, b: [0, 1, 2]) : $0 }
     var generator = SplitMix64(seed: 1)
-    var cleanCount = 0
     let count = Scale.first(30, of: 0..<count).count
     for number in 0..<count {
       let state = State.random(using: &generator)
-      guard forms.isClean(state), permutations.allSatisfy({ forms.isClean(state.permuted($0)) }) else { continue }
-      cleanCount += 1
       let canonical = forms.canonical(state)
       var isInOrbit = false
       for permutation in permutations {
@@ -48,7 +45,6 @@ import TestSupport
         return
       }
     }
-    if cleanCount < count / 2 { Issue.record("\(cleanCount) states of \(count)", sourceLocation: sourceLocation) }
   }
 
   @Test func setsMapsAndPlaces() throws {

@@ -237,17 +237,11 @@ struct CanonicalForms<State: BitwiseCopyable> {
 
   func deallocate() { canonicalizer.deallocate() }
 
-  /// The significant bits of a value.
+  /// The significant bits of a value. Code that is not specialised leaves litter in short payloads, which is cleared.
   func words(_ value: State) -> [UInt64] {
-    masked(layout.words(of: value))
-  }
-
-  /// Whether the bytes are what they should be: code that is not specialised leaves litter in short payloads.
-  func isClean(_ value: State) -> Bool {
-    let raw = layout.words(of: value)
-    var words = raw
+    var words = layout.words(of: value)
     words.withUnsafeMutableBytes { layout.canonicalize($0.baseAddress!) }
-    return masked(words) == masked(raw)
+    return masked(words)
   }
 
   func masked(_ words: [UInt64]) -> [UInt64] { zip(words, symmetry.mask).map { $0 & $1 } }

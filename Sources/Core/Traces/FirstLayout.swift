@@ -11,8 +11,17 @@ struct FirstLayout {
     layout = current
     switch current.kind {
     case .integer, .ordinal, .subset: alignment = max(1, current.size)
-    case .enumeration(let enumeration):
-      alignment = enumeration.cases.compactMap { $0.payload.map { FirstLayout($0).alignment } }.max() ?? 1
+    case .enumeration(var enumeration):
+      let payloads = enumeration.cases.map { $0.payload.map { FirstLayout($0) } }
+      alignment = payloads.compactMap { $0?.alignment }.max() ?? 1
+      // The tag can be placed only as it is today, and bytes do not move by case. So a token is refused if the enum had
+      // another size, or if an initial state has a list with elements inside an enum.
+      for (tag, payload) in payloads.enumerated() {
+        guard let payload, payload.moves != nil, payload.layout.size <= current.size else { continue }
+        enumeration.cases[tag].payload = payload.layout
+        moves = [(0, 0, current.size)]
+      }
+      layout.kind = .enumeration(enumeration)
     case .record(let fields): arrange(fields) { .record($0) }
     case .packet(let from, let to, let body):
       arrange([from, to, body]) { .packet(from: $0[0], to: $0[1], body: $0[2]) }
