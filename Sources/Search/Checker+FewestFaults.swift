@@ -40,14 +40,14 @@ extension Checker {
         case .holds:
           last = result
           for kind in checker.system.faultLimits?.refusedKinds ?? [] {
-            guard let place = kinds.firstIndex(of: kind), budget.limit(of: kind) > 0 else { continue }
-            occurring.insert(place)
-            guard total < limit, counts[place] < budget.limit(of: kind) else {
+            guard let kindIndex = kinds.firstIndex(of: kind), budget.limit(of: kind) > 0 else { continue }
+            occurring.insert(kindIndex)
+            guard total < limit, counts[kindIndex] < budget.limit(of: kind) else {
               isLimited = true
               continue
             }
             var more = counts
-            more[place] += 1
+            more[kindIndex] += 1
             if !following.contains(more) { following.append(more) }
           }
         }

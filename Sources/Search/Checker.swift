@@ -26,8 +26,8 @@ public struct Checker {
   /// Searches from the initial states; breadth-first, unless the options say otherwise.
   ///
   /// Exact: no state is taken for another. Counterexamples are shortest, and are replayed through the specification
-  /// before they are returned. A fault inside the specification is part of the result, not thrown. The result is the
-  /// same for any number of threads, unless a bound on states or time, or the memory, ends the search.
+  /// before they are returned. An evaluation error in the specification is part of the result, not thrown. The result
+  /// is the same for any number of threads, unless a bound on states or time, or the memory, ends the search.
   ///
   /// With `options.lossy` states may be omitted: the verdict is never `holds`, counterexamples are real but perhaps not
   /// shortest, and with several threads counts can differ from run to run.
@@ -62,7 +62,7 @@ public struct Checker {
     case .hashCompaction(let bits):
       let made = try? HashStore(
         width: packing.width, bits: bits, seed: options.hashSeed, workers: workers, mostBytes: bounds.memory)
-      guard let store = made, let arena = try? ItemArena(itemWords: store.itemWords) else {
+      guard let store = made, let arena = try? FrontierArena(entryWords: store.frontierEntryWords) else {
         return CheckResult(noMemoryFor: system)
       }
       return search(packing, store, arena) { $0.run() }
@@ -70,14 +70,14 @@ public struct Checker {
       let made = try? BitStore(
         width: packing.width, bytes: bytes ?? min(1 << 28, bounds.memory / 4), seed: options.hashSeed,
         workers: workers)
-      guard let store = made, let arena = try? ItemArena(itemWords: store.itemWords) else {
+      guard let store = made, let arena = try? FrontierArena(entryWords: store.frontierEntryWords) else {
         return CheckResult(noMemoryFor: system)
       }
       return search(packing, store, arena) { $0.run() }
     case nil: break
     }
     guard isCompact(packing) else {
-      guard let arena = try? ItemArena(itemWords: packing.width, options.thresholds),
+      guard let arena = try? FrontierArena(entryWords: packing.width, options.thresholds),
         let store = try? FullStore(width: packing.width, arena: arena, workers: workers, options.thresholds)
       else { return CheckResult(noMemoryFor: system) }
       return search(packing, store, arena) { $0.run() }
@@ -89,7 +89,7 @@ public struct Checker {
         checkpoints = if let taken { taken } else { try CheckpointSchedule(checkpoint, resumes: false) }
       }
       if let folder = options.spillFolder { spill = try Spill(folder: folder, isNameless: options.checkpoint == nil) }
-      spill?.itemShare = options.thresholds.itemShare
+      spill?.frontierShare = options.thresholds.itemShare
     } catch {
       var result = CheckResult(system, system.actions.map { _ in ActionCoverage() })
       result.stopReason = .disk
@@ -128,7 +128,7 @@ public struct Checker {
       throw FileError(reader.path, reason: "the checkpoint belongs to another specification, or to other constants")
     }
     let spill = try reader.openSpill()
-    spill?.itemShare = options.thresholds.itemShare
+    spill?.frontierShare = options.thresholds.itemShare
     guard let (store, arena) = compactStore(packing, isReviewed: false) else { return CheckResult(noMemoryFor: system) }
     defer { withExtendedLifetime(checkpoints) {} }
     let disk = Disk(store: store, spill: spill, checkpoints: options.checkpoint == nil ? nil : checkpoints)
@@ -170,7 +170,7 @@ public struct Checker {
   }
 
   private func search<Store: StateStore, Failure: Error>(
-    _ packing: Packing, _ store: Store, _ arena: ItemArena, _ disk: Disk? = nil,
+    _ packing: Packing, _ store: Store, _ arena: FrontierArena, _ disk: Disk? = nil,
     _ run: (BreadthFirstSearch<Store>) throws(Failure) -> Void
   ) throws(Failure) -> CheckResult {
     let search = BreadthFirstSearch(
@@ -184,19 +184,19 @@ public struct Checker {
     let comparedStates = options.minimizes && !system.isSymmetric ? options.comparedStates : nil
     try run(search)
     if search.needsMigration, let trees = search as? BreadthFirstSearch<CompactStore> {
-      if let wholes = trees.withUncompressedStates() {
-        wholes.goOn()
-        return wholes.result(wantedWitnesses: wantedWitnesses, comparedStates: comparedStates)
+      if let uncompressed = trees.withUncompressedStates() {
+        uncompressed.goOn()
+        return uncompressed.result(wantedWitnesses: wantedWitnesses, comparedStates: comparedStates)
       }
       trees.stayWithTrees()
     }
     return search.result(wantedWitnesses: wantedWitnesses, comparedStates: comparedStates)
   }
 
-  private func compactStore(_ packing: Packing, isReviewed: Bool) -> (CompactStore, ItemArena)? {
+  private func compactStore(_ packing: Packing, isReviewed: Bool) -> (CompactStore, FrontierArena)? {
     let made = try? CompactStore(
       width: packing.width, bits: packing.bits, workers: workers, isReviewed: isReviewed, options.thresholds)
-    guard let store = made, let arena = try? ItemArena(itemWords: store.itemWords, options.thresholds)
+    guard let store = made, let arena = try? FrontierArena(entryWords: store.frontierEntryWords, options.thresholds)
     else { return nil }
     return (store, arena)
   }
@@ -217,7 +217,8 @@ public struct Checker {
     do {
       let store = try DepthStore(width: packing.width, limit: bounds.maxStates)
       let search = DepthFirstSearch(
-        system, packing, store, try ItemArena(itemWords: store.itemWords), options: options, bounds: bounds,
+        system, packing, store, try FrontierArena(entryWords: store.frontierEntryWords), options: options,
+        bounds: bounds,
         report: onProgress)
       let before = ce_work_for(search.watchdog.identity)
       defer { _ = ce_work_for(before) }
@@ -232,8 +233,8 @@ public struct Checker {
 
   /// Replays a token.
   ///
-  /// - Returns: The trace, and the names of the properties that its last state or step violates; or the fault that
-  ///   ended it.
+  /// - Returns: The trace, and the names of the properties that its last state or step violates; or the evaluation
+  ///   error that ended it.
   /// - Throws: `ReplayFailure` when the token does not fit the system.
   public func replay(_ token: ReplayToken) throws(ReplayFailure) -> Replay {
     guard system.accepts(token) else { throw .otherSystem }

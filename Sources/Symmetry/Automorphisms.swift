@@ -79,16 +79,16 @@ struct Automorphisms {
       inverse[Int(base[identity]) &+ Int(images[identity])] = UInt8(truncatingIfNeeded: identity)
     }
     func image(_ identity: Int) -> Int { Int(inverse[Int(base[identity]) &+ Int(bestImages[identity])]) }
-    var place = 0
-    while place < level {
-      let parents = parents + place &* identityCount
+    var ancestor = 0
+    while ancestor < level {
+      let parents = parents + ancestor &* identityCount
       for identity in 0..<identityCount {
         let (left, right) = (root(identity, parents), root(image(identity), parents))
         if left != right { parents[max(left, right)] = UInt8(truncatingIfNeeded: min(left, right)) }
       }
-      if image(Int(bestPath[place])) != Int(path[place]) { return level }
-      if bestPath[place] != path[place] { return place }
-      place &+= 1
+      if image(Int(bestPath[ancestor])) != Int(path[ancestor]) { return level }
+      if bestPath[ancestor] != path[ancestor] { return ancestor }
+      ancestor &+= 1
     }
     return level
   }

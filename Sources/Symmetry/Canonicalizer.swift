@@ -79,7 +79,8 @@ package struct Canonicalizer {
 
   /// Replaces an unpacked state by the canonical member of its orbit. Allocates nothing.
   ///
-  /// - Parameter state: `layout.words` words without blanks but for padding, which is cleared.
+  /// - Parameter state: `layout.words` words whose unused payload bytes are zero. Padding may hold anything, and is
+  ///   cleared.
   @usableFromInline
   package func canonicalize(_ state: UnsafeMutablePointer<UInt64>) {
     // Elements of lists are sorted by their bytes.
@@ -96,7 +97,7 @@ package struct Canonicalizer {
 
   // MARK: Kinds with sort keys
 
-  /// Sets the images of a kind's identities to their places in the order of their keys.
+  /// Sets the images of a kind's identities to their positions in the order of their keys.
   ///
   /// - Returns: Whether they are in that order already.
   private func sort(_ kind: Kind, _ state: UnsafePointer<UInt64>) -> Bool {
@@ -117,7 +118,7 @@ package struct Canonicalizer {
       case .member:
         let set = bytes.loadUnaligned(fromByteOffset: part.offset, as: UInt64.self)
         for k in 0..<count { keys[k] |= (set &>> UInt64(truncatingIfNeeded: k) & 1) &<< part.shift }
-      case .place:
+      case .identity:
         let identity = Int(bytes.load(fromByteOffset: part.offset, as: UInt8.self))
         if identity < count { keys[identity] |= 1 &<< part.shift }
       }
@@ -126,12 +127,12 @@ package struct Canonicalizer {
     for k in 0..<count { keys[k] = keys[k] &<< 6 | UInt64(truncatingIfNeeded: k) }
     for k in 1..<count {
       let key = keys[k]
-      var place = k
-      while place > 0 && keys[place &- 1] > key {
-        keys[place] = keys[place &- 1]
-        place &-= 1
+      var position = k
+      while position > 0 && keys[position &- 1] > key {
+        keys[position] = keys[position &- 1]
+        position &-= 1
       }
-      keys[place] = key
+      keys[position] = key
     }
     var isSorted = true
     for k in 0..<count {
@@ -215,10 +216,10 @@ package struct Canonicalizer {
     }
     let base = kinds[kind].base
     automorphisms.begin(level: level)
-    for place in range {
-      let identity = signatures.identity(at: place, level: level)
+    for position in range {
+      let identity = signatures.identity(at: position, level: level)
       // One of those that can be exchanged is enough: exchanging it for another changes nothing.
-      let isRepeated = (range.lowerBound..<place).contains {
+      let isRepeated = (range.lowerBound..<position).contains {
         let other = signatures.identity(at: $0, level: level)
         return group[base &+ other] == group[base &+ identity]
           || automorphisms.areAlike(base &+ other, base &+ identity, level: level)
@@ -242,7 +243,7 @@ package struct Canonicalizer {
     return 0
   }
 
-  /// Sets the images to the places in the order of signatures.
+  /// Sets the images to the positions in the order of signatures.
   private func arrange(level: Int) {
     for kind in UnsafeBufferPointer(start: kinds, count: kindCount) where !kind.hasKey {
       let base = kind.base

@@ -8,7 +8,7 @@ struct Permuter {
   private let program: UnsafeMutablePointer<SymmetryOperation>
   private let programCount: Int
   private let element: UnsafeMutableRawPointer
-  /// By identity: the number, within its kind, of the identity that takes its place. There are at most 64 of a kind.
+  /// By identity: the number, within its kind, of the identity that replaces it. There are at most 64 of a kind.
   let images: UnsafeMutablePointer<UInt8>
 
   init(_ symmetry: Symmetry) {
@@ -163,12 +163,12 @@ struct Permuter {
   ) {
     for k in 1..<count where isAfter(elements + (k &- 1) &* stride, elements + k &* stride) {
       element.copyMemory(from: elements + k &* stride, byteCount: size)
-      var place = k
+      var position = k
       repeat {
-        (elements + place &* stride).copyMemory(from: elements + (place &- 1) &* stride, byteCount: size)
-        place &-= 1
-      } while place > 0 && isAfter(elements + (place &- 1) &* stride, element)
-      (elements + place &* stride).copyMemory(from: element, byteCount: size)
+        (elements + position &* stride).copyMemory(from: elements + (position &- 1) &* stride, byteCount: size)
+        position &-= 1
+      } while position > 0 && isAfter(elements + (position &- 1) &* stride, element)
+      (elements + position &* stride).copyMemory(from: element, byteCount: size)
     }
   }
 

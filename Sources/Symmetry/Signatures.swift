@@ -67,7 +67,7 @@ struct Signatures {
     }
   }
 
-  func identity(at place: Int, level: Int) -> Int { Int(order[level &* identityCount &+ place]) }
+  func identity(at position: Int, level: Int) -> Int { Int(order[level &* identityCount &+ position]) }
 
   func areAlike(_ first: Int, _ second: Int, level: Int) -> Bool {
     colours[level &* identityCount &+ first] == colours[level &* identityCount &+ second]
@@ -84,8 +84,8 @@ struct Signatures {
     return true
   }
 
-  /// The first class in which not all can be exchanged for each other, by its kind and its places in the order.
-  func ambiguousClass(level: Int, _ group: UnsafeMutablePointer<UInt8>) -> (kind: Int, places: Range<Int>)? {
+  /// The first class in which not all can be exchanged for each other, by its kind and its positions in the order.
+  func ambiguousClass(level: Int, _ group: UnsafeMutablePointer<UInt8>) -> (kind: Int, positions: Range<Int>)? {
     let (colours, order) = (colours + level &* identityCount, order + level &* identityCount)
     for kind in 0..<kindCount where isActive[kind] {
       let base = bases[kind]
@@ -163,12 +163,12 @@ struct Signatures {
       let order = order + (level &* identityCount &+ bases[kind])
       order[0] = 0
       for k in 1..<counts[kind] {
-        var place = k
-        while place > 0 && colours[Int(order[place &- 1])] > colours[k] {
-          order[place] = order[place &- 1]
-          place &-= 1
+        var position = k
+        while position > 0 && colours[Int(order[position &- 1])] > colours[k] {
+          order[position] = order[position &- 1]
+          position &-= 1
         }
-        order[place] = UInt8(truncatingIfNeeded: k)
+        order[position] = UInt8(truncatingIfNeeded: k)
       }
     }
   }
@@ -192,16 +192,16 @@ private struct SignatureWalk {
     while index < end {
       let operation = program + index
       let next = Int(operation.pointee.end)
-      let place = address + Int(operation.pointee.offset)
+      let field = address + Int(operation.pointee.offset)
       let base = Int(operation.pointee.base)
       let salt = operation.pointee.salt
       switch operation.pointee.code {
       case .plain: break
       case .identity:
-        let value = place.load(as: UInt8.self)
+        let value = field.load(as: UInt8.self)
         if value < operation.pointee.count { sums[base &+ Int(value)] &+= mix(context, salt) }
       case .subset:
-        var rest = place.loadUnaligned(as: UInt64.self)
+        var rest = field.loadUnaligned(as: UInt64.self)
         let mark = rest == 0 ? 0 : mix(context, salt)
         while rest != 0 {
           sums[base &+ rest.trailingZeroBitCount] &+= mark
@@ -211,7 +211,7 @@ private struct SignatureWalk {
         let inside = mix(context, salt)
         let isNested = operation.pointee.isNested && !isShallow
         for k in 0..<Int(operation.pointee.count) {
-          let value = place + k &* Int(operation.pointee.stride)
+          let value = field + k &* Int(operation.pointee.stride)
           let colour = colours[base &+ k]
           if isNested { colours[base &+ k] = mix(colour, Self.selfMark) }
           let own = mix(inside, hash(index &+ 1, next, value))
@@ -223,23 +223,23 @@ private struct SignatureWalk {
         }
       case .list:
         if isShallow { break }
-        forEachElement(operation, place) { element, rank in
+        forEachElement(operation, field) { element, rank in
           let own = mix(mix(context, salt &+ rank), hash(index &+ 1, next, element))
           distribute(index &+ 1, next, element, own)
         }
-      case .when: if holds(operation, place) { distribute(index &+ 1, next, address, context) }
+      case .when: if holds(operation, field) { distribute(index &+ 1, next, address, context) }
       case .enumeration:
         if isShallow { break }
-        withPayload(operation, place) { distribute(index + 1, next, $0, mix(context, salt)) }
+        withPayload(operation, field) { distribute(index + 1, next, $0, mix(context, salt)) }
       case .domainSubset:
         if isShallow { break }
-        forEachMember(operation, place) {
+        forEachMember(operation, field) {
           distribute(index + 1, next, $0, mix(mix(context, salt), hash(index + 1, next, $0)))
         }
       case .domainMap:
         if isShallow { break }
         let middle = Int(operation.pointee.middle)
-        forEachEntry(operation, place) { key, value in
+        forEachEntry(operation, field) { key, value in
           let own = mix(mix(mix(context, salt), hash(index + 1, middle, key)), hash(middle, next, value))
           distribute(index + 1, middle, key, own)
           distribute(middle, next, value, mix(own, salt))
@@ -256,9 +256,9 @@ private struct SignatureWalk {
     while index < end {
       let operation = program + index
       let next = Int(operation.pointee.end)
-      let place = address + Int(operation.pointee.offset)
+      let field = address + Int(operation.pointee.offset)
       if operation.pointee.code == .plain {
-        result = mix(result, loadBytes(place, operation.pointee.count) & operation.pointee.mask)
+        result = mix(result, loadBytes(field, operation.pointee.count) & operation.pointee.mask)
         index = next
         continue
       }
@@ -271,10 +271,10 @@ private struct SignatureWalk {
       switch operation.pointee.code {
       case .plain: break
       case .identity:
-        let value = place.load(as: UInt8.self)
+        let value = field.load(as: UInt8.self)
         if value < operation.pointee.count { result = mix(result, colours[base &+ Int(value)]) }
       case .subset:
-        var rest = place.loadUnaligned(as: UInt64.self)
+        var rest = field.loadUnaligned(as: UInt64.self)
         var sum: UInt64 = 0
         while rest != 0 {
           sum &+= mix(colours[base &+ rest.trailingZeroBitCount], salt)
@@ -284,27 +284,27 @@ private struct SignatureWalk {
       case .map:
         var sum: UInt64 = 0
         for k in 0..<Int(operation.pointee.count) {
-          let value = hash(index &+ 1, next, place + k &* Int(operation.pointee.stride))
+          let value = hash(index &+ 1, next, field + k &* Int(operation.pointee.stride))
           sum &+= mix(colours[base &+ k] ^ salt, value)
         }
         result = mix(result, sum)
       case .list:
         var sum: UInt64 = 0
-        forEachElement(operation, place) { element, rank in
+        forEachElement(operation, field) { element, rank in
           sum &+= mix(salt &+ rank, hash(index &+ 1, next, element))
         }
         result = mix(result, sum)
-      case .when: if holds(operation, place) { result = mix(result, salt ^ hash(index &+ 1, next, address)) }
+      case .when: if holds(operation, field) { result = mix(result, salt ^ hash(index &+ 1, next, address)) }
       case .enumeration:
-        withPayload(operation, place) { result = mix(result, salt ^ hash(index + 1, next, $0)) }
+        withPayload(operation, field) { result = mix(result, salt ^ hash(index + 1, next, $0)) }
       case .domainSubset:
         var sum: UInt64 = 0
-        forEachMember(operation, place) { sum &+= mix(salt, hash(index + 1, next, $0)) }
+        forEachMember(operation, field) { sum &+= mix(salt, hash(index + 1, next, $0)) }
         result = mix(result, sum)
       case .domainMap:
         let middle = Int(operation.pointee.middle)
         var sum: UInt64 = 0
-        forEachEntry(operation, place) { sum &+= mix(salt ^ hash(index + 1, middle, $0), hash(middle, next, $1)) }
+        forEachEntry(operation, field) { sum &+= mix(salt ^ hash(index + 1, middle, $0), hash(middle, next, $1)) }
         result = mix(result, sum)
       }
       index = next
@@ -315,8 +315,8 @@ private struct SignatureWalk {
   // MARK: Parts
 
   @inline(__always)
-  private func holds(_ operation: UnsafeMutablePointer<SymmetryOperation>, _ place: UnsafeRawPointer) -> Bool {
-    place.load(as: UInt8.self) & UInt8(truncatingIfNeeded: operation.pointee.mask) == operation.pointee.value
+  private func holds(_ operation: UnsafeMutablePointer<SymmetryOperation>, _ field: UnsafeRawPointer) -> Bool {
+    field.load(as: UInt8.self) & UInt8(truncatingIfNeeded: operation.pointee.mask) == operation.pointee.value
   }
 
   /// Each element with its rank: its position where there is an order, the position on its link on a network that keeps
@@ -353,22 +353,22 @@ private struct SignatureWalk {
   }
 
   private func withPayload(
-    _ operation: UnsafeMutablePointer<SymmetryOperation>, _ place: UnsafeRawPointer, _ body: (UnsafeRawPointer) -> Void
+    _ operation: UnsafeMutablePointer<SymmetryOperation>, _ field: UnsafeRawPointer, _ body: (UnsafeRawPointer) -> Void
   ) {
     let (enumeration, size) = tables.enumerations[Int(operation.pointee.table)]
-    guard enumeration.tag(place) == Int(operation.pointee.count) else { return }
+    guard enumeration.tag(field) == Int(operation.pointee.count) else { return }
     withUnsafeTemporaryAllocation(byteCount: size, alignment: 16) { copy in
-      copy.copyMemory(from: UnsafeRawBufferPointer(start: place, count: size))
+      copy.copyMemory(from: UnsafeRawBufferPointer(start: field, count: size))
       enumeration.project(copy.baseAddress!)
       body(copy.baseAddress!)
     }
   }
 
   private func forEachMember(
-    _ operation: UnsafeMutablePointer<SymmetryOperation>, _ place: UnsafeRawPointer, _ body: (UnsafeRawPointer) -> Void
+    _ operation: UnsafeMutablePointer<SymmetryOperation>, _ field: UnsafeRawPointer, _ body: (UnsafeRawPointer) -> Void
   ) {
     let table = tables.domains[Int(operation.pointee.table)]
-    var rest = place.loadUnaligned(as: UInt64.self)
+    var rest = field.loadUnaligned(as: UInt64.self)
     while rest != 0 {
       if rest.trailingZeroBitCount < table.domain.count { body(table.bytes + rest.trailingZeroBitCount * table.stride) }
       rest &= rest &- 1
@@ -376,12 +376,12 @@ private struct SignatureWalk {
   }
 
   private func forEachEntry(
-    _ operation: UnsafeMutablePointer<SymmetryOperation>, _ place: UnsafeRawPointer,
+    _ operation: UnsafeMutablePointer<SymmetryOperation>, _ field: UnsafeRawPointer,
     _ body: (_ key: UnsafeRawPointer, _ value: UnsafeRawPointer) -> Void
   ) {
     let table = tables.domains[Int(operation.pointee.table)]
     for k in 0..<Int(operation.pointee.count) {
-      body(table.bytes + k * table.stride, place + k * Int(operation.pointee.stride))
+      body(table.bytes + k * table.stride, field + k * Int(operation.pointee.stride))
     }
   }
 }

@@ -28,8 +28,9 @@ extension Layout {
       for ordinal in 0..<domain.count {
         let value = domain.words(ordinal)
         let broken = domain.layout.changes(of: value, among: kinds) { _, image in
-          let place = image.withUnsafeBytes { domain.ordinal($0.baseAddress!) }
-          return !(0..<domain.count).contains(place) || packing.pack(domain.words(place)) != packing.pack(image)
+          let imageOrdinal = image.withUnsafeBytes { domain.ordinal($0.baseAddress!) }
+          return !(0..<domain.count).contains(imageOrdinal)
+            || packing.pack(domain.words(imageOrdinal)) != packing.pack(image)
         }
         guard let broken else { continue }
         let example = value.withUnsafeBytes { domain.layout.value(at: $0.baseAddress!) }

@@ -14,9 +14,9 @@ public struct Symmetry {
   let words: Int
   /// The significant bits of a state.
   let mask: [UInt64]
-  /// Every place of a state that a permutation changes.
+  /// Every field of a state that a permutation changes.
   let program: [SymmetryOperation]
-  /// The places of those kinds that a sort key does not order, with what lies beside them.
+  /// The fields of those kinds that a sort key does not order, with what lies beside them.
   let signature: [SymmetryOperation]
   /// By kind: what its identities can be sorted by; nil where that does not tell all.
   let keys: [[SymmetryKeyPart]?]
@@ -54,9 +54,9 @@ public struct Symmetry {
     kinds.reduce(1) { $0 * (1...$1.count).reduce(1) { $0 * Double($1) } }
   }
 
-  /// The sort key of a kind all of whose places are at the top of the state and have no other identities beside them.
-  /// Such places are sets of identities, each by itself: two identities with equal keys can be exchanged, and sorting by
-  /// key is all there is to do.
+  /// The sort key of a kind all of whose fields are at the top of the state and have no other identities beside them.
+  /// Such fields are sets of identities, each by itself: two identities with equal keys can be exchanged, and sorting
+  /// by key is all there is to do.
   private static func key(
     of kind: Int, _ layout: Layout, _ kinds: [Layout.IdentityKind], _ bases: [Int], _ tables: SymmetryTables
   ) -> [SymmetryKeyPart]? {
@@ -72,7 +72,7 @@ public struct Symmetry {
       width += UInt64(bits)
       parts.append(part)
     }
-    /// False when a place is of no use for keys.
+    /// False when a field is of no use for keys.
     func visit(_ range: Range<Int>, _ condition: SymmetryOperation?) -> Bool {
       var index = range.lowerBound
       while index < range.upperBound {
@@ -85,7 +85,7 @@ public struct Symmetry {
         }
         guard concerns else { continue }
         switch operation.code {
-        case .identity: add(SymmetryKeyPart(code: .place, offset: offset, shift: 0), bits: 1, condition)
+        case .identity: add(SymmetryKeyPart(code: .identity, offset: offset, shift: 0), bits: 1, condition)
         case .subset: add(SymmetryKeyPart(code: .member, offset: offset, shift: 0), bits: 1, condition)
         case .map:
           guard Int(operation.kind) == kind, !operation.isNested else { return false }

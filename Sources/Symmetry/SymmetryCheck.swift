@@ -187,9 +187,9 @@ package struct SymmetryCheck {
   }
 
   private func difference(_ before: Observation, _ after: Observation, _ exchange: Exchange) -> Flaw? {
-    func asymmetry(_ place: String, _ difference: String) -> Flaw {
+    func asymmetry(_ partName: String, _ difference: String) -> Flaw {
       Flaw(
-        place: place,
+        place: partName,
         message: "\(difference) when \(describe(exchange)) are exchanged; make it not depend on which identity is "
           + "which (by index, next, previous or order), or remove \(name(exchange)) from `interchangeable`")
     }

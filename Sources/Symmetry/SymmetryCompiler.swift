@@ -1,7 +1,7 @@
 import DistCheckCore
 import DistCheckRuntime
 
-/// Turns a layout into the places where identities are.
+/// Turns a layout into a program with one operation for each field that holds identities.
 struct SymmetryCompiler {
   /// All kinds that are permuted, and those of them that this program is about.
   let kinds: [Layout.IdentityKind]
@@ -24,11 +24,11 @@ struct SymmetryCompiler {
     self.tables = tables
   }
 
-  /// Adds the places of a value at an offset.
+  /// Adds the operations for a value at an offset.
   mutating func emit(_ layout: Layout, at offset: Int) {
     guard layout.contains(anyOf: active) else { return }
     if let identity = layout.identity {
-      add(place(.identity, identity, at: offset))
+      add(makeOperation(.identity, identity, at: offset))
       return
     }
     switch layout.kind {
@@ -48,7 +48,7 @@ struct SymmetryCompiler {
   private mutating func emitSubset(_ layout: Layout, at offset: Int) {
     guard let domain = layout.domain else { return }
     if let identity = domain.layout.identity {
-      add(place(.subset, identity, at: offset))
+      add(makeOperation(.subset, identity, at: offset))
     } else {
       var operation = SymmetryOperation(code: .domainSubset, offset: Int32(offset), count: Int32(domain.count))
       operation.table = Int32(tables.add(domain))
@@ -69,7 +69,7 @@ struct SymmetryCompiler {
       return
     }
     if let identity = domain.layout.identity {
-      var operation = place(.map, identity, at: offset)
+      var operation = makeOperation(.map, identity, at: offset)
       (operation.stride, operation.size) = (Int32(value.stride), Int32(value.size))
       operation.isNested = value.contains(anyOf: active)
       add(operation) { $0.emitPart(value) }
@@ -154,7 +154,7 @@ struct SymmetryCompiler {
     }
   }
 
-  private func place(
+  private func makeOperation(
     _ code: SymmetryOperation.Code, _ identity: Layout.IdentityKind, at offset: Int
   ) -> SymmetryOperation {
     let kind = kinds.firstIndex(of: identity)!

@@ -1,10 +1,10 @@
 import DistCheckCore
 
-/// One place of a state, or of a part of it, where identities are: an instruction of a flat program.
+/// An instruction of a flat program. It stands for one field that holds identities, in a state or in a part of a state.
 ///
-/// Offsets are relative to the part that the program is for: the state, a value of a map, an element of a list. Programs
-/// for the parts of a place follow it immediately, up to `end`. A state has less than 2 to the 31 bytes, or there would be no
-/// place for a block of them.
+/// Offsets are relative to the part that the program is for: the state, a value of a map, an element of a list.
+/// Programs for the parts of a field follow it immediately, up to `end`. A state has less than 2 to the 31 bytes, or
+/// there would be no room for a block of them.
 struct SymmetryOperation {
   enum Code: UInt8 {
     /// A byte that is an identity.
@@ -30,13 +30,13 @@ struct SymmetryOperation {
   var code: Code
   /// Which of the kinds.
   var kind: UInt8 = 0
-  /// Of a list: whether its order means something; whether all places are occupied.
+  /// Of a list: whether its order means something; whether all slots are occupied.
   var isOrdered = false
   var isFull = false
   /// Of a map: whether its values contain identities.
   var isNested = false
   var offset: Int32
-  /// Identities of the kind, places of a map or list, number of a case, or bytes to load.
+  /// Identities of the kind, slots of a map or list, number of a case, or bytes to load.
   var count: Int32 = 0
   var stride: Int32 = 0
   var size: Int32 = 0
@@ -53,13 +53,13 @@ struct SymmetryOperation {
   var mask: UInt64 = 0
   /// What the byte has to be under the mask.
   var value: UInt8 = 0
-  /// Tells this place from others in signatures.
+  /// Tells this field from others in signatures.
   var salt: UInt64 = 0
 }
 
 /// What tells identities of a kind apart that occurs only by itself: a bit field of each one's sort key.
 struct SymmetryKeyPart {
-  enum Code { case value, member, place }
+  enum Code { case value, member, identity }
   var code: Code
   var offset: Int
   var stride = 0

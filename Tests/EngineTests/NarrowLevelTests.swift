@@ -98,14 +98,14 @@ extension TableSystem {
 
   /// A worker may take a chunk in every level, and then find that another one has stored the state.
   @Test func emptyChunksAreUsedAgain() throws {
-    let arena = try ItemArena(itemWords: 1)
+    let arena = try FrontierArena(entryWords: 1)
     defer { arena.deallocate() }
-    var cursor = ItemCursor(arena)
+    var cursor = FrontierCursor(arena)
     for depth in 2...9 {
-      _ = cursor.ensurePlace(arena)
-      cursor = ItemCursor(after: cursor, depth: depth, sharesChunks: false)
+      _ = cursor.ensureRoom(arena)
+      cursor = FrontierCursor(after: cursor, depth: depth, sharesChunks: false)
     }
-    #expect(arena.itemLimit == arena.chunkItems)
+    #expect(arena.entryLimit == arena.entriesPerChunk)
   }
 
   /// Against an array of levels.
@@ -122,20 +122,20 @@ extension TableSystem {
         if generator.chance(depth < 2500 ? 0.98 : 0.02) {
           level.spilled.append(SpilledRun(first: place - items, count: count))
         } else {
-          level.runs.append(ItemRun(items: place, count: count, depth: depth))
+          level.runs.append(FrontierRun(entries: place, count: count, depth: depth))
         }
         place += 3 * count
       }
       return level
     }
     var levels = (0..<5000).map(level)
-    var kept = KeptLevels(levels, itemWords: 3)
+    var kept = KeptLevels(levels, entryWords: 3)
     for depth in stride(from: 0, to: levels.count, by: 7) {
       levels[depth] = level(depth)
       kept[depth] = levels[depth]
     }
     func numbers(_ level: Frontier) -> [[Int]] {
-      level.runs.map { [$0.items - items, $0.count, $0.depth] } + level.spilled.map { [$0.first, $0.count] }
+      level.runs.map { [$0.entries - items, $0.count, $0.depth] } + level.spilled.map { [$0.first, $0.count] }
     }
     #expect(kept.map(numbers) == levels.map(numbers))
   }

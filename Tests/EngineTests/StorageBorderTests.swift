@@ -231,7 +231,7 @@ import TestSupport
         let state = [generator.next() % 50, generator.next() % 1000, generator.next() % 70]
         var item: UInt64 = 0
         // Of a state with nodes that nobody has numbered.
-        if probe.insert(key: UInt64.max, state, label: 1, item: &item) == 0 {
+        if probe.insert(key: UInt64.max, state, label: 1, frontierEntry: &item) == 0 {
           inserted += 1
           states.append(state)
           items.append(item)
@@ -242,7 +242,7 @@ import TestSupport
     for _ in 0..<8 {
       try insert(200)
       items.withUnsafeMutableBufferPointer { items in
-        store.rebuild(items: [ItemRun(items: items.baseAddress!, count: items.count, depth: 1)], work())
+        store.rebuild(frontierRuns: [FrontierRun(entries: items.baseAddress!, count: items.count, depth: 1)], work())
       }
       // Every item still is the state that it was, and every state is there.
       let probe = store.probe(worker: 0)
@@ -258,7 +258,7 @@ import TestSupport
     // A growth that is given up loses no state.
     var found = 0
     store.claimAll()
-    try? store.grow(items: [], work())
+    try? store.grow(frontierRuns: [], work())
     store.forEachState(label: 1, part: 0, of: 1) { _ in found += 1 }
     #expect(found == states.count)
   }

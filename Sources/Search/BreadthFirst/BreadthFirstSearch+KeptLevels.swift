@@ -2,9 +2,9 @@ import DistCheckRuntime
 
 /// Levels that are needed after they were explored: those that hold the states themselves, and deep ones, for traces.
 extension BreadthFirstSearch {
-  /// Whether the items of a level are needed after it is explored.
+  /// Whether the frontier entries of a level are needed after it is explored.
   func keeps(_ depth: Int) -> Bool {
-    store.keepsItems || depth > DepthLabel.exact && !Store.isLossy
+    store.keepsFrontiers || depth > DepthLabel.exact && !Store.isLossy
   }
 
   /// Adds the level that is explored next to `kept`.

@@ -30,7 +30,7 @@ extension BreadthFirstSearch where Store: NumberedStore {
     let oneWayBits = isFinal ? BitChanges.oneWayBits(workerStates.map(\.pointee.changes)) : []
     var round = LivenessRound(
       liveness: liveness, isFinal: isFinal, isClosed: isExplored && counters.statesOutsideConstraint == initial.outside,
-      initial: initial.numbers, items: store.keepsItems ? (kept + [next]).flatMap(\.runs) : [],
+      initial: initial.numbers, frontierRuns: store.keepsFrontiers ? (kept + [next]).flatMap(\.runs) : [],
       expansions: (0..<min(pool.count, NodeOrder.mostSearches)).map { worker in
         NumberedExpansion(
           system.copy(), packing, store, worker: worker, excludesMany: excludesMany, oneWayBits: oneWayBits)
@@ -48,12 +48,12 @@ extension BreadthFirstSearch where Store: NumberedStore {
     liveness.current = nil
     for (number, property) in liveness.properties.enumerated() {
       liveness.outcomes[property.index] = round.results.outcomes[number]
-      guard let (fault, state) = round.results.faults[number] else { continue }
+      guard let (fault, state) = round.results.evaluationErrors[number] else { continue }
       findings.note(
-        Findings.Fault(
-          place: .property(property.index), at: .state(state, depth: depth(of: state), nil), fault: fault))
+        Findings.EvaluationError(
+          part: .property(property.index), at: .state(state, depth: depth(of: state), nil), fault: fault))
     }
-    if isFinal { takeBackWithoutBehaviour(liveness, round.initial, round.items) }
+    if isFinal { takeBackWithoutBehaviour(liveness, round.initial, round.frontierRuns) }
   }
 
   private var sharesProperties: Bool { pool.count > 1 && storedStates >= thresholds.leastShared }
@@ -61,7 +61,7 @@ extension BreadthFirstSearch where Store: NumberedStore {
   /// All workers, or the first one where there are few states.
   private func livenessPool(_ round: LivenessRound<Store>) -> LivenessWorkerPool<Store> {
     let expansions = sharesProperties ? round.expansions : [round.expansions[0]]
-    return LivenessWorkerPool(pool, store, round.items, expansions, report: { [self] in pause() }) { [self] in
+    return LivenessWorkerPool(pool, store, round.frontierRuns, expansions, report: { [self] in pause() }) { [self] in
       livenessPause(round.results, $0, $1)
     }
   }
@@ -79,7 +79,7 @@ extension BreadthFirstSearch where Store: NumberedStore {
       if isAcyclic {
         let conditions = properties[0].conditions
         let search = EndSearch(
-          expansion: round.expansions[0], items: round.items, conditions: conditions,
+          expansion: round.expansions[0], frontierRuns: round.frontierRuns, conditions: conditions,
           pause: { [self] in livenessPause(round.results, 0, $0) }, livenessPool: livenessPool)
         ends = search
         let found = FoundEnds()
@@ -131,7 +131,7 @@ extension BreadthFirstSearch where Store: NumberedStore {
     let check = LivenessCheck(
       property: liveness.properties[number], explains: liveness.explains,
       expansion: expansion, ends: ends, holdsByEnds: holdsByEnds, stateCount: storedStates, isClosed: round.isClosed,
-      initial: round.initial, items: round.items, entries: round.entries, livenessPool: livenessPool,
+      initial: round.initial, frontierRuns: round.frontierRuns, entries: round.entries, livenessPool: livenessPool,
       pause: { [self] in livenessPause(results, worker, $0) },
       obstacle: { [self] _ in byteCount + results.byteCount > bounds.memory ? .memory : .stopped })
     do throws(SpecificationFault) {
@@ -139,7 +139,7 @@ extension BreadthFirstSearch where Store: NumberedStore {
         results.outcomes[number] = check.check(isFinal: round.isFinal, periodicCheck: periodicCheck)
       }
     } catch {
-      if !error.isEndless { results.faults[number] = (error, expansion.packedState) }
+      if !error.isEndless { results.evaluationErrors[number] = (error, expansion.packedState) }
     }
     if livenessPool != nil { results.forgetBytes() } else { results.bytes[worker] = 0 }
   }
@@ -154,7 +154,7 @@ extension BreadthFirstSearch where Store: NumberedStore {
   ///
   /// Looks for one fair behaviour, once for all properties. That ends with the first one that is met; only if there is none
   /// it goes through all states.
-  private func takeBackWithoutBehaviour(_ liveness: Liveness, _ initial: [Int], _ items: [ItemRun]) {
+  private func takeBackWithoutBehaviour(_ liveness: Liveness, _ initial: [Int], _ frontierRuns: [FrontierRun]) {
     guard counters.statesOutsideConstraint > 0, liveness.isAnythingHeld, !liveness.isViolated else { return }
     // Every behaviour violates it.
     guard let automaton = try? ProductAutomaton(violating: TemporalProperty(formula: .constant(false), atoms: []))
@@ -165,7 +165,7 @@ extension BreadthFirstSearch where Store: NumberedStore {
     let check = LivenessCheck(
       property: Liveness.Property(index: 0, automaton: automaton, conditions: FairnessConditions(system)),
       explains: false, expansion: expansion, ends: nil, holdsByEnds: false, stateCount: storedStates, isClosed: false,
-      initial: initial, items: items,
+      initial: initial, frontierRuns: frontierRuns,
       pause: { [self] in livenessPause($0, reports: true) }, obstacle: { _ in .stopped })
     var obstacle: LivenessOutcome.Obstacle? = .stopped
     ignoringFaults {
@@ -226,21 +226,21 @@ private struct LivenessRound<Store: NumberedStore> {
   /// Whether no step leads out of the stored states.
   let isClosed: Bool
   let initial: [Int]
-  let items: [ItemRun]
+  let frontierRuns: [FrontierRun]
   /// One for each worker.
   let expansions: [NumberedExpansion<Store>]
   var results: LivenessResults
   var entries: [EntryStates] = []
 }
 
-/// A class, because a fault leaves the function that fills it by a jump.
+/// A class, because an evaluation error leaves the function that fills it by a jump.
 private final class FoundEnds { var holding: [Bool] = [] }
 
 /// What workers have come to, each property by one of them; and the bytes that each has in use.
 private struct LivenessResults {
   let next: UnsafeMutablePointer<UInt64>
   let outcomes: UnsafeMutablePointer<LivenessOutcome>
-  let faults: UnsafeMutablePointer<(fault: SpecificationFault, state: [UInt64])?>
+  let evaluationErrors: UnsafeMutablePointer<(fault: SpecificationFault, state: [UInt64])?>
   let bytes: UnsafeMutablePointer<UInt64>
   /// Bytes in use that belong to no worker.
   var commonBytes = 0
@@ -254,8 +254,8 @@ private struct LivenessResults {
     next.initialize(to: 0)
     outcomes = .allocate(capacity: count)
     outcomes.initialize(repeating: LivenessOutcome(obstacle: .stopped), count: count)
-    faults = .allocate(capacity: count)
-    faults.initialize(repeating: nil, count: count)
+    evaluationErrors = .allocate(capacity: count)
+    evaluationErrors.initialize(repeating: nil, count: count)
     bytes = .allocate(capacity: workers)
     bytes.initialize(repeating: 0, count: workers)
   }
@@ -264,8 +264,8 @@ private struct LivenessResults {
     next.deallocate()
     outcomes.deinitialize(count: count)
     outcomes.deallocate()
-    faults.deinitialize(count: count)
-    faults.deallocate()
+    evaluationErrors.deinitialize(count: count)
+    evaluationErrors.deallocate()
     bytes.deallocate()
   }
 

@@ -8,7 +8,7 @@ extension BreadthFirstSearch where Store == CompactStore {
     let found = next.runs + workerStates.flatMap { $0.pointee.cursor.runs }
     let move = StateMove(store, depth: depth, rest: rest, next: found, kept: kept.map(\.runs))
     guard byteCount + move.bytes <= bounds.memory,
-      let arena = try? ItemArena(itemWords: packing.width, store.thresholds)
+      let arena = try? FrontierArena(entryWords: packing.width, store.thresholds)
     else { return nil }
     guard let uncompressed = try? FullStore(width: packing.width, arena: arena, workers: pool.count, store.thresholds)
     else {
@@ -22,7 +22,7 @@ extension BreadthFirstSearch where Store == CompactStore {
     }
     return BreadthFirstSearch<FullStore>(
       takingOver: self, uncompressed, arena,
-      kept: KeptLevels(moved.levels.map { Frontier(runs: $0) }, itemWords: arena.itemWords),
+      kept: KeptLevels(moved.levels.map { Frontier(runs: $0) }, entryWords: arena.entryWords),
       frontier: Frontier(runs: moved.rest), next: Frontier(runs: moved.next))
   }
 }

@@ -19,7 +19,7 @@ extension BreadthFirstSearch {
     var stored = storedStates
     frontier = Frontier()
     while true {
-      expander.begin(level.items, count: level.count, depth: depth)
+      expander.begin(level.entries, count: level.count, depth: depth)
       expander.checkSymmetry()
       expander.checkDeterminism()
       expander.advanceGuarded()
@@ -31,7 +31,8 @@ extension BreadthFirstSearch {
       stored += level.count
       kept.append(level)
       workerState.pointee.storedBefore = stored
-      workerState.pointee.cursor = ItemCursor(after: workerState.pointee.cursor, depth: depth + 1, sharesChunks: true)
+      workerState.pointee.cursor = FrontierCursor(
+        after: workerState.pointee.cursor, depth: depth + 1, sharesChunks: true)
     }
     while rendezvous() { expander.advanceGuarded() }
   }

@@ -25,7 +25,7 @@ extension BreadthFirstSearch {
       for workerState in workerStates { workerState.pointee.wantsRoom = false }
     }
     if depth > 0, let rebuilder {
-      if rebuilder.needsMigrationAfterReview(itemBytes: arena.byteCount) { return false }
+      if rebuilder.needsMigrationAfterReview(frontierBytes: arena.byteCount) { return false }
       if rebuilder.isDue, workerStates.allSatisfy({ !$0.pointee.isBusy }), settleNextLevel() { rebuild() }
     }
     if spiller?.isNextLevelTooLarge ?? false { moveNextToDisk() }
@@ -41,10 +41,12 @@ extension BreadthFirstSearch {
 
   private func makeRoom() -> Bool {
     let current = workerStates.flatMap { $0.pointee.cursor.runs }
-    let items = store.keepsItems ? kept.flatMap(\.runs) + next.runs + current : []
+    let frontierRuns = store.keepsFrontiers ? kept.flatMap(\.runs) + next.runs + current : []
     // What is checkpointed has to be whole, so it is not given up there.
     let mayGiveUp = spiller == nil && checkpointer == nil
-    if (try? during(.growing, mayGiveUp: mayGiveUp) { work throws(OutOfMemory) in try store.grow(items: items, work) })
+    if (try? during(.growing, mayGiveUp: mayGiveUp) { work throws(OutOfMemory) in
+      try store.grow(frontierRuns: frontierRuns, work)
+    })
       != nil
     {
       return true
@@ -57,7 +59,8 @@ extension BreadthFirstSearch {
       return false
     }
     return
-      (try? during(.growing, mayGiveUp: false) { work throws(OutOfMemory) in try store.grow(items: [], work) }) != nil
+      (try? during(.growing, mayGiveUp: false) { work throws(OutOfMemory) in try store.grow(frontierRuns: [], work) })
+      != nil
   }
 
   /// Tells which states of the next level are new, and drops the others: those that are on disk. What is left is in
@@ -92,8 +95,8 @@ extension BreadthFirstSearch {
   /// Rebuilds the store. No worker has a block, and what they have found is in `next`.
   func rebuild() {
     guard let rebuilder, rebuilder.isPossible else { return }
-    let items = kept.flatMap(\.runs) + (isFrontierKept ? [] : frontier.segment + frontier.runs) + next.runs
-    during(.choosingTrees) { rebuilder.rebuild(items: items, $0) }
+    let frontierRuns = kept.flatMap(\.runs) + (isFrontierKept ? [] : frontier.segment + frontier.runs) + next.runs
+    during(.choosingTrees) { rebuilder.rebuild(frontierRuns: frontierRuns, $0) }
     refreshProbes()
   }
 

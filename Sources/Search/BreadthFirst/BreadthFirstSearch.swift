@@ -16,7 +16,7 @@ final class BreadthFirstSearch<Store: StateStore> {
   let system: TransitionSystem
   let packing: Packing
   let store: Store
-  let arena: ItemArena
+  let arena: FrontierArena
   let pool: WorkerPool
   let expanders: [Expander<Store>]
   /// The mutable state of each expander.
@@ -44,11 +44,12 @@ final class BreadthFirstSearch<Store: StateStore> {
   /// The temporal properties, if there are any.
   private(set) var liveness: Liveness?
 
-  /// The states to explore next, those found for the level after, and for each depth, from 1 on, the items that are kept.
+  /// The states to explore next, those found for the level after, and for each depth, from 1 on, the frontier entries
+  /// that are kept.
   var frontier = Frontier()
   var next = Frontier()
   var kept: KeptLevels
-  /// Whether the items of `frontier` are those in `kept`. Otherwise `kept` has copies of them, or nothing.
+  /// Whether the entries of `frontier` are those in `kept`. Otherwise `kept` has copies of them, or nothing.
   var isFrontierKept = false
   /// States on the longest shortest path, the initial state being 1; 0 before there is any state.
   var depth = 0
@@ -65,7 +66,8 @@ final class BreadthFirstSearch<Store: StateStore> {
   private var activity: Progress.Activity?
 
   init(
-    _ system: TransitionSystem, _ packing: Packing, _ store: Store, _ arena: ItemArena, workers: Int, bounds: Bounds,
+    _ system: TransitionSystem, _ packing: Packing, _ store: Store, _ arena: FrontierArena, workers: Int,
+    bounds: Bounds,
     disk: Disk? = nil, checksItself: Bool = false, sumsSteps: Bool = false,
     thresholds: SearchThresholds = SearchThresholds(), report: ((Progress) -> Void)?
   ) {
@@ -94,13 +96,13 @@ final class BreadthFirstSearch<Store: StateStore> {
         sumsSteps: sumsSteps, capacity: thresholds.successors)
     }
     workerStates = expanders.map(\.workerState)
-    kept = KeptLevels([Frontier()], itemWords: arena.itemWords)
+    kept = KeptLevels([Frontier()], entryWords: arena.entryWords)
     findings = Findings(propertyCount: system.properties.count)
   }
 
   /// Goes on with what another search has come to, in the midst of a level, with its workers and in another store.
   init(
-    takingOver other: BreadthFirstSearch<CompactStore>, _ store: FullStore, _ arena: ItemArena, kept: KeptLevels,
+    takingOver other: BreadthFirstSearch<CompactStore>, _ store: FullStore, _ arena: FrontierArena, kept: KeptLevels,
     frontier: Frontier, next: Frontier
   ) where Store == FullStore {
     system = other.system
@@ -235,7 +237,7 @@ final class BreadthFirstSearch<Store: StateStore> {
   var isOver: Bool { isStopped || findings.endSearch(system) || liveness?.isViolated ?? false }
   var isStopped: Bool { control.pointee.isStopped }
   var stopReason: StopReason? { control.pointee.stopReason }
-  /// Whether a store of uncompressed states is to take the place of this one, see `BreadthFirstSearch+Migration`.
+  /// Whether a store of uncompressed states is to replace this one, see `BreadthFirstSearch+Migration`.
   var needsMigration: Bool { rebuilder?.needsMigration ?? false }
 
   private func exploreLevel() {
@@ -247,7 +249,7 @@ final class BreadthFirstSearch<Store: StateStore> {
       repeat {
         pool.run(alone: isSmall) { worker in work(expanders[worker], blocks, isFirst: worker == 0) }
         // What nobody has taken yet is what a checkpoint has to hold.
-        frontier.segment = blocks.rest(after: Int(control.pointee.nextBlock), itemWords: arena.itemWords)
+        frontier.segment = blocks.rest(after: Int(control.pointee.nextBlock), entryWords: arena.entryWords)
       } while rendezvous()
       workPerState = (workTime - before) / max(1, blocks.states)
       if needsMigration { (frontier.runs, frontier.segment) = (frontier.segment + frontier.runs, []) }
@@ -258,7 +260,7 @@ final class BreadthFirstSearch<Store: StateStore> {
   }
 
   /// The next states of the level, as many as there is memory for.
-  private func loadSegment() -> [ItemRun]? {
+  private func loadSegment() -> [FrontierRun]? {
     let found = next.runs + workerStates.flatMap { $0.pointee.cursor.runs }
     defer { spiller?.noteNextLevel(found) }
     // Workers that were taken over may have the last blocks of the level.
@@ -290,8 +292,8 @@ final class BreadthFirstSearch<Store: StateStore> {
       }
       if control.pointee.wantsRendezvous || control.pointee.isStopped { return }
       let number = Int(ce_add(&control.pointee.nextBlock, 1))
-      guard let block = blocks[number, arena.itemWords] else { return }
-      expander.begin(block.items, count: block.count, depth: depth)
+      guard let block = blocks[number, arena.entryWords] else { return }
+      expander.begin(block.entries, count: block.count, depth: depth)
       expander.checkSymmetry()
       expander.checkDeterminism()
       if isFirst { pause() }
@@ -331,7 +333,7 @@ final class BreadthFirstSearch<Store: StateStore> {
     defer { self.activity = nil }
     return try body(
       StoreWork(
-        pool: pool, mostBytes: bounds.memory - (spiller?.itemMemory ?? arena.byteCount), elapsed: elapsed,
+        pool: pool, mostBytes: bounds.memory - (spiller?.frontierMemory ?? arena.byteCount), elapsed: elapsed,
         isToStop: { [self] in
           pause()
           return isStopped && mayGiveUp
@@ -339,15 +341,15 @@ final class BreadthFirstSearch<Store: StateStore> {
   }
 
   /// What the workers have written of the next level; they go on behind it.
-  func takeRuns() -> [ItemRun] {
+  func takeRuns() -> [FrontierRun] {
     defer { beginWriting(depth: depth + 1) }
     return workerStates.flatMap { $0.pointee.cursor.runs }
   }
 
-  /// The workers write items of a depth from here on.
+  /// From now on, the workers write frontier entries of the given depth.
   func beginWriting(depth: Int) {
     for workerState in workerStates {
-      workerState.pointee.cursor = ItemCursor(
+      workerState.pointee.cursor = FrontierCursor(
         after: workerState.pointee.cursor, depth: depth, sharesChunks: keeps(depth - 1) && spiller == nil)
     }
   }
@@ -455,7 +457,7 @@ final class BreadthFirstSearch<Store: StateStore> {
   private func noteSums() {
     guard let first = expanders[0].sums else { return }
     sums.append(
-      (0..<first.sumCount).map { place in expanders.reduce(0) { $0 &+ $1.sums!.sums[place] } })
+      (0..<first.sumCount).map { part in expanders.reduce(0) { $0 &+ $1.sums!.sums[part] } })
   }
 
   // MARK: States of a level
@@ -473,14 +475,14 @@ final class BreadthFirstSearch<Store: StateStore> {
     let probe = store.probe(worker: part)
     withUnsafeTemporaryAllocation(of: UInt64.self, capacity: packing.width) { packed in
       withUnsafeTemporaryAllocation(of: UInt32.self, capacity: store.memoWidth + 1) { memo in
-        func visit(_ item: UnsafePointer<UInt64>) {
-          probe.load(item, into: packed.baseAddress!, memo: memo.baseAddress!)
+        func visit(_ frontierEntry: UnsafePointer<UInt64>) {
+          probe.load(frontierEntry, into: packed.baseAddress!, memo: memo.baseAddress!)
           body(packed.baseAddress!)
         }
         for (number, run) in kept[depth].runs.enumerated() where number % parts == part {
-          for k in 0..<run.count { visit(run.items + k * store.itemWords) }
+          for k in 0..<run.count { visit(run.entries + k * store.frontierEntryWords) }
         }
-        for run in kept[depth].spilled where part == 0 { spiller!.forEachItem(in: run, visit) }
+        for run in kept[depth].spilled where part == 0 { spiller!.forEachFrontierEntry(in: run, visit) }
       }
     }
   }
@@ -489,7 +491,7 @@ final class BreadthFirstSearch<Store: StateStore> {
 extension Findings {
   /// Whether something was found after which there is no use in going on.
   func endSearch(_ system: TransitionSystem) -> Bool {
-    if deadlock != nil || fault != nil || flaw != nil { return true }
+    if deadlock != nil || evaluationError != nil || flaw != nil { return true }
     return zip(system.properties, properties).contains { property, position in
       if case .sometimes = property.predicate { false } else { position != nil }
     }

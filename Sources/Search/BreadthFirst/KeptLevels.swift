@@ -1,32 +1,32 @@
-/// The items of all levels so far, by depth.
+/// The frontier entries of all levels so far, by depth.
 ///
 /// A deep and narrow graph has millions of levels. Most of them are one short run, right behind that of the level before, in
 /// memory or on disk. Such a level takes little more than a byte here. To read a level takes O(log n) time.
 struct KeptLevels: RandomAccessCollection, MutableCollection {
-  private enum Place: Equatable {
+  private enum Location: Equatable {
     case memory(UnsafeMutablePointer<UInt64>)
     case disk(Int)
 
-    func advanced(by words: Int) -> Place {
+    func advanced(by words: Int) -> Location {
       switch self {
-      case .memory(let items): .memory(items + words)
+      case .memory(let entries): .memory(entries + words)
       case .disk(let first): .disk(first + words)
       }
     }
   }
 
-  private let itemWords: Int
+  private let entryWords: Int
   /// The length of each level that was appended as one short run; 0 for the others.
   private var lengths: [UInt8] = []
   /// Where some of these runs begin. The others follow the run before.
-  private var anchors: [(depth: Int, place: Place)] = []
-  private var end: Place?
+  private var anchors: [(depth: Int, location: Location)] = []
+  private var end: Location?
   /// The other levels, and those that were replaced.
   private var others: [Int: Frontier] = [:]
   private static var levelsPerAnchor: Int { 64 }
 
-  init(_ levels: some Sequence<Frontier>, itemWords: Int) {
-    self.itemWords = itemWords
+  init(_ levels: some Sequence<Frontier>, entryWords: Int) {
+    self.entryWords = entryWords
     for level in levels { append(level) }
   }
 
@@ -41,8 +41,8 @@ struct KeptLevels: RandomAccessCollection, MutableCollection {
   private func shortLevel(at depth: Int) -> Frontier {
     let anchor = anchors[anchors.lastIndex(ofPrefix: { $0.depth <= depth })]
     let before = lengths[anchor.depth..<depth].reduce(0) { $0 &+ Int($1) }
-    return switch anchor.place.advanced(by: before * itemWords) {
-    case .memory(let items): Frontier(runs: [ItemRun(items: items, count: Int(lengths[depth]), depth: depth)])
+    return switch anchor.location.advanced(by: before * entryWords) {
+    case .memory(let entries): Frontier(runs: [FrontierRun(entries: entries, count: Int(lengths[depth]), depth: depth)])
     case .disk(let first): Frontier(spilled: [SpilledRun(first: first, count: Int(lengths[depth]))])
     }
   }
@@ -55,13 +55,13 @@ struct KeptLevels: RandomAccessCollection, MutableCollection {
     self[count - 1] = level
   }
 
-  /// Appends a level of 1 to 255 items.
-  mutating func append(_ run: ItemRun) { append(run.count, at: .memory(run.items)) }
+  /// Appends a level of 1 to 255 entries.
+  mutating func append(_ run: FrontierRun) { append(run.count, at: .memory(run.entries)) }
 
-  private mutating func append(_ length: Int, at place: Place) {
-    if place != end || count - anchors.last!.depth >= Self.levelsPerAnchor { anchors.append((count, place)) }
+  private mutating func append(_ length: Int, at location: Location) {
+    if location != end || count - anchors.last!.depth >= Self.levelsPerAnchor { anchors.append((count, location)) }
     lengths.append(UInt8(length))
-    end = place.advanced(by: length * itemWords)
+    end = location.advanced(by: length * entryWords)
   }
 }
 

@@ -3,7 +3,7 @@
 final class Rebuilder {
   private let store: any AdaptableStore
   private let spill: Spill?
-  /// Whether a store of uncompressed states is to take the place of this one.
+  /// Whether a store of uncompressed states is to replace this one.
   private(set) var needsMigration = false
 
   /// Nil for a store that does not adapt.
@@ -21,8 +21,8 @@ final class Rebuilder {
   /// Whether a rebuild is worth interrupting a level for.
   var wantsRendezvous: Bool { isDue && isPossible }
 
-  /// - Parameter items: All items that are still wanted; they may be rewritten.
-  func rebuild(items: [ItemRun], _ work: StoreWork) { store.rebuild(items: items, work) }
+  /// - Parameter frontierRuns: All frontier entries that are still needed; they may be rewritten.
+  func rebuild(frontierRuns: [FrontierRun], _ work: StoreWork) { store.rebuild(frontierRuns: frontierRuns, work) }
 
   // MARK: Migration
 
@@ -30,9 +30,9 @@ final class Rebuilder {
 
   /// Has the store compare its memory with that of uncompressed states, and requests a migration if they would take less.
   ///
-  /// - Parameter itemBytes: What items take beside the store.
-  func needsMigrationAfterReview(itemBytes: Int) -> Bool {
-    guard store.needsMigration(itemBytes: itemBytes) else { return false }
+  /// - Parameter frontierBytes: The memory that frontier entries take beside the store.
+  func needsMigrationAfterReview(frontierBytes: Int) -> Bool {
+    guard store.needsMigration(frontierBytes: frontierBytes) else { return false }
     requestMigration()
     return true
   }

@@ -5,32 +5,32 @@ import Synchronization
 final class Spiller {
   let spill: Spill
   private let store: any SpillableStore
-  private let arena: ItemArena
+  private let arena: FrontierArena
   /// The bound on the memory of the search, in bytes.
   private let memory: Int
   /// States that were taken for new until they were found on disk.
   private(set) var duplicates = 0
   /// Bytes of the arena that are not for the next level.
-  private var otherItemBytes = 0
-  /// Where the next copy of a kept level goes, and how many items these copies have in memory.
-  var copies: (cursor: ItemCursor, count: Int)
+  private var otherFrontierBytes = 0
+  /// Where the next copy of a kept level goes, and how many frontier entries these copies have in memory.
+  var copies: (cursor: FrontierCursor, count: Int)
   /// Why the disk was given up.
   private(set) var failure: FileError?
   /// Several threads read states back when they look for paths.
   private let firstReadFailure = Mutex<FileError?>(nil)
 
   /// Nil where the disk is for checkpoints only.
-  init?(_ disk: Disk, _ arena: ItemArena, memory: Int) {
+  init?(_ disk: Disk, _ arena: FrontierArena, memory: Int) {
     guard let spill = disk.spill else { return nil }
     self.spill = spill
     store = disk.store
     self.arena = arena
     self.memory = memory
-    copies = (ItemCursor(arena), 0)
+    copies = (FrontierCursor(arena), 0)
   }
 
-  /// The part of the memory that is for items; the store has the rest.
-  var itemMemory: Int { memory / spill.itemShare }
+  /// The part of the memory that is for frontier entries; the store has the rest.
+  var frontierMemory: Int { memory / spill.frontierShare }
 
   func noteFailure(_ error: FileError) { failure = failure ?? error }
 
@@ -45,8 +45,8 @@ final class Spiller {
     duplicates += marked
   }
 
-  /// Drops the items of marked states, and recycles the runs that have none left.
-  func withoutDuplicates(_ runs: [ItemRun]) -> [ItemRun] {
+  /// Drops the frontier entries of marked states, and recycles the runs that have none left.
+  func withoutDuplicates(_ runs: [FrontierRun]) -> [FrontierRun] {
     let verified = runs.map { store.withoutDuplicates($0) }
     arena.recycle(verified.filter { $0.count == 0 })
     return verified.filter { $0.count > 0 }
@@ -54,37 +54,38 @@ final class Spiller {
 
   // MARK: The current level and the next
 
-  /// Notes which items in the arena belong to the next level. Whatever the arena gains from now on belongs to it, too.
-  func noteNextLevel(_ runs: [ItemRun]) {
-    otherItemBytes = arena.byteCount - runs.reduce(0) { $0 + $1.count * arena.itemWords * 8 }
+  /// Notes which entries in the arena belong to the next level. Whatever the arena gains from now on belongs to it,
+  /// too.
+  func noteNextLevel(_ runs: [FrontierRun]) {
+    otherFrontierBytes = arena.byteCount - runs.reduce(0) { $0 + $1.count * arena.entryWords * 8 }
   }
 
-  /// Whether it is time to move the items of the next level to disk.
-  var isNextLevelTooLarge: Bool { arena.byteCount - otherItemBytes > itemMemory / 2 }
+  /// Whether it is time to move the frontier entries of the next level to disk.
+  var isNextLevelTooLarge: Bool { arena.byteCount - otherFrontierBytes > frontierMemory / 2 }
 
   /// - Returns: The level as it is on disk.
   func moveToDisk(_ level: Frontier) throws(FileError) -> Frontier {
     let moved = try spill.write(level)
-    try spill.items.flush()
+    try spill.frontier.flush()
     arena.recycle(level.runs)
     return moved
   }
 
-  /// Takes as many items out of the spilled part of a level as there is memory for. That part is not empty.
-  func loadSegment(of spilled: inout [SpilledRun], depth: Int) throws(FileError) -> [ItemRun] {
+  /// Takes as many frontier entries out of the spilled part of a level as fit in memory. That part must not be empty.
+  func loadSegment(of spilled: inout [SpilledRun], depth: Int) throws(FileError) -> [FrontierRun] {
     let run = spilled.removeLast()
-    let most = max(arena.chunkItems, itemMemory / 16)
+    let most = max(arena.entriesPerChunk, frontierMemory / 16)
     var part = run
     if run.count > most {
       part.count = most
       spilled.append(SpilledRun(first: run.first + most, count: run.count - most))
     }
-    return try arena.fill(part, from: spill.items, depth: depth)
+    return try arena.fill(part, from: spill.frontier, depth: depth)
   }
 
   // MARK: Reading back for traces
 
-  /// Why `forEachState` or `forEachItem` has left something out.
+  /// Why `forEachState` or `forEachFrontierEntry` has left something out.
   var readFailure: FileError? { firstReadFailure.withLock { $0 } }
 
   /// Calls the body with the packed form of every state on disk that has a label, or with one part of these states.
@@ -94,10 +95,10 @@ final class Spiller {
     } catch { firstReadFailure.withLock { $0 = $0 ?? error } }
   }
 
-  func forEachItem(in run: SpilledRun, _ body: (UnsafePointer<UInt64>) -> Void) {
+  func forEachFrontierEntry(in run: SpilledRun, _ body: (UnsafePointer<UInt64>) -> Void) {
     do throws(FileError) {
-      try spill.items.forEach(in: run.first..<(run.first + run.count)) { items in
-        for k in 0..<items.count { body(items.baseAddress! + k) }
+      try spill.frontier.forEach(in: run.first..<(run.first + run.count)) { entries in
+        for k in 0..<entries.count { body(entries.baseAddress! + k) }
       }
     } catch { firstReadFailure.withLock { $0 = $0 ?? error } }
   }
@@ -106,21 +107,24 @@ final class Spiller {
 
   /// Appends the frontier to the kept levels, unless the disk fails.
   ///
-  /// With a disk, each level has chunks of its own, so that it can go there by itself. These chunks may be nearly empty. So
-  /// copies of the levels are kept side by side instead, until they take a quarter of the memory for items.
+  /// With a disk, each level has chunks of its own, so that it can go there by itself. These chunks may be nearly
+  /// empty. So copies of the levels are kept side by side instead, until they take a quarter of the memory for frontier
+  /// entries.
   func keep(_ frontier: Frontier, depth: Int, in kept: inout KeptLevels) throws(FileError) {
     copies.count += frontier.runs.reduce(0) { $0 + $1.count }
-    if copies.count * 8 <= itemMemory / 4, let level = copy(of: frontier, depth: depth) { return kept.append(level) }
+    if copies.count * 8 <= frontierMemory / 4, let level = copy(of: frontier, depth: depth) {
+      return kept.append(level)
+    }
     try moveKeptLevels(&kept, and: frontier)
   }
 
   /// Nil where the arena is used up.
   private func copy(of frontier: Frontier, depth: Int) -> Frontier? {
-    var cursor = ItemCursor(after: copies.cursor, depth: depth, sharesChunks: true)
+    var cursor = FrontierCursor(after: copies.cursor, depth: depth, sharesChunks: true)
     for run in frontier.runs {
       for k in 0..<run.count {
-        guard cursor.ensurePlace(arena) else { return nil }
-        cursor.place.pointee = run.items[k]
+        guard cursor.ensureRoom(arena) else { return nil }
+        cursor.address.pointee = run.entries[k]
         cursor.commit()
       }
     }
@@ -130,16 +134,16 @@ final class Spiller {
 
   /// Writes all copies and the frontier to disk, and keeps where they are. Changes nothing if the disk fails.
   private func moveKeptLevels(_ kept: inout KeptLevels, and frontier: Frontier) throws(FileError) {
-    var moved = KeptLevels([], itemWords: arena.itemWords)
-    var chunks: [ItemRun] = []
+    var moved = KeptLevels([], entryWords: arena.entryWords)
+    var chunks: [FrontierRun] = []
     for level in kept {
       moved.append(try spill.write(level))
       chunks += level.runs.filter(arena.beginsChunk)
     }
     moved.append(try spill.write(frontier))
-    try spill.items.flush()
+    try spill.frontier.flush()
     kept = moved
     arena.recycle(chunks)
-    copies = (ItemCursor(arena), 0)
+    copies = (FrontierCursor(arena), 0)
   }
 }

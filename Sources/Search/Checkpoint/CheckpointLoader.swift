@@ -6,19 +6,19 @@ final class CheckpointLoader<Store: SavedStore> {
   private let system: TransitionSystem
   private let packing: Packing
   private let store: Store
-  private let arena: ItemArena
+  private let arena: FrontierArena
   private let spill: Spill?
-  /// Where the kept levels that were loaded end, and how many items they have in memory.
-  private(set) var copies: (cursor: ItemCursor, count: Int)
+  /// Where the kept levels that were loaded end, and how many frontier entries they have in memory.
+  private(set) var copies: (cursor: FrontierCursor, count: Int)
 
   /// - Parameter store: Is empty.
-  init(_ system: TransitionSystem, _ packing: Packing, _ store: Store, _ arena: ItemArena, spill: Spill?) {
+  init(_ system: TransitionSystem, _ packing: Packing, _ store: Store, _ arena: FrontierArena, spill: Spill?) {
     self.system = system
     self.packing = packing
     self.store = store
     self.arena = arena
     self.spill = spill
-    copies = (ItemCursor(arena), 0)
+    copies = (FrontierCursor(arena), 0)
   }
 
   /// Fills the store and the arena.
@@ -62,9 +62,9 @@ final class CheckpointLoader<Store: SavedStore> {
     }
     let frontier = try readLevel(from: &reader, depth: depth)
     let next = try readLevel(from: &reader, depth: depth + 1)
-    var kept = KeptLevels([Frontier()], itemWords: arena.itemWords)
+    var kept = KeptLevels([Frontier()], entryWords: arena.entryWords)
     func keep(_ depth: Int) throws(FileError) {
-      var cursor = ItemCursor(after: copies.cursor, depth: depth, sharesChunks: true)
+      var cursor = FrontierCursor(after: copies.cursor, depth: depth, sharesChunks: true)
       let level = try readLevel(from: &reader, depth: depth, &cursor)
       copies = (cursor, level.runs.reduce(copies.count) { $0 + $1.count })
       while kept.count < depth { kept.append(Frontier()) }
@@ -81,22 +81,22 @@ final class CheckpointLoader<Store: SavedStore> {
   }
 
   private func readLevel(from reader: inout CheckpointReader, depth: Int) throws(FileError) -> Frontier {
-    var cursor = ItemCursor(arena, depth: depth)
+    var cursor = FrontierCursor(arena, depth: depth)
     return try readLevel(from: &reader, depth: depth, &cursor)
   }
 
   private func readLevel(
-    from reader: inout CheckpointReader, depth: Int, _ cursor: inout ItemCursor
+    from reader: inout CheckpointReader, depth: Int, _ cursor: inout FrontierCursor
   ) throws(FileError) -> Frontier {
     for _ in 0..<(try reader.readCount("the number of states of a level")) {
-      guard cursor.ensurePlace(arena) else { throw FileError(reader.path, reason: "there is no memory for it") }
-      let item = try reader.read()
-      guard mayBe(item: item, ofDepth: depth) else { throw reader.damaged("a state of a level is \(item)") }
-      cursor.place.pointee = item
+      guard cursor.ensureRoom(arena) else { throw FileError(reader.path, reason: "there is no memory for it") }
+      let entry = try reader.read()
+      guard mayBe(entry: entry, ofDepth: depth) else { throw reader.damaged("a state of a level is \(entry)") }
+      cursor.address.pointee = entry
       cursor.commit()
     }
     var frontier = Frontier(runs: cursor.runs)
-    let onDisk = spill?.items.count ?? 0
+    let onDisk = spill?.frontier.count ?? 0
     for _ in 0..<(try reader.readCount("the number of parts of a level on disk", words: 2)) {
       let first = try reader.readNumber("the place of a part of a level", atMost: onDisk)
       let count = try reader.readNumber("the size of a part of a level", atMost: onDisk - first)
@@ -106,10 +106,10 @@ final class CheckpointLoader<Store: SavedStore> {
   }
 
   /// Whether a state can be in a level: it has been met there, as far as that is not known on disk alone.
-  private func mayBe(item: UInt64, ofDepth depth: Int) -> Bool {
-    guard item >> 56 == 0 else { return false }
+  private func mayBe(entry: UInt64, ofDepth depth: Int) -> Bool {
+    guard entry >> 56 == 0 else { return false }
     guard spill?.states.count ?? 0 == 0 else { return true }
-    let label = withUnsafePointer(to: item) { store.probe(worker: 0).find(key: item, $0) }
+    let label = withUnsafePointer(to: entry) { store.probe(worker: 0).find(key: entry, $0) }
     return label == DepthLabel.label(depth: depth)
   }
 }
@@ -120,8 +120,8 @@ extension CheckpointReader {
     let folder = try readText()
     let header = WordFile.Header(search: try read())
     let states = (try readNumber("the number of states on disk", atMost: 1 << 56), try read())
-    let items = (try readNumber("the number of items on disk", atMost: 1 << 56), try read())
+    let frontier = (try readNumber("the number of items on disk", atMost: 1 << 56), try read())
     if folder.isEmpty { return nil }
-    return try Spill(reopening: Spill.Note(folder: folder, header: header, states: states, items: items))
+    return try Spill(reopening: Spill.Note(folder: folder, header: header, states: states, frontier: frontier))
   }
 }

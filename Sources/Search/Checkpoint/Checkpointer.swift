@@ -83,7 +83,7 @@ final class Checkpointer {
   private func put(_ frontier: Frontier, to writer: inout CheckpointWriter) throws(FileError) {
     let runs = frontier.segment + frontier.runs
     try writer.put(runs.reduce(0) { $0 + $1.count })
-    for run in runs { for k in 0..<run.count { try writer.put(run.items[k]) } }
+    for run in runs { for k in 0..<run.count { try writer.put(run.entries[k]) } }
     try writer.put(frontier.spilled.count)
     for run in frontier.spilled {
       try writer.put(run.first)
@@ -96,7 +96,7 @@ extension CheckpointWriter {
   fileprivate mutating func put(_ spill: Spill.Note?) throws(FileError) {
     try put(spill?.folder ?? "")
     try put(spill?.header.search ?? 0)
-    for file in [spill?.states, spill?.items] {
+    for file in [spill?.states, spill?.frontier] {
       try put(file?.count ?? 0)
       try put(file?.checksum ?? 0)
     }

@@ -27,7 +27,7 @@ final class DepthFirstSearch {
   let packing: Packing
   let store: DepthStore
   let options: SearchOptions
-  private let arena: ItemArena
+  private let arena: FrontierArena
   private let pool = WorkerPool(count: 1)
   private let expander: Expander<DepthStore>
   let control: UnsafeMutablePointer<SearchControl>
@@ -44,7 +44,7 @@ final class DepthFirstSearch {
   /// The states that lead to the one that is explored, which is the last.
   private var path: [UInt64] = []
   /// The cursor as it is before anything is written: at the beginning of a chunk.
-  private let emptyCursor: ItemCursor
+  private let emptyCursor: FrontierCursor
   /// The properties of which a violation ends the search.
   private let violable: [Int]
   /// The `sometimes` properties that have no witness yet, and the states that lead to the witnesses of the others.
@@ -52,12 +52,12 @@ final class DepthFirstSearch {
   private var witnesses: [(position: Position, chain: [[UInt64]])] = []
 
   private struct Entry {
-    var item: UInt64
+    var number: UInt64
     var depth: UInt32
   }
 
   init(
-    _ system: TransitionSystem, _ packing: Packing, _ store: DepthStore, _ arena: ItemArena,
+    _ system: TransitionSystem, _ packing: Packing, _ store: DepthStore, _ arena: FrontierArena,
     options: SearchOptions, bounds: Bounds, report: ((Progress) -> Void)?
   ) {
     self.system = system
@@ -73,8 +73,8 @@ final class DepthFirstSearch {
     watchdog = Watchdog(control, deadline: bounds.timeout.map { [start] in start + $0 })
     pool.identity = watchdog.identity
     expander = Expander(system, packing, store, arena, worker: 0, control: control)
-    var cursor = ItemCursor(arena)
-    if !cursor.ensurePlace(arena) { control.pointee.request(.memory) }
+    var cursor = FrontierCursor(arena)
+    if !cursor.ensureRoom(arena) { control.pointee.request(.memory) }
     emptyCursor = cursor
     expander.workerState.pointee.cursor = cursor
     let checks = PropertyChecks(system)
@@ -118,7 +118,9 @@ final class DepthFirstSearch {
   /// Whether something was found after which there is no use in going on.
   private var isFound: Bool {
     let workerState = expander.workerState
-    if workerState.pointee.findings.deadlock != nil || workerState.pointee.findings.fault != nil { return true }
+    if workerState.pointee.findings.deadlock != nil || workerState.pointee.findings.evaluationError != nil {
+      return true
+    }
     if workerState.pointee.findings.flaw != nil { return true }
     for index in violable where workerState.pointee.findings.properties[index] != nil { return true }
     return false
@@ -132,7 +134,7 @@ final class DepthFirstSearch {
     store.begin(bound: bound, reexplores: reexplores)
     stack.removeAll(keepingCapacity: true)
     path.removeAll(keepingCapacity: true)
-    store.meet(at: 1)
+    store.setCurrentDepth(1)
     var first = 0
     while first < system.initialStates.count && !isStopped {
       first += expander.beginInitial(from: first)
@@ -142,7 +144,7 @@ final class DepthFirstSearch {
     while !isOver, reexplores || store.cutOffCount == 0, let next = stack.popLast() {
       pause()
       // Met again at a smaller depth, and explored there by now.
-      if isStopped || store.depth(of: next.item) < next.depth { continue }
+      if isStopped || store.depth(of: next.number) < next.depth { continue }
       expand(next)
       push(depth: next.depth + 1, bound: bound)
     }
@@ -152,10 +154,10 @@ final class DepthFirstSearch {
     // Whatever lay on the stack above was further down, so what is above in the path is explored.
     let depth = Int(entry.depth)
     path.removeSubrange((depth - 1)...)
-    path.append(entry.item)
-    store.noteExpanded(entry.item)
-    store.meet(at: entry.depth + 1)
-    withUnsafePointer(to: entry.item) { expander.begin($0, count: 1, depth: depth) }
+    path.append(entry.number)
+    store.noteExpanded(entry.number)
+    store.setCurrentDepth(entry.depth + 1)
+    withUnsafePointer(to: entry.number) { expander.begin($0, count: 1, depth: depth) }
     expander.workerState.pointee.storedBefore = expander.workerState.pointee.storedStates
     expander.checkSymmetry()
     expander.checkDeterminism()
@@ -169,7 +171,7 @@ final class DepthFirstSearch {
       guard expander.workerState.pointee.wantsRoom else { continue }
       do {
         try store.grow(
-          items: [],
+          frontierRuns: [],
           StoreWork(pool: pool, mostBytes: Int.max, elapsed: elapsed) { [self] in
             pause(atOnce: true)
             return isStopped
@@ -186,24 +188,24 @@ final class DepthFirstSearch {
 
   /// Puts what was found last onto the stack, the first on top; at the bound it stays where it is.
   private func push(depth: UInt32, bound: Int) {
-    let first = emptyCursor.place
-    let count = expander.workerState.pointee.cursor.place - first
+    let first = emptyCursor.address
+    let count = expander.workerState.pointee.cursor.address - first
     if count == 0 { return }
-    if 0 < count && count < arena.chunkItems {
+    if 0 < count && count < arena.entriesPerChunk {
       if depth < bound { push(first, count, depth) }
     } else {
       let runs = expander.workerState.pointee.cursor.runs
-      if depth < bound { for run in runs.reversed() { push(run.items, run.count, depth) } }
+      if depth < bound { for run in runs.reversed() { push(run.entries, run.count, depth) } }
       arena.recycle(Array(runs.dropFirst()))
     }
     expander.workerState.pointee.cursor = emptyCursor
   }
 
-  private func push(_ items: UnsafePointer<UInt64>, _ count: Int, _ depth: UInt32) {
+  private func push(_ entries: UnsafePointer<UInt64>, _ count: Int, _ depth: UInt32) {
     var k = count
     while k > 0 {
       k &-= 1
-      stack.append(Entry(item: items[k], depth: depth))
+      stack.append(Entry(number: entries[k], depth: depth))
     }
   }
 

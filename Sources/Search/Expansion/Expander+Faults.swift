@@ -16,13 +16,13 @@ extension Expander {
   /// Finds out what has failed, notes it, and sees to it that `advance` goes on behind it.
   private func recover(_ fault: SpecificationFault) {
     if fault.isEndless {
-      let place =
+      let part =
         switch workerState.pointee.site {
-        case .none, .flushing: workerState.pointee.place
+        case .none, .flushing: workerState.pointee.part
         case .choosing, .expanding: workerState.pointee.action
-        case .stopping: determinism.mayStopPlace
+        case .stopping: determinism.mayStopPart
         }
-      return leaveBlock(unfinished: place)
+      return leaveBlock(unfinished: part)
     }
     switch workerState.pointee.site {
     case .none: preconditionFailure("a fault outside the specification: \(fault.message)")
@@ -36,7 +36,7 @@ extension Expander {
       workerState.pointee.isCareful = true
     case .stopping:
       workerState.pointee.findings.note(
-        Findings.Fault(place: .mayStop, at: position(ofSource: workerState.pointee.source), fault: fault))
+        Findings.EvaluationError(part: .mayStop, at: position(ofSource: workerState.pointee.source), fault: fault))
       workerState.pointee.source += 1
     }
   }
@@ -49,7 +49,8 @@ extension Expander {
     func note(_ fault: SpecificationFault, ordinal: Int) {
       block.successorCounts[workerState.pointee.source] += 1  // a state with an action that fails is no deadlock
       workerState.pointee.findings.note(
-        Findings.Fault(place: .action(workerState.pointee.action), at: transition(ordinal: ordinal), fault: fault))
+        Findings.EvaluationError(
+          part: .action(workerState.pointee.action), at: transition(ordinal: ordinal), fault: fault))
     }
     var instances = 0
     do {
@@ -102,12 +103,12 @@ extension Expander {
     return outside
   }
 
-  private func evaluate(_ place: SpecificationPart, _ k: Int, _ predicate: @escaping () -> Bool) -> Bool? {
-    evaluate(place, position(ofSuccessor: k), predicate)
+  private func evaluate(_ part: SpecificationPart, _ k: Int, _ predicate: @escaping () -> Bool) -> Bool? {
+    evaluate(part, position(ofSuccessor: k), predicate)
   }
 
   /// The value of a predicate; nil when it fails, which is noted.
-  private func evaluate(_ place: SpecificationPart, _ position: Position, _ predicate: @escaping () -> Bool) -> Bool? {
+  private func evaluate(_ part: SpecificationPart, _ position: Position, _ predicate: @escaping () -> Bool) -> Bool? {
     let value = UnsafeMutablePointer<Bool>.allocate(capacity: 1)
     defer { value.deallocate() }
     do {
@@ -115,7 +116,7 @@ extension Expander {
       return value.pointee
     } catch {
       if error.isEndless { return nil }
-      workerState.pointee.findings.note(Findings.Fault(place: place, at: position, fault: error))
+      workerState.pointee.findings.note(Findings.EvaluationError(part: part, at: position, fault: error))
       return nil
     }
   }

@@ -24,10 +24,10 @@ extension Expander {
     }
     var newRepeats = 0
     for index in 0..<repeatCount {
-      let (place, first) = (block.repeats[index].place, Int(block.repeats[index].first))
+      let (position, first) = (block.repeats[index].place, Int(block.repeats[index].first))
       let found = labels[first]
-      labels[Int(place)] = found
-      block.repeats[newRepeats] = ce_repeat(place: place, first: UInt32(bitPattern: block.numbers[first]))
+      labels[Int(position)] = found
+      block.repeats[newRepeats] = ce_repeat(place: position, first: UInt32(bitPattern: block.numbers[first]))
       newRepeats &+= ce_one_if(found == 0)
     }
     workerState.pointee.repeatCount = newRepeats

@@ -97,27 +97,27 @@ extension Expander {
   private func keep(_ selection: StepSelection, _ source: Int, _ first: Int, isReduced: Bool) {
     let (words, chooser) = (packing.stateWords, selection.chooser)
     let state = block.sources + source &* words
-    var (next, place) = (first, first)
+    var (next, destination) = (first, first)
     for action in 0..<selection.actionCount {
-      let begin = place
+      let begin = destination
       while next < selection.ends[action] {
         if !isReduced || chooser.isChosen(chooser.step(action, block.ordinals[next], in: state)) {
-          if place != next {
+          if destination != next {
             for word in 0..<words {
-              block.successors[place &* words &+ word] = block.successors[next &* words &+ word]
+              block.successors[destination &* words &+ word] = block.successors[next &* words &+ word]
             }
-            block.ordinals[place] = block.ordinals[next]
+            block.ordinals[destination] = block.ordinals[next]
           }
-          place &+= 1
+          destination &+= 1
         }
         next &+= 1
       }
-      selection.taken[source &* selection.actionCount &+ action] = place &- begin
-      if place == begin { continue }
-      block.runs[workerState.pointee.runCount] = SuccessorRun(end: place, source: source, action: action)
+      selection.taken[source &* selection.actionCount &+ action] = destination &- begin
+      if destination == begin { continue }
+      block.runs[workerState.pointee.runCount] = SuccessorRun(end: destination, source: source, action: action)
       workerState.pointee.runCount &+= 1
     }
-    workerState.pointee.count = place
+    workerState.pointee.count = destination
   }
 
   /// Notes which sources lead to the next level. The successors of the block were just looked up.

@@ -11,14 +11,14 @@ import DistCheckSymmetry
 ///
 /// Within a block each action is applied to all source states in turn, which keeps its code and its branches warm.
 ///
-/// A fault inside the specification leaves these functions by a jump. So nothing that changes is in the object itself,
-/// where the compiler may keep it in registers: it is behind a pointer, and up to date whenever the specification is
-/// called. Work on a block can be left at any call of the specification, and whenever the store is full, and taken up again.
+/// An evaluation error leaves these functions by a jump. So nothing that changes is in the object itself, where the
+/// compiler may keep it in registers: it is behind a pointer, and up to date whenever the specification is called. Work
+/// on a block can be left at any call of the specification, and whenever the store is full, and taken up again.
 final class Expander<Store: StateStore> {
   let system: TransitionSystem
   let packing: Packing
   let store: Store
-  let arena: ItemArena
+  let arena: FrontierArena
   let worker: Int
   let block: SuccessorBlock
   let recent = RecentKeys()
@@ -42,7 +42,7 @@ final class Expander<Store: StateStore> {
 
   /// Nothing in it depends on the store, so that an expander with another one can go on with it.
   struct WorkerState {
-    var cursor: ItemCursor
+    var cursor: FrontierCursor
     var findings: Findings
     let coverage: UnsafeMutablePointer<ActionCoverage>
     var generatedStates = 0
@@ -61,8 +61,8 @@ final class Expander<Store: StateStore> {
     /// How all steps so far have changed bits; nil where nobody wants to know.
     var changes: BitChanges?
 
-    /// What is evaluated while the site is `flushing`: the number of a `StateEvaluation`'s place.
-    var place = 0
+    /// What is evaluated while the site is `flushing`: a part of the specification, as `StateEvaluation` numbers them.
+    var part = 0
 
     // The block in work.
     var site = Site.none
@@ -95,7 +95,8 @@ final class Expander<Store: StateStore> {
     var wantsRoom = false
     /// Whether successors were left out because a bound was reached, or the search was stopped: they are not found again.
     var hasOmitted = false
-    /// What did not come to its end when the search was stopped: the number of a `StateEvaluation`'s place.
+    /// The part of the specification whose evaluation had not ended when the search was stopped, as `StateEvaluation`
+    /// numbers them.
     var unfinished: Int?
 
     /// Whether a block is in work.
@@ -106,7 +107,7 @@ final class Expander<Store: StateStore> {
   enum Site { case none, choosing, expanding, flushing, stopping }
 
   init(
-    _ system: TransitionSystem, _ packing: Packing, _ store: Store, _ arena: ItemArena, worker: Int,
+    _ system: TransitionSystem, _ packing: Packing, _ store: Store, _ arena: FrontierArena, worker: Int,
     control: UnsafeMutablePointer<SearchControl>, checksItself: Bool = false, sumsSteps: Bool = false,
     capacity: Int = SuccessorBlock.capacity
   ) {
@@ -131,7 +132,7 @@ final class Expander<Store: StateStore> {
     workerState = .allocate(capacity: 1)
     workerState.initialize(
       to: WorkerState(
-        cursor: ItemCursor(arena), findings: Findings(propertyCount: system.properties.count), coverage: coverage))
+        cursor: FrontierCursor(arena), findings: Findings(propertyCount: system.properties.count), coverage: coverage))
     probe = .allocate(capacity: 1)
     probe.initialize(to: store.probe(worker: worker))
   }
@@ -142,7 +143,7 @@ final class Expander<Store: StateStore> {
   /// of the block was looked up is looked up once more.
   ///
   /// - Parameter depth: Of the successors.
-  init(takingOver other: Expander<CompactStore>, _ store: FullStore, _ arena: ItemArena, depth: Int)
+  init(takingOver other: Expander<CompactStore>, _ store: FullStore, _ arena: FrontierArena, depth: Int)
   where Store == FullStore {
     system = other.system
     packing = other.packing
@@ -160,7 +161,7 @@ final class Expander<Store: StateStore> {
     sums = other.sums
     precondition(MemoryLayout<WorkerState>.size == MemoryLayout<Expander<CompactStore>.WorkerState>.size)
     workerState = UnsafeMutableRawPointer(other.workerState).bindMemory(to: WorkerState.self, capacity: 1)
-    workerState.pointee.cursor = ItemCursor(arena, depth: depth)
+    workerState.pointee.cursor = FrontierCursor(arena, depth: depth)
     workerState.pointee.wantsRoom = false
     probe = .allocate(capacity: 1)
     probe.initialize(to: store.probe(worker: other.worker))
@@ -184,11 +185,11 @@ final class Expander<Store: StateStore> {
   // MARK: A block
 
   /// Takes up states that lie side by side in the frontier, `sourceLimit` at most.
-  func begin(_ items: UnsafePointer<UInt64>, count: Int, depth: Int) {
+  func begin(_ entries: UnsafePointer<UInt64>, count: Int, depth: Int) {
     let probe = probe.pointee
     for k in 0..<count {
       probe.load(
-        items + k &* store.itemWords, into: block.packedSources + k &* packing.width,
+        entries + k &* store.frontierEntryWords, into: block.packedSources + k &* packing.width,
         memo: block.memos + k &* store.memoWidth)
       block.successorCounts[k] = 0
       block.isSettled[k] = false
@@ -268,10 +269,10 @@ final class Expander<Store: StateStore> {
   }
 
   /// Gives the block up, because the search was stopped and is not to wait for it.
-  func leaveBlock(unfinished place: Int? = nil) {
+  func leaveBlock(unfinished part: Int? = nil) {
     workerState.pointee.site = .none
     workerState.pointee.hasOmitted = true
-    workerState.pointee.unfinished = workerState.pointee.unfinished ?? place
+    workerState.pointee.unfinished = workerState.pointee.unfinished ?? part
     workerState.pointee.sourceCount = 0
     workerState.pointee.count = 0
     workerState.pointee.runCount = 0
@@ -380,7 +381,7 @@ final class Expander<Store: StateStore> {
       let run = Int(block.runOf[k])
       // A lossy store remembers no depths: there, a state of the next level counts once only.
       if !Store.isLossy { block.runs[run].deeper &+= 1 }
-      guard workerState.pointee.cursor.ensurePlace(arena) else {
+      guard workerState.pointee.cursor.ensureRoom(arena) else {
         control.pointee.request(.memory)
         workerState.pointee.hasOmitted = true
         break
@@ -394,17 +395,18 @@ final class Expander<Store: StateStore> {
         break
       }
       // Two successors in the block can be the same state, and another worker can have been faster.
-      let found = probe.insert(key: keys[k], packed + k &* width, label: label, item: workerState.pointee.cursor.place)
+      let found = probe.insert(
+        key: keys[k], packed + k &* width, label: label, frontierEntry: workerState.pointee.cursor.address)
       if found == 0 {
         if Store.isLossy {
           block.runs[run].deeper &+= 1
           let entry = LogEntry(
             source: logEntry(ofSource: block.runs[run].source),
             action: UInt32(truncatingIfNeeded: block.runs[run].action), ordinal: block.ordinals[k])
-          probe.record(entry, in: workerState.pointee.cursor.place)
+          probe.record(entry, in: workerState.pointee.cursor.address)
         }
         // A state with nodes that were not numbered had no key before.
-        if Store.Probe.hasExactKeys { recent.remember(workerState.pointee.cursor.place[0], label: label) }
+        if Store.Probe.hasExactKeys { recent.remember(workerState.pointee.cursor.address[0], label: label) }
         workerState.pointee.cursor.commit()
         inserted &+= 1
       } else if isBounded {
@@ -467,7 +469,7 @@ final class Expander<Store: StateStore> {
   private func findExcluded() {
     let words = packing.stateWords
     let isWithinConstraint = system.isWithinConstraint
-    workerState.pointee.place = determinism.constraintPlace
+    workerState.pointee.part = determinism.constraintPart
     ce_enter()
     for k in 0..<workerState.pointee.count {
       block.isExcluded[k] = !isWithinConstraint(block.successors + k &* words)
@@ -534,7 +536,7 @@ final class Expander<Store: StateStore> {
     let words = packing.stateWords
     for property in invariants {
       let holds = property.holds
-      workerState.pointee.place = system.actions.count &+ property.index
+      workerState.pointee.part = system.actions.count &+ property.index
       ce_enter()
       for index in 0..<newCount {
         if !holds(block.successors + block.newStates[index] &* words) {
@@ -548,7 +550,7 @@ final class Expander<Store: StateStore> {
     }
     for goal in workerState.pointee.goals {
       let isReached = goal.holds
-      workerState.pointee.place = system.actions.count &+ goal.index
+      workerState.pointee.part = system.actions.count &+ goal.index
       ce_enter()
       for index in 0..<newCount {
         if isReached(block.successors + block.newStates[index] &* words) {
@@ -562,7 +564,7 @@ final class Expander<Store: StateStore> {
     }
     let isWithinConstraint = system.isWithinConstraint
     var outside = 0
-    workerState.pointee.place = determinism.constraintPlace
+    workerState.pointee.part = determinism.constraintPart
     for index in 0..<newCount {
       let isOutside: Bool
       if workerState.pointee.knowsExcluded {
@@ -582,7 +584,7 @@ final class Expander<Store: StateStore> {
     let words = packing.stateWords
     for property in stepProperties {
       let holds = property.holds
-      workerState.pointee.place = system.actions.count &+ property.index
+      workerState.pointee.part = system.actions.count &+ property.index
       ce_enter()
       var k = 0
       for run in 0..<workerState.pointee.runCount where block.runs[run].action >= 0 {

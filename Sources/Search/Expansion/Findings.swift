@@ -6,8 +6,8 @@ import DistCheckCore
 /// depends neither on the number of workers nor on which was faster.
 struct Findings {
   /// What of the specification failed while it was evaluated.
-  struct Fault {
-    var place: SpecificationPart
+  struct EvaluationError {
+    var part: SpecificationPart
     var at: Position
     var fault: SpecificationFault
   }
@@ -15,7 +15,7 @@ struct Findings {
   /// For each property, the violation or (`sometimes`) the witness.
   var properties: [Position?]
   var deadlock: Position?
-  var fault: Fault?
+  var evaluationError: EvaluationError?
   /// Something that makes all that was found doubtful.
   var flaw: (Flaw, at: Position)?
   /// How often something was found.
@@ -34,9 +34,11 @@ struct Findings {
     if deadlock.map(position.precedes) ?? true { deadlock = position }
   }
 
-  mutating func note(_ fault: Fault) {
+  mutating func note(_ evaluationError: EvaluationError) {
     count += 1
-    if self.fault.map({ fault.at.precedes($0.at) }) ?? true { self.fault = fault }
+    if self.evaluationError.map({ evaluationError.at.precedes($0.at) }) ?? true {
+      self.evaluationError = evaluationError
+    }
   }
 
   mutating func note(_ flaw: Flaw, at position: Position) {
@@ -50,7 +52,7 @@ struct Findings {
       if let position { note(property: index, position) }
     }
     if let position = other.deadlock { note(deadlock: position) }
-    if let fault = other.fault { note(fault) }
+    if let evaluationError = other.evaluationError { note(evaluationError) }
     if let (flaw, position) = other.flaw { note(flaw, at: position) }
   }
 }

@@ -21,13 +21,13 @@ struct FindingsReport {
     var deadlock = findings.deadlock
     // Either what is violated or a failure is reported: whatever a shorter path shows, and of the same length the former.
     let length = (violated.compactMap { findings.properties[$0]?.length } + [deadlock?.length].compactMap { $0 }).min()
-    let fault = findings.fault.flatMap { $0.at.length < length ?? Int.max ? $0 : nil }
-    if fault != nil { (violated, deadlock) = ([], nil) }
+    let evaluationError = findings.evaluationError.flatMap { $0.at.length < length ?? Int.max ? $0 : nil }
+    if evaluationError != nil { (violated, deadlock) = ([], nil) }
 
     // Nothing that is found means anything then.
     if let (flaw, position) = findings.flaw { return refuse(flaw, at: position, in: &result) }
     let positions =
-      (violated + wanted).map { findings.properties[$0]! } + [deadlock, fault?.at].compactMap { $0 }
+      (violated + wanted).map { findings.properties[$0]! } + [deadlock, evaluationError?.at].compactMap { $0 }
     let found = self.paths(positions)
     guard !found.contains(where: { $0 == nil }) || isLeft else { return refuse(noExecution, at: nil, in: &result) }
     var paths = found[...]
@@ -43,7 +43,7 @@ struct FindingsReport {
       result.properties[system.properties.count].verdict = .violated
       result.properties[system.properties.count].trace = paths.popFirst()!.flatMap { trace($0) }
     }
-    if let fault { result.fault = locate(fault, paths.popFirst()!) }
+    if let evaluationError { result.fault = locate(evaluationError, paths.popFirst()!) }
     // A `sometimes` property holds as soon as it has a witness, and is violated when a complete search found none.
     for property in system.properties.indices where isSometimes(property) {
       result.properties[property].verdict =
@@ -186,18 +186,18 @@ struct FindingsReport {
 
   // MARK: Faults
 
-  private func locate(_ found: Findings.Fault, _ path: Path?) -> CheckResult.Fault {
-    func fault(at place: String, _ trace: Trace?) -> CheckResult.Fault {
-      let action: Int? = if case .action(let index) = found.place { index } else { nil }
-      return CheckResult.Fault(fault: found.fault, place: place, trace: trace, action: action)
+  private func locate(_ found: Findings.EvaluationError, _ path: Path?) -> CheckResult.Fault {
+    func fault(at partName: String, _ trace: Trace?) -> CheckResult.Fault {
+      let action: Int? = if case .action(let index) = found.part { index } else { nil }
+      return CheckResult.Fault(fault: found.fault, place: partName, trace: trace, action: action)
     }
-    let place = found.place.name(in: system)
-    guard case .action = found.place else { return fault(at: place, path.flatMap { trace($0) }) }
-    guard let path else { return fault(at: place, nil) }
+    let partName = found.part.name(in: system)
+    guard case .action = found.part else { return fault(at: partName, path.flatMap { trace($0) }) }
+    guard let path else { return fault(at: partName, nil) }
     // Where no instance fails by itself, the state is all there is to tell.
-    guard let choice = failing(path) else { return fault(at: place, trace(path.dropLast())) }
+    guard let choice = failing(path) else { return fault(at: partName, trace(path.dropLast())) }
     let failed = trace(path.dropLast(), failing: choice)
-    return fault(at: failed.map { "action \($0.steps.last!.title)" } ?? place, failed)
+    return fault(at: failed.map { "action \($0.steps.last!.title)" } ?? partName, failed)
   }
 
   /// The instance that fails where a path ends: its last one, or under symmetry one like it.

@@ -6,7 +6,7 @@ import DistCheckCore
 /// not looked at; so a property without such a state holds, and one with such a state may hold as well.
 struct EndSearch<Store: NumberedStore> {
   let expansion: NumberedExpansion<Store>
-  let items: [ItemRun]
+  let frontierRuns: [FrontierRun]
   let conditions: FairnessConditions
   /// Called now and then; true to give up.
   let pause: (Int) -> Bool
@@ -19,7 +19,7 @@ struct EndSearch<Store: NumberedStore> {
   func holding(_ properties: [ProductAutomaton], _ strengths: [Fairness.Strength?]) -> [Bool] {
     guard let livenessPool else {
       let worker = EndSearchWorker(properties, conditions, strengths, expansion, pause)
-      expansion.store.forEachNumber(items: items) { worker.visit($0) }
+      expansion.store.forEachNumber(frontierRuns: frontierRuns) { worker.visit($0) }
       return worker.mayHold
     }
     let workers = livenessPool.members.map { member in

@@ -83,18 +83,18 @@ final class FairnessConditions {
       for (index, parameter) in parameters.enumerated() {
         _ = write(state, ordinal, parameter, UnsafeMutableRawPointer(words + index * parameterWords))
       }
-      let place = recent + Int(truncatingIfNeeded: hash(words, width: width)) & (Self.recentCount - 1) * (width + 1)
-      if place[width] != .max && equal(place, words, width: width) { return Int(place[width]) }
+      let slot = recent + Int(truncatingIfNeeded: hash(words, width: width)) & (Self.recentCount - 1) * (width + 1)
+      if slot[width] != .max && equal(slot, words, width: width) { return Int(slot[width]) }
       // Nothing is known should the specification fail meanwhile.
-      place[width] = .max
-      place.update(from: words, count: width)
+      slot[width] = .max
+      slot.update(from: words, count: width)
       var argument: [UInt8] = []
       for parameter in parameters {
         let count = write(state, ordinal, parameter, UnsafeMutableRawPointer(words))
         argument += UnsafeRawBufferPointer(start: words, count: count)
       }
       let condition = number(argument)
-      place[width] = UInt64(condition)
+      slot[width] = UInt64(condition)
       return condition
     }
   }

@@ -15,9 +15,9 @@ final class FirstStates<Store: NumberedStore> {
     queue = initial
   }
 
-  /// The state at a place in that order; nil where there are fewer.
-  subscript(place: Int) -> Int? {
-    while place >= queue.count && expanded < queue.count {
+  /// The state at a position in that order; nil if there are not that many states.
+  subscript(position: Int) -> Int? {
+    while position >= queue.count && expanded < queue.count {
       if isKnown.isEmpty {
         isKnown = Array(repeating: false, count: expansion.store.numberLimit)
         for number in queue { isKnown[number] = true }
@@ -33,6 +33,6 @@ final class FirstStates<Store: NumberedStore> {
         }
       }
     }
-    return place < queue.count ? queue[place] : nil
+    return position < queue.count ? queue[position] : nil
   }
 }

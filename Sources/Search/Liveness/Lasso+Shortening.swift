@@ -1,9 +1,9 @@
 import DistCheckCore
 
 extension Lasso {
-  /// The shortest of the lassos that lie within this one: a loop between two places with the same state, and a stem without
-  /// detours. What is shortest in the product need not be shortest for a reader: a run of the automaton may need another
-  /// round until it comes back to the same state of its own.
+  /// The shortest of the lassos that lie within this one: a loop between two positions with the same state, and a stem
+  /// without detours. What is shortest in the product need not be shortest for a reader: a run of the automaton may
+  /// need another round until it comes back to the same state of its own.
   ///
   /// Each is judged by the formula and by fairness themselves. At most a few hundred are tried, and none once the search is
   /// stopped.
@@ -20,12 +20,12 @@ extension Lasso {
       for start in 0...end where states[start] == states[end] {
         // The shortest path to the start along the given one: from each state on from where it occurs last.
         var stem: [Path.Choice] = []
-        var place = 0
+        var position = 0
         while true {
-          place = states[...start].lastIndex(of: states[place])!
-          if place == start { break }
-          stem.append(path.choices[place])
-          place += 1
+          position = states[...start].lastIndex(of: states[position])!
+          if position == start { break }
+          stem.append(path.choices[position])
+          position += 1
         }
         let choices = stem + path.choices[start..<end]
         guard choices.count < path.choices.count else { continue }

@@ -1,8 +1,8 @@
 import DistCheckCore
 import DistCheckSymmetry
 
-/// A behaviour that goes on for ever: a path, and the place on it to which it goes back from its end. Where that is the
-/// end itself, it stops there.
+/// A behaviour that goes on for ever: a path, and the position on the path to which the behaviour returns from the end.
+/// If that position is the end itself, the behaviour stops there.
 struct Lasso {
   var path: Path
   /// How many steps come before the loop.

@@ -87,8 +87,8 @@ struct LassoCheck {
 
   // MARK: For a reader
 
-  /// Where on the loop fairness is satisfied, each condition at one place: by the step that is taken at a position, or if
-  /// there is none, in a state because nothing of the kind is enabled there.
+  /// Where on the loop fairness is satisfied, with one position for each condition. That is the position of a step that
+  /// satisfies the condition or, if there is no such step, of a state in which no such step is enabled.
   var satisfied: [(step: [String], state: [String])] {
     // Of what is never enabled on the loop nobody would think.
     var examples: [Int: Instance] = [:]

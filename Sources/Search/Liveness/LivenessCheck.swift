@@ -16,7 +16,7 @@ struct LivenessCheck<Store: NumberedStore> {
   let isClosed: Bool
   /// The initial states, and all states, by number.
   let initial: [Int]
-  let items: [ItemRun]
+  let frontierRuns: [FrontierRun]
   /// Where some automata can be entered.
   var entries: [EntryStates] = []
   /// Who helps; nil for a check by one thread.
@@ -141,7 +141,7 @@ struct LivenessCheck<Store: NumberedStore> {
       automaton, property.conditions, strengths: strengths, expansion, isQuick: isQuick,
       postponed: postponed, pause: pause)
     if automaton.automaton.entersAnywhere {
-      expansion.store.forEachNumber(items: items) {
+      expansion.store.forEachNumber(frontierRuns: frontierRuns) {
         search.enter($0, known: known)
         return !search.isGivenUp
       }
@@ -184,10 +184,10 @@ struct LivenessCheck<Store: NumberedStore> {
       property.automaton, property.conditions, strengths: strengths, expansion, isQuick: true,
       mostVisits: periodicCheck.mostVisits, pause: pause)
     if property.automaton.automaton.entersAnywhere {
-      var place = 0
-      while place < periodicCheck.mostVisits && !search.isGivenUp, let number = periodicCheck.first[place] {
+      var position = 0
+      while position < periodicCheck.mostVisits && !search.isGivenUp, let number = periodicCheck.first[position] {
         search.enter(number)
-        place += 1
+        position += 1
       }
     } else {
       for number in initial { search.enter(number) }
@@ -233,7 +233,7 @@ struct LivenessCheck<Store: NumberedStore> {
     let isTriggered = UnsafeMutablePointer<Bool>.allocate(capacity: 1)
     isTriggered.initialize(to: false)
     defer { isTriggered.deallocate() }
-    expansion.store.forEachNumber(items: items) { number in
+    expansion.store.forEachNumber(frontierRuns: frontierRuns) { number in
       expansion.load(number)
       isTriggered.pointee = evaluating { trigger(expansion.source) }
       return !isTriggered.pointee

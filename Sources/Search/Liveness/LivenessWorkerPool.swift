@@ -7,7 +7,7 @@ final class LivenessWorkerPool<Store: NumberedStore> {
   let members: [Member]
   private let pool: WorkerPool
   private let store: Store
-  private let items: [ItemRun]
+  private let frontierRuns: [FrontierRun]
   /// The next part of the states that nobody has taken yet.
   private let next: UnsafeMutablePointer<UInt64>
   /// Whether nobody is to take another part, and whether the specification has failed.
@@ -25,12 +25,12 @@ final class LivenessWorkerPool<Store: NumberedStore> {
   }
 
   init(
-    _ pool: WorkerPool, _ store: Store, _ items: [ItemRun], _ expansions: [NumberedExpansion<Store>],
+    _ pool: WorkerPool, _ store: Store, _ frontierRuns: [FrontierRun], _ expansions: [NumberedExpansion<Store>],
     report: @escaping () -> Void, pause: @escaping (_ worker: Int, _ bytes: Int) -> Bool
   ) {
     self.pool = pool
     self.store = store
-    self.items = items
+    self.frontierRuns = frontierRuns
     self.report = report
     next = .allocate(capacity: 3)
     next.initialize(repeating: 0, count: 3)
@@ -59,7 +59,7 @@ final class LivenessWorkerPool<Store: NumberedStore> {
           while ce_load(isOver) == 0 {
             let slice = Int(ce_add(next, 1))
             guard slice < Store.numberSlices else { return }
-            store.forEachNumber(items: items, slice: slice) { [self] number in
+            store.forEachNumber(frontierRuns: frontierRuns, slice: slice) { [self] number in
               if !visit(worker, number) { ce_store(isOver, 1) }
               return ce_load(isOver) == 0
             }

@@ -155,7 +155,7 @@ final class MarkSets {
   @inline(__always)
   private func set(_ bit: Int, in part: UnsafeMutablePointer<UInt64>) { part[bit &>> 6] |= 1 &<< UInt64(bit & 63) }
 
-  // MARK: Questions
+  // MARK: Queries
 
   /// What two parts are together.
   @inline(__always)

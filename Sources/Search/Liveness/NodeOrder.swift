@@ -1,8 +1,8 @@
 internal import CDistCheckEngine
 import DistCheckRuntime
 
-/// What is known of each node of a product, in four bytes: nothing yet; its place on the path of a search, from 1 on; or what
-/// came of it.
+/// What is known of each node of a product, in four bytes: nothing yet; its position on the path of a search, from 1
+/// on; or what came of it.
 ///
 /// Several searches can work on the same nodes. What lies on the path of one is `taken` for the others.
 struct NodeOrder {
@@ -10,8 +10,8 @@ struct NodeOrder {
   static var dead: UInt32 { .max }
   static var fair: UInt32 { .max - 1 }
   static var taken: UInt32 { .max - 2 }
-  /// Bits of a place beside the number of its search.
-  private static var placeBits: UInt32 { 26 }
+  /// How many bits hold the position when searches share the nodes. The bits above hold the number of the search.
+  private static var positionBits: UInt32 { 26 }
   /// How many searches can share the nodes.
   static var mostSearches: Int { 62 }
   /// Nodes have numbers less than this.
@@ -19,20 +19,20 @@ struct NodeOrder {
 
   private let memory: PagedMemory
   private let words: UnsafeMutablePointer<UInt32>
-  /// The number of the search, above the places; 0 for one that has the nodes to itself.
+  /// The number of the search, in the bits above the position; 0 for a search that has the nodes to itself.
   private let owner: UInt32
-  /// The greatest place that there is room for.
-  let mostPlace: UInt32
+  /// The greatest position that there is room for.
+  let maxPosition: UInt32
 
   init(nodes: Int) throws(OutOfMemory) {
-    self.init(try Self.array(nodes: nodes), owner: 0, mostPlace: Self.taken - 1)
+    self.init(try Self.array(nodes: nodes), owner: 0, maxPosition: Self.taken - 1)
   }
 
-  private init(_ memory: PagedMemory, owner: UInt32, mostPlace: UInt32) {
+  private init(_ memory: PagedMemory, owner: UInt32, maxPosition: UInt32) {
     self.memory = memory
     words = memory.base.assumingMemoryBound(to: UInt32.self)
     self.owner = owner
-    self.mostPlace = mostPlace
+    self.maxPosition = maxPosition
   }
 
   /// Four zeroed bytes for each node.
@@ -43,7 +43,7 @@ struct NodeOrder {
 
   /// The same nodes, for one of the searches that share them.
   func shared(by search: Int) -> NodeOrder {
-    NodeOrder(memory, owner: UInt32(search + 1) << Self.placeBits, mostPlace: 1 << Self.placeBits - 1)
+    NodeOrder(memory, owner: UInt32(search + 1) << Self.positionBits, maxPosition: 1 << Self.positionBits - 1)
   }
 
   func release() { memory.release() }
@@ -53,18 +53,18 @@ struct NodeOrder {
   @inline(__always)
   func prefetch(_ node: Int) { ce_prefetch(words + node) }
 
-  /// What is known of a node: 0 for nothing, a place on the own path, or `dead`, `fair` or `taken`.
+  /// What is known of a node: 0 for nothing, its position on this search's path, or `dead`, `fair` or `taken`.
   @inline(__always)
   subscript(node: Int) -> UInt32 {
     let word = ce_load32(words + node)
     if word == 0 || word > Self.taken { return word }
-    let place = word ^ owner
-    return place <= mostPlace ? place : Self.taken
+    let position = word ^ owner
+    return position <= maxPosition ? position : Self.taken
   }
 
-  /// Takes a node of which nothing is known to a place on the own path; false where another search was faster.
+  /// Puts an unvisited node at a position on this search's path; false if another search was faster.
   @inline(__always)
-  func take(_ node: Int, to place: UInt32) -> Bool { write(owner | place, where: node) }
+  func take(_ node: Int, to position: UInt32) -> Bool { write(owner | position, where: node) }
 
   /// Notes that a node of which nothing is known is on no cycle; false where another search was faster.
   @inline(__always)
@@ -81,7 +81,7 @@ struct NodeOrder {
   @inline(__always)
   func close(_ node: Int, as result: UInt32) { ce_store32(words + node, result) }
 
-  /// Forgets the place of a node on the own path, though no other search can take it.
+  /// Forgets the position of a node on this search's path. Other searches still cannot take the node.
   func reserve(_ node: Int) { ce_store32(words + node, owner) }
 
   /// Leaves a node on the own path to whoever comes first.
@@ -90,9 +90,9 @@ struct NodeOrder {
   /// The search on whose path a node lies, by a number that grows with the number of the search; 0 for none.
   func owner(of node: Int) -> UInt32 {
     let word = ce_load32(words + node)
-    return word > Self.taken ? 0 : word >> Self.placeBits
+    return word > Self.taken ? 0 : word >> Self.positionBits
   }
 
   /// Whether the own number is less than another one.
-  func isBefore(_ other: UInt32) -> Bool { owner >> Self.placeBits < other }
+  func isBefore(_ other: UInt32) -> Bool { owner >> Self.positionBits < other }
 }

@@ -6,8 +6,8 @@ import DistCheckSymmetry
 /// Expands stored states one at a time: their successors by number, without those that change nothing.
 ///
 /// No step is stored; whoever needs them once more computes them once more. All successors of a state, or as many as
-/// there is room for, are packed and encoded and their places prefetched before they are looked up, so that the latencies
-/// of memory overlap.
+/// there is room for, are packed and encoded and their slots prefetched before they are looked up, so that the
+/// latencies of memory overlap.
 ///
 /// The specification is not expected to fail here: every instance in every state has been tried by the search before.
 /// Where it does, because it is not deterministic, or an atom fails, this is left by a jump, and may be used again.
@@ -44,10 +44,10 @@ final class NumberedExpansion<Store: NumberedStore> {
   private let wanted: UnsafeMutablePointer<Int>
   private let run: UnsafeMutablePointer<SuccessorRun>
   private let rawActions: UnsafeMutablePointer<Int32>
-  private let place: UnsafeMutablePointer<Place>
+  private let cursor: UnsafeMutablePointer<Cursor>
 
   /// Where to go on.
-  private struct Place {
+  private struct Cursor {
     /// The number of the state that was taken up.
     var state = -1
     var action = 0
@@ -95,8 +95,8 @@ final class NumberedExpansion<Store: NumberedStore> {
     keys = .allocate(capacity: capacity)
     wanted = .allocate(capacity: capacity)
     run = .allocate(capacity: 1)
-    place = .allocate(capacity: 1)
-    place.initialize(to: Place())
+    cursor = .allocate(capacity: 1)
+    cursor.initialize(to: Cursor())
     numbers = .allocate(capacity: capacity)
     actions = .allocate(capacity: capacity)
     ordinals = .allocate(capacity: capacity)
@@ -118,7 +118,7 @@ final class NumberedExpansion<Store: NumberedStore> {
     keys.deallocate()
     wanted.deallocate()
     run.deallocate()
-    place.deallocate()
+    cursor.deallocate()
     numbers.deallocate()
     actions.deallocate()
     ordinals.deallocate()
@@ -128,11 +128,11 @@ final class NumberedExpansion<Store: NumberedStore> {
   /// Takes up a state.
   @inline(__always)
   func load(_ number: Int) {
-    if number != place.pointee.state {
+    if number != cursor.pointee.state {
       probe.restore(number, into: packedSource, memo: memo)
       packing.unpack(packedSource, into: source)
     }
-    place.pointee = Place(state: number)
+    cursor.pointee = Cursor(state: number)
   }
 
   /// The same where all states are taken up, in the order of their numbers.
@@ -162,7 +162,7 @@ final class NumberedExpansion<Store: NumberedStore> {
 
   /// Whether all successors of the state have been at hand.
   @inline(__always)
-  var isDone: Bool { place.pointee.action == system.actions.count }
+  var isDone: Bool { cursor.pointee.action == system.actions.count }
 
   /// A successor at hand, as the action has written it.
   @inline(__always)
@@ -210,14 +210,14 @@ final class NumberedExpansion<Store: NumberedStore> {
 
   private func writeSuccessors() -> Int {
     var count = 0
-    while place.pointee.action < system.actions.count && count < Self.capacity {
+    while cursor.pointee.action < system.actions.count && count < Self.capacity {
       var buffer = SuccessorBuffer(
         next: UnsafeMutableRawPointer(successors + count &* words), room: Self.capacity &- count, stride: words &* 8,
         ordinals: rawOrdinals + count)
-      let action = place.pointee.action
+      let action = cursor.pointee.action
       ce_enter()
       let next = functions[action]._withUnsafeGuaranteedRef {
-        $0.expand(source, &buffer, place.pointee.ordinal, Int.max)
+        $0.expand(source, &buffer, cursor.pointee.ordinal, Int.max)
       }
       ce_leave()
       let end = Self.capacity &- buffer.room
@@ -226,10 +226,10 @@ final class NumberedExpansion<Store: NumberedStore> {
         count &+= 1
       }
       if next >= 0 {
-        place.pointee.ordinal = next
+        cursor.pointee.ordinal = next
         break
       }
-      place.pointee = Place(state: place.pointee.state, action: action &+ 1)
+      cursor.pointee = Cursor(state: cursor.pointee.state, action: action &+ 1)
     }
     packing.clearBlanks(successors, count: count)
     return count

@@ -40,7 +40,7 @@ final class ProductSearch<Store: NumberedStore> {
   /// After so many visits, the search is given up.
   private let mostVisits: Int
 
-  /// A place is that on the stack of live nodes, from 1 on.
+  /// The positions in it are those on the stack of live nodes, counted from 1.
   private let order: NodeOrder
   private let ownsOrder: Bool
   private let live: PagedStack<UInt32>
@@ -77,7 +77,7 @@ final class ProductSearch<Store: NumberedStore> {
 
   /// The first node of what may become a component.
   private struct Root {
-    var place: UInt32
+    var position: UInt32
     var set: UInt32
     /// The set of the step that led to it.
     var incoming: UInt32
@@ -197,15 +197,15 @@ final class ProductSearch<Store: NumberedStore> {
       if isGivenUp { return pending.removeLast(to: base) }
       if sets.isCrowded { forgetSets() }
       let next = pending.pop()
-      let place = order[Int(next.node)]
+      let position = order[Int(next.node)]
       if next.set == Pending.marker {
-        if roots.top.place == place { close() }
-      } else if place == 0 {
+        if roots.top.position == position { close() }
+      } else if position == 0 {
         visit(Int(next.node), incoming: next.set)
-      } else if place < NodeOrder.taken {
-        merge(place, next.set)
+      } else if position < NodeOrder.taken {
+        merge(position, next.set)
         judge()
-      } else if place == NodeOrder.taken {
+      } else if position == NodeOrder.taken {
         giveWay(to: next, from: node, base)
       }
     }
@@ -220,7 +220,7 @@ final class ProductSearch<Store: NumberedStore> {
     if other == 0 || order.isBefore(other) {
       pending.push(next)
     } else {
-      for place in 0..<live.count { order.leave(Int(live[place])) }
+      for index in 0..<live.count { order.leave(Int(live[index])) }
       visited &-= live.count
       live.removeLast(to: 0)
       roots.removeLast(to: 0)
@@ -248,18 +248,18 @@ final class ProductSearch<Store: NumberedStore> {
       if !order.dismiss(node) { visited &-= 1 }
       return
     }
-    let place = UInt32(truncatingIfNeeded: live.count &+ 1)
-    if place > order.mostPlace {
+    let position = UInt32(truncatingIfNeeded: live.count &+ 1)
+    if position > order.maxPosition {
       (isPathTooLong, isGivenUp) = (true, true)
       return
     }
-    guard order.take(node, to: place) else {
+    guard order.take(node, to: position) else {
       visited &-= 1
       return pending.push(Pending(node: UInt32(truncatingIfNeeded: node), set: incoming))
     }
     live.push(UInt32(truncatingIfNeeded: node))
     roots.push(
-      Root(place: UInt32(truncatingIfNeeded: live.count), set: MarkSets.identity, incoming: incoming))
+      Root(position: UInt32(truncatingIfNeeded: live.count), set: MarkSets.identity, incoming: incoming))
     pending.push(Pending(node: UInt32(truncatingIfNeeded: node), set: Pending.marker))
     sets.beginState()
     var postponedEnd = pending.count
@@ -279,15 +279,15 @@ final class ProductSearch<Store: NumberedStore> {
         var successorLetter: UInt64?
         for transition in 0..<admittedCount where isAdmitted(transition, letter) {
           let target = admitted[transition].target &* limit &+ successor
-          let place = order[target]
-          if place > NodeOrder.taken { continue }
-          if place == 0 && dismissesMany {
+          let position = order[target]
+          if position > NodeOrder.taken { continue }
+          if position == 0 && dismissesMany {
             // The successor is at hand now, and would have to be restored later.
             if successorLetter == nil { successorLetter = automaton.letter(expansion.successor(k)) }
             if isDismissed(target, successorLetter!) { continue }
           }
           let set = set(marks: admitted[transition].marks, condition: condition)
-          if place == 0 || place == NodeOrder.taken {
+          if position == 0 || position == NodeOrder.taken {
             expansion.probe.prefetch(number: successor)
             pending.push(Pending(node: UInt32(truncatingIfNeeded: target), set: set))
             if postponed >> UInt64(expansion.actions[k]) & 1 != 0 {
@@ -298,7 +298,7 @@ final class ProductSearch<Store: NumberedStore> {
               postponedEnd &+= 1
             }
           } else {
-            merge(place, set)
+            merge(position, set)
           }
         }
       }
@@ -408,9 +408,9 @@ final class ProductSearch<Store: NumberedStore> {
 
   /// A step leads back to a live node: all candidates from its own one on are one.
   @inline(__always)
-  private func merge(_ place: UInt32, _ set: UInt32) {
+  private func merge(_ position: UInt32, _ set: UInt32) {
     var set = set
-    while roots.top.place > place {
+    while roots.top.position > position {
       let root = roots.pop()
       set = sets.union(set, sets.union(root.set, root.incoming))
     }
@@ -430,15 +430,15 @@ final class ProductSearch<Store: NumberedStore> {
   /// The component on top is complete.
   private func close() {
     let root = roots.pop()
-    let first = Int(root.place) - 1
+    let first = Int(root.position) - 1
     if sets.isFair(root.set) {
       hasFairCycle = true
       if isQuick { isGivenUp = true }
-      for place in first..<live.count { order.close(Int(live[place]), as: NodeOrder.fair) }
+      for index in first..<live.count { order.close(Int(live[index]), as: NodeOrder.fair) }
       return live.removeLast(to: first)
     }
     if !sets.isHopeless(root.set) { return searchAgain(first, without: sets.unfair(root.set)) }
-    for place in first..<live.count { order.close(Int(live[place]), as: NodeOrder.dead) }
+    for index in first..<live.count { order.close(Int(live[index]), as: NodeOrder.dead) }
     live.removeLast(to: first)
   }
 

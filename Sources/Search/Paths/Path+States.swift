@@ -27,7 +27,8 @@ extension Path {
   }
 }
 
-/// Looks for the instance that leads from a state to another. A class, because a fault leaves its functions by a jump.
+/// Looks for the instance that leads from a state to another. A class, because an evaluation error leaves its functions
+/// by a jump.
 private final class StepSearch {
   private let system: TransitionSystem
   private let packer: StatePacker

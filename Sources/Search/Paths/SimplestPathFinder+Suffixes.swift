@@ -23,7 +23,8 @@ extension SimplestPathFinder {
     var changes = 0
     /// The process of the first step, by number, or -1 for nobody; nil at the end, where there is none.
     var first: Int?
-    /// The first step, the place of the state that it leads to in the next level, and which of the paths from there it goes on with.
+    /// The first step, the index of its target state in the next level, and the index of the suffix that continues from
+    /// that state.
     var choice = Path.Choice(action: 0, ordinal: 0)
     var target = 0
     var rest = 0
@@ -44,15 +45,15 @@ extension SimplestPathFinder {
   /// States of one depth from which the end can be reached in time, and the paths that are worth keeping.
   struct Level {
     var states: [[UInt64]] = []
-    var places: [[UInt64]: Int] = [:]
+    var stateIndices: [[UInt64]: Int] = [:]
     var suffixes: [[PathSuffix]] = []
     /// Whether nothing was left out that could have been better.
     var isWhole = true
 
     /// The last level.
     init(ends: [[UInt64]]) {
-      for state in ends where places[state] == nil {
-        places[state] = states.count
+      for state in ends where stateIndices[state] == nil {
+        stateIndices[state] = states.count
         states.append(state)
         suffixes.append([PathSuffix()])
       }
@@ -62,11 +63,11 @@ extension SimplestPathFinder {
     init(_ edges: [Edge], to next: Level, _ reader: StepReader, mostSuffixes: Int) {
       for edge in edges {
         if states.last != edge.source {
-          places[edge.source] = states.count
+          stateIndices[edge.source] = states.count
           states.append(edge.source)
           suffixes.append([])
         }
-        let (target, step) = (next.places[edge.target]!, reader.read(edge))
+        let (target, step) = (next.stateIndices[edge.target]!, reader.read(edge))
         for (rest, suffix) in next.suffixes[target].enumerated() {
           add(
             PathSuffix(
@@ -85,10 +86,10 @@ extension SimplestPathFinder {
 
     /// Adds a path from the last of the states.
     private mutating func add(_ suffix: PathSuffix) {
-      let place = states.count - 1
-      if suffixes[place].contains(where: { $0.isAsGood(as: suffix) }) { return }
-      suffixes[place].removeAll { suffix.isAsGood(as: $0) }
-      suffixes[place].append(suffix)
+      let last = states.count - 1
+      if suffixes[last].contains(where: { $0.isAsGood(as: suffix) }) { return }
+      suffixes[last].removeAll { suffix.isAsGood(as: $0) }
+      suffixes[last].append(suffix)
     }
 
     /// Leaves out the states with the worst paths, if there are more than so many.
@@ -98,7 +99,7 @@ extension SimplestPathFinder {
       let kept = states.indices.sorted { best[$0] < best[$1] || !(best[$1] < best[$0]) && $0 < $1 }.prefix(count)
         .sorted()
       (states, suffixes, isWhole) = (kept.map { states[$0] }, kept.map { suffixes[$0] }, false)
-      places = Dictionary(uniqueKeysWithValues: states.enumerated().map { ($1, $0) })
+      stateIndices = Dictionary(uniqueKeysWithValues: states.enumerated().map { ($1, $0) })
     }
   }
 

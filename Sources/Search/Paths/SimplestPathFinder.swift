@@ -42,7 +42,7 @@ struct SimplestPathFinder {
     }
     for depth in (1..<length).reversed() {
       let next = levels.last!
-      if edges.isEmpty { edges = self.edges(depth) { _, _, packed in next.places[packed] != nil } }
+      if edges.isEmpty { edges = self.edges(depth) { _, _, packed in next.stateIndices[packed] != nil } }
       if control.pointee.isLeft { return nil }
       var level = Level(edges, to: next, reader, mostSuffixes: mostSuffixes)
       level.keepSimplest(mostStates)
@@ -56,15 +56,15 @@ struct SimplestPathFinder {
   private func simplest(_ levels: [Level]) -> (path: Path, simplicity: Simplicity)? {
     let suffixes = levels[0].suffixes
     let beginnings = suffixes.indices.flatMap { state in suffixes[state].indices.map { (state: state, suffix: $0) } }
-    guard var place = beginnings.min(by: { suffixes[$0.state][$0.suffix] < suffixes[$1.state][$1.suffix] }),
-      let initial = system.initialStates.firstIndex(where: { packing.pack($0) == levels[0].states[place.state] })
+    guard var current = beginnings.min(by: { suffixes[$0.state][$0.suffix] < suffixes[$1.state][$1.suffix] }),
+      let initial = system.initialStates.firstIndex(where: { packing.pack($0) == levels[0].states[current.state] })
     else { return nil }
-    let whole = suffixes[place.state][place.suffix]
+    let whole = suffixes[current.state][current.suffix]
     var path = Path(initial: initial, choices: [])
     for level in levels.dropLast() {
-      let suffix = level.suffixes[place.state][place.suffix]
+      let suffix = level.suffixes[current.state][current.suffix]
       path.choices.append(suffix.choice)
-      place = (suffix.target, suffix.rest)
+      current = (suffix.target, suffix.rest)
     }
     let simplicity = Simplicity(
       processes: whole.processes.nonzeroBitCount, switches: whole.switches, faults: whole.faults,

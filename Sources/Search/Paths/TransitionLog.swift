@@ -14,7 +14,7 @@ import DistCheckSymmetry
 ///
 /// Every worker appends to a file of its own, which has no name: it goes when the process does. It lies in the folder
 /// that DISTCHECK_TMP names, else TMPDIR, else in /tmp, and is not made before the first 64 kB are full. Written rather
-/// than mapped, so that a full disk is an error and no fault.
+/// than mapped, so that a full disk causes a write error, not SIGBUS.
 final class TransitionLog {
   private let writers: UnsafeMutablePointer<LogWriter>
   private let workers: Int

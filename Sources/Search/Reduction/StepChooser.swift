@@ -24,10 +24,10 @@ struct StepChooser {
   private let groups: UnsafeMutablePointer<UInt64>
   private let conflicts: UnsafeMutablePointer<UInt64>
   private let enablers: UnsafeMutablePointer<UInt64>
-  /// By step and one more, the place of its first condition among `guards`.
+  /// For each step, the index of its first condition in `guards`; then the end of the last step's conditions.
   private let guardStarts: UnsafeMutablePointer<Int32>
   private let guards: UnsafeMutablePointer<Int32>
-  /// By condition and one more, the place of its first bits.
+  /// For each condition, the index of its first element in `bits`; then the end of the last condition's elements.
   private let bitStarts: UnsafeMutablePointer<Int32>
   private let bits: UnsafeMutablePointer<Bits>
   private let tables: UnsafeMutablePointer<Int>
@@ -51,7 +51,7 @@ struct StepChooser {
   private struct Bits {
     var word: Int32
     var shift: UInt8
-    var place: UInt8
+    var indexShift: UInt8
     var mask: UInt64
   }
 
@@ -72,15 +72,15 @@ struct StepChooser {
     var tables: [Int] = []
     var values: [UInt64] = []
     for condition in relation.conditions {
-      var place = 0
+      var indexShift = 0
       for run in condition.bits {
         bits.append(
           Bits(
-            word: Int32(run.word), shift: UInt8(run.first), place: UInt8(place),
+            word: Int32(run.word), shift: UInt8(run.first), indexShift: UInt8(indexShift),
             mask: UInt64.max >> UInt64(64 - run.count)))
-        place += run.count
+        indexShift += run.count
       }
-      precondition(condition.values.count == 1 << place)
+      precondition(condition.values.count == 1 << indexShift)
       tables.append(values.count * 64)
       var words = Array(repeating: UInt64(0), count: (condition.values.count + 63) / 64)
       for (index, value) in condition.values.enumerated() where value { words[index / 64] |= 1 << UInt64(index % 64) }
@@ -106,7 +106,7 @@ struct StepChooser {
     return memory
   }
 
-  /// The place of the first element of each list, were they one, and the end.
+  /// The index at which each list begins when the lists are concatenated, and then the total length.
   private static func starts<Element>(_ lists: [[Element]]) -> [Int32] {
     lists.reduce(into: [0]) { $0.append($0.last! + Int32($1.count)) }
   }
@@ -193,11 +193,11 @@ struct StepChooser {
       var k = Int(bitStarts[condition])
       let end = Int(bitStarts[condition &+ 1])
       while k < end {
-        index |= (state[Int(bits[k].word)] &>> UInt64(bits[k].shift) & bits[k].mask) &<< UInt64(bits[k].place)
+        index |= (state[Int(bits[k].word)] &>> UInt64(bits[k].shift) & bits[k].mask) &<< UInt64(bits[k].indexShift)
         k &+= 1
       }
-      let place = tables[condition] &+ Int(truncatingIfNeeded: index)
-      truth[condition &>> 6] |= (values[place &>> 6] &>> UInt64(place & 63) & 1) &<< UInt64(condition & 63)
+      let bit = tables[condition] &+ Int(truncatingIfNeeded: index)
+      truth[condition &>> 6] |= (values[bit &>> 6] &>> UInt64(bit & 63) & 1) &<< UInt64(condition & 63)
     }
   }
 
@@ -267,8 +267,8 @@ struct StepChooser {
   /// What has to happen before a disabled step is enabled: of its conditions that are false the one that adds the least.
   private func reason(for step: Int) -> UnsafeMutablePointer<UInt64> {
     var (best, least) = (enablers + step * words, Int.max)
-    for place in guardStarts[step]..<guardStarts[step + 1] {
-      let condition = Int(guards[Int(place)])
+    for guardIndex in guardStarts[step]..<guardStarts[step + 1] {
+      let condition = Int(guards[Int(guardIndex)])
       if Self.contains(truth, condition) { continue }
       let steps = conditionEnablers + condition * words
       var cost = 0

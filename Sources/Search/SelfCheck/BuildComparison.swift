@@ -12,9 +12,9 @@ import DistCheckRuntime
 /// The first states of a system in a fixed order, with hashes of all that is said of them: what two builds of a
 /// specification have to agree on.
 ///
-/// Breadth-first from the initial states, by one thread, symmetry aside. States outside the constraint are evaluated and not
-/// left. Builds that agree on all states so far agree on what comes next, so the first state whose hashes differ is one that
-/// both reach, in the same place of the order.
+/// Breadth-first from the initial states, by one thread, symmetry aside. States outside the constraint are evaluated
+/// and not left. Builds that agree on all states so far agree on what comes next, so the first state whose hashes
+/// differ is one that both reach, at the same position in the order.
 public final class BuildComparison {
   /// States of which there is one hash.
   public static let blockSize = ComparisonBlock.size
@@ -77,10 +77,10 @@ public final class BuildComparison {
         evaluation.evaluate(packing.unpack(state(index))) { [self] in add($0, depth: depth + 1) }
       }
       if Stopwatch.hasExpired {
-        outcome.endless = evaluation.place
+        outcome.endless = evaluation.part
         break
       }
-      for place in 0..<evaluation.count { hash = mix(hash, evaluation.hashes[place]) }
+      for part in 0..<evaluation.count { hash = mix(hash, evaluation.hashes[part]) }
       visit(index, evaluation.hashes)
       outcome.states += 1
       if outcome.states % Self.blockSize == 0 { outcome.blocks.append(hash) }
@@ -118,8 +118,8 @@ public final class BuildComparison {
   }
 }
 
-/// Ends an evaluation that goes on for too long, as if the specification had called `abort`: that is caught where any fault
-/// is caught. For a process with one thread.
+/// Ends an evaluation that goes on for too long, as if the specification had called `abort`: that is caught like any
+/// evaluation error. For a process with one thread.
 enum Stopwatch {
   nonisolated(unsafe) private static var isRunning = false
   /// Whether the last body was ended.

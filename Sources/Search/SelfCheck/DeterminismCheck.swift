@@ -17,8 +17,8 @@ import DistCheckRuntime
 /// noticed in a model of two states; a few are kept and evaluated once more at later levels and at the end, for what depends
 /// on how often it was asked. What happens rarely is still missed.
 ///
-/// States are evaluated as they were restored from the store, so a fault of packing cannot look like one of the
-/// specification. Whether a state is restored as it was is looked at, too.
+/// States are evaluated as they were restored from the store, so a bug in packing cannot look like a flaw of the
+/// specification. The check also tests that a state is restored as it was.
 final class DeterminismCheck {
   private static let thorough = 4
   private static let firstStates = 256
@@ -47,11 +47,11 @@ final class DeterminismCheck {
     first = [UInt64](repeating: 0, count: evaluation.count)
   }
 
-  /// The numbers of the places, see `StateEvaluation`.
-  var constraintPlace: Int { evaluation.constraint }
-  var mayStopPlace: Int { evaluation.mayStop }
-  /// What did not come to its end when the search was stopped, if that was the last that was evaluated.
-  var unfinished: Int? { evaluation.isCut ? evaluation.place : nil }
+  /// The numbers that `StateEvaluation` gives these parts of the specification.
+  var constraintPart: Int { evaluation.constraint }
+  var mayStopPart: Int { evaluation.mayStop }
+  /// The part that was evaluated last, if its evaluation had not ended when the search was stopped.
+  var unfinished: Int? { evaluation.isUnfinished ? evaluation.part : nil }
 
   /// Whether the next state belongs to the first ones.
   func wantsNext(depth: Int) -> Bool {
@@ -66,7 +66,7 @@ final class DeterminismCheck {
     let state = packing.unpack(Array(UnsafeBufferPointer(start: packed, count: packing.width)))
     let most = examined < Self.thorough ? 16 : examined < 4 * Self.thorough ? 4 : 2
     if let flaw = repeated(state, most, since: start) { return flaw }
-    if evaluation.isCut { return nil }
+    if evaluation.isUnfinished { return nil }
     if kept.count < Self.keptStates { kept.append((state, first, position())) }
     return restored(state)
   }
@@ -76,7 +76,7 @@ final class DeterminismCheck {
     let state = packing.unpack(Array(UnsafeBufferPointer(start: packed, count: packing.width)))
     let flaw = repeated(state, 2, since: nil)
     let hash = hash(packed, width: packing.width)
-    for place in system.actions.count..<evaluation.count { sums[place] &+= mix(hash, first[place]) }
+    for part in system.actions.count..<evaluation.count { sums[part] &+= mix(hash, first[part]) }
     return flaw
   }
 
@@ -87,15 +87,15 @@ final class DeterminismCheck {
   private func repeated(_ state: [UInt64], _ most: Int, since start: ContinuousClock.Instant?) -> Flaw? {
     examined += 1
     evaluation.evaluate(state)
-    if evaluation.isCut { return nil }
-    for place in 0..<evaluation.count { first[place] = evaluation.hashes[place] }
+    if evaluation.isUnfinished { return nil }
+    for part in 0..<evaluation.count { first[part] = evaluation.hashes[part] }
     for round in 1..<(most + examined & 1) {
       // What depends on where something lies in memory, as the order of a `Set` does, is to find it elsewhere.
       let moved = stride(from: 24, to: 1032, by: 16).map { malloc($0) }
       evaluation.evaluate(state, repeats: true)
       for block in moved { free(block) }
       if let flaw = difference(from: first) { return flaw }
-      if evaluation.isCut { return nil }
+      if evaluation.isUnfinished { return nil }
       if round >= Self.fewest, let start, ContinuousClock.now - start > Self.firstTime { break }
     }
     return nil
@@ -103,7 +103,7 @@ final class DeterminismCheck {
 
   private func difference(from hashes: [UInt64]) -> Flaw? {
     // What lies outside the constraint has no actions, so that goes first.
-    if evaluation.isCut { return nil }
+    if evaluation.isUnfinished { return nil }
     return ([evaluation.constraint] + hashes.indices).first { hashes[$0] != evaluation.hashes[$0] }
       .map { .notDeterministic(StateEvaluation.name(of: $0, in: system)) }
   }
@@ -123,12 +123,12 @@ final class DeterminismCheck {
   private func restored(_ state: [UInt64]) -> Flaw? {
     guard let raw = firstChanged(state) else { return nil }
     evaluation.evaluate(raw)
-    if evaluation.isCut { return nil }
-    for place in 0..<evaluation.count { first[place] = evaluation.hashes[place] }
+    if evaluation.isUnfinished { return nil }
+    for part in 0..<evaluation.count { first[part] = evaluation.hashes[part] }
     evaluation.evaluate(packing.unpack(packing.pack(raw)))
     guard difference(from: first) != nil else { return nil }
     evaluation.evaluate(raw)
-    if evaluation.isCut { return nil }
+    if evaluation.isUnfinished { return nil }
     return difference(from: first) == nil ? .otherWhenRestored : nil
   }
 

@@ -1,14 +1,14 @@
 import DistCheckCore
 import DistCheckRuntime
 
-/// All that a specification says of one state, as one hash for each thing that says something: actions, then properties,
-/// then the state constraint and `mayStop`.
+/// All that a specification says of one state, as one hash for each *part* of the specification. The parts are
+/// numbered: actions, then properties, then the state constraint and `mayStop`.
 ///
-/// Two evaluations of the same state have the same hashes, at whatever time and in whatever build, unless the specification
-/// depends on something else than the state, or a compiler is at fault. The sample of every search, the self-check and the
-/// comparison of two builds look at these hashes.
+/// Two evaluations of the same state have the same hashes, at whatever time and in whatever build, unless the
+/// specification depends on something else than the state, or a compiler has a bug. The sample of every search, the
+/// self-check and the comparison of two builds look at these hashes.
 ///
-/// A fault inside the specification leaves these functions by a jump, so what changes is behind a pointer. What fails has
+/// An evaluation error leaves these functions by a jump, so what changes is behind a pointer. What fails has
 /// one and the same hash, as messages differ between builds.
 final class StateEvaluation {
   private let system: TransitionSystem
@@ -20,13 +20,13 @@ final class StateEvaluation {
   let hashes: UnsafeMutablePointer<UInt64>
 
   private struct WorkerState {
-    var place = 0
+    var part = 0
     var hash: UInt64 = 0
     var repeats = false
   }
 
   /// Whether the last evaluation was left because it did not come to its end: its hashes say nothing.
-  private(set) var isCut = false
+  private(set) var isUnfinished = false
 
   /// The hash of what fails.
   static let failed: UInt64 = 0xFA17_ED00_0000_0001
@@ -50,25 +50,25 @@ final class StateEvaluation {
     hashes.deallocate()
   }
 
-  // MARK: Places
+  // MARK: Parts
 
   var constraint: Int { count - 2 }
   var mayStop: Int { count - 1 }
 
-  /// What is being evaluated, or was when it was left by force.
-  var place: Int { workerState.pointee.place }
+  /// The part that is being evaluated, or whose evaluation was interrupted.
+  var part: Int { workerState.pointee.part }
 
   /// `action Up`, `property "calm"`.
-  static func name(of place: Int, in system: TransitionSystem) -> String {
+  static func name(of part: Int, in system: TransitionSystem) -> String {
     let (actions, properties) = (system.actions.count, system.properties.count)
-    let part: SpecificationPart =
-      switch place {
-      case ..<actions: .action(place)
-      case ..<(actions + properties): .property(place - actions)
+    let named: SpecificationPart =
+      switch part {
+      case ..<actions: .action(part)
+      case ..<(actions + properties): .property(part - actions)
       case actions + properties: .constraint
       default: .mayStop
       }
-    return part.name(in: system)
+    return named.name(in: system)
   }
 
   // MARK: Evaluation
@@ -76,71 +76,71 @@ final class StateEvaluation {
   /// Evaluates everything in a state as the specification sees it, and leaves the hashes of that.
   ///
   /// - Parameters:
-  ///   - repeats: Evaluates each thing twice in a row; where the results differ, the hash is one of both.
+  ///   - repeats: Evaluates each part twice in a row; where the results differ, the hash is one of both.
   ///   - found: Called with the packed form of each successor of a state within the constraint.
   func evaluate(_ state: [UInt64], repeats: Bool = false, found: ((UnsafePointer<UInt64>) -> Void)? = nil) {
     workerState.pointee.repeats = repeats
-    isCut = false
+    isUnfinished = false
     evaluate(constraint..<count, of: state, found: nil)
     // Outside the constraint no action is tried, and no search asks whether the system may stop.
-    if Stopwatch.hasExpired || isCut { return }
+    if Stopwatch.hasExpired || isUnfinished { return }
     let isWithin = hashes[constraint] == 1
-    if !isWithin { for place in 0..<system.actions.count { hashes[place] = 0 } }
+    if !isWithin { for part in 0..<system.actions.count { hashes[part] = 0 } }
     evaluate((isWithin ? 0 : system.actions.count)..<constraint, of: state, found: found)
   }
 
-  private func evaluate(_ places: Range<Int>, of state: [UInt64], found: ((UnsafePointer<UInt64>) -> Void)?) {
-    workerState.pointee.place = places.lowerBound
-    while workerState.pointee.place < places.upperBound {
+  private func evaluate(_ parts: Range<Int>, of state: [UInt64], found: ((UnsafePointer<UInt64>) -> Void)?) {
+    workerState.pointee.part = parts.lowerBound
+    while workerState.pointee.part < parts.upperBound {
       do {
         try catchingFaults { [self] in
-          while workerState.pointee.place < places.upperBound {
+          while workerState.pointee.part < parts.upperBound {
             workerState.pointee.hash = 0
-            evaluatePlace(state, found)
-            hashes[workerState.pointee.place] = workerState.pointee.hash
-            if workerState.pointee.repeats { repeatPlace(state) }
-            workerState.pointee.place += 1
+            evaluatePart(state, found)
+            hashes[workerState.pointee.part] = workerState.pointee.hash
+            if workerState.pointee.repeats { repeatPart(state) }
+            workerState.pointee.part += 1
           }
         }
       } catch {
-        isCut = error.isEndless
-        if Stopwatch.hasExpired || isCut { return }
-        hashes[workerState.pointee.place] = Self.failed
-        workerState.pointee.place += 1
+        isUnfinished = error.isEndless
+        if Stopwatch.hasExpired || isUnfinished { return }
+        hashes[workerState.pointee.part] = Self.failed
+        workerState.pointee.part += 1
       }
     }
   }
 
-  private func repeatPlace(_ state: [UInt64]) {
+  private func repeatPart(_ state: [UInt64]) {
     workerState.pointee.hash = 0
-    evaluatePlace(state, nil)
-    let once = hashes[workerState.pointee.place]
-    if workerState.pointee.hash != once { hashes[workerState.pointee.place] = mix(once, workerState.pointee.hash) }
+    evaluatePart(state, nil)
+    let once = hashes[workerState.pointee.part]
+    if workerState.pointee.hash != once { hashes[workerState.pointee.part] = mix(once, workerState.pointee.hash) }
   }
 
-  private func evaluatePlace(_ state: [UInt64], _ found: ((UnsafePointer<UInt64>) -> Void)?) {
-    let (workerState, place, actions) = (workerState, workerState.pointee.place, system.actions.count)
+  private func evaluatePart(_ state: [UInt64], _ found: ((UnsafePointer<UInt64>) -> Void)?) {
+    let (workerState, part, actions) = (workerState, workerState.pointee.part, system.actions.count)
     func forEachStep(_ value: (UnsafePointer<UInt64>) -> UInt64) {
       scan.forEachSuccessor(of: state) { _, successor in
         workerState.pointee.hash = mix(workerState.pointee.hash &+ 1, value(successor))
         return true
       }
     }
-    if place < actions {
+    if part < actions {
       let (packed, packing) = (packed, packing)
-      scan.forEachSuccessor(of: state, action: place) { choice, successor in
+      scan.forEachSuccessor(of: state, action: part) { choice, successor in
         packing.pack(successor, into: packed)
         let step = mix(hash(packed, width: packing.width), UInt64(choice.ordinal))
         workerState.pointee.hash = mix(workerState.pointee.hash &+ 1, step)
         found?(packed)
         return true
       }
-    } else if place == constraint {
+    } else if part == constraint {
       workerState.pointee.hash = evaluating { system.isWithinConstraint(state) } ? 1 : 0
-    } else if place == mayStop {
+    } else if part == mayStop {
       workerState.pointee.hash = evaluating { system.mayStop(state) } ? 1 : 0
     } else {
-      switch system.properties[place - actions].predicate {
+      switch system.properties[part - actions].predicate {
       case .always(let holds), .sometimes(let holds), .possible(let holds):
         workerState.pointee.hash = evaluating { holds(state) } ? 1 : 0
       case .step(let holds): forEachStep { after in evaluating { holds(state, after) } ? 1 : 2 }
@@ -153,11 +153,11 @@ final class StateEvaluation {
 
   // MARK: What a person wants to know of it
 
-  /// The results at one place, each with what it is of: `Up(1)` and what changes, `value` and `true`.
-  func results(at place: Int, of state: [UInt64]) -> [(title: String, text: String)] {
+  /// The results of one part, each with a title: for example `Up(1)` with the changes, or `value` with `true`.
+  func results(at part: Int, of state: [UInt64]) -> [(title: String, text: String)] {
     let results = Results()
     do {
-      try catchingFaults { [self] in list(place, state, results) }
+      try catchingFaults { [self] in list(part, state, results) }
     } catch { results.add("failure", error.message) }
     return results.list
   }
@@ -168,7 +168,7 @@ final class StateEvaluation {
     func add(_ title: String, _ text: String) { if list.count < 10_000 { list.append((title, text)) } }
   }
 
-  private func list(_ place: Int, _ state: [UInt64], _ results: Results) {
+  private func list(_ part: Int, _ state: [UInt64], _ results: Results) {
     let layout = system.layout
     func title(_ choice: Path.Choice) -> String {
       let action = system.actions[choice.action]
@@ -182,18 +182,18 @@ final class StateEvaluation {
       }
     }
     let actions = system.actions.count
-    if place < actions {
+    if part < actions {
       let before = layout.value(at: state)
-      scan.forEachSuccessor(of: state, action: place) { choice, successor in
+      scan.forEachSuccessor(of: state, action: part) { choice, successor in
         results.add(title(choice), Value.changes(from: before, to: layout.value(at: successor)).text)
         return true
       }
-    } else if place == constraint {
+    } else if part == constraint {
       results.add("value", "\(system.isWithinConstraint(state))")
-    } else if place == mayStop {
+    } else if part == mayStop {
       results.add("value", "\(system.mayStop(state))")
     } else {
-      switch system.properties[place - actions].predicate {
+      switch system.properties[part - actions].predicate {
       case .always(let holds), .sometimes(let holds), .possible(let holds): results.add("value", "\(holds(state))")
       case .step(let holds): listSteps { "\(holds(state, $0))" }
       case .temporal(let property) where property.hasSteps: listSteps { "\(property.letter(state, $0))" }

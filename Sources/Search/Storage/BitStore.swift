@@ -42,7 +42,7 @@ struct BitStore: LossyStore {
   var byteCount: Int { array.byteCount }
 
   func probe(worker: Int) -> BitProbe {
-    BitProbe(items: records.items(worker), array: array, locks: locks)
+    BitProbe(entries: records.entries(worker), array: array, locks: locks)
   }
 
   var loss: Loss {
@@ -63,17 +63,17 @@ struct BitStore: LossyStore {
     tally.pointee.setBits = 0
   }
 
-  func grow(items: [ItemRun], _ work: StoreWork) throws(OutOfMemory) {}
+  func grow(frontierRuns: [FrontierRun], _ work: StoreWork) throws(OutOfMemory) {}
 }
 
 struct BitProbe: LossyProbe {
-  let items: LossyItems
+  let entries: LossyEntries
   private let words: UnsafeMutablePointer<UInt64>
   private let bitCount: Int
   private let locks: UnsafeMutablePointer<UInt64>
 
-  fileprivate init(items: LossyItems, array: PagedMemory, locks: UnsafeMutablePointer<UInt64>) {
-    self.items = items
+  fileprivate init(entries: LossyEntries, array: PagedMemory, locks: UnsafeMutablePointer<UInt64>) {
+    self.entries = entries
     self.locks = locks
     words = array.base.assumingMemoryBound(to: UInt64.self)
     bitCount = array.byteCount &* 8
@@ -81,7 +81,7 @@ struct BitProbe: LossyProbe {
 
   /// The number of a state's bit, by each of the hash functions.
   @inline(__always)
-  private func places(_ key: UInt64) -> (Int, Int, Int) {
+  private func bitIndices(_ key: UInt64) -> (Int, Int, Int) {
     (
       slot(hash: key, of: bitCount), slot(hash: mix(key, 0x8EBC_6AF0_9C88_C6E3), of: bitCount),
       slot(hash: mix(key, 0x5899_65CC_7537_4CC3), of: bitCount)
@@ -89,50 +89,50 @@ struct BitProbe: LossyProbe {
   }
 
   @inline(__always)
-  private func isSet(_ place: Int) -> Bool { ce_load(words + place &>> 6) &>> UInt64(place & 63) & 1 != 0 }
+  private func isSet(_ index: Int) -> Bool { ce_load(words + index &>> 6) &>> UInt64(index & 63) & 1 != 0 }
 
   @inline(__always)
   func prefetch(key: UInt64) {
-    let places = places(key)
-    ce_prefetch(words + places.0 &>> 6)
-    ce_prefetch(words + places.1 &>> 6)
-    ce_prefetch(words + places.2 &>> 6)
+    let bitIndices = bitIndices(key)
+    ce_prefetch(words + bitIndices.0 &>> 6)
+    ce_prefetch(words + bitIndices.1 &>> 6)
+    ce_prefetch(words + bitIndices.2 &>> 6)
   }
 
   @inline(__always)
   func find(key: UInt64, _ packed: UnsafePointer<UInt64>) -> UInt64 {
-    let places = places(key)
-    return isSet(places.0) && isSet(places.1) && isSet(places.2) ? LossyItems.known : 0
+    let bitIndices = bitIndices(key)
+    return isSet(bitIndices.0) && isSet(bitIndices.1) && isSet(bitIndices.2) ? LossyEntries.known : 0
   }
 
   func insert(
-    key: UInt64, _ packed: UnsafePointer<UInt64>, label: UInt64, item: UnsafeMutablePointer<UInt64>
+    key: UInt64, _ packed: UnsafePointer<UInt64>, label: UInt64, frontierEntry: UnsafeMutablePointer<UInt64>
   ) -> UInt64 {
-    items.write(packed, to: item)
+    entries.write(packed, to: frontierEntry)
     let odds = odds
     let lock = locks + Int(truncatingIfNeeded: key & UInt64(BitStore.lockCount - 1))
     while ce_compare_exchange(lock, 0, 1) != 0 {}
-    let places = places(key)
-    let added = set(places.0) &+ set(places.1) &+ set(places.2)
+    let bitIndices = bitIndices(key)
+    let added = set(bitIndices.0) &+ set(bitIndices.1) &+ set(bitIndices.2)
     ce_store(lock, 0)
-    if added == 0 { return LossyItems.known }
-    items.tally.pointee.expectedOmissions += odds
-    items.tally.pointee.setBits &+= added
+    if added == 0 { return LossyEntries.known }
+    entries.tally.pointee.expectedOmissions += odds
+    entries.tally.pointee.setBits &+= added
     return 0
   }
 
   /// Sets a bit. 1 when it was not set, else 0.
   @inline(__always)
-  private func set(_ place: Int) -> Int {
-    let bit: UInt64 = 1 &<< UInt64(place & 63)
-    return ce_or(words + place &>> 6, bit) & bit == 0 ? 1 : 0
+  private func set(_ index: Int) -> Int {
+    let bit: UInt64 = 1 &<< UInt64(index & 63)
+    return ce_or(words + index &>> 6, bit) & bit == 0 ? 1 : 0
   }
 
-  func weigh(key: UInt64) { items.tally.pointee.expectedOmissions += odds }
+  func weigh(key: UInt64) { entries.tally.pointee.expectedOmissions += odds }
 
   /// (1 − s) / s, where 1 − s = fill³ is the probability that all bits of a new state are set.
   private var odds: Double {
-    let fill = Double(items.tally.pointee.knownBits &+ items.tally.pointee.setBits) / Double(bitCount)
+    let fill = Double(entries.tally.pointee.knownBits &+ entries.tally.pointee.setBits) / Double(bitCount)
     let omitted = fill * fill * fill
     // Beyond one bit left there is no state that could be found new.
     return omitted / max(1 - omitted, 1 / Double(bitCount))

@@ -23,14 +23,15 @@ struct CompactProbe: NumberedProbe {
 
   @inline(__always)
   func load(
-    _ item: UnsafePointer<UInt64>, into packed: UnsafeMutablePointer<UInt64>, memo: UnsafeMutablePointer<UInt32>
+    _ frontierEntry: UnsafePointer<UInt64>, into packed: UnsafeMutablePointer<UInt64>,
+    memo: UnsafeMutablePointer<UInt32>
   ) {
     guard let nodes else {
-      packed[0] = item[0]
+      packed[0] = frontierEntry[0]
       return
     }
-    memo[shape.root.left] = UInt32(truncatingIfNeeded: item[0] & Self.idMask)
-    memo[shape.root.right] = UInt32(truncatingIfNeeded: item[0] &>> 28)
+    memo[shape.root.left] = UInt32(truncatingIfNeeded: frontierEntry[0] & Self.idMask)
+    memo[shape.root.right] = UInt32(truncatingIfNeeded: frontierEntry[0] &>> 28)
     var k = shape.pairs.count
     while k > 0 {
       k &-= 1
@@ -149,12 +150,14 @@ struct CompactProbe: NumberedProbe {
     }
   }
 
-  /// Calls the body with the state of each of so many items, and its index.
-  func forEachItem(_ items: UnsafePointer<UInt64>, count: Int, _ body: (Int, UnsafePointer<UInt64>) -> Void) {
+  /// Calls the body with the index and the state of each of `count` frontier entries.
+  func forEachFrontierEntry(
+    _ frontierEntries: UnsafePointer<UInt64>, count: Int, _ body: (Int, UnsafePointer<UInt64>) -> Void
+  ) {
     withUnsafeTemporaryAllocation(of: UInt64.self, capacity: shape.width + 1) { packed in
       withUnsafeTemporaryAllocation(of: UInt32.self, capacity: shape.nodeCount + 1) { memo in
         for k in 0..<count {
-          load(items + k, into: packed.baseAddress!, memo: memo.baseAddress!)
+          load(frontierEntries + k, into: packed.baseAddress!, memo: memo.baseAddress!)
           body(k, packed.baseAddress!)
         }
       }
@@ -176,10 +179,10 @@ struct CompactProbe: NumberedProbe {
 
   @inline(__always)
   func insert(
-    key: UInt64, _ packed: UnsafePointer<UInt64>, label: UInt64, item: UnsafeMutablePointer<UInt64>
+    key: UInt64, _ packed: UnsafePointer<UInt64>, label: UInt64, frontierEntry: UnsafeMutablePointer<UInt64>
   ) -> UInt64 {
     let key = key == Self.noKey ? makeKey(packed) : key
-    item[0] = key
+    frontierEntry[0] = key
     return table.insert(key, label: label)
   }
 

@@ -29,7 +29,7 @@ extension CompactStore: AdaptableStore {
   ///
   /// For that time the old and the new table are both in memory. Nothing is changed before everything has its new key, so
   /// that it can be given up at any time.
-  func rebuild(items: [ItemRun], _ work: StoreWork) {
+  func rebuild(frontierRuns: [FrontierRun], _ work: StoreWork) {
     guard let nodes = shared.pointee.nodes, wantsRebuild else { return }
     let states = shared.pointee.claims.count
     let start = ContinuousClock.now
@@ -38,7 +38,7 @@ extension CompactStore: AdaptableStore {
     defer { shared.pointee.choice.spent += ContinuousClock.now - start }
     shared.pointee.choice.skip(to: states)
     guard byteCount * 2 < work.mostBytes else { return }
-    let all = states + items.reduce(0) { $0 + $1.count }
+    let all = states + frontierRuns.reduce(0) { $0 + $1.count }
     guard shared.pointee.choice.timePerState * all < time else { return shared.pointee.choice.postpone(at: states) }
 
     let sample = TreeSample(width: width, states: sampleStates(count: max(1, thresholds.sampleBits / bits)))
@@ -51,7 +51,7 @@ extension CompactStore: AdaptableStore {
       TreeCost.bytes(states: states, nodes: nodes.count), TreeCost.bytes(states: states, nodes: expected)
     )
     guard shape.splitPoints != shapeSplitPoints, Double(expectedBytes) < thresholds.reshapeGain * Double(bytes),
-      let conversion = try? TreeConversion(self, to: shape, items, expectedNodes: expected, work)
+      let conversion = try? TreeConversion(self, to: shape, frontierRuns, expectedNodes: expected, work)
     else { return shape.deallocate() }
 
     let begin = ContinuousClock.now
@@ -69,7 +69,7 @@ extension CompactStore: AdaptableStore {
     shared.pointee.shape = shape
     shared.pointee.table = conversion.table
     shared.pointee.nodes = conversion.nodes
-    conversion.replaceItems()
+    conversion.replaceFrontierEntries()
     shared.pointee.review?.begin(states: states, nodes: conversion.nodes.count)
   }
 
@@ -92,9 +92,10 @@ extension CompactStore: AdaptableStore {
   }
 }
 
-/// Gives all states of a store, and all items that are wanted, their keys under another shape of trees.
+/// Gives all states of a store, and all frontier entries that are still needed, their keys under another shape of
+/// trees.
 ///
-/// The table, its nodes and the items stay as they are until it is done.
+/// The table, its nodes and the frontier entries stay as they are until it is done.
 final class TreeConversion {
   let table: KeyTable
   private(set) var nodes: NodeTable
@@ -102,31 +103,31 @@ final class TreeConversion {
   private let shape: TreeShape
   private let old: CompactStore
   private let slotCount: Int
-  private let items: [ItemRun]
-  /// The new keys of all items, one after another, and for each run where its own begin.
+  private let frontierRuns: [FrontierRun]
+  /// The new keys of all frontier entries, one after another, and for each run the index of its first key.
   private let keys: PagedMemory
   private let firstKeys: [Int]
-  private let itemCount: Int
+  private let frontierEntryCount: Int
   private let work: StoreWork
   private let block: Int
 
   init(
-    _ store: CompactStore, to shape: TreeShape, _ items: [ItemRun], expectedNodes: Int, _ work: StoreWork
+    _ store: CompactStore, to shape: TreeShape, _ frontierRuns: [FrontierRun], expectedNodes: Int, _ work: StoreWork
   ) throws(OutOfMemory) {
     old = store
     self.shape = shape
-    self.items = items
+    self.frontierRuns = frontierRuns
     self.work = work
     block = store.thresholds.conversionBlock
     slotCount = store.table.count
     var first = 0
-    firstKeys = items.map { run in
+    firstKeys = frontierRuns.map { run in
       defer { first += run.count }
       return first
     }
-    itemCount = first
+    frontierEntryCount = first
     let table = try KeyTable(store.table.size, store.thresholds)
-    guard let keys = PagedMemory(byteCount: max(1, itemCount) * 8) else {
+    guard let keys = PagedMemory(byteCount: max(1, frontierEntryCount) * 8) else {
       table.release()
       throw OutOfMemory()
     }
@@ -158,7 +159,7 @@ final class TreeConversion {
       signal.deallocate()
       pending.deallocate()
     }
-    let total = slotCount + itemCount
+    let total = slotCount + frontierEntryCount
     while true {
       signal.pointee = 0
       work.pool.run(alone: total <= 4 * block) { worker in
@@ -189,7 +190,7 @@ final class TreeConversion {
     }
   }
 
-  /// Slots of the table come first, then the items.
+  /// Slots of the table come first, then the frontier entries.
   private func convert(_ range: Range<Int>, from old: CompactProbe, to new: CompactProbe) {
     if range.lowerBound < slotCount {
       old.forEachState(slots: range.clamped(to: 0..<slotCount)) { entry, packed in
@@ -203,19 +204,21 @@ final class TreeConversion {
     var low = firstKeys.lastIndex(ofPrefix: { $0 <= wanted.lowerBound })
     var next = wanted.lowerBound
     while next < wanted.upperBound {
-      let run = items[low]
+      let run = frontierRuns[low]
       let offset = next - firstKeys[low]
       let count = min(run.count - offset, wanted.upperBound - next)
-      old.forEachItem(run.items + offset, count: count) { index, packed in keys[next + index] = new.makeKey(packed) }
+      old.forEachFrontierEntry(run.entries + offset, count: count) { index, packed in
+        keys[next + index] = new.makeKey(packed)
+      }
       next += count
       low += 1
     }
   }
 
-  /// Puts the new keys where the items are.
-  func replaceItems() {
+  /// Overwrites the frontier entries with their new keys.
+  func replaceFrontierEntries() {
     let keys = keys.base.assumingMemoryBound(to: UInt64.self)
-    for (run, first) in zip(items, firstKeys) { run.items.update(from: keys + first, count: run.count) }
+    for (run, first) in zip(frontierRuns, firstKeys) { run.entries.update(from: keys + first, count: run.count) }
     self.keys.release()
   }
 

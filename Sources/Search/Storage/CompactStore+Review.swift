@@ -34,9 +34,9 @@ struct TreeReview {
   }
 
   /// Whether trees take about as much memory as uncompressed states would, or more. Uncompressed states take less time.
-  mutating func needsMigration(states: Int, nodes: Int, itemBytes: Int, width: Int) -> Bool {
+  mutating func needsMigration(states: Int, nodes: Int, frontierBytes: Int, width: Int) -> Bool {
     guard states >= next else { return false }
-    let bytes = TreeCost.bytes(states: states, nodes: nodes) + itemBytes
+    let bytes = TreeCost.bytes(states: states, nodes: nodes) + frontierBytes
     defer {
       (lastStates, lastBytes) = (states, bytes)
       next = states + states / 4 + 1
@@ -49,10 +49,10 @@ struct TreeReview {
 }
 
 extension CompactStore {
-  func needsMigration(itemBytes: Int) -> Bool {
+  func needsMigration(frontierBytes: Int) -> Bool {
     guard let nodes = shared.pointee.nodes else { return false }
     return shared.pointee.review?.needsMigration(
-      states: shared.pointee.claims.count, nodes: nodes.count, itemBytes: itemBytes, width: width) ?? false
+      states: shared.pointee.claims.count, nodes: nodes.count, frontierBytes: frontierBytes, width: width) ?? false
   }
 
   var mayNeedMigration: Bool { shared.pointee.review != nil }

@@ -24,13 +24,13 @@ extension CompactStore: SpillableStore {
     return Int(duplicates)
   }
 
-  /// Drops the items whose states are marked as duplicates, and moves the others together.
-  func withoutDuplicates(_ run: ItemRun) -> ItemRun {
+  /// Drops the frontier entries whose states are marked as duplicates, and moves the others together.
+  func withoutDuplicates(_ run: FrontierRun) -> FrontierRun {
     let probe = probe(worker: 0)
     var run = run
     var kept = 0
-    for k in 0..<run.count where !probe.isDuplicate(run.items[k]) {
-      run.items[kept] = run.items[k]
+    for k in 0..<run.count where !probe.isDuplicate(run.entries[k]) {
+      run.entries[kept] = run.entries[k]
       kept += 1
     }
     run.count = kept

@@ -7,8 +7,8 @@ import DistCheckRuntime
 /// A packed state of at most 56 bits is stored as it is. A larger one becomes a tree: parts of it are numbered by a
 /// `NodeTable`, pairs of numbers are values again and are numbered in turn, and so on until two numbers are left, which
 /// are stored (Laarman, van de Pol, Weber: "Parallel Recursive State Compression for Free", 2011). States share most of
-/// their nodes, so the nodes are few. A successor differs from its source in a few places; only what lies above those is
-/// looked up again. Where the tree splits a state is chosen anew as the store grows, see `rebuild`.
+/// their nodes, so the nodes are few. A successor differs from its source in a few leaves; only the nodes above those
+/// are looked up again. Where the tree splits a state is chosen anew as the store grows, see `rebuild`.
 ///
 /// The table grows by a third when it is four fifths full. As a state's slot grows with its hash, the larger table is
 /// filled in the order of the smaller one, whose pages are given back on the way: both together never take much more
@@ -77,8 +77,8 @@ struct CompactStore: NumberedStore, RestorableStore {
     shared.deallocate()
   }
 
-  var itemWords: Int { 1 }
-  var keepsItems: Bool { false }
+  var frontierEntryWords: Int { 1 }
+  var keepsFrontiers: Bool { false }
   var memoWidth: Int { bits <= Self.directBits ? 0 : TreeShape.nodeLimit(width: width) }
   var byteCount: Int { shared.pointee.table.byteCount + (shared.pointee.nodes?.byteCount ?? 0) }
 
@@ -103,7 +103,7 @@ struct CompactStore: NumberedStore, RestorableStore {
     shared.pointee.nodes?.settle(claimed * shared.pointee.shape.nodeCount, worker: worker)
   }
 
-  func grow(items: [ItemRun], _ work: StoreWork) throws(OutOfMemory) {
+  func grow(frontierRuns: [FrontierRun], _ work: StoreWork) throws(OutOfMemory) {
     let stripe = thresholds.stripeSlots
     try shared.pointee.nodes?.grow(
       claim: SuccessorBlock.capacity * shared.pointee.shape.nodeCount,
@@ -146,14 +146,14 @@ struct CompactStore: NumberedStore, RestorableStore {
   /// A state's number is its slot.
   var numberLimit: Int { table.count }
 
-  func forEachNumber(items: [ItemRun], _ body: (Int) -> Bool) {
+  func forEachNumber(frontierRuns: [FrontierRun], _ body: (Int) -> Bool) {
     let table = table
     for slot in 0..<table.count where !table.isFree(slot) {
       if !body(slot) { return }
     }
   }
 
-  func forEachNumber(items: [ItemRun], slice: Int, _ body: (Int) -> Bool) {
+  func forEachNumber(frontierRuns: [FrontierRun], slice: Int, _ body: (Int) -> Bool) {
     let table = table
     let slots = table.count * slice / Self.numberSlices..<table.count * (slice + 1) / Self.numberSlices
     for slot in slots where !table.isFree(slot) {

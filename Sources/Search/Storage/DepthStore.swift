@@ -2,10 +2,10 @@ import DistCheckRuntime
 
 /// Every state as it is packed, with the least depth at which it was met so far: what a depth-first search remembers.
 ///
-/// For one worker. A state that is met at a smaller depth than before counts as not there, so that it is explored again.
-/// States are numbered in the order in which they are met, and an item is the number. An entry of the table is 24 bits of
-/// the hash and 40 bits of number, counted from 1; the table grows by half when it is three quarters full, and is then
-/// filled again from the states.
+/// For one worker. A state that is met at a smaller depth than before counts as not there, so that it is explored
+/// again. States are numbered in the order in which they are met, and a frontier entry is that number. An entry of the
+/// table is 24 bits of the hash and 40 bits of number, counted from 1; the table grows by half when it is three
+/// quarters full, and is then filled again from the states.
 ///
 /// Insertion and membership take O(1) expected time; `8 × width + 4` bytes a state plus 11 to 16 bytes for the table.
 struct DepthStore: StateStore {
@@ -30,7 +30,7 @@ struct DepthStore: StateStore {
     var isFull = false
     var expandedCount = 0
     /// The depth at which states are met now.
-    var meetingDepth: UInt32 = 1
+    var currentDepth: UInt32 = 1
     /// The bound on the depth, and how many states have it for their depth.
     var bound: UInt32 = 1
     var countAtBound = 0
@@ -65,9 +65,9 @@ struct DepthStore: StateStore {
     shared.deallocate()
   }
 
-  var itemWords: Int { 1 }
+  var frontierEntryWords: Int { 1 }
   var memoWidth: Int { 0 }
-  var keepsItems: Bool { false }
+  var keepsFrontiers: Bool { false }
   var byteCount: Int { shared.pointee.table.byteCount + shared.pointee.count * (width * 8 + 4) }
 
   func probe(worker: Int) -> DepthProbe { DepthProbe(width: width, shared) }
@@ -86,8 +86,8 @@ struct DepthStore: StateStore {
 
   func settle(_ claimed: Int, inserted: Int, worker: Int) {}
 
-  /// - Parameter items: Are not needed: the store has all states.
-  func grow(items: [ItemRun], _ work: StoreWork) throws(OutOfMemory) {
+  /// - Parameter frontierRuns: Unused, because the store has all states.
+  func grow(frontierRuns: [FrontierRun], _ work: StoreWork) throws(OutOfMemory) {
     let wanted = shared.pointee.count + SuccessorBlock.capacity
     guard wanted <= capacity else { throw OutOfMemory() }
     let bytes = TableGrowth.byHalf.bytes(from: shared.pointee.table.byteCount, entries: wanted)
@@ -113,8 +113,8 @@ extension DepthStore {
     shared.pointee.reexplores = reexplores
   }
 
-  /// From now on states are met at this depth.
-  func meet(at depth: UInt32) { shared.pointee.meetingDepth = depth }
+  /// Sets the depth of the states that are looked up and inserted from now on.
+  func setCurrentDepth(_ depth: UInt32) { shared.pointee.currentDepth = depth }
 
   /// Distinct states.
   var count: Int { shared.pointee.count }
@@ -131,22 +131,22 @@ extension DepthStore {
   var greatestDepthNow: Int { (0..<count).reduce(0) { max($0, Int(depth(of: UInt64($1)))) } }
 
   /// The least depth at which a state was met.
-  func depth(of item: UInt64) -> UInt32 { entry(item).pointee & Self.depthMask }
+  func depth(of number: UInt64) -> UInt32 { depthWord(number).pointee & Self.depthMask }
 
   /// Takes note that a state is expanded.
-  func noteExpanded(_ item: UInt64) {
-    if entry(item).pointee > Self.depthMask { return }
-    entry(item).pointee |= ~Self.depthMask
+  func noteExpanded(_ number: UInt64) {
+    if depthWord(number).pointee > Self.depthMask { return }
+    depthWord(number).pointee |= ~Self.depthMask
     shared.pointee.expandedCount += 1
   }
 
-  private func entry(_ item: UInt64) -> UnsafeMutablePointer<UInt32> {
-    shared.pointee.depths.base.assumingMemoryBound(to: UInt32.self) + Int(item)
+  private func depthWord(_ number: UInt64) -> UnsafeMutablePointer<UInt32> {
+    shared.pointee.depths.base.assumingMemoryBound(to: UInt32.self) + Int(number)
   }
 
-  func packed(_ item: UInt64) -> [UInt64] {
+  func packed(_ number: UInt64) -> [UInt64] {
     let states = shared.pointee.states.base.assumingMemoryBound(to: UInt64.self)
-    return Array(UnsafeBufferPointer(start: states + Int(item) * width, count: width))
+    return Array(UnsafeBufferPointer(start: states + Int(number) * width, count: width))
   }
 }
 
@@ -169,9 +169,10 @@ struct DepthProbe: StateProbe {
   }
 
   func load(
-    _ item: UnsafePointer<UInt64>, into packed: UnsafeMutablePointer<UInt64>, memo: UnsafeMutablePointer<UInt32>
+    _ frontierEntry: UnsafePointer<UInt64>, into packed: UnsafeMutablePointer<UInt64>,
+    memo: UnsafeMutablePointer<UInt32>
   ) {
-    let state = states + Int(item[0]) &* width
+    let state = states + Int(frontierEntry[0]) &* width
     for k in 0..<width { packed[k] = state[k] }
   }
 
@@ -184,7 +185,7 @@ struct DepthProbe: StateProbe {
   func prefetchState(key: UInt64) {}
 
   /// The entry of a state, and its slot; 0 and the free slot that it goes to when it is not there.
-  private func place(_ key: UInt64, _ packed: UnsafePointer<UInt64>) -> (entry: UInt64, slot: Int) {
+  private func lookUp(_ key: UInt64, _ packed: UnsafePointer<UInt64>) -> (entry: UInt64, slot: Int) {
     slots.find(key) { entry in
       (entry ^ key &<< 40) &>> 40 == 0
         && equal(states + (Int(entry & Self.numberMask) &- 1) &* width, packed, width: width)
@@ -193,20 +194,20 @@ struct DepthProbe: StateProbe {
 
   /// Whether a state that is there need not be explored at the depth at which it is met.
   private func isSettled(_ number: Int) -> Bool {
-    !shared.pointee.reexplores || depths[number] & DepthStore.depthMask <= shared.pointee.meetingDepth
+    !shared.pointee.reexplores || depths[number] & DepthStore.depthMask <= shared.pointee.currentDepth
   }
 
   func find(key: UInt64, _ packed: UnsafePointer<UInt64>) -> UInt64 {
-    let entry = place(key, packed).entry
+    let entry = lookUp(key, packed).entry
     return entry != 0 && isSettled(Int(entry & Self.numberMask) &- 1) ? DepthStore.known : 0
   }
 
   /// Stores a new state, or lowers the depth of a known one, and returns 0 in both cases.
   func insert(
-    key: UInt64, _ packed: UnsafePointer<UInt64>, label: UInt64, item: UnsafeMutablePointer<UInt64>
+    key: UInt64, _ packed: UnsafePointer<UInt64>, label: UInt64, frontierEntry: UnsafeMutablePointer<UInt64>
   ) -> UInt64 {
-    let (entry, slot) = place(key, packed)
-    let depth = shared.pointee.meetingDepth
+    let (entry, slot) = lookUp(key, packed)
+    let depth = shared.pointee.currentDepth
     var number = Int(entry & Self.numberMask) &- 1
     if number >= 0 {
       if isSettled(number) { return DepthStore.known }
@@ -225,7 +226,7 @@ struct DepthProbe: StateProbe {
       if depth == shared.pointee.bound { shared.pointee.countAtBound &+= 1 }
       if depth > shared.pointee.deepest { shared.pointee.deepest = depth }
     }
-    item[0] = UInt64(number)
+    frontierEntry[0] = UInt64(number)
     return 0
   }
 

@@ -1,13 +1,13 @@
 /// The states of a level.
 struct Frontier {
   /// Those that are being explored, those that are in memory as well, and those on disk.
-  var segment: [ItemRun] = []
-  var runs: [ItemRun] = []
+  var segment: [FrontierRun] = []
+  var runs: [FrontierRun] = []
   var spilled: [SpilledRun] = []
 
   var isEmpty: Bool { segment.isEmpty && runs.isEmpty && spilled.isEmpty }
   /// All its states, if they lie side by side and none is being explored.
-  var onlyRun: ItemRun? { runs.count == 1 && segment.isEmpty && spilled.isEmpty ? runs[0] : nil }
+  var onlyRun: FrontierRun? { runs.count == 1 && segment.isEmpty && spilled.isEmpty ? runs[0] : nil }
   /// The same on disk.
   var onlySpilledRun: SpilledRun? { spilled.count == 1 && segment.isEmpty && runs.isEmpty ? spilled[0] : nil }
 }
@@ -17,15 +17,15 @@ struct FrontierBlocks {
   let count: Int
   let states: Int
   private let size: Int
-  private let runs: [(first: Int, run: ItemRun)]
+  private let runs: [(first: Int, run: FrontierRun)]
 
   /// - Parameters:
   ///   - workers: In a small level blocks are small, so that there are about eight for each of them.
-  ///   - most: Items in a block.
-  init(_ segment: [ItemRun], workers: Int, most: Int) {
+  ///   - most: The most entries in a block.
+  init(_ segment: [FrontierRun], workers: Int, most: Int) {
     states = segment.reduce(0) { $0 + $1.count }
     size = min(most, max(8, states / (workers * 8)))
-    var runs: [(Int, ItemRun)] = []
+    var runs: [(Int, FrontierRun)] = []
     var count = 0
     for run in segment {
       runs.append((count, run))
@@ -35,22 +35,22 @@ struct FrontierBlocks {
     self.count = count
   }
 
-  /// The items of a block; nil behind the last one.
-  subscript(number: Int, itemWords: Int) -> (items: UnsafeMutablePointer<UInt64>, count: Int)? {
+  /// The entries of a block; nil behind the last one.
+  subscript(number: Int, entryWords: Int) -> (entries: UnsafeMutablePointer<UInt64>, count: Int)? {
     guard number < count else { return nil }
     let low = runs.lastIndex(ofPrefix: { $0.first <= number })
     let offset = (number - runs[low].first) * size
     let run = runs[low].run
-    return (run.items + offset * itemWords, min(size, run.count - offset))
+    return (run.entries + offset * entryWords, min(size, run.count - offset))
   }
 
   /// What is left when so many blocks were taken.
-  func rest(after taken: Int, itemWords: Int) -> [ItemRun] {
+  func rest(after taken: Int, entryWords: Int) -> [FrontierRun] {
     runs.compactMap { first, run in
       let skipped = min(run.count, max(0, taken - first) * size)
       return skipped == run.count
         ? nil
-        : ItemRun(items: run.items + skipped * itemWords, count: run.count - skipped, depth: run.depth)
+        : FrontierRun(entries: run.entries + skipped * entryWords, count: run.count - skipped, depth: run.depth)
     }
   }
 }

@@ -4,15 +4,15 @@ import DistCheckRuntime
 
 /// Every state as it is packed, beside an open-addressing table.
 ///
-/// States lie where the frontier's items lie, `width` words each. An entry of the table is 64 bits: 16 bits of the hash,
-/// to reject nearly every other state without looking at it, 8 bits of depth, and 40 bits of index. The table grows by
-/// half when it is three quarters full, and is then rebuilt from the states in one sequential pass, so the old and the new
-/// table are never in memory together.
+/// The frontier entries are the states themselves, `width` words each. An entry of the table is 64 bits: 16 bits of the
+/// hash, to reject nearly every other state without looking at it, 8 bits of depth, and 40 bits of index. The table
+/// grows by half when it is three quarters full, and is then rebuilt from the states in one sequential pass, so the old
+/// and the new table are never in memory together.
 ///
 /// Insertion and membership take O(1) expected time; `8 × width` bytes a state plus 11 to 16 bytes for the table.
 struct FullStore: NumberedStore {
   let width: Int
-  private let arena: ItemArena
+  private let arena: FrontierArena
   private let workers: Int
   private let shared: UnsafeMutablePointer<Shared>
 
@@ -22,7 +22,7 @@ struct FullStore: NumberedStore {
   }
 
   init(
-    width: Int, arena: ItemArena, workers: Int, _ thresholds: StorageThresholds = StorageThresholds()
+    width: Int, arena: FrontierArena, workers: Int, _ thresholds: StorageThresholds = StorageThresholds()
   ) throws(OutOfMemory) {
     self.width = width
     self.arena = arena
@@ -38,9 +38,9 @@ struct FullStore: NumberedStore {
     shared.deallocate()
   }
 
-  var itemWords: Int { width }
+  var frontierEntryWords: Int { width }
   var memoWidth: Int { 0 }
-  var keepsItems: Bool { true }
+  var keepsFrontiers: Bool { true }
   var byteCount: Int { shared.pointee.table.byteCount }
 
   func probe(worker: Int) -> FullProbe {
@@ -49,21 +49,21 @@ struct FullStore: NumberedStore {
 
   // MARK: Numbers
 
-  /// A state's number is its place in the arena.
-  var numberLimit: Int { arena.itemLimit }
+  /// A state's number is its index in the arena.
+  var numberLimit: Int { arena.entryLimit }
 
-  func forEachNumber(items: [ItemRun], _ body: (Int) -> Bool) {
-    for run in items {
-      let first = (run.items - arena.base) / width
+  func forEachNumber(frontierRuns: [FrontierRun], _ body: (Int) -> Bool) {
+    for run in frontierRuns {
+      let first = (run.entries - arena.base) / width
       for number in first..<first + run.count {
         if !body(number) { return }
       }
     }
   }
 
-  func forEachNumber(items: [ItemRun], slice: Int, _ body: (Int) -> Bool) {
-    let runs = items.count * slice / Self.numberSlices..<items.count * (slice + 1) / Self.numberSlices
-    forEachNumber(items: Array(items[runs]), body)
+  func forEachNumber(frontierRuns: [FrontierRun], slice: Int, _ body: (Int) -> Bool) {
+    let runs = frontierRuns.count * slice / Self.numberSlices..<frontierRuns.count * (slice + 1) / Self.numberSlices
+    forEachNumber(frontierRuns: Array(frontierRuns[runs]), body)
   }
 
   // MARK: Growth
@@ -75,7 +75,7 @@ struct FullStore: NumberedStore {
 
   func settle(_ claimed: Int, inserted: Int, worker: Int) { shared.pointee.claims.giveBack(claimed - inserted) }
 
-  func grow(items: [ItemRun], _ work: StoreWork) throws(OutOfMemory) {
+  func grow(frontierRuns: [FrontierRun], _ work: StoreWork) throws(OutOfMemory) {
     let old = shared.pointee.table.byteCount
     let bytes = TableGrowth.byHalf.bytes(
       from: old, entries: shared.pointee.claims.count + workers * SuccessorBlock.capacity)
@@ -83,7 +83,7 @@ struct FullStore: NumberedStore {
     guard bytes <= work.mostBytes else { throw OutOfMemory() }
     // The new table is filled from the states, not from the old table, which can go first.
     let isLarger = shared.pointee.table.replace(byteCount: bytes)
-    let isFilled = fill(items, work)
+    let isFilled = fill(frontierRuns, work)
     if !isLarger || !isFilled { throw OutOfMemory() }
   }
 
@@ -97,22 +97,22 @@ struct FullStore: NumberedStore {
   }
 
   /// Enters all states into an empty table. False when that was given up.
-  private func fill(_ items: [ItemRun], _ work: StoreWork) -> Bool {
-    work.pool.forEachRange(of: items.count, by: 1) { worker, range in
+  private func fill(_ frontierRuns: [FrontierRun], _ work: StoreWork) -> Bool {
+    work.pool.forEachRange(of: frontierRuns.count, by: 1) { worker, range in
       let probe = probe(worker: worker)
       let block = 64
       withUnsafeTemporaryAllocation(of: UInt64.self, capacity: block) { keys in
-        let run = items[range.lowerBound]
+        let run = frontierRuns[range.lowerBound]
         let label = DepthLabel.label(depth: run.depth)
         var first = 0
         while first < run.count {
           let last = min(first + block, run.count)
           for index in first..<last {
-            keys[index - first] = hash(run.items + index * width, width: width)
+            keys[index - first] = hash(run.entries + index * width, width: width)
             probe.prefetch(key: keys[index - first])
           }
           for index in first..<last {
-            probe.enter(key: keys[index - first], label: label, item: run.items + index * width)
+            probe.enter(key: keys[index - first], label: label, frontierEntry: run.entries + index * width)
           }
           first = last
         }
@@ -138,9 +138,10 @@ struct FullProbe: NumberedProbe {
 
   @inline(__always)
   func load(
-    _ item: UnsafePointer<UInt64>, into packed: UnsafeMutablePointer<UInt64>, memo: UnsafeMutablePointer<UInt32>
+    _ frontierEntry: UnsafePointer<UInt64>, into packed: UnsafeMutablePointer<UInt64>,
+    memo: UnsafeMutablePointer<UInt32>
   ) {
-    for k in 0..<width { packed[k] = item[k] }
+    for k in 0..<width { packed[k] = frontierEntry[k] }
   }
 
   /// The key is the hash.
@@ -166,8 +167,8 @@ struct FullProbe: NumberedProbe {
 
   /// The tag is the lower bits of the hash, whose upper bits choose the slot.
   @inline(__always)
-  private func entry(key: UInt64, label: UInt64, item: UnsafeMutablePointer<UInt64>) -> UInt64 {
-    key &<< 48 | label &<< 40 | UInt64(truncatingIfNeeded: (item - states) / width &+ 1)
+  private func entry(key: UInt64, label: UInt64, frontierEntry: UnsafeMutablePointer<UInt64>) -> UInt64 {
+    key &<< 48 | label &<< 40 | UInt64(truncatingIfNeeded: (frontierEntry - states) / width &+ 1)
   }
 
   @inline(__always)
@@ -189,10 +190,10 @@ struct FullProbe: NumberedProbe {
 
   @inline(__always)
   func insert(
-    key: UInt64, _ packed: UnsafePointer<UInt64>, label: UInt64, item: UnsafeMutablePointer<UInt64>
+    key: UInt64, _ packed: UnsafePointer<UInt64>, label: UInt64, frontierEntry: UnsafeMutablePointer<UInt64>
   ) -> UInt64 {
-    for k in 0..<width { item[k] = packed[k] }
-    let new = entry(key: key, label: label, item: item)
+    for k in 0..<width { frontierEntry[k] = packed[k] }
+    let new = entry(key: key, label: label, frontierEntry: frontierEntry)
     return Self.label(slots.insert(new, key) { isEntry($0, of: key, packed) })
   }
 
@@ -209,7 +210,7 @@ struct FullProbe: NumberedProbe {
 
   /// Enters a state that is not in the table.
   @inline(__always)
-  func enter(key: UInt64, label: UInt64, item: UnsafeMutablePointer<UInt64>) {
-    slots.enter(entry(key: key, label: label, item: item), key)
+  func enter(key: UInt64, label: UInt64, frontierEntry: UnsafeMutablePointer<UInt64>) {
+    slots.enter(entry(key: key, label: label, frontierEntry: frontierEntry), key)
   }
 }

@@ -10,9 +10,9 @@ import DistCheckRuntime
 /// words. A state that has the signature of one that it is compared with is taken for known: it is lost, and what only it
 /// leads to.
 ///
-/// Nothing is left of a state from which its place in a larger table could be computed. So when the table is three
-/// quarters full, another as large as all before is added (three times as large while they are small), and insertions go
-/// there; lookups go through all of them.
+/// Nothing is left of a state from which its slot in a larger table could be computed. So when the table is three
+/// quarters full, another as large as all before is added (three times as large while they are small), and insertions
+/// go there; lookups go through all of them.
 ///
 /// `bits / 8` bytes a state, times 1.3 right before a table is added and 2.7 right after, rounded up to so many to a word.
 struct HashStore: LossyStore {
@@ -62,7 +62,7 @@ struct HashStore: LossyStore {
 
   func probe(worker: Int) -> HashProbe {
     HashProbe(
-      items: records.items(worker), tables: tables, tableCount: shared.pointee.tableCount, bits: bits)
+      entries: records.entries(worker), tables: tables, tableCount: shared.pointee.tableCount, bits: bits)
   }
 
   var loss: Loss {
@@ -81,7 +81,7 @@ struct HashStore: LossyStore {
 
   func settle(_ claimed: Int, inserted: Int, worker: Int) { shared.pointee.claims.giveBack(claimed - inserted) }
 
-  func grow(items: [ItemRun], _ work: StoreWork) throws(OutOfMemory) {
+  func grow(frontierRuns: [FrontierRun], _ work: StoreWork) throws(OutOfMemory) {
     guard shared.pointee.claims.count + workers * SuccessorBlock.capacity > threshold else { return }
     let wanted = byteCount < 16 << 20 ? 3 * byteCount : byteCount
     let bytes = min(wanted, work.mostBytes - byteCount) / 8 * 8
@@ -96,18 +96,18 @@ struct HashStore: LossyStore {
 }
 
 struct HashProbe: LossyProbe {
-  let items: LossyItems
+  let entries: LossyEntries
   private let tables: UnsafeMutablePointer<PagedMemory>
   private let tableCount: Int
   private let bits: UInt64
   private let signaturesInWord: Int
-  /// The largest signature; they are counted from 1, as 0 is an empty place.
+  /// The largest signature; they are counted from 1, as 0 is an empty slot.
   private let largest: UInt64
   /// What one comparison with the signature of another state multiplies 1 / s by.
   private let factor: Double
 
-  fileprivate init(items: LossyItems, tables: UnsafeMutablePointer<PagedMemory>, tableCount: Int, bits: Int) {
-    self.items = items
+  fileprivate init(entries: LossyEntries, tables: UnsafeMutablePointer<PagedMemory>, tableCount: Int, bits: Int) {
+    self.entries = entries
     self.tables = tables
     self.tableCount = tableCount
     self.bits = UInt64(bits)
@@ -131,7 +131,7 @@ struct HashProbe: LossyProbe {
     var table = tableCount
     repeat {
       table &-= 1
-      if isIn(table, key, signature) { return LossyItems.known }
+      if isIn(table, key, signature) { return LossyEntries.known }
     } while table > 0
     return 0
   }
@@ -155,21 +155,21 @@ struct HashProbe: LossyProbe {
 
   @inline(__always)
   func insert(
-    key: UInt64, _ packed: UnsafePointer<UInt64>, label: UInt64, item: UnsafeMutablePointer<UInt64>
+    key: UInt64, _ packed: UnsafePointer<UInt64>, label: UInt64, frontierEntry: UnsafeMutablePointer<UInt64>
   ) -> UInt64 {
-    items.write(packed, to: item)
+    entries.write(packed, to: frontierEntry)
     let inverse = enter(key, inserting: true)
-    if inverse == 0 { return LossyItems.known }
-    items.tally.pointee.expectedOmissions += inverse - 1
+    if inverse == 0 { return LossyEntries.known }
+    entries.tally.pointee.expectedOmissions += inverse - 1
     return 0
   }
 
   func weigh(key: UInt64) {
     let inverse = enter(key, inserting: false)
-    if inverse > 0 { items.tally.pointee.expectedOmissions += inverse - 1 }
+    if inverse > 0 { entries.tally.pointee.expectedOmissions += inverse - 1 }
   }
 
-  /// Compares a state with all that it could be taken for, and puts its signature into the first place that is free.
+  /// Compares a state with all that it could be taken for, and puts its signature into the first free slot.
   ///
   /// - Returns: 1 / s, where s is the probability that it is none of them; 0 when it is one.
   private func enter(_ key: UInt64, inserting: Bool) -> Double {
@@ -189,7 +189,7 @@ struct HashProbe: LossyProbe {
             guard inserting && table == tableCount &- 1 else { break search }
             let found = ce_compare_exchange(words.base + word, content, content | signature &<< shift)
             if found == content { return inverse }
-            content = found  // somebody has put something into this word: look at the place again
+            content = found  // another worker has written to this word: read the slot again
             continue
           }
           inverse *= factor

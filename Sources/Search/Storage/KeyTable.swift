@@ -102,8 +102,8 @@ struct KeyTable {
       return ce_find_entries(words.base, words.count, Self.keyMask, keys, unknown, block.homes, count, block.entries)
     }
     for index in 0..<count {
-      block.places[index] = quotients.home(permutation.hash(keys[unknown[index]]))
-      quotients.prefetch(block.places[index])
+      block.quotientHomes[index] = quotients.home(permutation.hash(keys[unknown[index]]))
+      quotients.prefetch(block.quotientHomes[index])
     }
     @inline(__always)
     func note(_ index: Int, _ label: UInt64) {
@@ -111,14 +111,16 @@ struct KeyTable {
     }
     var postponedCount = 0
     for index in 0..<count {
-      if let label = quotients.labelAtOnce(block.places[index]) {
+      if let label = quotients.labelAtOnce(block.quotientHomes[index]) {
         note(index, label)
       } else {
         block.postponed[postponedCount] = index
         postponedCount &+= 1
       }
     }
-    for k in 0..<postponedCount { note(block.postponed[k], quotients.find(block.places[block.postponed[k]]).label) }
+    for k in 0..<postponedCount {
+      note(block.postponed[k], quotients.find(block.quotientHomes[block.postponed[k]]).label)
+    }
   }
 
   /// - Returns: 0, or the label that the key has if it is there already.

@@ -13,9 +13,9 @@ extension LossyStore {
   static var isLossy: Bool { true }
 
   var log: TransitionLog { records.log }
-  var itemWords: Int { records.width + 1 }
-  var memoWidth: Int { LossyItems.memoWidth }
-  var keepsItems: Bool { false }
+  var frontierEntryWords: Int { records.width + 1 }
+  var memoWidth: Int { LossyEntries.memoWidth }
+  var keepsFrontiers: Bool { false }
 }
 
 /// What a lossy store notes beside its states: how each was reached, and what every worker expects to have lost.
@@ -47,8 +47,8 @@ struct LossRecords {
 
   func tally(_ worker: Int) -> UnsafeMutablePointer<LossTally> { tallies + worker * Self.tallyStride }
 
-  func items(_ worker: Int) -> LossyItems {
-    LossyItems(width: width, seed: seed, writer: log.writer(worker), tally: tally(worker))
+  func entries(_ worker: Int) -> LossyEntries {
+    LossyEntries(width: width, seed: seed, writer: log.writer(worker), tally: tally(worker))
   }
 
   var expectedOmissions: Double { (0..<workers).reduce(0) { $0 + tally($1).pointee.expectedOmissions } }
@@ -62,9 +62,9 @@ struct LossTally {
   var knownBits = 0
 }
 
-/// What the items of the lossy stores have in common: the packed state, since the store has forgotten it, and a word
-/// that says where the log tells how it was reached.
-struct LossyItems {
+/// The frontier entries of the lossy stores. Each holds the packed state, which the store does not keep, and then the
+/// number of the log entry that tells how the state was reached.
+struct LossyEntries {
   /// What `find` says of a known state, whose depth nobody remembers: the label of no depth.
   static let known: UInt64 = 256
   /// Numbers for a memo: the two halves of the entry in the log.
@@ -76,40 +76,41 @@ struct LossyItems {
   let tally: UnsafeMutablePointer<LossTally>
 
   @inline(__always)
-  func write(_ packed: UnsafePointer<UInt64>, to item: UnsafeMutablePointer<UInt64>) {
-    for k in 0..<width { item[k] = packed[k] }
+  func write(_ packed: UnsafePointer<UInt64>, to frontierEntry: UnsafeMutablePointer<UInt64>) {
+    for k in 0..<width { frontierEntry[k] = packed[k] }
   }
 }
 
-/// A probe of a lossy store: what it does with keys is its own, what it does with items is the same for all.
+/// A probe of a lossy store. Each kind handles keys in its own way; all kinds handle frontier entries alike.
 protocol LossyProbe: StateProbe {
-  var items: LossyItems { get }
+  var entries: LossyEntries { get }
 }
 
 extension LossyProbe {
   @inline(__always)
   func load(
-    _ item: UnsafePointer<UInt64>, into packed: UnsafeMutablePointer<UInt64>, memo: UnsafeMutablePointer<UInt32>
+    _ frontierEntry: UnsafePointer<UInt64>, into packed: UnsafeMutablePointer<UInt64>,
+    memo: UnsafeMutablePointer<UInt32>
   ) {
-    let width = items.width
-    for k in 0..<width { packed[k] = item[k] }
-    memo[0] = UInt32(truncatingIfNeeded: item[width])
-    memo[1] = UInt32(truncatingIfNeeded: item[width] &>> 32)
+    let width = entries.width
+    for k in 0..<width { packed[k] = frontierEntry[k] }
+    memo[0] = UInt32(truncatingIfNeeded: frontierEntry[width])
+    memo[1] = UInt32(truncatingIfNeeded: frontierEntry[width] &>> 32)
   }
 
   /// The key is a hash, another one for every seed.
   @inline(__always)
   func encode(_ block: EncodingBlock, into keys: UnsafeMutablePointer<UInt64>) {
-    let (width, seed) = (items.width, items.seed)
+    let (width, seed) = (entries.width, entries.seed)
     for k in 0..<block.count { keys[k] = mix(hash(block.packed + k &* width, width: width), seed) }
   }
 
   @inline(__always)
   func prefetchState(key: UInt64) {}
 
-  func ensureLogRoom() -> Bool { items.writer.pointee.ensureRoom() }
+  func ensureLogRoom() -> Bool { entries.writer.pointee.ensureRoom() }
 
-  func record(_ entry: LogEntry, in item: UnsafeMutablePointer<UInt64>) {
-    item[items.width] = items.writer.pointee.append(entry)
+  func record(_ entry: LogEntry, in frontierEntry: UnsafeMutablePointer<UInt64>) {
+    frontierEntry[entries.width] = entries.writer.pointee.append(entry)
   }
 }

@@ -213,37 +213,37 @@ struct NodeTable {
 
     /// The number of a value; when it has none, what is made of its tag and the free slot where it was looked for last.
     @inline(__always)
-    private func number(_ value: UInt64, otherwise: (_ tag: UInt32, _ place: Int) -> UInt32) -> UInt32 {
+    private func number(_ value: UInt64, otherwise: (_ tag: UInt32, _ index: Int) -> UInt32) -> UInt32 {
       let hash = hash(value)
       let tag = UInt32(truncatingIfNeeded: hash) << UInt32(NodeTable.idBits)
-      var place = slot(hash: hash, of: slotCount)
+      var index = slot(hash: hash, of: slotCount)
       while true {
-        let entry = ce_load32(slots + place)
-        if entry == 0 { return otherwise(tag, place) }
+        let entry = ce_load32(slots + index)
+        if entry == 0 { return otherwise(tag, index) }
         if (entry ^ tag) & ~NodeTable.idMask == 0 {
           let id = (entry & NodeTable.idMask) &- 1
           if values[Int(id)] == value { return id }
         }
-        place = next(place)
+        index = next(index)
       }
     }
 
     @inline(__always)
-    private func next(_ place: Int) -> Int { place &+ 1 == slotCount ? 0 : place &+ 1 }
+    private func next(_ index: Int) -> Int { index &+ 1 == slotCount ? 0 : index &+ 1 }
 
     @inline(never)
-    private func insert(_ value: UInt64, tag: UInt32, at place: Int) -> UInt32 {
+    private func insert(_ value: UInt64, tag: UInt32, at index: Int) -> UInt32 {
       if cursor.pointee.next == cursor.pointee.end {
         cursor.pointee.next = Int(ce_add(nextChunk, 1)) * chunk
         cursor.pointee.end = cursor.pointee.next + chunk
       }
       let new = cursor.pointee.next
       values[new] = value
-      var place = place
+      var index = index
       while true {
-        var entry = ce_load32(slots + place)
+        var entry = ce_load32(slots + index)
         if entry == 0 {
-          entry = ce_compare_exchange32(slots + place, 0, tag | UInt32(truncatingIfNeeded: new + 1))
+          entry = ce_compare_exchange32(slots + index, 0, tag | UInt32(truncatingIfNeeded: new + 1))
           if entry == 0 {
             cursor.pointee.next = new + 1
             cursor.pointee.made &+= 1
@@ -252,16 +252,16 @@ struct NodeTable {
         }
         let id = (entry & NodeTable.idMask) &- 1
         if (entry ^ tag) & ~NodeTable.idMask == 0 && values[Int(id)] == value { return id }
-        place = next(place)
+        index = next(index)
       }
     }
 
     fileprivate func enter(_ id: Int) {
       let hash = hash(values[id])
       let tag = UInt32(truncatingIfNeeded: hash) << UInt32(NodeTable.idBits)
-      var place = slot(hash: hash, of: slotCount)
+      var index = slot(hash: hash, of: slotCount)
       let entry = tag | UInt32(truncatingIfNeeded: id + 1)
-      while ce_load32(slots + place) != 0 || ce_compare_exchange32(slots + place, 0, entry) != 0 { place = next(place) }
+      while ce_load32(slots + index) != 0 || ce_compare_exchange32(slots + index, 0, entry) != 0 { index = next(index) }
     }
   }
 }

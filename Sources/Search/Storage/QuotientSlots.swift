@@ -1,7 +1,7 @@
 internal import CDistCheckEngine
 import DistCheckRuntime
 
-/// A table that keeps a hash and a label in 32 bits, without loss: the place of an entry tells the rest of its hash.
+/// A table that keeps a hash and a label in 32 bits, without loss: the position of an entry tells the rest of its hash.
 ///
 /// The table consists of cache lines of 16 slots. A hash is divided by the number of hashes for each line. The quotient names
 /// its line, and only the remainder is stored (Cleary, "Compact Hash Tables Using Bidirectional Linear Probing", 1984). If
@@ -32,7 +32,7 @@ struct QuotientSlots {
   }
 
   /// Where a hash is looked for: a line, and the attempt and remainder that it has there.
-  struct Place {
+  struct LinePosition {
     fileprivate var line: Int
     fileprivate var tag: UInt32
   }
@@ -67,15 +67,15 @@ struct QuotientSlots {
   var count: Int { tableSlots + Int(list.pointee.count) }
   private var tableSlots: Int { lineCount &* Self.lineSlots }
 
-  // MARK: Places
+  // MARK: Positions
 
   @inline(__always)
-  func home(_ hash: UInt64) -> Place {
+  func home(_ hash: UInt64) -> LinePosition {
     // The product is the quotient, or one less.
     let line = hash.multipliedFullWidth(by: reciprocal).high
     let remainder = hash &- line &* divisor
     let missing: UInt64 = remainder >= divisor ? 1 : 0
-    return Place(
+    return LinePosition(
       line: Int(truncatingIfNeeded: line &+ missing), tag: UInt32(truncatingIfNeeded: remainder &- missing &* divisor))
   }
 
@@ -85,53 +85,53 @@ struct QuotientSlots {
   private func step(_ tag: UInt32) -> Int { 1 &+ Int(tag & 63) }
 
   @inline(__always)
-  private func next(_ place: Place) -> Place {
-    var line = place.line &+ step(place.tag)
+  private func next(_ position: LinePosition) -> LinePosition {
+    var line = position.line &+ step(position.tag)
     while line >= lineCount { line &-= lineCount }
-    return Place(line: line, tag: place.tag &+ 1 << Self.remainderBits)
+    return LinePosition(line: line, tag: position.tag &+ 1 << Self.remainderBits)
   }
 
   @inline(__always)
-  func prefetch(_ place: Place) { ce_prefetch(base + place.line &* Self.lineSlots) }
+  func prefetch(_ position: LinePosition) { ce_prefetch(base + position.line &* Self.lineSlots) }
 
-  /// The first slot from a place on that is free or has its hash; nil if all its lines are full of others.
+  /// The first slot from a position on that is free or has its hash; nil if all its lines are full of others.
   @inline(__always)
-  private func seek(_ place: inout Place) -> Int? {
+  private func seek(_ position: inout LinePosition) -> Int? {
     repeat {
-      if let slot = seek(inLineOf: place) { return slot }
-      place = next(place)
-    } while place.tag < tagLimit
+      if let slot = seek(inLineOf: position) { return slot }
+      position = next(position)
+    } while position.tag < tagLimit
     return nil
   }
 
   @inline(__always)
-  private func seek(inLineOf place: Place) -> Int? {
-    let first = place.line &* Self.lineSlots
-    let offset = ce_seek_in_line(base + first, place.tag, Self.tagMask)
+  private func seek(inLineOf position: LinePosition) -> Int? {
+    let first = position.line &* Self.lineSlots
+    let offset = ce_seek_in_line(base + first, position.tag, Self.tagMask)
     return offset < Self.lineSlots ? first &+ offset : nil
   }
 
-  /// The hash that is looked for at a place.
+  /// The hash that is looked for at a position.
   @inline(__always)
-  private func hash(at place: Place) -> UInt64 {
-    var line = place.line &- Int(place.tag &>> Self.remainderBits) &* step(place.tag)
+  private func hash(at position: LinePosition) -> UInt64 {
+    var line = position.line &- Int(position.tag &>> Self.remainderBits) &* step(position.tag)
     while line < 0 { line &+= lineCount }
-    return UInt64(truncatingIfNeeded: line) &* divisor &+ UInt64(place.tag & Self.remainderMask)
+    return UInt64(truncatingIfNeeded: line) &* divisor &+ UInt64(position.tag & Self.remainderMask)
   }
 
   // MARK: Entries
 
   /// The label of the hash with this home, and its slot; the label is 0 when it is not there.
   @inline(__always)
-  func find(_ home: Place) -> (label: UInt64, slot: Int) {
-    var place = home
-    guard let slot = seek(&place) else { return findInList(hash(at: home)) }
-    return (label(in: slot, ifAt: place), slot)
+  func find(_ home: LinePosition) -> (label: UInt64, slot: Int) {
+    var position = home
+    guard let slot = seek(&position) else { return findInList(hash(at: home)) }
+    return (label(in: slot, ifAt: position), slot)
   }
 
   /// The same label, if the first line tells it. Otherwise the second line is fetched.
   @inline(__always)
-  func labelAtOnce(_ home: Place) -> UInt64? {
+  func labelAtOnce(_ home: LinePosition) -> UInt64? {
     if let slot = seek(inLineOf: home) { return label(in: slot, ifAt: home) }
     prefetch(next(home))
     return nil
@@ -139,21 +139,21 @@ struct QuotientSlots {
 
   /// If the slot was free, another worker may have filled it by now.
   @inline(__always)
-  private func label(in slot: Int, ifAt place: Place) -> UInt64 {
+  private func label(in slot: Int, ifAt position: LinePosition) -> UInt64 {
     let entry = ce_load32(base + slot)
-    return ce_choose(entry & Self.tagMask == place.tag, UInt64(entry &>> 24), 0)
+    return ce_choose(entry & Self.tagMask == position.tag, UInt64(entry &>> 24), 0)
   }
 
   /// - Returns: 0, or the label that the hash has if it is there already.
   @inline(__always)
   func insert(_ hash: UInt64, label: UInt64) -> UInt64 {
-    var place = home(hash)
-    while let slot = seek(&place) {
+    var position = home(hash)
+    while let slot = seek(&position) {
       var entry = ce_load32(base + slot)
       if entry == 0 {
-        entry = ce_compare_exchange32(base + slot, 0, UInt32(truncatingIfNeeded: label) &<< 24 | place.tag)
+        entry = ce_compare_exchange32(base + slot, 0, UInt32(truncatingIfNeeded: label) &<< 24 | position.tag)
       }
-      if entry == 0 || entry & Self.tagMask == place.tag { return UInt64(entry &>> 24) }
+      if entry == 0 || entry & Self.tagMask == position.tag { return UInt64(entry &>> 24) }
     }
     return insertInList(hash, label: label)
   }
@@ -165,7 +165,7 @@ struct QuotientSlots {
       let entry = listed[slot &- tableSlots]
       return (entry &>> 56, entry & KeyTable.keyMask)
     }
-    return (UInt64(base[slot] &>> 24), hash(at: Place(line: slot &>> 4, tag: base[slot] & Self.tagMask)))
+    return (UInt64(base[slot] &>> 24), hash(at: LinePosition(line: slot &>> 4, tag: base[slot] & Self.tagMask)))
   }
 
   /// Enters what some slots of another table hold.

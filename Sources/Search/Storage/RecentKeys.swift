@@ -6,18 +6,18 @@ internal import CDistCheckEngine
 /// in the processor's cache, where a slot of the table is not. Good as long as keys mean the same states.
 struct RecentKeys {
   private let entries: UnsafeMutablePointer<UInt64>
-  private let places: UnsafeMutablePointer<UInt16>
+  private let positions: UnsafeMutablePointer<UInt16>
 
   init() {
     entries = .allocate(capacity: Int(CE_RECENT_KEYS))
-    places = .allocate(capacity: Int(CE_RECENT_KEYS))
-    places.initialize(repeating: 0, count: Int(CE_RECENT_KEYS))
+    positions = .allocate(capacity: Int(CE_RECENT_KEYS))
+    positions.initialize(repeating: 0, count: Int(CE_RECENT_KEYS))
     clear()
   }
 
   func deallocate() {
     entries.deallocate()
-    places.deallocate()
+    positions.deallocate()
   }
 
   func clear() { entries.initialize(repeating: 0, count: Int(CE_RECENT_KEYS)) }
@@ -34,7 +34,7 @@ struct RecentKeys {
   func sort(_ block: SuccessorBlock, count: Int) -> (unknownCount: Int, repeatCount: Int) {
     var (unknownCount, repeatCount) = (0, 0)
     ce_sort_keys(
-      block.keys, count, entries, places, block.labels, block.unknown, &unknownCount, block.repeats, &repeatCount)
+      block.keys, count, entries, positions, block.labels, block.unknown, &unknownCount, block.repeats, &repeatCount)
     return (unknownCount, repeatCount)
   }
 }

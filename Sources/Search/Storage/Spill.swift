@@ -11,17 +11,18 @@ import DistCheckRuntime
 
 /// What does not fit in memory, on disk.
 ///
-/// States that are moved out of the store's table are appended to one file, items of the frontier to another. Neither is
-/// ever changed, only read in sequential passes: the states at least once for each level, to tell which of its states are
-/// new (Stern, Dill: "Using Magnetic Disk Instead of Main Memory in the Murφ Verifier", 1998), the items when their level
-/// is explored. 8 bytes a state, and 8 for each item that did not fit.
+/// States that are moved out of the store's table are appended to one file, frontier entries to another. Neither is
+/// ever changed, only read in sequential passes: the states at least once for each level, to tell which of its states
+/// are new (Stern, Dill: "Using Magnetic Disk Instead of Main Memory in the Murφ Verifier", 1998), the frontier entries
+/// when their level is explored. 8 bytes a state, and 8 for each frontier entry that did not fit.
 final class Spill {
   let folder: String
   /// Entries of the table, each with its key and its depth.
   let states: WordFile
-  let items: WordFile
-  /// Items have one part in so many of the memory; the store has the rest.
-  var itemShare = StorageThresholds().itemShare
+  /// Frontier entries. The file is named `items`, and checkpoints rely on that name.
+  let frontier: WordFile
+  /// Frontier entries get the memory divided by this number; the store has the rest.
+  var frontierShare = StorageThresholds().itemShare
   /// What the files begin with, where they can be opened again.
   let header: WordFile.Header
   private let lock: FolderLock
@@ -36,7 +37,7 @@ final class Spill {
     states = try WordFile(
       creating: "\(folder)/states\(suffix)", header: isNameless ? nil : header, isNameless: isNameless)
     do {
-      items = try WordFile(
+      frontier = try WordFile(
         creating: "\(folder)/items\(suffix)", header: isNameless ? nil : header, isNameless: isNameless)
     } catch {
       states.unlinkName()  // just made, and empty
@@ -49,19 +50,20 @@ final class Spill {
     var folder: String
     var header: WordFile.Header
     var states: (count: Int, checksum: UInt64)
-    var items: (count: Int, checksum: UInt64)
+    var frontier: (count: Int, checksum: UInt64)
   }
 
   /// What a checkpoint is to note, which is on disk.
   func noted() throws(FileError) -> Note {
-    for file in [states, items] { try file.synchronize() }
+    for file in [states, frontier] { try file.synchronize() }
     return Note(
-      folder: folder, header: header, states: (states.count, states.checksum), items: (items.count, items.checksum))
+      folder: folder, header: header, states: (states.count, states.checksum),
+      frontier: (frontier.count, frontier.checksum))
   }
 
   /// From now on a checkpoint knows of the files, and no other search removes them.
   func claim() throws(FileError) {
-    for file in [states, items] {
+    for file in [states, frontier] {
       try file.claim()
       try file.synchronize()
     }
@@ -74,40 +76,40 @@ final class Spill {
     header = note.header
     lock = try FolderLock(folder, for: .spill)
     states = try WordFile(opening: "\(folder)/states", header: header, count: note.states.count)
-    items = try WordFile(opening: "\(folder)/items", header: header, count: note.items.count)
-    for (file, checksum) in [(states, note.states.checksum), (items, note.items.checksum)] {
+    frontier = try WordFile(opening: "\(folder)/items", header: header, count: note.frontier.count)
+    for (file, checksum) in [(states, note.states.checksum), (frontier, note.frontier.checksum)] {
       try file.learn()
       guard file.checksum == checksum else {
         throw FileError(file.path, reason: "is not what it was: its checksum is wrong")
       }
     }
     try states.cut()
-    try items.cut()
+    try frontier.cut()
   }
 
-  /// Appends the items of a level that are in memory. They can be read once `items` is flushed.
+  /// Appends the frontier entries of a level that are in memory. They can be read once `frontier` is flushed.
   ///
   /// - Returns: The level as it is on disk.
   func write(_ level: Frontier) throws(FileError) -> Frontier {
-    let first = items.end
-    for run in level.runs { for k in 0..<run.count { try items.append(run.items[k]) } }
-    let written = SpilledRun(first: first, count: items.end - first)
+    let first = frontier.end
+    for run in level.runs { for k in 0..<run.count { try frontier.append(run.entries[k]) } }
+    let written = SpilledRun(first: first, count: frontier.end - first)
     return Frontier(spilled: written.count == 0 ? level.spilled : level.spilled + [written])
   }
 
   /// Takes the files out of the folder; what is open can still be read.
   func remove() {
     states.unlinkName()
-    items.unlinkName()
+    frontier.unlinkName()
   }
 
   var hasStates: Bool { states.count > 0 }
   /// Whether nothing was ever moved here.
-  var isEmpty: Bool { states.count == 0 && items.count == 0 }
-  var byteCount: Int { (states.count + items.count) * 8 }
+  var isEmpty: Bool { states.count == 0 && frontier.count == 0 }
+  var byteCount: Int { (states.count + frontier.count) * 8 }
 }
 
-/// Items of a level that are on disk, one word each.
+/// Frontier entries of a level that are on disk, one word each.
 struct SpilledRun {
   var first: Int
   var count: Int

@@ -6,10 +6,10 @@ protocol NumberedStore: StateStore where Probe: NumberedProbe {
   var numberLimit: Int { get }
   /// Calls the body with the number of every state, in no particular order, until it returns false.
   ///
-  /// - Parameter items: All states that were inserted, where the items are kept.
-  func forEachNumber(items: [ItemRun], _ body: (Int) -> Bool)
+  /// - Parameter frontierRuns: The frontier entries of all states that were inserted, if the store `keepsFrontiers`.
+  func forEachNumber(frontierRuns: [FrontierRun], _ body: (Int) -> Bool)
   /// The same for the states of one slice, of `numberSlices`.
-  func forEachNumber(items: [ItemRun], slice: Int, _ body: (Int) -> Bool)
+  func forEachNumber(frontierRuns: [FrontierRun], slice: Int, _ body: (Int) -> Bool)
 }
 
 extension NumberedStore {
@@ -30,7 +30,7 @@ extension NumberedProbe {
   func prefetch(number: Int) {}
 }
 
-/// A store from which states can be restored, so that the items of a level need not be kept.
+/// A store from which states can be restored, so that the frontier entries of a level need not be kept.
 protocol RestorableStore: StateStore {
   /// Restores the packed form of every state in memory that was first met at a depth, in no particular order.
   ///
@@ -47,12 +47,12 @@ protocol AdaptableStore: StateStore {
   /// Is left undone where it would take too much memory or time, or where the system refuses memory; everything is
   /// then as it was.
   ///
-  /// - Parameter items: All items that are still wanted; they may be rewritten. None is on disk.
-  func rebuild(items: [ItemRun], _ work: StoreWork)
-  /// Whether a store of uncompressed states would take less memory than this one, and is to take its place.
+  /// - Parameter frontierRuns: All frontier entries that are still needed; they may be rewritten. None is on disk.
+  func rebuild(frontierRuns: [FrontierRun], _ work: StoreWork)
+  /// Whether a store of uncompressed states would take less memory than this one, and is to replace it.
   ///
-  /// - Parameter itemBytes: What items take beside the store.
-  func needsMigration(itemBytes: Int) -> Bool
+  /// - Parameter frontierBytes: The memory that frontier entries take beside the store.
+  func needsMigration(frontierBytes: Int) -> Bool
   /// Whether `needsMigration` can ever be true.
   var mayNeedMigration: Bool { get }
 }
@@ -61,8 +61,8 @@ protocol AdaptableStore: StateStore {
 protocol SpillableStore: RestorableStore {
   /// Marks the states of the table that seemed to be new at a depth, but are on disk, and says how many there are.
   func markDuplicates(_ spill: Spill, label: UInt64, _ work: StoreWork) throws(FileError) -> Int
-  /// Drops the items of a run whose states are marked.
-  func withoutDuplicates(_ run: ItemRun) -> ItemRun
+  /// Drops the frontier entries of a run whose states are marked.
+  func withoutDuplicates(_ run: FrontierRun) -> FrontierRun
   /// Moves every state to disk that is not there yet; the table is empty then.
   func moveStates(to spill: Spill, _ work: StoreWork) throws(FileError)
   /// The same as without a spill, of the states on disk.
@@ -71,7 +71,7 @@ protocol SpillableStore: RestorableStore {
   ) throws(FileError)
 }
 
-/// A store that a checkpoint holds. An item is a word, the key of its state, whose upper eight bits are 0.
+/// A store that a checkpoint holds. A frontier entry is a word, the key of its state, whose upper eight bits are 0.
 protocol SavedStore: StateStore {
   func save(to writer: inout CheckpointWriter) throws(FileError)
   /// Takes up what was saved. The store is empty.

@@ -16,8 +16,8 @@ protocol StateStore {
   /// Whether a state can be taken for another: whether it is a `LossyStore`, known where states are explored.
   static var isLossy: Bool { get }
 
-  /// Words of what a frontier holds for each state that is to be explored.
-  var itemWords: Int { get }
+  /// The words of a *frontier entry*, which is what a frontier holds for each state that is to be explored.
+  var frontierEntryWords: Int { get }
   /// How many 32-bit numbers a probe notes of each source state, to encode its successors faster.
   var memoWidth: Int { get }
 
@@ -31,16 +31,16 @@ protocol StateStore {
 
   /// Makes room for all workers to claim a block each. No worker is at work.
   ///
-  /// - Parameter items: All states that were inserted.
+  /// - Parameter frontierRuns: The frontier entries of all states that were inserted, if the store `keepsFrontiers`.
   /// - Throws: `OutOfMemory` when what the store may take is not enough, or the operating system gives no more; the store
   ///   is then as it was. Or when it was given up because the search is to end: states can be restored then, but not be
   ///   looked up any more.
-  func grow(items: [ItemRun], _ work: StoreWork) throws(OutOfMemory)
+  func grow(frontierRuns: [FrontierRun], _ work: StoreWork) throws(OutOfMemory)
 
   /// Bytes in use.
   var byteCount: Int { get }
-  /// Whether the frontier's items of all levels are kept, because the states themselves are in them.
-  var keepsItems: Bool { get }
+  /// Whether the frontier entries of all levels are kept, because the states themselves are in them.
+  var keepsFrontiers: Bool { get }
 
   func deallocate()
 }
@@ -59,12 +59,13 @@ protocol StateProbe {
 
   /// Restores the packed form of a state of the frontier.
   func load(
-    _ item: UnsafePointer<UInt64>, into packed: UnsafeMutablePointer<UInt64>, memo: UnsafeMutablePointer<UInt32>)
+    _ frontierEntry: UnsafePointer<UInt64>, into packed: UnsafeMutablePointer<UInt64>,
+    memo: UnsafeMutablePointer<UInt32>)
 
   /// Computes the keys of packed states, by which they are looked up.
   func encode(_ block: EncodingBlock, into keys: UnsafeMutablePointer<UInt64>)
 
-  /// Fetches the place where a key will be looked for. Called for a whole block before it is probed, so that the
+  /// Fetches the slot where a key will be looked for. Called for a whole block before it is probed, so that the
   /// latencies of memory overlap.
   func prefetch(key: UInt64)
   /// Fetches the state that a key's first entry points to, where there is such a thing.
@@ -73,11 +74,12 @@ protocol StateProbe {
   /// The label of a state, its `DepthLabel`; 0 when it is not there.
   func find(key: UInt64, _ packed: UnsafePointer<UInt64>) -> UInt64
 
-  /// Inserts a state that `find` did not find, and writes its frontier item. Room has been claimed.
+  /// Inserts a state that `find` did not find, and writes its frontier entry. Room has been claimed.
   ///
-  /// - Returns: 0, or the label that it has when it has been inserted in the meantime; the item then means nothing.
+  /// - Returns: 0, or the label that it has when it has been inserted in the meantime; the frontier entry then means
+  ///   nothing.
   func insert(
-    key: UInt64, _ packed: UnsafePointer<UInt64>, label: UInt64, item: UnsafeMutablePointer<UInt64>
+    key: UInt64, _ packed: UnsafePointer<UInt64>, label: UInt64, frontierEntry: UnsafeMutablePointer<UInt64>
   ) -> UInt64
 
   // What is called for each new state, and does something only where the store is lossy
@@ -86,8 +88,8 @@ protocol StateProbe {
   func weigh(key: UInt64)
   /// Whether the log has room for another entry; false when it cannot be written.
   func ensureLogRoom() -> Bool
-  /// Notes how the state was reached that was inserted last, whose item this is.
-  func record(_ entry: LogEntry, in item: UnsafeMutablePointer<UInt64>)
+  /// Logs how the state that was inserted last was reached, and links its frontier entry to the log.
+  func record(_ entry: LogEntry, in frontierEntry: UnsafeMutablePointer<UInt64>)
 }
 
 /// An exact store risks nothing, and has no log.
@@ -103,7 +105,7 @@ extension StateProbe {
   @inline(__always)
   func ensureLogRoom() -> Bool { true }
   @inline(__always)
-  func record(_ entry: LogEntry, in item: UnsafeMutablePointer<UInt64>) {}
+  func record(_ entry: LogEntry, in frontierEntry: UnsafeMutablePointer<UInt64>) {}
 }
 
 /// Packed states and the states that they are successors of, most of whose words they share.

@@ -34,7 +34,7 @@ struct SuccessorBlock {
   /// The successors that are looked for in the store, their first slots or lines there, and what is found.
   let unknown: UnsafeMutablePointer<Int>
   let homes: UnsafeMutablePointer<Int>
-  let places: UnsafeMutablePointer<QuotientSlots.Place>
+  let quotientHomes: UnsafeMutablePointer<QuotientSlots.LinePosition>
   let entries: UnsafeMutablePointer<UInt64>
   /// Those of them that are not decided by their first line.
   let postponed: UnsafeMutablePointer<Int>
@@ -71,7 +71,7 @@ struct SuccessorBlock {
     labels = .allocate(capacity: capacity)
     unknown = .allocate(capacity: capacity + 1)
     homes = .allocate(capacity: capacity)
-    places = .allocate(capacity: capacity)
+    quotientHomes = .allocate(capacity: capacity)
     entries = .allocate(capacity: capacity)
     postponed = .allocate(capacity: capacity)
     numbers = .allocate(capacity: capacity)
@@ -109,7 +109,7 @@ struct SuccessorBlock {
     labels.deallocate()
     unknown.deallocate()
     homes.deallocate()
-    places.deallocate()
+    quotientHomes.deallocate()
     entries.deallocate()
     postponed.deallocate()
     numbers.deallocate()

@@ -13,16 +13,16 @@ extension TreeShape {
   init(width: Int, bits: Int, sample: TreeSample) {
     self.init(width: width, bits: bits) { range in
       let middle = (range.lowerBound + range.upperBound) / 2
-      var best = (place: middle, nodes: Int.max)
-      // Every eighth bit, or 64 places; where several are equally good, the one nearest to the middle.
+      var best = (splitPoint: middle, nodes: Int.max)
+      // Every eighth bit, or 64 candidates; where several are equally good, the one nearest to the middle.
       let step = max(8, range.count / 64 / 8 * 8)
-      let places = stride(from: range.lowerBound + step, to: range.upperBound - step + 1, by: step)
+      let candidates = stride(from: range.lowerBound + step, to: range.upperBound - step + 1, by: step)
         .sorted { abs($0 - middle) < abs($1 - middle) }
-      for place in places {
-        let nodes = sample.mostNodes(range.lowerBound..<place) + sample.mostNodes(place..<range.upperBound)
-        if nodes < best.nodes { best = (place, nodes) }
+      for splitPoint in candidates {
+        let nodes = sample.mostNodes(range.lowerBound..<splitPoint) + sample.mostNodes(splitPoint..<range.upperBound)
+        if nodes < best.nodes { best = (splitPoint, nodes) }
       }
-      return best.place
+      return best.splitPoint
     }
   }
 }
@@ -59,8 +59,9 @@ final class TreeSample {
       if range.count <= NodeTable.idBits && !isRoot { return 0 }
       let own = isRoot ? 0 : distinct(range)
       if range.count <= 64 && !isRoot { return own }
-      let place = rest.popFirst()!
-      return own + nodes(range.lowerBound..<place, isRoot: false) + nodes(place..<range.upperBound, isRoot: false)
+      let splitPoint = rest.popFirst()!
+      return own + nodes(range.lowerBound..<splitPoint, isRoot: false)
+        + nodes(splitPoint..<range.upperBound, isRoot: false)
     }
     return nodes(0..<bits, isRoot: true)
   }

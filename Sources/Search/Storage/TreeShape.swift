@@ -13,7 +13,7 @@ struct TreeShape {
     fileprivate var mask: UInt64 { bits.count == 64 ? UInt64.max : (1 << UInt64(bits.count)) - 1 }
   }
 
-  struct Place {
+  struct BitField {
     var word: Int
     var shift: UInt64
     var spans: Bool
@@ -31,7 +31,7 @@ struct TreeShape {
   let width: Int
   let nodeCount: Int
   let leafCount: Int
-  private let leafMemory: UnsafeMutablePointer<Place>
+  private let leafMemory: UnsafeMutablePointer<BitField>
   let pairs: UnsafeBufferPointer<Pair>
   let root: (left: Int, right: Int)
   /// Where ranges of bits are split, the outermost range first, then what is left of its split point, then what is right.
@@ -68,10 +68,10 @@ struct TreeShape {
         leaves.append(Leaf(bits: range))
         return .leaf(leaves.count - 1)
       }
-      let place = split(range)
-      splitPoints.append(place)
+      let splitPoint = split(range)
+      splitPoints.append(splitPoint)
       return .pair(
-        tree(range.lowerBound..<place, isRoot: false), tree(place..<range.upperBound, isRoot: false))
+        tree(range.lowerBound..<splitPoint, isRoot: false), tree(splitPoint..<range.upperBound, isRoot: false))
     }
     guard case .pair(let left, let right) = tree(0..<bits, isRoot: true) else { preconditionFailure() }
     var pairs: [Pair] = []
@@ -98,7 +98,7 @@ struct TreeShape {
     leafMemory = .allocate(capacity: max(1, leaves.count))
     for (index, leaf) in leaves.enumerated() {
       (leafMemory + index).initialize(
-        to: Place(
+        to: BitField(
           word: leaf.word, shift: leaf.shift, spans: leaf.spans, mask: leaf.mask,
           isDirect: leaf.bits.count <= NodeTable.idBits))
     }
@@ -125,17 +125,17 @@ struct TreeShape {
   /// The bits of a leaf in a packed state.
   @inline(__always)
   func value(_ leaf: Int, in packed: UnsafePointer<UInt64>) -> UInt64 {
-    let place = leafMemory[leaf]
-    var value = packed[place.word] &>> place.shift
-    if place.spans { value |= packed[place.word &+ 1] &<< (64 &- place.shift) }
-    return value & place.mask
+    let field = leafMemory[leaf]
+    var value = packed[field.word] &>> field.shift
+    if field.spans { value |= packed[field.word &+ 1] &<< (64 &- field.shift) }
+    return value & field.mask
   }
 
   /// Puts the bits of a leaf into a packed state in which they are zero.
   @inline(__always)
   func put(_ value: UInt64, _ leaf: Int, into packed: UnsafeMutablePointer<UInt64>) {
-    let place = leafMemory[leaf]
-    packed[place.word] |= value &<< place.shift
-    if place.spans { packed[place.word &+ 1] |= value &>> (64 &- place.shift) }
+    let field = leafMemory[leaf]
+    packed[field.word] |= value &<< field.shift
+    if field.spans { packed[field.word &+ 1] |= value &>> (64 &- field.shift) }
   }
 }
