@@ -70,8 +70,8 @@ let package = Package(
         "explorer.js",
       ].map { .embedInCode("HTML/Resources/\($0)") }),
     .module(
-      "Histories", uses: ["Graphs", "JSON", "Logs", "XML"], resources: [.embedInCode("Reporting/Resources/history.css")]
-    ),
+      "Histories", uses: ["Graphs", "JSON", "Logs", "Runtime", "XML"],
+      resources: [.embedInCode("Reporting/Resources/history.css")]),
     .module(
       "Driver", uses: ["CCommand", "Core", "Messages", "Reporting", "Runtime"],
       products: [

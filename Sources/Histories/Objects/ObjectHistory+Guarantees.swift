@@ -1,3 +1,5 @@
+import DistCheckRuntime
+
 /// Which session guarantees can have held together.
 ///
 /// Alone each says little about a register, because a read shows only one value. If a process writes 1, writes 2 and then
@@ -66,14 +68,14 @@ extension ObjectHistory {
     let graph = PrecedenceGraph(count: accesses.count, edges: edges)
     let order = graph.topologicalOrder()
     guard order.count == accesses.count else { return false }
-    var past = [Bits](repeating: Bits(count: accesses.count), count: accesses.count)
+    var past = [BitSet](repeating: BitSet(capacity: accesses.count), count: accesses.count)
     for index in order {
       var mine = past[Int(index)]
       if accesses.isWrite[Int(index)] { mine.insert(Int(index)) }
       for edge in graph.edges(from: Int(index)) { past[Int(edge.to)].formUnion(mine) }
     }
     for process in accesses.byProcess {
-      var known = Bits(count: accesses.count)
+      var known = BitSet(capacity: accesses.count)
       for index in process {
         if accesses.isWrite[Int(index)] {
           if some.contains(.readYourWrites) {
@@ -101,15 +103,4 @@ extension ObjectHistory {
     }
     return true
   }
-}
-
-/// A set of small numbers.
-struct Bits {
-  private var words: [UInt64]
-
-  init(count: Int) { words = [UInt64](repeating: 0, count: (count + 63) / 64) }
-
-  func contains(_ number: Int) -> Bool { words[number >> 6] >> UInt64(number & 63) & 1 == 1 }
-  mutating func insert(_ number: Int) { words[number >> 6] |= 1 << UInt64(number & 63) }
-  mutating func formUnion(_ other: Bits) { for word in words.indices { words[word] |= other.words[word] } }
 }

@@ -1,3 +1,5 @@
+import DistCheckRuntime
+
 /// Texts of keys and values, by their numbers.
 ///
 /// This is a hash table over one array of bytes: ten million names take about 250 MB, and no name has its own
@@ -84,8 +86,7 @@ public struct Names: Sendable {
 
   /// FNV-1a. The upper half is mixed into the lower half, which selects the slot.
   private static func hash(_ text: UnsafeRawBufferPointer) -> Int {
-    var hash: UInt64 = 0xcbf2_9ce4_8422_2325
-    for byte in text { hash = (hash ^ UInt64(byte)) &* 0x100_0000_01b3 }
+    var hash = fnv1a(text)
     hash = (hash ^ hash >> 32) &* 0x9e37_79b9_7f4a_7c15
     return Int(truncatingIfNeeded: hash >> 32)
   }
