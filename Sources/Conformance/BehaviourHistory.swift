@@ -48,7 +48,7 @@ final class BehaviourHistory {
   }
 
   func addEdge(to child: Int32, from parent: Int32, _ choice: Path.Choice) {
-    // Where what came before is forgotten there is nothing to draw a way from.
+    // No path can be drawn if the earlier steps are forgotten.
     guard child >= 0, parent >= 0, edges.count < limit else { return }
     edges.append(
       Edge(

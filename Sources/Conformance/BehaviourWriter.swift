@@ -76,7 +76,7 @@ public final class BehaviourWriter {
   /// Behaviours that together take every transition that can be reached at least once; nil where there are more states than
   /// the limit.
   ///
-  /// From each state the next transition that was not taken is taken, and where there is none, a shortest way to one. A
+  /// From each state the next transition that was not taken is taken, and where there is none, a shortest path to one. A
   /// behaviour ends where no such transition can be reached any more. (Aho, Dahbura, Lee, Uyar 1991 make a shortest tour
   /// where the graph is strongly connected; those of protocols seldom are.)
   public func tour(limit: Int) throws(SpecificationFault) -> [[Step]]? {
@@ -90,20 +90,20 @@ public final class BehaviourWriter {
     var tours: [[Step]] = []
     for initial in graph.initial {
       // Each behaviour takes at least one transition that is new.
-      while left > 0, let first = way(from: initial, graph, rest) {
+      while left > 0, let first = path(from: initial, graph, rest) {
         var node = initial
         var steps = [beginning(graph.state(initial))]
         var pending = first
         while true {
           for edge in pending {
             steps.append(step(from: graph.state(node), edge.choice, to: graph.state(Int(edge.target))))
-            if let place = rest[node].firstIndex(where: { $0.choice == edge.choice }) {
-              rest[node].remove(at: place)
+            if let index = rest[node].firstIndex(where: { $0.choice == edge.choice }) {
+              rest[node].remove(at: index)
               left -= 1
             }
             node = Int(edge.target)
           }
-          guard left > 0, let more = way(from: node, graph, rest) else { break }
+          guard left > 0, let more = path(from: node, graph, rest) else { break }
           pending = more
         }
         tours.append(steps)
@@ -112,8 +112,8 @@ public final class BehaviourWriter {
     return tours
   }
 
-  /// A shortest way that ends with a transition that was not taken yet; nil where there is none.
-  private func way(from start: Int, _ graph: StateGraph, _ rest: [[StateGraph.Edge]]) -> [StateGraph.Edge]? {
+  /// A shortest path that ends with a transition that was not taken yet; nil where there is none.
+  private func path(from start: Int, _ graph: StateGraph, _ rest: [[StateGraph.Edge]]) -> [StateGraph.Edge]? {
     if let edge = rest[start].first { return [edge] }
     var origins: [Int: (node: Int, edge: StateGraph.Edge)] = [:]
     var queue = [start]
@@ -129,13 +129,13 @@ public final class BehaviourWriter {
           queue.append(target)
           continue
         }
-        var way = [last]
+        var edges = [last]
         var node = target
         while node != start, let origin = origins[node] {
-          way.append(origin.edge)
+          edges.append(origin.edge)
           node = origin.node
         }
-        return way.reversed()
+        return edges.reversed()
       }
     }
     return nil

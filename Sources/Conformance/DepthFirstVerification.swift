@@ -1,7 +1,7 @@
 internal import CDistCheckEngine
 import DistCheckCore
 
-/// Follows a log depth-first: one behaviour at a time, with a memory of all pairs of a place in the log and a state that were
+/// Follows a log depth-first: one behaviour at a time, with a memory of all pairs of a position in the log and a state that were
 /// tried, so that none is tried twice.
 ///
 /// Where many states fit each line, a behaviour that fits to the end is found without knowing all the others. To reject a log
@@ -11,7 +11,7 @@ import DistCheckCore
 public final class DepthFirstVerification {
   public enum Outcome: Equatable {
     case accepted
-    /// No behaviour goes further than these places.
+    /// No behaviour goes further than these positions.
     case rejected
     /// What fits breaks a property, or the specification fails: it has to be followed breadth-first.
     case unsettled
@@ -22,7 +22,7 @@ public final class DepthFirstVerification {
   }
 
   private struct Task {
-    var place: Int
+    var position: Int
     var index: Int
     /// How many successors it is to have at most; it is tried again for more.
     var limit: Int
@@ -30,7 +30,7 @@ public final class DepthFirstVerification {
 
   /// How a state was reached.
   private struct Origin {
-    var place: Int32
+    var position: Int32
     var index: Int32
     var event: Int32
     /// The steps, in a list of all.
@@ -49,10 +49,10 @@ public final class DepthFirstVerification {
   private var tasks: [Task] = []
   private var stateCount = 0
   private var isUnsettled = false
-  /// The places that came furthest.
+  /// The positions that came furthest.
   public private(set) var furthest: [Int] = [0]
   private var mostEvents = 0
-  private var end: (place: Int, index: Int)?
+  private var end: (position: Int, index: Int)?
 
   /// How many states it expands at most.
   private let budget: Int
@@ -79,11 +79,11 @@ public final class DepthFirstVerification {
         continue
       }
       let (_, isNew) = tracker.insert(tracker.current[index], into: set, broken: -1)
-      if isNew { first.append(Origin(place: -1, index: Int32(index), event: -1, first: 0, count: 0)) }
+      if isNew { first.append(Origin(position: -1, index: Int32(index), event: -1, first: 0, count: 0)) }
     }
     reached[0] = set
     origins[0] = first
-    for index in (0..<set.count).reversed() { tasks.append(Task(place: 0, index: index, limit: 16)) }
+    for index in (0..<set.count).reversed() { tasks.append(Task(position: 0, index: index, limit: 16)) }
   }
 
   public func run() -> Outcome {
@@ -93,9 +93,9 @@ public final class DepthFirstVerification {
       round &+= 1
       if round & 15 == 0 && tracker.isStopped { return .stopped }
       if round > budget { return .gaveUp }
-      let next = order.next(at: task.place)
-      if next.isEmpty && order.count(before: task.place) == observations.count {
-        end = (task.place, task.index)
+      let next = order.next(at: task.position)
+      if next.isEmpty && order.count(before: task.position) == observations.count {
+        end = (task.position, task.index)
         return .accepted
       }
       if let outcome = expand(task, next) { return outcome }
@@ -107,20 +107,20 @@ public final class DepthFirstVerification {
     var found: [Task] = []
     var room = task.limit
     var isCut = false
-    for (event, place) in next {
+    for (event, position) in next {
       guard room > 0 else {
         isCut = true
         break
       }
-      let set = reached[place] ?? tracker.emptySet()
-      reached[place] = set
+      let set = reached[position] ?? tracker.emptySet()
+      reached[position] = set
       let first = set.count
-      guard let source = reached[task.place] else { continue }
+      guard let source = reached[task.position] else { continue }
       let state = Array(UnsafeBufferPointer(start: source[task.index], count: source.words))
       let result = tracker.follow(observations[event], from: state, into: set, limit: room) { [self] trail, hidden in
-        origins[place, default: []].append(
+        origins[position, default: []].append(
           Origin(
-            place: Int32(task.place), index: Int32(task.index), event: Int32(event), first: Int32(steps.count),
+            position: Int32(task.position), index: Int32(task.index), event: Int32(event), first: Int32(steps.count),
             count: Int32(trail.count), hidden: Int32(hidden)))
         steps += trail
       }
@@ -128,57 +128,57 @@ public final class DepthFirstVerification {
       if result.isCut { isCut = true }
       room -= set.count - first
       stateCount += set.count - first
-      for index in first..<set.count { found.append(Task(place: place, index: index, limit: 16)) }
-      if set.count > first { note(place) }
+      for index in first..<set.count { found.append(Task(position: position, index: index, limit: 16)) }
+      if set.count > first { note(position) }
       if stateCount > tracker.options.maxStates || stateCount * (set.words * 8 + 64) > tracker.options.memory {
         return .tooMany
       }
     }
-    if isCut { tasks.append(Task(place: task.place, index: task.index, limit: min(task.limit * 4, 1 << 30))) }
+    if isCut { tasks.append(Task(position: task.position, index: task.index, limit: min(task.limit * 4, 1 << 30))) }
     tasks += found.reversed()
     return nil
   }
 
-  private func note(_ place: Int) {
-    let count = order.count(before: place)
+  private func note(_ position: Int) {
+    let count = order.count(before: position)
     if count > mostEvents {
-      (mostEvents, furthest) = (count, [place])
+      (mostEvents, furthest) = (count, [position])
     } else if count == mostEvents,
-      !furthest.contains(place), furthest.count < 16
+      !furthest.contains(position), furthest.count < 16
     {
-      furthest.append(place)
+      furthest.append(position)
     }
   }
 
   // MARK: Results
 
-  /// Events that came before the places that came furthest.
+  /// Events that came before the positions that came furthest.
   public var followedCount: Int { mostEvents }
-  /// Pairs of a place and a state.
+  /// Pairs of a position and a state.
   public var pairCount: Int { stateCount }
-  /// The states that were reached at a place.
-  func states(at place: Int) -> StateSet { reached[place] ?? tracker.emptySet() }
+  /// The states that were reached at a position.
+  func states(at position: Int) -> StateSet { reached[position] ?? tracker.emptySet() }
 
-  /// Events that can come next at a place.
-  public func next(at place: Int) -> [Int] { order.next(at: place).map(\.event) }
+  /// Events that can come next at a position.
+  public func next(at position: Int) -> [Int] { order.next(at: position).map(\.event) }
 
-  /// The events before a state of a place, in the order in which they were followed; those of the end where there is one.
-  public func events(to place: Int, _ index: Int = 0) -> [Int] { origins(to: place, index).map { Int($0.event) } }
+  /// The events before a state of a position, in the order in which they were followed; those of the end where there is one.
+  public func events(to position: Int, _ index: Int = 0) -> [Int] { origins(to: position, index).map { Int($0.event) } }
 
-  private func origins(to place: Int, _ index: Int) -> [Origin] {
+  private func origins(to position: Int, _ index: Int) -> [Origin] {
     var found: [Origin] = []
-    var (place, index) = (place, index)
-    while let origin = origins[place]?[index], origin.place >= 0 {
+    var (position, index) = (position, index)
+    while let origin = origins[position]?[index], origin.position >= 0 {
       found.append(origin)
-      (place, index) = (Int(origin.place), Int(origin.index))
+      (position, index) = (Int(origin.position), Int(origin.index))
     }
     return found.reversed()
   }
 
   /// By step of that behaviour behind its beginning: the number of the event that it belongs to, from 1, and whether it left
   /// no line.
-  func numbers(to place: Int, _ index: Int) -> [(event: Int, isHidden: Bool)] {
-    origins(to: place, index).enumerated().flatMap { number, origin in
+  func numbers(to position: Int, _ index: Int) -> [(event: Int, isHidden: Bool)] {
+    origins(to: position, index).enumerated().flatMap { number, origin in
       (0..<Int(origin.count)).map { (number + 1, $0 < Int(origin.hidden)) }
     }
   }
@@ -186,8 +186,8 @@ public final class DepthFirstVerification {
   /// Counts what the behaviour that fits to the end exercises.
   public func noteCoverage(from beginning: (Int) -> [UInt64]?) {
     guard let end else { return }
-    let all = origins(to: end.place, end.index)
-    let first = all.first.map { (Int($0.place), Int($0.index)) } ?? (end.place, end.index)
+    let all = origins(to: end.position, end.index)
+    let first = all.first.map { (Int($0.position), Int($0.index)) } ?? (end.position, end.index)
     guard let start = origins[first.0]?[first.1], var state = beginning(Int(start.index)) else { return }
     let scan = SuccessorScan(tracker.system)
     defer { scan.deallocate() }
@@ -210,10 +210,10 @@ public final class DepthFirstVerification {
     }
   }
 
-  /// The steps that lead to a state of a place, and which of the states that there were at the beginning they lead from.
-  func steps(to place: Int, _ index: Int) -> (start: Int, choices: [Path.Choice])? {
-    let all = origins(to: place, index)
-    let first = all.first.map { (Int($0.place), Int($0.index)) } ?? (place, index)
+  /// The steps that lead to a state of a position, and which of the states that there were at the beginning they lead from.
+  func steps(to position: Int, _ index: Int) -> (start: Int, choices: [Path.Choice])? {
+    let all = origins(to: position, index)
+    let first = all.first.map { (Int($0.position), Int($0.index)) } ?? (position, index)
     guard let start = origins[first.0]?[first.1] else { return nil }
     return (Int(start.index), all.flatMap { steps[Int($0.first)..<Int($0.first) + Int($0.count)] })
   }

@@ -1,11 +1,11 @@
-/// In which orders the events of a log can have happened: the places that a reader can be in, and which events can come next.
+/// In which orders the events of a log can have happened: the positions that a reader can be in, and which events can come next.
 ///
-/// A place is a number; place 0 is the beginning.
+/// A position is a number; position 0 is the beginning.
 public protocol EventOrder: AnyObject {
-  /// The events that can come next, each with the place behind it; those to be tried first come first.
-  func next(at place: Int) -> [(event: Int, place: Int)]
-  /// How many events come before a place.
-  func count(before place: Int) -> Int
+  /// The events that can come next, each with the position after it (`place`); those to be tried first come first.
+  func next(at position: Int) -> [(event: Int, place: Int)]
+  /// How many events come before a position.
+  func count(before position: Int) -> Int
 }
 
 /// One event after the other, as they stand.
@@ -14,11 +14,13 @@ public final class TotalOrder: EventOrder {
 
   public init(count: Int) { self.count = count }
 
-  public func next(at place: Int) -> [(event: Int, place: Int)] { place < count ? [(place, place + 1)] : [] }
-  public func count(before place: Int) -> Int { place }
+  public func next(at position: Int) -> [(event: Int, place: Int)] {
+    position < count ? [(position, position + 1)] : []
+  }
+  public func count(before position: Int) -> Int { position }
 }
 
-/// Events of several processes: each process's own come as they stand, and an event comes after those that it knows of. A place
+/// Events of several processes: each process's own come as they stand, and an event comes after those that it knows of. A position
 /// is a consistent cut (Mattern 1989): how many events of each process are before it.
 ///
 /// Cuts are made when they are met, and each is met once, in whatever order its events came: what is explored are the cuts
@@ -54,8 +56,8 @@ public final class PartialOrder: EventOrder {
     numbers = [beginning: 0]
   }
 
-  public func next(at place: Int) -> [(event: Int, place: Int)] {
-    let cut = cuts[place]
+  public func next(at position: Int) -> [(event: Int, place: Int)] {
+    let cut = cuts[position]
     var found: [(event: Int, place: Int)] = []
     for process in own.indices where Int(cut[process]) < own[process].count {
       let event = own[process][Int(cut[process])]
@@ -74,5 +76,5 @@ public final class PartialOrder: EventOrder {
     return cuts.count - 1
   }
 
-  public func count(before place: Int) -> Int { cuts[place].reduce(0) { $0 + Int($1) } }
+  public func count(before position: Int) -> Int { cuts[position].reduce(0) { $0 + Int($1) } }
 }

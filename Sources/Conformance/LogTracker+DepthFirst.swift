@@ -58,18 +58,18 @@ extension LogTracker {
     if limits.room == 0 { matcher.wantsMore = false }
   }
 
-  /// Goes on in the states that a depth-first search reached at a place, for ``explain(_:)`` and ``hints(_:before:following:)``.
-  public func adopt(_ search: DepthFirstVerification, at place: Int, lineCount: Int) {
-    for (number, event) in search.events(to: place).enumerated() {
+  /// Goes on in the states that a depth-first search reached at a position, for ``explain(_:)`` and ``hints(_:before:following:)``.
+  public func adopt(_ search: DepthFirstVerification, at position: Int, lineCount: Int) {
+    for (number, event) in search.events(to: position).enumerated() {
       noteActor(search.observations[event], line: lineCount - search.followedCount + number + 1)
     }
     let beginnings = (0..<current.count).map { steps(to: $0) }
-    let states = search.states(at: place)
+    let states = search.states(at: position)
     let set = emptySet()
     for index in 0..<states.count {
       let (added, isNew) = insert(states[index], into: set, broken: -1)
       // Only the first few are shown.
-      guard isNew, added < 3, let (start, choices) = search.steps(to: place, index),
+      guard isNew, added < 3, let (start, choices) = search.steps(to: position, index),
         let first = beginnings[start].first, first.action < 0
       else { continue }
       var node = history.addInitial(Int(first.ordinal))
@@ -78,7 +78,7 @@ extension LogTracker {
           parent: node, Path.Choice(action: Int(step.action), ordinal: Int(step.ordinal)), line: Int(step.line),
           isHidden: step.isHidden)
       }
-      for (choice, number) in zip(choices, search.numbers(to: place, index)) {
+      for (choice, number) in zip(choices, search.numbers(to: position, index)) {
         node = history.add(
           parent: node, choice, line: lineCount - search.followedCount + number.event, isHidden: number.isHidden)
       }

@@ -23,7 +23,7 @@ public final class LogTracker {
     /// Whether it is counted what the log exercises.
     public var countsCoverage = false
     public var historyLimit = 1 << 20
-    /// Whether every way to a state is kept, for ``drawing(_:)``, and not the first alone.
+    /// Whether every path to a state is kept, for ``drawing(_:)``, and not the first alone.
     public var keepsAllWays = false
     /// Asked now and then; true stops the line at work.
     public var isStopped: () -> Bool = { false }
@@ -35,7 +35,7 @@ public final class LogTracker {
     /// So many states are left.
     case fits(Int)
     case rejected
-    /// Every behaviour that is left has broken a property, by its place.
+    /// Every behaviour that is left has broken a property, by its index.
     case broken(property: Int)
     /// There are more states than may be kept.
     case tooMany
@@ -64,7 +64,7 @@ public final class LogTracker {
   private var next: StateSet
   let workerState: UnsafeMutablePointer<WorkerState>
   private var actors: [(line: Int, actor: (() -> Value)?)] = []
-  /// Places in a set that hidden steps have changed.
+  /// The indices of the states in a set that hidden steps have changed.
   private var changed: [Int] = []
 
   /// A line that takes more than so many instances is given up as one with too many states.
@@ -85,7 +85,7 @@ public final class LogTracker {
     var broken: Int32 = -1
     var isHidden = false
     var isTooMany = false
-    var place: SpecificationPart?
+    var part: SpecificationPart?
   }
 
   public init(_ system: TransitionSystem, options: Options = Options()) {
@@ -166,7 +166,7 @@ public final class LogTracker {
     merging = StateMerging(system.layout, kinds) ?? merging
   }
 
-  /// Takes the place of the states that there are.
+  /// Replaces the current states.
   func replaceCurrent(by set: StateSet, lineCount: Int) {
     current = set
     previous.removeAll()
@@ -299,10 +299,10 @@ public final class LogTracker {
   private func recover(
     _ fault: SpecificationFault, _ observation: Observation, _ source: StateSet, _ target: StateSet
   ) -> (SpecificationFault, String)? {
-    let place = (workerState.pointee.place ?? matcher.place)?.name(in: system) ?? "specification"
-    guard observation.alternatives.allSatisfy({ $0.count <= 1 }) else { return (fault, place) }
+    let partName = (workerState.pointee.part ?? matcher.part)?.name(in: system) ?? "specification"
+    guard observation.alternatives.allSatisfy({ $0.count <= 1 }) else { return (fault, partName) }
     refreshShown()
-    var found = (fault, place)
+    var found = (fault, partName)
     let origin = source[workerState.pointee.source]
     let patterns = observation.alternatives.isEmpty ? [.any] : observation.alternatives.compactMap(\.first)
     for pattern in patterns {
@@ -314,7 +314,7 @@ public final class LogTracker {
         }
         ordinals = collected.list
         for ordinal in ordinals {
-          workerState.pointee.place = nil
+          workerState.pointee.part = nil
           do {
             try catchingFaults { [self] in
               matcher.forEachMatch(from: origin, observation, only: Path.Choice(action: number, ordinal: ordinal)) {
@@ -324,7 +324,7 @@ public final class LogTracker {
           } catch {
             let choice = Path.Choice(action: number, ordinal: ordinal)
             found = (
-              error, workerState.pointee.place?.name(in: system) ?? "action \(shown.title(of: choice, in: origin))"
+              error, workerState.pointee.part?.name(in: system) ?? "action \(shown.title(of: choice, in: origin))"
             )
           }
         }
@@ -371,11 +371,11 @@ public final class LogTracker {
 
   private func brokenInvariant(_ state: UnsafePointer<UInt64>) -> Int32 {
     for property in invariants {
-      workerState.pointee.place = .property(property.index)
+      workerState.pointee.part = .property(property.index)
       let holds = evaluating { property.holds(state) }
       if !holds { return Int32(property.index) }
     }
-    workerState.pointee.place = nil
+    workerState.pointee.part = nil
     return -1
   }
 
@@ -397,11 +397,11 @@ public final class LogTracker {
 
   private func brokenStep(_ before: UnsafePointer<UInt64>, _ after: UnsafePointer<UInt64>) -> Int32 {
     for property in stepProperties {
-      workerState.pointee.place = .property(property.index)
+      workerState.pointee.part = .property(property.index)
       let holds = evaluating { property.holds(before, after) }
       if !holds { return Int32(property.index) }
     }
-    workerState.pointee.place = nil
+    workerState.pointee.part = nil
     return -1
   }
 
@@ -438,7 +438,7 @@ public final class LogTracker {
             }
           }
         } catch {
-          fault = (error, (workerState.pointee.place ?? matcher.place)?.name(in: system) ?? "specification")
+          fault = (error, (workerState.pointee.part ?? matcher.part)?.name(in: system) ?? "specification")
         }
         if workerState.pointee.isTooMany { return (false, fault) }
       }

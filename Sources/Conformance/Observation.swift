@@ -25,7 +25,7 @@ public struct Observation {
 
 /// Instances of an action of which some parameters are known.
 public struct StepPattern {
-  /// The place of the action in the specification; nil for any.
+  /// The index of the action in the specification; nil for any.
   public var action: Int?
   /// What is known of its parameters, in their order; those behind are unknown.
   public var arguments: [Argument]
@@ -111,7 +111,7 @@ public struct ParameterField {
 
 /// Steps that leave no line in the log.
 public struct HiddenSteps {
-  /// The places of their actions in the specification.
+  /// The indices of their actions in the specification.
   public var actions: [Int]
   /// How many there can be between two lines.
   public var limit: Int

@@ -35,7 +35,7 @@ final class StepMatcher {
   /// How many instances were tried, about.
   private(set) var work = 0
   /// Where the specification is being evaluated.
-  private(set) var place: SpecificationPart?
+  private(set) var part: SpecificationPart?
 
   /// A class, as a scan has many parts to retain.
   private final class Level {
@@ -98,7 +98,7 @@ final class StepMatcher {
     if levels.isEmpty { addLevel() }
     for field in observation.fields where field.isBefore && !field.agrees(state, state) { return }
     guard mismatch(observation.parameters, action: choice.action, choice.ordinal, state) == nil else { return }
-    place = .action(choice.action)
+    part = .action(choice.action)
     levels[0].scan.successor(of: state, choice) { choice, successor in
       trail.append(choice)
       match(state, from: successor, [], 0, observation, body)
@@ -156,7 +156,7 @@ final class StepMatcher {
     for index in actions {
       guard wantsMore else { return }
       let number = sequence == .reversed ? actions.upperBound - 1 - (index - actions.lowerBound) : index
-      place = .action(number)
+      part = .action(number)
       if fields.isEmpty, let ordinal = fixedOrdinal(of: pattern, action: number) {
         work &+= 1
         level.scan.successor(of: state, Path.Choice(action: number, ordinal: ordinal), body)
@@ -242,7 +242,7 @@ final class StepMatcher {
     }
   }
 
-  /// The place of the first field of a parameter that an instance does not agree with; nil where it agrees with all.
+  /// The index of the first field of a parameter that an instance does not agree with; nil where it agrees with all.
   func mismatch(
     _ fields: [ParameterField], action number: Int, _ ordinal: Int, _ state: UnsafePointer<UInt64>
   ) -> Int? {

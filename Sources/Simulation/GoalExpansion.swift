@@ -57,8 +57,8 @@ struct GoalExpansion {
     do {
       try catchingFaults { [self] in generate() }
     } catch {
-      guard case .fault(let place?, let sought) = goal, error.message == sought.message,
-        workerState.pointee.site.part == place
+      guard case .fault(let part?, let sought) = goal, error.message == sought.message,
+        workerState.pointee.site.part == part
       else { return .failed }
       return .goal(workerState.pointee.site.last)
     }

@@ -170,9 +170,9 @@ struct RandomWalker {
   }
 
   /// Goes back to an earlier state of the walk; what came after it is no longer part of the walk's execution.
-  private func retreat(to place: Int) {
-    workerState.pointee.length = place + 1
-    state.update(from: trail + place * words, count: words)
+  private func retreat(to position: Int) {
+    workerState.pointee.length = position + 1
+    state.update(from: trail + position * words, count: words)
   }
 
   /// Draws what a walk is to go by.

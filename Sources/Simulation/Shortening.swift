@@ -6,7 +6,7 @@ import DistCheckRuntime
 ///
 /// Leaving out steps is delta debugging (Zeller, Hildebrandt, Simplifying and Isolating Failure-Inducing Input, 2002).
 /// The steps that remain are taken again by action and arguments, and those that are no longer enabled are left out, too.
-/// Short cuts are searched breadth-first, from each state on the way and from the initial state.
+/// Short cuts are searched breadth-first, from each state of the run and from the initial state.
 ///
 /// What it may do is counted in states expanded, not in time, so that the result is always the same; the time limit is
 /// only there for specifications that are very slow. The result is not a shortest execution, but often is.
@@ -29,14 +29,14 @@ struct Shortening {
     work.initialize(to: Self.budget)
   }
 
-  /// Something enabled on the way, recognised where its ordinal is another.
+  /// A step of the run. Its arguments identify it in states where it has another ordinal.
   private struct Step {
     var choice: Path.Choice
     var arguments: [Value]
   }
 
   /// The states up to the one whose expansion reaches the goal, and the steps between them.
-  private struct Way {
+  private struct Run {
     var initial: Int
     var states: [[UInt64]]
     var steps: [Step]
@@ -51,20 +51,20 @@ struct Shortening {
       expansion.deallocate()
       work.deallocate()
     }
-    guard execution.length > 1, var way = replay(execution) else { return nil }
-    cutLoops(&way)
-    leaveOutSteps(&way)
-    takeShortCuts(&way)
-    if let shortest = shortCut(from: 0, on: way, budget: work.pointee) { way = shortest }
+    guard execution.length > 1, var run = replay(execution) else { return nil }
+    cutLoops(&run)
+    leaveOutSteps(&run)
+    takeShortCuts(&run)
+    if let shortest = shortCut(from: 0, on: run, budget: work.pointee) { run = shortest }
     var shorter = Execution(
-      goal: execution.goal, path: Path(initial: way.initial, choices: way.steps.map(\.choice)), last: way.last,
+      goal: execution.goal, path: Path(initial: run.initial, choices: run.steps.map(\.choice)), last: run.last,
       failing: nil)
     if case .fault(.action(let action), let fault) = execution.goal { shorter.locate(action, fault, in: system) }
     return shorter.length < execution.length && isReal(shorter) ? shorter : nil
   }
 
   /// Takes the execution again, up to where it reaches the goal. Nil when it does not.
-  private func replay(_ execution: Execution) -> Way? {
+  private func replay(_ execution: Execution) -> Run? {
     walk(execution.path.choices, from: execution.path.initial) { choice, state in
       guard let next = expansion.successor(choice) else { return .ends }
       return .takes(
@@ -79,13 +79,13 @@ struct Shortening {
   }
 
   /// Goes on from state to state, as each of the moves says, until the goal is reached. Nil when it is not.
-  private func walk<Item>(_ items: [Item], from initial: Int, _ move: (Item, [UInt64]) -> Move) -> Way? {
-    var way = Way(initial: initial, states: [system.initialStates[initial]], steps: [])
+  private func walk<Item>(_ items: [Item], from initial: Int, _ move: (Item, [UInt64]) -> Move) -> Run? {
+    var run = Run(initial: initial, states: [system.initialStates[initial]], steps: [])
     /// Whether the goal is reached here; nil where something else is wrong.
     func arrives() -> Bool? {
-      switch expansion.expand(way.states.last!) {
+      switch expansion.expand(run.states.last!) {
       case .goal(let last):
-        way.last = last
+        run.last = last
         return true
       case .failed: return nil
       case .successors: return false
@@ -93,68 +93,68 @@ struct Shortening {
     }
     for item in items {
       guard let isThere = arrives() else { return nil }
-      if isThere { return way }
-      switch move(item, way.states.last!) {
+      if isThere { return run }
+      switch move(item, run.states.last!) {
       case .takes(let step, let next):
-        way.steps.append(step)
-        way.states.append(next)
+        run.steps.append(step)
+        run.states.append(next)
       case .leavesOut: break
       case .ends: return nil
       }
     }
-    return arrives() == true ? way : nil
+    return arrives() == true ? run : nil
   }
 
   /// Whether it can be taken again, and ends with the same thing.
   private func isReal(_ execution: Execution) -> Bool {
-    guard let way = replay(execution), way.steps.count == execution.path.choices.count else { return false }
+    guard let run = replay(execution), run.steps.count == execution.path.choices.count else { return false }
     var path = execution.path
     if let last = execution.last { path.choices.append(last) }
-    return way.last == execution.last && (try? Trace(path, of: system, failing: execution.failing)) != nil
+    return run.last == execution.last && (try? Trace(path, of: system, failing: execution.failing)) != nil
   }
 
   // MARK: Loops
 
-  private func cutLoops(_ way: inout Way) {
-    var places: [[UInt64]: Int] = [:]
-    for (place, state) in way.states.enumerated() { places[packing.pack(state)] = place }
+  private func cutLoops(_ run: inout Run) {
+    var lastPositions: [[UInt64]: Int] = [:]
+    for (position, state) in run.states.enumerated() { lastPositions[packing.pack(state)] = position }
     var states: [[UInt64]] = []
     var steps: [Step] = []
-    var place = 0
+    var position = 0
     while true {
-      place = places[packing.pack(way.states[place])]!
-      states.append(way.states[place])
-      if place == way.states.count - 1 { break }
-      steps.append(way.steps[place])
-      place += 1
+      position = lastPositions[packing.pack(run.states[position])]!
+      states.append(run.states[position])
+      if position == run.states.count - 1 { break }
+      steps.append(run.steps[position])
+      position += 1
     }
-    way.states = states
-    way.steps = steps
+    run.states = states
+    run.steps = steps
   }
 
   // MARK: Leaving out steps
 
-  private func leaveOutSteps(_ way: inout Way) {
-    var size = max(1, way.steps.count / 2)
-    while !isOver && !way.steps.isEmpty {
-      let before = way.steps.count
+  private func leaveOutSteps(_ run: inout Run) {
+    var size = max(1, run.steps.count / 2)
+    while !isOver && !run.steps.isEmpty {
+      let before = run.steps.count
       var first = 0
-      while first < way.steps.count && !isOver {
-        var steps = way.steps
+      while first < run.steps.count && !isOver {
+        var steps = run.steps
         steps.removeSubrange(first..<min(first + size, steps.count))
-        if let shorter = follow(steps, from: way.initial), shorter.steps.count < way.steps.count {
-          way = shorter
+        if let shorter = follow(steps, from: run.initial), shorter.steps.count < run.steps.count {
+          run = shorter
         } else {
           first += size
         }
       }
-      if size > 1 { size /= 2 } else if way.steps.count == before { return }
-      size = min(size, max(1, way.steps.count))
+      if size > 1 { size /= 2 } else if run.steps.count == before { return }
+      size = min(size, max(1, run.steps.count))
     }
   }
 
   /// Takes those of the steps that can be taken, until the goal is reached.
-  private func follow(_ steps: [Step], from initial: Int) -> Way? {
+  private func follow(_ steps: [Step], from initial: Int) -> Run? {
     walk(steps, from: initial) { step, state in
       if isOver { return .ends }
       work.pointee -= 1
@@ -166,19 +166,23 @@ struct Shortening {
 
   // MARK: Short cuts
 
-  private func takeShortCuts(_ way: inout Way) {
-    var place = 0
-    while place + 1 < way.states.count && work.pointee > Self.budget / 2 && !isOver {
-      if let shorter = shortCut(from: place, on: way, budget: Self.windowBudget) { way = shorter } else { place += 1 }
+  private func takeShortCuts(_ run: inout Run) {
+    var position = 0
+    while position + 1 < run.states.count && work.pointee > Self.budget / 2 && !isOver {
+      if let shorter = shortCut(from: position, on: run, budget: Self.windowBudget) {
+        run = shorter
+      } else {
+        position += 1
+      }
     }
   }
 
-  /// Searches from a state on the way for the goal, and for later states on the way, and takes what saves most.
-  private func shortCut(from place: Int, on way: Way, budget: Int) -> Way? {
+  /// Searches from a state of the run for the goal, and for later states of the run, and takes what saves most.
+  private func shortCut(from position: Int, on run: Run, budget: Int) -> Run? {
     var later: [UInt64: Int] = [:]
-    for (place, state) in way.states.enumerated() { later[key(packing.pack(state))] = place }
+    for (position, state) in run.states.enumerated() { later[key(packing.pack(state))] = position }
     var nodes: [(parent: Int, choice: Path.Choice)] = [(-1, Path.Choice(action: 0, ordinal: 0))]
-    var packed: [UInt64] = packing.pack(way.states[place])
+    var packed: [UInt64] = packing.pack(run.states[position])
     var seen: Set<UInt64> = [key(packed)]
     var best: (saving: Int, node: Int, joins: Int)?
     var depths = [0]
@@ -188,11 +192,11 @@ struct Shortening {
       work.pointee -= 1
       let depth = depths[node]
       // Nothing that is found from here on can save more.
-      if depth >= way.states.count - 1 - place - (best?.saving ?? 0) { break }
+      if depth >= run.states.count - 1 - position - (best?.saving ?? 0) { break }
       let state = packing.unpack(Array(packed[node * width..<(node + 1) * width]))
       switch expansion.expand(state) {
       case .failed: break
-      case .goal(let last): return join(way, place, nodes, node, last: last)
+      case .goal(let last): return join(run, position, nodes, node, last: last)
       case .successors:
         expansion.forEachSuccessor { choice, successor in
           let words = packing.pack(successor)
@@ -202,7 +206,7 @@ struct Shortening {
           depths.append(depth + 1)
           packed += words
           if let joined = later[key] {
-            let saving = joined - place - (depth + 1)
+            let saving = joined - position - (depth + 1)
             if saving > best?.saving ?? 0 { best = (saving, nodes.count - 1, joined) }
           }
         }
@@ -210,16 +214,16 @@ struct Shortening {
       node += 1
     }
     guard let best else { return nil }
-    return join(way, place, nodes, best.node, rest: way.steps[best.joins...])
+    return join(run, position, nodes, best.node, rest: run.steps[best.joins...])
   }
 
   private func key(_ packed: [UInt64]) -> UInt64 { hash(packed, width: packing.width) }
 
-  /// The way up to a place, then the path to a node, then the rest of the way or the step to the goal.
+  /// The run up to a position, then the path to a node, then the rest of the run or the step to the goal.
   private func join(
-    _ way: Way, _ place: Int, _ nodes: [(parent: Int, choice: Path.Choice)], _ node: Int,
+    _ run: Run, _ position: Int, _ nodes: [(parent: Int, choice: Path.Choice)], _ node: Int,
     rest: ArraySlice<Step> = [], last: Path.Choice? = nil
-  ) -> Way? {
+  ) -> Run? {
     var choices: [Path.Choice] = []
     var node = node
     while node > 0 {
@@ -227,8 +231,8 @@ struct Shortening {
       node = nodes[node].parent
     }
     let path = Path(
-      initial: way.initial, choices: way.steps[..<place].map(\.choice) + choices.reversed() + rest.map(\.choice))
-    guard path.choices.count < way.steps.count else { return nil }
-    return replay(Execution(goal: expansion.goal, path: path, last: last ?? way.last, failing: nil))
+      initial: run.initial, choices: run.steps[..<position].map(\.choice) + choices.reversed() + rest.map(\.choice))
+    guard path.choices.count < run.steps.count else { return nil }
+    return replay(Execution(goal: expansion.goal, path: path, last: last ?? run.last, failing: nil))
   }
 }

@@ -18,17 +18,17 @@ extension Simulation {
       result.verdict = .violated
       result.properties[system.properties.count].verdict = .violated
       result.properties[system.properties.count].trace = trace
-    case .fault(let place, let fault):
+    case .fault(let part, let fault):
       result.verdict = .specificationError
-      let action: Int? = if case .action(let index) = place { index } else { nil }
-      result.fault = CheckResult.Fault(fault: fault, place: describe(place, trace), trace: trace, action: action)
+      let action: Int? = if case .action(let index) = part { index } else { nil }
+      result.fault = CheckResult.Fault(fault: fault, place: describe(part, trace), trace: trace, action: action)
     }
   }
 
-  private func describe(_ place: SpecificationPart?, _ trace: Trace) -> String {
-    guard let place else { return "specification" }
-    if case .action = place, let last = trace.steps.last, last.state == nil { return "action \(last.title)" }
-    return place.name(in: system)
+  private func describe(_ part: SpecificationPart?, _ trace: Trace) -> String {
+    guard let part else { return "specification" }
+    if case .action = part, let last = trace.steps.last, last.state == nil { return "action \(last.title)" }
+    return part.name(in: system)
   }
 }
 

@@ -7,22 +7,22 @@ import DistCheckGraphs
 /// that was not there before, where that is more, because the step threw other messages away. On a network that only grows, a
 /// message that was sent before is not sent again.
 struct MessageCount {
-  private struct Place {
+  private struct NetworkField {
     var offset: Int
     var list: Layout.List
   }
 
   private let system: TransitionSystem
-  private let places: [Place]
+  private let networks: [NetworkField]
 
   /// - Returns: nil where the state has no network.
   init?(_ system: TransitionSystem) {
     self.system = system
-    var places: [Place] = []
+    var networks: [NetworkField] = []
     func visit(_ layout: Layout, at offset: Int) {
       switch layout.kind {
       case .list(let list):
-        if list.links != nil { places.append(Place(offset: offset, list: list)) }
+        if list.links != nil { networks.append(NetworkField(offset: offset, list: list)) }
       case .record(let fields): for field in fields { visit(field.layout, at: offset + field.offset) }
       case .hidden(_, let shown): visit(shown.layout, at: offset + shown.offset)
       case .map(let keys, let value): for k in keys.indices { visit(value, at: offset + k * value.stride) }
@@ -30,16 +30,16 @@ struct MessageCount {
       }
     }
     visit(system.layout, at: 0)
-    if places.isEmpty { return nil }
-    self.places = places
+    if networks.isEmpty { return nil }
+    self.networks = networks
   }
 
   func sent(_ before: UnsafeRawPointer, _ choice: Path.Choice, _ after: UnsafeRawPointer) -> Int {
     let action = system.actions[choice.action]
     let received = action.takesMessage?(before, choice.ordinal) ?? false ? 1 : 0
     var (more, new) = (received, 0)
-    for place in places {
-      let (old, now) = (messages(place, before), messages(place, after))
+    for network in networks {
+      let (old, now) = (messages(network, before), messages(network, after))
       more += now.count - old.count
       var rest: [[UInt8]: Int] = [:]
       for message in old { rest[message, default: 0] += 1 }
@@ -50,8 +50,8 @@ struct MessageCount {
     return max(more, new)
   }
 
-  private func messages(_ place: Place, _ state: UnsafeRawPointer) -> [[UInt8]] {
-    let (list, start) = (place.list, state + place.offset)
+  private func messages(_ network: NetworkField, _ state: UnsafeRawPointer) -> [[UInt8]] {
+    let (list, start) = (network.list, state + network.offset)
     let count = Int(start.loadUnaligned(fromByteOffset: list.countOffset, as: UInt16.self))
     return (0..<count).map { k in
       Array(
@@ -73,8 +73,8 @@ extension StateGraph {
     return sent
   }
 
-  /// The least and the greatest number of messages on a way from an initial state to the first state with a goal, exactly. Ways
-  /// that never come to one are not looked at.
+  /// The least and the greatest number of messages on a path from an initial state to the first state with a goal, exactly.
+  /// Paths that never reach a goal are ignored.
   ///
   /// - Parameter weights: By transition, as ``messageCounts()`` has them.
   /// - Returns: nil where the goal cannot be reached.
@@ -84,7 +84,7 @@ extension StateGraph {
     return MessageCost(least: least, greatest: greatestCost(goals, reaching, weights))
   }
 
-  /// The longest way among states before the goal; nil where one of their cycles sends messages.
+  /// The longest path among states before the goal; nil where one of their cycles sends messages.
   private func greatestCost(_ goals: [Bool], _ reaching: [Bool], _ weights: [Int]) -> Int? {
     func isBefore(_ node: Int) -> Bool { reaching[node] && !goals[node] }
     let (components, componentCount) = stronglyConnectedComponents(where: isBefore)

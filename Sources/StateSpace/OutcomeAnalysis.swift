@@ -150,30 +150,30 @@ extension StateGraph {
     var step: Int
   }
 
-  /// For how many pairs of an open state and a step that is no fault there is a way that ends with the step, does not take it before,
+  /// For how many pairs of an open state and a step that is no fault there is a path that ends with the step, does not take it before,
   /// and leaves the choice open.
   func postponable(_ isOpen: [Bool]) -> (pairs: Int, open: Int)? {
     let nodes = isOpen.indices.filter { isOpen[$0] }
     var numbers: [[UInt8]: Int] = [:]
-    /// By place among the open states: the steps from there, and whether and where each stays among them.
+    /// By position among the open states: the steps from there, and whether and where each stays among them.
     var steps: [[(step: Int, target: Int?)]] = []
-    var places: [Int: Int] = [:]
-    for (place, node) in nodes.enumerated() { places[node] = place }
+    var positions: [Int: Int] = [:]
+    for (position, node) in nodes.enumerated() { positions[node] = position }
     for node in nodes {
       steps.append(
         edges(from: node).map { edge in
           // A fault can come first, but nobody waits for one.
-          if system.actions[Int(edge.action)].isAlwaysFault { return (-1, places[Int(edge.target)]) }
+          if system.actions[Int(edge.action)].isAlwaysFault { return (-1, positions[Int(edge.target)]) }
           let key = system.actions[Int(edge.action)].key(of: edge.choice, in: states[node])
           let number = numbers[key] ?? numbers.count
           numbers[key] = number
-          return (number, places[Int(edge.target)])
+          return (number, positions[Int(edge.target)])
         })
     }
     var predecessors = [[Predecessor]](repeating: [], count: nodes.count)
-    for (place, list) in steps.enumerated() {
+    for (position, list) in steps.enumerated() {
       for (step, target) in list {
-        if let target { predecessors[target].append(Predecessor(targetNode: place, step: step)) }
+        if let target { predecessors[target].append(Predecessor(targetNode: position, step: step)) }
       }
     }
     let size = predecessors.reduce(nodes.count) { $0 + $1.count }
@@ -184,9 +184,9 @@ extension StateGraph {
       // From the states where the step keeps the choice open, backwards without it.
       let keepsOpen = steps.map { $0.contains { $0.step == step && $0.target != nil } }
       let isGood = backwards.reachable(from: keepsOpen) { backwards.elements[$0].step != step }
-      for place in steps.indices where steps[place].contains(where: { $0.step == step }) {
+      for position in steps.indices where steps[position].contains(where: { $0.step == step }) {
         pairs += 1
-        if isGood[place] { open += 1 }
+        if isGood[position] { open += 1 }
       }
     }
     return (pairs, open)

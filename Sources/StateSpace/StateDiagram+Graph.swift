@@ -13,20 +13,20 @@ extension StateDiagram {
     for field in fields where !names.contains(where: { Self.belongs($0, to: field) }) {
       throw .noSuchField(field, names)
     }
-    var places: [[String]: Int] = [:]
+    var indices: [[String]: Int] = [:]
     var nodes: [Int] = []
     for state in 0..<graph.count {
       let parts = graph.value(of: state).lines().filter { line in
         fields.isEmpty || fields.contains { Self.belongs(line.path, to: $0) }
       }
       let text = parts.map(\.text)
-      let place = places[text] ?? self.nodes.count
-      if place == self.nodes.count {
-        places[text] = place
+      let index = indices[text] ?? self.nodes.count
+      if index == self.nodes.count {
+        indices[text] = index
         self.nodes.append(Node(parts: parts, states: 0, isInitial: false, isDeadlock: false))
       }
-      self.nodes[place].states += 1
-      nodes.append(place)
+      self.nodes[index].states += 1
+      nodes.append(index)
     }
     for state in graph.initial { self.nodes[nodes[state]].isInitial = true }
     var counts = EdgeCounts()
@@ -87,13 +87,13 @@ extension StateDiagram {
   /// In the order in which each edge first occurs.
   private struct EdgeCounts {
     var all: [(edge: Edge, count: Int)] = []
-    private var places: [Edge: Int] = [:]
+    private var indices: [Edge: Int] = [:]
 
     mutating func add(_ edge: Edge) {
-      if let place = places[edge] {
-        all[place].count += 1
+      if let index = indices[edge] {
+        all[index].count += 1
       } else {
-        places[edge] = all.count
+        indices[edge] = all.count
         all.append((edge, 1))
       }
     }

@@ -27,7 +27,7 @@ package final class StateGraph {
   package private(set) var initial: [Int] = []
   /// States that the constraint excludes.
   package private(set) var outside: Set<Int> = []
-  /// By state, the one that it was first reached from, and how; an initial state has -1 and its place among them.
+  /// By state, the one that it was first reached from, and how; an initial state has -1 and its index among them.
   private var origins: [(node: Int32, edge: Edge)] = []
 
   package var count: Int { states.count }

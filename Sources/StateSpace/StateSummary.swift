@@ -35,7 +35,7 @@ public struct StateSummary {
     }
   }
 
-  /// A shortest way to one of the states.
+  /// A shortest path to one of the states.
   public static func trace(to state: Int, of system: TransitionSystem) -> Trace? {
     guard let graph = try? StateGraph(system), state < graph.count else { return nil }
     return try? Trace(graph.path(to: state), of: system)

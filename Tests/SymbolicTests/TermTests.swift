@@ -158,7 +158,7 @@ struct TermTests {
   @Test func orderOfBlocks() {
     // 0 → 1 → 2 → 1, 2 → 3, and 3 → 4 → 3 → 5
     let order = BlockOrder(successors: [[1], [2], [1, 3], [4, 5], [3], []])
-    #expect(order.places == [0, 1, 2, 3, 4, 5])
+    #expect(order.positions == [0, 1, 2, 3, 4, 5])
     #expect(order.loops == [[], [1], [1], [3], [3], []])
   }
 }

@@ -14,9 +14,9 @@ extension TransitionSystem {
     let offset = layout.words * 8
     let counters = limits.counters
     let size = offset + counters.count
-    let fields = counters.enumerated().map { place, limit in
+    let fields = counters.enumerated().map { index, limit in
       Layout.Field(
-        name: "\(place)", offset: place,
+        name: "\(index)", offset: index,
         layout: Layout(typeName: "faults", size: 1, stride: 1, kind: .ordinal((0...limit).map { .integer($0) })))
     }
     let counts = Layout(
@@ -58,9 +58,9 @@ public final class FaultLimits: @unchecked Sendable {
   public let kinds: [FaultKind]
   /// What each counter can come to.
   let counters: [Int]
-  /// By kind, the place of its counter; nil where it has none, as there can be none or any number.
-  private let places: [Int?]
-  private let totalPlace: Int?
+  /// The offset of each kind's counter. A kind has no counter if the budget allows none or any number of its faults.
+  private let counterOffsets: [Int?]
+  private let totalOffset: Int?
   /// Bit k is set once a fault of kind k was left out. Threads only ever set bits.
   private let refusals: UnsafeMutablePointer<UInt64>
 
@@ -69,17 +69,17 @@ public final class FaultLimits: @unchecked Sendable {
     self.kinds = kinds
     self.budget = budget
     var counters: [Int] = []
-    places = kinds.map { kind in
+    counterOffsets = kinds.map { kind in
       let limit = budget.limit(of: kind)
       guard limit > 0 && limit <= FaultBudget.mostOfOneKind else { return nil }
       counters.append(limit)
       return counters.count - 1
     }
     if budget.total <= FaultBudget.mostOfOneKind {
-      totalPlace = counters.count
+      totalOffset = counters.count
       counters.append(budget.total)
     } else {
-      totalPlace = nil
+      totalOffset = nil
     }
     self.counters = counters
     refusals = .allocate(capacity: 1)
@@ -145,17 +145,17 @@ public final class FaultLimits: @unchecked Sendable {
   }
 
   private func allows(_ kind: Int, _ counts: UnsafeRawPointer) -> Bool {
-    if let total = totalPlace, Int(counts.load(fromByteOffset: total, as: UInt8.self)) == counters[total] {
+    if let total = totalOffset, Int(counts.load(fromByteOffset: total, as: UInt8.self)) == counters[total] {
       return false
     }
-    guard let place = places[kind] else { return budget.limit(of: kinds[kind]) > 0 }
-    return Int(counts.load(fromByteOffset: place, as: UInt8.self)) < counters[place]
+    guard let offset = counterOffsets[kind] else { return budget.limit(of: kinds[kind]) > 0 }
+    return Int(counts.load(fromByteOffset: offset, as: UInt8.self)) < counters[offset]
   }
 
   private func take(_ kind: Int, _ counts: UnsafeMutableRawPointer) {
-    for case let place? in [places[kind], totalPlace] {
+    for case let offset? in [counterOffsets[kind], totalOffset] {
       counts.storeBytes(
-        of: counts.load(fromByteOffset: place, as: UInt8.self) &+ 1, toByteOffset: place, as: UInt8.self)
+        of: counts.load(fromByteOffset: offset, as: UInt8.self) &+ 1, toByteOffset: offset, as: UInt8.self)
     }
   }
 

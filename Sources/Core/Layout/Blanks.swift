@@ -9,7 +9,7 @@ public import CDistCheckEngine
 ///   before it is packed. Copies keep it cleared, since Swift copies a payload's room as a whole.
 /// - Padding between fields comes and goes with each copy. Packing drops it, and comparisons leave it out.
 ///
-/// The containers of the library need neither inside a value: what is in them was cleared when it was put there, and places
+/// The containers of the library need neither inside a value: what is in them was cleared when it was put there, and slots
 /// beyond the count are zero.
 ///
 /// Memory of a `Blanks` is never released: there is one for each type of element, and one for each system.
@@ -33,7 +33,7 @@ public struct Blanks: @unchecked Sendable {
   }
 
   public init(_ layout: Layout) {
-    let compiler = BlankCompiler(layout)
+    let compiler = ClearingCompiler(layout)
     let occupied = layout.occupiedBits
     // Enums whose cases no single byte tells apart are cleared by way of the Swift runtime.
     let layouts = Self.copied(compiler.layouts)
@@ -41,8 +41,8 @@ public struct Blanks: @unchecked Sendable {
       blanks: Self.copied(compiler.program), count: Int32(compiler.program.count),
       targets: Self.copied(compiler.targets),
       cases: Self.copied(compiler.cases),
-      call: { layouts, number, place in
-        layouts!.assumingMemoryBound(to: Layout.self)[Int(number)].canonicalize(UnsafeMutableRawPointer(place!))
+      call: { layouts, number, value in
+        layouts!.assumingMemoryBound(to: Layout.self)[Int(number)].canonicalize(UnsafeMutableRawPointer(value!))
       }, context: layouts)
     let form = UnsafeMutablePointer<Form>.allocate(capacity: 1)
     form.initialize(
@@ -63,7 +63,7 @@ public struct Blanks: @unchecked Sendable {
   /// Whether some byte means nothing in any value, so that comparisons have to leave it out.
   public var isPadded: Bool { form.pointee.isPadded }
 
-  /// Whether no byte of any value is blank.
+  /// Whether the type has neither padding nor unused payload bytes.
   public var isEmpty: Bool { clearsNothing && !isPadded }
 
   /// Whether there is something for ``clear(_:)`` to do.

@@ -2,8 +2,8 @@ extension Layout {
   /// Rewrites the value at an address with its canonical bytes: padding and what a case's payload leaves unused are
   /// zero.
   ///
-  /// Part by part and by way of the Swift runtime, which takes long. For all states that is the affair of `Blanks`; samples of
-  /// states are compared with what this makes of them.
+  /// This goes part by part through the Swift runtime, which is slow. A search uses `Blanks` instead, and compares a sample
+  /// of its states with the result of this function.
   func canonicalize(_ address: UnsafeMutableRawPointer) {
     switch kind {
     case .integer, .ordinal, .subset: break
@@ -21,8 +21,8 @@ extension Layout {
         let count = copy.loadUnaligned(fromByteOffset: list.countOffset, as: UInt16.self)
         address.storeBytes(of: count, toByteOffset: list.countOffset, as: UInt16.self)
         for k in 0..<list.count(at: copy) {
-          let place = list.elementsOffset + k * list.element.stride
-          list.element.moveCanonical(from: copy + place, to: address + place)
+          let elementOffset = list.elementsOffset + k * list.element.stride
+          list.element.moveCanonical(from: copy + elementOffset, to: address + elementOffset)
         }
       }
     case .packet(let from, let to, let body):

@@ -31,8 +31,8 @@ extension Layout {
       address.storeBytes(of: bits, as: UInt64.self)
     case .list(let list):
       let (count, stride) = (list.count(at: address), list.element.stride)
-      let place = address + list.elementsOffset + index * stride
-      place.copyMemory(from: place + stride, byteCount: (count - index - 1) * stride)
+      let slot = address + list.elementsOffset + index * stride
+      slot.copyMemory(from: slot + stride, byteCount: (count - index - 1) * stride)
       (address + list.elementsOffset + (count - 1) * stride).initializeMemory(
         as: UInt8.self, repeating: 0, count: stride)
       address.storeBytes(of: UInt16(count - 1), toByteOffset: list.countOffset, as: UInt16.self)

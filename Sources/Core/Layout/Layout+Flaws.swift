@@ -20,7 +20,7 @@ extension Layout {
 extension Layout {
   /// What is wrong with the value at an address that was made canonical; nil when nothing is.
   ///
-  /// Looked at are the lists whose order means nothing: they have to lie in the order of their bytes, and their elements have
+  /// This checks the lists whose order means nothing: they have to lie in the order of their bytes, and their elements have
   /// to be equal by `==` exactly when their bytes are.
   ///
   /// - Parameter path: Where the value is, asked for only when something is wrong.
@@ -63,18 +63,18 @@ extension Layout.Enumeration {
 extension Layout.List {
   fileprivate func flaw(at address: UnsafeRawPointer, _ path: () -> String) -> Flaw? {
     let count = count(at: address)
-    func place(_ index: Int) -> UnsafeRawPointer { address + (elementsOffset + index * element.stride) }
+    func slot(_ index: Int) -> UnsafeRawPointer { address + (elementsOffset + index * element.stride) }
     for index in 0..<count {
-      if let flaw = element.flaw(at: place(index), { "\(path())[\(index)]" }) { return flaw }
+      if let flaw = element.flaw(at: slot(index), { "\(path())[\(index)]" }) { return flaw }
     }
     if isOrdered { return nil }
     let keepsOrder = links?.keepsOrder(address) ?? false
     for second in 0..<count {
       for first in 0..<second {
-        let order = compare(place(first), place(second))
+        let order = compare(slot(first), slot(second))
         if !keepsOrder && order > 0 { return .notCanonical }
-        guard let areEqual, areEqual(place(first), place(second)) != (order == 0) else { continue }
-        let (one, other) = (element.value(at: place(first)), element.value(at: place(second)))
+        guard let areEqual, areEqual(slot(first), slot(second)) != (order == 0) else { continue }
+        let (one, other) = (element.value(at: slot(first)), element.value(at: slot(second)))
         let message =
           order == 0
           ? "\(path()): \(one) is not equal to itself, says the == of \(element.typeName)"
@@ -89,8 +89,8 @@ extension Layout.List {
   /// The order of bytes, as containers have it.
   private func compare(_ left: UnsafeRawPointer, _ right: UnsafeRawPointer) -> Int {
     // Up to eight bytes are compared as a little-endian integer.
-    let places = element.size <= 8 ? Array((0..<element.size).reversed()) : Array(0..<element.size)
-    for k in places {
+    let offsets = element.size <= 8 ? Array((0..<element.size).reversed()) : Array(0..<element.size)
+    for k in offsets {
       let (first, second) = (
         left.load(fromByteOffset: k, as: UInt8.self), right.load(fromByteOffset: k, as: UInt8.self)
       )

@@ -23,7 +23,7 @@ extension Layout {
     }
   }
 
-  /// A finite type whose values stand for places: the elements of a subset, the keys of a map.
+  /// A finite type whose values serve as indices: the elements of a subset, the keys of a map.
   public final class Domain {
     public let layout: Layout
     /// How many values there are.

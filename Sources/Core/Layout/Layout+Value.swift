@@ -91,8 +91,8 @@ extension Layout.List {
   private func inOrder(_ messages: [Value], at address: UnsafeRawPointer, _ links: Layout.Links) -> [[Value]] {
     var result: [[Value]] = []
     var last: Int?
-    for (place, message) in messages.enumerated() {
-      let link = links.link(address + elementsOffset + place * element.stride)
+    for (index, message) in messages.enumerated() {
+      let link = links.link(address + elementsOffset + index * element.stride)
       if link != last { result.append([]) }
       result[result.count - 1].append(message)
       last = link

@@ -3,8 +3,9 @@ public import CDistCheckEngine
 /// Between a state as the specification sees it, a Swift struct, and a state as the engine stores it: the bits that can
 /// differ, and no others.
 ///
-/// Two states without blanks are equal exactly when their packed words are: padding and impossible bits are not in them. Two-phase
-/// commit with eight resource managers takes 36 bits of a struct of 32 bytes.
+/// Once their unused payload bytes are cleared, two states are equal exactly when their packed words are. The packed words
+/// leave out padding and impossible bits. Two-phase commit with eight resource managers takes 36 bits of a struct
+/// of 32 bytes.
 @usableFromInline
 package struct Packing {
   /// Words of an unpacked state.
@@ -15,7 +16,7 @@ package struct Packing {
   package let bits: Int
   @usableFromInline let fields: [ce_field]
   @usableFromInline let mask: [UInt64]
-  @usableFromInline let blanks: Blanks
+  @usableFromInline let unusedBytes: Blanks
 
   package init(_ layout: Layout) {
     stateWords = layout.words
@@ -25,15 +26,15 @@ package struct Packing {
     // Each word has a field, be it one of no bits.
     for word in 0..<layout.words {
       let count = mask[word].nonzeroBitCount
-      let place = count == 0 ? 0 : bits
+      let firstBit = count == 0 ? 0 : bits
       fields.append(
-        ce_field(target: UInt32(place / 64), shift: UInt32(place % 64), bits: UInt32(count), mask: mask[word]))
+        ce_field(target: UInt32(firstBit / 64), shift: UInt32(firstBit % 64), bits: UInt32(count), mask: mask[word]))
       bits += count
     }
     self.fields = fields
     self.mask = mask
     self.bits = bits
-    blanks = Blanks(layout)
+    unusedBytes = Blanks(layout)
     width = max(1, (bits + 63) / 64)
   }
 
@@ -43,15 +44,15 @@ package struct Packing {
     return mask
   }
 
-  /// Makes `count` states that lie `stateWords` apart, as an effect has left them, canonical but for padding: what the cases
-  /// of enums leave unused becomes zero. Whoever has an action write states does this before anything else.
+  /// Zeroes the unused payload bytes of the enums in `count` states that lie `stateWords` apart. The states are then
+  /// canonical except for padding. Call this first on all states that an action has written.
   @inlinable
   package func clearBlanks(_ states: UnsafeMutablePointer<UInt64>, count: Int = 1) {
-    if blanks.clearsNothing { return }
-    blanks.clear(states, count: count, distance: stateWords &* 8)
+    if unusedBytes.clearsNothing { return }
+    unusedBytes.clear(states, count: count, distance: stateWords &* 8)
   }
 
-  /// Clears padding in states without other blanks: equal states are equal, byte by byte, afterwards.
+  /// Clears the padding of states whose unused payload bytes are cleared. Equal states then have equal bytes.
   @inlinable
   package func clearPadding(_ states: UnsafeMutablePointer<UInt64>, count: Int = 1) {
     mask.withUnsafeBufferPointer { mask in
@@ -61,7 +62,7 @@ package struct Packing {
     }
   }
 
-  /// A state without blanks and padding.
+  /// A state with its padding and unused payload bytes cleared.
   package func canonical(_ state: [UInt64]) -> [UInt64] {
     var state = state
     clearBlanks(&state)
@@ -69,7 +70,7 @@ package struct Packing {
     return state
   }
 
-  /// Packs `count` states without blanks that lie `stateWords` apart.
+  /// Packs `count` states that lie `stateWords` apart. Their unused payload bytes must be cleared.
   ///
   /// - Parameter omitted: Marks those that nobody wants packed.
   @inlinable @inline(__always)

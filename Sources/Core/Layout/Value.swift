@@ -144,8 +144,8 @@ extension Value {
   package static func difference(_ left: [Value], _ right: [Value]) -> [Value] {
     var rest = right
     return left.filter { element in
-      guard let place = rest.firstIndex(of: element) else { return true }
-      rest.remove(at: place)
+      guard let index = rest.firstIndex(of: element) else { return true }
+      rest.remove(at: index)
       return false
     }
   }

@@ -1,4 +1,4 @@
-/// Where and how often a search is written down.
+/// Where and how often a search is checkpointed.
 public struct CheckpointOptions: Equatable, Sendable {
   public var folder: String
   public var interval: Duration

@@ -45,7 +45,7 @@ public struct SearchOptions: Equatable, Sendable {
 
   /// The folder for what does not fit in memory; nil to stop when that is full.
   public var spillFolder: String?
-  /// Where and how often the search is written down; nil for never.
+  /// Where and how often the search is checkpointed; nil for never.
   public var checkpoint: CheckpointOptions?
 
   public init(

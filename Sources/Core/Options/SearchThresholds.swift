@@ -1,5 +1,5 @@
 /// Sizes that are chosen for speed and decide nothing: whatever they are, a search finds the same. Tests make them small, so
-/// that every border is crossed, and end searches in their midst.
+/// that every boundary case occurs, and end searches in their midst.
 @usableFromInline
 package struct SearchThresholds: Equatable, Sendable {
   /// What a block of an expander has room for.

@@ -2,8 +2,8 @@ import DistCheckRuntime
 
 /// Distinct states, with the node of a history for each: all states that a specification can be in after a line of a log.
 ///
-/// States are canonical words. Equal ones are found by a table of places (linear probing); under symmetry by those of their
-/// orbits' representatives, so one state of each orbit stays.
+/// States are canonical words. Equal ones are found by a hash table of indices (linear probing). Under symmetry the key
+/// is the representative of the orbit, so one state of each orbit stays.
 @usableFromInline
 package final class StateSet {
   @usableFromInline package let words: Int
@@ -75,7 +75,7 @@ package final class StateSet {
   ///
   /// Of two behaviours that lead to one state, one that has broken nothing is kept.
   ///
-  /// - Returns: Its place, and whether it is new there.
+  /// - Returns: The index of the state, and whether the state is new.
   package func insert(
     _ state: UnsafePointer<UInt64>, key: UnsafePointer<UInt64>? = nil, broken: Int32
   ) -> (index: Int, isNew: Bool) {
@@ -105,11 +105,11 @@ package final class StateSet {
       for index in 0..<count where notes[index].hash == hash && equal(keyAt(index), key, width: width) { return index }
       return nil
     }
-    var place = slot(hash: hash, of: tableSize)
-    while table[place] >= 0 {
-      let index = Int(table[place])
+    var position = slot(hash: hash, of: tableSize)
+    while table[position] >= 0 {
+      let index = Int(table[position])
       if notes[index].hash == hash && equal(keyAt(index), key, width: width) { return index }
-      place = place + 1 == tableSize ? 0 : place + 1
+      position = position + 1 == tableSize ? 0 : position + 1
     }
     return nil
   }
@@ -120,16 +120,16 @@ package final class StateSet {
       table.deallocate()
       table = .allocate(capacity: tableSize)
       table.initialize(repeating: -1, count: tableSize)
-      for other in 0..<count { place(other) }
+      for other in 0..<count { addToTable(other) }
     } else {
-      place(index)
+      addToTable(index)
     }
   }
 
-  private func place(_ index: Int) {
-    var place = slot(hash: notes[index].hash, of: tableSize)
-    while table[place] >= 0 { place = place + 1 == tableSize ? 0 : place + 1 }
-    table[place] = Int32(index)
+  private func addToTable(_ index: Int) {
+    var position = slot(hash: notes[index].hash, of: tableSize)
+    while table[position] >= 0 { position = position + 1 == tableSize ? 0 : position + 1 }
+    table[position] = Int32(index)
   }
 
   private func grow() {

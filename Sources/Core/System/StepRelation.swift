@@ -1,4 +1,4 @@
-/// Which steps of a system can change places, and which make others possible: what a reduced search goes by.
+/// Which steps of a system commute, and which enable others. A reduced search relies on this relation.
 ///
 /// A step is one instance of an action, or several instances together. Steps are numbered across all actions.
 /// The engine does not find out what they have to do with each other; it is told. Whatever is not known has to be in these

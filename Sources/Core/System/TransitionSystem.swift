@@ -82,7 +82,7 @@ extension TransitionSystem {
 
   private final class FoundValue { var value = Value.name("") }
 
-  /// A state as it is stored and compared: without blanks and padding.
+  /// A state as it is stored and compared: with its padding and unused payload bytes cleared.
   public func canonical(_ state: [UInt64]) -> [UInt64] { packing.canonical(state) }
 
   /// Clears what means nothing in a state.

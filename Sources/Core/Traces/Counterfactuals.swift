@@ -110,16 +110,16 @@ final class Counterfactuals {
 
   // MARK: Properties
 
-  /// Places of the parts that could make something true, each alone.
+  /// The indices of the parts that could each make a predicate true alone.
   func decisiveParts(_ holds: @escaping (UnsafeRawPointer) -> Bool) -> [Int] {
-    parts.indices.filter { place in
-      others(than: parts[place]).contains { isTrue([(parts[place], $0)], holds) }
+    parts.indices.filter { index in
+      others(than: parts[index]).contains { isTrue([(parts[index], $0)], holds) }
     }
   }
 
   /// `phase[rm0] = aborted`; of messages and the like only those without which it would be true: `msgs contains vote(a0), vote(a1)`.
-  func text(of place: Int, _ holds: @escaping (UnsafeRawPointer) -> Bool) -> String {
-    let part = parts[place]
+  func text(of index: Int, _ holds: @escaping (UnsafeRawPointer) -> Bool) -> String {
+    let part = parts[index]
     let own = bytes(of: part, in: own)
     let value = value(own, of: part)
     if value.elements.isEmpty, let meaning = part.layout.emptyMeans { return "\(part.path) = \(value), as \(meaning)" }
@@ -130,8 +130,8 @@ final class Counterfactuals {
   }
 
   /// What became of a part since another state: `bit changed from one to zero`.
-  func text(of place: Int, since before: [UInt64]) -> String {
-    let part = parts[place]
+  func text(of index: Int, since before: [UInt64]) -> String {
+    let part = parts[index]
     let (old, new) = (value(bytes(of: part, in: before), of: part), value(bytes(of: part, in: own), of: part))
     guard let change = Value.changes(from: old, to: new, path: part.path).first else { return "\(part.path) = \(new)" }
     switch change.kind {
@@ -172,7 +172,7 @@ final class Counterfactuals {
       !scan.forEachSuccessor(of: state.assumingMemoryBound(to: UInt64.self), action: action) { _, _ in false }
     }
     guard var found = enabling(isEnabled) else { return nil }
-    for place in found.indices { found = smallest(place, of: found, isEnabled) }
+    for index in found.indices { found = smallest(index, of: found, isEnabled) }
     return found.map(conditional).joined(separator: " and ")
   }
 
@@ -202,17 +202,17 @@ final class Counterfactuals {
 
   /// Without the new elements that are not needed.
   private func smallest(
-    _ place: Int, of found: [Replacement], _ isEnabled: @escaping (UnsafeRawPointer) -> Bool
+    _ position: Int, of found: [Replacement], _ isEnabled: @escaping (UnsafeRawPointer) -> Bool
   ) -> [Replacement] {
     var found = found
-    let part = found[place].part
-    var index = part.layout.elementCount(of: found[place].value)
+    let part = found[position].part
+    var index = part.layout.elementCount(of: found[position].value)
     while index > 0 {
       index -= 1
       var fewer = found
-      fewer[place].value = part.layout.removing(index, from: found[place].value)
+      fewer[position].value = part.layout.removing(index, from: found[position].value)
       let isNew = !value(bytes(of: part, in: own), of: part).elements.contains(
-        value(found[place].value, of: part).elements[index])
+        value(found[position].value, of: part).elements[index])
       if isNew && isTrue(fewer, isEnabled) { found = fewer }
     }
     return found

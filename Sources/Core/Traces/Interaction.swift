@@ -116,8 +116,8 @@ package struct InteractionFinder {
     if let receiver = message(action, arguments)?.receiver { return receiver }
     // A message that is only read; to lose one is nobody's step.
     if action.fault == nil, case .packet(_, let receiver, _)? = arguments.first { return "\(receiver)" }
-    guard let place = roles[action.name]?.process, place < arguments.count else { return nil }
-    return "\(arguments[place])"
+    guard let index = roles[action.name]?.process, index < arguments.count else { return nil }
+    return "\(arguments[index])"
   }
 
   private func message(_ action: ActionTable, _ arguments: [Value]) -> Interaction.Message? {
@@ -173,9 +173,9 @@ package struct InteractionFinder {
     // Messages with addresses of their own.
     func end(_ name: String) -> String? {
       guard case .record(let fields) = layout.kind, case .record(let values) = value,
-        let place = fields.firstIndex(where: { $0.name == name }), fields[place].layout.identity != nil
+        let index = fields.firstIndex(where: { $0.name == name }), fields[index].layout.identity != nil
       else { return nil }
-      return "\(values[place].value)"
+      return "\(values[index].value)"
     }
     return Interaction.Message(sender: end("from"), receiver: end("to"), text: "\(value)")
   }

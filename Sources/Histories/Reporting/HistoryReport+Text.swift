@@ -115,10 +115,10 @@ extension HistoryReport {
     }
     // What edges lead to is more important than the rest, which they refer to.
     let inCycle = Set(violation.edges.flatMap { [$0.from, $0.to] })
-    let places = violation.core.filter(inCycle.contains) + violation.core.filter { !inCycle.contains($0) }
+    let operations = violation.core.filter(inCycle.contains) + violation.core.filter { !inCycle.contains($0) }
     let keys = history.sharedKeys(violation.core)
-    var rows = places.map { place in
-      (place, "\(label(place)) \(history.process(place)): \(history.line(place, keys: keys))")
+    var rows = operations.map { operation in
+      (operation, "\(label(operation)) \(history.process(operation)): \(history.line(operation, keys: keys))")
     }
     var edges = violation.edges.map { "\(label($0.from)) → \(label($0.to)): \($0.reason)" }
     if let orders = orders(of: violation) { edges.append(orders) }
@@ -131,9 +131,9 @@ extension HistoryReport {
     let leftForEdges = max(0, most - rows.count - (omitted > 0 ? 1 : 0))
     if edges.count > leftForEdges { edges = Array(edges.prefix(leftForEdges)) }
     let width = min(rows.map { $0.1.count }.max() ?? 0, 100)
-    for (place, text) in rows {
+    for (operation, text) in rows {
       let padding = String(repeating: " ", count: max(0, width - text.count))
-      lines.append("    \(text)\(padding)  " + style(.faint, "line \(history.span(place).line)"))
+      lines.append("    \(text)\(padding)  " + style(.faint, "line \(history.span(operation).line)"))
     }
     if omitted > 0 { lines.append("    … and \(omitted) more; --json has all") }
     lines += edges.map { "    " + $0 }

@@ -59,12 +59,12 @@ extension CrashPoint: PointToCrashAt {}
 extension ActionTable {
   /// The action, whose instances with a crash are faults, if it has such a parameter.
   func markingCrashes(_ parameters: Parameters) -> ActionTable {
-    guard fault == nil, let place = parameters.types.firstIndex(where: { $0 is any PointToCrashAt.Type }) else {
+    guard fault == nil, let position = parameters.types.firstIndex(where: { $0 is any PointToCrashAt.Type }) else {
       return self
     }
     var table = self
     let counts = parameters.counts()
-    let (before, count) = (counts[..<place].reduce(1, *), counts[place])
+    let (before, count) = (counts[..<position].reduce(1, *), counts[position])
     table.fault = .crash
     table.isFaulty = { _, ordinal in ordinal / before % count != 0 }
     return table

@@ -149,7 +149,7 @@ extension Sessions {
   var operations: Accesses {
     var operations = Accesses()
     for client in Client.allValues {
-      for (place, access) in accesses[client].enumerated() {
+      for (position, access) in accesses[client].enumerated() {
         let (key, value, isWrite, hasEnded, isFinal): (Key, Value, Bool, Bool, Bool)
         switch access {
         case .reading: continue
@@ -161,7 +161,7 @@ extension Sessions {
         operations.append(
           Accesses.Entry(
             client: client.ordinal, key: key.ordinal, value: value.ordinal, isWrite: isWrite, hasEnded: hasEnded,
-            isFinal: isFinal, span: context.keepsTime ? context.spans[client][place + 1] : Accesses.Span()),
+            isFinal: isFinal, span: context.keepsTime ? context.spans[client][position + 1] : Accesses.Span()),
           initial: context.initial.ordinal)
       }
     }

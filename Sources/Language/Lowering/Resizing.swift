@@ -70,13 +70,13 @@ extension Model {
     let result: Result<Void, ConstantError>
     do {
       result = try resultCatchingFaults { () throws(ConstantError) in
-        let places = StoredProperty.all(of: newType)
+        let properties = StoredProperty.all(of: newType)
         var failure: ConstantError?
         given { given in
           defaults { defaults in
             for constant in StoredProperty.all(of: type) where !names.contains(constant.name) && failure == nil {
               do throws(ConstantError) {
-                try constant.carry(from: given, defaults, to: target, places)
+                try constant.carry(from: given, defaults, to: target, properties)
               } catch { failure = error }
             }
           }
@@ -92,18 +92,18 @@ extension StoredProperty {
   /// Carries a value over to the specification with other sizes, if it is not the default.
   fileprivate func carry(
     from given: UnsafeRawPointer, _ defaults: UnsafeRawPointer, to target: UnsafeMutableRawPointer,
-    _ places: [StoredProperty]
+    _ properties: [StoredProperty]
   ) throws(ConstantError) {
     guard let isDefault = ValueComparison.areEqual(given + offset, defaults + offset, type) else {
       throw ConstantError(
         name, "\(type) cannot be compared, so it is not known whether the model has changed the default")
     }
     if isDefault { return }
-    guard let place = places.first(where: { $0.name == name }) else {
+    guard let property = properties.first(where: { $0.name == name }) else {
       throw ConstantError(name, "the specification of the other size has no such constant")
     }
     do {
-      try ValueTransfer.replace(target + place.offset, as: place.type, by: given + offset, as: type)
+      try ValueTransfer.replace(target + property.offset, as: property.type, by: given + offset, as: type)
     } catch { throw ConstantError(name, error.reason) }
   }
 }

@@ -1,7 +1,7 @@
 import DistCheckCore
 
 extension Network {
-  /// How many ways to receive there are to try: each place once, or twice where the network duplicates, once to go and
+  /// How many ways to receive there are to try: each slot once, or twice where the network duplicates, once to go and
   /// once to stay.
   @inlinable @inline(__always)
   var receiptCount: Int { transport.duplicates ? count &* 2 : count }  // a capacity is at most 65,535

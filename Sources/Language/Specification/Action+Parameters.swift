@@ -115,13 +115,13 @@ func combinations<each P: Finite>(_ types: repeat (each P).Type) -> Int {
   return product
 }
 
-/// How many instances there are of an action with some owners, each of which has some places to choose from. Ordinals have
+/// How many instances there are of an action with some owners, each of which has some slots to choose from. Ordinals have
 /// 32 bits.
 @inlinable @inline(__always)
-func instances(_ owners: Int, _ places: Int) -> Int {
-  let (product, isTooLarge) = owners.multipliedReportingOverflow(by: places)
+func instances(_ owners: Int, _ slots: Int) -> Int {
+  let (product, isTooLarge) = owners.multipliedReportingOverflow(by: slots)
   if isTooLarge || product > mostInstances {
-    specificationFailure("% times % instances of one action are more than 4,294,967,296", owners, places)
+    specificationFailure("% times % instances of one action are more than 4,294,967,296", owners, slots)
   }
   return product
 }
@@ -149,7 +149,7 @@ public protocol Choosable {
   func choice(at index: Int) -> Choice?
 }
 
-/// A stored property of a state, by its place in memory: a key path is too slow where states are explored.
+/// A stored property of a state, by its offset: a key path is too slow where states are explored.
 @frozen @usableFromInline
 struct Part<State, Value> {
   @usableFromInline let offset: Int
@@ -214,12 +214,12 @@ extension Action {
     then effect: @escaping (inout State, A, Elements.Choice) -> Void
   ) where Elements.Choice: BitwiseCopyable {
     let choices = ValueIdentity<Elements.Choice>()
-    // Instances are numbered owner by owner, with as many places for each as the fullest has elements.
+    // Instances are numbered owner by owner, with as many slots for each as the fullest has elements.
     table = ActionTable(
       name: name, location: SourceLocation(file: file, line: line),
       expand: { source, buffer, first, limit in
         Self.explore(
-          source, buffer, first, limit, count: instances(A.count, Self.mostPlaces(source, elements)),
+          source, buffer, first, limit, count: instances(A.count, Self.mostSlots(source, elements)),
           isEnabled: { s, k in
             let owner = A(uncheckedOrdinal: k % A.count)
             let elements = elements(s.pointee, owner)
@@ -233,7 +233,7 @@ extension Action {
             effect(&s.pointee, owner, elements(old.pointee, owner).choice(at: k / A.count)!)
           })
       },
-      instanceCount: { instances(A.count, Self.mostPlaces($0, elements)) },
+      instanceCount: { instances(A.count, Self.mostSlots($0, elements)) },
       arguments: { source, k in
         let owner = A(uncheckedOrdinal: k % A.count)
         let elements = elements(source.assumingMemoryBound(to: State.self).pointee, owner)
@@ -250,17 +250,17 @@ extension Action {
       }, parameterTypes: [A.self, Elements.Choice.self])
   }
 
-  /// How many places there are to look at in that of the parts which has most of them.
+  /// The greatest `choiceCount` of any owner's part.
   @inlinable @inline(__always)
-  static func mostPlaces<A: Finite, Elements: Choosable>(
+  static func mostSlots<A: Finite, Elements: Choosable>(
     _ source: UnsafeRawPointer, _ elements: (borrowing State, A) -> Elements
   ) -> Int {
     let state = source.assumingMemoryBound(to: State.self)
-    var places = 0
+    var slots = 0
     for owner in 0..<A.count {
-      places = max(places, elements(state.pointee, A(uncheckedOrdinal: owner)).choiceCount)
+      slots = max(slots, elements(state.pointee, A(uncheckedOrdinal: owner)).choiceCount)
     }
-    return places
+    return slots
   }
 }
 
@@ -280,7 +280,7 @@ struct ValueIdentity<T: BitwiseCopyable> {
     return DistCheckLanguage.write(UInt64(withMemory(of: value) { ordinal($0) }), to: bytes)
   }
 
-  /// Writes what there is to choose at a place, and says how many bytes that takes: -1 where there is nothing.
+  /// Writes the choice of a slot. Returns its size in bytes, or -1 if the slot has no choice.
   @inlinable
   func write(_ value: T?, to bytes: UnsafeMutableRawPointer) -> Int { value.map { write($0, to: bytes) } ?? -1 }
 }
@@ -292,10 +292,10 @@ extension Finite {
   }
 }
 
-/// Copies the bytes of a value, blanks cleared, and says how many there are.
+/// Copies a value with its padding and unused payload bytes cleared, and returns its size.
 @inlinable @inline(__always)
 func write<T: BitwiseCopyable>(_ value: T, to bytes: UnsafeMutableRawPointer) -> Int {
-  BlankTypes.write(value, to: bytes)
+  UnusedBytes.write(value, to: bytes)
   return MemoryLayout<T>.size
 }
 

@@ -31,9 +31,9 @@ public struct Model {
   /// The type of the specification, of which the constants are stored properties.
   package let type: Any.Type
   /// Shows the constants as the model gives them.
-  package let given: (_ look: (UnsafeRawPointer) -> Void) -> Void
+  package let given: (_ body: (UnsafeRawPointer) -> Void) -> Void
   /// Shows the constants as they are where nothing gives them a value.
-  let defaults: (_ look: (UnsafeRawPointer) -> Void) -> Void
+  let defaults: (_ body: (UnsafeRawPointer) -> Void) -> Void
   /// Erases the types, after a change to the constants in place.
   @usableFromInline let lower: (ConstantChange) throws(SpecificationError) -> TransitionSystem
 
@@ -53,8 +53,8 @@ public struct Model {
     lower: @escaping (ConstantChange) throws(SpecificationError) -> TransitionSystem
   ) {
     self.init(
-      name: name, at: location, type: S.self, given: { look in withMemory(of: specification) { look($0) } },
-      defaults: { look in withMemory(of: S()) { look($0) } }, lower: lower)
+      name: name, at: location, type: S.self, given: { body in withMemory(of: specification) { body($0) } },
+      defaults: { body in withMemory(of: S()) { body($0) } }, lower: lower)
   }
 
   init(

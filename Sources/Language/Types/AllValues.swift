@@ -52,11 +52,11 @@ extension Map: Finite where Value: Finite {
   @inlinable @inline(__always)
   public var ordinal: Int {
     var ordinal = 0
-    var place = size
-    while place > 0 {
-      place &-= 1
+    var index = size
+    while index > 0 {
+      index &-= 1
       // Less than the number of maps.
-      ordinal = ordinal &* Value.count &+ storage[place].ordinal
+      ordinal = ordinal &* Value.count &+ storage[index].ordinal
     }
     return ordinal
   }

@@ -28,13 +28,13 @@ public struct Bag<let capacity: Int, Element: BitwiseCopyable>: BitwiseCopyable 
 
   @inlinable @inline(__always)
   public func contains(_ element: Element) -> Bool {
-    elements.place(of: BlankTypes.cleared(element)).isPresent
+    elements.position(of: UnusedBytes.cleared(element)).isPresent
   }
 
   /// How often an element is in the bag.
   @inlinable @inline(__always)
   public func multiplicity(of element: Element) -> Int {
-    let (first, isPresent) = elements.place(of: BlankTypes.cleared(element))
+    let (first, isPresent) = elements.position(of: UnusedBytes.cleared(element))
     if !isPresent { return 0 }
     var last = first
     while last < count, elements.areSame(first, last) { last &+= 1 }
@@ -43,16 +43,16 @@ public struct Bag<let capacity: Int, Element: BitwiseCopyable>: BitwiseCopyable 
 
   @inlinable @inline(__always)
   public mutating func insert(_ element: Element) {
-    let element = BlankTypes.cleared(element)
-    elements.insert(element, at: elements.place(of: element).index, full: "a bag of capacity % is full")
+    let element = UnusedBytes.cleared(element)
+    elements.insert(element, at: elements.position(of: element).index, full: "a bag of capacity % is full")
   }
 
   /// Removes one copy of an element; an error of the specification when there is none.
   @inlinable @inline(__always)
   public mutating func remove(_ element: Element) {
-    let place = elements.place(of: BlankTypes.cleared(element))
-    if !place.isPresent { specificationFailure("the bag does not contain the element that is removed") }
-    elements.remove(at: place.index)
+    let position = elements.position(of: UnusedBytes.cleared(element))
+    if !position.isPresent { specificationFailure("the bag does not contain the element that is removed") }
+    elements.remove(at: position.index)
   }
 }
 

@@ -1,14 +1,14 @@
 import DistCheckCore
 
-// The order of elements by their bytes, in which bags, sets and networks keep them. Where bytes mean nothing
-// (``Blanks``), they are left out; that is looked up only in programs that have such types. What is looked for has no blanks
-// but for padding.
+// The order of elements by their bytes, in which bags, sets and networks keep them. Comparisons skip padding
+// (``Blanks``); a program looks up a type's padding only if some type has any. Callers clear the unused payload bytes of an
+// element before they look for it.
 
 extension Elements {
   /// Where an element is, or would have to be inserted, among elements in the order of their bytes.
   @inlinable @inline(__always)
-  func place(of element: Element) -> (index: Int, isPresent: Bool) {
-    if BlankTypes.arePadded { return placeBesidePadding(of: element) }
+  func position(of element: Element) -> (index: Int, isPresent: Bool) {
+    if UnusedBytes.includePadding { return positionIgnoringPadding(of: element) }
     var index = 0
     while index < count {
       let order = compareBytes(storage[index], element)
@@ -19,10 +19,10 @@ extension Elements {
   }
 
   @inlinable @inline(never)
-  func placeBesidePadding(of element: Element) -> (index: Int, isPresent: Bool) {
+  func positionIgnoringPadding(of element: Element) -> (index: Int, isPresent: Bool) {
     var index = 0
     while index < count {
-      let order = BlankTypes.compare(storage[index], element)
+      let order = UnusedBytes.compare(storage[index], element)
       if order >= 0 { return (index, order == 0) }
       index &+= 1
     }
@@ -52,9 +52,9 @@ extension Elements {
     return true
   }
 
-  /// Of elements that have no blanks but for padding, as those that are stored.
+  /// Both elements must have their unused payload bytes cleared, as stored elements have.
   @inlinable @inline(__always)
   static func areSame(_ left: Element, _ right: Element) -> Bool {
-    BlankTypes.arePadded ? BlankTypes.compare(left, right) == 0 : compareBytes(left, right) == 0
+    UnusedBytes.includePadding ? UnusedBytes.compare(left, right) == 0 : compareBytes(left, right) == 0
   }
 }

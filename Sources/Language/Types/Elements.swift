@@ -2,9 +2,9 @@ import DistCheckCore
 
 /// A counted run of elements in place: what logs, queues, bags and networks are made of.
 ///
-/// Elements have canonical bytes (``Blanks``): whoever puts one here, or looks for one, clears it first. And places beyond the count are zero, so that equal runs have equal
-/// bytes. Exceeding the capacity is an error of the specification. Insertion and removal move the elements behind:
-/// O(capacity).
+/// Elements have canonical bytes (``Blanks``): callers clear an element before they store it or look for it. Slots beyond
+/// the count are zero, so that equal runs have equal bytes. Exceeding the capacity is an error of the specification.
+/// Insertion and removal move the later elements: O(capacity).
 ///
 /// Elements are written through pointers: Swift 6.3 can otherwise take a whole array from before one of its elements was
 /// stored.
@@ -18,14 +18,14 @@ struct Elements<let capacity: Int, Element: BitwiseCopyable>: BitwiseCopyable {
   init() {
     storage = InlineArray(repeating: Self.zero)
     size = 0
-    BlankTypes.learn(Element.self)
+    UnusedBytes.learn(Element.self)
   }
 
   /// All bytes zero: a value of every type that is admitted to a state.
   @inlinable @inline(__always)
   static var zero: Element {
-    withUnsafeTemporaryAllocation(of: Element.self, capacity: 1) { place in
-      let bytes = UnsafeMutableRawPointer(place.baseAddress!)
+    withUnsafeTemporaryAllocation(of: Element.self, capacity: 1) { buffer in
+      let bytes = UnsafeMutableRawPointer(buffer.baseAddress!)
       bytes.initializeMemory(as: UInt8.self, repeating: 0, count: MemoryLayout<Element>.stride)
       return bytes.load(as: Element.self)
     }
@@ -57,11 +57,11 @@ struct Elements<let capacity: Int, Element: BitwiseCopyable>: BitwiseCopyable {
   mutating func insert(_ element: Element, at index: Int, full: StaticString) {
     let end = count
     if end == capacity { specificationFailure(full, capacity) }
-    withPlaces { places in
-      var place = end
-      while place > index {
-        places[place] = places[place &- 1]
-        place &-= 1
+    withSlots { slots in
+      var slot = end
+      while slot > index {
+        slots[slot] = slots[slot &- 1]
+        slot &-= 1
       }
     }
     put(element, at: index)
@@ -71,13 +71,13 @@ struct Elements<let capacity: Int, Element: BitwiseCopyable>: BitwiseCopyable {
   @inlinable @inline(__always)
   mutating func remove(at index: Int) {
     let last = count &- 1
-    withPlaces { places in
-      var place = index
-      while place < last {
-        places[place] = places[place &+ 1]
-        place &+= 1
+    withSlots { slots in
+      var slot = index
+      while slot < last {
+        slots[slot] = slots[slot &+ 1]
+        slot &+= 1
       }
-      places[last] = Self.zero
+      slots[last] = Self.zero
     }
     count = last
   }
@@ -86,26 +86,26 @@ struct Elements<let capacity: Int, Element: BitwiseCopyable>: BitwiseCopyable {
   mutating func truncate(to newCount: Int) {
     let end = count
     if newCount >= end { return }
-    withPlaces { places in
-      var place = newCount
-      while place < end {
-        places[place] = Self.zero
-        place &+= 1
+    withSlots { slots in
+      var slot = newCount
+      while slot < end {
+        slots[slot] = Self.zero
+        slot &+= 1
       }
     }
     count = newCount
   }
 
-  /// Writes an element without blanks.
+  /// Writes an element whose unused payload bytes are cleared.
   @inlinable @inline(__always)
   mutating func put(_ element: Element, at index: Int) {
     precondition(index >= 0 && index < capacity)
-    withPlaces { $0[index] = element }
+    withSlots { $0[index] = element }
   }
 
   /// The callers keep to the capacity.
   @inlinable @inline(__always)
-  mutating func withPlaces(_ body: (UnsafeMutablePointer<Element>) -> Void) {
+  mutating func withSlots(_ body: (UnsafeMutablePointer<Element>) -> Void) {
     withUnsafeMutablePointer(to: &storage) {
       body(UnsafeMutableRawPointer($0).assumingMemoryBound(to: Element.self))
     }

@@ -41,7 +41,7 @@ public struct Log<let capacity: Int, Entry: BitwiseCopyable>: BitwiseCopyable {
     }
     @inline(__always) set {
       check(index)
-      elements[index &- 1] = BlankTypes.cleared(newValue)
+      elements[index &- 1] = UnusedBytes.cleared(newValue)
     }
   }
 
@@ -62,7 +62,7 @@ public struct Log<let capacity: Int, Entry: BitwiseCopyable>: BitwiseCopyable {
 
   @inlinable @inline(__always)
   public mutating func append(_ entry: Entry) {
-    elements.append(BlankTypes.cleared(entry), full: "a log of capacity % is full")
+    elements.append(UnusedBytes.cleared(entry), full: "a log of capacity % is full")
   }
 
   /// Removes every entry after an index; all of them for 0. Nothing happens when there are none.
@@ -79,10 +79,10 @@ extension Log where Entry: Equatable {
   @inlinable @inline(__always)
   public func agrees(with other: Self, upTo index: Int) -> Bool {
     if index > count || index > other.count { return false }
-    var place = 0
-    while place < index {
-      if elements[place] != other.elements[place] { return false }
-      place &+= 1
+    var position = 0
+    while position < index {
+      if elements[position] != other.elements[position] { return false }
+      position &+= 1
     }
     return true
   }

@@ -26,11 +26,11 @@ public struct Map<Key: Finite, let size: Int, Value: BitwiseCopyable>: BitwiseCo
   public subscript(key: Key) -> Value {
     @inline(__always) get { storage[key.ordinal] }
     @inline(__always) set {
-      let place = key.ordinal
-      precondition(place >= 0 && place < size)
+      let index = key.ordinal
+      precondition(index >= 0 && index < size)
       // Through a pointer: Swift 6.3 can otherwise take the whole map from before one of its values was stored.
       withUnsafeMutablePointer(to: &storage) {
-        UnsafeMutableRawPointer($0).assumingMemoryBound(to: Value.self)[place] = newValue
+        UnsafeMutableRawPointer($0).assumingMemoryBound(to: Value.self)[index] = newValue
       }
     }
   }

@@ -43,8 +43,8 @@ public struct Network<let capacity: Int, Message: NetworkMessage>: BitwiseCopyab
   /// Whether this message is on its way, deliverable or not.
   @inlinable @inline(__always)
   public func contains(_ message: Message) -> Bool {
-    let message = BlankTypes.cleared(message)
-    return transport.isFIFO ? elements.firstIndex(of: message) != nil : elements.place(of: message).isPresent
+    let message = UnusedBytes.cleared(message)
+    return transport.isFIFO ? elements.firstIndex(of: message) != nil : elements.position(of: message).isPresent
   }
 
   @inlinable @inline(__always)
@@ -65,15 +65,15 @@ public struct Network<let capacity: Int, Message: NetworkMessage>: BitwiseCopyab
 
   @inlinable @inline(__always)
   public mutating func send(_ message: Message) {
-    let message = BlankTypes.cleared(message)
+    let message = UnusedBytes.cleared(message)
     var index: Int
     if transport.isFIFO {
       index = count
       while index > 0, elements[index &- 1].link > message.link { index &-= 1 }
     } else {
-      let place = elements.place(of: message)
-      if place.isPresent && transport.isGrowing { return }
-      index = place.index
+      let position = elements.position(of: message)
+      if position.isPresent && transport.isGrowing { return }
+      index = position.index
     }
     elements.insert(message, at: index, full: "a network of capacity % is full")
   }
@@ -83,7 +83,7 @@ public struct Network<let capacity: Int, Message: NetworkMessage>: BitwiseCopyab
   /// An action that is declared with `receiving:` has this done for it.
   @inlinable @inline(__always)
   public mutating func remove(_ message: Message) {
-    guard let index = elements.firstIndex(of: BlankTypes.cleared(message)) else {
+    guard let index = elements.firstIndex(of: UnusedBytes.cleared(message)) else {
       specificationFailure("the network does not contain the message that is removed")
     }
     elements.remove(at: index)
@@ -98,7 +98,7 @@ public struct Network<let capacity: Int, Message: NetworkMessage>: BitwiseCopyab
     }
   }
 
-  /// Whether the message at a place can be received next: the oldest on its link where there is an order, and each
+  /// Whether the message at an index can be received next: the oldest on its link where there is an order, and each
   /// message once where there are several copies.
   @inlinable @inline(__always)
   func isDeliverable(at index: Int) -> Bool {

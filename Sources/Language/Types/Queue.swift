@@ -43,7 +43,7 @@ public struct Queue<let capacity: Int, Element: BitwiseCopyable>: BitwiseCopyabl
 
   @inlinable @inline(__always)
   public mutating func enqueue(_ element: Element) {
-    elements.append(BlankTypes.cleared(element), full: "a queue of capacity % is full")
+    elements.append(UnusedBytes.cleared(element), full: "a queue of capacity % is full")
   }
 
   @inlinable @inline(__always) @discardableResult

@@ -5,15 +5,15 @@
 /// Shows a value where it lies in memory.
 @inlinable @inline(__always)
 package func withMemory<T, Result, Failure: Error>(
-  of value: T, _ look: (UnsafePointer<T>) throws(Failure) -> Result
+  of value: T, _ body: (UnsafePointer<T>) throws(Failure) -> Result
 ) throws(Failure) -> Result {
   // A temporary allocation has at least a stride.
   var result: Swift.Result<Result, Failure>?
-  withUnsafeTemporaryAllocation(of: T.self, capacity: 1) { place in
-    let place = place.baseAddress!
-    place.initialize(to: value)
-    do throws(Failure) { result = .success(try look(UnsafePointer(place))) } catch { result = .failure(error) }
-    place.deinitialize(count: 1)
+  withUnsafeTemporaryAllocation(of: T.self, capacity: 1) { buffer in
+    let pointer = buffer.baseAddress!
+    pointer.initialize(to: value)
+    do throws(Failure) { result = .success(try body(UnsafePointer(pointer))) } catch { result = .failure(error) }
+    pointer.deinitialize(count: 1)
   }
   return try result!.get()
 }

@@ -28,7 +28,7 @@ public struct ValueSet<let capacity: Int, Element: BitwiseCopyable>: BitwiseCopy
 
   @inlinable @inline(__always)
   public func contains(_ element: Element) -> Bool {
-    elements.place(of: BlankTypes.cleared(element)).isPresent
+    elements.position(of: UnusedBytes.cleared(element)).isPresent
   }
 
   @inlinable @inline(__always)
@@ -43,16 +43,16 @@ public struct ValueSet<let capacity: Int, Element: BitwiseCopyable>: BitwiseCopy
   /// Adds an element; nothing happens when it is there already.
   @inlinable @inline(__always)
   public mutating func insert(_ element: Element) {
-    let element = BlankTypes.cleared(element)
-    let place = elements.place(of: element)
-    if !place.isPresent { elements.insert(element, at: place.index, full: "a set of capacity % is full") }
+    let element = UnusedBytes.cleared(element)
+    let position = elements.position(of: element)
+    if !position.isPresent { elements.insert(element, at: position.index, full: "a set of capacity % is full") }
   }
 
   /// Removes an element; nothing happens when it is not there.
   @inlinable @inline(__always)
   public mutating func remove(_ element: Element) {
-    let place = elements.place(of: BlankTypes.cleared(element))
-    if place.isPresent { elements.remove(at: place.index) }
+    let position = elements.position(of: UnusedBytes.cleared(element))
+    if position.isPresent { elements.remove(at: position.index) }
   }
 }
 

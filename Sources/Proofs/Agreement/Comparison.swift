@@ -29,7 +29,7 @@ struct Comparison {
   /// Whether lists are in the order that a proof assumes of every state.
   private let isOrdered: UnsafePointer<UInt8>
   private var values: [UInt64]
-  /// How many questions were put to both.
+  /// How many results of formulas and code were compared.
   private(set) var count = 0
   /// The first answers that differ.
   private(set) var differences: [String] = []
@@ -97,8 +97,8 @@ struct Comparison {
   }
 
   private func leads(_ columns: [UnsafePointer<UInt8>], _ row: Int, toSuccessor index: Int) -> Bool {
-    let place = code.memory.successor + index * code.memory.size
-    let isSame = columns.indices.allSatisfy { columns[$0][row] == place.load(fromByteOffset: $0, as: UInt8.self) }
+    let address = code.memory.successor + index * code.memory.size
+    let isSame = columns.indices.allSatisfy { columns[$0][row] == address.load(fromByteOffset: $0, as: UInt8.self) }
     // Padding, and what an enum's case leaves unused, can be anything.
     return isSame || system.canonical(code.memory.words(index)) == successor(columns, row)
   }

@@ -12,7 +12,7 @@ extension Layout {
     case .hidden(_, let shown): Self.ordering(of: [shown])
     case .map(let keys, let value):
       value.ordering.map { order in
-        { address in for place in keys.indices { order(address + place * value.stride) } }
+        { address in for index in keys.indices { order(address + index * value.stride) } }
       }
     case .enumeration(let enumeration): enumeration.ordering(size: size)
     case .list(let list): list.ordering
@@ -49,27 +49,27 @@ extension Layout.List {
   fileprivate var ordering: Layout.Ordering? {
     let inner = element.ordering
     if isOrdered && inner == nil { return nil }
-    let blanks = Blanks(element)
+    let unusedBytes = Blanks(element)
     return { address in
       let count = Int(address.loadUnaligned(fromByteOffset: countOffset, as: UInt16.self))
-      let places = address + elementsOffset
-      if let inner { for index in 0..<count { inner(places + index * element.stride) } }
-      if !isOrdered { order(address, count, blanks) }
+      let slots = address + elementsOffset
+      if let inner { for index in 0..<count { inner(slots + index * element.stride) } }
+      if !isOrdered { order(address, count, unusedBytes) }
     }
   }
 
-  private func order(_ address: UnsafeMutableRawPointer, _ count: Int, _ blanks: Blanks) {
-    let places = address + elementsOffset
+  private func order(_ address: UnsafeMutableRawPointer, _ count: Int, _ unusedBytes: Blanks) {
+    let slots = address + elementsOffset
     let stride = element.stride
-    for index in 0..<count { blanks.clearAll(places + index * stride) }
+    for index in 0..<count { unusedBytes.clearAll(slots + index * stride) }
     func isBefore(_ left: Int, _ right: Int) -> Bool {
-      blanks.compare(places + left * stride, places + right * stride) < 0
+      unusedBytes.compare(slots + left * stride, slots + right * stride) < 0
     }
     // Where a run keeps the order, elements are numbered: they lie by their numbers.
     let keepsOrder = links?.keepsOrder(address) ?? false
     var order = Array(0..<count)
     if keepsOrder, let links {
-      let numbers = order.map { links.link(places + $0 * stride) }
+      let numbers = order.map { links.link(slots + $0 * stride) }
       order.sort { (numbers[$0], $0) < (numbers[$1], $1) }
     } else {
       if (1..<max(1, count)).allSatisfy({ isBefore($0 - 1, $0) }) { return }
@@ -78,10 +78,10 @@ extension Layout.List {
       order = order.indices.filter { $0 == 0 || isBefore(order[$0 - 1], order[$0]) }.map { order[$0] }
     }
     withUnsafeTemporaryAllocation(byteCount: max(1, count * stride), alignment: 16) { copy in
-      copy.baseAddress!.copyMemory(from: places, byteCount: count * stride)
-      places.initializeMemory(as: UInt8.self, repeating: 0, count: count * stride)
-      for (place, index) in order.enumerated() {
-        (places + place * stride).copyMemory(from: copy.baseAddress! + index * stride, byteCount: stride)
+      copy.baseAddress!.copyMemory(from: slots, byteCount: count * stride)
+      slots.initializeMemory(as: UInt8.self, repeating: 0, count: count * stride)
+      for (slot, index) in order.enumerated() {
+        (slots + slot * stride).copyMemory(from: copy.baseAddress! + index * stride, byteCount: stride)
       }
     }
     address.storeBytes(of: UInt16(order.count), toByteOffset: countOffset, as: UInt16.self)

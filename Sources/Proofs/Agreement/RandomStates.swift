@@ -54,9 +54,9 @@ struct RandomStates {
     evaluation.run()
     made = (0..<ColumnEvaluation.height).map { row in
       var result = [UInt64](repeating: 0, count: system.layout.words)
-      result.withUnsafeMutableBytes { place in
-        for (index, byte) in bytes.enumerated() { place[index] = byte[row] }
-        ordering?(place.baseAddress!)
+      result.withUnsafeMutableBytes { buffer in
+        for (index, byte) in bytes.enumerated() { buffer[index] = byte[row] }
+        ordering?(buffer.baseAddress!)
       }
       return system.canonical(result)
     }

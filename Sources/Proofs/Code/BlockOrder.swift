@@ -3,8 +3,8 @@
 ///
 /// Executed in this order, all paths to a block have come to it before it is executed, in each round of each loop around it.
 struct BlockOrder {
-  /// By block, its place.
-  private(set) var places: [Int]
+  /// The position of each block in the order.
+  private(set) var positions: [Int]
   /// By block, the heads of the loops around it, the outermost first. A head belongs to its own loop.
   private(set) var loops: [[Int]]
 
@@ -12,13 +12,13 @@ struct BlockOrder {
     var builder = Builder(successors: successors)
     var components: [Component] = []
     builder.visit(0, &components)
-    places = Array(repeating: 0, count: successors.count)
+    positions = Array(repeating: 0, count: successors.count)
     loops = Array(repeating: [], count: successors.count)
     var next = 0
     func number(_ components: [Component], within heads: [Int]) {
       for component in components.reversed() {
         let inner = component.body == nil ? heads : heads + [component.block]
-        places[component.block] = next
+        positions[component.block] = next
         loops[component.block] = inner
         next += 1
         if let body = component.body { number(body, within: inner) }

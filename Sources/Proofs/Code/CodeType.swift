@@ -49,10 +49,10 @@ indirect enum CodeType: Equatable {
   func offset(of index: Int) -> Int {
     guard case .structure(let members, let isPacked) = self else { return 0 }
     var offset = 0
-    for (place, member) in members.enumerated() {
+    for (position, member) in members.enumerated() {
       let alignment = isPacked ? 1 : member.alignment
       offset = (offset + alignment - 1) / alignment * alignment
-      if place == index { return offset }
+      if position == index { return offset }
       offset += member.stride
     }
     return offset

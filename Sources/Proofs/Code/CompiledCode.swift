@@ -122,33 +122,35 @@ final class CompiledCode {
 
   // MARK: Lines of the source
 
-  struct Place: Hashable {
+  struct SourcePosition: Hashable {
     var line: Int
     var column: Int
   }
 
   /// Where in the source an instruction comes from: the line and column of the specification, whatever was inlined there.
-  func place(of location: Int) -> Place? {
-    let places = places(of: location)
-    return (places.last { $0.isSpecification } ?? places.last)?.place
+  func position(of location: Int) -> SourcePosition? {
+    let positions = positions(of: location)
+    return (positions.last { $0.isSpecification } ?? positions.last)?.position
   }
 
   /// The same, but nil for what the library does by itself.
-  func specificationPlace(of location: Int) -> Place? { places(of: location).last { $0.isSpecification }?.place }
+  func specificationPosition(of location: Int) -> SourcePosition? {
+    positions(of: location).last { $0.isSpecification }?.position
+  }
 
-  /// The places of an instruction and of the calls that it was inlined for, the innermost first.
-  private func places(of location: Int) -> [(place: Place, isSpecification: Bool)] {
+  /// The source positions of an instruction and of the calls that it was inlined for, the innermost first.
+  private func positions(of location: Int) -> [(position: SourcePosition, isSpecification: Bool)] {
     var number: Int? = location
-    var places: [(Place, Bool)] = []
+    var positions: [(SourcePosition, Bool)] = []
     while let current = number, let start = metadataStarts[current] {
       let fields = members(at: start)
       if let line = fields["line"].flatMap({ Int($0) }), line > 0 {
         let column = fields["column"].flatMap { Int($0) } ?? 0
-        places.append((Place(line: line, column: column), isSpecification(scope: fields["scope"])))
+        positions.append((SourcePosition(line: line, column: column), isSpecification(scope: fields["scope"])))
       }
       number = fields["inlinedAt"].flatMap { Int($0.dropFirst()) }
     }
-    return places
+    return positions
   }
 
   /// Whether a function or a block stands in the specification's file.

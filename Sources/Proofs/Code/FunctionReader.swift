@@ -183,15 +183,15 @@ struct FunctionReader {
   private mutating func text() -> Operand {
     let bytes = Array(scanner.name().utf8)
     var members: [Operand] = []
-    var place = 0
-    while place < bytes.count {
-      var value = UInt64(bytes[place])
-      if value == UInt64(UInt8(ascii: "\\")), place + 2 < bytes.count {
-        value = UInt64(String(decoding: bytes[place + 1...place + 2], as: UTF8.self), radix: 16) ?? value
-        place += 2
+    var index = 0
+    while index < bytes.count {
+      var value = UInt64(bytes[index])
+      if value == UInt64(UInt8(ascii: "\\")), index + 2 < bytes.count {
+        value = UInt64(String(decoding: bytes[index + 1...index + 2], as: UTF8.self), radix: 16) ?? value
+        index += 2
       }
       members.append(.constant(value, .integer(8)))
-      place += 1
+      index += 1
     }
     return .aggregate(members, .array(members.count, .integer(8)))
   }

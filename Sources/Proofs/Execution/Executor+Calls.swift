@@ -96,7 +96,7 @@ extension Executor {
       let object = terms.value(try scalar(arguments[0], location)).flatMap(Memory.region)
       return .scalar(terms.boolean(object != nil))
     case "ce_clear_blanks":
-      try clearBlanks(
+      try clearUnusedPayloads(
         of: try scalar(arguments[1], location), program: try scalar(arguments[0], location), &memory, location)
       return .aggregate([])
     case "$s13DistCheckCore6BlanksV7compareySiSV_SVtF":
@@ -132,11 +132,11 @@ extension Executor {
     guard words.count <= 4 else { return nil }
     words += Array(repeating: 0, count: 4 - words.count)
     // A fault leaves the call by a jump, so the result is behind a pointer.
-    let place = UnsafeMutablePointer<ce_two_words>.allocate(capacity: 1)
-    defer { place.deallocate() }
+    let returned = UnsafeMutablePointer<ce_two_words>.allocate(capacity: 1)
+    defer { returned.deallocate() }
     let (function, self_) = (UnsafeRawPointer(bitPattern: UInt(address)), UnsafeRawPointer(bitPattern: UInt(own)))
-    do { try catchingFaults { place.pointee = ce_call(function, words, self_) } } catch { return nil }
-    let found = place.pointee
+    do { try catchingFaults { returned.pointee = ce_call(function, words, self_) } } catch { return nil }
+    let found = returned.pointee
     switch call.result {
     case .pointer: return .scalar(terms.constant(found.first, 64))
     case .integer(let bits) where bits <= 64: return .scalar(terms.constant(found.first, bits))

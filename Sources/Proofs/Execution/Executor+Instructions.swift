@@ -98,15 +98,15 @@ extension Executor {
   ) throws(Untranslatable) -> Term {
     var address = try scalar(try value(base, registers, location), location)
     var type = type
-    for (place, (_, operand)) in indices.enumerated() {
+    for (position, (_, operand)) in indices.enumerated() {
       let index = try scalar(try value(operand, registers, location), location)
-      if place > 0, case .structure(let members, _) = type {
+      if position > 0, case .structure(let members, _) = type {
         let member = Int(terms.value(index) ?? 0)
         address = terms.add(address, terms.constant(UInt64(type.offset(of: member)), 64))
         type = members[member]
         continue
       }
-      if place > 0, case .array(_, let element) = type { type = element }
+      if position > 0, case .array(_, let element) = type { type = element }
       address = terms.add(
         address, terms.multiply(terms.signExtend(index, to: 64), terms.constant(UInt64(type.stride), 64)))
     }

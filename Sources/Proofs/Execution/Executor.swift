@@ -80,7 +80,7 @@ final class Executor {
         // Where no run gets to, a path ends.
         if error.isImpossible { continue }
         // In the library's code, the specification's call of it is meant.
-        let isKnown = error.location.flatMap { code.specificationPlace(of: $0) } != nil
+        let isKnown = error.location.flatMap { code.specificationPosition(of: $0) } != nil
         throw isKnown ? error : Untranslatable(error.reason, at: location ?? error.location)
       }
     }

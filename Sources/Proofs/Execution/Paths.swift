@@ -1,15 +1,15 @@
-/// A way through a function, up to a block.
+/// A path through a function, up to a block.
 struct Path {
   var block = 0
-  /// For each loop around the block the place of its head and the round, then the place of the block: paths go on in this
+  /// For each loop around the block the position of its head and the round, then the position of the block: paths go on in this
   /// order, so that all paths to a block have come to it before it is executed.
-  var place: [Int] = [0]
+  var position: [Int] = [0]
   var condition: Condition
   var memory: Memory
   var registers: [SymbolicValue?]
 }
 
-/// The ways through one call of a function that still go on.
+/// The paths through one call of a function that still go on.
 struct Paths {
   let function: Function
   let terms: Terms
@@ -32,7 +32,8 @@ struct Paths {
   }
 
   mutating func next() -> Path? {
-    guard let first = waiting.indices.min(by: { waiting[$0].place.lexicographicallyPrecedes(waiting[$1].place) }) else {
+    guard let first = waiting.indices.min(by: { waiting[$0].position.lexicographicallyPrecedes(waiting[$1].position) })
+    else {
       return nil
     }
     return waiting.remove(at: first)
@@ -41,26 +42,26 @@ struct Paths {
   /// A path goes on at a block; together with those that wait there in the same round.
   mutating func add(_ path: Path, to target: Int) {
     var path = path
-    path.place = place(of: target, after: path)
+    path.position = position(of: target, after: path)
     path.block = target
-    if let known = waiting.firstIndex(where: { $0.block == target && $0.place == path.place }) {
+    if let known = waiting.firstIndex(where: { $0.block == target && $0.position == path.position }) {
       waiting[known] = joined(waiting[known], path)
     } else {
       waiting.append(path)
     }
   }
 
-  private func place(of target: Int, after path: Path) -> [Int] {
+  private func position(of target: Int, after path: Path) -> [Int] {
     let order = function.order
     var result: [Int] = []
     for (level, head) in order.loops[target].enumerated() {
       let isWithin =
         level < order.loops[path.block].count && order.loops[path.block][level] == head
-        && result.elementsEqual(path.place.prefix(result.count))
-      let round = isWithin ? path.place[2 * level + 1] + (target == head ? 1 : 0) : 0
-      result += [order.places[head], round]
+        && result.elementsEqual(path.position.prefix(result.count))
+      let round = isWithin ? path.position[2 * level + 1] + (target == head ? 1 : 0) : 0
+      result += [order.positions[head], round]
     }
-    return result + [order.places[target]]
+    return result + [order.positions[target]]
   }
 
   /// What all paths together come to; nil if none returns.

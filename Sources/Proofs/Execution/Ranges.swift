@@ -26,7 +26,7 @@ struct Ranges {
   }
 
   /// Where a term is, or would be.
-  private func place(of term: Term) -> Int {
+  private func position(of term: Term) -> Int {
     var (low, high) = (0, known.count)
     while low < high {
       let middle = (low + high) / 2
@@ -36,14 +36,18 @@ struct Ranges {
   }
 
   private subscript(term: Term) -> Range? {
-    let place = place(of: term)
-    return place < known.count && known[place].term == term ? known[place] : nil
+    let position = position(of: term)
+    return position < known.count && known[position].term == term ? known[position] : nil
   }
 
   private mutating func set(_ term: Term, _ low: UInt64, _ high: UInt64) {
-    let place = place(of: term)
+    let position = position(of: term)
     let range = Range(term: term, low: low, high: high)
-    if place < known.count && known[place].term == term { known[place] = range } else { known.insert(range, at: place) }
+    if position < known.count && known[position].term == term {
+      known[position] = range
+    } else {
+      known.insert(range, at: position)
+    }
   }
 
   // MARK: Asking
@@ -75,10 +79,10 @@ struct Ranges {
         }
       }
     case .shiftLeft:
-      if let places = all.value(node.b) {
+      if let shift = all.value(node.b) {
         let first = facts(of: node.a)
-        if first.high <= mask >> places {
-          result = .range(first.low << places, first.high << places, step: first.step << places, width: width)
+        if first.high <= mask >> shift {
+          result = .range(first.low << shift, first.high << shift, step: first.step << shift, width: width)
         }
       }
     case .zeroExtend: result = facts(of: node.a)

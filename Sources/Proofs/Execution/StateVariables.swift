@@ -28,10 +28,10 @@ struct StateVariables {
   /// value that it has in the example.
   func canBeMeant(by bytes: [Term], _ terms: Terms) -> Term { part.fits?(bytes) ?? terms.isTrue }
 
-  /// The same of what lies at some places of the state, and of what belongs to it.
-  func isMeant(by bytes: [Term], at places: Set<Int>, _ terms: Terms) -> Term {
-    part.pieces.filter { piece in piece.places.contains { places.contains($0) } }
-      .reduce(terms.isTrue) { terms.and($0, $1.matches(Array(bytes[$1.places]))) }
+  /// The same of what lies at some offsets of the state, and of what belongs to it.
+  func isMeant(by bytes: [Term], at offsets: Set<Int>, _ terms: Terms) -> Term {
+    part.pieces.filter { piece in piece.offsets.contains { offsets.contains($0) } }
+      .reduce(terms.isTrue) { terms.and($0, $1.matches(Array(bytes[$1.offsets]))) }
   }
 
   /// Writes the values that the variables have in a state, by their numbers.
@@ -52,11 +52,11 @@ private struct Part {
   /// Whether bytes have what is hidden in it; nil where nothing is.
   var fits: (([Term]) -> Term)?
   /// Where it consists of fields or elements, these; otherwise itself.
-  var pieces: [Piece] { inner.isEmpty ? [Piece(places: bytes.indices, matches: matches)] : inner }
+  var pieces: [Piece] { inner.isEmpty ? [Piece(offsets: bytes.indices, matches: matches)] : inner }
   var inner: [Piece] = []
 
   struct Piece {
-    var places: Range<Int>
+    var offsets: Range<Int>
     var matches: ([Term]) -> Term
   }
 }
@@ -113,8 +113,8 @@ private final class StateBuilder {
     return Part(
       bytes: own, matches: { [self] in areEqual(own, $0) },
       read: { address, values in
-        for place in 0..<size {
-          values[number] |= UInt64(address.load(fromByteOffset: place, as: UInt8.self)) << UInt64(8 * place)
+        for offset in 0..<size {
+          values[number] |= UInt64(address.load(fromByteOffset: offset, as: UInt8.self)) << UInt64(8 * offset)
         }
       })
   }
@@ -144,7 +144,7 @@ private final class StateBuilder {
       fits: fitting.isEmpty ? nil : { [terms] other in fitting.reduce(terms.isTrue) { terms.and($0, $1(other)) } },
       inner: parts.flatMap { offset, part in
         part.pieces.map {
-          Part.Piece(places: $0.places.lowerBound + offset..<$0.places.upperBound + offset, matches: $0.matches)
+          Part.Piece(offsets: $0.offsets.lowerBound + offset..<$0.offsets.upperBound + offset, matches: $0.matches)
         }
       })
   }
@@ -156,7 +156,7 @@ private final class StateBuilder {
     let zero = terms.constant(0, 8)
     let keepsOrder = list.isOrdered || list.links?.keepsOrder(example) ?? false
     var last: [Term]?
-    var fitting: [(index: Int, place: Range<Int>, fits: ([Term]) -> Term)] = []
+    var fitting: [(index: Int, offsets: Range<Int>, fits: ([Term]) -> Term)] = []
     let elements = (0..<list.capacity).map { index -> (Int, Part) in
       let isThere = terms.less(terms.constant(UInt64(index), 16), length)
       let offset = list.elementsOffset + index * list.element.stride
@@ -184,7 +184,7 @@ private final class StateBuilder {
       let length = terms.concatenate(other[list.countOffset], other[list.countOffset + 1])
       return fitting.reduce(terms.isTrue) { all, element in
         let isThere = terms.less(terms.constant(UInt64(element.index), 16), length)
-        return terms.and(all, terms.or(terms.not(isThere), element.fits(Array(other[element.place]))))
+        return terms.and(all, terms.or(terms.not(isThere), element.fits(Array(other[element.offsets]))))
       }
     }
     return whole
@@ -205,22 +205,24 @@ private final class StateBuilder {
     var conditions: [(isCase: Term, matches: ([Term]) -> Term)] = []
     var fitting: [([Term]) -> Term] = []
     var payloads: [Part?] = []
-    for (index, item) in enumeration.cases.enumerated().reversed() {
+    for (index, enumCase) in enumeration.cases.enumerated().reversed() {
       var image = [UInt8](repeating: 0, count: (size + 15) / 8 * 8)
       image.withUnsafeMutableBytes { enumeration.inject($0.baseAddress!, index) }
       // What is not needed to tell the case is zero where values are stored.
       let bits = tagBits[index]
       var bytes = (0..<size).map { terms.constant(UInt64(image[$0] & bits[$0]), 8) }
-      let payload = item.payload.map { part($0, "\(name).\(item.name)", like: UnsafeRawPointer(zeros.baseAddress!)) }
+      let payload = enumCase.payload.map {
+        part($0, "\(name).\(enumCase.name)", like: UnsafeRawPointer(zeros.baseAddress!))
+      }
       payloads.append(payload)
-      for (place, byte) in (payload?.bytes ?? []).enumerated() { bytes[place] = terms.or(bytes[place], byte) }
+      for (offset, byte) in (payload?.bytes ?? []).enumerated() { bytes[offset] = terms.or(bytes[offset], byte) }
       let isCase = terms.equal(tag, terms.constant(UInt64(index), 8))
       own = own.map { zip(bytes, $0).map { terms.choose(isCase, $0, $1) } } ?? bytes
       let isTold = { [terms] (other: [Term]) in
-        (0..<size).reduce(terms.isTrue) { all, place in
-          let mask = terms.constant(UInt64(bits[place]), 8)
-          let value = terms.constant(UInt64(image[place] & bits[place]), 8)
-          return terms.and(all, terms.equal(terms.and(other[place], mask), value))
+        (0..<size).reduce(terms.isTrue) { all, offset in
+          let mask = terms.constant(UInt64(bits[offset]), 8)
+          let value = terms.constant(UInt64(image[offset] & bits[offset]), 8)
+          return terms.and(all, terms.equal(terms.and(other[offset], mask), value))
         }
       }
       guard let payload else {

@@ -79,7 +79,7 @@ struct Translation {
   }
 
   func gap(_ part: String, _ error: Untranslatable) -> Gap {
-    Gap(part: part, reason: error.reason, line: error.location.flatMap { code.place(of: $0)?.line })
+    Gap(part: part, reason: error.reason, line: error.location.flatMap { code.position(of: $0)?.line })
   }
 
   /// The state constraint, where it has a translation.

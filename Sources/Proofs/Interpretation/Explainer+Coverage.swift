@@ -41,8 +41,9 @@ extension Explainer {
     var result = ConditionCoverage(states: reached.count)
     var parts = system.actions.count + system.properties.count
 
-    func look<Tally: OutcomeTally>(at part: String, _ empty: Tally, _ add: (inout Tally, [UInt64], Int) throws -> Void)
-    {
+    func measure<Tally: OutcomeTally>(
+      _ part: String, _ empty: Tally, _ add: (inout Tally, [UInt64], Int) throws -> Void
+    ) {
       let now = ContinuousClock.now
       let share = (end - now) / max(1, parts)
       var anywhere = empty
@@ -64,7 +65,7 @@ extension Explainer {
     }
 
     for action in system.actions {
-      look(at: action.name, GuardTally()) { tally, words, number in
+      measure(action.name, GuardTally()) { tally, words, number in
         let count = words.withUnsafeBytes { action.instanceCount($0.baseAddress!) }
         // Some of many instances, others in each state.
         let distance = max(1, count / 32)
@@ -77,7 +78,7 @@ extension Explainer {
     }
     for property in system.properties {
       if case .always(let holds) = property.predicate, property.refinement == nil {
-        look(at: "\"\(property.name)\"", AlternativeTally(source: source)) { tally, words, _ in
+        measure("\"\(property.name)\"", AlternativeTally(source: source)) { tally, words, _ in
           tally.add(try truths(of: holds, in: words))
         }
       }

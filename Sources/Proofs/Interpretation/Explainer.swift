@@ -49,7 +49,7 @@ public final class Explainer {
   private(set) var hasFailed = false
   /// By the line of an action.
   private var firstConditions: [Int: SpecificationSource.Condition?] = [:]
-  private var conditions: [CompiledCode.Place: SpecificationSource.Condition?] = [:]
+  private var conditions: [CompiledCode.SourcePosition: SpecificationSource.Condition?] = [:]
 
   /// - Parameter specification: The specification's file.
   public init?(_ system: TransitionSystem, _ program: ProgramCode, specification: String) {
@@ -110,13 +110,13 @@ public final class Explainer {
   }
 
   private func refusal(_ error: Untranslatable) -> ExplanationError {
-    let line = error.location.flatMap { program.code.place(of: $0)?.line }
+    let line = error.location.flatMap { program.code.position(of: $0)?.line }
     return ExplanationError(reason: error.reason + (line.map { " (line \($0))" } ?? ""))
   }
 
   /// The last condition that was evaluated decided it.
   private var lastCondition: SpecificationSource.Condition? {
-    interpreter.truths.last.flatMap { condition(at: $0.place) }
+    interpreter.truths.last.flatMap { condition(at: $0.position) }
   }
 
   private func lastReason(_ action: ActionTable, _ ordinal: Int, _ words: [UInt64]) -> Reason? {
@@ -162,10 +162,10 @@ public final class Explainer {
     NativeCode(system).reachedStates(atMost: limit, isStopped: isStopped)
   }
 
-  private func condition(at place: CompiledCode.Place) -> SpecificationSource.Condition? {
-    if let known = conditions[place] { return known }
-    let condition = source.condition(at: place)
-    conditions[place] = .some(condition)
+  private func condition(at position: CompiledCode.SourcePosition) -> SpecificationSource.Condition? {
+    if let known = conditions[position] { return known }
+    let condition = source.condition(at: position)
+    conditions[position] = .some(condition)
     return condition
   }
 
@@ -177,7 +177,7 @@ public final class Explainer {
     let isEnabled = try isEnabled(action, ordinal, in: words)
     var evaluated: [SpecificationSource.Condition] = []
     for truth in interpreter.truths {
-      guard let condition = condition(at: truth.place) else { continue }
+      guard let condition = condition(at: truth.position) else { continue }
       if evaluated.last == condition { continue }
       evaluated.removeAll { $0 == condition }
       evaluated.append(condition)
@@ -251,7 +251,7 @@ public final class Explainer {
         var found: Set<SpecificationSource.Condition> = []
         while (try? isEnabled(action, ordinal, in: words)) == false, !hasFailed, interpreter.turned.count < 64 {
           guard let last = interpreter.truths.indices.last, !interpreter.turned.contains(last),
-            let condition = condition(at: interpreter.truths[last].place)
+            let condition = condition(at: interpreter.truths[last].position)
           else { break }
           found.insert(condition)
           interpreter.turned.insert(last)
@@ -317,7 +317,7 @@ extension Explainer {
           outcome.hasFailed = true
           return -1
         }
-        guard let last = interpreter.truths.last, let condition = self.source.condition(at: last.place),
+        guard let last = interpreter.truths.last, let condition = self.source.condition(at: last.position),
           condition.line == reason.line && condition.column == reason.column
         else { break }
         interpreter.turned.insert(interpreter.truths.count - 1)

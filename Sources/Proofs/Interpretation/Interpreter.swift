@@ -16,7 +16,7 @@ final class Interpreter {
   /// A truth value that the specification has computed.
   struct Truth {
     /// Where its source says so.
-    var place: CompiledCode.Place
+    var position: CompiledCode.SourcePosition
     var value: Bool
   }
 
@@ -26,7 +26,7 @@ final class Interpreter {
   private let stack: UnsafeMutableRawPointer
   private var top = 0
   private static let stackSize = 1 << 22
-  private var places: [Int: CompiledCode.Place?] = [:]
+  private var positions: [Int: CompiledCode.SourcePosition?] = [:]
   private var depth = 0
   private var steps = 0
 
@@ -63,9 +63,9 @@ final class Interpreter {
 
   // MARK: Functions
 
-  /// - Parameter place: Where the specification has called what calls this; nil while its own code is executed.
+  /// - Parameter position: Where the specification called into the library; nil while the specification's own code runs.
   private func call(
-    _ function: Function, _ arguments: [NativeValue], _ place: CompiledCode.Place?
+    _ function: Function, _ arguments: [NativeValue], _ position: CompiledCode.SourcePosition?
   ) throws(Untranslatable) -> NativeValue? {
     let frame = top
     depth += 1
@@ -99,7 +99,7 @@ final class Interpreter {
           } ?? .members([])
         case .unreachable: return nil
         default:
-          guard let result = try result(of: instruction, registers, place) else { return nil }
+          guard let result = try result(of: instruction, registers, position) else { return nil }
           if let register = instruction.result { registers[register] = result }
           continue instructions
         }
@@ -108,24 +108,24 @@ final class Interpreter {
     }
   }
 
-  private func specificationPlace(_ location: Int?) -> CompiledCode.Place? {
+  private func specificationPosition(_ location: Int?) -> CompiledCode.SourcePosition? {
     guard let location else { return nil }
-    if let known = places[location] { return known }
-    let found = code.specificationPlace(of: location)
-    places[location] = .some(found)
+    if let known = positions[location] { return known }
+    let found = code.specificationPosition(of: location)
+    positions[location] = .some(found)
     return found
   }
 
   /// Notes a truth value that the specification has computed, and turns it over if that is wanted.
   private func noted(
-    _ value: NativeValue, _ instruction: Instruction, _ place: CompiledCode.Place?
+    _ value: NativeValue, _ instruction: Instruction, _ position: CompiledCode.SourcePosition?
   ) -> NativeValue {
-    guard case .word(let word) = value, let place = place ?? specificationPlace(instruction.location) else {
+    guard case .word(let word) = value, let position = position ?? specificationPosition(instruction.location) else {
       return value
     }
     let isTurned = turned.contains(truths.count)
     let truth = (word & 1 == 1) != isTurned
-    truths.append(Truth(place: place, value: truth))
+    truths.append(Truth(position: position, value: truth))
     return .word(truth ? 1 : 0)
   }
 
@@ -133,7 +133,7 @@ final class Interpreter {
 
   /// Nil where the function ends without a result.
   private func result(
-    of instruction: Instruction, _ registers: [NativeValue?], _ place: CompiledCode.Place?
+    of instruction: Instruction, _ registers: [NativeValue?], _ position: CompiledCode.SourcePosition?
   ) throws(Untranslatable) -> NativeValue? {
     switch instruction.kind {
     case .allocate(let type, let count):
@@ -148,21 +148,21 @@ final class Interpreter {
       let address = try word(source, registers)
       if let offset = watchedOffset(UInt(address)) { reads.append(offset) }
       let value = load(type, from: address)
-      return type == .integer(1) ? noted(value, instruction, place) : value
+      return type == .integer(1) ? noted(value, instruction, position) : value
     case .address(let type, let base, let indices): return .word(try address(type, base, indices, registers))
     case .compare(let predicate, let type, let first, let second):
       let (left, right) = (try word(first, registers), try word(second, registers))
       let result = try Self.compare(predicate, left, right, type.bits)
-      return noted(.word(result ? 1 : 0), instruction, place)
+      return noted(.word(result ? 1 : 0), instruction, position)
     case .calculate(let operation, let type, let first, let second):
       let (left, right) = (try word(first, registers), try word(second, registers))
       let result = NativeValue.word(try Self.calculate(operation, left, right, type.bits))
-      return type.bits == 1 ? noted(result, instruction, place) : result
+      return type.bits == 1 ? noted(result, instruction, position) : result
     case .convert(let operation, let from, let operand, let type):
       let word = try word(operand, registers)
       let extended = operation == "sext" ? UInt64(bitPattern: Terms.signed(word, from.bits)) : word
       let result = NativeValue.word(extended & Facts.mask(type.bits))
-      return type == .integer(1) ? noted(result, instruction, place) : result
+      return type == .integer(1) ? noted(result, instruction, position) : result
     case .choose(let condition, _, let first, let second):
       return try value(try word(condition, registers) & 1 == 1 ? first : second, registers)
     case .freeze(_, let operand): return try value(operand, registers)
@@ -175,10 +175,10 @@ final class Interpreter {
     case .call(let callee, let type, let arguments, let context):
       var values: [NativeValue] = []
       for (_, argument) in arguments { values.append(try value(argument, registers)) }
-      guard let result = try call(callee, values, context, type, instruction.location, registers, place) else {
+      guard let result = try call(callee, values, context, type, instruction.location, registers, position) else {
         return nil
       }
-      return type == .integer(1) ? noted(result, instruction, place) : result
+      return type == .integer(1) ? noted(result, instruction, position) : result
     case .unknown(let name): throw .instruction(name, at: instruction.location)
     default: return .members([])
     }
@@ -296,9 +296,9 @@ final class Interpreter {
       return known
     }
     guard let (type, value) = try code.global(named: symbol) else { return 0 }
-    let place = UnsafeMutableRawPointer.allocate(byteCount: max(1, type.stride), alignment: 16)
-    place.initializeMemory(as: UInt8.self, repeating: 0, count: max(1, type.stride))
-    let address = UInt64(UInt(bitPattern: place))
+    let storage = UnsafeMutableRawPointer.allocate(byteCount: max(1, type.stride), alignment: 16)
+    storage.initializeMemory(as: UInt8.self, repeating: 0, count: max(1, type.stride))
+    let address = UInt64(UInt(bitPattern: storage))
     constants[symbol] = address
     store(try self.value(value, []), type, to: address)
     return address
@@ -343,7 +343,7 @@ final class Interpreter {
 
   private func call(
     _ callee: Operand, _ arguments: [NativeValue], _ context: Int?, _ result: CodeType, _ location: Int?,
-    _ registers: [NativeValue?], _ place: CompiledCode.Place?
+    _ registers: [NativeValue?], _ position: CompiledCode.SourcePosition?
   ) throws(Untranslatable) -> NativeValue? {
     let words = arguments.map { if case .word(let word) = $0 { word } else { UInt64(0) } }
     var (name, address): (String?, UInt64) = (nil, 0)
@@ -357,7 +357,7 @@ final class Interpreter {
     if let name {
       if name.contains("20specificationFailure") || name.contains("17_assertionFailure") { return nil }
       if let function = try code.function(named: name) {
-        return try call(function, arguments, place ?? specificationPlace(location))
+        return try call(function, arguments, position ?? specificationPosition(location))
       }
       if address == 0 { address = try self.address(of: name) }
     }

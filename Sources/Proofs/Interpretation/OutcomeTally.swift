@@ -53,14 +53,14 @@ struct GuardTally: OutcomeTally {
 /// alternative is evaluated right after another, that was false.
 struct AlternativeTally: OutcomeTally {
   private struct Count {
-    /// By the places of its truth values.
-    var evaluated: [CompiledCode.Place: Int] = [:]
+    /// By the source positions of its truth values.
+    var evaluated: [CompiledCode.SourcePosition: Int] = [:]
     var passedOn = 0
   }
 
   private let source: SpecificationSource
   private var counts: [SpecificationSource.Alternative: Count] = [:]
-  private var known: [CompiledCode.Place: SpecificationSource.Alternative?] = [:]
+  private var known: [CompiledCode.SourcePosition: SpecificationSource.Alternative?] = [:]
 
   init(source: SpecificationSource) { self.source = source }
 
@@ -69,17 +69,17 @@ struct AlternativeTally: OutcomeTally {
   mutating func add(_ truths: [Interpreter.Truth]) {
     var last: SpecificationSource.Alternative?
     for truth in truths {
-      let alternative = alternative(at: truth.place)
+      let alternative = alternative(at: truth.position)
       if let last, let alternative, last.next == alternative.range.lowerBound { counts[last]!.passedOn += 1 }
-      if let alternative { counts[alternative, default: Count()].evaluated[truth.place, default: 0] += 1 }
+      if let alternative { counts[alternative, default: Count()].evaluated[truth.position, default: 0] += 1 }
       last = alternative
     }
   }
 
-  private mutating func alternative(at place: CompiledCode.Place) -> SpecificationSource.Alternative? {
-    if let alternative = known[place] { return alternative }
-    let alternative = source.alternative(at: place)
-    known[place] = .some(alternative)
+  private mutating func alternative(at position: CompiledCode.SourcePosition) -> SpecificationSource.Alternative? {
+    if let alternative = known[position] { return alternative }
+    let alternative = source.alternative(at: position)
+    known[position] = .some(alternative)
     return alternative
   }
 

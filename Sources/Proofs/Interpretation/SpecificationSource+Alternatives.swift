@@ -8,11 +8,11 @@ extension SpecificationSource {
     var text: String
   }
 
-  /// The alternative that a place belongs to, within its statement; nil where there is only one.
-  func alternative(at place: CompiledCode.Place) -> Alternative? {
-    guard var position = position(of: place) else { return nil }
-    while let group = group(around: position) {
-      // One alternative begins where the last `||`, statement or argument before the place ends.
+  /// The alternative that a source position belongs to, within its statement; nil where there is only one.
+  func alternative(at position: CompiledCode.SourcePosition) -> Alternative? {
+    guard var offset = offset(of: position) else { return nil }
+    while let group = group(around: offset) {
+      // One alternative begins where the last `||`, statement or argument before the offset ends.
       var (start, isOne, depth) = (group.start, true, 0)
       var index = start
       while index < group.end {
@@ -21,7 +21,7 @@ extension SpecificationSource {
         if ")]}".utf8.contains(byte) { depth -= 1 }
         let isOr = depth == 0 && byte == UInt8(ascii: "|") && index + 1 < group.end && text[index + 1] == byte
         if isOr || depth == 0 && (byte == UInt8(ascii: ",") || byte == 10 && beginsStatement(index + 1)) {
-          if index > position {
+          if index > offset {
             if isOr { return alternative(start..<index, next: index + 2) }
             break
           }
@@ -33,7 +33,7 @@ extension SpecificationSource {
       }
       if !isOne { return alternative(start..<min(index, group.end), next: nil) }
       if group.isBody { return nil }
-      position = group.start - 1
+      offset = group.start - 1
     }
     return nil
   }
@@ -56,9 +56,9 @@ extension SpecificationSource {
   }
 
   /// The brackets around a position, or the body of its closure.
-  private func group(around position: Int) -> (start: Int, end: Int, isBody: Bool)? {
+  private func group(around offset: Int) -> (start: Int, end: Int, isBody: Bool)? {
     var depth = 0
-    var index = position - 1
+    var index = offset - 1
     while index >= 0 {
       if ")]}".utf8.contains(text[index]) { depth += 1 }
       if "([{".utf8.contains(text[index]) {

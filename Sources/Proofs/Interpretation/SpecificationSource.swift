@@ -16,20 +16,20 @@ struct SpecificationSource {
     var text: String
   }
 
-  /// The condition that a place belongs to.
-  func condition(at place: CompiledCode.Place) -> Condition? {
-    guard let position = position(of: place), let open = opening(before: position) else { return nil }
+  /// The condition that a source position belongs to.
+  func condition(at position: CompiledCode.SourcePosition) -> Condition? {
+    guard let offset = offset(of: position), let open = opening(before: offset) else { return nil }
     var start = bodyStart(after: open)
     var end = start
     var depth = 0
     var isHead = beginsHead(start)
-    // Parts end at `&&` and where a new statement begins; the one around the position is wanted.
+    // Parts end at `&&` and where a new statement begins; the one around the offset is wanted.
     while end < text.count {
       let byte = text[end]
       if depth == 0 && byte == UInt8(ascii: "}") { break }
       // `guard … else {`, `if …, … {`
       if depth == 0, isHead, "{,".utf8.contains(byte) || text[end...].starts(with: " else ".utf8) {
-        if end > position { break }
+        if end > offset { break }
         isHead = byte == UInt8(ascii: ",")
         if isHead { start = end + 1 }
       }
@@ -37,7 +37,7 @@ struct SpecificationSource {
       if ")]}".utf8.contains(byte) { depth -= 1 }
       let isAnd = byte == UInt8(ascii: "&") && end + 1 < text.count && text[end + 1] == byte
       if depth == 0, isAnd || byte == 10 && beginsStatement(end + 1) {
-        if end > position { break }
+        if end > offset { break }
         start = isAnd ? end + 2 : end + 1
         if isAnd { end += 1 } else { isHead = beginsHead(start) }
       }
@@ -63,9 +63,9 @@ struct SpecificationSource {
     return rest.first == UInt8(ascii: "{") && words(in: rest.indices).hasPrefix("{ return false }")
   }
 
-  func position(of place: CompiledCode.Place) -> Int? {
-    guard lineStarts.indices.contains(place.line - 1), !text.isEmpty else { return nil }
-    return min(text.count - 1, lineStarts[place.line - 1] + max(0, place.column - 1))
+  func offset(of position: CompiledCode.SourcePosition) -> Int? {
+    guard lineStarts.indices.contains(position.line - 1), !text.isEmpty else { return nil }
+    return min(text.count - 1, lineStarts[position.line - 1] + max(0, position.column - 1))
   }
 
   /// Lines count from 1.
@@ -86,10 +86,10 @@ struct SpecificationSource {
     if head.contains("}") || head.split(separator: "Action(", omittingEmptySubsequences: false).count > 2 { return nil }
     let start = text[bodyStart(after: open)...].firstIndex { $0 != 32 && $0 != 10 } ?? open
     let row = lineStarts.lastIndex { $0 <= start }!
-    return condition(at: CompiledCode.Place(line: row + 1, column: start - lineStarts[row] + 1))
+    return condition(at: CompiledCode.SourcePosition(line: row + 1, column: start - lineStarts[row] + 1))
   }
 
-  /// The brace that a place is within.
+  /// The brace that an offset is within.
   private func opening(before position: Int) -> Int? {
     var depth = 0
     for index in stride(from: position - 1, through: 0, by: -1) {

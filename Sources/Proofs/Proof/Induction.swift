@@ -23,7 +23,7 @@ struct Induction {
     var leadsToNext: Term
   }
 
-  /// Why an invariant was given up: a step from a state in which all others are true, or a question that took too long.
+  /// Why an invariant was given up: a step from a state in which all others are true, or a query that took too long.
   struct Failure {
     var invariant: String
     var transition: Transition
@@ -44,7 +44,7 @@ struct Induction {
   let isStopped: () -> Bool
   private var terms: Terms { solving.terms }
 
-  /// How many steps are asked about at once: with more, a question takes longer than several with fewer.
+  /// How many steps are asked about at once: with more, a query takes longer than several with fewer.
   private static let most = 8
 
   /// - Parameter preferred: Values that the state before a step is to have where it can.
@@ -70,7 +70,7 @@ struct Induction {
           continue
         }
         let answer = ask(group, kept, preferred)
-        // A question that was cut short says nothing.
+        // A query that was cut short says nothing.
         if case .unknown = answer, isStopped() {
           return Result(kept: kept, failures: failures, shownSteps: shownSteps)
         }

@@ -3,13 +3,13 @@ import DistCheckCore
 /// Proves invariants of a specification for any number of steps.
 public struct Prover {
   public struct Options {
-    /// What one question to the solver may take.
+    /// What one query to the solver may take.
     public var milliseconds = 10_000
     /// Over how many states in a row the invariants are assumed, see ``Unrolling``.
     public var bound = 1
     /// Whether to look for invariants that are missing.
     public var looksForInvariants = true
-    /// Whether to keep the questions, for another solver.
+    /// Whether to keep the queries, for another solver.
     public var keepsQuestions = false
 
     public init() {}
@@ -42,7 +42,7 @@ public struct Prover {
     /// How many steps there are: instances of actions.
     public var steps = 0
     public var questions = 0
-    /// The questions in SMT-LIB, if they were to be kept.
+    /// The queries in SMT-LIB, if they were to be kept.
     public var transcript: String?
     /// Whether it was stopped before it came to its end.
     public var isStopped = false
@@ -55,7 +55,7 @@ public struct Prover {
     case untranslatable(part: String, reason: String, line: Int?)
     /// The formulas are not what the compiled code does.
     case disagreement(String)
-    /// Before the first question.
+    /// Before the first query.
     case stopped
   }
 
@@ -144,7 +144,7 @@ public struct Prover {
     result.steps = transitions.count
     solving.assume(past?.steps ?? terms.isTrue)
     defer {
-      result.questions = solving.questions
+      result.questions = solving.queryCount
       result.transcript = solving.transcript
       result.isStopped = isStopped()
     }
@@ -170,7 +170,7 @@ public struct Prover {
     for property in steps { try prove(property, proved, induction) }
     try checkAgainstSearch()
     // Where a past is assumed, nothing is said of the first states.
-    if past == nil { lookAtActions(proved) }
+    if past == nil { checkActions(proved) }
   }
 
   /// Formulas speak only of states in which each network treats its messages as in the first initial state. A step to any other
@@ -186,8 +186,8 @@ public struct Prover {
     for instance in translation.instances {
       let isOther = terms.not(next.canBeMeant(by: instance.step.successor, terms))
       let name = system.actions[instance.action].name
-      let question = [instance.step.isEnabled, isOther]
-      if case .impossible = solving.canHold(question, "can \(name) change a transport?") { continue }
+      let query = [instance.step.isEnabled, isOther]
+      if case .impossible = solving.canHold(query, "can \(name) change a transport?") { continue }
       if isStopped() { return }
       throw .untranslatable(part: "the state after \(name)", reason: reason, line: nil)
     }
@@ -377,8 +377,8 @@ public struct Prover {
         isBroken = terms.not(try formulas.holds(holds, from: formulas.state.bytes, to: next.bytes))
       }
       for (number, transition) in induction.transitions.enumerated() {
-        let question = proved + [transition.isEnabled, transition.leadsToNext, isBroken]
-        let answer = solving.canHold(question, "can a step break \(property.name)?", preferred: initialValues())
+        let query = proved + [transition.isEnabled, transition.leadsToNext, isBroken]
+        let answer = solving.canHold(query, "can a step break \(property.name)?", preferred: initialValues())
         if case .impossible = answer { continue }
         if case .unknown = answer, isStopped() {
           outcome = .open(shownSteps: number)
@@ -397,7 +397,7 @@ public struct Prover {
   }
 
   /// Which actions can never happen, and which can fail.
-  private mutating func lookAtActions(_ proved: [Term]) {
+  private mutating func checkActions(_ proved: [Term]) {
     for (index, action) in system.actions.enumerated() where !isStopped() {
       let instances = translation.instances.filter { $0.action == index }
       let isEnabled = instances.reduce(terms.isFalse) { terms.or($0, $1.step.isEnabled) }
@@ -407,7 +407,7 @@ public struct Prover {
       var conditions: [(message: String, line: Int?, term: Term)] = []
       for failure in instances.flatMap(\.step.failures) {
         let message = failure.message ?? "arithmetic overflow, index out of range or failed precondition"
-        let line = failure.location.flatMap { formulas.executor.code.place(of: $0)?.line }
+        let line = failure.location.flatMap { formulas.executor.code.position(of: $0)?.line }
         if let known = conditions.firstIndex(where: { $0.message == message && $0.line == line }) {
           conditions[known].term = terms.or(conditions[known].term, failure.condition)
         } else {

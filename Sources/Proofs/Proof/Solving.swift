@@ -1,4 +1,4 @@
-/// Questions to a solver about terms.
+/// SMT queries about terms.
 final class Solving {
   enum Answer {
     /// By number of a variable, its value.
@@ -16,17 +16,17 @@ final class Solving {
   private let milliseconds: Int
   /// What another solver can be asked in place of this one; nil where nobody wants to.
   private(set) var transcript: String?
-  private(set) var questions = 0
+  private(set) var queryCount = 0
   private var hasLostTrack = false
 
-  /// - Parameter milliseconds: What one question may take.
+  /// - Parameter milliseconds: What one query may take.
   init(_ terms: Terms, _ solver: Z3, milliseconds: Int, keepsTranscript: Bool) {
     self.terms = terms
     self.solver = solver
     self.milliseconds = milliseconds
     text = SMTText(terms)
     if keepsTranscript { transcript = "(set-logic QF_BV)\n" }
-    // Only questions have a time limit: a `push` that is cut short leaves what follows it among the assumptions.
+    // Only queries have a time limit: a `push` that is cut short leaves what follows it among the assumptions.
     tell("(set-logic QF_BV)\n")
   }
 
@@ -42,7 +42,7 @@ final class Solving {
 
   /// Whether what is asserted can be true.
   ///
-  /// Each question is a matter for a SAT solver: two to four times as fast as what Z3 does by itself between `push` and `pop`.
+  /// Each query goes to a SAT solver: two to four times as fast as what Z3 does by itself between `push` and `pop`.
   private func ask(milliseconds: Int) -> Verdict {
     if hasLostTrack { return .unknown }
     let tactic = "(then simplify propagate-values solve-eqs bit-blast sat)"
@@ -51,7 +51,7 @@ final class Solving {
     return answer.contains("unsat") ? .unsat : answer.hasPrefix("sat") ? .sat : .unknown
   }
 
-  /// Something that is true in all questions from here on.
+  /// Something that is true in all queries from here on.
   func assume(_ term: Term) {
     say("\(text.define(term))(assert \(text.name(term)))\n")
   }
@@ -59,37 +59,37 @@ final class Solving {
   /// Whether all of these can be true at once.
   ///
   /// - Parameters:
-  ///   - comment: What the question is about, for whoever reads the transcript.
+  ///   - comment: What the query is about, for whoever reads the transcript.
   ///   - preferred: Values that variables are to have where they can, the first before the others.
-  func canHold(_ questions: [Term], _ comment: String, preferred: [(term: Term, value: UInt64)] = []) -> Answer {
-    if questions.contains(terms.isFalse) { return .impossible }
-    self.questions += 1
+  func canHold(_ assertions: [Term], _ comment: String, preferred: [(term: Term, value: UInt64)] = []) -> Answer {
+    if assertions.contains(terms.isFalse) { return .impossible }
+    queryCount += 1
     var commands = "; \(comment)\n"
-    for question in questions { commands += text.define(question) }
+    for assertion in assertions { commands += text.define(assertion) }
     // What is defined after `push` is forgotten with `pop`.
     let tests = preferred.map { terms.equal($0.term, terms.constant($0.value, terms.width($0.term))) }
     for test in tests { commands += text.define(test) }
     commands += "(push)\n"
-    for question in questions { commands += "(assert \(text.name(question)))\n" }
+    for assertion in assertions { commands += "(assert \(text.name(assertion)))\n" }
     say(commands)
     defer { say("(pop)\n") }
     let verdict = ask(milliseconds: milliseconds)
-    // SMT-LIB has a place for the answer that is expected, which is before the question.
+    // SMT-LIB states the expected answer before the query.
     transcript?.append("(set-info :status \(verdict))\n(check-sat)\n")
     switch verdict {
     case .unsat: return .impossible
     case .unknown: return .unknown
-    case .sat: return .possible(simplest(terms.variables.map(value), questions, tests))
+    case .sat: return .possible(simplest(terms.variables.map(value), assertions, tests))
     }
   }
 
-  /// An answer in which as many of some tests are true as can be found in a fifth of the time of a question.
+  /// An answer in which as many of some tests are true as can be found in a fifth of the time of a query.
   ///
   /// They are tried together, then by halves: most of them can be true. (As in Zeller's "Simplifying and Isolating
   /// Failure-Inducing Input", 2002.)
-  private func simplest(_ values: [UInt64], _ questions: [Term], _ tests: [Term]) -> [UInt64] {
+  private func simplest(_ values: [UInt64], _ assertions: [Term], _ tests: [Term]) -> [UInt64] {
     let end = ContinuousClock.now + .milliseconds(milliseconds / 5)
-    var (values, accepted) = (values, questions)
+    var (values, accepted) = (values, assertions)
     var groups = tests.isEmpty ? [] : [tests[...]]
     while let group = groups.popLast(), ContinuousClock.now < end, !solver.isStopped() {
       let asserted = (accepted + group).map { "(assert \(text.name($0)))\n" }.joined()

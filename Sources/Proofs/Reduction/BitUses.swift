@@ -47,8 +47,8 @@ struct BitUses {
       return [(node.a, bits & Facts.mask(terms.width(node.a))), (node.b, bits >> UInt64(terms.width(node.a)))]
     case .choose: return [(node.a, 1), (node.b, bits), (node.c, bits)]
     case .shiftLeft, .shiftRight:
-      guard let places = terms.value(node.b), places < 64 else { return [(node.a, all), (node.b, all)] }
-      return [(node.a, node.operation == .shiftLeft ? bits >> places : bits << places)]
+      guard let shift = terms.value(node.b), shift < 64 else { return [(node.a, all), (node.b, all)] }
+      return [(node.a, node.operation == .shiftLeft ? bits >> shift : bits << shift)]
     default: return [node.a, node.b, node.c].filter { $0.number >= 0 }.map { ($0, all) }
     }
   }
@@ -99,8 +99,8 @@ struct BitOrigins {
       let width = terms.width(node.a)
       return bit < width ? origin(of: node.a, bit, depth: depth) : origin(of: node.b, bit - width, depth: depth)
     case .shiftLeft, .shiftRight:
-      guard let places = terms.value(node.b), places < 64 else { return .unknown }
-      let source = node.operation == .shiftLeft ? bit - Int(places) : bit + Int(places)
+      guard let shift = terms.value(node.b), shift < 64 else { return .unknown }
+      let source = node.operation == .shiftLeft ? bit - Int(shift) : bit + Int(shift)
       return (0..<Int(node.width)).contains(source) ? origin(of: node.a, source, depth: depth) : .constant(false)
     default: return .unknown
     }

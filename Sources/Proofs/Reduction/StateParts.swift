@@ -7,7 +7,7 @@ import DistCheckCore
 struct StateParts {
   struct Part {
     var variables: [Int] = []
-    /// The places of its bytes in the state.
+    /// The offsets of its bytes in the state.
     var bytes: [Int] = []
     /// Whether it is one variable, whose bits are those of its bytes.
     var isNumber = false
@@ -52,8 +52,8 @@ struct StateParts {
       partOfVariable[variable] = partOfVariable[leader]
       parts[partOfVariable[variable]].variables.append(variable + first)
     }
-    for (place, together) in variables.enumerated() {
-      if let variable = together.first { parts[partOfVariable[variable]].bytes.append(place) }
+    for (offset, together) in variables.enumerated() {
+      if let variable = together.first { parts[partOfVariable[variable]].bytes.append(offset) }
     }
     // Padding between the bytes of a list or of a value with cases, and behind them, is not told from them.
     for index in parts.indices where parts[index].variables.count > 1 {
@@ -70,9 +70,9 @@ struct StateParts {
       parts[index].isNumber =
         width > 0 && width <= terms.width(variable)
         && (width == 64 || terms.facts(of: variable).bits >> UInt64(width) == 0)
-        && parts[index].bytes.enumerated().allSatisfy { number, place in
-          place == parts[index].bytes[0] + number
-            && state.bytes[place] == terms.extract(variable, from: 8 * number, width: 8)
+        && parts[index].bytes.enumerated().allSatisfy { number, offset in
+          offset == parts[index].bytes[0] + number
+            && state.bytes[offset] == terms.extract(variable, from: 8 * number, width: 8)
         }
     }
   }

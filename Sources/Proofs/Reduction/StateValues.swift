@@ -73,10 +73,10 @@ struct StateValues {
   /// Notes that some values of an atom occur with a value of another one. True if that is new.
   mutating func add(_ values: UInt64, of atom: Int, with other: Int, _ value: Int) -> Bool {
     guard atoms[other].isTracked, atoms[atom].isTracked else { return false }
-    let place = offsets[other] + value * atoms.count + atom
-    let new = values & ~rows[place]
+    let row = offsets[other] + value * atoms.count + atom
+    let new = values & ~rows[row]
     if new == 0 { return false }
-    rows[place] |= new
+    rows[row] |= new
     changes[atom] += 1
     changes[other] += 1
     var rest = new
@@ -101,8 +101,9 @@ struct StateValues {
 
   /// The number of the value that an atom has in a state; nil for one that no well-formed state has.
   func value(of atom: Int, in state: UnsafeRawPointer) -> Int? {
-    let (places, masks) = (parts.parts[atoms[atom].part].bytes, atoms[atom].masks)
-    return numbers[atom][places.indices.map { state.load(fromByteOffset: places[$0], as: UInt8.self) & masks[$0] }]
+    let (byteOffsets, masks) = (parts.parts[atoms[atom].part].bytes, atoms[atom].masks)
+    return numbers[atom][
+      byteOffsets.indices.map { state.load(fromByteOffset: byteOffsets[$0], as: UInt8.self) & masks[$0] }]
   }
 
   func write(_ value: Int, of atom: Int, to state: UnsafeMutableRawPointer) {
@@ -112,10 +113,10 @@ struct StateValues {
   /// Writes the bits of an atom and leaves the others of its part as they are.
   func write(_ image: [UInt8], of atom: Int, to state: UnsafeMutableRawPointer) {
     let content = atoms[atom]
-    for (index, place) in parts.parts[content.part].bytes.enumerated() {
-      let old = state.load(fromByteOffset: place, as: UInt8.self)
+    for (index, offset) in parts.parts[content.part].bytes.enumerated() {
+      let old = state.load(fromByteOffset: offset, as: UInt8.self)
       state.storeBytes(
-        of: old & ~content.masks[index] | image[index], toByteOffset: place, as: UInt8.self)
+        of: old & ~content.masks[index] | image[index], toByteOffset: offset, as: UInt8.self)
     }
   }
 
@@ -127,17 +128,17 @@ struct StateValues {
   /// Calls a body with each choice of a value for some atoms, two of which always occur together, until it returns false.
   func forEachChoice(of chosen: [Int], _ body: ([Int]) -> Bool) {
     var values = Array(repeating: 0, count: chosen.count)
-    func choose(_ place: Int) -> Bool {
-      if place == chosen.count { return body(values) }
-      var rest = atoms[chosen[place]].all
-      for earlier in 0..<place { rest &= self.values(of: chosen[place], with: chosen[earlier], values[earlier]) }
+    func choose(_ position: Int) -> Bool {
+      if position == chosen.count { return body(values) }
+      var rest = atoms[chosen[position]].all
+      for earlier in 0..<position { rest &= self.values(of: chosen[position], with: chosen[earlier], values[earlier]) }
       // A value that occurs at all occurs with itself.
       while rest != 0 {
         let value = rest.trailingZeroBitCount
         rest &= rest - 1
-        if self.values(of: chosen[place], with: chosen[place], value) == 0 { continue }
-        values[place] = value
-        if !choose(place + 1) { return false }
+        if self.values(of: chosen[position], with: chosen[position], value) == 0 { continue }
+        values[position] = value
+        if !choose(position + 1) { return false }
       }
       return true
     }

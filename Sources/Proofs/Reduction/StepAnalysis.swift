@@ -6,7 +6,7 @@ import DistCheckCore
 /// reads or writes are independent. For others the compiled code is asked in all states that differ in those bits. Where there
 /// are too many of them, a solver is asked, if there is one. Without an answer, the steps are taken to depend on each other.
 ///
-/// Complexity: quadratic in the number of instances, up to a fixed number of states that are tried, and of questions.
+/// Complexity: quadratic in the number of instances, up to a fixed number of states that are tried, and of SMT queries.
 public struct StepAnalysis {
   /// Why nothing can be left out.
   public enum Obstacle: Error {
@@ -25,7 +25,7 @@ public struct StepAnalysis {
   /// Some of the states that a search begins with.
   private var sample: [[UInt64]] = []
   private var relation = StepRelation(actions: [], count: 0)
-  private lazy var questions = StepQuestions(formulas, isStopped: isStopped)
+  private lazy var queries = StepQueries(formulas, isStopped: isStopped)
   /// By the term of a condition, its number; nil for those that are no table.
   private var known: [Term: Int?] = [:]
 
@@ -68,7 +68,7 @@ public struct StepAnalysis {
   private mutating func findUses(_ program: ProgramCode) throws(Obstacle) {
     func obstacle(_ part: String, _ error: Untranslatable) -> Obstacle {
       if isStopped() { return .stopped }
-      let line = error.location.flatMap { program.code.place(of: $0)?.line }
+      let line = error.location.flatMap { program.code.position(of: $0)?.line }
       return .untranslatable(part: part, reason: error.reason, line: line)
     }
     var actions: [StepRelation.Action] = []
@@ -119,8 +119,8 @@ public struct StepAnalysis {
     let isTried = !one.isGroup && !other.isGroup
     var found = isTried ? probe.relation(step(first), step(second), one.reads.union(other.reads)) : nil
     if isTried && found == nil {
-      found = questions?.relation(
-        step(first), step(second), places(of: [one.reads, one.writes, other.reads, other.writes]),
+      found = queries?.relation(
+        step(first), step(second), offsets(of: [one.reads, one.writes, other.reads, other.writes]),
         known: probe.relation(step(first), step(second), in: sample))
     }
     if found?.conflicts ?? true {
@@ -132,12 +132,12 @@ public struct StepAnalysis {
   }
 
   /// The bytes of the parts that some bits belong to.
-  private func places(of uses: [PartBits]) -> Set<Int> {
-    var places: Set<Int> = []
+  private func offsets(of uses: [PartBits]) -> Set<Int> {
+    var offsets: Set<Int> = []
     for (number, part) in finder.parts.parts.enumerated() where uses.contains(where: { $0.bits[number] != 0 }) {
-      places.formUnion(part.bytes)
+      offsets.formUnion(part.bytes)
     }
-    return places
+    return offsets
   }
 
   private func step(_ number: Int) -> StepProbe.Step { (steps[number].action, steps[number].ordinal) }
@@ -151,7 +151,7 @@ public struct StepAnalysis {
     let uses = steps[number]
     var found = uses.isGroup ? nil : probe.effect(step(number), on: holds, uses.reads.union(bits))
     if found == nil, !uses.isGroup, let predicate {
-      found = questions?.effect(step(number), on: (predicate, holds), places(of: [uses.reads, uses.writes, bits]))
+      found = queries?.effect(step(number), on: (predicate, holds), offsets(of: [uses.reads, uses.writes, bits]))
     }
     return found ?? StepProbe.Effect(makesTrue: true, makesFalse: true)
   }
@@ -191,11 +191,11 @@ public struct StepAnalysis {
       choices.append((part, images))
       count *= images.count
       let bytes = finder.parts.parts[part].bytes
-      for (index, place) in bytes.enumerated() {
+      for (index, offset) in bytes.enumerated() {
         let varying = images.reduce(UInt8(0)) { $0 | $1.bytes[index] ^ images[0].bytes[index] }
         for bit in 0..<8 where varying >> UInt8(bit) & 1 == 1 {
           width += 1
-          let (word, first) = (place / 8, place % 8 * 8 + bit)
+          let (word, first) = (offset / 8, offset % 8 * 8 + bit)
           if let last = runs.last, last.word == word, last.first + last.count == first {
             runs[runs.count - 1].count += 1
           } else {
@@ -217,9 +217,9 @@ public struct StepAnalysis {
         let (content, image) = (finder.parts.parts[part], images[rest % images.count])
         rest /= images.count
         for (variable, value) in zip(content.variables, image.values) { assignment[variable] = value }
-        for (place, byte) in zip(content.bytes, image.bytes) {
-          state[place / 8] &= ~(0xFF << UInt64(place % 8 * 8))
-          state[place / 8] |= UInt64(byte) << UInt64(place % 8 * 8)
+        for (offset, byte) in zip(content.bytes, image.bytes) {
+          state[offset / 8] &= ~(0xFF << UInt64(offset % 8 * 8))
+          state[offset / 8] |= UInt64(byte) << UInt64(offset % 8 * 8)
         }
       }
       evaluation.run(assignment)
@@ -290,10 +290,10 @@ public struct StepAnalysis {
 extension StepRelation.Condition {
   /// The number that its bits make in a state.
   fileprivate func index(in state: UnsafePointer<UInt64>) -> Int {
-    var (index, place) = (0, 0)
+    var (index, shift) = (0, 0)
     for run in bits {
-      index |= Int(state[run.word] >> UInt64(run.first) & (1 << UInt64(run.count) - 1)) << place
-      place += run.count
+      index |= Int(state[run.word] >> UInt64(run.first) & (1 << UInt64(run.count) - 1)) << shift
+      shift += run.count
     }
     return index
   }

@@ -26,7 +26,7 @@ final class StepProbe {
   /// An instance of an action.
   typealias Step = (action: Int, ordinal: Int)
 
-  /// The most states that are tried for one question.
+  /// The most states that are tried for one query.
   static let mostStates = 1 << 15
 
   /// - Parameter uses: What is read and written together.
@@ -232,8 +232,8 @@ final class StepProbe {
       if after.contains(-1) { return forget() }
       for other in values.atoms.indices where values.atoms[other].isTracked {
         var found = values.atoms[other].all
-        if let place = transfer.written.firstIndex(of: other) {
-          found = 1 << UInt64(after[place])
+        if let position = transfer.written.firstIndex(of: other) {
+          found = 1 << UInt64(after[position])
         } else {
           for (atom, value) in zip(transfer.read, choice) { found &= values.values(of: other, with: atom, value) }
         }

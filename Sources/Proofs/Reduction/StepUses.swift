@@ -34,8 +34,8 @@ struct UseFinder {
   let formulas: SystemFormulas
   let parts: StateParts
   private var origins: BitOrigins
-  /// By place of a byte, the part that it belongs to, and where in the part; nil for bytes that are always the same.
-  private let places: [(part: Int, index: Int)?]
+  /// By offset of a byte, the part that it belongs to, and where in the part; nil for bytes that are always the same.
+  private let owners: [(part: Int, index: Int)?]
 
   private var terms: Terms { formulas.terms }
   private var first: Int { formulas.state.variables.lowerBound }
@@ -45,11 +45,11 @@ struct UseFinder {
     let parts = StateParts(formulas)
     self.parts = parts
     origins = BitOrigins(formulas.terms)
-    var places: [(Int, Int)?] = Array(repeating: nil, count: formulas.state.bytes.count)
+    var owners: [(Int, Int)?] = Array(repeating: nil, count: formulas.state.bytes.count)
     for (part, content) in parts.parts.enumerated() {
-      for (index, place) in content.bytes.enumerated() { places[place] = (part, index) }
+      for (index, offset) in content.bytes.enumerated() { owners[offset] = (part, index) }
     }
-    self.places = places
+    self.owners = owners
   }
 
   func bits(of terms: [Term], first: Int? = nil) -> PartBits {
@@ -69,22 +69,22 @@ struct UseFinder {
     let needed = conjuncts(of: step.isEnabled)
     var truths = KnownTruths(needed, terms)
     var (reads, writes) = (BitUses(terms), PartBits(parts))
-    for (place, successor) in step.successor.enumerated() where successor != formulas.state.bytes[place] {
+    for (offset, successor) in step.successor.enumerated() where successor != formulas.state.bytes[offset] {
       let byte = truths.simplify(successor)
-      if byte == formulas.state.bytes[place] { continue }
-      guard let (part, index) = places[place] else {
-        if isMeaningful(place) { throw Untranslatable("it changes a constant") }
+      if byte == formulas.state.bytes[offset] { continue }
+      guard let (part, index) = owners[offset] else {
+        if isMeaningful(offset) { throw Untranslatable("it changes a constant") }
         continue
       }
       guard parts.parts[part].isNumber else {
         writes.bits[part] = .max
         reads.add(byte)
-        reads.add(formulas.state.bytes[place])
+        reads.add(formulas.state.bytes[offset])
         continue
       }
       var written: UInt64 = 0
       for bit in 0..<8 {
-        let old = origins.origin(of: formulas.state.bytes[place], bit)
+        let old = origins.origin(of: formulas.state.bytes[offset], bit)
         if old == .unknown || origins.origin(of: byte, bit) != old { written |= 1 << UInt64(bit) }
       }
       writes.bits[part] |= written << UInt64(8 * index)
@@ -115,10 +115,10 @@ struct UseFinder {
   }
 
   /// Whether a byte that is the same in all states means something; padding does not.
-  private func isMeaningful(_ place: Int) -> Bool {
+  private func isMeaningful(_ offset: Int) -> Bool {
     var state = formulas.system.initialStates[0]
-    let change = UInt64(0xFF) << UInt64(place % 8 * 8)
-    state[place / 8] ^= change
+    let change = UInt64(0xFF) << UInt64(offset % 8 * 8)
+    state[offset / 8] ^= change
     return formulas.system.canonical(state) != formulas.system.initialStates[0]
   }
 

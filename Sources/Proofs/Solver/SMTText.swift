@@ -120,17 +120,17 @@ struct SMTText {
   private func count(_ node: Terms.Node) -> String {
     let width = Int(node.width)
     let facts = terms.facts(of: node.a)
-    let places = (0..<width).filter { facts.bits >> UInt64($0) & 1 == 1 }
-    func bit(_ place: Int) -> String { "(= ((_ extract \(place) \(place)) \(name(node.a))) #b1)" }
+    let positions = (0..<width).filter { facts.bits >> UInt64($0) & 1 == 1 }
+    func bit(_ position: Int) -> String { "(= ((_ extract \(position) \(position)) \(name(node.a))) #b1)" }
     if node.operation == .population {
       // Few bits are enough for the number of bits.
-      let narrow = min(width, 64 - places.count.leadingZeroBitCount)
-      let ones = places.map { "(ite \(bit($0)) \(Self.number(1, narrow)) \(Self.number(0, narrow)))" }
+      let narrow = min(width, 64 - positions.count.leadingZeroBitCount)
+      let ones = positions.map { "(ite \(bit($0)) \(Self.number(1, narrow)) \(Self.number(0, narrow)))" }
       let sum = ones.count < 2 ? ones.first ?? Self.number(0, narrow) : "(bvadd \(ones.joined(separator: " ")))"
       return "((_ zero_extend \(width - narrow)) \(sum))"
     }
     let isTrailing = node.operation == .trailingZeros
-    return (isTrailing ? places.reversed() : places).reduce(Self.number(UInt64(width), width)) {
+    return (isTrailing ? positions.reversed() : positions).reduce(Self.number(UInt64(width), width)) {
       "(ite \(bit($1)) \(Self.number(UInt64(isTrailing ? $1 : width - 1 - $1), width)) \($0))"
     }
   }

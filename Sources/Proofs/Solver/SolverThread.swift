@@ -1,7 +1,7 @@
 import DistCheckCore
 import DistCheckRuntime
 
-/// The solver's own thread: Z3 reads and simplifies for seconds without a look at whether it was interrupted, and is left behind then.
+/// The solver's own thread: Z3 reads and simplifies for seconds without checking whether it was interrupted, and is left behind then.
 final class SolverThread {
   private enum State {
     case idle

@@ -20,7 +20,7 @@ final class Z3 {
 
   /// Nil where there is no library, or one that lacks what is needed.
   ///
-  /// - Parameter isStopped: Asked all the time; a question is given up when it says so.
+  /// - Parameter isStopped: Asked all the time; a query is given up when it says so.
   init?(isStopped: @escaping () -> Bool) {
     guard let library = SolverLibrary.handle, let makeConfiguration = dlsym(library, "Z3_mk_config"),
       let makeContext = dlsym(library, "Z3_mk_context"),

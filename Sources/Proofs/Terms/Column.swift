@@ -1,4 +1,4 @@
-/// Values in the order in which they came, at places that never change.
+/// Values in the order in which they came, at addresses that never change.
 ///
 /// An array within a class is checked for exclusive access each time that it is read, which takes a third of the time of a
 /// translation.

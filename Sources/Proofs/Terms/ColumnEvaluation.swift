@@ -12,7 +12,7 @@ final class ColumnEvaluation {
     var width: UInt8
     var inner: UInt8
     /// Of an extract, the first bit.
-    var place: UInt8
+    var firstBit: UInt8
     /// Where the columns begin.
     var target: Int32
     var a: Int32
@@ -23,7 +23,7 @@ final class ColumnEvaluation {
   private let steps: [Step]
   private let variables: [(number: Int, column: Int32, width: Int)]
   /// By term, where its column begins, in units of a column of bytes. Only those of variables, constants and roots stay.
-  private let places: [Int32: Int32]
+  private let offsets: [Int32: Int32]
   private let memory: UnsafeMutableRawPointer
 
   init(of roots: [Term], _ terms: Terms) {
@@ -38,7 +38,7 @@ final class ColumnEvaluation {
     var size: Int32 = 0
     func column(_ width: Int, isOwn: Bool) -> Int32 {
       let bytes = Self.bytes(width)
-      if !isOwn, let place = free[bytes]?.popLast() { return place }
+      if !isOwn, let offset = free[bytes]?.popLast() { return offset }
       defer { size += Int32(bytes) }
       return size
     }
@@ -57,12 +57,12 @@ final class ColumnEvaluation {
       case .variable: variables.append((Int(node.value), target, width))
       default:
         // What has one operand gets it twice.
-        func place(_ part: Term) -> Int32 { columns[Int((part.number < 0 ? node.a : part).number)] }
+        func operand(_ part: Term) -> Int32 { columns[Int((part.number < 0 ? node.a : part).number)] }
         steps.append(
           Step(
             operation: node.operation, width: node.width, inner: UInt8(terms.width(node.a)),
-            place: UInt8(truncatingIfNeeded: node.value), target: target, a: place(node.a), b: place(node.b),
-            c: place(node.c)))
+            firstBit: UInt8(truncatingIfNeeded: node.value), target: target, a: operand(node.a), b: operand(node.b),
+            c: operand(node.c)))
         node.forEachPart { part in
           guard lastUses[Int(part.number)] == term.number else { return }
           lastUses[Int(part.number)] = -1
@@ -73,7 +73,7 @@ final class ColumnEvaluation {
       }
     }
     (self.steps, self.variables) = (steps, variables)
-    places = Dictionary(roots.map { ($0.number, columns[Int($0.number)]) }, uniquingKeysWith: { first, _ in first })
+    offsets = Dictionary(roots.map { ($0.number, columns[Int($0.number)]) }, uniquingKeysWith: { first, _ in first })
     memory = .allocate(byteCount: max(1, Int(size)) * Self.height, alignment: 64)
     memory.initializeMemory(as: UInt8.self, repeating: 0, count: Int(size) * Self.height)
     for constant in constants {
@@ -101,11 +101,11 @@ final class ColumnEvaluation {
   }
 
   /// The values of one of the roots that is a truth value or a byte, by row.
-  func bytes(of root: Term) -> UnsafePointer<UInt8> { UnsafePointer(column(places[root.number]!, UInt8.self)) }
+  func bytes(of root: Term) -> UnsafePointer<UInt8> { UnsafePointer(column(offsets[root.number]!, UInt8.self)) }
 
   @inline(__always)
-  private func column<T>(_ place: Int32, _: T.Type) -> UnsafeMutablePointer<T> {
-    (memory + Int(place) &* Self.height).assumingMemoryBound(to: T.self)
+  private func column<T>(_ offset: Int32, _: T.Type) -> UnsafeMutablePointer<T> {
+    (memory + Int(offset) &* Self.height).assumingMemoryBound(to: T.self)
   }
 
   // MARK: Running
@@ -200,8 +200,8 @@ final class ColumnEvaluation {
     let mask = To(truncatingIfNeeded: Facts.mask(Int(step.width)))
     switch step.operation {
     case .extract:
-      let place = From(truncatingIfNeeded: step.place)
-      for row in 0..<Self.height { target[row] = To(truncatingIfNeeded: source[row] &>> place) & mask }
+      let firstBit = From(truncatingIfNeeded: step.firstBit)
+      for row in 0..<Self.height { target[row] = To(truncatingIfNeeded: source[row] &>> firstBit) & mask }
     case .signExtend:
       let sign = To(1) &<< To(truncatingIfNeeded: step.inner - 1)
       for row in 0..<Self.height { target[row] = ((To(truncatingIfNeeded: source[row]) ^ sign) &- sign) & mask }
@@ -212,7 +212,7 @@ final class ColumnEvaluation {
   /// Puts the second operand above the first.
   private func join<From: Word, To: Word>(_ step: Step, _: From.Type, to _: To.Type) {
     let (target, source) = (column(step.target, To.self), column(step.b, From.self))
-    let places = To(truncatingIfNeeded: step.inner)
-    for row in 0..<Self.height { target[row] |= To(truncatingIfNeeded: source[row]) &<< places }
+    let shift = To(truncatingIfNeeded: step.inner)
+    for row in 0..<Self.height { target[row] |= To(truncatingIfNeeded: source[row]) &<< shift }
   }
 }

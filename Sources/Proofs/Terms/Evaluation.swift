@@ -11,19 +11,19 @@ struct Evaluation {
 
   private let steps: [Step]
   private let variables: [(target: Int32, number: Int)]
-  /// By term, its place among the values.
-  private let places: [Int32: Int32]
+  /// By term, its slot among the values.
+  private let slots: [Int32: Int32]
   private var values: [UInt64]
 
   init(of roots: [Term], _ terms: Terms) {
     var steps: [Step] = []
     var variables: [(Int32, Int)] = []
-    var places: [Int32: Int32] = [:]
+    var slots: [Int32: Int32] = [:]
     var values: [UInt64] = []
     for term in terms.parts(of: roots) {
       var node = terms.node(term)
       let target = Int32(values.count)
-      places[term.number] = target
+      slots[term.number] = target
       values.append(node.operation == .constant ? node.value : 0)
       if node.operation == .constant { continue }
       if node.operation == .variable {
@@ -31,12 +31,12 @@ struct Evaluation {
         continue
       }
       let inner = UInt8(terms.width(node.a))
-      node.a = Term(number: places[node.a.number]!)
-      if node.b.number >= 0 { node.b = Term(number: places[node.b.number]!) }
-      if node.c.number >= 0 { node.c = Term(number: places[node.c.number]!) }
+      node.a = Term(number: slots[node.a.number]!)
+      if node.b.number >= 0 { node.b = Term(number: slots[node.b.number]!) }
+      if node.c.number >= 0 { node.c = Term(number: slots[node.c.number]!) }
       steps.append(Step(node: node, target: target, inner: inner))
     }
-    (self.steps, self.variables, self.places, self.values) = (steps, variables, places, values)
+    (self.steps, self.variables, self.slots, self.values) = (steps, variables, slots, values)
   }
 
   /// - Parameter assignment: By number of a variable, its value.
@@ -51,7 +51,7 @@ struct Evaluation {
   }
 
   /// The value of one of the terms, or of a part of one, after the last run.
-  subscript(term: Term) -> UInt64 { values[Int(places[term.number]!)] }
+  subscript(term: Term) -> UInt64 { values[Int(slots[term.number]!)] }
 
   private static func result(
     of node: Terms.Node, _ inner: Int, _ values: UnsafeMutableBufferPointer<UInt64>

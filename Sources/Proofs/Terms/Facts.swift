@@ -2,7 +2,7 @@
 ///
 /// Values are `low`, `low + step`, … up to `high`, all unsigned; `step` is 0 for a single value. (Reps and Balakrishnan,
 /// "Improved Memory-Access Analysis for x86 Executables", 2008.) So an address that depends on an index has few values, and
-/// a loop over a set with n places ends after n rounds.
+/// a loop over a set with n slots ends after n rounds.
 struct Facts: Equatable {
   var low: UInt64
   var high: UInt64

@@ -2,35 +2,35 @@
 ///
 /// Two terms of one shape differ in the names of variables with the same ranges, so both can be true or neither.
 struct TermShape: Hashable {
-  /// For each term, the operation and the places of what it consists of, which come first.
+  /// For each term, the operation and the indices of its operands, which come first.
   private var nodes: [UInt64] = []
 
   /// Nil where the term is larger than that, in numbers that describe it.
   init?(_ root: Term, _ terms: Terms, atMost limit: Int) {
-    var places: [Term: UInt64] = [:]
+    var indices: [Term: UInt64] = [:]
     var variables: UInt64 = 0
     var stack = [root]
     while let next = stack.last {
-      if places[next] != nil {
+      if indices[next] != nil {
         stack.removeLast()
         continue
       }
       let node = terms.node(next)
       let parts = [node.a, node.b, node.c].filter { $0.number >= 0 }
-      let missing = parts.filter { places[$0] == nil }
+      let missing = parts.filter { indices[$0] == nil }
       if !missing.isEmpty {
         stack += missing.reversed()
         continue
       }
       stack.removeLast()
-      places[next] = UInt64(places.count)
+      indices[next] = UInt64(indices.count)
       nodes.append(UInt64(node.operation.rawValue) << 8 | UInt64(node.width))
       if node.operation == .variable {
         nodes += [variables, terms.facts(of: next).low, terms.facts(of: next).high]
         variables += 1
       } else {
         nodes.append(node.value)
-        nodes += parts.map { places[$0]! }
+        nodes += parts.map { indices[$0]! }
       }
       if nodes.count > limit { return nil }
     }

@@ -104,18 +104,18 @@ extension Terms {
   /// Shifts by the width or more have no defined value, and nobody uses it.
   func shiftLeft(_ a: Term, _ b: Term) -> Term {
     let width = width(a)
-    if let places = value(b) {
-      if places == 0 { return a }
-      if places >= UInt64(width) { return constant(0, width) }
-      if let number = value(a) { return constant(number << places, width) }
+    if let shift = value(b) {
+      if shift == 0 { return a }
+      if shift >= UInt64(width) { return constant(0, width) }
+      if let number = value(a) { return constant(number << shift, width) }
       if let pushed = distribute(over: a, { shiftLeft($0, b) }) { return pushed }
       let first = facts(of: a)
-      let fits = first.high <= Facts.mask(width) >> places
+      let fits = first.high <= Facts.mask(width) >> shift
       var found =
         fits
-        ? Facts.range(first.low << places, first.high << places, step: first.step << places, width: width)
+        ? Facts.range(first.low << shift, first.high << shift, step: first.step << shift, width: width)
         : .any(width: width)
-      found.bits = first.bits << places & Facts.mask(width)
+      found.bits = first.bits << shift & Facts.mask(width)
       found.ones = min(first.ones, found.bits.nonzeroBitCount)
       if !fits { found.step = 1 }
       return make(Node(operation: .shiftLeft, width: UInt8(width), a: a, b: b), found)
@@ -124,9 +124,9 @@ extension Terms {
     var found = Facts.any(width: width)
     found.ones = min(width, facts(of: a).ones)
     if value(a) == 1 {
-      let places = facts(of: b)
-      let highest = min(places.high, UInt64(width - 1))
-      let lowest = min(places.low, highest)
+      let shift = facts(of: b)
+      let highest = min(shift.high, UInt64(width - 1))
+      let lowest = min(shift.low, highest)
       found = .range(1 << lowest, 1 << highest, width: width)
       found.bits = (highest == 63 ? .max : (1 << (highest + 1)) - 1) & ~((1 << lowest) - 1)
       found.ones = 1
@@ -136,10 +136,10 @@ extension Terms {
 
   func shiftRight(_ a: Term, _ b: Term) -> Term {
     let width = width(a)
-    if let places = value(b) {
-      if places == 0 { return a }
-      if places >= UInt64(width) { return constant(0, width) }
-      return zeroExtend(extract(a, from: Int(places), width: width - Int(places)), to: width)
+    if let shift = value(b) {
+      if shift == 0 { return a }
+      if shift >= UInt64(width) { return constant(0, width) }
+      return zeroExtend(extract(a, from: Int(shift), width: width - Int(shift)), to: width)
     }
     if let pushed = distribute(over: b, { shiftRight(a, $0) }) { return pushed }
     return make(
@@ -149,62 +149,66 @@ extension Terms {
   func shiftRightSigned(_ a: Term, _ b: Term) -> Term {
     let width = width(a)
     if facts(of: a).high < UInt64(1) << UInt64(width - 1) { return shiftRight(a, b) }
-    if let number = value(a), let places = value(b), places < 64 {
-      return constant(UInt64(bitPattern: Self.signed(number, width) >> Int64(places)), width)
+    if let number = value(a), let shift = value(b), shift < 64 {
+      return constant(UInt64(bitPattern: Self.signed(number, width) >> Int64(shift)), width)
     }
     return make(Node(operation: .shiftRightSigned, width: UInt8(width), a: a, b: b), .any(width: width))
   }
 
   // MARK: Widths
 
-  func extract(_ a: Term, from place: Int, width: Int) -> Term {
+  func extract(_ a: Term, from firstBit: Int, width: Int) -> Term {
     let node = node(a)
     let whole = Int(node.width)
-    if place == 0 && width == whole { return a }
-    if place >= whole { return constant(0, width) }
+    if firstBit == 0 && width == whole { return a }
+    if firstBit >= whole { return constant(0, width) }
     switch node.operation {
-    case .constant: return constant(node.value >> UInt64(place), width)
-    case .extract: return extract(node.a, from: Int(node.value) + place, width: width)
+    case .constant: return constant(node.value >> UInt64(firstBit), width)
+    case .extract: return extract(node.a, from: Int(node.value) + firstBit, width: width)
     case .zeroExtend:
       let inner = self.width(node.a)
-      if place >= inner { return constant(0, width) }
-      if place + width <= inner { return extract(node.a, from: place, width: width) }
-      return zeroExtend(extract(node.a, from: place, width: inner - place), to: width)
+      if firstBit >= inner { return constant(0, width) }
+      if firstBit + width <= inner { return extract(node.a, from: firstBit, width: width) }
+      return zeroExtend(extract(node.a, from: firstBit, width: inner - firstBit), to: width)
     case .concatenate:
       let low = self.width(node.a)
-      if place + width <= low { return extract(node.a, from: place, width: width) }
-      if place >= low { return extract(node.b, from: place - low, width: width) }
+      if firstBit + width <= low { return extract(node.a, from: firstBit, width: width) }
+      if firstBit >= low { return extract(node.b, from: firstBit - low, width: width) }
     case .choose:
-      if let pushed = distribute(over: a, { extract($0, from: place, width: width) }) { return pushed }
+      if let pushed = distribute(over: a, { extract($0, from: firstBit, width: width) }) { return pushed }
       if self.value(node.b) != nil || self.value(node.c) != nil || width == 1 {
-        return choose(node.a, extract(node.b, from: place, width: width), extract(node.c, from: place, width: width))
+        return choose(
+          node.a, extract(node.b, from: firstBit, width: width), extract(node.c, from: firstBit, width: width))
       }
     case .and, .or, .xor:
-      let (first, second) = (extract(node.a, from: place, width: width), extract(node.b, from: place, width: width))
+      let (first, second) = (
+        extract(node.a, from: firstBit, width: width), extract(node.b, from: firstBit, width: width)
+      )
       return node.operation == .and
         ? and(first, second) : node.operation == .or ? or(first, second) : xor(first, second)
-    case .not: return not(extract(node.a, from: place, width: width))
+    case .not: return not(extract(node.a, from: firstBit, width: width))
     case .shiftLeft:
-      if let places = value(node.b) {
-        if place >= Int(places) { return extract(node.a, from: place - Int(places), width: width) }
-        if place + width <= Int(places) { return constant(0, width) }
+      if let shift = value(node.b) {
+        if firstBit >= Int(shift) { return extract(node.a, from: firstBit - Int(shift), width: width) }
+        if firstBit + width <= Int(shift) { return constant(0, width) }
       } else if width == 1, value(node.a) == 1 {
-        return equal(node.b, constant(UInt64(place), whole))
+        return equal(node.b, constant(UInt64(firstBit), whole))
       }
     case .add:
       // The lowest bits do not depend on those above.
-      if place == 0 { return add(extract(node.a, from: 0, width: width), extract(node.b, from: 0, width: width)) }
+      if firstBit == 0 { return add(extract(node.a, from: 0, width: width), extract(node.b, from: 0, width: width)) }
     default: break
     }
     let found = facts(of: a)
     var result = Facts.any(width: width)
-    if found.high >> UInt64(place) <= Facts.mask(width) {
+    if found.high >> UInt64(firstBit) <= Facts.mask(width) {
       result = .range(
-        found.low >> UInt64(place), found.high >> UInt64(place), step: place == 0 ? found.step : 1, width: width)
+        found.low >> UInt64(firstBit), found.high >> UInt64(firstBit), step: firstBit == 0 ? found.step : 1,
+        width: width)
     }
-    result.bits = found.bits >> UInt64(place) & Facts.mask(width)
+    result.bits = found.bits >> UInt64(firstBit) & Facts.mask(width)
     result.ones = min(found.ones, result.bits.nonzeroBitCount)
-    return make(Node(operation: .extract, width: UInt8(width), a: a, value: UInt64(place)), result)
+    return make(Node(operation: .extract, width: UInt8(width), a: a, value: UInt64(firstBit)), result)
   }
 
   func zeroExtend(_ a: Term, to width: Int) -> Term {
@@ -260,7 +264,7 @@ extension Terms {
     if let pushed = distribute(over: a, { count(operation, $0) }) { return pushed }
     let high: Int =
       switch operation {
-      // Nobody asks for the first element of an empty set: then the number of zeros is that of the highest place.
+      // Nobody asks for the first element of an empty set: then the number of zeros is that of the highest bit.
       case .trailingZeros: found.low > 0 ? 63 - found.bits.leadingZeroBitCount : width
       case .leadingZeros: width
       default: found.ones

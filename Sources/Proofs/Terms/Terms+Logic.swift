@@ -22,9 +22,9 @@ extension Terms {
       if let pushed = distribute(over: other, { and($0, constant) }) { return pushed }
       // One bit of something is a truth value.
       if mask.nonzeroBitCount == 1, width > 1 {
-        let place = mask.trailingZeroBitCount
-        let bit = zeroExtend(extract(other, from: place, width: 1), to: width)
-        return place == 0 ? bit : shiftLeft(bit, self.constant(UInt64(place), width))
+        let position = mask.trailingZeroBitCount
+        let bit = zeroExtend(extract(other, from: position, width: 1), to: width)
+        return position == 0 ? bit : shiftLeft(bit, self.constant(UInt64(position), width))
       }
     }
     if width == 1 {
@@ -187,9 +187,9 @@ extension Terms {
       }
       return nil
     case .shiftLeft:
-      guard let places = self.value(node.b), places < 64 else { return nil }
-      guard facts(of: node.a).high <= Facts.mask(width) >> places else { return nil }
-      return value & ((1 << places) - 1) == 0 ? equal(node.a, constant(value >> places, width)) : isFalse
+      guard let shift = self.value(node.b), shift < 64 else { return nil }
+      guard facts(of: node.a).high <= Facts.mask(width) >> shift else { return nil }
+      return value & ((1 << shift) - 1) == 0 ? equal(node.a, constant(value >> shift, width)) : isFalse
     case .concatenate:
       let low = self.width(node.a)
       return and(

@@ -15,7 +15,7 @@ final class Terms {
     case not, and, or, xor
     case add, multiply, unsignedDivide, unsignedRemainder, signedDivide, signedRemainder
     case shiftLeft, shiftRight, shiftRightSigned
-    /// Some bits from a place on; the other way round, with zeros above, or with copies of the highest bit.
+    /// Some bits from a position on; the other way round, with zeros above, or with copies of the highest bit.
     case extract, zeroExtend, signExtend
     /// The second above the first.
     case concatenate
@@ -107,13 +107,13 @@ final class Terms {
   }
 
   private func keep(_ node: Node, _ found: @autoclosure () -> Facts) -> Term {
-    var place = node.hash & (table.count - 1)
-    while table[place] >= 0 {
-      if nodes[Int(table[place])] == node { return Term(number: table[place]) }
-      place = (place + 1) & (table.count - 1)
+    var slot = node.hash & (table.count - 1)
+    while table[slot] >= 0 {
+      if nodes[Int(table[slot])] == node { return Term(number: table[slot]) }
+      slot = (slot + 1) & (table.count - 1)
     }
     let term = Term(number: Int32(count))
-    table[place] = term.number
+    table[slot] = term.number
     nodes.append(node, at: count)
     facts.append(found(), at: count)
     count += 1
@@ -124,9 +124,9 @@ final class Terms {
   private func grow() {
     table = Array(repeating: -1, count: table.count * 4)
     for number in 0..<count {
-      var place = nodes[number].hash & (table.count - 1)
-      while table[place] >= 0 { place = (place + 1) & (table.count - 1) }
-      table[place] = Int32(number)
+      var slot = nodes[number].hash & (table.count - 1)
+      while table[slot] >= 0 { slot = (slot + 1) & (table.count - 1) }
+      table[slot] = Int32(number)
     }
   }
 

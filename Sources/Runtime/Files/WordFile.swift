@@ -153,7 +153,7 @@ package final class WordFile {
 
   // MARK: Writing
 
-  /// The place of the next word that is appended. Unlike `count`, this includes words that are not flushed yet.
+  /// The position of the next word that is appended. Unlike `count`, this includes words that are not flushed yet.
   package var end: Int { count + buffer.count }
 
   package func append(_ word: UInt64) throws(FileError) {
@@ -171,14 +171,16 @@ package final class WordFile {
     }
   }
 
-  private func write(_ words: [UInt64], at place: Int) throws(FileError) {
-    try words.withUnsafeBufferPointer { words throws(FileError) in try write(UnsafeRawBufferPointer(words), at: place) }
+  private func write(_ words: [UInt64], at offset: Int) throws(FileError) {
+    try words.withUnsafeBufferPointer { words throws(FileError) in
+      try write(UnsafeRawBufferPointer(words), at: offset)
+    }
   }
 
-  private func write(_ bytes: UnsafeRawBufferPointer, at place: Int) throws(FileError) {
+  private func write(_ bytes: UnsafeRawBufferPointer, at offset: Int) throws(FileError) {
     var done = 0
     while done < bytes.count {
-      let written = pwrite(descriptor, bytes.baseAddress! + done, bytes.count - done, off_t(place + done))
+      let written = pwrite(descriptor, bytes.baseAddress! + done, bytes.count - done, off_t(offset + done))
       if written < 0 && errno == EINTR { continue }
       guard written > 0 else { throw FileError(path) }
       done += written
@@ -228,12 +230,12 @@ package final class WordFile {
     }
   }
 
-  private func readBytes(at place: Int, into words: UnsafeMutableBufferPointer<UInt64>) throws(FileError) {
+  private func readBytes(at offset: Int, into words: UnsafeMutableBufferPointer<UInt64>) throws(FileError) {
     var done = 0
     let bytes = words.count * 8
     while done < bytes {
       let got = pread(
-        descriptor, UnsafeMutableRawPointer(words.baseAddress!) + done, bytes - done, off_t(place + done))
+        descriptor, UnsafeMutableRawPointer(words.baseAddress!) + done, bytes - done, off_t(offset + done))
       if got < 0 && errno == EINTR { continue }
       guard got > 0 else { throw got == 0 ? FileError(path, reason: "ends too early") : FileError(path) }
       done += got

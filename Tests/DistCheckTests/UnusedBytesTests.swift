@@ -9,14 +9,14 @@ import TestSupport
 /// Which bytes of a value mean nothing is found out without `Blanks`: those whose bits `Layout.canonicalize`, by way of the
 /// Swift runtime, all sets back when they are turned over. Bytes that hold nothing but an enum's tag are left alone, as Swift
 /// never writes any other tag; so are the places of lists, which are zero by construction beyond the count.
-@Suite(.timed) struct BlanksTests {
+@Suite(.timed) struct UnusedBytesTests {
   /// Values of a type, and what to expect of it.
   private func expectCleared<T: BitwiseCopyable>(
     _ values: [T], isPadded: Bool = false, sourceLocation: Testing.SourceLocation = #_sourceLocation
   ) throws {
     let layout = try Layout.of(T.self)
-    let blanks = Blanks(layout)
-    #expect(blanks.isPadded == isPadded, sourceLocation: sourceLocation)
+    let unusedBytes = Blanks(layout)
+    #expect(unusedBytes.isPadded == isPadded, sourceLocation: sourceLocation)
     var random = SplitMix64(seed: 7)
     for value in values {
       let canonical = slowly(bytes(of: value), layout)
@@ -36,7 +36,7 @@ import TestSupport
           dirty[byte] = UInt8(truncatingIfNeeded: random.next())
         }
         var cleared = dirty
-        cleared.withUnsafeMutableBytes { blanks.clearAll($0.baseAddress!) }
+        cleared.withUnsafeMutableBytes { unusedBytes.clearAll($0.baseAddress!) }
         guard cleared == canonical else {
           Issue.record("\(T.self): \(dirty) becomes \(cleared), not \(canonical)", sourceLocation: sourceLocation)
           return
@@ -47,7 +47,7 @@ import TestSupport
         #expect(words.unpack(words.pack(words.canonical(padded(dirty)))) == padded(canonical))
       }
     }
-    expectOrder(values, layout, blanks, sourceLocation)
+    expectOrder(values, layout, unusedBytes, sourceLocation)
   }
 
   /// The bytes behind the payloads of enums, and places in lists.
@@ -68,13 +68,13 @@ import TestSupport
 
   /// Cleared values are equal exactly when their canonical bytes are.
   private func expectOrder<T: BitwiseCopyable>(
-    _ values: [T], _ layout: Layout, _ blanks: Blanks, _ sourceLocation: Testing.SourceLocation
+    _ values: [T], _ layout: Layout, _ unusedBytes: Blanks, _ sourceLocation: Testing.SourceLocation
   ) {
     for left in values {
       for right in values {
         let (first, second) = (slowly(bytes(of: left), layout), slowly(bytes(of: right), layout))
         let order = first.withUnsafeBytes { first in
-          second.withUnsafeBytes { blanks.compare(first.baseAddress!, $0.baseAddress!) }
+          second.withUnsafeBytes { unusedBytes.compare(first.baseAddress!, $0.baseAddress!) }
         }
         #expect((order == 0) == (first == second), sourceLocation: sourceLocation)
       }
@@ -187,7 +187,7 @@ import TestSupport
 
   // MARK: Containers
 
-  /// What a set holds is found whatever lies in the blanks of what is looked for.
+  /// What a set holds is found whatever lies in the unused bytes of what is looked for.
   @Test func containersLookAtWhatMeansSomething() throws {
     let layout = try Layout.of(Padded.self)
     var random = SplitMix64(seed: 3)

@@ -1,7 +1,7 @@
 /// Asks a solver what two steps have to do with each other, where there are too many states to try.
 ///
 /// Both orders of the two are formulas over a state, the states after one step, and the state after both.
-final class StepQuestions {
+final class StepQueries {
   private let formulas: SystemFormulas
   private let solver: Z3
   private let isStopped: () -> Bool
@@ -9,18 +9,18 @@ final class StepQuestions {
   private let afterFirst: StateVariables
   private let afterSecond: StateVariables
   private let afterBoth: StateVariables
-  private var steps: [Place: Step?] = [:]
+  private var steps: [StepKey: Step?] = [:]
   private var claims: [Int: (Term, Term)?] = [:]
   private var answers: [TermShape: Bool] = [:]
-  /// How many questions may still be asked, and how many may still remain without an answer.
+  /// How many queries may still be asked, and how many may still remain without an answer.
   private var (budget, patience) = (100, 3)
   private var isExhausted: Bool { budget == 0 || patience == 0 || isStopped() }
-  /// The size of a question that a solver has answered in its time, many times over.
+  /// The size of a query that a solver has answered in its time, many times over.
   private static let largestShape = 1 << 15
 
   private enum Origin { case start, afterFirst, afterSecond }
 
-  private struct Place: Hashable {
+  private struct StepKey: Hashable {
     var action: Int
     var ordinal: Int
     var origin: Origin
@@ -49,10 +49,10 @@ final class StepQuestions {
   /// Nil where there is no answer.
   ///
   /// - Parameters:
-  ///   - places: The bytes that one of the steps reads or writes.
+  ///   - offsets: The bytes that one of the steps reads or writes.
   ///   - known: What they were seen to do; that is not asked again.
   func relation(
-    _ first: StepProbe.Step, _ second: StepProbe.Step, _ places: Set<Int>, known: StepProbe.Relation
+    _ first: StepProbe.Step, _ second: StepProbe.Step, _ offsets: Set<Int>, known: StepProbe.Relation
   ) -> StepProbe.Relation? {
     if isExhausted { return nil }
     guard let one = step(first, from: .start), let other = step(second, from: .start),
@@ -62,7 +62,7 @@ final class StepQuestions {
     func all(_ parts: Term...) -> Term { parts.reduce(terms.isTrue) { terms.and($0, $1) } }
     func any(_ parts: Term...) -> Term { parts.reduce(terms.isFalse) { terms.or($0, $1) } }
     func leads(_ step: Step, to state: StateVariables) -> Term {
-      terms.and(step.isTaken, state.isMeant(by: step.successor, at: places, terms))
+      terms.and(step.isTaken, state.isMeant(by: step.successor, at: offsets, terms))
     }
     let (toFirst, toSecond) = (leads(one, to: afterFirst), leads(other, to: afterSecond))
     let (throughFirst, throughSecond) = (leads(otherAfter, to: afterBoth), leads(oneAfter, to: afterBoth))
@@ -91,14 +91,14 @@ final class StepQuestions {
   ///
   /// - Parameters:
   ///   - predicate: With a number of its own, by which its formulas are kept.
-  ///   - places: The bytes that the step reads or writes, and those that decide the predicate.
+  ///   - offsets: The bytes that the step reads or writes, and those that decide the predicate.
   func effect(
-    _ number: StepProbe.Step, on predicate: Predicate, _ places: Set<Int>
+    _ number: StepProbe.Step, on predicate: Predicate, _ offsets: Set<Int>
   ) -> StepProbe.Effect? {
     if isExhausted { return nil }
     guard let step = step(number, from: .start), let (before, after) = claim(predicate) else { return nil }
     let terms = formulas.terms
-    let leads = terms.and(step.isTaken, afterFirst.isMeant(by: step.successor, at: places, terms))
+    let leads = terms.and(step.isTaken, afterFirst.isMeant(by: step.successor, at: offsets, terms))
     return StepProbe.Effect(
       makesTrue: canBe(terms.and(leads, terms.and(terms.not(before), after))),
       makesFalse: canBe(terms.and(leads, terms.and(before, terms.not(after)))))
@@ -133,7 +133,7 @@ final class StepQuestions {
     return answer ?? true
   }
 
-  /// Many small questions, each by itself: Z3 gets slower with all that it was told before.
+  /// Many small queries, each by itself: Z3 gets slower with all that it was told before.
   private func ask(_ term: Term) -> Bool? {
     var text = SMTText(formulas.terms)
     let answer = solver.evaluate(
@@ -149,8 +149,8 @@ final class StepQuestions {
   }
 
   private func step(_ step: StepProbe.Step, from origin: Origin) -> Step? {
-    let place = Place(action: step.action, ordinal: step.ordinal, origin: origin)
-    if let known = steps[place] { return known }
+    let key = StepKey(action: step.action, ordinal: step.ordinal, origin: origin)
+    if let known = steps[key] { return known }
     let state =
       switch origin {
       case .start: formulas.state
@@ -163,7 +163,7 @@ final class StepQuestions {
       let fails = found.failures.filter { !$0.isForLackOfRoom }.reduce(terms.isFalse) { terms.or($0, $1.condition) }
       result = Step(isTaken: found.isEnabled, fails: fails, successor: found.successor)
     }
-    steps[place] = .some(result)
+    steps[key] = .some(result)
     return result
   }
 }

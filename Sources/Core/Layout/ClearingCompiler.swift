@@ -1,7 +1,7 @@
 internal import CDistCheckEngine
 
-/// Turns a layout into the instructions that clear its blanks.
-struct BlankCompiler {
+/// Turns a layout into the instructions that clear its unused payload bytes.
+struct ClearingCompiler {
   private(set) var program: [ce_blank] = []
   /// Where `CE_SWITCH` goes on.
   private(set) var targets: [Int32] = []
@@ -83,8 +83,8 @@ struct BlankCompiler {
     let masks = enumeration.keptBits(size: layout.size, and: kept)
     let conditions = CaseConditions(enumeration, size: layout.size)
     /// What is to be done for a case, as a program by itself.
-    func body(of tag: Int, keeping mask: [UInt8]) -> BlankCompiler {
-      var body = BlankCompiler()
+    func body(of tag: Int, keeping mask: [UInt8]) -> ClearingCompiler {
+      var body = ClearingCompiler()
       body.emitKept(mask, at: offset)
       if let payload = enumeration.cases[tag].payload {
         body.emit(payload, at: offset, keeping: (0..<payload.size).map { kept[$0] | conditions.tagBits[tag][$0] })
@@ -109,7 +109,7 @@ struct BlankCompiler {
       return true
     }
     let mask = (0..<layout.size).map { byte in rest.reduce(0) { $0 | masks[$1][byte] } }
-    let otherwise = restNeedsNothing ? BlankCompiler() : body(of: rest[0], keeping: mask)
+    let otherwise = restNeedsNothing ? ClearingCompiler() : body(of: rest[0], keeping: mask)
     if let select = select(bodies, otherwise, condition, told, size: layout.size, at: offset) {
       program.append(select)
       return true
@@ -121,7 +121,7 @@ struct BlankCompiler {
     let first = targets.count
     targets += [Int32](repeating: 0, count: Int(condition.mask) + 1)
     var exits: [Int] = []
-    func place(_ body: BlankCompiler) -> Int32 {
+    func emitBody(_ body: ClearingCompiler) -> Int32 {
       let start = program.count
       program += body.program.map { $0.moved(toStart: start, targets: targets.count, cases: cases.count) }
       targets += body.targets.map { $0 + Int32(start) }
@@ -130,8 +130,8 @@ struct BlankCompiler {
       program.append(ce_blank(CE_EXIT, offset: 0))
       return Int32(start)
     }
-    var starts = active.map { (condition.values[$0]!, place(bodies[$0])) }
-    let last = restNeedsNothing ? nil : place(otherwise)
+    var starts = active.map { (condition.values[$0]!, emitBody(bodies[$0])) }
+    let last = restNeedsNothing ? nil : emitBody(otherwise)
     let end = Int32(program.count)
     for exit in exits { program[exit].end = end }
     starts += told.filter { bodies[$0].program.isEmpty }.map { (condition.values[$0]!, end) }
@@ -144,22 +144,22 @@ struct BlankCompiler {
   /// An enum of up to sixteen bytes as a single instruction, if its cases do nothing but keep bits and, up to eight bytes,
   /// have optionals of one size.
   private mutating func select(
-    _ bodies: [BlankCompiler], _ otherwise: BlankCompiler,
+    _ bodies: [ClearingCompiler], _ otherwise: ClearingCompiler,
     _ condition: (byte: Int, mask: UInt8, values: [Int: UInt8]), _ told: [Int], size: Int, at offset: Int
   ) -> ce_blank? {
     guard size <= 16 else { return nil }
-    func selected(_ body: BlankCompiler) -> ce_blank_case? {
+    func selected(_ body: ClearingCompiler) -> ce_blank_case? {
       // What lies behind the enum is not touched.
       var result = ce_blank_case(mask: .max, absent: 0, last: .max, width: 1)
       var widths: Set<UInt8> = []
-      for blank in body.program {
-        let place = Int(blank.offset) - offset
-        let shift = UInt64(8 * place)
-        switch blank.code {
+      for instruction in body.program {
+        let relativeOffset = Int(instruction.offset) - offset
+        let shift = UInt64(8 * relativeOffset)
+        switch instruction.code {
         case CE_KEEP where size > 8:
           // A bit goes where it is within the first or the last eight bytes.
-          for bit in 0..<(8 * Int(blank.width)) where blank.mask >> UInt64(bit) & 1 == 0 {
-            let byte = place + bit / 8
+          for bit in 0..<(8 * Int(instruction.width)) where instruction.mask >> UInt64(bit) & 1 == 0 {
+            let byte = relativeOffset + bit / 8
             if byte < 8 {
               result.mask &= ~(1 << UInt64(8 * byte + bit % 8))
             } else {
@@ -167,11 +167,13 @@ struct BlankCompiler {
             }
           }
         case CE_KEEP:
-          let window = blank.width == 8 ? UInt64.max : (1 << UInt64(8 * blank.width)) - 1
-          result.mask &= ~((~blank.mask & window) << shift)
-        case CE_KEEP_WHEN where blank.isOptional && size <= 8:
-          widths.insert(blank.width)
-          for k in 0..<blank.count { result.absent |= 1 << UInt64(8 * (Int(blank.test + k * blank.stride) - offset)) }
+          let window = instruction.width == 8 ? UInt64.max : (1 << UInt64(8 * instruction.width)) - 1
+          result.mask &= ~((~instruction.mask & window) << shift)
+        case CE_KEEP_WHEN where instruction.isOptional && size <= 8:
+          widths.insert(instruction.width)
+          for k in 0..<instruction.count {
+            result.absent |= 1 << UInt64(8 * (Int(instruction.test + k * instruction.stride) - offset))
+          }
         default: return nil
         }
       }
@@ -194,44 +196,45 @@ struct BlankCompiler {
 
   /// Clears what is not kept, in steps of up to eight bytes.
   private mutating func emitKept(_ mask: [UInt8], at offset: Int) {
-    var place = 0
+    var position = 0
     let width = [8, 4, 2, 1].first { $0 <= mask.count } ?? 1
-    while place < mask.count {
-      if mask[place] == 0xFF {
-        place += 1
+    while position < mask.count {
+      if mask[position] == 0xFF {
+        position += 1
         continue
       }
-      let start = min(place, mask.count - width)
+      let start = min(position, mask.count - width)
       var keep = ce_blank(CE_KEEP, offset: offset + start)
       keep.width = UInt8(width)
       for k in 0..<width { keep.mask |= UInt64(mask[start + k]) << UInt64(8 * k) }
       program.append(keep)
-      place = start + width
+      position = start + width
     }
   }
 
   /// Puts optionals of one, two or four bytes together, as many as lie in eight bytes.
   private mutating func gatherOptionals(size: Int) {
     let flat = program.prefix { $0.isFlat }
-    let single = flat.flatMap { blank in
-      blank.isOptional
-        ? (0..<blank.count).map { blank.moved(by: Int($0 * blank.stride)).repeated(1, stride: 0) } : [blank]
+    let single = flat.flatMap { instruction in
+      instruction.isOptional
+        ? (0..<instruction.count).map { instruction.moved(by: Int($0 * instruction.stride)).repeated(1, stride: 0) }
+        : [instruction]
     }
     guard size >= 8, single.count <= 256 else { return }
     var spreads: [ce_blank] = []
     var others: [ce_blank] = []
-    for blank in single.sorted(by: { $0.test < $1.test }) {
-      guard blank.isOptional else {
-        others.append(blank)
+    for instruction in single.sorted(by: { $0.test < $1.test }) {
+      guard instruction.isOptional else {
+        others.append(instruction)
         continue
       }
-      let offset = min(Int(blank.offset), size - 8)
-      func bit(_ start: Int32) -> UInt64 { 1 << UInt64(8 * (blank.test - start)) }
-      if let last = spreads.last, last.width == blank.width, blank.test - last.offset < 8 {
+      let offset = min(Int(instruction.offset), size - 8)
+      func bit(_ start: Int32) -> UInt64 { 1 << UInt64(8 * (instruction.test - start)) }
+      if let last = spreads.last, last.width == instruction.width, instruction.test - last.offset < 8 {
         spreads[spreads.count - 1].mask |= bit(last.offset)
       } else {
         var spread = ce_blank(CE_SPREAD, offset: offset)
-        (spread.width, spread.mask) = (blank.width, bit(spread.offset))
+        (spread.width, spread.mask) = (instruction.width, bit(spread.offset))
         spreads.append(spread)
       }
     }
@@ -330,7 +333,7 @@ extension Layout {
   private func occupy(_ bits: inout [UInt8], at offset: Int, count: Int) {
     let own = occupiedBits
     for k in 0..<count {
-      for (place, byte) in own.enumerated() { bits[offset + k * stride + place] |= byte }
+      for (position, byte) in own.enumerated() { bits[offset + k * stride + position] |= byte }
     }
   }
 }
