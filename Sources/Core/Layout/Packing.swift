@@ -47,7 +47,7 @@ package struct Packing {
   /// Zeroes the unused payload bytes of the enums in `count` states that lie `stateWords` apart. The states are then
   /// canonical except for padding. Call this first on all states that an action has written.
   @inlinable
-  package func clearBlanks(_ states: UnsafeMutablePointer<UInt64>, count: Int = 1) {
+  package func clearUnusedPayloads(_ states: UnsafeMutablePointer<UInt64>, count: Int = 1) {
     if unusedBytes.clearsNothing { return }
     unusedBytes.clear(states, count: count, distance: stateWords &* 8)
   }
@@ -65,7 +65,7 @@ package struct Packing {
   /// A state with its padding and unused payload bytes cleared.
   package func canonical(_ state: [UInt64]) -> [UInt64] {
     var state = state
-    clearBlanks(&state)
+    clearUnusedPayloads(&state)
     clearPadding(&state)
     return state
   }

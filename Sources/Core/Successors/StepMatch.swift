@@ -27,7 +27,7 @@ struct StepMatch {
   func begin() { canonicalize(0, 2) }
 
   private func canonicalize(_ first: Int, _ count: Int) {
-    packing.clearBlanks(states + first * packing.stateWords, count: count)
+    packing.clearUnusedPayloads(states + first * packing.stateWords, count: count)
     packing.clearPadding(states + first * packing.stateWords, count: count)
   }
 

@@ -43,7 +43,7 @@ package struct SuccessorScan {
       next = system.actions[action].expand(state, &buffer, next, Int.max)
       ce_leave()
       let count = Self.capacity &- buffer.room
-      system.packing.clearBlanks(successors, count: count)
+      system.packing.clearUnusedPayloads(successors, count: count)
       for k in 0..<count {
         if !body(Path.Choice(action: action, ordinal: Int(ordinals[k])), successors + k &* words) { return false }
       }
@@ -74,7 +74,7 @@ package struct SuccessorScan {
     _ = system.actions[choice.action].expand(state, &buffer, choice.ordinal, choice.ordinal &+ 1)
     ce_leave()
     guard buffer.room == 0 else { return }
-    system.packing.clearBlanks(successors)
+    system.packing.clearUnusedPayloads(successors)
     body(choice, successors)
   }
 

@@ -86,7 +86,7 @@ extension TransitionSystem {
   public func canonical(_ state: [UInt64]) -> [UInt64] { packing.canonical(state) }
 
   /// Clears what means nothing in a state.
-  public func clearBlanks(_ state: UnsafeMutablePointer<UInt64>) { packing.clearBlanks(state) }
+  public func clearBlanks(_ state: UnsafeMutablePointer<UInt64>) { packing.clearUnusedPayloads(state) }
 }
 
 /// One action of a specification. Its instances in a state (one for each combination of its parameters' values) are

@@ -23,7 +23,7 @@ package final class WorkerPool {
   }
 
   // To be read while no work is handed out; see `Contention`.
-  package var meetings: Int { shared.pointee.round }
+  package var rendezvousCount: Int { shared.pointee.round }
   package var lostExchanges: Int { shared.pointee.lostExchanges }
   /// How long the others have worked, less the time that the first worker has waited for them.
   package var gainedTime: Duration { shared.pointee.gainedTime }

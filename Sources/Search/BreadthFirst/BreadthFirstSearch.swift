@@ -423,7 +423,8 @@ final class BreadthFirstSearch<Store: StateStore> {
   var contention: Contention? {
     guard pool.count > 1 else { return nil }
     let idle = (ContinuousClock.now - start) * pool.count - workTime
-    return Contention(meetings: pool.meetings, idleSeconds: idle / .seconds(1), lostExchanges: pool.lostExchanges)
+    return Contention(
+      meetings: pool.rendezvousCount, idleSeconds: idle / .seconds(1), lostExchanges: pool.lostExchanges)
   }
 
   var storedStates: Int { counters.storedStates - (spiller?.duplicates ?? 0) }

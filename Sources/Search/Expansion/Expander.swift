@@ -426,7 +426,7 @@ final class Expander<Store: StateStore> {
   private func prepare() {
     block.noteRuns(workerState.pointee.runCount, successors: workerState.pointee.count)
     if !stepProperties.isEmpty { if workerState.pointee.isCareful { checkStepsCarefully() } else { checkSteps() } }
-    packing.clearBlanks(block.successors, count: workerState.pointee.count)
+    packing.clearUnusedPayloads(block.successors, count: workerState.pointee.count)
     if let canonicalizer {
       for k in 0..<workerState.pointee.count { canonicalizer.canonicalize(block.successors + k &* packing.stateWords) }
     }

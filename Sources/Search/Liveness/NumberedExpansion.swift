@@ -231,7 +231,7 @@ final class NumberedExpansion<Store: NumberedStore> {
       }
       place.pointee = Place(state: place.pointee.state, action: action &+ 1)
     }
-    packing.clearBlanks(successors, count: count)
+    packing.clearUnusedPayloads(successors, count: count)
     return count
   }
 
