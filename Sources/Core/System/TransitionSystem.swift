@@ -82,11 +82,11 @@ extension TransitionSystem {
 
   private final class FoundValue { var value = Value.name("") }
 
-  /// A state as it is stored and compared: without blanks and padding.
+  /// A state as it is stored and compared: with its padding and unused payload bytes cleared.
   public func canonical(_ state: [UInt64]) -> [UInt64] { packing.canonical(state) }
 
   /// Clears what means nothing in a state.
-  public func clearBlanks(_ state: UnsafeMutablePointer<UInt64>) { packing.clearBlanks(state) }
+  public func clearBlanks(_ state: UnsafeMutablePointer<UInt64>) { packing.clearUnusedPayloads(state) }
 }
 
 /// One action of a specification. Its instances in a state (one for each combination of its parameters' values) are

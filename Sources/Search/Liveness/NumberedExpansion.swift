@@ -231,7 +231,7 @@ final class NumberedExpansion<Store: NumberedStore> {
       }
       cursor.pointee = Cursor(state: cursor.pointee.state, action: action &+ 1)
     }
-    packing.clearBlanks(successors, count: count)
+    packing.clearUnusedPayloads(successors, count: count)
     return count
   }
 
