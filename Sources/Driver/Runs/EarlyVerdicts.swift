@@ -103,12 +103,11 @@ package final class EarlyVerdicts: Sendable {
   }
 
   private func models(of program: URL) async -> [ModelRunner.Model]? {
-    if let models = CacheEntry.models(of: program) { return models }
-    guard let answer = await answer(of: program, to: .list, isDraft: false), answer.printed.isEmpty else { return nil }
-    let models = answer.events.compactMap(\.model)
-    guard !models.isEmpty, models.allSatisfy({ $0.failure == nil }) else { return nil }
-    CacheEntry.keep(models, of: program)
-    return models
+    let models = await ModelRunner.models(of: program) {
+      guard let answer = await answer(of: program, to: .list, isDraft: false), answer.printed.isEmpty else { return [] }
+      return answer.events
+    }
+    return ModelRunner.isFlawless(models) ? models : nil
   }
 
   /// - Returns: False where the search has not finished, or has something else to report than the verdicts on properties.

@@ -29,16 +29,28 @@ package struct ModelRunner: Sendable {
   /// - Parameter limit: The time that the specification has to list them.
   package func models(limit: Duration? = nil) async throws -> [Model] {
     let program = try await builds.program(Build(kind))
-    if let models = CacheEntry.models(of: program) { return models }
-    let events = try await ask(program, .list, about: nil, deadline: limit.map { .init(limit: $0) })
-    let models = events.compactMap(\.model)
+    let models = try await Self.models(of: program) {
+      try await ask(program, .list, about: nil, deadline: limit.map { .init(limit: $0) })
+    }
     if models.isEmpty {
       throw CommandError(
         .notASpecification, "\(file.path): the specification has no models; add static var models: Models { … }")
     }
-    if models.allSatisfy({ $0.failure == nil }) { CacheEntry.keep(models, of: program) }
     return models
   }
+
+  /// The models that the cache holds for a program, or else those that `list` reports. The cache keeps a flawless list.
+  static func models(of program: URL, list: () async throws -> [Event]) async rethrows -> [Model] {
+    if let models = CacheEntry.models(of: program) { return models }
+    let models = try await list().compactMap { event -> Model? in
+      if case .model(let model) = event { model } else { nil }
+    }
+    if isFlawless(models) { CacheEntry.keep(models, of: program) }
+    return models
+  }
+
+  /// Whether there are models, and none has failed while it was listed.
+  static func isFlawless(_ models: [Model]) -> Bool { !models.isEmpty && models.allSatisfy { $0.failure == nil } }
 
   /// The models with these names; without a name all, or the first where constants are set.
   package func choose(from all: [Model], named names: [String], setsConstants: Bool) throws -> [Model] {
@@ -146,9 +158,4 @@ package struct ModelRunner: Sendable {
     let isPlain = path.allSatisfy { $0.isLetter || $0.isNumber || "/._-+,:@%".contains($0) }
     return isPlain ? path : "'\(path.replacing("'", with: "'\\''"))'"
   }
-}
-
-extension Event {
-  /// The model that it lists.
-  var model: ModelDescription? { if case .model(let model) = self { model } else { nil } }
 }
