@@ -3,6 +3,7 @@
 #endif
 #include "cengine.h"
 #include "frames.h"
+#include "trials.h"
 #include "watch.h"
 #include <dlfcn.h>
 #if __has_include(<execinfo.h>)
@@ -33,6 +34,8 @@ typedef struct guard {
 } guard;
 
 static _Thread_local guard *innermost = NULL;
+
+bool ce_is_in_trial(void) { return innermost != NULL && !innermost->wantsFrames; }
 
 #define ALTERNATE_STACK (64 * 1024)
 static _Thread_local bool hasAlternateStack = false;

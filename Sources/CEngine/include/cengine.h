@@ -255,6 +255,10 @@ typedef struct {
 /// much longer than all the rest.
 ce_fault_kind ce_guard(void (*body)(void *), void *context, ce_fault *fault, bool wantsFrames);
 
+/// From now on Swift's runtime prints nothing about a trap in a trial, which is a ce_guard that wants no frames. All other
+/// output stays. Call it once, before other threads print. It has an effect only with glibc.
+void ce_silence_trials(void);
+
 /// Ends the innermost ce_guard of this thread with a message; where there is none, prints it and aborts.
 _Noreturn void ce_raise(const char *message, const int64_t *values, int32_t valueCount);
 

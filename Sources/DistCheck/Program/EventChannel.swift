@@ -26,6 +26,7 @@ final class EventChannel: Sendable {
   init() {
     output = duplicate(1)
     dup2(2, 1)
+    ce_silence_trials()
     signal(SIGPIPE, SIG_IGN)
     if CommandLine.arguments.count > 1 {
       frameCount = Mutex(nil)

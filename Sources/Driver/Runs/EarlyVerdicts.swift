@@ -117,8 +117,6 @@ package final class EarlyVerdicts: Sendable {
       report.verdict != .inconclusive || report.stopReason == .maxStates || report.stopReason == .maxDepth,
       report.stopReason != .timeout, report.stopReason != .interrupt
     else { return false }
-    // The engine tries out changed states to explain a verdict. Only unoptimised code makes noise when such a trial traps.
-    if answer.printed[...].has("Current stack trace:") { return false }
     report.allocations = []  // without the optimiser everything allocates
     sender.yield(.report(report, printed: answer.printed, isOfDraft: isDraft))
     return true

@@ -1,0 +1,63 @@
+#ifndef _GNU_SOURCE
+#define _GNU_SOURCE
+#endif
+#include "trials.h"
+#include "cengine.h"
+#include <stdio.h>
+
+#if defined(__GLIBC__)
+#include <dlfcn.h>
+#include <errno.h>
+#include <unistd.h>
+#include <unwind.h>
+
+// Unoptimised Swift calls swift_reportError before it traps, which prints a message and a stack trace on `stderr`. The
+// runtime has no hook for that, and its own calls cannot be interposed. So `stderr` is replaced by a stream that checks
+// who writes.
+
+static uintptr_t reporter = 0;
+
+static _Unwind_Reason_Code findReporter(struct _Unwind_Context *frame, void *isFound) {
+  if (_Unwind_GetRegionStart(frame) != reporter) return _URC_NO_REASON;
+  *(bool *)isFound = true;
+  return _URC_END_OF_STACK;
+}
+
+static bool isReportingError(void) {
+  bool isFound = false;
+  _Unwind_Backtrace(findReporter, &isFound);
+  return isFound;
+}
+
+static FILE *filter = NULL;
+
+static ssize_t writeFiltered(void *cookie, const char *bytes, size_t count) {
+  (void)cookie;
+  if (ce_is_in_trial() && isReportingError()) {
+    // Trap at once: a stack trace takes milliseconds even if it is dropped, and trials have a time limit.
+    // The jump out of the guard skips the code that would unlock the stream.
+    funlockfile(filter);
+    __builtin_trap();
+  }
+  size_t done = 0;
+  while (done < count) {
+    ssize_t written = write(STDERR_FILENO, bytes + done, count - done);
+    if (written < 0 && errno == EINTR) continue;
+    if (written <= 0) break;
+    done += (size_t)written;
+  }
+  return (ssize_t)done;
+}
+
+void ce_silence_trials(void) {
+  reporter = (uintptr_t)dlsym(RTLD_DEFAULT, "swift_reportError");
+  if (reporter == 0) return;
+  filter = fopencookie(NULL, "w", (cookie_io_functions_t){.write = writeFiltered});
+  if (filter == NULL) return;
+  setvbuf(filter, NULL, _IONBF, 0);
+  filter->_fileno = STDERR_FILENO;  // for a specification that asks for fileno(stderr)
+  stderr = filter;
+}
+#else
+void ce_silence_trials(void) {}
+#endif
