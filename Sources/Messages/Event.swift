@@ -2,7 +2,7 @@ import DistCheckReporting
 
 /// What a compiled specification tells the command, in frames on its standard output. The last event is `done` or
 /// `unending`. If it is missing, the process ended abnormally.
-public enum Event: Codable {
+public enum Event: Codable, Sendable {
   case began(Phase)
   case model(ModelDescription)
   case searched(SearchProgress)
@@ -124,7 +124,7 @@ public enum Event: Codable {
     }
   }
 
-  public struct Replay: Codable {
+  public struct Replay: Codable, Sendable {
     /// Nil where the token belongs to another model, or to another specification.
     public var trace: Report.Trace?
     public var violated: [String] = []
@@ -138,7 +138,7 @@ public enum Event: Codable {
   }
 
   /// A report, with the parts that are encoded separately.
-  public struct Verification: Codable {
+  public struct Verification: Codable, Sendable {
     private var body: VerificationReport
     private var trace: Report.Trace?
     private var constants: JSON

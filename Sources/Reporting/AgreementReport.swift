@@ -1,5 +1,5 @@
 /// The result of translation validation: whether the formulas of a model agree with its compiled code.
-public struct AgreementReport {
+public struct AgreementReport: Sendable {
   public static let schema = 1
 
   public var specification: String

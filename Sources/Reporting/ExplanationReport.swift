@@ -1,9 +1,9 @@
 /// Why an action is disabled, or why a property is false.
-public struct ExplanationReport {
+public struct ExplanationReport: Sendable {
   public static let schema = 1
 
   /// A condition of the source that was false.
-  public struct Reason {
+  public struct Reason: Sendable {
     public var line: Int
     public var column: Int
     public var condition: String

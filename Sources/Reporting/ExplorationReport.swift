@@ -1,11 +1,11 @@
 import DistCheckCore
 
 /// The current state of an execution that the user builds step by step, and the steps that can follow.
-public struct ExplorationReport {
+public struct ExplorationReport: Sendable {
   public static let schema = 1
 
   /// A step that can be taken.
-  public struct Step {
+  public struct Step: Sendable {
     /// `RMPrepare(2)`.
     public var title: String
     public var fault: String?
@@ -57,7 +57,7 @@ public struct ExplorationReport {
   /// The outcome of the requested search. The trace is what it found.
   public var search: Search?
 
-  public enum Search: String { case found, impossible, undecided }
+  public enum Search: String, Sendable { case found, impossible, undecided }
 
   public init(
     specification: String, model: String, trace: Report.Trace, tokens: [String], violated: [String],

@@ -1,7 +1,10 @@
 import DistCheckCore
 
 /// Which goals the states of one model can still reach.
-public struct OutcomesReport {
+///
+/// The compiler cannot check that it is `Sendable`: the trace in `outcomes` refers to the closures of its system. A report
+/// never calls them.
+public struct OutcomesReport: @unchecked Sendable {
   public static let schema = 1
 
   public var specification: String

@@ -1,7 +1,7 @@
 import DistCheckCore
 
 /// Which invariants of a model are proved for any number of steps.
-public struct ProofReport {
+public struct ProofReport: Sendable {
   public static let schema = 1
 
   public enum Verdict: String, Sendable {
@@ -16,7 +16,7 @@ public struct ProofReport {
     case open
   }
 
-  public struct Property {
+  public struct Property: Sendable {
     public var name: String
     /// Whether it is a lemma, which only supports other properties.
     public var isStrengthening: Bool

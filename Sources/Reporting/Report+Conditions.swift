@@ -1,13 +1,13 @@
 extension Report {
   /// Conditions of guards and invariants that had the same outcome in all examined states.
-  public struct ConditionCoverage: Equatable {
-    public enum Outcome: String {
+  public struct ConditionCoverage: Equatable, Sendable {
+    public enum Outcome: String, Sendable {
       case alwaysTrue = "always-true"
       case alwaysFalse = "always-false"
       case neverEvaluated = "never-evaluated"
     }
 
-    public struct Condition: Equatable {
+    public struct Condition: Equatable, Sendable {
       public var line: Int
       public var condition: String
       public var outcome: Outcome

@@ -2,7 +2,7 @@ import DistCheckCore
 
 extension Report {
   /// A step or an initial state that the abstract specification does not allow, in the terms of that specification.
-  public struct Image: Equatable {
+  public struct Image: Equatable, Sendable {
     /// `Consensus<2>`.
     public var specification: String
     /// Nil for an initial state.

@@ -4,7 +4,7 @@ import DistCheckCore
 /// command.
 ///
 /// The JSON form is a public format; its fields are documented in Documentation/JSON.md.
-public struct Report: Equatable {
+public struct Report: Equatable, Sendable {
   public static let schema = 1
 
   public var specification: String
@@ -49,7 +49,7 @@ public struct Report: Equatable {
   public var allocations: [Allocation]
   public var expectation: Expectation
 
-  public struct Property: Equatable {
+  public struct Property: Equatable, Sendable {
     public var name: String
     /// The line of the declaration; nil for the deadlock check, which has none.
     public var line: Int?
@@ -61,12 +61,12 @@ public struct Report: Equatable {
     public var image: Image?
   }
 
-  public struct Checkpoint: Equatable {
+  public struct Checkpoint: Equatable, Sendable {
     public var isWritten: Bool
     public var failure: String?
   }
 
-  public struct Action: Equatable {
+  public struct Action: Equatable, Sendable {
     public var name: String
     public var line: Int
     public var isOptional: Bool
@@ -75,7 +75,7 @@ public struct Report: Equatable {
     public var coverage: ActionCoverage
   }
 
-  public struct Fault: Equatable {
+  public struct Fault: Equatable, Sendable {
     public var message: String
     public var place: String
     /// The line of the specification, once it is known.
@@ -85,7 +85,7 @@ public struct Report: Equatable {
     public var trace: Trace?
   }
 
-  public struct Allocation: Equatable {
+  public struct Allocation: Equatable, Sendable {
     /// `action Up`, `property "calm"`.
     public var place: String
     /// The line of the specification, once it is known.
@@ -93,7 +93,7 @@ public struct Report: Equatable {
     public var frames: [UInt64]
   }
 
-  public struct Expectation: Equatable {
+  public struct Expectation: Equatable, Sendable {
     public var outcome: String
     public var mismatches: [String]
     public init(outcome: String, mismatches: [String]) {
@@ -103,7 +103,7 @@ public struct Report: Equatable {
     public var isMet: Bool { mismatches.isEmpty }
   }
 
-  public struct Trace: Equatable {
+  public struct Trace: Equatable, Sendable {
     public var token: String
     /// For a lasso, the index of the step that the last step leads back to. It is the last index if the behaviour stops
     /// there.
@@ -115,7 +115,7 @@ public struct Report: Equatable {
     public var simplicity: Simplicity?
   }
 
-  public struct Step: Equatable {
+  public struct Step: Equatable, Sendable {
     public var action: String?
     public var arguments: [JSON]
     /// `RMPrepare(2)`.
@@ -132,7 +132,7 @@ public struct Report: Equatable {
     public var lines: [Line]
   }
 
-  public struct Change: Equatable {
+  public struct Change: Equatable, Sendable {
     public var path: String
     public var before: String?
     public var after: String?
@@ -140,7 +140,7 @@ public struct Report: Equatable {
     public var removed: [String]
   }
 
-  public struct Line: Equatable {
+  public struct Line: Equatable, Sendable {
     public var path: String
     public var text: String
     /// The elements of the value, if its text is long.

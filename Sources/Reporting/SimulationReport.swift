@@ -4,7 +4,7 @@ import DistCheckCore
 /// it to the command.
 ///
 /// The JSON form is a public format; its fields are documented in Documentation/JSON.md.
-public struct SimulationReport: Equatable {
+public struct SimulationReport: Equatable, Sendable {
   public static let schema = 1
 
   public var specification: String
@@ -33,7 +33,7 @@ public struct SimulationReport: Equatable {
   public var fault: Report.Fault?
   public var expectation: Report.Expectation
 
-  public struct Property: Equatable {
+  public struct Property: Equatable, Sendable {
     public var name: String
     /// The line of the declaration; nil for the deadlock check, which has none.
     public var line: Int?
@@ -44,7 +44,7 @@ public struct SimulationReport: Equatable {
     public var trace: Report.Trace?
   }
 
-  public struct Action: Equatable {
+  public struct Action: Equatable, Sendable {
     public var name: String
     public var line: Int
     public var isOptional: Bool

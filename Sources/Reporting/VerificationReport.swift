@@ -4,7 +4,7 @@ import DistCheckCore
 /// command.
 ///
 /// The JSON form is a public format; its fields are documented in Documentation/JSON.md.
-public struct VerificationReport: Codable, Equatable {
+public struct VerificationReport: Codable, Equatable, Sendable {
   public enum Verdict: String, Codable, Sendable {
     /// The lines are a behaviour of the specification, or the beginning of one.
     case accepted
@@ -61,7 +61,7 @@ public struct VerificationReport: Codable, Equatable {
       fault, coverage, goals, graph
   }
 
-  public struct Names: Codable, Equatable {
+  public struct Names: Codable, Equatable, Sendable {
     public var type: String
     public var names: [String]
 
@@ -72,7 +72,7 @@ public struct VerificationReport: Codable, Equatable {
   }
 
   /// A condition of a property, and the number of states that fit the log and satisfy it.
-  public struct Goal: Codable, Equatable {
+  public struct Goal: Codable, Equatable, Sendable {
     public var property: String
     /// `sometimes`, or `trigger` for the premise of a temporal property.
     public var kind: String
@@ -85,7 +85,7 @@ public struct VerificationReport: Codable, Equatable {
     }
   }
 
-  public struct Place: Codable, Equatable {
+  public struct Place: Codable, Equatable, Sendable {
     public var file: String
     public var line: Int
     public var text: String
@@ -97,7 +97,7 @@ public struct VerificationReport: Codable, Equatable {
     }
   }
 
-  public struct Broken: Codable, Equatable {
+  public struct Broken: Codable, Equatable, Sendable {
     public var property: String
     public var place: Place
 
@@ -107,7 +107,7 @@ public struct VerificationReport: Codable, Equatable {
     }
   }
 
-  public struct Fault: Codable, Equatable {
+  public struct Fault: Codable, Equatable, Sendable {
     public var message: String
     /// `action RMPrepare(2)`
     public var part: String
@@ -120,7 +120,7 @@ public struct VerificationReport: Codable, Equatable {
     }
   }
 
-  public struct Rejection: Codable, Equatable {
+  public struct Rejection: Codable, Equatable, Sendable {
     public var place: Place
     public var actor: String?
     /// How many states the specification could be in before the line.
@@ -137,7 +137,7 @@ public struct VerificationReport: Codable, Equatable {
     public var others: [Other] = []
   }
 
-  public struct Order: Codable, Equatable {
+  public struct Order: Codable, Equatable, Sendable {
     public var followed: Int
     public var total: Int
 
@@ -147,7 +147,7 @@ public struct VerificationReport: Codable, Equatable {
     }
   }
 
-  public struct Other: Codable, Equatable {
+  public struct Other: Codable, Equatable, Sendable {
     public var place: Place
     public var candidates: [Candidate]
 
@@ -157,7 +157,7 @@ public struct VerificationReport: Codable, Equatable {
     }
   }
 
-  public struct Candidate: Codable, Equatable {
+  public struct Candidate: Codable, Equatable, Sendable {
     /// `RMPrepare(2)`
     public var step: String
     /// The line of the specification that declares the action.
@@ -183,7 +183,7 @@ public struct VerificationReport: Codable, Equatable {
     }
   }
 
-  public struct Step: Codable, Equatable {
+  public struct Step: Codable, Equatable, Sendable {
     public var file: String
     public var line: Int
     public var step: String
@@ -197,7 +197,7 @@ public struct VerificationReport: Codable, Equatable {
     }
   }
 
-  public struct Action: Codable, Equatable {
+  public struct Action: Codable, Equatable, Sendable {
     public var name: String
     public var isOptional: Bool
     public var taken: Int

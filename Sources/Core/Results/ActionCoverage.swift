@@ -1,5 +1,5 @@
 /// How often an action was enabled, taken, and led to something new.
-public struct ActionCoverage: Equatable {
+public struct ActionCoverage: Equatable, Sendable {
   /// States in which at least one instance was enabled.
   public var enabled = 0
   /// Instances taken: the states that it generated.

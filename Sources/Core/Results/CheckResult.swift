@@ -2,7 +2,7 @@ import DistCheckRuntime
 
 /// What a search has found out about one model.
 public struct CheckResult {
-  public enum Verdict: String {
+  public enum Verdict: String, Sendable {
     /// Every property that was to be checked holds, and the search was complete.
     case holds
     /// A property is violated, or there is a deadlock.
@@ -14,8 +14,8 @@ public struct CheckResult {
   }
 
   public struct Property {
-    public enum Kind: String { case always, step, refinement, sometimes, possible, temporal, deadlock }
-    public enum Verdict: String {
+    public enum Kind: String, Sendable { case always, step, refinement, sometimes, possible, temporal, deadlock }
+    public enum Verdict: String, Sendable {
       case holds, violated, inconclusive
       /// It was not to be checked.
       case leftOut = "left-out"
@@ -34,7 +34,7 @@ public struct CheckResult {
     public var trace: Trace?
   }
 
-  public struct Temporal: Equatable {
+  public struct Temporal: Equatable, Sendable {
     /// Pairs of a state and an automaton state that were visited, or ruled out without a visit.
     public var productStates: Int
     /// Whether some behaviour leaves the state constraint or the bounds, so that it was not checked, and could violate

@@ -38,7 +38,7 @@ public struct SimulationResult {
     public init() {}
   }
 
-  public struct Lengths: Equatable {
+  public struct Lengths: Equatable, Sendable {
     public var shortest: Int
     public var mean: Double
     public var longest: Int
@@ -54,7 +54,7 @@ public struct SimulationResult {
   }
 
   /// Where something was found.
-  public struct Origin: Equatable {
+  public struct Origin: Equatable, Sendable {
     /// The number of the walk, from 1.
     public var walk: Int
     /// States on the way there before it was made shorter, a step that fails included.

@@ -3,8 +3,8 @@
 /// Both follow from the types of the specification. Processes are identities that have entries in maps, or that messages go
 /// to: a step is taken by the one among its arguments, or by the one whose entry alone it changes. Messages are what lies in a
 /// `Network`.
-public struct Interaction: Equatable {
-  public struct Message: Equatable {
+public struct Interaction: Equatable, Sendable {
+  public struct Message: Equatable, Sendable {
     /// Nil where the message does not say.
     public var sender: String?
     public var receiver: String?

@@ -46,8 +46,8 @@ package final class Builds: Sendable {
   package func examine(
     _ version: SpecificationFile, _ arguments: [String], onlyFirst: Bool = false
   ) async throws -> ChildProcess.Result {
-    try await SpecificationCompiler(version).examine(
-      arguments, onlyFirst: onlyFirst, earlierOperators: state.withLock { $0.usesEarlierOperators })
+    try await compiler.examine(
+      version, arguments, onlyFirst: onlyFirst, earlierOperators: state.withLock { $0.usesEarlierOperators })
   }
 
   private func outcome(_ build: Build, role: ChildProcess.Role) async throws -> SpecificationCompiler.Outcome {

@@ -62,16 +62,18 @@ struct SpecificationCompiler: Sendable {
     } catch { return Outcome(program: .failure(CommandError(error)), diagnostics: diagnostics) }
   }
 
-  /// Has the compiler look at the files where they are, and write no program.
+  /// Has the compiler look at a version of the file and at its companions where they are, and write no program.
   ///
   /// - Parameter onlyFirst: Whether companions are looked at only as far as the specification needs them.
-  func examine(_ arguments: [String], onlyFirst: Bool, earlierOperators: Bool) async throws -> ChildProcess.Result {
+  func examine(_ version: SpecificationFile, _ arguments: [String], onlyFirst: Bool, earlierOperators: Bool)
+    async throws -> ChildProcess.Result
+  {
     let work = try cache.workFolder()
     let generated =
       earlierOperators ? [try work.write(GeneratedSource.earlierOperators, to: GeneratedSource.mainName)] : []
     let arguments =
       ["-frontend"] + arguments + ["-swift-version", "6", "-parse-as-library"] + moduleArguments
-      + (onlyFirst ? ["-primary-file"] : []) + file.sources.map(\.url.path) + generated
+      + (onlyFirst ? ["-primary-file"] : []) + version.sources.map(\.url.path) + generated
     return try await run(toolchain.compiler, arguments, in: work)
   }
 

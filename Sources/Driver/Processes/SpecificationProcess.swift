@@ -39,8 +39,7 @@ package struct SpecificationProcess: Sendable {
     case interrupted(during: Event.Phase)
   }
 
-  // Events are plain values, though not declared `Sendable`.
-  struct Answer: @unchecked Sendable {
+  struct Answer: Sendable {
     var events: [Event]
     var ending: Ending
     /// What the specification has printed, unless the user has seen it.

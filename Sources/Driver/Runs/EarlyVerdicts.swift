@@ -31,8 +31,7 @@ package final class EarlyVerdicts: Sendable {
     case limited(Duration)
   }
 
-  // Reports are plain values, though not declared `Sendable`.
-  package enum Finding: @unchecked Sendable {
+  package enum Finding: Sendable {
     /// Comes first, if anything does.
     case models([ModelRunner.Model])
     /// - Parameters:
