@@ -25,7 +25,7 @@ static void passOn(void) {
 static void killGroups(void) {
   for (int k = 0; k < MOST_GROUPS; k++) {
     pid_t group = groups[k];
-    if (group > 0) kill(-group, SIGKILL);
+    if (group > 0) cc_kill_group(group);
   }
 }
 
@@ -70,7 +70,7 @@ static void replaceGroup(pid_t old, pid_t new) {
 
 void cc_add_group(pid_t group) {
   replaceGroup(0, group);
-  if (count > 0) kill(-group, SIGKILL);
+  if (count > 0) cc_kill_group(group);
 }
 
 void cc_remove_group(pid_t group) { replaceGroup(group, 0); }

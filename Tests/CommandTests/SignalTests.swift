@@ -37,16 +37,24 @@ import Testing
     #expect(!(outcome.output + outcome.errors).contains("fault of distcheck"))
   }
 
-  /// The compiler is ended with all that it has started.
-  @Test(arguments: numbers) func whileCompiling(number: Int32) async throws {
+  /// The compiler is ended with all that it has started. Like swiftc, this one has a job in another process group.
+  @Test(.needs(.tool("setsid")), arguments: numbers) func whileCompiling(number: Int32) async throws {
     try workspace.write("counter.swift", Fixture.counter.source)
     try workspace.write(
-      "bin/swiftc", "#!/bin/sh\necho $$ > compiler\nsleep 900 &\necho $! > child\nwait\n", isExecutable: true)
+      "bin/swiftc",
+      """
+      #!/bin/sh
+      echo $$ > compiler
+      sleep 900 &
+      echo $! > child
+      setsid sh -c 'echo $$ > job; exec sleep 900' > /dev/null 2>&1 &
+      wait
+      """, isExecutable: true)
     let path = ProcessInfo.processInfo.environment["PATH"] ?? ""
     let outcome = try await workspace.shell(
       """
       "$distcheck" counter.swift --no-self-check &
-      \(Hooks.until("[ -s child ]"))
+      \(Hooks.until("[ -s job ]"))
       kill -\(number) $!
       wait $!
       """,
@@ -56,7 +64,7 @@ import Testing
       ])
     #expect(outcome.code == 20)
     #expect(outcome.errors == "distcheck: counter.swift: interrupted while it was compiled\n")
-    for name in ["compiler", "child"] {
+    for name in ["compiler", "child", "job"] {
       let text = try workspace.contents(of: name)
       #expect(try await isGone(try #require(pid_t(text.dropLast()))))
     }

@@ -24,5 +24,9 @@ void cc_add_group(pid_t group);
 
 void cc_remove_group(pid_t group);
 
+/// Kills a group of processes. On Linux it also kills the descendants of its leader that are in other groups, such as the
+/// jobs of swiftc. A signal handler may call it.
+void cc_kill_group(pid_t group);
+
 /// A hash of megabytes, against damage. In C, since unoptimised Swift would take a second for it.
 uint64_t cc_checksum(const void *start, size_t count);

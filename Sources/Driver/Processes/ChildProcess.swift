@@ -133,7 +133,7 @@ private final class Supervision: Sendable {
   }
 
   /// Subprocess kills only the process itself, which would leave a compiler's children at work.
-  func killGroup() { group.withLock { if let group = $0 { kill(-group, SIGKILL) } } }
+  func killGroup() { group.withLock { if let group = $0 { Interrupts.kill(group: group) } } }
 
   func end() {
     if role == .reporting { Interrupts.forward(to: 0) }

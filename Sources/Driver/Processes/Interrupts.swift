@@ -15,4 +15,7 @@ package enum Interrupts {
   static func add(group: pid_t) { cc_add_group(group) }
 
   static func remove(group: pid_t) { cc_remove_group(group) }
+
+  /// Kills a group of processes as a signal would, with the descendants of its leader.
+  static func kill(group: pid_t) { cc_kill_group(group) }
 }
