@@ -63,6 +63,23 @@ import Testing
     #expect(refused.code == 64)
   }
 
+  /// The printed command names no model. With `reach=4` the first model has other constants than this one.
+  @Test func printedCommandOfALaterModel() async throws {
+    let found = try await Library.run(.verdicts, "--model", "step", "-D", "reach=4")
+    let command = try #require(found.output.firstMatch(of: /replay: distcheck (.*)/)).output.1
+    let replayed = try await Library.workspace.shell("exec \"$distcheck\" \(command)")
+    #expect(replayed.code == 0)
+    #expect(replayed.errors.isEmpty)
+    #expect(replayed.output.contains("    violates \"steady\"\n"))
+  }
+
+  @Test func unknownConstant() async throws {
+    let found = try await Library.run(.verdicts, "--model", "always")
+    let refused = try await Library.run(.verdicts, "-D", "nothing=1", "--replay", try #require(found.token))
+    #expect(refused.code == 64)
+    #expect(refused.errors.contains("has no constant \"nothing\""))
+  }
+
   @Test func otherSpecification() async throws {
     let found = try await Library.run(.verdicts, "--model", "always")
     let refused = try await Library.run(.constants, "--replay", try #require(found.token))

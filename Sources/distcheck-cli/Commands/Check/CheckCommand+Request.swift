@@ -11,11 +11,12 @@ extension CheckCommand {
 
   /// The models that are to be checked.
   func choose(from all: [ModelRunner.Model], _ runner: ModelRunner) throws -> [ModelRunner.Model] {
+    // A token can be of any model, also with -D.
+    if replay != nil && models.names.isEmpty { return all }
     if !models.names.isEmpty || !constants.settings.isEmpty {
       return try runner.choose(from: all, named: models.names, setsConstants: !constants.settings.isEmpty)
     }
-    // A token can be of any model.
-    return nightly || replay != nil ? all : all.filter { !$0.isNightly }
+    return nightly ? all : all.filter { !$0.isNightly }
   }
 
   /// What the options ask of the search.

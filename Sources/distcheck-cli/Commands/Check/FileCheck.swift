@@ -26,9 +26,9 @@ struct FileCheck {
     let chosen = try options.choose(from: all, runner)
     if options.models.names.isEmpty && settings.isEmpty { tally.leftOut += all.count - chosen.count }
     try validateCheckpoint(chosen, settings)
-    if options.whyNot != nil || options.explainGuards { return try await explain(chosen, settings) }
+    if options.whyNot != nil || options.explainGuards { return try await explain(chosen) }
     if let token = options.replay {
-      return try await replay(token, chosen, settings, early == nil ? runner.kind : .unoptimized)
+      return try await replay(token, chosen, early == nil ? runner.kind : .unoptimized)
     }
     var drafts: [(ModelRunner.Model, Report)] = []
     for model in chosen {
