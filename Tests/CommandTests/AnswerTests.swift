@@ -134,8 +134,12 @@ import Testing
     ).replacing("{ State() }", with: "{ spin(in: \"initial\", State()) }")
     try workspace.write("tick.swift", source)
     try #require(try await workspace.run("tick.swift", "--list").code == 0)
-    let outcome = try await workspace.run(
-      "tick.swift", "--no-self-check", "--timeout", "2s", environment: ["PLACE": place], mostlyWaits: true)
+    let outcome = try await withGrowingTimeout(from: 300) {
+      $0.errors.contains(message)
+    } run: {
+      try await workspace.run(
+        "tick.swift", "--no-self-check", "--timeout", $0, environment: ["PLACE": place], mostlyWaits: true)
+    }
     #expect(outcome.code == 20)
     #expect(outcome.errors.contains(message))
   }

@@ -9,6 +9,7 @@ import Testing
     name: "builds.swift",
     source: """
       import DistCheck
+      \(Hooks.source)
 
       struct Builds: Specification {
         enum Trouble: Enumeration {
@@ -22,6 +23,7 @@ import Testing
         }
         var initial: Initial<State> { State() }
         var isOther: Bool { _isDebugAssertConfiguration() }
+        var assumptions: Assumptions { Assume("it may go on") { !isOther || noteLevel(0, last: 0) } }
         var actions: Actions<State> {
           Action("Up", for: Bool.self) { s, twice in s.n < most } then: { s, twice in
             s.n += 1
@@ -113,6 +115,24 @@ import Testing
     let outcome = try await run("--model violated")
     #expect(outcome.code == 12)
     #expect(outcome.errors.isEmpty)
+  }
+
+  /// The unoptimised build waits before its first state. No other test has these constants, so they were never compared.
+  @Test func interruptedInTheBackground() async throws {
+    try await Self.compiled.value
+    let workspace = try Workspace(in: Library.workspace)
+    let outcome = try await workspace.shell(
+      """
+      "$distcheck" ../builds.swift --model none -D most=9 > out &
+      \(Hooks.until("[ -e waits ] && grep -qs 'none: holds' out"))
+      children=$(pgrep -P $!)
+      kill -INT $!
+      wait $!
+      echo $?
+      for child in ${children:?}; do kill -0 $child 2> /dev/null && echo "$child is left"; done
+      """, environment: Workspace.optimized + Hooks.waiting)
+    #expect(outcome.output == "20\n")
+    #expect(outcome.errors == "distcheck: interrupted before the comparison with an unoptimized build was done\n")
   }
 
   /// Sizes and constants are those of the model that is searched; a sweep compares its first combination.

@@ -161,7 +161,8 @@ import Testing
       """
       #!/bin/sh
       while [ $# -gt 0 ]; do [ "$1" = -o ] && output="$2"; shift; done
-      sleep 0.3
+      touch arrived.$$
+      until [ "$(ls arrived.* | wc -l)" -ge 10 ]; do sleep 0.05; done
       cp '\(workspace.folder.path)/prebuilt' "$output"
       """, isExecutable: true)
     let path = ProcessInfo.processInfo.environment["PATH"] ?? ""
@@ -172,6 +173,7 @@ import Testing
       }
       let outcome = try await workspace.shell(
         """
+        rm -f arrived.*
         for i in 1 2 3 4 5 6 7 8 9 10; do
           ( "$distcheck" counter.swift --no-self-check > out.$i 2>&1; echo $? > code.$i ) &
         done

@@ -88,8 +88,9 @@ import Testing
     #expect(try await Self.run(Self.counter(), "--strict").code == 1)
   }
 
+  /// The property never returns, so no machine finishes the unchanged model in time.
   @Test func stopsInTime() async throws {
-    let outcome = try await Self.run(Self.counter(), "--timeout 1ms")
+    let outcome = try await Self.run(Self.counter("!sequence(first: true) { $0 }.contains(false)"), "--timeout 1ms")
     #expect(outcome.code == 20)
     #expect(outcome.errors == "distcheck: counter.swift: stopped before any change was tried\n")
   }

@@ -34,8 +34,19 @@ import Testing
     let rows = try Row.all()
     for example in try Example.all() where example.file == file {
       guard let row = rows.first(where: { $0.what == example.row }) else { continue }  // told by the other test
-      let outcome = try await workspace.shell(
-        "exec \"$distcheck\" \(file) \(example.options)", environment: environment)
+      func run(_ options: String) async throws -> Outcome {
+        try await workspace.shell("exec \"$distcheck\" \(file) \(options)", environment: environment)
+      }
+      let outcome: Outcome
+      if let limit = example.options.firstMatch(of: /(\d+)ms/), let milliseconds = Int(limit.output.1) {
+        outcome = try await withGrowingTimeout(from: milliseconds) { outcome in
+          row.messages.allSatisfy { outcome.output.contains($0) }
+        } run: {
+          try await run(example.options.replacing(limit.output.0, with: $0))
+        }
+      } else {
+        outcome = try await run(example.options)
+      }
       let printed = outcome.output + outcome.errors
       #expect(outcome.code == row.code, "\(row.what)\n\(printed)")
       for message in row.messages { #expect(printed.contains(message), "\(row.what)\n\(printed)") }

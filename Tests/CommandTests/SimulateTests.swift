@@ -85,7 +85,11 @@ import Testing
   }
 
   @Test func somethingEndless() async throws {
-    let outcome = try await simulate(.faults, "--model", "endless", "--timeout", "1s")
+    let outcome = try await withGrowingTimeout(from: 300) {
+      $0.errors.contains("was still running")
+    } run: {
+      try await simulate(.faults, "--model", "endless", "--timeout", $0)
+    }
     #expect(outcome.code == 20)
     #expect(
       outcome.errors
@@ -124,9 +128,11 @@ import Testing
   // MARK: Stops
 
   @Test func timeout() async throws {
-    let outcome = try await simulate(.large, "--timeout", "400ms", "--strategy", "uniform")
+    let outcome = try await withGrowingTimeout(
+      from: 400, run: { try await simulate(.large, "--timeout", $0, "--strategy", "uniform") })
     #expect(outcome.code == 0)
-    let stopped = try await simulate(.constants, "--model", "small", "--timeout", "400ms")
+    let stopped = try await withGrowingTimeout(
+      from: 400, run: { try await simulate(.constants, "--model", "small", "--timeout", $0) })
     #expect(stopped.code == 0)
     #expect(
       stopped.output.contains(/small: inconclusive: nothing wrong in [\d,]+ random walks?, stopped by its time limit\n/)

@@ -7,7 +7,7 @@ import Testing
   let workspace = try! Workspace(in: Library.workspace)
 
   @Test func timeout() async throws {
-    let outcome = try await Library.run(.large, "--timeout", "300ms")
+    let outcome = try await withGrowingTimeout(from: 300, run: { try await Library.run(.large, "--timeout", $0) })
     #expect(outcome.code == 20)
     #expect(
       outcome.output.contains("  large: inconclusive: stopped by --timeout; nothing wrong in what was explored\n"))
@@ -25,7 +25,11 @@ import Testing
   }
 
   @Test func timeoutOfSomethingEndless() async throws {
-    let outcome = try await Library.run(.faults, "--model", "endless", "--timeout", "1s")
+    let outcome = try await withGrowingTimeout(from: 300) {
+      $0.output.contains("was still running")
+    } run: {
+      try await Library.run(.faults, "--model", "endless", "--timeout", $0)
+    }
     #expect(outcome.code == 20)
     #expect(outcome.errors.isEmpty)
     #expect(outcome.output.contains("  endless: inconclusive: stopped by --timeout; "))

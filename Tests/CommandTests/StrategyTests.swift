@@ -102,7 +102,8 @@ import Testing
   }
 
   @Test(arguments: ["depth-first", "iterative-deepening"]) func timeAndSignals(strategy: String) async throws {
-    let timeout = try await Library.run(.large, "--strategy", strategy, "--timeout", "300ms")
+    let timeout = try await withGrowingTimeout(
+      from: 300, run: { try await Library.run(.large, "--strategy", strategy, "--timeout", $0) })
     #expect(timeout.code == 20)
     #expect(timeout.output.contains("  large: inconclusive: stopped by --timeout; nothing wrong"))
     let states = try await Library.run(.large, "--strategy", strategy, "--max-states", "1000")

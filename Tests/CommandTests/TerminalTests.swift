@@ -13,7 +13,8 @@ import Testing
   @Test func plainElsewhere() async throws {
     let outcome = try await Library.run(.verdicts)
     #expect(!outcome.output.contains("\u{1B}"))
-    let long = try await Library.run(.large, "--timeout", "1500ms", "--threads", "1")
+    let long = try await withGrowingTimeout(
+      from: 1500, run: { try await Library.run(.large, "--timeout", $0, "--threads", "1") })
     #expect(!long.output.contains("\u{1B}"))
     #expect(long.errors.isEmpty)
   }

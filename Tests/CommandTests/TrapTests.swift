@@ -67,4 +67,11 @@ import Testing
     #expect(outcome.code == 75)
     #expect(outcome.errors.contains("traps.swift:15: Precondition failed: a real error\n"))
   }
+
+  /// An exhausted stack leaves no code addresses, so the line is that of the action. The name of `Up` is a prefix of its name.
+  @Test(arguments: ["check", "simulate --walks 1"]) func failureHasTheLineOfItsAction(command: String) async throws {
+    let outcome = try await run("\(command) traps.swift --model recursion")
+    #expect(outcome.code == 75)
+    #expect(outcome.output.contains("    traps.swift:14: action Update: stack exhausted"))
+  }
 }

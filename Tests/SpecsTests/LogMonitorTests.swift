@@ -26,21 +26,28 @@ struct LogMonitorTests {
   }
 
   /// What a line takes does not grow with those before it.
+  ///
+  /// An old monitor and a new one take turns, and the median of their ratios counts. So the machine's speed cancels out, even
+  /// if it changes during the test.
   @Test func costIsBounded() throws {
-    let monitor = try LogMonitor(TwoPhaseCommitLog<1>())
-    for event in ["RMPrepare", "TMRcvPrepared"] { try monitor.observe(Self.line(event, "a")) }
-    try monitor.observe("{\"event\": \"TMCommit\"}")
-    func time(_ count: Int) throws -> Duration {
+    func committed() throws -> LogMonitor<TwoPhaseCommitLog<1>> {
+      let monitor = try LogMonitor(TwoPhaseCommitLog<1>())
+      for event in ["RMPrepare", "TMRcvPrepared"] { try monitor.observe(Self.line(event, "a")) }
+      try monitor.observe("{\"event\": \"TMCommit\"}")
+      return monitor
+    }
+    func time(_ monitor: LogMonitor<TwoPhaseCommitLog<1>>, lines: Int) throws -> Duration {
       let start = Self.processorTime
-      for _ in 0..<count { try monitor.observe(Self.line("RMRcvCommitMsg", "a")) }
+      for _ in 0..<lines { try monitor.observe(Self.line("RMRcvCommitMsg", "a")) }
       return Self.processorTime - start
     }
-    let count = Scale.size(1000, nightly: 20_000)
-    let first = try time(count)
-    _ = try time(5 * count)
-    let last = try time(count)
-    #expect(monitor.verdict == .fits(states: 1))
-    #expect(last < first * 3, "\(first), then \(last)")
+    let lines = Scale.size(100, nightly: 2000)
+    let old = try committed()
+    _ = try time(old, lines: 50 * lines)
+    let ratios = try (0..<9).map { _ -> Double in try time(old, lines: lines) / time(committed(), lines: lines) }
+      .sorted()
+    #expect(old.verdict == .fits(states: 1))
+    #expect(ratios[ratios.count / 2] < 3, "\(ratios)")
   }
 
   private static var processorTime: Duration {

@@ -19,11 +19,10 @@ package struct Outcome: Sendable {
   ///
   /// - Parameters:
   ///   - environment: Changes to the environment of the tests; nil removes a variable.
-  ///   - signals: Sent to the process, each after a time.
   ///   - limit: After that time the process is killed: a test that hangs is to fail, not to hang.
   package static func of(
     _ program: URL, _ arguments: [String], in folder: URL, environment: [String: String?] = [:],
-    signals: [(after: Duration, number: Int32)] = [], limit: Duration = .seconds(300)
+    limit: Duration = .seconds(300)
   ) async throws -> Outcome {
     var variables = ProcessInfo.processInfo.environment
     for (name, value) in environment { variables[name] = value }
@@ -40,14 +39,12 @@ package struct Outcome: Sendable {
     let ended = AsyncStream<Void> { continuation in process.terminationHandler = { _ in continuation.finish() } }
     try withoutBlockedSignals { try process.run() }
     let identifier = process.processIdentifier
-    let tasks = (signals + [(limit, SIGKILL)]).map { signal in
-      Task {
-        try await Task.sleep(for: signal.after)
-        kill(identifier, signal.number)
-      }
+    let killer = Task {
+      try await Task.sleep(for: limit)
+      kill(identifier, SIGKILL)
     }
     for await _ in ended {}
-    for task in tasks { task.cancel() }
+    killer.cancel()
     return Outcome(
       code: process.terminationReason == .exit ? process.terminationStatus : -process.terminationStatus,
       output: try output.text(), errors: try errors.text())
