@@ -134,11 +134,11 @@ extension Report {
     guard isComplete || verdict == .inconclusive else { return remarks }
     if isComplete && (verdict != .violated || !expectation.isMet) {
       for action in actions where action.coverage.enabled == 0 && !action.isOptional && action.fault == nil {
-        let place = "\(action.name) (guard at \(specification):\(action.line))"
+        let subject = "\(action.name) (guard at \(specification):\(action.line))"
         // The action may only react to a fault that the model excludes.
         remarks.append(
-          faults.map { style.dim("never enabled \($0.budget.phrase): \(place)") }
-            ?? style.yellow("never enabled: \(place)"))
+          faults.map { style.dim("never enabled \($0.budget.phrase): \(subject)") }
+            ?? style.yellow("never enabled: \(subject)"))
       }
     }
     if statesOutsideConstraint > 0 {

@@ -4,8 +4,8 @@ extension VerificationReport {
     var lines = [headline(style), "  " + counts]
     for note in notes { lines.append("  " + style.dim(note)) }
     if let rejection { lines += rejection.text(style, in: specification, withFile: logs.count > 1) }
-    if let place = broken?.place ?? fault?.place, !place.text.isEmpty {
-      lines += ["", "  \(style.dim("\(place.text(withFile: logs.count > 1)):")) \(place.text)"]
+    if let location = broken?.place ?? fault?.place, !location.text.isEmpty {
+      lines += ["", "  \(style.dim("\(location.text(withFile: logs.count > 1)):")) \(location.text)"]
     }
     if verdict != .rejected, !isFull, let last = trace?.steps.last {
       lines.append("  \(verdict == .violated ? "It may have been" : "Before it") \(style.bold(last.title)):")
@@ -154,12 +154,12 @@ extension VerificationReport.Rejection {
 extension VerificationReport.Candidate {
   fileprivate func text(_ style: Style, in specification: String) -> String {
     let name = style.bold(cut(step))
-    let place = specification.isEmpty ? "" : line.map { style.dim(" (\(specification):\($0))") } ?? ""
+    let location = specification.isEmpty ? "" : line.map { style.dim(" (\(specification):\($0))") } ?? ""
     return switch reason {
     case "field": "\(name): \(field ?? ""): log \(logged ?? ""), spec \(specified ?? "")"
-    case "no instance": "\(name): there is no value for its parameter\(place)"
-    case "fails": "\(name): fails: \(specified ?? "")\(place)"
-    default: "\(name): not enabled\(place)"
+    case "no instance": "\(name): there is no value for its parameter\(location)"
+    case "fails": "\(name): fails: \(specified ?? "")\(location)"
+    default: "\(name): not enabled\(location)"
     }
   }
 }

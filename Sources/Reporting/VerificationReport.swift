@@ -248,8 +248,9 @@ extension VerificationReport.Rejection {
     allowed = rejection.allowed
     furtherAllowed = rejection.furtherAllowed
     recent = rejection.recent.map { step in
-      let place = placeOfLine(step.line)
-      return VerificationReport.Step(file: place.file, line: place.line, step: step.title, isHidden: step.isHidden)
+      let location = placeOfLine(step.line)
+      return VerificationReport.Step(
+        file: location.file, line: location.line, step: step.title, isHidden: step.isHidden)
     }
     self.hints = hints.map(\.description)
   }

@@ -37,8 +37,8 @@ struct EventOrdering {
   private var names: [String] = []
   /// By process, its events.
   private var own: [[Int]] = []
-  /// By event, its process, and its place among that one's events.
-  private var places: [(process: Int, index: Int)] = []
+  /// By event, its process, and its index among that one's events.
+  private var positions: [(process: Int, index: Int)] = []
   private var after: [[Int32]] = []
 
   /// - Throws: `LogError` for clocks and times that cannot be.
@@ -52,7 +52,7 @@ struct EventOrdering {
       processCount: ordering.names.count,
       events: events.indices.map { index in
         PartialOrder.Event(
-          process: ordering.places[index].process, after: ordering.after[index],
+          process: ordering.positions[index].process, after: ordering.after[index],
           rank: events[index].time ?? Double(index))
       })
   }
@@ -66,7 +66,7 @@ struct EventOrdering {
         names.append(event.process)
         own.append([])
       }
-      places.append((process, own[process].count))
+      positions.append((process, own[process].count))
       own[process].append(index)
     }
     after = events.map { _ in [Int32](repeating: 0, count: names.count) }
@@ -125,8 +125,10 @@ struct EventOrdering {
     for (index, event) in events.enumerated() {
       for message in event.received {
         guard let sender = senders[message] else { continue }  // whoever sent it keeps no log
-        let place = places[sender]
-        if place.process != places[index].process { require(index, after: place.index + 1, of: place.process) }
+        let position = positions[sender]
+        if position.process != positions[index].process {
+          require(index, after: position.index + 1, of: position.process)
+        }
       }
     }
   }
@@ -148,7 +150,7 @@ struct EventOrdering {
     }
     for (index, event) in events.enumerated() {
       let earliest = (event.time ?? 0) - skew
-      for process in own.indices where process != places[index].process {
+      for process in own.indices where process != positions[index].process {
         require(index, after: Self.count(times[process], below: earliest), of: process)
       }
     }

@@ -43,28 +43,28 @@ final class LogContext {
     return StepPattern(action: number, arguments: known)
   }
 
-  private func argument<P>(_ value: P, _ place: Int, of action: Parameters) -> StepPattern.Argument {
+  private func argument<P>(_ value: P, _ position: Int, of action: Parameters) -> StepPattern.Argument {
     let kind = argumentKind(P.self)
-    return withMemory(of: value) { argument($0, P.self, kind, place, of: action) }
+    return withMemory(of: value) { argument($0, P.self, kind, position, of: action) }
   }
 
   private func argument(
-    _ value: UnsafeRawPointer, _ given: Any.Type, _ kind: ArgumentKind, _ place: Int, of action: Parameters
+    _ value: UnsafeRawPointer, _ given: Any.Type, _ kind: ArgumentKind, _ position: Int, of action: Parameters
   ) -> StepPattern.Argument {
-    guard place < action.types.count else {
+    guard position < action.types.count else {
       // What a line leaves out may be of another action.
       if case .optional(_, let isNil) = kind.form, isNil(value) { return .unknown }
-      note("the mapping gives action \(action.action) \(place + 1) arguments; it has \(action.types.count)")
+      note("the mapping gives action \(action.action) \(position + 1) arguments; it has \(action.types.count)")
       return .unknown
     }
-    let type = action.types[place]
+    let type = action.types[position]
     if type == given {
       if let ordinal = kind.ordinal { return .ordinal(ordinal(value)) }
       return .bytes(Array(UnsafeRawBufferPointer(start: value, count: kind.size)))
     }
     if case .optional(let wrapped, let isNil) = kind.form {
       // What is wrapped lies where the optional does.
-      return isNil(value) ? .unknown : argument(value, wrapped, argumentKind(wrapped), place, of: action)
+      return isNil(value) ? .unknown : argument(value, wrapped, argumentKind(wrapped), position, of: action)
     }
     note("the mapping gives action \(action.action) a \(given) where it has a \(type)")
     return .unknown

@@ -110,7 +110,7 @@ public final class LogMonitor<Mapping: LogMapping> {
     case .rejected: .rejected
     case .broken(let property): .broken(property: system.properties[property].name)
     case .tooMany, .stopped: .tooManyStates
-    case .fails(let fault, let place): .failed("\(place): \(fault.message)")
+    case .fails(let fault, let part): .failed("\(part): \(fault.message)")
     }
   }
 
@@ -118,9 +118,9 @@ public final class LogMonitor<Mapping: LogMapping> {
     switch failure {
     case .log(let error): error
     case .usage(let reason): LogError(reason)
-    case .mapping(let reason, let place): LogError(reason, file: place.file, line: place.line)
-    case .fault(let fault, let place):
-      LogError("the mapping fails: \(fault.message)", file: place.file, line: place.line)
+    case .mapping(let reason, let location): LogError(reason, file: location.file, line: location.line)
+    case .fault(let fault, let location):
+      LogError("the mapping fails: \(fault.message)", file: location.file, line: location.line)
     }
   }
 }

@@ -15,7 +15,7 @@ final class LogVerification {
   private let pattern: String?
   private let start: ContinuousClock.Instant
   /// By number of the line that was followed, where it stands.
-  private var places = LinePlaces()
+  private var locations = LineLocations()
   private var strategy = "breadth"
   private var lines: LogLines?
   /// What the line before said.
@@ -125,7 +125,7 @@ final class LogVerification {
       guard try next(lines, record) else { return nil }
       if follower.lineCount & 255 == 0 && tracker.isStopped { return stopped() }
       guard let event = try follower.read(record) else { continue }
-      places.note(tracker.lineCount + 1, record)
+      locations.note(tracker.lineCount + 1, record)
       let outcome = follower.advance(event)
       if case .fits = outcome {
         previous = event.observation
@@ -181,7 +181,7 @@ final class LogVerification {
   private func follow(_ events: [LoadedEvent]) throws(LogFailure) -> VerificationReport? {
     for (index, event) in events.enumerated() {
       if index & 255 == 255 && tracker.isStopped { return stopped() }
-      places.note(tracker.lineCount + 1, file: event.file, line: event.line)
+      locations.note(tracker.lineCount + 1, file: event.file, line: event.line)
       let outcome = tracker.advance(event.observation)
       let report = conclude(outcome, event) {
         events[(index + 1)...].prefix(Self.mostFollowing).map(\.observation)
@@ -211,12 +211,12 @@ final class LogVerification {
       if order is TotalOrder { strategy = "breadth" }
       return nil
     case .rejected:
-      let place = search.furthest[0]
-      for (index, event) in search.events(to: place).enumerated() {
-        places.note(before + index + 1, file: events[event].file, line: events[event].line)
+      let position = search.furthest[0]
+      for (index, event) in search.events(to: position).enumerated() {
+        locations.note(before + index + 1, file: events[event].file, line: events[event].line)
       }
-      tracker.adopt(search, at: place, lineCount: before + search.followedCount)
-      let next = search.next(at: place)
+      tracker.adopt(search, at: position, lineCount: before + search.followedCount)
+      let next = search.next(at: position)
       return rejected(
         next.map { events[$0] },
         following: {
@@ -250,15 +250,15 @@ final class LogVerification {
     var rejection = VerificationReport.Rejection(
       explanation,
       hints: total == nil ? tracker.hints(event.observation, before: previous, following: following()) : [],
-      place: place(of: event), actor: event.observation.actor?().description,
-      placeOfLine: { [places] in places.place(of: $0) })
+      place: location(of: event), actor: event.observation.actor?().description,
+      placeOfLine: { [locations] in locations.location(of: $0) })
     if let total { rejection.order = .init(followed: tracker.lineCount, total: total) }
     for other in next.dropFirst().prefix(3) {
       let explanation = tracker.explain(other.observation)
       let candidates = VerificationReport.Rejection(
-        explanation, hints: [], place: place(of: other), actor: nil, placeOfLine: { ("", $0) }
+        explanation, hints: [], place: location(of: other), actor: nil, placeOfLine: { ("", $0) }
       ).candidates
-      rejection.others.append(.init(place: place(of: other), candidates: candidates))
+      rejection.others.append(.init(place: location(of: other), candidates: candidates))
     }
     report.rejection = rejection
     report.trace = trace
@@ -266,7 +266,7 @@ final class LogVerification {
   }
 
   /// With its text, for which the file is read once more where that is not known.
-  private func place(of event: LoadedEvent) -> VerificationReport.Place {
+  private func location(of event: LoadedEvent) -> VerificationReport.Place {
     if let text = event.text { return VerificationReport.Place(file: event.file, line: event.line, text: text) }
     let lines = LogLines(request.log, pattern: pattern)
     let record = LogRecord()
@@ -300,9 +300,10 @@ final class LogVerification {
     }
     report.names = follower.interpreter.context.names.all.map { .init(type: $0.type, names: $0.names) }
     if let (property, line) = tracker.firstBroken {
-      let place = places.place(of: line)
+      let location = locations.location(of: line)
       report.possiblyBroken = .init(
-        property: follower.system.properties[property].name, place: .init(file: place.file, line: place.line, text: ""))
+        property: follower.system.properties[property].name,
+        place: .init(file: location.file, line: location.line, text: ""))
     }
     if request.countsCoverage {
       // One behaviour has its own end, which is counted with it.
@@ -315,7 +316,7 @@ final class LogVerification {
       }
     }
     if request.explains {
-      report.graph = tracker.drawing { [places] in places.place(of: $0).line }
+      report.graph = tracker.drawing { [locations] in locations.location(of: $0).line }
     }
     return report
   }
@@ -336,14 +337,14 @@ final class LogVerification {
     var report = report(.violated)
     report.possiblyBroken = nil
     report.broken = .init(
-      property: follower.system.properties[property].name, place: knownPlace(of: event))
+      property: follower.system.properties[property].name, place: knownLocation(of: event))
     report.trace = trace
     return report
   }
 
   private func failed(_ fault: SpecificationFault, _ part: String, _ event: LoadedEvent?) -> VerificationReport {
     var report = report(.specificationError)
-    report.fault = .init(message: fault.message, part: part, place: knownPlace(of: event))
+    report.fault = .init(message: fault.message, part: part, place: knownLocation(of: event))
     report.trace = trace
     return report
   }
@@ -351,25 +352,25 @@ final class LogVerification {
   private static let mostFollowing = 20
 
   /// Without reading the file again.
-  private func knownPlace(of event: LoadedEvent?) -> VerificationReport.Place {
+  private func knownLocation(of event: LoadedEvent?) -> VerificationReport.Place {
     .init(file: event?.file ?? request.log.names[0], line: event?.line ?? 0, text: event?.text ?? "")
   }
 }
 
 /// Where the lines that were followed stand in their files: as long as no line is left out, one run of them a file.
-private struct LinePlaces {
+private struct LineLocations {
   private var runs: [(first: Int, file: String, line: Int)] = []
 
   mutating func note(_ number: Int, _ record: LogRecord) { note(number, file: record.file, line: record.line) }
 
   mutating func note(_ number: Int, file: String, line: Int) {
     if let last = runs.last, last.file == file, line - last.line == number - last.first { return }
-    // Of a log that leaves out many lines, the last places are enough.
+    // Of a log that leaves out many lines, the last locations are enough.
     if runs.count > 100_000 { runs.removeFirst(50_000) }
     runs.append((number, file, line))
   }
 
-  func place(of number: Int) -> (file: String, line: Int) {
+  func location(of number: Int) -> (file: String, line: Int) {
     guard let run = runs.last(where: { $0.first <= number }) else { return (runs.first?.file ?? "", 0) }
     return (run.file, run.line + number - run.first)
   }

@@ -58,13 +58,13 @@ extension TransitionSystem {
       let arguments = action.arguments
       system.actions[index].arguments = { state, ordinal in
         var values = arguments(state, ordinal)
-        for (place, parameter) in parameters.enumerated() where place < values.count {
+        for (position, parameter) in parameters.enumerated() where position < values.count {
           guard let layout = parameter.layout else { continue }
-          action.withParameter(place, of: ordinal, in: state) { bytes in
+          action.withParameter(position, of: ordinal, in: state) { bytes in
             if let finite = parameter.type as? any Finite.Type {
-              values[place] = finite.value(Int(bytes.load(as: UInt64.self)), layout)
+              values[position] = finite.value(Int(bytes.load(as: UInt64.self)), layout)
             } else {
-              values[place] = layout.value(at: bytes)
+              values[position] = layout.value(at: bytes)
             }
           }
         }

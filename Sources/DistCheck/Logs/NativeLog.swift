@@ -54,11 +54,11 @@ final class NativeLog: LogInterpreter {
     guard elements.count <= types.count + 1 else {
       throw value.error("\(system.actions[number].name) has \(types.count) parameters")
     }
-    for (place, element) in elements.prefix(types.count).enumerated() {
-      let (json, type) = (try element.json, types[place])
+    for (index, element) in elements.prefix(types.count).enumerated() {
+      let (json, type) = (try element.json, types[index])
       if let finite = type as? any Finite.Type {
         guard let ordinal = try table(finite)[json.description] else {
-          throw element.error("\(json) is no value of parameter \(place + 1) of \(system.actions[number].name)")
+          throw element.error("\(json) is no value of parameter \(index + 1) of \(system.actions[number].name)")
         }
         pattern.arguments.append(.ordinal(ordinal))
       } else {
@@ -66,7 +66,7 @@ final class NativeLog: LogInterpreter {
         pattern.arguments.append(.unknown)
         event.observation.parameters.append(
           ParameterField(
-            name: "argument \(place + 1)", type: type, agrees: { JSON(layout.value(at: $0)) == json },
+            name: "argument \(index + 1)", type: type, agrees: { JSON(layout.value(at: $0)) == json },
             logged: { json.description }, specified: { JSON(layout.value(at: $0)).description }))
       }
     }

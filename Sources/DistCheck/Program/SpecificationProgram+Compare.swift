@@ -15,9 +15,9 @@ extension Program {
         guard state / BuildComparison.blockSize == block else { return }
         channel.send(.compared(.state(hashes: (0..<comparison.placeCount).map { hashes[$0] })))
       }
-    case .details(let state, let place):
+    case .details(let state, let part):
       _ = comparison.explore(limit: state)
-      guard let details = comparison.details(state: state, place: place) else { return }
+      guard let details = comparison.details(state: state, place: part) else { return }
       channel.send(
         .compared(
           .details(

@@ -60,9 +60,9 @@ extension Program {
           enabled: 0, reasons: [])
         report.refusal = error.reason
       }
-      for place in report.reasons.indices where holds && !ce_interrupted() {
-        let reason = report.reasons[place]
-        report.reasons[place].isIdle = explainer.holds(
+      for reasonIndex in report.reasons.indices where holds && !ce_interrupted() {
+        let reason = report.reasons[reasonIndex]
+        report.reasons[reasonIndex].isIdle = explainer.holds(
           without: Explainer.Reason(line: reason.line, column: reason.column), of: index, bounds: bounds)
       }
       channel.send(.explained(report))

@@ -57,32 +57,33 @@ extension Program {
   /// Changes one thing, and notes it in a line before the others, with whether the specification allows it all the same.
   private func mutate(_ lines: inout [JSON], _ writer: BehaviourWriter, _ system: TransitionSystem) {
     guard lines.count > 2 else { return }
-    let place = 1 + writer.below(lines.count - 1)
+    let position = 1 + writer.below(lines.count - 1)
     let kind: String
     switch writer.below(5) {
-    case 0 where place + 1 < lines.count:
+    case 0 where position + 1 < lines.count:
       kind = "swapped with the next line"
-      lines.swapAt(place, place + 1)
-    case 1 where place + 1 < lines.count:
+      lines.swapAt(position, position + 1)
+    case 1 where position + 1 < lines.count:
       kind = "left out"
-      lines.remove(at: place)
+      lines.remove(at: position)
     case 2:
       kind = "repeated"
-      lines.insert(lines[place], at: place)
+      lines.insert(lines[position], at: position)
     case 3:
       kind = "another action"
       let others = system.actions.map(\.name)
-      lines[place] = lines[place].replacing("action", by: .string(others[writer.below(others.count)])).without("args")
+      lines[position] = lines[position].replacing("action", by: .string(others[writer.below(others.count)])).without(
+        "args")
     default:
       kind = "another state"
       let other = lines[1 + writer.below(lines.count - 1)]["changes"]
-      lines[place] = lines[place].replacing("changes", by: other)
+      lines[position] = lines[position].replacing("changes", by: other)
     }
     let isAllowed = allows(lines, system)
     lines.insert(
       .object([
         "mutation": .object([
-          "line": .integer(place + 2), "kind": .string(kind), "allowed": JSON(isAllowed),
+          "line": .integer(position + 2), "kind": .string(kind), "allowed": JSON(isAllowed),
         ])
       ]), at: 0)
   }

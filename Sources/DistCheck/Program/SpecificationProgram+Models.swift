@@ -22,10 +22,10 @@ extension Event.Failure {
 
   /// The specification's code failed.
   static func fault(
-    _ fault: SpecificationFault, in place: String, model: Model? = nil, status: Status = .specificationFault
+    _ fault: SpecificationFault, in context: String, model: Model? = nil, status: Status = .specificationFault
   ) -> Event.Failure {
     Event.Failure(
-      status: status, message: "\(place): ", model: model?.name, isInSpecification: true, fault: fault.message,
+      status: status, message: "\(context): ", model: model?.name, isInSpecification: true, fault: fault.message,
       frames: fault.frames)
   }
 }

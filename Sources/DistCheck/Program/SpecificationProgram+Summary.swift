@@ -4,7 +4,7 @@ import DistCheckReporting
 import DistCheckStateSpace
 
 extension Program {
-  /// Sends what another version of the specification is compared with; or the way to one of the states.
+  /// Sends what another version of the specification is compared with; or the path to one of the states.
   func summarize(_ system: TransitionSystem, _ options: Request.Summary) {
     channel.beginSearch(timeoutMilliseconds: nil)
     if let state = options.state {

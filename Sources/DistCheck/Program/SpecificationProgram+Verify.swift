@@ -160,10 +160,11 @@ extension Program {
       switch error {
       case .log(let error): throw Event.Failure(status: .notASpecification, message: "\(error)")
       case .usage(let reason): throw Event.Failure(status: .usage, message: reason)
-      case .mapping(let reason, let place):
-        throw Event.Failure(status: .notASpecification, message: "\(place.file == nil ? "" : place.position)\(reason)")
-      case .fault(let fault, let place):
-        throw .fault(fault, in: "the mapping fails at \(place.file ?? ""):\(place.line ?? 0)")
+      case .mapping(let reason, let location):
+        throw Event.Failure(
+          status: .notASpecification, message: "\(location.file == nil ? "" : location.position)\(reason)")
+      case .fault(let fault, let location):
+        throw .fault(fault, in: "the mapping fails at \(location.file ?? ""):\(location.line ?? 0)")
       }
     }
   }

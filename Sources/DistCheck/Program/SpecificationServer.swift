@@ -109,8 +109,8 @@ final class SpecificationServer {
       throw Refusal(code: 12, message: "no behaviour fits", data: .string(explanation))
     case .tooMany, .stopped:
       throw Refusal(code: Status.inconclusive.rawValue, message: "more states fit than can be kept")
-    case .fails(let fault, let place):
-      throw Refusal(code: Status.specificationFault.rawValue, message: "\(place): \(fault.message)")
+    case .fails(let fault, let part):
+      throw Refusal(code: Status.specificationFault.rawValue, message: "\(part): \(fault.message)")
     }
   }
 

@@ -6,11 +6,11 @@ package enum PrivateFolder {
   nonisolated(unsafe) private static var made: [URL] = []
   private static let lock = NSLock()
 
-  /// - Throws: `CommandError` when there is no place for it.
+  /// - Throws: `CommandError` when it cannot be made.
   package static func make() throws(CommandError) -> URL {
-    let places = [ProcessInfo.processInfo.environment["TMPDIR"], "/tmp"].compactMap { $0 }.filter { !$0.isEmpty }
-    for place in places {
-      var template = Array("\(place)/distcheck-XXXXXX".utf8CString)
+    let parents = [ProcessInfo.processInfo.environment["TMPDIR"], "/tmp"].compactMap { $0 }.filter { !$0.isEmpty }
+    for parent in parents {
+      var template = Array("\(parent)/distcheck-XXXXXX".utf8CString)
       guard mkdtemp(&template) != nil else { continue }
       let path = String(decoding: template.dropLast().map { UInt8(bitPattern: $0) }, as: UTF8.self)
       let folder = URL(fileURLWithPath: path)
@@ -18,7 +18,7 @@ package enum PrivateFolder {
       return folder
     }
     throw CommandError(
-      .internalFault, "\(places.last ?? "/tmp"): no temporary folder can be made: \(String(cString: strerror(errno)))")
+      .internalFault, "\(parents.last ?? "/tmp"): no temporary folder can be made: \(String(cString: strerror(errno)))")
   }
 
   /// Called before the command exits.

@@ -73,8 +73,8 @@ final class SpecificationCache: @unchecked Sendable {
     if mkdir(work.path, 0o700) == 0 { return WorkFolder(work) }
     let reason = String(cString: strerror(errno))
     if !lock.withLock({ isPrivate }) {
-      let place = try Self.privateFolder("\(folder.path): no place for compiled specifications: \(reason)")
-      lock.withLock { (current, isPrivate) = (place, true) }
+      let fallback = try Self.privateFolder("\(folder.path): no place for compiled specifications: \(reason)")
+      lock.withLock { (current, isPrivate) = (fallback, true) }
       return try workFolder()
     }
     throw CommandError(.internalFault, "\(folder.path): no place for compiled specifications: \(reason)")

@@ -72,10 +72,10 @@ package struct BuildComparison: Sendable {
       if block == 0 { return "the initial states are not the same in an unoptimized build" }
       return try await difference(inBlock: block - 1, other)
     }
-    if let place = left.endless, left.states < right.states {
-      return try await describe(state: left.states, place: place, other)
+    if let part = left.endless, left.states < right.states {
+      return try await describe(state: left.states, part: part, other)
     }
-    guard let place = right.endless, let details = try await details(program, state: right.states, place: place),
+    guard let part = right.endless, let details = try await details(program, state: right.states, part: part),
       let seconds = details.seconds, seconds < Self.atOnce
     else { return nil }
     return describe(details, nil)
@@ -86,15 +86,15 @@ package struct BuildComparison: Sendable {
     for (index, (hashes, others)) in zip(left, right).enumerated() where hashes != others {
       let differing = zip(hashes, others).enumerated().filter { $1.0 != $1.1 }.map(\.offset)
       // The last but one is the state constraint: what lies outside has no actions.
-      let place = differing.contains(hashes.count - 2) ? hashes.count - 2 : differing[0]
-      return try await describe(state: block * Self.blockSize + index, place: place, other)
+      let part = differing.contains(hashes.count - 2) ? hashes.count - 2 : differing[0]
+      return try await describe(state: block * Self.blockSize + index, part: part, other)
     }
     return "some state is not the same in an unoptimized build; or it is not deterministic"
   }
 
-  private func describe(state: Int, place: Int, _ other: URL) async throws -> String {
+  private func describe(state: Int, part: Int, _ other: URL) async throws -> String {
     describe(
-      try await details(program, state: state, place: place), try await details(other, state: state, place: place))
+      try await details(program, state: state, part: part), try await details(other, state: state, part: part))
   }
 
   /// - Parameter unoptimized: Nil where it does not come to its end.
@@ -133,8 +133,8 @@ package struct BuildComparison: Sendable {
     }
   }
 
-  private func details(_ program: URL, state: Int, place: Int) async throws -> Details? {
-    for case .details(let details) in try await ask(program, .details(state: state, place: place)) { return details }
+  private func details(_ program: URL, state: Int, part: Int) async throws -> Details? {
+    for case .details(let details) in try await ask(program, .details(state: state, place: part)) { return details }
     return nil
   }
 

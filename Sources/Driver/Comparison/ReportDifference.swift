@@ -12,9 +12,9 @@ extension Report {
         "the state constraint", "mayStop",
       ]
     for (level, (sums, others)) in zip(sums, unoptimized.sums).enumerated() where sums != others {
-      let place = zip(zip(sums, others), names).first { $0.0.0 != $0.0.1 }?.1 ?? "something"
+      let part = zip(zip(sums, others), names).first { $0.0.0 != $0.0.1 }?.1 ?? "something"
       return
-        "\(place) is not the same in an unoptimized build, in some state at depth \(max(1, level)); "
+        "\(part) is not the same in an unoptimized build, in some state at depth \(max(1, level)); "
         + "or it is not deterministic"
     }
     if verdict != unoptimized.verdict {

@@ -7,7 +7,7 @@ struct CompilerFailure {
   /// `signal 6`, `exit code 1`.
   private var cause: String
 
-  /// Nil where the compiler ended well, or found an error at some place of a file.
+  /// Nil where the compiler ended well, or found an error at a source location.
   init?(_ output: String, _ status: TerminationStatus) {
     guard !status.isSuccess, !output.contains(/:\d+:\d+: error:/) else { return nil }
     self.output = output

@@ -10,18 +10,18 @@ enum Diagnostics {
     let all = text.split(separator: "\n", omittingEmptySubsequences: false)
     // Next to a name that does not exist, the type of `.case` is unknown.
     let follows = "cannot infer contextual base"
-    func place(_ line: Substring, follows isFollowing: Bool) -> Substring? {
+    func location(_ line: Substring, follows isFollowing: Bool) -> Substring? {
       guard let head = line.firstMatch(of: /^(\S.*?:\d+):\d+: error: (.*)/) else { return nil }
       return head.output.2.hasPrefix(follows) == isFollowing ? head.output.1 : nil
     }
-    let wrong = Set(all.compactMap { place($0, follows: false) })
+    let wrong = Set(all.compactMap { location($0, follows: false) })
     var keeps = true
     var lines: [Substring] = []
     for line in all {
       let source = sources.first { line.hasPrefix("\($0.compiled):") }
       if let head = line.firstMatch(of: /^\S.*?:\d+:\d+: (error|warning|note|remark):/) {
         // A note on a declaration of this library helps nobody who does not know its source.
-        let isExplained = place(line, follows: true).map(wrong.contains) ?? false
+        let isExplained = location(line, follows: true).map(wrong.contains) ?? false
         keeps =
           !line.hasPrefix(generated) && !isExplained
           && (source != nil || head.output.1 != "note" || !line.hasPrefix("/"))

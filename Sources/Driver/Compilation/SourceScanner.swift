@@ -14,7 +14,7 @@ struct SourceScanner {
   }
 
   private let bytes: [UInt8]
-  private var place = 0
+  private var offset = 0
   private var contexts = [Context.code(parentheses: 0)]
 
   init(_ source: String) { bytes = Array(source.utf8) }
@@ -28,14 +28,14 @@ struct SourceScanner {
 
   /// Nil at the end.
   mutating func next() -> Token? {
-    while place < bytes.count {
+    while offset < bytes.count {
       switch contexts[contexts.count - 1] {
       case .string(let hashes, let isBlock): skipString(hashes, isBlock)
       case .code(let parentheses):
         if skipComment() || beginString() { continue }
-        let first = place
-        while place < bytes.count, isWordByte(bytes[place]) { place += 1 }
-        if place == first { place += 1 }
+        let first = offset
+        while offset < bytes.count, isWordByte(bytes[offset]) { offset += 1 }
+        if offset == first { offset += 1 }
         let byte = bytes[first]
         if byte == UInt8(ascii: "("), contexts.count > 1 {
           contexts[contexts.count - 1] = .code(parentheses: parentheses + 1)
@@ -46,7 +46,7 @@ struct SourceScanner {
             contexts[contexts.count - 1] = .code(parentheses: parentheses - 1)
           }
         } else if contexts.count == 1, !isSpace(byte) {
-          return isWordByte(byte) ? .word(first..<place) : .sign(byte)
+          return isWordByte(byte) ? .word(first..<offset) : .sign(byte)
         }
       }
     }
@@ -64,11 +64,11 @@ struct SourceScanner {
 
   private func isSpace(_ byte: UInt8) -> Bool { byte == 0x20 || (9...13).contains(byte) }
 
-  private func starts(_ text: StaticString) -> Bool { text.withUTF8Buffer { bytes[place...].starts(with: $0) } }
+  private func starts(_ text: StaticString) -> Bool { text.withUTF8Buffer { bytes[offset...].starts(with: $0) } }
 
   private mutating func skipComment() -> Bool {
     if starts("//") {
-      while place < bytes.count, bytes[place] != 10, bytes[place] != 13 { place += 1 }
+      while offset < bytes.count, bytes[offset] != 10, bytes[offset] != 13 { offset += 1 }
       return true
     }
     guard starts("/*") else { return false }
@@ -76,29 +76,29 @@ struct SourceScanner {
     repeat {
       if starts("/*") {
         depth += 1
-        place += 2
+        offset += 2
       } else if starts("*/") {
         depth -= 1
-        place += 2
+        offset += 2
       } else {
-        place += 1
+        offset += 1
       }
-    } while depth > 0 && place < bytes.count
+    } while depth > 0 && offset < bytes.count
     return true
   }
 
   private mutating func beginString() -> Bool {
-    var quote = place
+    var quote = offset
     while quote < bytes.count, bytes[quote] == UInt8(ascii: "#") { quote += 1 }
     guard quote < bytes.count, bytes[quote] == UInt8(ascii: "\"") else {
       // Signs, then, that are no string: looked at once.
-      if quote > place + 1 { place = quote - 1 }
+      if quote > offset + 1 { offset = quote - 1 }
       return false
     }
-    let hashes = quote - place
-    place = quote
+    let hashes = quote - offset
+    offset = quote
     let isBlock = starts("\"\"\"")
-    place += isBlock ? 3 : 1
+    offset += isBlock ? 3 : 1
     contexts.append(.string(hashes: hashes, isBlock: isBlock))
     return true
   }
@@ -108,27 +108,27 @@ struct SourceScanner {
     func areHashes(at start: Int) -> Bool {
       start + hashes <= bytes.count && bytes[start..<start + hashes].allSatisfy { $0 == UInt8(ascii: "#") }
     }
-    while place < bytes.count {
-      let byte = bytes[place]
-      if byte == UInt8(ascii: "\\"), areHashes(at: place + 1) {
-        place += 1 + hashes
-        let isInterpolation = place < bytes.count && bytes[place] == UInt8(ascii: "(")
-        place += 1
+    while offset < bytes.count {
+      let byte = bytes[offset]
+      if byte == UInt8(ascii: "\\"), areHashes(at: offset + 1) {
+        offset += 1 + hashes
+        let isInterpolation = offset < bytes.count && bytes[offset] == UInt8(ascii: "(")
+        offset += 1
         if isInterpolation {
           contexts.append(.code(parentheses: 0))
           return
         }
-      } else if byte == UInt8(ascii: "\""), !isBlock || starts("\"\"\""), areHashes(at: place + (isBlock ? 3 : 1)) {
-        place += (isBlock ? 3 : 1) + hashes
+      } else if byte == UInt8(ascii: "\""), !isBlock || starts("\"\"\""), areHashes(at: offset + (isBlock ? 3 : 1)) {
+        offset += (isBlock ? 3 : 1) + hashes
         contexts.removeLast()
         return
       } else if byte == 10, !isBlock {  // the compiler will say that it does not end
         contexts.removeLast()
         return
       } else {
-        place += 1
+        offset += 1
       }
     }
-    place = min(place, bytes.count)
+    offset = min(offset, bytes.count)
   }
 }

@@ -10,9 +10,11 @@ struct Symbolizer {
   /// Gives a fault its line, and a trap its reason.
   func locate(_ fault: Report.Fault, in program: URL, of file: SpecificationFile) async -> Report.Fault {
     var fault = fault
-    guard let place = place(await symbols(of: fault.frames, in: program).flatMap { $0 }, in: file) else { return fault }
-    fault.line = place.line
-    fault.message = place.reason ?? fault.message
+    guard let found = location(await symbols(of: fault.frames, in: program).flatMap { $0 }, in: file) else {
+      return fault
+    }
+    fault.line = found.line
+    fault.message = found.reason ?? fault.message
     return fault
   }
 
@@ -23,7 +25,7 @@ struct Symbolizer {
     var symbols = await symbols(of: allocations.flatMap(\.frames), in: program)[...]
     return allocations.map { allocation in
       var allocation = allocation
-      allocation.line = place(symbols.prefix(allocation.frames.count).flatMap { $0 }, in: file)?.line
+      allocation.line = location(symbols.prefix(allocation.frames.count).flatMap { $0 }, in: file)?.line
       symbols = symbols.dropFirst(allocation.frames.count)
       return allocation
     }
@@ -39,7 +41,7 @@ struct Symbolizer {
   }
 
   /// The innermost line of the specification, and the check of the compiler's that is within it.
-  private func place(_ frames: [JSON], in file: SpecificationFile) -> (line: Int?, reason: String?)? {
+  private func location(_ frames: [JSON], in file: SpecificationFile) -> (line: Int?, reason: String?)? {
     let name = file.url.lastPathComponent
     let inSpecification = frames.firstIndex {
       URL(fileURLWithPath: $0["FileName"].string ?? "").lastPathComponent == name && ($0["Line"].integer ?? 0) > 0

@@ -78,10 +78,10 @@ package struct ModelRunner: Sendable {
     var sizes = model.sizes.members.compactMap(\.value.integer)
     var subject = subject(model, isChanged: !values.isEmpty)
     for (name, value) in values {
-      if let place = model.sizes.members.firstIndex(where: { $0.key == name }) {
+      if let index = model.sizes.members.firstIndex(where: { $0.key == name }) {
         guard let size = Int(value) else { throw CommandError(.usage, "-D \(name): \"\(value)\" is not an integer") }
         guard (0...65_535).contains(size) else { throw CommandError(.usage, "-D \(name): \(size) is not in 0...65535") }
-        sizes[place] = size
+        sizes[index] = size
       } else {
         subject.constants.append(Request.Constant(name: name, text: value))
       }
@@ -124,11 +124,11 @@ package struct ModelRunner: Sendable {
   package func error(_ failure: Event.Failure, _ program: URL) async -> CommandError {
     var fault = Report.Fault(message: failure.fault ?? "", line: failure.line, frames: failure.frames)
     fault = await symbolizer.locate(fault, in: program, of: file)
-    let place = failure.isInSpecification ? "\(file.path)\(fault.line.map { ":\($0)" } ?? ""): " : ""
+    let location = failure.isInSpecification ? "\(file.path)\(fault.line.map { ":\($0)" } ?? ""): " : ""
     let model = failure.model.map { "model \"\($0)\": " } ?? ""
     let reason = failure.message + fault.message
     return CommandError(
-      Status(rawValue: failure.code) ?? .internalFault, place + model + reason, reason: place + reason)
+      Status(rawValue: failure.code) ?? .internalFault, location + model + reason, reason: location + reason)
   }
 
   /// The fault with its exact line. Where several checks of an effect were merged into one there is none, and the fault keeps

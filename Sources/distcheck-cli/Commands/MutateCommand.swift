@@ -46,8 +46,8 @@ struct MutateCommand: AsyncParsableCommand, TimeLimited {
     var report = MutationReport(
       specification: path,
       models: trial.models.map { .init(name: $0.model.name, distinctStates: $0.report.distinctStates) }, mutants: [])
-    for (place, (number, mutant)) in mutants.enumerated() {
-      Terminal.showProgress("mutant \(place + 1) of \(mutants.count), \(report.count("unnoticed")) unnoticed")
+    for (index, (number, mutant)) in mutants.enumerated() {
+      Terminal.showProgress("mutant \(index + 1) of \(mutants.count), \(report.count("unnoticed")) unnoticed")
       report.mutants.append(mutant.reported(try await trial.outcome(of: number), in: tree.text))
     }
     Terminal.recorders(writesJSON: json.isSet, TextRecorder.Options()).record(.mutated(report))

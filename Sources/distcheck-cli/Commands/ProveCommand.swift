@@ -29,7 +29,7 @@ struct ProveCommand: AsyncParsableCommand, TimeLimited {
   @Option(
     name: .customLong("smt"),
     help: ArgumentHelp("Write the questions to this file, in SMT-LIB, to ask another solver.", valueName: "file"))
-  var questions: String?
+  var queriesFile: String?
 
   @Option(
     name: .customLong("self-check"),
@@ -58,7 +58,7 @@ struct ProveCommand: AsyncParsableCommand, TimeLimited {
     let limit = timeout.limit
     var proving = Request.Proving(code: try await chosen.code().ir.path)
     (proving.property, proving.bound, proving.comparedStates) = (property, bound, comparedStates)
-    proving.questions = questions.map { URL(filePath: $0).path }
+    proving.questions = queriesFile.map { URL(filePath: $0).path }
     proving.timeoutMilliseconds = limit?.milliseconds
     let events = try await chosen.runner.ask(
       chosen.program, .prove(chosen.subject, proving), about: chosen.model,

@@ -8,7 +8,7 @@ struct Mutant {
   var text: String
   var shape: Shape
   /// The action, or the function, that it is in.
-  var place: String
+  var scope: String
 
   /// What is replaced, on which it depends how both versions stand beside each other in one program.
   enum Shape {
@@ -44,6 +44,6 @@ extension Mutant {
     func shown(_ lines: [Substring]) -> [String] {
       lines.filter { !$0.allSatisfy(\.isWhitespace) }.map { String($0.dropFirst(indent)) }
     }
-    return .init(line: line, place: place, before: shown(before), after: shown(after), outcome: outcome)
+    return .init(line: line, place: scope, before: shown(before), after: shown(after), outcome: outcome)
   }
 }

@@ -55,13 +55,13 @@ struct MutantFinder {
     for part in node.parts { exclude(part) }
   }
 
-  // MARK: Places
+  // MARK: Sites
 
   /// - Parameters:
-  ///   - place: The action or function that the node is in.
+  ///   - scope: The action or function that the node is in.
   ///   - isCode: Whether it runs at each step; what only declares actions is left as it is.
-  private mutating func visit(_ node: JSON, in place: String, isCode: Bool) {
-    var (place, isCode) = (place, isCode)
+  private mutating func visit(_ node: JSON, in scope: String, isCode: Bool) {
+    var (scope, isCode) = (scope, isCode)
     let wasShorthand = isShorthand
     defer { isShorthand = wasShorthand }
     if node.kind == "accessor_decl" || node.kind == "func_decl" { isShorthand = false }
@@ -69,33 +69,33 @@ struct MutantFinder {
       isCode = true
       isShorthand = node["params"]["params"].array.contains { name($0).hasPrefix("$") }
     }
-    if node.kind == "call_expr", !isCode, let name = node.arguments.first?["value"].string { place = name }
+    if node.kind == "call_expr", !isCode, let name = node.arguments.first?["value"].string { scope = name }
     if let name = node["decl"]["decl_usr"].string, let function = functions[name], visited.insert(name).inserted {
-      visit(function, in: isCode ? self.name(function) : place, isCode: isCode)
+      visit(function, in: isCode ? self.name(function) : scope, isCode: isCode)
     }
-    if node.kind == "argument", node["label"].string == "when" { addGuard(node["expr"].written, place) }
-    if isCode { addChanges(to: node, place) }
-    for part in node.parts { visit(part, in: place, isCode: isCode) }
+    if node.kind == "argument", node["label"].string == "when" { addGuard(node["expr"].written, scope) }
+    if isCode { addChanges(to: node, scope) }
+    for part in node.parts { visit(part, in: scope, isCode: isCode) }
   }
 
-  private mutating func addChanges(to node: JSON, _ place: String) {
+  private mutating func addChanges(to node: JSON, _ scope: String) {
     switch node.kind {
-    case "binary_expr" where ["&&", "||"].contains(symbol(node)): addOperands(node, place)
-    case "binary_expr": addComparison(node, place)
-    case "member_ref_expr" where node.declarationName == "isMajority": addMajority(node, place)
-    case "integer_literal_expr": addNumber(node, place)
+    case "binary_expr" where ["&&", "||"].contains(symbol(node)): addOperands(node, scope)
+    case "binary_expr": addComparison(node, scope)
+    case "member_ref_expr" where node.declarationName == "isMajority": addMajority(node, scope)
+    case "integer_literal_expr": addNumber(node, scope)
     case "brace_stmt":
-      for statement in node["elements"].array { addOmission(statement, place) }
+      for statement in node["elements"].array { addOmission(statement, scope) }
     default: break
     }
   }
 
-  private mutating func add(_ node: JSON, _ text: String?, _ place: String, _ shape: Mutant.Shape = .condition) {
+  private mutating func add(_ node: JSON, _ text: String?, _ scope: String, _ shape: Mutant.Shape = .condition) {
     guard let range = tree.range(node), let text, tree.words(range) != text,
       known.insert(["\(range)", text]).inserted
     else { return }
     let isInline = isShorthand && shape == .condition
-    mutants.append(Mutant(range: range, text: text, shape: isInline ? .value : shape, place: place))
+    mutants.append(Mutant(range: range, text: text, shape: isInline ? .value : shape, scope: scope))
   }
 
   private func text(_ node: JSON) -> String? { tree.range(node).map { tree.words($0) } }
@@ -104,78 +104,78 @@ struct MutantFinder {
 
   private func symbol(_ node: JSON) -> String? { node["fn"].written.operatorName }
 
-  private mutating func addGuard(_ closure: JSON, _ place: String) {
+  private mutating func addGuard(_ closure: JSON, _ scope: String) {
     let statements = closure["body"]["elements"].array
     guard statements.count == 1, statements[0].kind == "return_stmt" else { return }
     let condition = statements[0]["result"].written
     guard condition["type"].string == "$sSbD", condition.kind != "boolean_literal_expr" else { return }
-    add(condition, "true", place)
-    addNegation(of: condition, place)
+    add(condition, "true", scope)
+    addNegation(of: condition, scope)
   }
 
   /// One operand without the other, and each the other way round.
-  private mutating func addOperands(_ node: JSON, _ place: String) {
+  private mutating func addOperands(_ node: JSON, _ scope: String) {
     let operands = node.arguments
     guard operands.count == 2 else { return }
-    add(node, text(operands[0]), place)
+    add(node, text(operands[0]), scope)
     // Of a && b && c, the first operand is a && b: its parts are left out one by one.
-    if symbol(operands[0]) != symbol(node) { add(node, text(operands[1]), place) }
-    for operand in operands where !["&&", "||"].contains(symbol(operand)) { addNegation(of: operand, place) }
+    if symbol(operands[0]) != symbol(node) { add(node, text(operands[1]), scope) }
+    for operand in operands where !["&&", "||"].contains(symbol(operand)) { addNegation(of: operand, scope) }
   }
 
-  private mutating func addNegation(of condition: JSON, _ place: String) {
+  private mutating func addNegation(of condition: JSON, _ scope: String) {
     let opposites = ["<": ">=", ">=": "<", ">": "<=", "<=": ">", "==": "!=", "!=": "=="]
     if condition.kind == "binary_expr", let opposite = symbol(condition).flatMap({ opposites[$0] }) {
-      return add(condition, text(condition, with: opposite), place)
+      return add(condition, text(condition, with: opposite), scope)
     }
     guard let text = text(condition) else { return }
-    if ["binary_expr", "ternary_expr"].contains(condition.kind) { return add(condition, "!(\(text))", place) }
-    add(condition, text.hasPrefix("!") ? String(text.dropFirst()) : "!\(text)", place)
+    if ["binary_expr", "ternary_expr"].contains(condition.kind) { return add(condition, "!(\(text))", scope) }
+    add(condition, text.hasPrefix("!") ? String(text.dropFirst()) : "!\(text)", scope)
   }
 
   /// A binary expression with another operator.
   private func text(_ node: JSON, with symbol: String) -> String? {
-    guard let range = tree.range(node), let old = self.symbol(node), let place = node["fn"]["range"]["start"].integer
+    guard let range = tree.range(node), let old = self.symbol(node), let offset = node["fn"]["range"]["start"].integer
     else { return nil }
-    return tree.words(range.lowerBound..<place) + symbol + tree.words(place + old.utf8.count..<range.upperBound)
+    return tree.words(range.lowerBound..<offset) + symbol + tree.words(offset + old.utf8.count..<range.upperBound)
   }
 
   // MARK: Numbers
 
   /// Off by one. An integer beside the sign then goes the other way, for that would be the same change.
-  private mutating func addComparison(_ node: JSON, _ place: String) {
+  private mutating func addComparison(_ node: JSON, _ scope: String) {
     let neighbours = [
       "<": ("<=", -1), "<=": ("<", 1), ">": (">=", 1), ">=": (">", -1), "==": ("!=", 1), "!=": ("==", 1),
     ]
     guard node["type"].string == "$sSbD", let (neighbour, step) = symbol(node).flatMap({ neighbours[$0] }) else {
       return
     }
-    add(node, text(node, with: neighbour), place)
+    add(node, text(node, with: neighbour), scope)
     for (operand, step) in zip(node.arguments, [-step, step]) {
       if let start = operand["range"]["start"].integer, operand.kind == "integer_literal_expr" { steps[start] = step }
     }
   }
 
-  private mutating func addNumber(_ node: JSON, _ place: String) {
+  private mutating func addNumber(_ node: JSON, _ scope: String) {
     guard let range = tree.range(node), let value = Int(tree.words(range)) else { return }
     let step = steps[range.lowerBound] ?? 1
-    add(node, "\(value + step < 0 ? value + 1 : value + step)", place, .value)
+    add(node, "\(value + step < 0 ? value + 1 : value + step)", scope, .value)
   }
 
   /// One element less is enough.
-  private mutating func addMajority(_ node: JSON, _ place: String) {
+  private mutating func addMajority(_ node: JSON, _ scope: String) {
     guard let set = text(node["base"].written) else { return }
-    add(node, "\(set).\(MutatedSource.nearMajority)", place)
+    add(node, "\(set).\(MutatedSource.nearMajority)", scope)
   }
 
   // MARK: Statements
 
   /// Without a statement that changes something.
-  private mutating func addOmission(_ statement: JSON, _ place: String) {
+  private mutating func addOmission(_ statement: JSON, _ scope: String) {
     let expression = (statement.kind == "return_stmt" && statement.isImplicit ? statement["result"] : statement).written
     let changes = expression["args"]["args"].array + expression["fn"]["args"]["args"].array
     guard expression.kind == "assign_expr" || changes.contains(where: { $0["inout"].boolean == true }) else { return }
-    add(expression, "", place, .statement)
+    add(expression, "", scope, .statement)
   }
 }
 

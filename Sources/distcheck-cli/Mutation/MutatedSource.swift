@@ -5,10 +5,10 @@
 struct MutatedSource {
   private(set) var text: [UInt8] = []
   private let source: [UInt8]
-  /// Where in the text mutants stand: each for itself, and those of one place around what is there without them.
+  /// Where in the text mutants stand: each for itself, and those of one site around what is there without them.
   private var spans: [(range: Range<Int>, numbers: [Int])] = []
 
-  /// What is replaced in one place.
+  /// What is replaced in one source range.
   private struct Site {
     var range: Range<Int>
     var mutants: [(number: Int, mutant: Mutant)]
@@ -40,15 +40,15 @@ struct MutatedSource {
   static let nearMajority = "isMajorityWithOneMore"
 
   private mutating func write(_ range: Range<Int>, _ sites: ArraySlice<Site>) {
-    var (place, rest) = (range.lowerBound, sites)
+    var (offset, rest) = (range.lowerBound, sites)
     while let site = rest.popFirst() {
       let inner = rest.prefix { $0.range.upperBound <= site.range.upperBound }
       rest = rest.dropFirst(inner.count)
-      text += source[place..<site.range.lowerBound]
+      text += source[offset..<site.range.lowerBound]
       write(site, inner)
-      place = site.range.upperBound
+      offset = site.range.upperBound
     }
-    text += source[place..<range.upperBound]
+    text += source[offset..<range.upperBound]
   }
 
   private mutating func write(_ site: Site, _ inner: ArraySlice<Site>) {
@@ -66,7 +66,7 @@ struct MutatedSource {
     spans.append((start..<text.count, site.mutants.map(\.number)))
   }
 
-  /// The mutants that an error of the compiler is about, by its place: those of the smallest part of the text around it.
+  /// The mutants that an error of the compiler is about, by its source location: those of the smallest part of the text around it.
   func mutants(line: Int, column: Int) -> [Int] {
     var start = 0
     for _ in 1..<line { start = text[start...].firstIndex(of: 10).map { $0 + 1 } ?? start }
@@ -75,7 +75,7 @@ struct MutatedSource {
   }
 }
 
-/// How the versions of one place stand beside each other.
+/// How the versions of one site stand beside each other.
 private struct Frame {
   var start: String
   /// Of a mutant, which is in force where the condition is true.

@@ -2,7 +2,7 @@ import DistCheckDriver
 import DistCheckReporting
 import Foundation
 
-/// A source file as the compiler understands it: declarations, statements and expressions, each with its place and type.
+/// A source file as the compiler understands it: declarations, statements and expressions, each with its source range and type.
 struct SyntaxTree {
   let text: [UInt8]
   let root: JSON

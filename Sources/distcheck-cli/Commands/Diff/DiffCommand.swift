@@ -108,17 +108,17 @@ struct DiffCommand: AsyncParsableCommand, TimeLimited {
     return changes.isEmpty ? [] : ["\(what): \(changes.joined(separator: ", "))"]
   }
 
-  /// How many states only one version has, with a shortest way to one of them.
+  /// How many states only one version has, with a shortest path to one of them.
   private func missing(
     from others: Event.Summary, in summary: Event.Summary, _ version: SpecificationVersion, _ model: ModelRunner.Model,
     _ word: String
   ) async throws -> [String] {
     let known = Set(others.states)
     let count = Set(summary.states).subtracting(known).count
-    guard let place = summary.states.firstIndex(where: { !known.contains($0) }) else { return [] }
+    guard let index = summary.states.firstIndex(where: { !known.contains($0) }) else { return [] }
     let head =
       "\(grouped(count)) \(count == 1 ? "state is" : "states are") \(word); a shortest way to one, in \(version.name):"
-    let trace = try await version.trace(to: place, of: model)
+    let trace = try await version.trace(to: index, of: model)
     return [head] + (trace?.text(Terminal.outputStyle) ?? []).map { "  \($0)" }
   }
 }

@@ -37,9 +37,9 @@ struct SpecificationVersion {
       let file = folder.appending(path: path)
       try FileManager.default.createDirectory(at: file.deletingLastPathComponent(), withIntermediateDirectories: true)
       try Data(result.output.utf8).write(to: file)
-      let place = URL(fileURLWithPath: path, relativeTo: URL(fileURLWithPath: "/")).deletingLastPathComponent()
+      let parent = URL(fileURLWithPath: path, relativeTo: URL(fileURLWithPath: "/")).deletingLastPathComponent()
       for match in result.output.matches(of: /(?m)^\/\/ distcheck: with (.+)$/) {
-        open.append(String(place.appending(path: match.output.1).standardizedFileURL.path.dropFirst()))
+        open.append(String(parent.appending(path: match.output.1).standardizedFileURL.path.dropFirst()))
       }
     }
     return folder.appending(path: parts[1]).path
@@ -63,7 +63,7 @@ struct SpecificationVersion {
     return events.lazy.compactMap { if case .summary(let summary) = $0 { summary } else { nil } }.first
   }
 
-  /// A shortest way to a state, by its number in the summary.
+  /// A shortest path to a state, by its number in the summary.
   func trace(to state: Int, of model: ModelRunner.Model) async throws -> Report.Trace? {
     let events = try await runner.ask(program, .summarize(subject(model), .init(state: state)), about: model)
     return events.lazy.compactMap { if case .replayed(let replay) = $0 { replay.trace } else { nil } }.first

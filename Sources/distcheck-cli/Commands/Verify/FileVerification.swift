@@ -63,13 +63,13 @@ struct FileVerification {
     var sizes: [Int?] = mapping.sizeNames.map { _ in nil }
     var subject = Request.Subject(model: 0, name: "log", isChanged: !values.isEmpty)
     for (name, value) in values {
-      guard let place = mapping.sizeNames.firstIndex(of: name) else {
+      guard let index = mapping.sizeNames.firstIndex(of: name) else {
         subject.constants.append(Request.Constant(name: name, text: value))
         continue
       }
       guard let size = Int(value) else { throw CommandError(.usage, "-D \(name): \"\(value)\" is not an integer") }
       guard (1...65_535).contains(size) else { throw CommandError(.usage, "-D \(name): \(size) is not in 1...65535") }
-      sizes[place] = size
+      sizes[index] = size
     }
     if sizes.contains(where: { $0 == nil }) {
       let program = try await runner.builds.program(Build(runner.kind))
@@ -78,12 +78,12 @@ struct FileVerification {
       guard case .sizes(let found)? = events.last else {
         throw CommandError(.internalFault, "the compiled mapping gave no sizes")
       }
-      for (place, size) in found.enumerated() where sizes[place] == nil {
+      for (index, size) in found.enumerated() where sizes[index] == nil {
         guard (0...65_535).contains(size) else {
           throw CommandError(
-            .notASpecification, "\(options.mapping ?? ""): \(mapping.sizeNames[place]) is to be \(size)")
+            .notASpecification, "\(options.mapping ?? ""): \(mapping.sizeNames[index]) is to be \(size)")
         }
-        sizes[place] = size
+        sizes[index] = size
       }
     }
     let chosen = sizes.compactMap { $0 }
