@@ -31,8 +31,7 @@ package final class EarlyVerdicts: Sendable {
     case limited(Duration)
   }
 
-  // Reports are plain values, though not declared `Sendable`.
-  package enum Finding: @unchecked Sendable {
+  package enum Finding: Sendable {
     /// Comes first, if anything does.
     case models([ModelRunner.Model])
     /// - Parameters:
@@ -103,12 +102,11 @@ package final class EarlyVerdicts: Sendable {
   }
 
   private func models(of program: URL) async -> [ModelRunner.Model]? {
-    if let models = CacheEntry.models(of: program) { return models }
-    guard let answer = await answer(of: program, to: .list, isDraft: false), answer.printed.isEmpty else { return nil }
-    let models = answer.events.compactMap(\.model)
-    guard !models.isEmpty, models.allSatisfy({ $0.failure == nil }) else { return nil }
-    CacheEntry.keep(models, of: program)
-    return models
+    let models = await ModelRunner.models(of: program) {
+      guard let answer = await answer(of: program, to: .list, isDraft: false), answer.printed.isEmpty else { return [] }
+      return answer.events
+    }
+    return ModelRunner.isFlawless(models) ? models : nil
   }
 
   /// - Returns: False where the search has not finished, or has something else to report than the verdicts on properties.
@@ -118,8 +116,6 @@ package final class EarlyVerdicts: Sendable {
       report.verdict != .inconclusive || report.stopReason == .maxStates || report.stopReason == .maxDepth,
       report.stopReason != .timeout, report.stopReason != .interrupt
     else { return false }
-    // The engine tries out changed states to explain a verdict. Only unoptimised code makes noise when such a trial traps.
-    if answer.printed[...].has("Current stack trace:") { return false }
     report.allocations = []  // without the optimiser everything allocates
     sender.yield(.report(report, printed: answer.printed, isOfDraft: isDraft))
     return true

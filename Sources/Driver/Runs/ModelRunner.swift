@@ -29,16 +29,28 @@ package struct ModelRunner: Sendable {
   /// - Parameter limit: The time that the specification has to list them.
   package func models(limit: Duration? = nil) async throws -> [Model] {
     let program = try await builds.program(Build(kind))
-    if let models = CacheEntry.models(of: program) { return models }
-    let events = try await ask(program, .list, about: nil, deadline: limit.map { .init(limit: $0) })
-    let models = events.compactMap(\.model)
+    let models = try await Self.models(of: program) {
+      try await ask(program, .list, about: nil, deadline: limit.map { .init(limit: $0) })
+    }
     if models.isEmpty {
       throw CommandError(
         .notASpecification, "\(file.path): the specification has no models; add static var models: Models { … }")
     }
-    if models.allSatisfy({ $0.failure == nil }) { CacheEntry.keep(models, of: program) }
     return models
   }
+
+  /// The models that the cache holds for a program, or else those that `list` reports. The cache keeps a flawless list.
+  static func models(of program: URL, list: () async throws -> [Event]) async rethrows -> [Model] {
+    if let models = CacheEntry.models(of: program) { return models }
+    let models = try await list().compactMap { event -> Model? in
+      if case .model(let model) = event { model } else { nil }
+    }
+    if isFlawless(models) { CacheEntry.keep(models, of: program) }
+    return models
+  }
+
+  /// Whether there are models, and none has failed while it was listed.
+  static func isFlawless(_ models: [Model]) -> Bool { !models.isEmpty && models.allSatisfy { $0.failure == nil } }
 
   /// The models with these names; without a name all, or the first where constants are set.
   package func choose(from all: [Model], named names: [String], setsConstants: Bool) throws -> [Model] {
@@ -66,10 +78,10 @@ package struct ModelRunner: Sendable {
     var sizes = model.sizes.members.compactMap(\.value.integer)
     var subject = subject(model, isChanged: !values.isEmpty)
     for (name, value) in values {
-      if let place = model.sizes.members.firstIndex(where: { $0.key == name }) {
+      if let index = model.sizes.members.firstIndex(where: { $0.key == name }) {
         guard let size = Int(value) else { throw CommandError(.usage, "-D \(name): \"\(value)\" is not an integer") }
         guard (0...65_535).contains(size) else { throw CommandError(.usage, "-D \(name): \(size) is not in 0...65535") }
-        sizes[place] = size
+        sizes[index] = size
       } else {
         subject.constants.append(Request.Constant(name: name, text: value))
       }
@@ -112,11 +124,11 @@ package struct ModelRunner: Sendable {
   package func error(_ failure: Event.Failure, _ program: URL) async -> CommandError {
     var fault = Report.Fault(message: failure.fault ?? "", line: failure.line, frames: failure.frames)
     fault = await symbolizer.locate(fault, in: program, of: file)
-    let place = failure.isInSpecification ? "\(file.path)\(fault.line.map { ":\($0)" } ?? ""): " : ""
+    let location = failure.isInSpecification ? "\(file.path)\(fault.line.map { ":\($0)" } ?? ""): " : ""
     let model = failure.model.map { "model \"\($0)\": " } ?? ""
     let reason = failure.message + fault.message
     return CommandError(
-      Status(rawValue: failure.code) ?? .internalFault, place + model + reason, reason: place + reason)
+      Status(rawValue: failure.code) ?? .internalFault, location + model + reason, reason: location + reason)
   }
 
   /// The fault with its exact line. Where several checks of an effect were merged into one there is none, and the fault keeps
@@ -146,9 +158,4 @@ package struct ModelRunner: Sendable {
     let isPlain = path.allSatisfy { $0.isLetter || $0.isNumber || "/._-+,:@%".contains($0) }
     return isPlain ? path : "'\(path.replacing("'", with: "'\\''"))'"
   }
-}
-
-extension Event {
-  /// The model that it lists.
-  var model: ModelDescription? { if case .model(let model) = self { model } else { nil } }
 }
