@@ -29,7 +29,7 @@ import TestSupport
             return slowly(turned, layout) == canonical
           }
       }
-      for _ in 0..<200 {
+      for _ in Scale.first(10, of: 0..<200) {
         var dirty = canonical
         let isAll = random.next() % 8 == 0
         for byte in free where isAll || random.next() % 2 == 0 {

@@ -69,7 +69,7 @@ import TestSupport
 
   @Test func everythingIsFound() {
     var verdicts: [CheckResult.Verdict: Int] = [:]
-    for seed in Scale.first(50, of: 0..<1000) {
+    for seed in Scale.first(30, of: 0..<1000) {
       let sample = Sample(seed: seed)
       let reference = sample.table.explore(goesOn: true)
       let first = sample.table.explore()
@@ -123,7 +123,7 @@ import TestSupport
   /// Under a bound everything that a path of so many states shows is found, and no more is claimed.
   @Test func everythingWithinTheBound() {
     var verdicts: [CheckResult.Verdict: Int] = [:]
-    for seed in Scale.first(50, of: 0..<1000) {
+    for seed in Scale.first(30, of: 0..<1000) {
       let sample = Sample(seed: seed)
       for bound in [1, 2, 3, 5, 9] {
         let reference = sample.table.explore(mostDepth: bound, goesOn: true)

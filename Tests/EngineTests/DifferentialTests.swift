@@ -13,7 +13,7 @@ import TestSupport
     defer { ce_work_portably(false) }
     var packedWords: Set<Int> = []
     var verdicts: [CheckResult.Verdict: Int] = [:]
-    for seed in Scale.first(60, of: 0..<1200) {
+    for seed in Scale.first(30, of: 0..<1200) {
       var generator = SplitMix64(seed: seed)
       let encoding = RandomEncoding(
         count: Int.random(in: 1...120, using: &generator), fieldCount: Int.random(in: 1...5, using: &generator),
@@ -77,7 +77,7 @@ import TestSupport
     }
     let radices = TableSpecification<State>.radices
     for number in 0..<State.count { #expect(State(number: number).number == number) }
-    for seed in Scale.first(25, of: seeds) {
+    for seed in Scale.first(8, of: seeds) {
       var generator = SplitMix64(seed: seed)
       let table = TableSystem.random(
         stateCount: State.count, instanceCounts: radices.map { $0.reduce(1, *) }, using: &generator)

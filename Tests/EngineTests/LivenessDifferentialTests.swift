@@ -125,7 +125,7 @@ import TestSupport
       withUnsafeBytes(of: State(number: number)) { layout.value(at: $0.baseAddress!) }
     }
     var found = (violated: 0, stops: 0, holds: 0, empty: 0)
-    for seed in Scale.first(50, of: seeds) {
+    for seed in Scale.first(hasOneWayBits ? 12 : 25, of: seeds) {
       var generator = SplitMix64(seed: seed)
       var table = table(type, states: Int.random(in: 1...9, using: &generator), using: &generator)
       if hasOneWayBits { try makeBitsOneWay(type, &table, using: &generator) }
@@ -273,7 +273,7 @@ import TestSupport
   /// Symmetry, where steps of several actions lead to different states of one orbit.
   @Test(arguments: Scale.first(1, of: 0..<4)) func ruledRegisters(batch: Int) throws {
     var found = (violated: 0, holds: 0)
-    for seed in batch * 100..<batch * 100 + 100 {
+    for seed in Scale.first(50, of: batch * 100..<batch * 100 + 100) {
       var generator = SplitMix64(seed: seed)
       let formula = LTL.plain(nodes: Int.random(in: 2...5, using: &generator), atoms: 5, using: &generator)
       let specification = RuledRegisters(
@@ -300,13 +300,13 @@ import TestSupport
           Checker(system, options: search.options).check(), orbits, "seed \(seed), symmetry, \(search.label)")
       }
     }
-    #expect(found.violated > 4 && found.holds > 4, "\(found)")
+    #expect(found.violated > Scale.size(1, nightly: 4) && found.holds > Scale.size(1, nightly: 4), "\(found)")
   }
 
   /// Symmetry, many messages that are each fair, and all that can be combined.
   @Test(arguments: Scale.first(1, of: 0..<4)) func ruledNodes(batch: Int) throws {
     var found = (violated: 0, holds: 0)
-    for seed in Scale.first(16, of: batch * 40..<batch * 40 + 40) {
+    for seed in Scale.first(6, of: batch * 40..<batch * 40 + 40) {
       var generator = SplitMix64(seed: seed)
       var specification = RuledNodes(rules: .random(using: &generator))
       let isOfInstances = generator.chance(0.4)

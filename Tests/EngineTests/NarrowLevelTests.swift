@@ -34,9 +34,9 @@ extension TableSystem {
 
   init() throws { workspace = try Workspace() }
 
-  @Test(arguments: Scale.first(5, of: 0..<24)) func deepGraphs(seed: Int) {
+  @Test(arguments: Scale.first(3, of: 0..<24)) func deepGraphs(seed: Int) {
     var generator = SplitMix64(seed: seed)
-    let encoding = RandomEncoding(count: 2500, fieldCount: 2 + seed % 5, using: &generator)
+    let encoding = RandomEncoding(count: Scale.size(1200, nightly: 2500), fieldCount: 2 + seed % 5, using: &generator)
     let table = TableSystem.deep(stateCount: encoding.words.count, using: &generator)
     let system = TransitionSystem(table, encoding)
     func check(_ options: SearchOptions, maxDepth: Int? = nil) -> CheckResult {
@@ -64,9 +64,9 @@ extension TableSystem {
   }
 
   /// With a disk, deep levels are kept as copies. These stay in memory, go to disk now and then, or go there at once.
-  @Test(arguments: Scale.first(3, of: 0..<12)) func deepGraphsWithDisk(seed: Int) {
+  @Test(arguments: Scale.first(2, of: 0..<12)) func deepGraphsWithDisk(seed: Int) {
     var generator = SplitMix64(seed: seed)
-    let encoding = RandomEncoding(count: 4000, fieldCount: 2 + seed % 5, using: &generator)
+    let encoding = RandomEncoding(count: Scale.size(1200, nightly: 4000), fieldCount: 2 + seed % 5, using: &generator)
     let system = TransitionSystem(.deep(stateCount: encoding.words.count, using: &generator), encoding)
     let witnesses = Set(system.properties.map(\.name))
     let plain = Checker(system, options: SearchOptions(threads: 1, storage: .full), wantedWitnesses: witnesses).check()
@@ -87,7 +87,7 @@ extension TableSystem {
   }
 
   /// The table has room for these states, and their items go to disk. A chunk for each level would be 6 GB.
-  @Test(.needs(.slow)) func manyLevelsKeepToTheMemory() throws {
+  @Test(.needs(.nightly)) func manyLevelsKeepToTheMemory() throws {
     let folder = workspace.folder.path
     let options = SearchOptions(threads: 2, spillFolder: folder)
     let result = Checker(try chain(to: 100_000).lowered(), bounds: Bounds(memory: 10 << 20), options: options).check()

@@ -96,20 +96,22 @@ struct RandomEncoding {
   let words: [[UInt64]]
   /// The bits that belong to a part of the state.
   let mask: [UInt64]
-  private let numbers: [[UInt64]: Int]
+  /// By a hash of its words, the number of each state.
+  private let numbers: [UInt64: Int]
 
   /// - Parameter count: How many states are wanted; there are fewer when the layout does not have so many values.
   init(count: Int, fieldCount: Int, using generator: inout SplitMix64) {
     layout = Layout.record(fieldCount: fieldCount, using: &generator)
     var occupied = [Bool](repeating: false, count: layout.words * 8)
-    var numbers: [[UInt64]: Int] = [:]
+    var numbers: [UInt64: Int] = [:]
     var words: [[UInt64]] = []
     for _ in 0..<(4 * count) where words.count < count {
       var bytes = [UInt8](repeating: 0, count: layout.words * 8)
       layout.randomize(&bytes, &occupied, at: 0, using: &generator)
       let state = Self.words(bytes)
-      guard numbers[state] == nil else { continue }
-      numbers[state] = words.count
+      let hash = state.reduce(0, Self.mix)
+      guard numbers[hash] == nil else { continue }
+      numbers[hash] = words.count
       words.append(state)
     }
     self.words = words
@@ -126,14 +128,31 @@ struct RandomEncoding {
   /// The state with all other bits set at random: the engine must not see them.
   func littered(_ number: Int, seed: Int) -> [UInt64] {
     var generator = SplitMix64(seed: seed)
-    return zip(words[number], mask).map { $0 | generator.next() & ~$1 }
+    var (state, index) = (words[number], 0)
+    // Without the optimiser, `while` is ten times as fast as `for` or `map`, and searches spend half their time here.
+    while index < state.count {
+      state[index] |= generator.next() & ~mask[index]
+      index += 1
+    }
+    return state
   }
 
   /// The number of the state at an address; a fault when there is none, because then the engine has made it up.
   func number(at state: UnsafeRawPointer) -> Int {
-    let words = mask.indices.map { state.load(fromByteOffset: 8 * $0, as: UInt64.self) & mask[$0] }
-    guard let number = numbers[words] else { specificationFailure("this is none of the states") }
+    let state = state.assumingMemoryBound(to: UInt64.self)
+    var (hash, index) = (UInt64(0), 0)
+    while index < mask.count {
+      hash = Self.mix(hash, state[index] & mask[index])
+      index += 1
+    }
+    guard let number = numbers[hash] else { specificationFailure("this is none of the states") }
     return number
+  }
+
+  /// One to one in each word, so states that differ in a single word never have the same hash.
+  private static func mix(_ hash: UInt64, _ word: UInt64) -> UInt64 {
+    let product = (hash ^ word) &* 0x9E37_79B9_7F4A_7C15
+    return product ^ product >> 29
   }
 }
 

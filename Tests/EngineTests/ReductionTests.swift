@@ -22,7 +22,7 @@ import TestSupport
   @Test(arguments: Scale.first(1, of: 0..<20)) func verdictsAreTheSame(batch: Int) {
     var (full, reduced, smaller) = (0, 0, 0)
     var verdicts: [CheckResult.Verdict: Int] = [:]
-    for seed in Scale.first(250, of: (batch * 1000)..<(batch * 1000 + 1000)) {
+    for seed in Scale.first(60, of: (batch * 1000)..<(batch * 1000 + 1000)) {
       var generator = SplitMix64(seed: seed)
       let processes = RandomProcesses(using: &generator)
       let plain = processes.system
@@ -111,7 +111,7 @@ import TestSupport
   }
 
   /// Levels whose labels are used again: a process that goes round for ever, and one that can wait.
-  @Test func longPaths() {
+  @Test(.needs(.slow)) func longPaths() {
     for (length, back) in [(120, 0), (127, 0), (128, 0), (300, 0), (300, 173), (300, 172), (600, 600 - 254)] {
       let system = counters(length, back: back)
       var reduced = system

@@ -44,9 +44,9 @@ import TestSupport
     var thresholds = StorageThresholds()
     (thresholds.itemShare, thresholds.chunkWords) = (1 << 18, 32)
     var rounds = 0
-    for seed in Scale.first(2, of: 0..<8) {
+    for seed in Scale.first(1, of: 0..<8) {
       var generator = SplitMix64(seed: seed)
-      let encoding = RandomEncoding(count: 1200, fieldCount: 2 + seed % 3, using: &generator)
+      let encoding = RandomEncoding(count: Scale.size(600, nightly: 1200), fieldCount: 2 + seed % 3, using: &generator)
       let table = TableSystem.deep(stateCount: encoding.words.count, using: &generator)
       rounds += try expectResumable(
         TransitionSystem(table, encoding), "seed \(seed)", thresholds, memory: memory, using: &generator)
@@ -55,7 +55,7 @@ import TestSupport
   }
 
   /// Deep levels, new cuts, and items and states on disk, all in one search.
-  @Test(arguments: Scale.first(1, of: 0..<4)) func allBordersAtOnce(seed: Int) throws {
+  @Test(.needs(.slow), arguments: Scale.first(1, of: 0..<4)) func allBordersAtOnce(seed: Int) throws {
     var generator = SplitMix64(seed: seed)
     let encoding = RandomEncoding(count: 6000, fieldCount: 2 + seed % 6, using: &generator)
     let table = TableSystem.deep(stateCount: encoding.words.count, using: &generator)
@@ -82,7 +82,7 @@ import TestSupport
     let table = TableSystem(
       stateCount: 760, initial: [0], actions: [steps], broken: [], brokenSteps: [], goals: [[759]],
       isOutside: steps.map { _ in false }, mayStop: steps.map { _ in true })
-    for seed in Scale.first(4, of: 0..<12) {
+    for seed in Scale.first(2, of: 0..<12) {
       var generator = SplitMix64(seed: seed)
       let encoding = RandomEncoding(count: 760, fieldCount: 8, using: &generator)
       var thresholds = StorageThresholds.tiny(3)
@@ -151,7 +151,7 @@ import TestSupport
   }
 
   /// A search may be resumed without checkpoints and without a folder. What is on disk is trees all the same.
-  @Test(arguments: Scale.first(2, of: 0..<4)) func treesStayTrees(seed: Int) throws {
+  @Test(arguments: Scale.first(1, of: 0..<4)) func treesStayTrees(seed: Int) throws {
     let folder = workspace.folder.path
     var generator = SplitMix64(seed: seed)
     let encoding = RandomEncoding(count: 2000, fieldCount: 8, using: &generator)

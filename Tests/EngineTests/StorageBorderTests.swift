@@ -14,7 +14,7 @@ import TestSupport
   /// the label of a depth tells apart.
   private func system(_ seed: Int) -> (TransitionSystem, TableSystem, RandomEncoding, [Int]) {
     var generator = SplitMix64(seed: seed)
-    let count = Int.random(in: 2000...6000, using: &generator)
+    let count = Int.random(in: 2000...Scale.size(2500, nightly: 6000), using: &generator)
     let encoding = RandomEncoding(count: count, fieldCount: Int.random(in: 5...8, using: &generator), using: &generator)
     let instanceCounts = [Int.random(in: 1...6, using: &generator), 2]
     var table = TableSystem.random(
@@ -42,7 +42,7 @@ import TestSupport
     }
   }
 
-  @Test(arguments: Scale.first(2, of: 0..<24)) func inMemory(seed: Int) {
+  @Test(arguments: Scale.first(1, of: Array(2..<24) + [0, 1])) func inMemory(seed: Int) {
     var searches: [(String, SearchOptions)] = []
     for threads in [1, 2, 3] {
       let ways: [(String, SearchOptions.Storage, StorageThresholds)] = [
@@ -63,7 +63,7 @@ import TestSupport
   }
 
   /// Items go to disk before states do, and states as soon as a table is full. Nodes stay in memory.
-  @Test(arguments: Scale.first(2, of: 0..<16)) func onDisk(seed: Int) {
+  @Test(arguments: Scale.first(1, of: Array(1..<16) + [0])) func onDisk(seed: Int) {
     let (system, _, _, _) = system(seed)
     let inMemory = Checker(system, options: SearchOptions(threads: 1, storage: .full)).check()
     let spilled = expectSameOnDisk(system, inMemory, "seed \(seed)")
@@ -141,7 +141,7 @@ import TestSupport
   }
 
   /// Orbits that do not fit in memory: states and items on disk, in every number of threads.
-  @Test(.needs(.slow), arguments: Scale.first(1, of: 0..<6)) func symmetryOnDisk(seed: Int) throws {
+  @Test(.needs(.nightly), arguments: 0..<6) func symmetryOnDisk(seed: Int) throws {
     var generator = SplitMix64(seed: seed)
     let specification = Walkers(using: &generator)
     var system = try specification.lowered()

@@ -9,6 +9,7 @@ import Testing
 /// - `DISTCHECK_RANDOM_SECONDS`: new specifications are begun for that long. Without it, the test takes the seeds that
 ///   notice the faults of `Tests/seed-faults`, and more at a higher `Scale`;
 /// - `DISTCHECK_RANDOM_SEED`: the first seed, by default 1; the others follow it;
+/// - `DISTCHECK_RANDOM_ONLY`: one of those seeds, to be run alone. `Tests/seed-faults` sets it;
 /// - `DISTCHECK_RANDOM_SHRINK`: a seed whose specification is made as small as it gets while it differs; nothing else is
 ///   run then. `Tests/shrink` sets it;
 /// - `DISTCHECK_RANDOM_FORMULAS`: formulas are compared with compiled code, and nothing else is. `Tests/agreement` sets it.
@@ -31,7 +32,9 @@ import Testing
     let first = Self.variable("SEED") ?? 1
     let seconds = Self.variable("SECONDS")
     let others = (first...).lazy.filter { !Self.tellingSeeds.contains($0) }.prefix(Self.batchSize * (Scale.factor - 1))
-    let seeds = seconds.map { Seeds(first..., time: .seconds($0)) } ?? Seeds(Self.tellingSeeds + others, time: nil)
+    let only = Self.variable("ONLY")
+    let fixed = (Self.tellingSeeds + others).filter { only == nil || $0 == only }
+    let seeds = seconds.map { Seeds(first..., time: .seconds($0)) } ?? Seeds(fixed, time: nil)
     try await withThrowingTaskGroup(of: Void.self) { group in
       for _ in 0..<2 {
         group.addTask {

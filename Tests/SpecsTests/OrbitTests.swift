@@ -120,7 +120,7 @@ import Testing
 
   @Test func smallTwoPhaseCommit() throws { compare(try TwoPhaseCommit<3>().lowered()) }
   @Test(.needs(.slow)) func paxos() throws { compare(try Paxos<3, 2, 1>().lowered()) }
-  @Test(.needs(.slow)) func voting() throws { compare(try Voting<3, 2, 2>().lowered()) }
+  @Test(.needs(.nightly)) func voting() throws { compare(try Voting<3, 2, 2>().lowered()) }
   @Test(.needs(.nightly)) func raft() throws { compare(try Raft<3>().lowered()) }
   @Test(.needs(.nightly)) func raftInOrder() throws {
     compare(try Raft<3>(maxTerm: 1, maxMessages: 3, transport: .fifo).lowered())

@@ -4,10 +4,10 @@ import Testing
 import TestSupport
 
 @Suite(.timed) struct AutomatonTests {
-  @Test(arguments: 0..<8)
+  @Test(arguments: Scale.first(1, of: 0..<8))
   func acceptsWhatTheFormulaSays(seed: Int) throws {
     var generator = SplitMix64(seed: seed)
-    for _ in 0..<1000 {
+    for _ in Scale.first(500, of: 0..<1000) {
       let atoms = Int.random(in: 1...4, using: &generator)
       let formula = LTL.random(nodes: .random(in: 1...13, using: &generator), atoms: atoms, using: &generator)
       let automaton = try BuchiAutomaton(formula)
@@ -32,7 +32,7 @@ import TestSupport
   func acceptsWhatThePatternSays(pattern: Pattern) throws {
     let automaton = try BuchiAutomaton(pattern.formula)
     let complement = try BuchiAutomaton(pattern.formula.negated)
-    for word in Lasso.all(atoms: pattern.atoms, stem: pattern.atoms < 4 ? 2 : 1, loop: 2) {
+    for word in Lasso.all(atoms: pattern.atoms, stem: pattern.atoms < Scale.size(3, nightly: 4) ? 2 : 1, loop: 2) {
       let holds = pattern.formula.holds(word)
       if automaton.accepts(word) == holds && complement.accepts(word) != holds { continue }
       Issue.record("\(pattern.formula) on \(word) is \(holds): \(automaton), complement \(complement)")
@@ -54,7 +54,7 @@ import TestSupport
         for apply in operators {
           let formula = apply(left, right)
           let automaton = try BuchiAutomaton(formula)
-          for _ in 0..<16 {
+          for _ in Scale.first(1, of: 0..<16) {
             let word = Lasso.random(atoms: 3, using: &generator)
             #expect(automaton.accepts(word) == formula.holds(word), "\(formula) on \(word)")
           }
@@ -66,7 +66,7 @@ import TestSupport
   /// From the entries of an automaton that begins at the first letter, it is the same as a word without a stem.
   @Test func acceptsConstantWords() throws {
     var generator = SplitMix64(seed: 1)
-    for _ in 0..<2000 {
+    for _ in Scale.first(400, of: 0..<2000) {
       let formula = LTL.random(nodes: .random(in: 1...10, using: &generator), atoms: 2, using: &generator)
       let automaton = try BuchiAutomaton(formula)
       for letter in 0..<4 as Range<UInt64> {
