@@ -1,6 +1,7 @@
 #ifndef _GNU_SOURCE
 #define _GNU_SOURCE
 #endif
+#include "accesses.h"
 #include "cengine.h"
 #include "frames.h"
 #include "trials.h"
@@ -30,6 +31,7 @@ typedef struct guard {
   sigjmp_buf jump;
   ce_fault *fault;
   bool wantsFrames;
+  void *access;
   struct guard *outer;
 } guard;
 
@@ -110,6 +112,7 @@ static void handle(int signal, siginfo_t *info, void *context) {
   }
   if (here->wantsFrames && fault->kind != CE_STACK) ce_note_frames(fault, programCounter(context));
   if (ce_crossings & 1) ce_leave();
+  ce_end_accesses(here->access);
   innermost = here->outer;
   siglongjmp(here->jump, 1);
 }
@@ -123,6 +126,7 @@ static void leave(int signal, siginfo_t *info, void *context) {
   memset(here->fault, 0, sizeof *here->fault);
   here->fault->kind = CE_ENDLESS;
   if (here->wantsFrames) ce_note_frames(here->fault, programCounter(context));
+  ce_end_accesses(here->access);
   innermost = here->outer;
   siglongjmp(here->jump, 1);
 }
@@ -155,6 +159,7 @@ ce_fault_kind ce_guard(void (*body)(void *), void *context, ce_fault *fault, boo
   guard here;
   here.fault = fault;
   here.wantsFrames = wantsFrames;
+  here.access = ce_innermost_access();
   here.outer = innermost;
   if (here.outer == NULL) ce_guards += 1;
   memset(fault, 0, sizeof *fault);
@@ -188,6 +193,7 @@ _Noreturn void ce_raise(const char *message, const int64_t *values, int32_t valu
   fault->valueCount = valueCount;
   if (here->wantsFrames) ce_note_frames(fault, 0);
   if (ce_crossings & 1) ce_leave();
+  ce_end_accesses(here->access);
   innermost = here->outer;
   siglongjmp(here->jump, 1);
 }

@@ -38,7 +38,7 @@ import Testing
   }
 
   /// 46^4 states of four bytes are more than 16 MB.
-  @Test(.needs(.slow)) func goesOnOnDisk() async throws {
+  @Test(.needs(.nightly)) func goesOnOnDisk() async throws {
     let whole = try #require(Numbers(try await run("--model narrow -D limit=45 --json")))
     let outcome = try await run("--model narrow -D limit=45 --memory 16M --spill disk --json")
     #expect(outcome.code == 0)

@@ -66,7 +66,7 @@ import Testing
 
   @Test func endlessMutantsAreGivenUp() async throws {
     let outcome = try await Self.plain.value
-    let unfinished = try #require(outcome.output.split(separator: "did not come to its end").last)
+    let unfinished = try #require(outcome.output.split(separator: "did not come to its end").dropFirst().first)
     #expect(unfinished.contains("− while s.n > 0 { s.n -= 1 }"), "\(outcome.output)")
   }
 

@@ -9,7 +9,8 @@ import Testing
 /// - `swift` otherwise: lines that occur in this order in a Swift file of the document, or of the package.
 /// - `console`, beginning with `$ distcheck …`: the command and all that it prints, on standard output and then on standard
 ///   error. `exit=12` says with what it ends, if not 0. A line `…` stands for any lines. Times, amounts of memory and the
-///   tokens of replay lines are not compared.
+///   tokens of replay lines are not compared. A block that is marked `nightly` takes too long without the optimiser; it may
+///   name only files of the package.
 /// - `json` after a `console` block: the object that the command printed, but for time and memory.
 /// - Any language, `of=FILE`: lines that stand in this file of the package, one after the other.
 ///
@@ -45,20 +46,31 @@ import Testing
         #expect(
           sources.contains { contains($0, lines: block.text) },
           "\(document.name):\(block.line): these lines are in no Swift file")
-      } else if block.language == "console", let arguments = block.command {
+      } else if let arguments = block.command, !block.isNightly {
         unchecked.subtract(arguments)
-        let run = try await folder.distcheck(arguments)
-        #expect(run.status == block.status, "\(document.name):\(block.line)\n\(run.output)")
-        #expect(
-          agree(shown: lines(block.text.drop { $0 != "\n" }), printed: lines(run.output[...])),
-          "\(document.name):\(block.line): it prints\n\(run.output)")
-        printed = run.output
+        printed = try await run(block, of: document, in: folder)
       } else if block.language == "json", !printed.isEmpty {
         #expect(
           try object(block.text) == object(printed), "\(document.name):\(block.line): it prints\n\(printed)")
       }
     }
     try await checkAlone(unchecked)
+  }
+
+  @Test(.needs(.nightly), arguments: try Document.all().filter { $0.blocks.contains(where: \.isNightly) })
+  func longCommandsSayWhatHappens(_ document: Document) async throws {
+    let folder = try Workspace.forDocuments()
+    for block in document.blocks where block.isNightly { _ = try await run(block, of: document, in: folder) }
+  }
+
+  /// - Returns: What the command of the block prints.
+  private func run(_ block: Document.Block, of document: Document, in folder: Workspace) async throws -> String {
+    let run = try await folder.distcheck(try #require(block.command))
+    #expect(run.status == block.status, "\(document.name):\(block.line)\n\(run.output)")
+    #expect(
+      agree(shown: lines(block.text.drop { $0 != "\n" }), printed: lines(run.output[...])),
+      "\(document.name):\(block.line): it prints\n\(run.output)")
+    return run.output
   }
 }
 
@@ -173,6 +185,7 @@ struct Document: CustomTestStringConvertible, Sendable {
     var text: String
 
     var language: String { info.first ?? "" }
+    var isNightly: Bool { info.contains("nightly") }
     var status: Int32 { self["exit"].flatMap { Int32($0) } ?? 0 }
 
     subscript(key: String) -> String? {
@@ -181,7 +194,8 @@ struct Document: CustomTestStringConvertible, Sendable {
 
     /// The arguments of `$ distcheck …`.
     var command: [String]? {
-      guard let match = text.prefixMatch(of: /\$ (?:swift run -c release )?distcheck (.*)/) else { return nil }
+      guard language == "console", let match = text.prefixMatch(of: /\$ (?:swift run -c release )?distcheck (.*)/)
+      else { return nil }
       return match.output.1.matches(of: /"([^"]*)"|\S+/).map { String($0.output.1 ?? $0.output.0) }
     }
   }
@@ -257,7 +271,8 @@ extension Workspace {
       Executable.url, arguments, in: folder,
       environment: [
         "DISTCHECK_CACHE": Executable.url.deletingLastPathComponent().appending(path: "test-cache").path,
-        "DISTCHECK_OPTIMIZE": nil,
+        // The documents' own specifications are small.
+        "DISTCHECK_OPTIMIZE": arguments.contains { $0.hasPrefix("Specs/") } ? nil : "never",
       ],
       limit: .seconds(600))
     return (outcome.code, outcome.output + outcome.errors)

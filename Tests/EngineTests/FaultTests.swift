@@ -1,4 +1,5 @@
 import DistCheck
+import DistCheckCore
 import DistCheckEngine
 import TestSupport
 import Testing
@@ -50,6 +51,18 @@ nonisolated(unsafe) private var sink = 0
 
 /// What goes wrong inside a specification is reported as such, and the process survives.
 @Suite(.timed) struct FaultTests {
+  /// The runtime tracks an access to a property of a class on the stack. If it outlived a failure, the next one would conflict.
+  @Test func failureEndsTheAccessesUnderWay() {
+    final class Box { var number = 0 }
+    @inline(never) func change(_ number: inout Int, fails: Bool) {
+      if fails { specificationFailure("on purpose") }
+      number += 1
+    }
+    let box = Box()
+    for round in 0..<6 { ignoringFaults { change(&box.number, fails: round % 2 == 0) } }
+    #expect(box.number == 3)
+  }
+
   /// Counts to 4; the fault happens where the counter is 3.
   private func check(
     guards: @escaping (Int, Int) -> Void = { _, _ in },

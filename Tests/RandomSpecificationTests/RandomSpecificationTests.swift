@@ -7,7 +7,7 @@ import Testing
 ///
 /// Variables of the environment say what is run:
 /// - `DISTCHECK_RANDOM_SECONDS`: new specifications are begun for that long. Without it, the test takes the seeds that
-///   notice the faults of `Tests/seed-faults`, and more at a higher `Scale`;
+///   notice the faults of `Tests/seed-faults` (three of them outside CI), and more at a higher `Scale`;
 /// - `DISTCHECK_RANDOM_SEED`: the first seed, by default 1; the others follow it;
 /// - `DISTCHECK_RANDOM_ONLY`: one of those seeds, to be run alone. `Tests/seed-faults` sets it;
 /// - `DISTCHECK_RANDOM_SHRINK`: a seed whose specification is made as small as it gets while it differs; nothing else is
@@ -33,7 +33,8 @@ import Testing
     let seconds = Self.variable("SECONDS")
     let others = (first...).lazy.filter { !Self.tellingSeeds.contains($0) }.prefix(Self.batchSize * (Scale.factor - 1))
     let only = Self.variable("ONLY")
-    let fixed = (Self.tellingSeeds + others).filter { only == nil || $0 == only }
+    let telling = await Requirement.slow.isMet() ? Self.tellingSeeds : Array(Self.tellingSeeds.prefix(3))
+    let fixed = (telling + others).filter { only == nil || $0 == only }
     let seeds = seconds.map { Seeds(first..., time: .seconds($0)) } ?? Seeds(fixed, time: nil)
     try await withThrowingTaskGroup(of: Void.self) { group in
       for _ in 0..<2 {

@@ -61,7 +61,7 @@ struct MutantTrial {
         if (report.distinctStates, report.sums) != (original.distinctStates, original.sums) {
           differences.append(.init(model: model.name, before: original, after: report))
         }
-      } catch let error as CommandError {
+      } catch let error as CommandError where error.status != .internalFault {
         return .noticed(error.reason)
       }
     }
