@@ -12,9 +12,11 @@ import TestSupport
 @Suite(.timed) struct StorageBorderTests {
   /// Three of four have all their states within reach and nothing wrong: some in few wide levels, some in more levels than
   /// the label of a depth tells apart.
-  private func system(_ seed: Int) -> (TransitionSystem, TableSystem, RandomEncoding, [Int]) {
+  private func system(_ seed: Int, mostStates: Int = Scale.size(2500, nightly: 6000)) -> (
+    TransitionSystem, TableSystem, RandomEncoding, [Int]
+  ) {
     var generator = SplitMix64(seed: seed)
-    let count = Int.random(in: 2000...Scale.size(2500, nightly: 6000), using: &generator)
+    let count = Int.random(in: 2000...mostStates, using: &generator)
     let encoding = RandomEncoding(count: count, fieldCount: Int.random(in: 5...8, using: &generator), using: &generator)
     let instanceCounts = [Int.random(in: 1...6, using: &generator), 2]
     var table = TableSystem.random(
@@ -112,7 +114,7 @@ import TestSupport
 
   /// A tree that must stay one stops the search when it has no numbers left; nothing is made up.
   @Test(arguments: Scale.first(1, of: [1, 2, 3])) func numbersThatRunOut(threads: Int) {
-    let (system, _, _, _) = system(1)
+    let (system, _, _, _) = system(1, mostStates: 6000)
     var options = SearchOptions(threads: threads, storage: .compact)
     options.thresholds = .tiny(threads)
     let whole = Checker(system, options: options).check()
