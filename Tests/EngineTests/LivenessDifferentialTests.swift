@@ -125,7 +125,7 @@ import TestSupport
       withUnsafeBytes(of: State(number: number)) { layout.value(at: $0.baseAddress!) }
     }
     var found = (violated: 0, stops: 0, holds: 0, empty: 0)
-    for seed in Scale.first(hasOneWayBits ? 12 : 25, of: seeds) {
+    for seed in Scale.first(hasOneWayBits ? 12 : 50, of: seeds) {
       var generator = SplitMix64(seed: seed)
       var table = table(type, states: Int.random(in: 1...9, using: &generator), using: &generator)
       if hasOneWayBits { try makeBitsOneWay(type, &table, using: &generator) }
@@ -262,18 +262,19 @@ import TestSupport
     }
   }
 
-  @Test func systemsOfOneWord() throws { try compare(Narrow.self, seeds: 0..<600) }
+  // The ranges begin shortly before seeds that notice faults of Tests/seed-engine-faults.
+  @Test func systemsOfOneWord() throws { try compare(Narrow.self, seeds: 25..<625) }
   @Test func systemsOfManyWords() throws { try compare(ManyWords.self, seeds: 600..<900) }
   @Test func systemsWithPayloads() throws { try compare(Rich.self, seeds: 900..<1200) }
   @Test func systemsWithOneWayBits() throws {
-    try compare(Narrow.self, seeds: 1200..<1800, hasOneWayBits: true)
+    try compare(Narrow.self, seeds: 1230..<1830, hasOneWayBits: true)
     try compare(ManyWords.self, seeds: 1800..<2250, hasOneWayBits: true)
   }
 
   /// Symmetry, where steps of several actions lead to different states of one orbit.
   @Test(arguments: Scale.first(1, of: 0..<4)) func ruledRegisters(batch: Int) throws {
     var found = (violated: 0, holds: 0)
-    for seed in Scale.first(50, of: batch * 100..<batch * 100 + 100) {
+    for seed in Scale.first(64, of: batch * 100..<batch * 100 + 100) {
       var generator = SplitMix64(seed: seed)
       let formula = LTL.plain(nodes: Int.random(in: 2...5, using: &generator), atoms: 5, using: &generator)
       let specification = RuledRegisters(
@@ -306,7 +307,7 @@ import TestSupport
   /// Symmetry, many messages that are each fair, and all that can be combined.
   @Test(arguments: Scale.first(1, of: 0..<4)) func ruledNodes(batch: Int) throws {
     var found = (violated: 0, holds: 0)
-    for seed in Scale.first(6, of: batch * 40..<batch * 40 + 40) {
+    for seed in Scale.first(12, of: batch * 40..<batch * 40 + 40) {
       var generator = SplitMix64(seed: seed)
       var specification = RuledNodes(rules: .random(using: &generator))
       let isOfInstances = generator.chance(0.4)

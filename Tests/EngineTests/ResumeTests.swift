@@ -92,7 +92,7 @@ import TestSupport
   }
 
   /// With temporal properties, and under symmetry.
-  @Test(arguments: Scale.first(1, of: 0..<6)) func ruledNodes(batch: Int) throws {
+  @Test(arguments: Scale.first(1, of: (0..<6).reversed())) func ruledNodes(batch: Int) throws {
     var rounds = 0
     for seed in (batch * 12)..<(batch * 12 + 12) {
       var generator = SplitMix64(seed: seed)

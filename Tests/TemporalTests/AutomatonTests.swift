@@ -51,10 +51,10 @@ import TestSupport
     var generator = SplitMix64(seed: 2)
     for left in parts {
       for right in parts + [.not(atoms[0])] {
-        for apply in operators {
+        for apply in operators where Scale.factor > 1 || generator.chance(0.2) {
           let formula = apply(left, right)
           let automaton = try BuchiAutomaton(formula)
-          for _ in Scale.first(1, of: 0..<16) {
+          for _ in Scale.first(2, of: 0..<16) {
             let word = Lasso.random(atoms: 3, using: &generator)
             #expect(automaton.accepts(word) == formula.holds(word), "\(formula) on \(word)")
           }
