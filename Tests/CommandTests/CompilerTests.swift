@@ -23,7 +23,9 @@ import Testing
       ("without-information.swift", 5),
       // Large enums that change their case in place.
       ("left-over.swift", 3),
-      // Fairness of several actions together.
+      // Slots beyond the end of a list.
+    ("truncation.swift", 1),
+    // Fairness of several actions together.
       ("fairness-groups.swift", 2),
       ("fair-part.swift", 8),
     ])

@@ -9,7 +9,7 @@ import Testing
 /// - `DISTCHECK_RANDOM_SECONDS`: new specifications are begun for that long. Without it, the test takes the seeds that
 ///   notice the faults of `Tests/seed-faults` (three of them outside CI), and more at a higher `Scale`;
 /// - `DISTCHECK_RANDOM_SEED`: the first seed, by default 1; the others follow it;
-/// - `DISTCHECK_RANDOM_ONLY`: one of those seeds, to be run alone. `Tests/seed-faults` sets it;
+/// - `DISTCHECK_RANDOM_CACHE`: a cache that outlasts the test. `Tests/seed-faults` sets it;
 /// - `DISTCHECK_RANDOM_SHRINK`: a seed whose specification is made as small as it gets while it differs; nothing else is
 ///   run then. `Tests/shrink` sets it;
 /// - `DISTCHECK_RANDOM_FORMULAS`: formulas are compared with compiled code, and nothing else is. `Tests/agreement` sets it.
@@ -25,17 +25,15 @@ import Testing
   /// How many specifications are compiled together: more in a file cost less each.
   private static let batchSize = 8
 
-  /// Each is the first to notice a fault of `Tests/seed-faults`; Documentation/Testing.md says which.
-  private static let tellingSeeds = [3, 4, 8, 9, 10, 14, 21, 34, 53, 55, 66, 77, 131, 152]
+  /// Each notices a fault of `Tests/seed-faults`; Documentation/Testing.md says which.
+  private static let tellingSeeds = [3, 4, 8, 10, 14, 34, 55, 66, 77, 152]
 
   @Test(.disabled(if: isShrinking)) func randomSpecificationsAreExploredRightly() async throws {
     let first = Self.variable("SEED") ?? 1
     let seconds = Self.variable("SECONDS")
     let others = (first...).lazy.filter { !Self.tellingSeeds.contains($0) }.prefix(Self.batchSize * (Scale.factor - 1))
-    let only = Self.variable("ONLY")
     let telling = await Requirement.slow.isMet() ? Self.tellingSeeds : Array(Self.tellingSeeds.prefix(3))
-    let fixed = (telling + others).filter { only == nil || $0 == only }
-    let seeds = seconds.map { Seeds(first..., time: .seconds($0)) } ?? Seeds(fixed, time: nil)
+    let seeds = seconds.map { Seeds(first..., time: .seconds($0)) } ?? Seeds(telling + others, time: nil)
     try await withThrowingTaskGroup(of: Void.self) { group in
       for _ in 0..<2 {
         group.addTask {
