@@ -82,7 +82,7 @@ import Testing
     ("endless", "action Up", 6, "n: 5, holder: nil", "Up(false): n: 5 → 6", "does not come to its end"),
   ]
 
-  @Test(arguments: differences)
+  @Test(.needs(.slow), arguments: differences)
   func differs(
     model: String, place: String, depth: Int, state: String, optimized: String, unoptimized: String
   ) async throws {

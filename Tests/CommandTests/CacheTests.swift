@@ -85,7 +85,7 @@ import Testing
   }
 
   /// Each way to damage an entry is repaired without a word.
-  @Test func repaired() async throws {
+  @Test(.needs(.slow)) func repaired() async throws {
     try await check()
     let entry = "cache/\(workspace.entries()[0])"
     let program = workspace.folder.appending(path: "\(entry)/program")

@@ -70,7 +70,7 @@ import Testing
     #expect(outcome.output.contains("with the help of \"tickets differ\""))
   }
 
-  @Test(.needs(.z3)) func showsTheStepThatBreaksIt() async throws {
+  @Test(.needs(.slow, .z3)) func showsTheStepThatBreaksIt() async throws {
     let outcome = try await run(Self.specification(""))
     #expect(outcome.code == 20, "\(outcome.output)\(outcome.errors)")
     #expect(outcome.output.contains("three clients: cannot prove \"one inside\""))
@@ -181,7 +181,7 @@ import Testing
 
   /// A solver that has no code in common with Z3 gives the same answers, be they proofs or steps that break something.
   @Test(
-    .needs(.z3, .cvc5),
+    .needs(.slow, .z3, .cvc5),
     arguments: Scale.first(1, of: ["tickets", "peterson", "two-phase-commit", "paxos-proof"]))
   func anotherSolverAgrees(_ name: String) async throws {
     let workspace = try Workspace()

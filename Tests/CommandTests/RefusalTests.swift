@@ -20,7 +20,7 @@ import Testing
   /// Files with examples that need the optimised build: to name the kind of a trap, and to fill the memory.
   private static let optimized: Set = ["declarations.swift", "listed.swift", "running.swift", "states.swift"]
 
-  @Test(arguments: try Set(Example.all().map(\.file)).subtracting(optimized).sorted())
+  @Test(.needs(.slow), arguments: try Set(Example.all().map(\.file)).subtracting(optimized).sorted())
   func saysWhatTheTableSays(file: String) async throws { try await compare(file, environment: [:]) }
 
   @Test(.needs(.slow), arguments: optimized.sorted())

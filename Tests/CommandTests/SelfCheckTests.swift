@@ -106,10 +106,12 @@ import Testing
   }
 
   /// Evaluated twice in the same build, and named.
-  @Test(arguments: [
-    ("effect", "action Up"), ("always", "property \"calm\""), ("sometimes", "property \"met\""),
-    ("constraint", "state constraint"),
-  ])
+  @Test(
+    .needs(.slow),
+    arguments: [
+      ("effect", "action Up"), ("always", "property \"calm\""), ("sometimes", "property \"met\""),
+      ("constraint", "state constraint"),
+    ])
   func notDeterministic(model: String, place: String) async throws {
     let outcome = try await run("--model \(model) --self-check --threads 1")
     #expect(outcome.code == 75)

@@ -63,7 +63,7 @@ import Testing
 
   @Test(.needs(.python)) func pythonClient() async throws { try await compare("python3 lock_test.py \"$distcheck\"") }
 
-  @Test(.needs(.java)) func javaClient() async throws {
+  @Test(.needs(.slow, .java)) func javaClient() async throws {
     try await compare("java LockTest.java \"$distcheck\" ../Logs/lock-server.swift")
   }
 

@@ -4,7 +4,7 @@ import Testing
 /// What is printed depends on the specification alone, not on how many threads explore it.
 @Suite(.timed) struct ThreadTests {
   /// Violations, deadlocks, faults, traces and coverage.
-  @Test(arguments: ["verdicts", "constants", "values", "counter", "faults"])
+  @Test(.needs(.slow), arguments: ["verdicts", "constants", "values", "counter", "faults"])
   func sameOutput(name: String) async throws {
     let fixture: Fixture =
       switch name {
