@@ -141,11 +141,11 @@ extension BreadthFirstSearch where Store: NumberedStore {
     } catch {
       if !error.isEndless { results.evaluationErrors[number] = (error, expansion.packedState) }
     }
-    if livenessPool != nil { results.forgetBytes() } else { results.bytes[worker] = 0 }
+    if livenessPool != nil { results.forgetBytes() } else { ce_store(results.bytes + worker, 0) }
   }
 
   private func livenessPause(_ results: LivenessResults, _ worker: Int, _ bytes: Int) -> Bool {
-    results.bytes[worker] = UInt64(bytes)
+    ce_store(results.bytes + worker, UInt64(bytes))
     return livenessPause(results.byteCount, reports: worker == 0)
   }
 
