@@ -24,7 +24,7 @@ import Testing
       // Large enums that change their case in place.
       ("left-over.swift", 3),
       // Slots beyond the end of a list.
-      ("truncation.swift", 1),
+      ("truncation.swift", 2),
       // Fairness of several actions together.
       ("fairness-groups.swift", 2),
       ("fair-part.swift", 8),

@@ -1,8 +1,8 @@
 import DistCheck
 
-/// A log that is cut back is the same as one that never was longer: 1 + 2 + 4 + 8 states.
-struct Truncation: Specification {
-  struct State: BitwiseCopyable { var log = Log<3, Bool>() }
+/// A log that is cut back is the same as one that never was longer. There is a state for each sequence of bits.
+struct Truncation<let capacity: Int>: Specification {
+  struct State: BitwiseCopyable { var log = Log<capacity, Bool>() }
 
   var initial: Initial<State> { State() }
 
@@ -19,5 +19,8 @@ struct Truncation: Specification {
     }
   }
 
-  static var models: Models { Model("truncation", Truncation()).expects(.holds, distinctStates: 15) }
+  static var models: Models {
+    Model("two entries", Truncation<2>()).expects(.holds, distinctStates: 1 + 2 + 4)
+    Model("three entries", Truncation<3>()).expects(.holds, distinctStates: 1 + 2 + 4 + 8)
+  }
 }
