@@ -87,6 +87,12 @@ static uintptr_t programCounter(void *context) {
 #endif
 }
 
+static _Noreturn void jumpOut(guard *here) {
+  ce_end_accesses(here->access);
+  innermost = here->outer;
+  siglongjmp(here->jump, 1);
+}
+
 static void handle(int signal, siginfo_t *info, void *context) {
   (void)info;
   guard *here = innermost;
@@ -112,9 +118,7 @@ static void handle(int signal, siginfo_t *info, void *context) {
   }
   if (here->wantsFrames && fault->kind != CE_STACK) ce_note_frames(fault, programCounter(context));
   if (ce_crossings & 1) ce_leave();
-  ce_end_accesses(here->access);
-  innermost = here->outer;
-  siglongjmp(here->jump, 1);
+  jumpOut(here);
 }
 
 /// Takes the thread out of an evaluation that does not come to its end, if it still is in one.
@@ -126,9 +130,7 @@ static void leave(int signal, siginfo_t *info, void *context) {
   memset(here->fault, 0, sizeof *here->fault);
   here->fault->kind = CE_ENDLESS;
   if (here->wantsFrames) ce_note_frames(here->fault, programCounter(context));
-  ce_end_accesses(here->access);
-  innermost = here->outer;
-  siglongjmp(here->jump, 1);
+  jumpOut(here);
 }
 
 static void install(void) {
@@ -193,9 +195,7 @@ _Noreturn void ce_raise(const char *message, const int64_t *values, int32_t valu
   fault->valueCount = valueCount;
   if (here->wantsFrames) ce_note_frames(fault, 0);
   if (ce_crossings & 1) ce_leave();
-  ce_end_accesses(here->access);
-  innermost = here->outer;
-  siglongjmp(here->jump, 1);
+  jumpOut(here);
 }
 
 static volatile sig_atomic_t interrupted = 0;
