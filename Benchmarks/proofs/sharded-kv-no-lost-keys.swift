@@ -1,0 +1,74 @@
+import DistCheck
+
+/// A key-value store whose nodes hand keys to each other. While no message is on its way, every key has an owner.
+///
+/// The benchmark `sharded_kv_no_lost_keys` of mypyvy, as used by IC3PO (Goel and Sakallah 2021) and endive (Schultz,
+/// Dardik and Tripakis 2022). In the beginning each key has exactly one owner. A message is received at most once.
+struct ShardedStoreWithoutLoss<let nodes: Int, let keys: Int, let values: Int>: Specification {
+  enum Nodes {}
+  enum Keys {}
+  enum Values {}
+  typealias Node = ID<Nodes, nodes>
+  typealias Key = ID<Keys, keys>
+  typealias Value = ID<Values, values>
+
+  /// Whether a node becomes the owner of a key that it receives.
+  var takesOverKey = true
+
+  struct State: BitwiseCopyable {
+    /// The keys that each node owns.
+    var owned: Node.Map<Key.Set>
+    /// The values that each node stores for each key.
+    var table = Node.Map(Key.Map<Value.Set>([]))
+    /// The keys and values that are on their way to each node.
+    var transfers = Node.Map(Key.Map<Value.Set>([]))
+  }
+
+  var initial: Initial<State> {
+    for owner in Key.Map<Node>.allValues {
+      State(owned: Node.Map { n in owner.keys { $0 == n } })
+    }
+  }
+
+  var actions: Actions<State> {
+    Action("Put", for: Node.self, Key.self, Value.self) { s, n, k, _ in
+      s.owned[n].contains(k)
+    } then: { s, n, k, v in
+      s.table[n][k] = Value.Set(v)
+    }
+    Action("Reshard", for: Node.self, Node.self, Key.self, Value.self) { s, from, _, k, v in
+      s.table[from][k].contains(v)
+    } then: { s, from, to, k, v in
+      s.table[from][k].remove(v)
+      s.owned[from].remove(k)
+      s.transfers[to][k].insert(v)
+    }
+    Action("Receive", for: Node.self, Key.self, Value.self) { s, n, k, v in
+      s.transfers[n][k].contains(v)
+    } then: { s, n, k, v in
+      s.transfers[n][k].remove(v)
+      s.table[n][k].insert(v)
+      if takesOverKey { s.owned[n].insert(k) }
+    }
+  }
+
+  var properties: Properties<State> {
+    Always("no key is lost") { s in
+      Node.all.contains { n in Key.all.contains { k in !s.transfers[n][k].isEmpty } }
+        || Key.all.allSatisfy { k in Node.all.contains { n in s.owned[n].contains(k) } }
+    }
+  }
+
+  func mayStop(_ s: State) -> Bool { true }
+
+  var interchangeable: Interchangeable {
+    Node.self
+    Key.self
+    Value.self
+  }
+
+  static var models: Models {
+    Model("three", ShardedStoreWithoutLoss<3, 2, 2>()).expects(.holds)
+    Model("broken", ShardedStoreWithoutLoss<3, 2, 2>(takesOverKey: false)).expects(.violates("no key is lost"))
+  }
+}
