@@ -60,6 +60,9 @@ public struct Request: Codable, Sendable {
     public var questions: String?
     /// If set, formulas and compiled code are compared in this many states, and nothing is proved.
     public var comparedStates: Int?
+    /// Whether to look for missing invariants, and with which ones to begin.
+    package var infers = true
+    package var knownLemmas: [String] = []
     public var timeoutMilliseconds: Int?
 
     public init(code: String) { self.code = code }

@@ -1,36 +1,66 @@
 /// Something in the compiled code that has no translation.
 struct Untranslatable: Error {
+  enum Kind {
+    case refusal
+    /// The path has no way to go on. A stray access was noted for it, which a proof has to exclude.
+    case deadEnd
+    /// The part is to be translated again, with what was learnt of its loops.
+    case retry
+    /// No solver can help: the time or the room for terms is used up.
+    case limit
+  }
+
   var reason: String
   /// The number of its debug location, where it is known.
   var location: Int?
-  /// Whether no run gets there: memory is read and written where it is.
-  var isImpossible = false
+  var kind: Kind
 
-  init(_ reason: String, at location: Int? = nil) {
+  init(_ reason: String, at location: Int? = nil, kind: Kind = .refusal) {
     self.reason = reason
     self.location = location
+    self.kind = kind
   }
 
   /// An instruction that has no translation.
   static func instruction(_ name: String, at location: Int?) -> Untranslatable {
     // `fadd`, `fcmp`, `sitofp`, `fptoui`; `fence` is none of them.
     let isFloating = name.contains("fp") || ["fadd", "fsub", "fmul", "fdiv", "frem", "fneg", "fcmp"].contains(name)
-    let reason = isFloating ? floatingPoint : "the compiled code has the instruction \"\(name)\""
-    return Untranslatable(reason, at: location)
+    return Untranslatable(isFloating ? Reason.floatingPoint : Reason.unknown("the instruction \(name)"), at: location)
   }
 
-  /// A function that the text of the specification does not have.
-  static func function(_ name: String, at location: Int?) -> Untranslatable {
-    let reason =
-      name.lowercased().contains("alloc") ? "it allocates memory" : "it calls \(name), which is not compiled with it"
-    return Untranslatable(reason, at: location)
+  /// A function that the LLVM IR of the specification does not have.
+  static func function(_ symbol: String, at location: Int?) -> Untranslatable {
+    let name = Demangling.name(of: symbol)
+    if ["Swift.Hasher", "Swift._HashTable", "Swift._SetStorage", "Swift._DictionaryStorage"].contains(
+      where: name.contains)
+    {
+      return Untranslatable(Reason.hashing, at: location)
+    }
+    return Untranslatable(
+      "it calls \(name), whose code is not compiled with the specification; write what it does as a loop or a comparison",
+      at: location)
   }
 
-  static let floatingPoint = "it uses floating point"
+  static let deadEnd = Untranslatable(Reason.stray, kind: .deadEnd)
+}
 
-  static let impossible: Untranslatable = {
-    var error = Untranslatable("it reads or writes memory that it does not have")
-    error.isImpossible = true
-    return error
-  }()
+/// Why code has no translation, and what to write instead.
+enum Reason {
+  static let floatingPoint = "it uses floating point; calculate with integers"
+  static let wideNumbers = "it uses numbers of more than 64 bits; use Int"
+  static let hashing = "it uses a Set, a Dictionary or a String; use a Subset, a ValueSet, a Map or an array"
+  static let classInstance = "it makes an instance of a class; use a struct"
+  static let unboundedArray = "it makes an array that can have more than 4,096 bytes; bound its length by a small number"
+  static let anyAddress = "it indexes memory by a number with more than 4,096 values; compare the index with a small bound"
+  static let stray = "it can read or write outside of an object; index arrays and containers, not unsafe pointers"
+  static let foreign = "it reads a variable of another module; pass the value as a constant of the specification"
+  static let global = "it writes to a global variable; keep all that changes in the state"
+  static let unboundedLoop = "a loop has no small bound on its rounds; loop over a fixed range, and skip with `where`"
+  static let recursion = "a function calls itself more than 200 deep; write a loop over a fixed range"
+  static let severalFunctions = "it calls a closure that is chosen by the state; choose with `if` or `switch` instead"
+  static let tooLarge = "its formula is too large; use smaller capacities, or keep the result of a long calculation in the state"
+  static let transport =
+    "it has a network with another transport than the first initial state has; make the transport a constant of the model"
+
+  static func unknown(_ what: String) -> String { "the compiler has made \(what) of it; write this line in another way" }
 }

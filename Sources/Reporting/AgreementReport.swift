@@ -6,6 +6,11 @@ public struct AgreementReport: Sendable {
   public var model: String
   public var reachedStates: Int
   public var randomStates: Int
+  /// States that Z3 chose, so that each branch of the code is taken.
+  public var chosenStates = 0
+  /// Parts with a branch for which it gave no answer.
+  public var incompleteParts: [String] = []
+  /// In the reached and random states.
   public var comparisons: Int
   /// The first differences.
   public var differences: [String]
@@ -32,10 +37,14 @@ public struct AgreementReport: Sendable {
       differences.isEmpty
       ? style.green("formulas and compiled code agree") : style.red("formulas and compiled code differ")
     let states = "\(grouped(reachedStates)) reached and \(grouped(randomStates)) random states"
+    var remarks = chosenStates > 0 ? ["and in \(grouped(chosenStates)) more that Z3 chose to take other branches"] : []
+    if !incompleteParts.isEmpty {
+      remarks.append("Z3 gave no answer for some branches of \(incompleteParts.joined(separator: ", "))")
+    }
     return [
       style.heading(specification), "  \(style.bold(model)): \(verdict)",
       "    \(states), \(grouped(comparisons)) comparisons, \(formatted(seconds: seconds))",
-    ] + differences.map { "    \($0)" } + gaps.map { "    " + style.yellow("no translation: \($0)") }
+    ] + (remarks + differences).map { "    \($0)" } + gaps.map { "    " + style.yellow("no translation: \($0)") }
   }
 
   public var json: JSON {
@@ -44,6 +53,7 @@ public struct AgreementReport: Sendable {
       "reachedStates": .integer(reachedStates), "randomStates": .integer(randomStates),
       "comparisons": .integer(comparisons), "differences": .array(differences.map { .string($0) }),
       "untranslated": .array(gaps.map { .string($0) }), "seconds": .number(seconds),
+      "chosenStates": .integer(chosenStates), "incomplete": .array(incompleteParts.map { .string($0) }),
     ])
   }
 
@@ -54,5 +64,7 @@ public struct AgreementReport: Sendable {
       reachedStates: json["reachedStates"].integer ?? 0, randomStates: json["randomStates"].integer ?? 0,
       comparisons: json["comparisons"].integer ?? 0, differences: json["differences"].array.compactMap(\.string),
       gaps: json["untranslated"].array.compactMap(\.string), seconds: json["seconds"].number ?? 0)
+    chosenStates = json["chosenStates"].integer ?? 0
+    incompleteParts = json["incomplete"].array.compactMap(\.string)
   }
 }

@@ -29,6 +29,9 @@ public struct ProofReport: Sendable {
     public var image: Report.Image?
     /// Whether some run violates it; nil where a short search did not tell.
     public var isViolated: Bool?
+    /// A run that violates it, and the command that shows that run again.
+    public var counterexample: Report.Trace?
+    public var replayCommand: String?
     /// For an open property, the number of steps that were shown to preserve it.
     public var shownSteps: Int?
 
@@ -48,6 +51,10 @@ public struct ProofReport: Sendable {
   public var stopReason: String?
   /// Invariants that the proof needs and the specification lacks, as Swift source.
   public var found: [String] = []
+  /// Where a proof at other constants has found these invariants already: those constants.
+  public var foundAt: String?
+  /// What else the verdict rests on, or was bounded by.
+  public var notes: [String] = []
   /// Evaluation errors that the proved invariants do not exclude.
   public var failures: [String] = []
   /// Actions that are disabled in every state that satisfies the proved invariants.
@@ -83,7 +90,8 @@ extension ProofReport {
     let open = properties.filter { $0.verdict != .proved && !$0.isStrengthening }
     let proved = properties.filter { $0.verdict == .proved }
     let headline: String
-    if let stopReason, open.contains(where: { $0.verdict == .open }) {
+    let violated = open.filter { $0.isViolated == true }
+    if let stopReason, violated.isEmpty, open.contains(where: { $0.verdict == .open }) {
       headline = style.yellow("\(stopReason) before \(quoted(open.filter { $0.verdict == .open })) could be proved")
     } else if properties.isEmpty {
       headline = style.green("proves \(names(assumptions)), which is about constants alone")
@@ -91,7 +99,7 @@ extension ProofReport {
       headline =
         open.isEmpty
         ? style.green("proves \(quoted(proved.filter { !$0.isStrengthening })) for any number of steps")
-        : style.red("cannot prove \(quoted(open))")
+        : style.red("cannot prove \(quoted(open))" + (violated.isEmpty ? "" : "; a run violates \(quoted(violated))"))
     }
     var lines = [style.heading(specification), "  \(style.bold(model)): \(headline)"]
     if properties.isEmpty { return lines }
@@ -107,10 +115,7 @@ extension ProofReport {
     if let stopReason, !properties.contains(where: { $0.verdict == .open }) {
       lines.append("    " + style.yellow("\(stopReason) before the last question"))
     }
-    if !found.isEmpty {
-      lines.append("    and with invariants that distcheck found; to keep them, write:")
-      lines += found.map { "      Inductive(\"\($0.replacing("\"", with: "'"))\") { s in \($0) }" }
-    }
+    lines += (lemmas + notes).map { "    \($0)" }
     lines += failures.map { "    " + style.yellow("could not exclude that this fails: \($0)") }
     for action in idleActions {
       lines.append("    " + style.yellow("never enabled in a state in which these are true: \(action)"))
@@ -120,6 +125,15 @@ extension ProofReport {
       lines += explanation(of: property, style, isFull: isFull).map { "    \($0)" }
     }
     return lines
+  }
+
+  /// The invariants that were found, under names that no property has.
+  private var lemmas: [String] {
+    if found.isEmpty { return [] }
+    if let foundAt { return ["and with the invariants that distcheck found for \(foundAt)"] }
+    let names = (1...).lazy.map { "lemma \($0)" }.filter { name in !properties.contains { $0.name == name } }
+    return ["and with invariants that distcheck found; to keep them, write:"]
+      + zip(found, names).map { "  Inductive(\"\($1)\") { s in \($0) }" }
   }
 
   /// The progress on the open properties.
@@ -136,21 +150,17 @@ extension ProofReport {
 
   private func explanation(of property: Property, _ style: Style, isFull: Bool) -> [String] {
     let name = "\"\(property.name)\""
-    guard let step = property.step else { return ["\(name): \(property.reason ?? "no answer")"] }
-    let lines =
-      ["\(name) can become false in one step:"] + step.text(style, isFull: isFull).map { "  \($0)" }
-      + (property.image?.refusal(style) ?? [])
-    switch property.isViolated {
-    case true?: return lines + [style.red("a run violates the property: distcheck \(specification) shows how")]
-    case false?:
-      return lines + [
-        "no run does that; an invariant that excludes the first state is missing: Inductive(\"…\") { s in … }"
-      ]
-    case nil:
-      return lines + [
-        "if no run does that, an invariant that excludes the first state is missing: Inductive(\"…\") { s in … }"
-      ]
+    if let run = property.counterexample {
+      let title =
+        property.verdict == .falseInitially ? "\(name): it is false in an initial state:" : "\(name): a run violates the property:"
+      return [style.red(title)] + run.text(style, isFull: isFull).map { "  \($0)" } + (property.image?.refusal(style) ?? [])
+        + (property.replayCommand.map { ["replay: \($0)"] } ?? [])
     }
+    guard let step = property.step else { return ["\(name): \(property.reason ?? "no answer")"] }
+    let advice = "an invariant that excludes the first state is missing: Inductive(\"…\") { s in … }"
+    return ["\(name) can become false in one step:"] + step.text(style, isFull: isFull).map { "  \($0)" }
+      + (property.image?.refusal(style) ?? [])
+      + [property.isViolated == false ? "no run does that; \(advice)" : "if no run does that, \(advice)"]
   }
 }
 
@@ -168,9 +178,10 @@ extension ProofReport {
             "verdict": .string(property.verdict.rawValue), "reason": JSON(property.reason),
             "step": property.step?.json ?? .null, "violated": JSON(property.isViolated),
             "abstract": property.image?.json ?? .null, "shownSteps": JSON(property.shownSteps),
+            "trace": property.counterexample?.json ?? .null, "replay": JSON(property.replayCommand),
           ])
         }), "assumptions": .array(assumptions.map { .string($0) }), "stopReason": JSON(stopReason),
-      "found": .array(found.map { .string($0) }),
+      "found": .array(found.map { .string($0) }), "foundAt": JSON(foundAt), "notes": .array(notes.map { .string($0) }),
       "failures": .array(failures.map { .string($0) }), "neverEnabled": .array(idleActions.map { .string($0) }),
       "steps": .integer(steps),
       "questions": .integer(questions), "seconds": .number(seconds),
@@ -190,12 +201,16 @@ extension ProofReport {
         result.isViolated = property["violated"].boolean
         result.image = property["abstract"].isNull ? nil : Report.Image(property["abstract"])
         result.shownSteps = property["shownSteps"].integer
+        result.counterexample = property["trace"].isNull ? nil : Report.Trace(property["trace"])
+        result.replayCommand = property["replay"].string
         return result
       }, idleActions: json["neverEnabled"].array.compactMap(\.string), steps: json["steps"].integer ?? 0,
       questions: json["questions"].integer ?? 0, seconds: json["seconds"].number ?? 0)
     assumptions = json["assumptions"].array.compactMap(\.string)
     stopReason = json["stopReason"].string
     found = json["found"].array.compactMap(\.string)
+    foundAt = json["foundAt"].string
+    notes = json["notes"].array.compactMap(\.string)
     failures = json["failures"].array.compactMap(\.string)
   }
 }

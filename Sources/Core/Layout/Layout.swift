@@ -90,6 +90,8 @@ public struct Layout {
     public var areEqual: ((UnsafeRawPointer, UnsafeRawPointer) -> Bool)?
     /// Whether a copy can spoil the unused payload bytes of its slots. In other lists, these are cleared once, on insertion.
     package var needsClearing = false
+    /// Whether the list at an address has no element twice.
+    package var isSet: (UnsafeRawPointer) -> Bool = { _ in false }
 
     public init(
       capacity: Int, countOffset: Int, elementsOffset: Int, element: Layout, isOrdered: Bool, links: Links? = nil,

@@ -24,13 +24,13 @@ extension Program {
       let agreement = Agreement.compare(
         system, program, reachedStates: count, randomStates: count, isStopped: isStopped)
       let gaps = agreement.gaps.map { "\($0.part)\($0.line.map { " (line \($0))" } ?? ""): \($0.reason)" }
-      channel.send(
-        .agreement(
-          AgreementReport(
-            specification: request.path, model: model.name, reachedStates: agreement.reachedStates,
-            randomStates: agreement.randomStates, comparisons: agreement.comparisons,
-            differences: agreement.differences, gaps: gaps, seconds: seconds())))
-      return
+      var report = AgreementReport(
+        specification: request.path, model: model.name, reachedStates: agreement.reachedStates,
+        randomStates: agreement.randomStates, comparisons: agreement.comparisons, differences: agreement.differences,
+        gaps: gaps, seconds: seconds())
+      (report.chosenStates, report.incompleteParts) = (agreement.chosenStates, agreement.incompleteParts)
+      try refuseAfterCrash()
+      return channel.send(.agreement(report))
     }
     let system = try chosen(system, options, model)
     // What is said of constants is true or false of their values: a model in which it is false is refused before.
@@ -43,8 +43,9 @@ extension Program {
     }
     let result: Prover.Result
     do throws(Prover.Stop) {
-      result = try Prover.prove(system, program, proverOptions(options), isStopped: isStopped)
+      result = try Prover.prove(system, program, proverOptions(options, system), isStopped: isStopped)
     } catch {
+      try refuseAfterCrash()
       throw failure(error, model)
     }
     if let file = options.questions, let transcript = result.transcript {
@@ -52,11 +53,12 @@ extension Program {
         throw Event.Failure(status: .internalFault, message: "cannot write \(file): \(error.reason)")
       }
     }
+    try refuseAfterCrash()
     var report = ProofReport(
       specification: request.path, model: model.name,
-      properties: result.properties.map { property($0, system, isStopped: result.isStopped) },
+      properties: zip(result.properties, result.findings).map { property($0, $1, system) },
       idleActions: result.idleActions, steps: result.steps, questions: result.questions, seconds: seconds())
-    report.found = result.found
+    (report.found, report.notes) = (result.found, result.notes)
     report.assumptions = system.assumptions
     report.stopReason = result.isStopped ? Self.stopReason : nil
     report.failures = result.failures.map { "\($0.action): \($0.message)\($0.line.map { " (line \($0))" } ?? "")" }
@@ -79,19 +81,43 @@ extension Program {
     return chosen
   }
 
-  private func proverOptions(_ options: Request.Proving) -> Prover.Options {
+  private func refuseAfterCrash() throws(Event.Failure) {
+    guard Prover.hasSolverCrashed else { return }
+    throw Event.Failure(
+      status: .internalFault,
+      message: "Z3 \(SolverLibrary.version ?? "") has crashed, so nothing is proved; DISTCHECK_Z3 can name another copy of it")
+  }
+
+  private func proverOptions(_ options: Request.Proving, _ system: TransitionSystem) -> Prover.Options {
     var result = Prover.Options()
     result.bound = options.bound
     result.keepsQuestions = options.questions != nil
+    (result.looksForInvariants, result.knownLemmas) = (options.infers, options.knownLemmas)
+    if let milliseconds = options.timeoutMilliseconds { result.patience = .milliseconds(milliseconds) }
+    result.source = String(decoding: WholeFile.read(request.path) ?? [], as: UTF8.self)
+    for case (let name, .integer(let value)) in system.constants { result.sizes[name] = value }
+    let start = ContinuousClock.now
+    var shown = start
+    result.progress = { [channel] activity in
+      // Some of the work tells of itself a thousand times a second.
+      guard !activity.contains(where: \.isNumber) || ContinuousClock.now > shown + .milliseconds(200) else { return }
+      shown = .now
+      let progress = Event.SearchProgress(
+        distinctStates: 0, generatedStates: 0, depth: 0, queued: 0, seconds: (shown - start) / .seconds(1), memory: 0,
+        property: nil, activity: activity)
+      channel.send(.searched(progress))
+    }
     return result
   }
 
   private func property(
-    _ result: (name: String, isStrengthening: Bool, outcome: Prover.Outcome), _ system: TransitionSystem,
-    isStopped: Bool
+    _ result: (name: String, isStrengthening: Bool, outcome: Prover.Outcome), _ finding: Prover.Finding,
+    _ system: TransitionSystem
   ) -> ProofReport.Property {
     var property = ProofReport.Property(
       name: result.name, isStrengthening: result.isStrengthening, verdict: .proved)
+    property.isViolated = finding.isViolated
+    property.counterexample = finding.counterexample.map { Report.Trace($0) }
     switch result.outcome {
     case .proved: break
     case .isFalseInitially:
@@ -112,9 +138,6 @@ extension Program {
         trace.steps[0].title = "Any state in which all of them are true"
         return trace
       }
-      if !isStopped {
-        property.isViolated = system.isViolated(result.name, maxStates: 1_000_000, timeout: .seconds(5))
-      }
     case .open(let shownSteps):
       property.verdict = .open
       property.shownSteps = shownSteps
@@ -126,7 +149,8 @@ extension Program {
     switch stop {
     case .noSolver:
       Event.Failure(
-        status: .internalFault, message: "proofs need the library of Z3; install the package libz3-4, or libz3-dev")
+        status: .internalFault,
+        message: SolverLibrary.problem ?? "proofs need the library of Z3; install the package libz3-4, or libz3-dev")
     case .nothingToProve: .specification(.usage, "there is nothing to prove: no Always and no Step", model: model)
     case .untranslatable(let part, let reason, let line):
       Event.Failure(

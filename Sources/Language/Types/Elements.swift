@@ -131,16 +131,17 @@ public struct ElementIterator<let capacity: Int, Element: BitwiseCopyable>: Iter
 
 extension Elements {
   @usableFromInline
-  static func layout(isOrdered: Bool, links: Layout.Links? = nil) throws(LayoutError) -> Layout {
+  static func layout(
+    isOrdered: Bool, links: Layout.Links? = nil, isSet: @escaping (UnsafeRawPointer) -> Bool = { _ in false }
+  ) throws(LayoutError) -> Layout {
     guard (1...65_535).contains(capacity) else { throw LayoutError("a capacity must be 1 to 65,535, not \(capacity)") }
-    let element = try Layout.of(Element.self)
+    var list = Layout.List(
+      capacity: capacity, countOffset: MemoryLayout<Self>.offset(of: \.size)!,
+      elementsOffset: MemoryLayout<Self>.offset(of: \.storage)!, element: try Layout.of(Element.self),
+      isOrdered: isOrdered, links: links, areEqual: isOrdered ? nil : (Element.self as? any Equatable.Type)?.areEqual)
+    list.isSet = isSet
     return Layout(
-      typeName: "\(Self.self)", size: MemoryLayout<Self>.size, stride: MemoryLayout<Self>.stride,
-      kind: .list(
-        .init(
-          capacity: capacity, countOffset: MemoryLayout<Self>.offset(of: \.size)!,
-          elementsOffset: MemoryLayout<Self>.offset(of: \.storage)!, element: element, isOrdered: isOrdered,
-          links: links, areEqual: isOrdered ? nil : (Element.self as? any Equatable.Type)?.areEqual)))
+      typeName: "\(Self.self)", size: MemoryLayout<Self>.size, stride: MemoryLayout<Self>.stride, kind: .list(list))
   }
 }
 

@@ -151,6 +151,6 @@ extension Network: LayoutDescribing {
         behind: Layout.Field(
           name: "messages", offset: MemoryLayout<Self>.offset(of: \.elements)!,
           layout: try Elements<capacity, Message>.layout(
-            isOrdered: false, links: links))))
+            isOrdered: false, links: links, isSet: { ($0 + distance).load(as: Transport.self).isGrowing }))))
   }
 }

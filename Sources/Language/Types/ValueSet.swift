@@ -77,6 +77,6 @@ extension ValueSet: Equatable {
 
 extension ValueSet: LayoutDescribing {
   public static func layout() throws(LayoutError) -> Layout {
-    try Elements<capacity, Element>.layout(isOrdered: false)
+    try Elements<capacity, Element>.layout(isOrdered: false, isSet: { _ in true })
   }
 }

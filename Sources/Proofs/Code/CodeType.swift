@@ -11,7 +11,7 @@ indirect enum CodeType: Equatable {
 
   var alignment: Int {
     switch self {
-    case .void, .other: 1
+    case .void, .other: max(1, size)
     case .integer(let bits): min(16, Self.roundedUp(bits))
     case .pointer: 8
     case .array(_, let element): element.alignment
@@ -34,7 +34,8 @@ indirect enum CodeType: Equatable {
   /// Bytes that a store writes.
   var size: Int {
     switch self {
-    case .void, .other: 0
+    case .other(let name): ["half": 2, "float": 4, "double": 8, "x86_fp80": 16][name] ?? 0
+    case .void: 0
     case .integer(let bits): (bits + 7) / 8
     case .pointer: 8
     case .array(let count, let element): count * element.stride

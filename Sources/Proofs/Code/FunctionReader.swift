@@ -374,7 +374,12 @@ struct FunctionReader {
   private mutating func call() throws(Untranslatable) -> Instruction.Kind {
     let result = try code.type(&scanner)
     if scanner.next == UInt8(ascii: "(") { scanner.skipParentheses() }
-    if scanner.accept(word: "asm") { return .nothing }
+    if scanner.accept(word: "asm") {
+      // Swift keeps its traps apart with empty assembler code.
+      _ = scanner.accept(word: "sideeffect")
+      scanner.skipSpaces()
+      return scanner.name().isEmpty ? .nothing : .unknown("asm")
+    }
     let callee = try operand(.pointer)
     try scanner.expect("(")
     var arguments: [(CodeType, Operand)] = []

@@ -41,9 +41,9 @@ extension Executor {
     switch type {
     case .integer(let bits) where bits <= 64: return bits
     case .pointer: return 64
-    case .other("double"), .other("float"): throw Untranslatable(Untranslatable.floatingPoint, at: location)
-    case .other(let name): throw Untranslatable("it uses values of type \(name)", at: location)
-    default: throw Untranslatable("it uses numbers of more than 64 bits", at: location)
+    case .other("double"), .other("float"): throw Untranslatable(Reason.floatingPoint, at: location)
+    case .other(let name): throw Untranslatable(Reason.unknown("a value of type \(name)"), at: location)
+    default: throw Untranslatable(Reason.wideNumbers, at: location)
     }
   }
 

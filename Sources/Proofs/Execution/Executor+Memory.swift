@@ -1,88 +1,69 @@
 extension Executor {
-  /// The addresses that a term can stand for, of those where there is memory for so many bytes.
-  private func addresses(_ address: Term, _ size: Int, _ memory: Memory, _ location: Int?) throws(Untranslatable)
-    -> [UInt64]
-  {
-    if let value = terms.value(address) { return [value] }
-    let candidates: [UInt64]
-    if let constants = terms.constants(of: address, atMost: 64) {
-      candidates = constants
-    } else {
-      let facts = condition.facts(of: address, terms)
-      let step = max(1, facts.step)
-      var (low, high) = (facts.low, facts.high)
-      if let (region, offset) = Memory.region(at: low), offset >= 1 << 31 {
-        // As far as is known, an index can be negative: that would be before the region that is meant.
-        low += (Memory.address(of: region + 1) - low + step - 1) / step * step
-      }
-      if let (region, _) = Memory.region(at: low), let bytes = bytes(in: region, memory) {
-        // Whoever reads by an index has compared it with the size before.
-        high = min(high, Memory.address(of: region) + UInt64(bytes.count))
-      }
-      if low > high { throw .impossible }
-      guard (high - low) / step < 4096 else {
-        throw Untranslatable("it reads or writes at an address that can be anything", at: location)
-      }
-      candidates = Array(stride(from: low, through: high, by: Int(step)))
-    }
-    let found = candidates.filter { candidate in
-      guard let (region, offset) = Memory.region(at: candidate) else { return true }
-      return bytes(in: region, memory).map { offset + size <= $0.count } ?? false
-    }
-    if found.isEmpty { throw .impossible }
-    return found
-  }
-
-  func loadBytes(_ count: Int, from address: Term, _ memory: Memory, _ location: Int?) throws(Untranslatable) -> [Term]
-  {
+  /// The bytes at an address. If only the first `needed` of them are wanted, the others need not be there.
+  func loadBytes(
+    _ count: Int, needed: Term? = nil, from pointer: Term, _ memory: Memory, _ location: Int?
+  ) throws(Untranslatable) -> [Term] {
     if count == 0 { return [] }
     var result: [Term]?
-    for candidate in try addresses(address, count, memory, location).reversed() {
-      let bytes = try loadBytes(count, at: candidate, memory, location)
-      if let others = result {
-        let test = terms.equal(address, terms.constant(candidate, 64))
-        result = zip(bytes, others).map { terms.choose(test, $0, $1) }
-      } else {
-        result = bytes
+    for target in try targets(of: pointer, size: needed == nil ? count : 0, memory, location).reversed() {
+      var bytes = bytes(atMost: count, at: target.address, memory)
+      if let needed, bytes.count < count {
+        noteStray(terms.and(target.isChosen, terms.less(terms.constant(UInt64(bytes.count), 64), needed)), location)
+        bytes += Array(repeating: terms.constant(0, 8), count: count - bytes.count)
       }
+      result = result.map { zip(bytes, $0).map { terms.choose(target.isChosen, $0, $1) } } ?? bytes
     }
     return result!
   }
 
-  private func loadBytes(_ count: Int, at address: UInt64, _ memory: Memory, _ location: Int?) throws(Untranslatable)
-    -> [Term]
-  {
+  private func bytes(atMost count: Int, at address: UInt64, _ memory: Memory) -> [Term] {
     if let (region, offset) = Memory.region(at: address) {
-      guard let bytes = bytes(in: region, memory) else {
-        throw Untranslatable("it reads something that is defined elsewhere", at: location)
-      }
-      if offset + count > bytes.count { throw .impossible }
-      return Array(bytes[offset..<offset + count])
+      return Array(bytes(in: region, memory)![offset...].prefix(count))
     }
-    guard let bytes = ProcessMemory.read(count, at: address) else {
-      throw Untranslatable("it reads memory that is not there", at: location)
-    }
-    return bytes.map { terms.constant(UInt64($0), 8) }
+    // The process has memory in whole pages.
+    let inPage = min(count, 4096 - Int(address % 4096))
+    guard let bytes = ProcessMemory.read(inPage, at: address) else { return [] }
+    let rest = inPage < count ? self.bytes(atMost: count - inPage, at: address + UInt64(inPage), memory) : []
+    return bytes.map { terms.constant(UInt64($0), 8) } + rest
   }
 
-  func store(_ bytes: [Term], to address: Term, _ memory: inout Memory, _ location: Int?) throws(Untranslatable) {
+  /// Writes bytes, or the first `needed` of them.
+  func store(
+    _ bytes: [Term], needed: Term? = nil, to pointer: Term, _ memory: inout Memory, _ location: Int?
+  ) throws(Untranslatable) {
     if bytes.isEmpty { return }
-    let candidates = try addresses(address, bytes.count, memory, location)
-    for candidate in candidates {
-      guard let (region, offset) = Memory.region(at: candidate), let old = memory[region] else {
-        // What the runtime remembers of types is found again.
-        if symbols.symbol(at: candidate)?.hasSuffix("WL") ?? named.contains(where: { $1 == candidate }) { continue }
-        throw Untranslatable("it writes to memory that is not its own", at: location)
-      }
-      if offset + bytes.count > old.count { throw .impossible }
-      if candidates.count == 1 {
-        memory.store(bytes, region: region, at: offset)
-      } else {
-        let test = terms.equal(address, terms.constant(candidate, 64))
-        let new = zip(bytes, old[offset...]).map { terms.choose(test, $0, $1) }
-        memory.store(new, region: region, at: offset)
-      }
+    func isNeeded(_ index: Int) -> Term {
+      needed.map { terms.less(terms.constant(UInt64(index), 64), $0) } ?? terms.isTrue
     }
+    let targets = try targets(of: pointer, size: needed == nil ? bytes.count : 0, memory, location)
+    for target in targets {
+      guard let (region, offset) = Memory.region(at: target.address), let old = memory[region] else {
+        try refuseWrite(to: target.address, where: terms.and(target.isChosen, isNeeded(0)), location)
+        continue
+      }
+      let isChosen = targets.count == 1 ? terms.isTrue : target.isChosen
+      let new = zip(bytes, old[offset...]).enumerated().map {
+        terms.choose(terms.and(isChosen, isNeeded($0)), $1.0, $1.1)
+      }
+      if new.count < bytes.count { noteStray(terms.and(target.isChosen, isNeeded(new.count)), location) }
+      memory.store(new, region: region, at: offset)
+    }
+  }
+
+  private func refuseWrite(to address: UInt64, where test: Term, _ location: Int?) throws(Untranslatable) {
+    // The runtime remembers the descriptions of types there, and finds them again if it does not.
+    let name = symbols.symbol(at: address) ?? named.first { $1 == address }?.key ?? ""
+    if name.hasPrefix("$s"), ["WL", "ML", "Md", "MD"].contains(where: name.hasSuffix) { return }
+    if !isExcluded(test) { throw Untranslatable(Reason.global, at: location) }
+  }
+
+  /// Copies an amount of bytes that can depend on the state.
+  func copy(
+    _ amount: Term, from source: Term, to target: Term, _ memory: inout Memory, _ location: Int?
+  ) throws(Untranslatable) {
+    let needed = terms.value(amount) == nil ? amount : nil
+    let bytes = try loadBytes(try bound(of: amount, location), needed: needed, from: source, memory, location)
+    try store(bytes, needed: needed, to: target, &memory, location)
   }
 
   // MARK: Values

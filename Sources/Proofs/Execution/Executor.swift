@@ -27,27 +27,62 @@ final class Executor {
   private var depth = 0
   /// The condition of the path that is being executed.
   private(set) var condition = Condition()
-  /// Where functions can fail.
+  /// The innermost call in the specification's own file that has not returned.
+  var callSite: Int?
+  /// Since ``begin()``: where functions can fail, and where they can touch memory that they do not have.
   var failures: [Failure] = []
+  var strays: [Failure] = []
+  /// Since ``begin()``: by branch that depends on the state, the conditions of the first few paths that take it.
+  private(set) var branches: [Branch: [[Term]]] = [:]
+  /// Heads of loops whose end only the solver sees.
+  private var opaqueLoops: Set<Branch> = []
   /// How many instructions may still be executed.
-  var budget = Executor.allowance
-  static let allowance = 20_000_000
-  /// Asked now and then.
-  var isStopped: () -> Bool = { false }
+  private var budget = Executor.allowance
+  private static let allowance = 20_000_000
   /// How many seconds of the processor's time one part of the specification may take, so that others have a translation.
   var patience = Double.infinity
   private var start = clock()
+  let solver: Satisfiability
+  private var exclusions: [Term: Bool] = [:]
+  private let isStopped: () -> Bool
 
-  init(code: CompiledCode, terms: Terms, symbols: any SymbolFinding) {
+  /// An edge between two blocks of a function.
+  struct Branch: Hashable {
+    var function: ObjectIdentifier
+    var source: Int
+    var target: Int
+  }
+
+  /// - Parameter isStopped: Asked now and then.
+  init(code: CompiledCode, terms: Terms, symbols: any SymbolFinding, isStopped: @escaping () -> Bool) {
     self.code = code
     self.terms = terms
     self.symbols = symbols
+    self.isStopped = isStopped
+    solver = Satisfiability(terms, isStopped: isStopped)
   }
 
   /// Begins to translate a part of the specification.
   func begin() {
+    (failures, strays, branches) = ([], [], [:])
     budget = Self.allowance
     start = clock()
+  }
+
+  /// Whether a term is known to be false on this path, by intervals or by the solver.
+  func isExcluded(_ term: Term) -> Bool {
+    if let known = condition.decides(term, terms), !known { return true }
+    let query = terms.and(condition.term(terms), term)
+    if query == terms.isTrue { return false }
+    if let known = exclusions[query] { return known }
+    let answer = solver.check(query, milliseconds: 10_000).isImpossible
+    exclusions[query] = answer
+    return answer
+  }
+
+  /// In the library's code, the specification's call of it is meant.
+  func specificationLocation(_ location: Int?) -> Int? {
+    location.flatMap { code.specificationPosition(of: $0) } != nil ? location : callSite ?? location
   }
 
   // MARK: Functions
@@ -64,40 +99,55 @@ final class Executor {
   ) throws(Untranslatable) -> Outcome? {
     depth += 1
     defer { depth -= 1 }
-    if depth > 200 { throw Untranslatable("a function calls itself too deeply") }
+    if depth > 200 { throw Untranslatable(Reason.recursion) }
     var paths = Paths(function: function, terms: terms)
     paths.begin(arguments, memory, condition)
     while var path = paths.next() {
       var location: Int?
       do throws(Untranslatable) {
         self.condition = path.condition
+        if try isBeyondLastRound(path, of: function) { continue }
         for instruction in function.blocks[path.block].instructions {
           location = instruction.location ?? location
           try count(instruction)
           if try !execute(instruction, &path, &paths) { break }
         }
       } catch {
-        // Where no run gets to, a path ends.
-        if error.isImpossible { continue }
-        // In the library's code, the specification's call of it is meant.
-        let isKnown = error.location.flatMap { code.specificationPosition(of: $0) } != nil
-        throw isKnown ? error : Untranslatable(error.reason, at: location ?? error.location)
+        self.condition = path.condition
+        // What no run comes to needs no translation.
+        if error.kind == .deadEnd || error.kind == .refusal && isExcluded(terms.isTrue) { continue }
+        var located = error
+        if error.location.flatMap({ code.specificationPosition(of: $0) }) == nil {
+          located.location = specificationLocation(location ?? function.blocks[path.block].instructions.last?.location)
+        }
+        throw located
       }
     }
     return paths.finish()
   }
 
+  /// Whether no run takes a loop as often as this path does.
+  ///
+  /// Intervals show the end of most loops. The solver is asked when a loop has had more rounds than a set has elements. If it
+  /// sees an end, the part is translated again, and the solver is asked in each round of that loop.
+  private func isBeyondLastRound(_ path: Path, of function: Function) throws(Untranslatable) -> Bool {
+    guard path.round > 0, function.order.loops[path.block].last == path.block else { return false }
+    let loop = Branch(function: ObjectIdentifier(function), source: path.block, target: path.block)
+    if opaqueLoops.contains(loop) { return isExcluded(terms.isTrue) }
+    if path.round == 66 || path.round == 1_100, isExcluded(terms.isTrue) {
+      opaqueLoops.insert(loop)
+      throw Untranslatable(Reason.unboundedLoop, kind: .retry)
+    }
+    // Each round that depends on the state has added to the condition.
+    if path.condition.terms.count > 1_200 { throw Untranslatable(Reason.unboundedLoop, kind: .limit) }
+    return false
+  }
+
   private func count(_ instruction: Instruction) throws(Untranslatable) {
     budget -= 1
-    if budget % 32 == 0 {
-      if isStopped() { throw Untranslatable("it was stopped") }
-      if Double(clock() - start) / Double(CLOCKS_PER_SEC) > patience {
-        throw Untranslatable("it takes too long to translate", at: instruction.location)
-      }
-    }
-    if budget < 0 || terms.count > Column<Terms.Node>.capacity / 2 {
-      throw Untranslatable("it takes too many steps to translate", at: instruction.location)
-    }
+    var isOver = budget < 0 || terms.count > Column<Terms.Node>.capacity / 2
+    if budget % 32 == 0 { isOver = isOver || isStopped() || Double(clock() - start) / Double(CLOCKS_PER_SEC) > patience }
+    if isOver { throw Untranslatable(Reason.tooLarge, at: instruction.location, kind: .limit) }
   }
 
   /// False where the path ends.
@@ -131,14 +181,12 @@ final class Executor {
       for (_, argument) in arguments { values.append(try value(argument, path.registers, instruction.location)) }
       let call = Call(
         callee: callee, arguments: values, context: context, result: result, location: instruction.location)
-      guard let returned = try self.call(call, &path, &paths.frame) else { return false }
+      guard let returned = try self.call(call, &path) else { return false }
       if let register = instruction.result { path.registers[register] = returned }
       condition = path.condition
     case .allocate(let type, let count):
-      guard let count = terms.value(try scalar(count, path, instruction)), count < 1 << 20 else {
-        throw Untranslatable("it takes a varying amount of memory", at: instruction.location)
-      }
-      let region = newRegion(zeros: max(1, type.stride * Int(count)), in: &path.memory)
+      let count = try bound(of: try scalar(count, path, instruction), instruction.location)
+      let region = newRegion(zeros: max(1, type.stride * count), in: &path.memory)
       paths.frame.append(region)
       path.registers[instruction.result!] = .scalar(terms.constant(Memory.address(of: region), 64))
     case .store(let type, let operand, let target):
@@ -157,6 +205,10 @@ final class Executor {
   private func go(to target: Int, where test: Term, _ path: Path, _ paths: inout Paths) throws(Untranslatable) {
     if path.condition.decides(test, terms) == false { return }
     guard let condition = path.condition.adding(test, terms) else { return }
+    if condition.terms.count > path.condition.terms.count {
+      let branch = Branch(function: ObjectIdentifier(paths.function), source: path.block, target: target)
+      if branches[branch, default: []].count < 8 { branches[branch, default: []].append(condition.terms) }
+    }
     var path = path
     path.condition = condition
     try go(to: target, path, &paths)

@@ -7,9 +7,12 @@ struct Memory {
   static func address(of region: Int) -> UInt64 { 1 << 60 + UInt64(region) << 32 }
 
   static func region(at address: UInt64) -> (number: Int, offset: Int)? {
-    guard address >= 1 << 60 else { return nil }
+    guard (1 << 60..<1 << 61).contains(address) else { return nil }
     return (Int((address - 1 << 60) >> 32), Int(address & 0xFFFF_FFFF))
   }
+
+  /// The region that an address is in, or shortly before or behind.
+  static func region(near address: UInt64) -> Int? { region(at: address &+ 1 << 31)?.number }
 
   subscript(region: Int) -> [Term]? {
     get { regions[region] }

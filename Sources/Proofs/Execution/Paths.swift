@@ -7,6 +7,9 @@ struct Path {
   var condition: Condition
   var memory: Memory
   var registers: [SymbolicValue?]
+
+  /// In which round the innermost loop around the block is.
+  var round: Int { position.count < 3 ? 0 : position[position.count - 2] }
 }
 
 /// The paths through one call of a function that still go on.
@@ -14,7 +17,7 @@ struct Paths {
   let function: Function
   let terms: Terms
   private var waiting: [Path] = []
-  /// What was allocated, to be released when the function returns.
+  /// What was allocated on the stack, to be released when the function returns.
   var frame: [Int] = []
   /// Of all paths that have come to their end.
   private var outcome: Executor.Outcome?

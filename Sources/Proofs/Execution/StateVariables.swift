@@ -4,7 +4,7 @@ import DistCheckCore
 struct StateVariables {
   /// The state, byte by byte.
   let bytes: [Term]
-  /// That lists whose order means nothing lie in the order of their elements.
+  /// That lists whose order means nothing lie in the order of their elements, and that sets have each element once.
   let isOrdered: Term
   private let part: Part
   /// The numbers of its variables.
@@ -155,6 +155,7 @@ private final class StateBuilder {
     let length = terms.concatenate(count.bytes[0], count.bytes[1])
     let zero = terms.constant(0, 8)
     let keepsOrder = list.isOrdered || list.links?.keepsOrder(example) ?? false
+    let isSet = list.isSet(example)
     var last: [Term]?
     var fitting: [(index: Int, offsets: Range<Int>, fits: ([Term]) -> Term)] = []
     let elements = (0..<list.capacity).map { index -> (Int, Part) in
@@ -163,7 +164,7 @@ private final class StateBuilder {
       let element = part(list.element, "\(name)[\(index)]", like: example + offset)
       if let last, !keepsOrder {
         let (isLess, isEqual) = terms.order(last, element.bytes)
-        isOrdered = terms.and(isOrdered, terms.or(terms.not(isThere), terms.or(isLess, isEqual)))
+        isOrdered = terms.and(isOrdered, terms.or(terms.not(isThere), isSet ? isLess : terms.or(isLess, isEqual)))
       }
       last = element.bytes
       if let fits = element.fits { fitting.append((index, offset..<offset + element.bytes.count, fits)) }
@@ -196,7 +197,7 @@ private final class StateBuilder {
   ) -> Part {
     let tagNumber = terms.variables.count
     let tag = terms.variable("\(name) case", width: 8, 0...UInt64(enumeration.cases.count - 1))
-    let tagBits = enumeration.tagBits(size: size)
+    let tags = CaseTag.all(of: enumeration, size: size)
     // Payloads in which something hidden lies are like those of zeros.
     let zeros = UnsafeMutableRawBufferPointer.allocate(byteCount: size + 16, alignment: 16)
     zeros.initializeMemory(as: UInt8.self, repeating: 0)
@@ -206,11 +207,9 @@ private final class StateBuilder {
     var fitting: [([Term]) -> Term] = []
     var payloads: [Part?] = []
     for (index, enumCase) in enumeration.cases.enumerated().reversed() {
-      var image = [UInt8](repeating: 0, count: (size + 15) / 8 * 8)
-      image.withUnsafeMutableBytes { enumeration.inject($0.baseAddress!, index) }
       // What is not needed to tell the case is zero where values are stored.
-      let bits = tagBits[index]
-      var bytes = (0..<size).map { terms.constant(UInt64(image[$0] & bits[$0]), 8) }
+      let caseTag = tags[index]
+      var bytes = caseTag.pattern.map { terms.constant(UInt64($0), 8) }
       let payload = enumCase.payload.map {
         part($0, "\(name).\(enumCase.name)", like: UnsafeRawPointer(zeros.baseAddress!))
       }
@@ -218,20 +217,12 @@ private final class StateBuilder {
       for (offset, byte) in (payload?.bytes ?? []).enumerated() { bytes[offset] = terms.or(bytes[offset], byte) }
       let isCase = terms.equal(tag, terms.constant(UInt64(index), 8))
       own = own.map { zip(bytes, $0).map { terms.choose(isCase, $0, $1) } } ?? bytes
-      let isTold = { [terms] (other: [Term]) in
-        (0..<size).reduce(terms.isTrue) { all, offset in
-          let mask = terms.constant(UInt64(bits[offset]), 8)
-          let value = terms.constant(UInt64(image[offset] & bits[offset]), 8)
-          return terms.and(all, terms.equal(terms.and(other[offset], mask), value))
-        }
-      }
+      let isTold = { [terms] in caseTag.isSet(in: $0, terms) }
       guard let payload else {
         conditions.append((isCase, isTold))
         continue
       }
-      let content = { [terms] (other: [Term]) in
-        payload.bytes.indices.map { terms.and(other[$0], terms.constant(UInt64(~bits[$0]), 8)) }
-      }
+      let content = { [terms] in caseTag.payload(of: $0, size: payload.bytes.count, terms) }
       conditions.append((isCase, { [terms] in terms.and(isTold($0), payload.matches(content($0))) }))
       if let fits = payload.fits {
         fitting.append { [terms] in terms.or(terms.not(isTold($0)), fits(content($0))) }

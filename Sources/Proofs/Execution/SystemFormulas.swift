@@ -9,6 +9,8 @@ final class SystemFormulas {
     var successor: [Term]
     /// Where it can fail, which is no step.
     var failures: [Failure] = []
+    /// Where it can touch memory that it does not have. The other formulas say nothing of such a step.
+    var strays: [Failure] = []
   }
 
   let system: TransitionSystem
@@ -16,10 +18,12 @@ final class SystemFormulas {
   let executor: Executor
   let state: StateVariables
 
-  init(_ system: TransitionSystem, _ code: CompiledCode, _ symbols: any SymbolFinding) {
+  var solver: Satisfiability { executor.solver }
+
+  init(_ system: TransitionSystem, _ program: ProgramCode, isStopped: @escaping () -> Bool) {
     self.system = system
     terms = Terms()
-    executor = Executor(code: code, terms: terms, symbols: symbols)
+    executor = Executor(code: program.code, terms: terms, symbols: program.symbols, isStopped: isStopped)
     state = StateVariables(system.layout, named: "s", like: system.initialStates[0], terms)
   }
 
@@ -55,7 +59,6 @@ final class SystemFormulas {
   /// - Parameter state: The bytes of the state where the step begins; nil for the one that all formulas speak of.
   func step(_ action: ActionTable, _ ordinal: Int, from state: [Term]? = nil) throws(Untranslatable) -> Step {
     let state = state ?? self.state.bytes
-    executor.failures = []
     let size = system.layout.words * 8
     var memory = Memory()
     let zero = terms.constant(0, 8)
@@ -70,10 +73,10 @@ final class SystemFormulas {
     let outcome = try call(Closure(of: action.expand), arguments, memory)
     guard let outcome, let room = outcome.memory[Memory.region(at: buffer)!.number]?[8],
       let successor = outcome.memory[Memory.region(at: target)!.number]
-    else { return Step(isEnabled: terms.isFalse, successor: state, failures: executor.failures) }
+    else { return Step(isEnabled: terms.isFalse, successor: state, failures: executor.failures, strays: executor.strays) }
     return Step(
       isEnabled: terms.and(outcome.condition.term(terms), terms.equal(room, zero)),
-      successor: Array(successor.prefix(state.count)), failures: executor.failures)
+      successor: Array(successor.prefix(state.count)), failures: executor.failures, strays: executor.strays)
   }
 
   // MARK: Predicates
@@ -100,7 +103,7 @@ final class SystemFormulas {
     guard let outcome = try call(closure, arguments, memory), case .scalar(let value)? = outcome.value else {
       return terms.isFalse
     }
-    return terms.and(outcome.condition.term(terms), value)
+    return terms.all([outcome.condition.term(terms), value, staysInMemory])
   }
 
   // MARK: Mappings
@@ -117,22 +120,46 @@ final class SystemFormulas {
     guard let outcome, let image = outcome.memory[target] else {
       return (terms.isFalse, Array(repeating: zero, count: layout.size))
     }
-    return (outcome.condition.term(terms), Array(image.prefix(layout.size)))
+    return (terms.and(outcome.condition.term(terms), staysInMemory), Array(image.prefix(layout.size)))
   }
 
   // MARK: Closures
+
+  /// Whether the last call has touched no memory that it does not have.
+  var staysInMemory: Term { terms.not(terms.any(executor.strays.map(\.condition))) }
 
   private func call(
     _ closure: Closure, _ arguments: [UInt64], _ memory: Memory
   ) throws(Untranslatable) -> Executor.Outcome? {
     guard let name = executor.symbols.symbol(at: UInt64(closure.code)) else {
-      throw Untranslatable("its code has no name in this program")
+      throw Untranslatable(Reason.unknown("code without a name"))
     }
-    guard let function = try executor.code.function(named: name) else {
-      throw Untranslatable("\(name) is not compiled with it")
-    }
-    executor.begin()
+    guard let function = try executor.code.function(named: name) else { throw .function(name, at: nil) }
     let values = (arguments + [UInt64(closure.context)]).map { SymbolicValue.scalar(terms.constant($0, 64)) }
-    return try executor.call(function, values, memory, Condition())
+    while true {
+      executor.begin()
+      do { return try executor.call(function, values, memory, Condition()) } catch {
+        if error.kind != .retry { throw error }
+      }
+    }
   }
+
+  // MARK: States
+
+  /// By number of a variable, its value in a state.
+  func values(of words: [UInt64]) -> [UInt64] {
+    var values = [UInt64](repeating: 0, count: terms.variables.count)
+    state.read(words, into: &values)
+    return values
+  }
+
+  /// The state for which the variables have these values.
+  func words(of values: [UInt64]) -> [UInt64] {
+    stateEvaluation.run(values)
+    var words = [UInt64](repeating: 0, count: system.layout.words)
+    for (index, byte) in state.bytes.enumerated() { words[index / 8] |= stateEvaluation[byte] << UInt64(index % 8 * 8) }
+    return system.canonical(words)
+  }
+
+  private lazy var stateEvaluation = Evaluation(of: state.bytes, terms)
 }

@@ -2,6 +2,14 @@ import DistCheckCore
 
 /// Everything that a specification says, as formulas, as far as it can be translated.
 struct Translation {
+  /// Parts are told apart by their numbers, since their names are the user's.
+  enum Part: Hashable {
+    case action(Int)
+    case property(Int)
+    case constraint
+    case mayStop
+  }
+
   struct Instance {
     var action: Int
     var ordinal: Int
@@ -9,79 +17,126 @@ struct Translation {
   }
 
   struct Predicate {
-    var name: String
+    var part: Part
     var holds: (UnsafeRawPointer) -> Bool
+    /// False where it fails.
     var term: Term
+    var failures: [Failure]
   }
 
   /// A part without a translation.
-  struct Gap {
-    var part: String
+  struct Gap: Error {
+    /// As a report calls it.
+    var name: String
     var reason: String
     var line: Int?
   }
 
   let formulas: SystemFormulas
   private(set) var instances: [Instance] = []
-  private(set) var invariants: [Predicate] = []
-  /// What else is true or false of a state: goals, the constraint, whether it may stop.
+  /// By action, how many instances it has at most.
+  private(set) var instanceLimits: [Int: Int] = [:]
   private(set) var predicates: [Predicate] = []
-  private(set) var gaps: [Gap] = []
-  private let code: CompiledCode
+  private(set) var gaps: [(part: Part, gap: Gap)] = []
+  /// By part, conditions under which its code takes one way or another.
+  private(set) var branches: [(part: Part, conditions: [Term])] = []
+  private var taken: [Executor.Branch: [[Term]]] = [:]
+
+  var system: TransitionSystem { formulas.system }
+  var terms: Terms { formulas.terms }
 
   /// - Parameters:
   ///   - instancesPerAction: Where an action has more, some of them, evenly spread.
+  ///   - mostInstances: An action has no translation if it brings their number above this.
   ///   - patience: How many seconds of the processor's time an instance or a property may take.
   ///   - isStopped: Asked now and then.
   init(
-    _ system: TransitionSystem, _ program: ProgramCode, instancesPerAction: Int = .max, patience: Double = .infinity,
-    isStopped: @escaping () -> Bool
+    _ system: TransitionSystem, _ program: ProgramCode, instancesPerAction: Int = .max, mostInstances: Int = 100_000,
+    patience: Double = .infinity, isStopped: @escaping () -> Bool
   ) {
-    code = program.code
-    formulas = SystemFormulas(system, program.code, program.symbols)
-    formulas.executor.isStopped = isStopped
+    formulas = SystemFormulas(system, program, isStopped: isStopped)
     formulas.executor.patience = patience
-    for (index, action) in system.actions.enumerated() {
-      translate("the action \(action.name)") { translation throws(Untranslatable) in
-        let count = try translation.formulas.instanceLimit(of: action)
-        var found: [Instance] = []
-        for ordinal in stride(from: 0, to: count, by: max(1, count / instancesPerAction)) {
-          let step = try translation.formulas.step(action, ordinal)
-          found.append(Instance(action: index, ordinal: ordinal, step: step))
-        }
-        translation.instances += found
+    for index in system.actions.indices {
+      translate(.action(index)) { translation throws(Untranslatable) in
+        try translation.translate(action: index, atMost: instancesPerAction, mostInstances: mostInstances)
       }
     }
-    for property in system.properties {
-      let name = "\"\(property.name)\""
+    for (index, property) in system.properties.enumerated() {
       switch property.predicate {
-      case .always(let holds): translate(name, property.name, holds, \.invariants)
-      case .sometimes(let holds), .possible(let holds): translate(name, property.name, holds, \.predicates)
+      case .always(let holds), .sometimes(let holds), .possible(let holds): translate(.property(index), holds)
       case .step, .temporal: break
       }
     }
-    translate("the state constraint", "", system.isWithinConstraint, \.predicates)
-    translate("mayStop", "mayStop", system.mayStop, \.predicates)
+    translate(.constraint, system.isWithinConstraint)
+    translate(.mayStop, system.mayStop)
   }
 
-  private mutating func translate(
-    _ part: String, _ name: String, _ holds: @escaping (UnsafeRawPointer) -> Bool,
-    _ list: WritableKeyPath<Translation, [Predicate]>
-  ) {
-    translate(part) { translation throws(Untranslatable) in
-      let term = try translation.formulas.holds(holds, in: translation.formulas.state.bytes)
-      translation[keyPath: list].append(Predicate(name: name, holds: holds, term: term))
+  func predicate(_ part: Part) -> Predicate? { predicates.first { $0.part == part } }
+
+  /// The state constraint. Without a translation it excludes nothing, which only makes a proof harder.
+  var constraint: Term { predicate(.constraint)?.term ?? terms.isTrue }
+
+  func name(of part: Part) -> String {
+    switch part {
+    case .action(let index): "the action \(system.actions[index].name)"
+    case .property(let index): "\"\(system.properties[index].name)\""
+    case .constraint: "the state constraint"
+    case .mayStop: "mayStop"
     }
   }
 
-  private mutating func translate(_ part: String, _ body: (inout Translation) throws(Untranslatable) -> Void) {
-    do throws(Untranslatable) { try body(&self) } catch { gaps.append(gap(part, error)) }
+  /// Without a line of its own, an error has that of the part's declaration.
+  func gap(_ part: Part, _ error: Untranslatable) -> Gap {
+    var line = error.location.flatMap { formulas.executor.code.specificationPosition(of: $0)?.line }
+    if case .action(let index) = part { line = line ?? system.actions[index].location.line }
+    if case .property(let index) = part { line = line ?? system.properties[index].location.line }
+    return Gap(name: name(of: part), reason: error.reason, line: line)
   }
 
-  func gap(_ part: String, _ error: Untranslatable) -> Gap {
-    Gap(part: part, reason: error.reason, line: error.location.flatMap { code.position(of: $0)?.line })
+  // MARK: Parts
+
+  private mutating func translate(action index: Int, atMost limit: Int, mostInstances: Int) throws(Untranslatable) -> [Term] {
+    let action = system.actions[index]
+    let count = try formulas.instanceLimit(of: action)
+    guard min(count, limit) <= mostInstances - instances.count else {
+      throw Untranslatable("the actions have more than \(mostInstances) instances; give parameters fewer values")
+    }
+    var found: [Instance] = []
+    for ordinal in stride(from: 0, to: count, by: max(1, count / limit)) {
+      found.append(Instance(action: index, ordinal: ordinal, step: try formulas.step(action, ordinal)))
+      noteBranches()
+    }
+    instances += found
+    instanceLimits[index] = count
+    return [terms.any(found.map(\.step.isEnabled))]
   }
 
-  /// The state constraint, where it has a translation.
-  var constraint: Term { predicates.first { $0.name.isEmpty }?.term ?? formulas.terms.isTrue }
+  private mutating func translate(_ part: Part, _ holds: @escaping (UnsafeRawPointer) -> Bool) {
+    translate(part) { translation throws(Untranslatable) in
+      let formulas = translation.formulas
+      let term = try formulas.holds(holds, in: formulas.state.bytes)
+      let failures = formulas.executor.failures + formulas.executor.strays
+      translation.predicates.append(Predicate(part: part, holds: holds, term: term, failures: failures))
+      translation.noteBranches()
+      return [term, formulas.terms.not(term)]
+    }
+  }
+
+  /// - Parameter body: Returns conditions that matter besides those of branches.
+  private mutating func translate(_ part: Part, _ body: (inout Translation) throws(Untranslatable) -> [Term]) {
+    taken = [:]
+    do throws(Untranslatable) {
+      let outcomes = try body(&self)
+      // In order, so that the same terms are made in each run.
+      let paths = taken.values.sorted { $0.joined().lexicographicallyPrecedes($1.joined()) }
+      branches.append((part, outcomes + paths.map { terms.any($0.map(terms.all)) }))
+    } catch { gaps.append((part, gap(part, error))) }
+  }
+
+  /// A branch can be on thousands of paths. The first ones stand for them.
+  private mutating func noteBranches() {
+    for (branch, paths) in formulas.executor.branches where taken[branch, default: []].count < 64 {
+      taken[branch, default: []] += paths
+    }
+  }
 }

@@ -5,13 +5,14 @@
 /// rest is inductive. (Floyd 1967; the greatest inductive subset: Flanagan and Leino, "Houdini, an Annotation Assistant for
 /// ESC/Java", 2001.)
 struct Induction {
-  struct Invariant {
-    var name: String
+  /// An invariant, or a property of steps.
+  struct Claim {
+    /// Tells it from the others.
+    var number: Int
+    /// What it says of the state before a step.
     var value: Term
-    /// The same of the state after a step.
+    /// Whether it still holds after the step.
     var next: Term
-    /// Which of the ``Candidates`` it is; nil for what the specification claims.
-    var candidate: Int?
   }
 
   /// A step of the system, as formulas.
@@ -25,14 +26,14 @@ struct Induction {
 
   /// Why an invariant was given up: a step from a state in which all others are true, or a query that took too long.
   struct Failure {
-    var invariant: String
+    var claim: Int
     var transition: Transition
     /// By number of a variable, its value; nil where the solver gave no answer.
     var state: [UInt64]?
   }
 
   struct Result {
-    var kept: [Invariant]
+    var kept: [Claim]
     var failures: [Failure] = []
     /// Where it was stopped: how many steps had been shown not to make any of what was kept until then false. Nil where it came to
     /// its end, and what is kept is inductive.
@@ -47,8 +48,10 @@ struct Induction {
   /// How many steps are asked about at once: with more, a query takes longer than several with fewer.
   private static let most = 8
 
-  /// - Parameter preferred: Values that the state before a step is to have where it can.
-  func run(_ invariants: [Invariant], preferred: [(term: Term, value: UInt64)]) -> Result {
+  /// - Parameters:
+  ///   - given: What is known of the state before a step.
+  ///   - preferred: Values that this state is to have where it can.
+  func run(_ invariants: [Claim], given: [Term], preferred: [(term: Term, value: UInt64)]) -> Result {
     var kept = invariants
     var failures: [Failure] = []
     // Since something was given up the last time.
@@ -69,7 +72,7 @@ struct Induction {
           groups += [group.prefix(group.count / 2), group.suffix(group.count - group.count / 2)]
           continue
         }
-        let answer = ask(group, kept, preferred)
+        let answer = ask(group, kept, given, preferred)
         // A query that was cut short says nothing.
         if case .unknown = answer, isStopped() {
           return Result(kept: kept, failures: failures, shownSteps: shownSteps)
@@ -82,11 +85,11 @@ struct Induction {
           let broken = kept.filter { evaluation[$0.next] == 0 }
           guard let transition, !broken.isEmpty else {
             // An answer that is none: better no proof than a wrong one.
-            failures += kept.map { Failure(invariant: $0.name, transition: group.first!) }
+            failures += kept.map { Failure(claim: $0.number, transition: group.first!) }
             return Result(kept: [], failures: failures)
           }
-          failures += broken.map { Failure(invariant: $0.name, transition: transition, state: values) }
-          kept.removeAll { invariant in broken.contains { $0.name == invariant.name } }
+          failures += broken.map { Failure(claim: $0.number, transition: transition, state: values) }
+          kept.removeAll { invariant in broken.contains { $0.number == invariant.number } }
           (isStable, shownSteps) = (false, 0)
           groups.append(group)
         case .unknown where group.count > 1:
@@ -96,11 +99,11 @@ struct Induction {
         case .unknown:
           // Which of the invariants is it?
           let lost = kept.filter { invariant in
-            if case .impossible = ask(group, kept, [], breaking: [invariant]) { false } else { true }
+            !ask(group, kept, given, [], breaking: [invariant]).isImpossible
           }
           if isStopped() { return Result(kept: kept, failures: failures, shownSteps: shownSteps) }
-          failures += lost.map { Failure(invariant: $0.name, transition: group.first!) }
-          kept.removeAll { invariant in lost.contains { $0.name == invariant.name } }
+          failures += lost.map { Failure(claim: $0.number, transition: group.first!) }
+          kept.removeAll { invariant in lost.contains { $0.number == invariant.number } }
           if !lost.isEmpty { (isStable, shownSteps) = (false, 0) }
         }
       }
@@ -110,12 +113,12 @@ struct Induction {
 
   /// Whether one of some steps can make one of some invariants false.
   private func ask(
-    _ group: ArraySlice<Transition>, _ kept: [Invariant], _ preferred: [(term: Term, value: UInt64)],
-    breaking: [Invariant]? = nil
-  ) -> Solving.Answer {
+    _ group: ArraySlice<Transition>, _ kept: [Claim], _ given: [Term], _ preferred: [(term: Term, value: UInt64)],
+    breaking: [Claim]? = nil
+  ) -> SolverAnswer {
     let step = group.reduce(terms.isFalse) { terms.or($0, terms.and($1.isEnabled, $1.leadsToNext)) }
     let isBroken = (breaking ?? kept).reduce(terms.isFalse) { terms.or($0, terms.not($1.next)) }
     let comment = "can one of \(group.count) steps make one of \((breaking ?? kept).count) invariants false?"
-    return solving.canHold(kept.map(\.value) + [step, isBroken], comment, preferred: preferred)
+    return solving.canHold(given + kept.map(\.value) + [step, isBroken], comment, preferred: preferred)
   }
 }

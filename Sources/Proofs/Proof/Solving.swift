@@ -1,15 +1,5 @@
-/// SMT queries about terms.
+/// The SMT queries that a proof rests on.
 final class Solving {
-  enum Answer {
-    /// By number of a variable, its value.
-    case possible([UInt64])
-    case impossible
-    case unknown
-  }
-
-  /// As SMT-LIB calls it.
-  private enum Verdict { case sat, unsat, unknown }
-
   let terms: Terms
   private let solver: Z3
   private var text: SMTText
@@ -41,14 +31,8 @@ final class Solving {
   }
 
   /// Whether what is asserted can be true.
-  ///
-  /// Each query goes to a SAT solver: two to four times as fast as what Z3 does by itself between `push` and `pop`.
-  private func ask(milliseconds: Int) -> Verdict {
-    if hasLostTrack { return .unknown }
-    let tactic = "(then simplify propagate-values solve-eqs bit-blast sat)"
-    let answer = solver.evaluate("(check-sat-using (try-for \(tactic) \(milliseconds)))\n")
-    if answer.contains("error") { return .unknown }
-    return answer.contains("unsat") ? .unsat : answer.hasPrefix("sat") ? .sat : .unknown
+  private func ask(milliseconds: Int) -> SolverAnswer {
+    hasLostTrack ? .unknown : solver.answer(to: SMTText.check(milliseconds: milliseconds), text)
   }
 
   /// Something that is true in all queries from here on.
@@ -61,7 +45,7 @@ final class Solving {
   /// - Parameters:
   ///   - comment: What the query is about, for whoever reads the transcript.
   ///   - preferred: Values that variables are to have where they can, the first before the others.
-  func canHold(_ assertions: [Term], _ comment: String, preferred: [(term: Term, value: UInt64)] = []) -> Answer {
+  func canHold(_ assertions: [Term], _ comment: String, preferred: [(term: Term, value: UInt64)] = []) -> SolverAnswer {
     if assertions.contains(terms.isFalse) { return .impossible }
     queryCount += 1
     var commands = "; \(comment)\n"
@@ -73,14 +57,11 @@ final class Solving {
     for assertion in assertions { commands += "(assert \(text.name(assertion)))\n" }
     say(commands)
     defer { say("(pop)\n") }
-    let verdict = ask(milliseconds: milliseconds)
+    let answer = ask(milliseconds: milliseconds)
     // SMT-LIB states the expected answer before the query.
-    transcript?.append("(set-info :status \(verdict))\n(check-sat)\n")
-    switch verdict {
-    case .unsat: return .impossible
-    case .unknown: return .unknown
-    case .sat: return .possible(simplest(terms.variables.map(value), assertions, tests))
-    }
+    transcript?.append("(set-info :status \(answer.status))\n(check-sat)\n")
+    guard case .possible(let values) = answer else { return answer }
+    return .possible(simplest(values, assertions, tests))
   }
 
   /// An answer in which as many of some tests are true as can be found in a fifth of the time of a query.
@@ -94,26 +75,13 @@ final class Solving {
     while let group = groups.popLast(), ContinuousClock.now < end, !solver.isStopped() {
       let asserted = (accepted + group).map { "(assert \(text.name($0)))\n" }.joined()
       tell("(pop)\n(push)\n\(asserted)")
-      if ask(milliseconds: milliseconds / 20) == .sat {
+      if case .possible(let found) = ask(milliseconds: milliseconds / 20) {
         accepted += group
-        values = terms.variables.map(value)
+        values = found
       } else if group.count > 1 {
         groups += [group.suffix(group.count - group.count / 2), group.prefix(group.count / 2)]
       }
     }
     return values
-  }
-
-  private func value(_ variable: (name: String, term: Term)) -> UInt64 {
-    // A variable that nobody has spoken of can have any value.
-    if !text.knows(variable.term) { return terms.facts(of: variable.term).low }
-    let name = text.name(variable.term)
-    let answer = solver.evaluate("(get-value (\(name)))\n")
-    guard let start = answer.lastIndex(of: " ") else { return terms.facts(of: variable.term).low }
-    let word = answer[answer.index(after: start)...].prefix { $0 != ")" }
-    if word == "true" { return 1 }
-    if word.hasPrefix("#x") { return UInt64(word.dropFirst(2), radix: 16) ?? 0 }
-    if word.hasPrefix("#b") { return UInt64(word.dropFirst(2), radix: 2) ?? 0 }
-    return terms.facts(of: variable.term).low
   }
 }

@@ -8,7 +8,7 @@ struct Unrolling {
   /// That steps lead from each of them to the next.
   private(set) var steps: Term
 
-  init(_ translation: Translation, length: Int) throws(Untranslatable) {
+  init(_ translation: Translation, length: Int) throws(Translation.Gap) {
     let (formulas, terms) = (translation.formulas, translation.formulas.terms)
     let system = formulas.system
     steps = terms.isTrue
@@ -17,8 +17,10 @@ struct Unrolling {
       let state = StateVariables(system.layout, named: "before\(number)", like: system.initialStates[0], terms)
       var step = terms.isFalse
       for instance in translation.instances {
-        let one = try formulas.step(system.actions[instance.action], instance.ordinal, from: state.bytes)
-        step = terms.or(step, terms.and(one.isEnabled, after.isMeant(by: one.successor)))
+        do {
+          let one = try formulas.step(system.actions[instance.action], instance.ordinal, from: state.bytes)
+          step = terms.or(step, terms.and(one.isEnabled, after.isMeant(by: one.successor)))
+        } catch { throw translation.gap(.action(instance.action), error) }
       }
       steps = terms.and(steps, terms.and(state.isOrdered, step))
       states.append(state)

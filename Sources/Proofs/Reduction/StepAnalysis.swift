@@ -17,7 +17,8 @@ public struct StepAnalysis {
   }
 
   private let system: TransitionSystem
-  private let formulas: SystemFormulas
+  private let translation: Translation
+  private var formulas: SystemFormulas { translation.formulas }
   private let isStopped: () -> Bool
   private var finder: UseFinder
   private var probe: StepProbe
@@ -36,7 +37,8 @@ public struct StepAnalysis {
     of system: TransitionSystem, _ program: ProgramCode, isStopped: @escaping () -> Bool
   ) throws(Obstacle) -> StepRelation {
     var analysis = StepAnalysis(system, program, isStopped)
-    try analysis.findUses(program)
+    try analysis.validate()
+    try analysis.findUses()
     let count = min(5_000, 500 + 200_000 / max(1, analysis.steps.count))
     let reached = NativeCode(system).reachedStates(atMost: count, isStopped: isStopped)
     analysis.sample = stride(from: 0, to: reached.count, by: max(1, reached.count / 500)).map { reached[$0] }
@@ -55,40 +57,47 @@ public struct StepAnalysis {
 
   private init(_ system: TransitionSystem, _ program: ProgramCode, _ isStopped: @escaping () -> Bool) {
     (self.system, self.isStopped) = (system, isStopped)
-    formulas = SystemFormulas(system, program.code, program.symbols)
-    formulas.executor.isStopped = isStopped
-    finder = UseFinder(formulas)
+    translation = Translation(system, program, mostInstances: Self.mostSteps, isStopped: isStopped)
+    finder = UseFinder(translation.formulas)
     probe = StepProbe(system, finder.parts, [])
   }
 
   private var stepSet: StepRelation.Steps { StepRelation.Steps(of: steps.count) }
 
+  private func validate() throws(Obstacle) {
+    do { _ = try translation.validate(isStopped: isStopped) } catch {
+      switch error {
+      case .gap(let gap): throw obstacle(gap)
+      case .disagreement(let difference): throw .disagreement(difference)
+      case .stopped: throw .stopped
+      }
+    }
+    if let gap = translation.strayAccess(where: formulas.terms.isTrue) { throw obstacle(gap) }
+  }
+
+  private func obstacle(_ gap: Translation.Gap) -> Obstacle {
+    isStopped() ? .stopped : .untranslatable(part: gap.name, reason: gap.reason, line: gap.line)
+  }
+
   // MARK: Single steps
 
-  private mutating func findUses(_ program: ProgramCode) throws(Obstacle) {
-    func obstacle(_ part: String, _ error: Untranslatable) -> Obstacle {
-      if isStopped() { return .stopped }
-      let line = error.location.flatMap { program.code.position(of: $0)?.line }
-      return .untranslatable(part: part, reason: error.reason, line: line)
-    }
+  private mutating func findUses() throws(Obstacle) {
     var actions: [StepRelation.Action] = []
     for (number, action) in system.actions.enumerated() {
       actions.append(StepRelation.Action(first: steps.count, .instances))
       do throws(Untranslatable) {
-        let count = try formulas.instanceLimit(of: action)
-        if steps.count + count > Self.mostSteps { throw Untranslatable("there are too many instances to compare") }
         let first = steps.count
-        for ordinal in 0..<count {
-          steps.append(try finder.uses(of: try formulas.step(action, ordinal), number, ordinal))
+        for instance in translation.instances where instance.action == number {
+          steps.append(try finder.uses(of: instance.step, number, instance.ordinal))
         }
-        if case .bytes = action.identity, count > 0 {
+        if case .bytes = action.identity, steps.count > first {
           // Which instance is which depends on the state.
           let all = steps[first...].dropFirst().reduce(steps[first]) { $0.union($1) }
           steps.removeSubrange(first...)
           steps.append(all.union(all))
           actions[number].division = .none
         }
-      } catch { throw obstacle("the action \(action.name)", error) }
+      } catch { throw obstacle(translation.gap(.action(number), error)) }
     }
     relation = StepRelation(actions: actions, count: steps.count)
     relation.groups = stepSet
@@ -230,11 +239,30 @@ public struct StepAnalysis {
 
   // MARK: Properties
 
+  /// The bits that decide a predicate.
+  private func bits(of part: Translation.Part) -> PartBits {
+    translation.predicate(part).map { finder.bits(of: [$0.term]) } ?? PartBits(finder.parts, all: true)
+  }
+
+  /// A formula is false where its predicate fails, but a search has to report that. So the steps that decide whether it fails
+  /// keep their order.
+  private mutating func keepFailures(of part: Translation.Part) {
+    var bits = PartBits(finder.parts, all: true)
+    if let predicate = translation.predicate(part) {
+      let fails = formulas.terms.any(predicate.failures.map(\.condition))
+      if formulas.solver.check(formulas.terms.and(formulas.state.isOrdered, fails)).isImpossible { return }
+      bits = finder.bits(of: [fails])
+    }
+    var writers = stepSet
+    for (number, step) in steps.enumerated() where step.writes.intersects(bits) { writers.insert(number) }
+    for step in steps.indices where writers.contains(step) { relation.conflicts[step].formUnion(writers) }
+  }
+
   /// A step that leaves the state constraint is the last of its run, so it disables all others.
   private mutating func addConstraint() {
     let holds = system.isWithinConstraint
-    let term = try? formulas.holds(holds, in: formulas.state.bytes)
-    let bits = term.map { finder.bits(of: [$0]) } ?? PartBits(finder.parts, all: true)
+    let bits = bits(of: .constraint)
+    keepFailures(of: .constraint)
     for (number, step) in steps.enumerated() where step.writes.intersects(bits) {
       guard effect(number, on: holds, bits, predicate: system.properties.count).makesFalse else { continue }
       relation.conflicts[number] = StepRelation.Steps(of: steps.count, all: true)
@@ -245,7 +273,9 @@ public struct StepAnalysis {
   private mutating func add(_ property: PropertyTable, _ number: Int) {
     switch property.predicate {
     case .always(let holds): add(holds, number, isSought: false)
-    case .sometimes(let holds): add(holds, number, isSought: true)
+    case .sometimes(let holds):
+      add(holds, number, isSought: true)
+      keepFailures(of: .property(number))
     case .step(let holds): add(holds)
     // These are not checked in a reduced search, or on a graph of their own.
     case .possible, .temporal: break
@@ -256,8 +286,7 @@ public struct StepAnalysis {
   ///
   /// - Parameter isSought: Whether a state that satisfies it is looked for, and not one that violates it.
   private mutating func add(_ holds: @escaping (UnsafeRawPointer) -> Bool, _ predicate: Int, isSought: Bool) {
-    let term = try? formulas.holds(holds, in: formulas.state.bytes)
-    let bits = term.map { finder.bits(of: [$0]) } ?? PartBits(finder.parts, all: true)
+    let bits = bits(of: .property(predicate))
     var (breaking, mending) = (stepSet, [Int]())
     for (number, step) in steps.enumerated() where step.writes.intersects(bits) {
       let effect = effect(number, on: holds, bits, predicate: predicate)

@@ -3,7 +3,6 @@
 /// Both orders of the two are formulas over a state, the states after one step, and the state after both.
 final class StepQueries {
   private let formulas: SystemFormulas
-  private let solver: Z3
   private let isStopped: () -> Bool
   /// After the first step, after the second one, and after both.
   private let afterFirst: StateVariables
@@ -35,7 +34,7 @@ final class StepQueries {
 
   /// Nil where there is no solver.
   init?(_ formulas: SystemFormulas, isStopped: @escaping () -> Bool) {
-    guard let solver = Z3(isStopped: isStopped) else { return nil }
+    guard formulas.solver.isAvailable else { return nil }
     self.formulas = formulas
     self.isStopped = isStopped
     let (system, terms) = (formulas.system, formulas.terms)
@@ -43,7 +42,6 @@ final class StepQueries {
       StateVariables(system.layout, named: name, like: system.initialStates[0], terms)
     }
     (afterFirst, afterSecond, afterBoth) = (state("first"), state("second"), state("both"))
-    self.solver = solver
   }
 
   /// Nil where there is no answer.
@@ -133,19 +131,12 @@ final class StepQueries {
     return answer ?? true
   }
 
-  /// Many small queries, each by itself: Z3 gets slower with all that it was told before.
   private func ask(_ term: Term) -> Bool? {
-    var text = SMTText(formulas.terms)
-    let answer = solver.evaluate(
-      """
-      (reset)
-      (set-logic QF_BV)
-      \(text.claim(term))
-      (check-sat-using (try-for (then simplify propagate-values solve-eqs bit-blast sat) 2000))
-
-      """)
-    if answer.contains("error") { return nil }
-    return answer.contains("unsat") ? false : answer.contains("sat") ? true : nil
+    switch formulas.solver.check(term) {
+    case .possible: true
+    case .impossible: false
+    case .unknown: nil
+    }
   }
 
   private func step(_ step: StepProbe.Step, from origin: Origin) -> Step? {

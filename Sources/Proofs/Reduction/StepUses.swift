@@ -73,7 +73,7 @@ struct UseFinder {
       let byte = truths.simplify(successor)
       if byte == formulas.state.bytes[offset] { continue }
       guard let (part, index) = owners[offset] else {
-        if isMeaningful(offset) { throw Untranslatable("it changes a constant") }
+        if isMeaningful(offset) { throw Untranslatable(Reason.transport) }
         continue
       }
       guard parts.parts[part].isNumber else {

@@ -1,7 +1,7 @@
 /// Terms in the language of SMT solvers, SMT-LIB 2.6 with the theory of bit vectors.
 struct SMTText {
   let terms: Terms
-  /// What was said of each term already.
+  /// Declared variables, and terms that have a definition.
   private var isDefined: Set<Int32> = []
 
   init(_ terms: Terms) { self.terms = terms }
@@ -11,6 +11,7 @@ struct SMTText {
     var text = ""
     for next in news(of: term) {
       let node = terms.node(next)
+      isDefined.insert(next.number)
       if node.operation == .variable {
         text += declaration(next, node)
       } else {
@@ -21,11 +22,14 @@ struct SMTText {
   }
 
   /// The claim that a term is true, by itself. Z3 4.8 reads it twenty times as fast as definitions.
-  mutating func claim(_ term: Term) -> String {
-    var (declarations, claim, depth) = ("", "(assert ", 0)
+  ///
+  /// - Parameter premise: The name of a truth value on which the claim depends.
+  mutating func claim(_ term: Term, if premise: String = "true") -> String {
+    var (declarations, claim, depth) = ("", "(assert (=> \(premise) ", 1)
     for next in news(of: term) {
       let node = terms.node(next)
       if node.operation == .variable {
+        isDefined.insert(next.number)
         declarations += declaration(next, node)
       } else {
         claim += "(let ((t\(next.number) \(expression(node)))) "
@@ -35,26 +39,24 @@ struct SMTText {
     return declarations + claim + name(term) + String(repeating: ")", count: depth + 1) + "\n"
   }
 
-  /// What a term consists of and has not been spoken of, parts first. From here on it has.
-  private mutating func news(of term: Term) -> [Term] {
-    var news: [Term] = []
+  /// Asks whether what is asserted can be true.
+  ///
+  /// The query goes to a SAT solver: two to four times as fast as what Z3 does by itself between `push` and `pop`.
+  static func check(milliseconds: Int) -> String {
+    "(check-sat-using (try-for (then simplify propagate-values solve-eqs bit-blast sat) \(milliseconds)))\n"
+  }
+
+  /// What a term consists of and has no declaration or definition, parts first.
+  private func news(of term: Term) -> [Term] {
+    var seen: Set<Int32> = []
     var stack = [term]
-    while let next = stack.last {
-      if isDefined.contains(next.number) {
-        stack.removeLast()
-        continue
-      }
+    while let next = stack.popLast() {
       let node = terms.node(next)
-      let missing = [node.a, node.b, node.c].filter { $0.number >= 0 && !isDefined.contains($0.number) }
-      if !missing.isEmpty {
-        stack += missing
-        continue
-      }
-      stack.removeLast()
-      isDefined.insert(next.number)
-      if node.operation != .constant { news.append(next) }
+      if node.operation == .constant || isDefined.contains(next.number) || !seen.insert(next.number).inserted { continue }
+      node.forEachPart { stack.append($0) }
     }
-    return news
+    // Whatever a term consists of was made before it.
+    return seen.sorted().map { Term(number: $0) }
   }
 
   private func sort(_ node: Terms.Node) -> String { node.width == 1 ? "Bool" : "(_ BitVec \(node.width))" }
@@ -66,8 +68,7 @@ struct SMTText {
     return text + "(assert (bvule t\(variable.number) \(Self.number(facts.high, Int(node.width)))))\n"
   }
 
-  /// Whether a solver has heard of a term.
-  func knows(_ term: Term) -> Bool { isDefined.contains(term.number) }
+  func declares(_ variable: Term) -> Bool { isDefined.contains(variable.number) }
 
   static func number(_ value: UInt64, _ width: Int) -> String { "(_ bv\(value) \(width))" }
 

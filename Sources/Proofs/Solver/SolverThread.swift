@@ -1,5 +1,6 @@
 import DistCheckCore
 import DistCheckRuntime
+import Synchronization
 
 /// The solver's own thread: Z3 reads and simplifies for seconds without checking whether it was interrupted, and is left behind then.
 final class SolverThread {
@@ -10,6 +11,9 @@ final class SolverThread {
     /// It has crashed, or does not answer any more, or nobody asks any more.
     case over
   }
+
+  /// Whether that has happened to any solver of this process.
+  static let hasCrashed = Atomic(false)
 
   /// How long a solver that was interrupted may go on.
   private static let patience = Duration.milliseconds(500)
@@ -74,6 +78,7 @@ final class SolverThread {
         var answer: String?
         ignoringFaults { answer = self.evaluate(commands) }
         condition.lock()
+        if answer == nil { Self.hasCrashed.store(true, ordering: .relaxed) }
         if case .asked = state { set(answer.map { .answered($0) } ?? .over) }
       }
     }

@@ -110,6 +110,16 @@ final class ColumnEvaluation {
 
   // MARK: Running
 
+  /// Runs for any number of states, block by block. The body finds the values for those states in the first rows.
+  func run(_ assignments: [[UInt64]], _ body: (Range<Int>) -> Void) {
+    for start in stride(from: 0, to: assignments.count, by: Self.height) {
+      let block = start..<min(assignments.count, start + Self.height)
+      for index in block { set(assignments[index], row: index - start) }
+      run()
+      body(block)
+    }
+  }
+
   func run() {
     for step in steps {
       switch step.operation {

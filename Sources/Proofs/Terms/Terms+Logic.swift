@@ -71,6 +71,9 @@ extension Terms {
     return make(Node(operation: .or, width: UInt8(width), a: a, b: b), found)
   }
 
+  func all(_ truths: some Sequence<Term>) -> Term { truths.reduce(isTrue) { and($0, $1) } }
+  func any(_ truths: some Sequence<Term>) -> Term { truths.reduce(isFalse) { or($0, $1) } }
+
   func xor(_ a: Term, _ b: Term) -> Term {
     let (a, b) = (min(a, b), max(a, b))
     let width = width(a)
@@ -121,26 +124,6 @@ extension Terms {
       return depth > 0 && isChoiceOfConstants(node.b, depth: depth - 1) && isChoiceOfConstants(node.c, depth: depth - 1)
     default: return false
     }
-  }
-
-  /// The values of a choice between constants, in order; nil for other terms, and for more values than asked for.
-  func constants(of term: Term, atMost limit: Int) -> [UInt64]? {
-    var found: Set<UInt64> = []
-    var seen: Set<Term> = []
-    var stack = [term]
-    while let next = stack.popLast() {
-      if !seen.insert(next).inserted { continue }
-      let node = node(next)
-      if node.operation == .constant {
-        found.insert(node.value)
-        if found.count > limit { return nil }
-      } else if node.operation == .choose {
-        stack += [node.b, node.c]
-      } else {
-        return nil
-      }
-    }
-    return found.sorted()
   }
 
   // MARK: Comparisons

@@ -10,9 +10,10 @@ struct ProveCommand: AsyncParsableCommand, TimeLimited {
     commandName: "prove",
     abstract: "Prove the invariants of a model for any number of steps.",
     discussion: """
-      Each action is compiled to a formula, and the solver Z3 says whether a step of it can make an Always false. If so, the \
-      report shows that step, and whether a run gets there. Write further invariants that help the proof as \
-      Inductive("…") { s in … } (Documentation/Proofs.md). Needs Linux and the library of Z3: apt-get install libz3-4.
+      Each action is compiled to a formula, and the solver Z3 says whether a step of it can make an Always false. If so, \
+      distcheck looks for the invariants that are missing, or for a run that violates the property. You can also write \
+      invariants that help as Inductive("…") { s in … } (Documentation/Proofs.md). With a range, as in -D nodes=3...8, what \
+      was found for one size is tried at the next. Needs Linux and the library of Z3: apt-get install libz3-4.
       """)
 
   @OptionGroup var choice: ModelChoice
@@ -38,8 +39,12 @@ struct ProveCommand: AsyncParsableCommand, TimeLimited {
       valueName: "states"))
   var comparedStates: Int?
 
+  @Flag(name: .customLong("no-inference"), help: "Do not look for missing invariants.")
+  var skipsInference = false
+
   @OptionGroup var timeout: TimeoutOption<Self>
-  static let timeoutHelp = "Give up after this time: 90, 90s, 5m, 2h."
+  static let timeoutHelp = 
+    "Give up on a model after this time: 90, 90s, 5m, 2h. (default: none, but a minute to look for invariants)"
 
   @OptionGroup var json: JSONFlag
 
@@ -54,33 +59,62 @@ struct ProveCommand: AsyncParsableCommand, TimeLimited {
   }
 
   func run() async throws {
-    let chosen = try await ChosenModel(choice, command: "prove", prefersHolding: true, optimization: .always)
-    let limit = timeout.limit
-    var proving = Request.Proving(code: try await chosen.code().ir.path)
-    (proving.property, proving.bound, proving.comparedStates) = (property, bound, comparedStates)
-    proving.questions = queriesFile.map { URL(filePath: $0).path }
-    proving.timeoutMilliseconds = limit?.milliseconds
-    let events = try await chosen.runner.ask(
-      chosen.program, .prove(chosen.subject, proving), about: chosen.model,
-      deadline: timeout.deadline)
-    try end(events.last)
-  }
-
-  private func end(_ event: Event?) throws {
+    let combinations = ConstantSetting.combinations(try ConstantSetting.all(choice.constants.settings))
+    if combinations.count > 1, queriesFile != nil {
+      throw CommandError(.usage, "--smt: writes the questions of one proof; give each constant one value")
+    }
     var options = TextRecorder.Options()
     options.isFull = full.isSet
     let recorder = Terminal.recorders(writesJSON: json.isSet, options)
-    switch event {
+    var sweep = ProofSweep()
+    var statuses: [Status] = []
+    for values in combinations where Interrupts.count == 0 {
+      var choice = choice
+      choice.constants.settings = values.map { "\($0.name)=\($0.value)" }
+      do { statuses.append(try await prove(choice, &sweep, recorder)) } catch let error as CommandError {
+        guard combinations.count > 1, error.status != .usage else { throw error }
+        let label = choice.constants.settings.joined(separator: ", ")
+        Terminal.complain("\(label): \(error.message)")
+        sweep.addFailure(as: label)
+        statuses.append(error.status)
+      }
+    }
+    if statuses.count < combinations.count { statuses.append(.inconclusive) }
+    if combinations.count > 1, comparedStates == nil, !json.isSet { for line in sweep.summary { Terminal.print(line) } }
+    let status = Status.mostSerious(statuses)
+    if status != .success { throw ExitCode(status) }
+  }
+
+  private func prove(_ choice: ModelChoice, _ sweep: inout ProofSweep, _ recorder: [any Recorder]) async throws -> Status {
+    let chosen = try await ChosenModel(choice, command: "prove", prefersHolding: true, optimization: .always)
+    var proving = Request.Proving(code: try await chosen.code().ir.path)
+    (proving.property, proving.bound, proving.comparedStates) = (property, bound, comparedStates)
+    (proving.infers, proving.knownLemmas) = (!skipsInference, sweep.lemmas)
+    proving.questions = queriesFile.map { URL(filePath: $0).path }
+    proving.timeoutMilliseconds = timeout.limit?.milliseconds
+    let events = try await chosen.runner.ask(
+      chosen.program, .prove(chosen.subject, proving), about: chosen.model, deadline: timeout.deadline
+    ) { event in
+      guard case .searched(let progress) = event, let activity = progress.activity else { return "" }
+      return "  \(chosen.model.name): \(activity), \(Int(progress.seconds)) s"
+    }
+    let label = choice.constants.settings.joined(separator: ", ")
+    switch events.last {
     case .proved(var report)?:
-      if !choice.constants.settings.isEmpty { report.model += ", \(choice.constants.settings.joined(separator: ", "))" }
+      if !label.isEmpty { report.model += ", \(label)" }
+      report.foundAt = sweep.add(report, as: label)
+      for (index, property) in report.properties.enumerated() {
+        report.properties[index].replayCommand = property.counterexample.map {
+          chosen.runner.replayCommand(choice.constants.settings, choice.compilation.companions, $0.token)
+        }
+      }
       recorder.record(.proved(report))
-      if report.isProved { return }
-      let isBroken = report.properties.contains { $0.isViolated == true || $0.verdict == .falseInitially }
-      throw ExitCode(isBroken ? Status.safety : .inconclusive)
+      if report.isProved { return .success }
+      return report.properties.contains { $0.isViolated == true } ? .safety : .inconclusive
     case .agreement(var report)?:
-      if !choice.constants.settings.isEmpty { report.model += ", \(choice.constants.settings.joined(separator: ", "))" }
+      if !label.isEmpty { report.model += ", \(label)" }
       recorder.record(.agreement(report))
-      if !report.differences.isEmpty { throw ExitCode(.internalFault) }
+      return report.differences.isEmpty ? .success : .internalFault
     default: throw CommandError(.internalFault, "the compiled specification gave no report")
     }
   }

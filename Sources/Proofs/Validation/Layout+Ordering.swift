@@ -74,8 +74,9 @@ extension Layout.List {
     } else {
       if (1..<max(1, count)).allSatisfy({ isBefore($0 - 1, $0) }) { return }
       order.sort(by: isBefore)
-      // Sets and growing networks have an element once. Whether this is one is not known, so that all are treated so.
-      order = order.indices.filter { $0 == 0 || isBefore(order[$0 - 1], order[$0]) }.map { order[$0] }
+      if isSet(address) {
+        order = order.indices.filter { $0 == 0 || isBefore(order[$0 - 1], order[$0]) }.map { order[$0] }
+      }
     }
     withUnsafeTemporaryAllocation(byteCount: max(1, count * stride), alignment: 16) { copy in
       copy.baseAddress!.copyMemory(from: slots, byteCount: count * stride)

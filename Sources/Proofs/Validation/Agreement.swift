@@ -6,6 +6,10 @@ public struct Agreement {
   public var reachedStates = 0
   public var randomStates = 0
   public var comparisons = 0
+  /// States that the solver chose, so that every branch is taken. They are not counted among the comparisons.
+  package var chosenStates = 0
+  /// The parts that have a branch for which it gave no answer.
+  package var incompleteParts: [String] = []
   /// The first ones.
   public var differences: [String] = []
   /// Parts without a translation.
@@ -27,20 +31,19 @@ public struct Agreement {
   }
 
   init(_ translation: Translation, _ reached: [[UInt64]], randomStates limit: Int, isStopped: () -> Bool) {
-    gaps = translation.gaps.map { ($0.part, $0.reason, $0.line) }
+    gaps = translation.gaps.map { ($0.gap.name, $0.gap.reason, $0.gap.line) }
     var comparison = Comparison(translation)
     var random = RandomStates(translation.formulas)
-    let height = ColumnEvaluation.height
-    while reachedStates < reached.count, !isStopped() {
-      let block = reached[reachedStates..<min(reached.count, reachedStates + height)]
-      comparison.run(block)
-      reachedStates += block.count
-    }
+    reachedStates = comparison.run(reached, isStopped: isStopped)
+    var block: [[UInt64]] = []
     while randomStates < limit, !isStopped() {
-      let block = (0..<min(height, limit - randomStates)).map { _ in random.next(from: reached) }
-      comparison.run(block[...])
-      randomStates += block.count
+      block = (0..<min(ColumnEvaluation.height, limit - randomStates)).map { _ in random.next(from: reached) }
+      randomStates += comparison.run(block, isStopped: isStopped)
     }
-    (comparisons, differences) = (comparison.count, comparison.differences)
+    comparisons = comparison.count
+    let witnesses = Witnesses(translation, besides: reached.suffix(ColumnEvaluation.height) + block)
+    chosenStates = comparison.run(witnesses.states, isStopped: isStopped)
+    incompleteParts = witnesses.incomplete.map(translation.name)
+    differences = comparison.differences
   }
 }

@@ -25,6 +25,7 @@ struct Comparison {
   private let evaluation: ColumnEvaluation
   private let code: NativeCode
   private var groups: [Group] = []
+  private let instanceLimits: [Int: Int]
   private let predicates: [Predicate]
   /// Whether lists are in the order that a proof assumes of every state.
   private let isOrdered: UnsafePointer<UInt8>
@@ -37,12 +38,13 @@ struct Comparison {
   init(_ translation: Translation) {
     system = translation.formulas.system
     state = translation.formulas.state
-    let predicates = translation.invariants + translation.predicates
+    let predicates = translation.predicates
+    instanceLimits = translation.instanceLimits
     let roots = translation.instances.flatMap { [$0.step.isEnabled] + $0.step.successor } + predicates.map(\.term)
     let evaluation = ColumnEvaluation(of: roots + [state.isOrdered], translation.formulas.terms)
     self.evaluation = evaluation
     isOrdered = evaluation.bytes(of: state.isOrdered)
-    self.predicates = predicates.map { Predicate(name: $0.name, holds: $0.holds, truth: evaluation.bytes(of: $0.term)) }
+    self.predicates = predicates.map { Predicate(name: translation.name(of: $0.part), holds: $0.holds, truth: evaluation.bytes(of: $0.term)) }
     values = Array(repeating: 0, count: translation.formulas.terms.variables.count)
     var last = -1
     for instance in translation.instances {
@@ -59,8 +61,16 @@ struct Comparison {
     code = NativeCode(system, room: groups.map(\.instances.count).max() ?? 1)
   }
 
-  /// - Parameter states: Up to ``ColumnEvaluation/height``.
-  mutating func run(_ states: ArraySlice<[UInt64]>) {
+  /// - Returns: In how many of the states it has compared.
+  mutating func run(_ states: [[UInt64]], isStopped: () -> Bool) -> Int {
+    for start in stride(from: 0, to: states.count, by: ColumnEvaluation.height) {
+      if isStopped() { return start }
+      run(states[start...].prefix(ColumnEvaluation.height))
+    }
+    return states.count
+  }
+
+  private mutating func run(_ states: ArraySlice<[UInt64]>) {
     for (row, state) in states.enumerated() {
       self.state.read(state, into: &values)
       evaluation.set(values, row: row)
@@ -68,6 +78,10 @@ struct Comparison {
     evaluation.run()
     for (row, state) in states.enumerated() {
       if isOrdered[row] == 0 { note("a list is not in the order of its elements", state) }
+      for (action, limit) in instanceLimits {
+        let action = system.actions[action]
+        if (try? code.instanceCount(of: action, in: state)) ?? 0 > limit { note("\(action.name) has more instances", state) }
+      }
       for group in groups {
         count += group.instances.count
         if !agrees(on: group, in: state, row) { compareEach(of: group, in: state, row) }
@@ -75,7 +89,7 @@ struct Comparison {
       for predicate in predicates {
         count += 1
         let found = (try? code.holds(predicate.holds, in: state)) ?? false
-        if found != (predicate.truth[row] == 1) { note("\"\(predicate.name)\" is \(found)", state) }
+        if found != (predicate.truth[row] == 1) { note("\(predicate.name) is \(found)", state) }
       }
     }
   }

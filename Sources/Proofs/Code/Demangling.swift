@@ -1,0 +1,22 @@
+#if canImport(Glibc)
+  import Glibc
+#else
+  import Darwin
+#endif
+
+enum Demangling {
+  private typealias Demangle =
+    @convention(c) (UnsafePointer<CChar>, Int, UnsafeMutablePointer<CChar>?, UnsafeMutablePointer<Int>?, UInt32) ->
+    UnsafeMutablePointer<CChar>?
+
+  /// The name of a function as its source has it, without its parameters.
+  static func name(of symbol: String) -> String {
+    guard let function = dlsym(nil, "swift_demangle"),
+      let text = unsafeBitCast(function, to: Demangle.self)(symbol, symbol.utf8.count, nil, nil, 0)
+    else { return symbol }
+    defer { free(text) }
+    var name = Substring(String(cString: text))
+    if name.hasPrefix("("), let end = name.firstRange(of: "):") { name = name[end.upperBound...] }
+    return String(name.prefix { $0 != "(" }.split(separator: " : ").first ?? name)
+  }
+}

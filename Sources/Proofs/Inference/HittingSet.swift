@@ -1,0 +1,102 @@
+/// Distinct rows of bits, one after the other.
+struct Rows {
+  /// Words of a row.
+  let width: Int
+  private(set) var words: [UInt64] = []
+  private var known: Set<[UInt64]> = []
+
+  init(width: Int) { self.width = width }
+
+  var count: Int { known.count }
+
+  func contains(_ row: [UInt64]) -> Bool { known.contains(row) }
+
+  mutating func insert(_ row: [UInt64]) {
+    if known.insert(row).inserted { words += row }
+  }
+}
+
+/// Finds few positions such that each of many rows differs from a target in one of them.
+///
+/// It solves the problem for a few rows, and adds the row nearest to the target of those that the solution misses.
+/// (An implicit hitting set: Moreno-Centeno and Karp, 2013.)
+final class HittingSet {
+  let target: [UInt64]
+  private let rows: Rows
+  private let costs: [Int]
+  /// The positions that cost 1. All others cost 2.
+  private let cheap: [UInt64]
+  /// Of the rows that were added, where they differ from the target.
+  private var differences: [UInt64] = []
+  private var steps = 0
+
+  init(target: [UInt64], rows: Rows, costs: [Int]) {
+    (self.target, self.rows, self.costs) = (target, rows, costs)
+    var cheap = [UInt64](repeating: 0, count: rows.width)
+    for (position, cost) in costs.enumerated() where cost == 1 { cheap[position >> 6] |= 1 << UInt64(position & 63) }
+    self.cheap = cheap
+  }
+
+  /// Nil if there are no such positions that cost so much at most, or if it is stopped.
+  func solve(cost: Int, isStopped: () -> Bool) -> [Int]? {
+    let all = [UInt64](repeating: .max, count: rows.width)
+    while let chosen = search(Array(stride(from: 0, to: differences.count, by: rows.width)), all, cost, isStopped) {
+      guard let start = nearestRow(missedBy: chosen) else { return chosen }
+      differences += (0..<rows.width).map { rows.words[start + $0] ^ target[$0] }
+    }
+    return nil
+  }
+
+  private func nearestRow(missedBy positions: [Int]) -> Int? {
+    var best: (start: Int, distance: Int)?
+    let (words, target, width) = (rows.words, target, rows.width)
+    for start in stride(from: 0, to: words.count, by: width) {
+      if positions.contains(where: { (words[start + $0 >> 6] ^ target[$0 >> 6]) &>> UInt64($0) & 1 == 1 }) { continue }
+      var distance = 0
+      for word in 0..<width { distance += (words[start + word] ^ target[word]).nonzeroBitCount }
+      if distance < best?.distance ?? .max { best = (start, distance) }
+    }
+    return best?.start
+  }
+
+  /// Branches on the row with the fewest positions left.
+  ///
+  /// - Parameter open: Where the differences begin that no position has hit yet.
+  private func search(_ open: [Int], _ allowed: [UInt64], _ budget: Int, _ isStopped: () -> Bool) -> [Int]? {
+    if open.isEmpty { return [] }
+    steps += 1
+    if budget == 0 || steps.isMultiple(of: 1024) && isStopped() {
+      // So that the other branches ask, too.
+      if budget > 0 { steps -= 1 }
+      return nil
+    }
+    let (differences, width) = (differences, rows.width)
+    // With little left, one position has to hit all rows.
+    for word in 0..<width {
+      var common = allowed[word] & (budget == 1 ? cheap[word] : .max)
+      for start in open where common != 0 { common &= differences[start + word] }
+      if common != 0 { return [word << 6 + common.trailingZeroBitCount] }
+    }
+    if budget == 1 { return nil }
+    var allowed = budget == 2 ? zip(allowed, cheap).map { $0 & $1 } : allowed
+    var best = (start: 0, count: Int.max)
+    for start in open {
+      var count = 0
+      for word in 0..<width { count += (differences[start + word] & allowed[word]).nonzeroBitCount }
+      if count < best.count { best = (start, count) }
+    }
+    for word in 0..<width {
+      var candidates = differences[best.start + word] & allowed[word]
+      while candidates != 0 {
+        let bit = candidates & (0 &- candidates)
+        let position = word << 6 + bit.trailingZeroBitCount
+        candidates ^= bit
+        // Later branches do without it.
+        allowed[word] ^= bit
+        let rest = open.filter { differences[$0 + word] & bit == 0 }
+        if let found = search(rest, allowed, budget - costs[position], isStopped) { return found + [position] }
+      }
+    }
+    return nil
+  }
+}

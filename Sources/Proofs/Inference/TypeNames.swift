@@ -1,0 +1,23 @@
+/// What a specification calls its types: `Node`, where the compiled program only knows `ID<Nodes, 3>`.
+struct TypeNames {
+  /// The longest types first, since they can contain others.
+  private let aliases: [(type: String, name: String)]
+
+  /// - Parameter sizes: The integer generic parameters of the model.
+  init(source: String, sizes: [String: Int]) {
+    var aliases: [(type: String, name: String)] = []
+    for statement in source.split(whereSeparator: { $0.isNewline || $0 == ";" }) {
+      let words = statement.split(separator: " ", maxSplits: 3)
+      guard words.count == 4, words[0] == "typealias", words[2] == "=", let end = words[3].firstIndex(of: ">"),
+        let start = words[3][..<end].firstIndex(of: "<")
+      else { continue }
+      let arguments = words[3][start..<end].dropFirst().filter { $0 != " " && $0 != "_" }.split(separator: ",")
+      let values = arguments.map { sizes[String($0)].map { "\($0)" } ?? String($0) }
+      aliases.append(("\(words[3][..<start])<\(values.joined(separator: ", "))>", String(words[1])))
+    }
+    self.aliases = aliases.sorted { $0.type.count > $1.type.count }
+  }
+
+  /// Without an alias, the name has the sizes of this model in it.
+  func name(of type: String) -> String { aliases.reduce(type) { $0.replacing($1.type, with: $1.name) } }
+}
