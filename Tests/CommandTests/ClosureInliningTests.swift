@@ -23,7 +23,7 @@ struct ClosureInliningTests {
 
   private let forwarder = """
 
-    define internal swiftcc i1 @"loopTA"(ptr %0, ptr swiftself %1) {
+    define internal swiftcc i1 @"$sloopTA"(ptr %0, ptr swiftself %1) {
       %2 = getelementptr inbounds nuw <{ %swift.refcounted, %swift.function }>, ptr %1, i32 0, i32 1
       %.fn = getelementptr inbounds nuw %swift.function, ptr %2, i32 0, i32 0
       %3 = load ptr, ptr %.fn, align 8
@@ -34,7 +34,7 @@ struct ClosureInliningTests {
     """
 
   @Test(arguments: [
-    #"call void @add(ptr @"loopTA", ptr %1)"#, #"call void @add(i64 ptrtoint (ptr @"loopTA" to i64), i64 %3)"#,
+    #"call void @add(ptr @"$sloopTA", ptr %1)"#, #"call void @add(i64 ptrtoint (ptr @"$sloopTA" to i64), i64 %3)"#,
   ])
   func known(use: String) {
     let text = ClosureInlining.apply(to: maker(use) + forwarder)
@@ -45,15 +45,15 @@ struct ClosureInliningTests {
 
   @Test(arguments: [
     // Another context, one from elsewhere, and none that can be seen.
-    #"call void @add(ptr @"loopTA", ptr %4)"#, #"call void @add(ptr @"loopTA", ptr null)"#,
-    #"store ptr @"loopTA", ptr %5, align 8"#,
+    #"call void @add(ptr @"$sloopTA", ptr %4)"#, #"call void @add(ptr @"$sloopTA", ptr null)"#,
+    #"store ptr @"$sloopTA", ptr %5, align 8"#,
   ])
   func unknown(use: String) {
     #expect(ClosureInlining.apply(to: maker(use) + forwarder).contains("%3 = load ptr, ptr %.fn, align 8"))
   }
 
   @Test func usedTwice() {
-    let use = #"call void @add(ptr @"loopTA", ptr %1)"#
+    let use = #"call void @add(ptr @"$sloopTA", ptr %1)"#
     let text = ClosureInlining.apply(to: maker(use) + maker(use, name: "others") + maker(use, name: "more") + forwarder)
     #expect(text.contains("%3 = load ptr, ptr %.fn, align 8"))
   }
@@ -68,7 +68,8 @@ struct ClosureInliningTests {
       }
 
       """
-    let text = "\ndefine swiftcc i1 @loopSuccessorBuffer\(body)\ndefine swiftcc i1 @other\(body)"
+    let text = [SwiftSymbolTests.loop, "$s20CheckedSpecification15SuccessorBufferV1fyS2iFZ"]
+      .map { "\ndefine swiftcc i1 @\"\($0)\"\(body)" }.joined()
     let expected = text.split(separator: "(i64 1), !dbg", maxSplits: 1).joined(separator: "(i64 1) alwaysinline, !dbg")
     #expect(ClosureInlining.apply(to: text) == expected)
   }

@@ -7,11 +7,11 @@ struct CopyRemovalTests {
   /// A function that reads an element of an array that lies eight bytes into its argument.
   private func function(
     argument: String = "ptr noalias readonly captures(none) %0", size: Int = 24, alignment: Int = 4,
-    between: String = ""
+    between: String = "", name: String = "a (name), \\22 and so on"
   ) -> String {
     """
 
-    define internal swiftcc i64 @"a (name), \\22 and so on"(\(argument), i64 %1) #0 {
+    define internal swiftcc i64 @"\(name)"(\(argument), i64 %1) #0 {
     entry:
       %2 = alloca [3 x i64], align 8
       %.log = getelementptr inbounds nuw i8, ptr %0, i64 8
@@ -51,10 +51,25 @@ struct CopyRemovalTests {
     "  %9 = call i64 @f(ptr %2)\n",
     "  call void @llvm.memcpy.p0.p0.i64(ptr align 8 %2, ptr align 8 %8, i64 24, i1 false)\n",
     "  %9 = phi ptr [ %2, %entry ], [ %8, %a ]\n",
+    // A field in backticks can be named like an instruction.
+    "  store ptr %2, ptr %\".a = load b\", align 8\n",
+    "  store ptr %2, ptr %\".a call void @llvm.lifetime.end(i64 24, b)\", align 8\n",
   ])
   func otherUses(line: String) {
     let text = function(between: line)
     #expect(CopyRemoval.apply(to: text) == text)
+  }
+
+  /// Only the engine promises to leave a state alone that it hands over by a raw pointer.
+  @Test(arguments: [(SwiftSymbolTests.loop, true), ("$s20CheckedSpecification15SuccessorBufferV1fyS2iFZ", false)])
+  func statesOfTheEngine(name: String, isRemoved: Bool) {
+    let text = function(argument: "ptr readonly captures(none) %0", name: name)
+    #expect(CopyRemoval.apply(to: text).contains("memcpy") != isRemoved)
+  }
+
+  @Test func namesStayAsTheyAre() {
+    let line = "  %\".b align 8, !noalias !7\" = load i64, ptr %2, align"
+    #expect(CopyRemoval.apply(to: function(between: "\(line) 8, !noalias !7\n")).contains("\(line) 4\n"))
   }
 
   @Test func copyOfAPart() {

@@ -30,3 +30,6 @@ void cc_kill_group(pid_t group);
 
 /// A hash of megabytes, against damage. In C, since unoptimised Swift would take a second for it.
 uint64_t cc_checksum(const void *start, size_t count);
+
+/// Of Swift's runtime, which has no header for it. Without a buffer, it returns a text that the caller frees, or null.
+char *swift_demangle(const char *name, size_t count, char *buffer, size_t *capacity, uint32_t flags);

@@ -23,12 +23,12 @@ struct ClosureInlining {
     return result
   }
 
-  /// Whether a text names a forwarder. Where there are several of a name, they are numbered.
-  private static func namesForwarder(_ text: Substring) -> Bool { text.has("TA\"") || text.has("TA.") }
+  /// Rules out most texts quickly. Where there are several forwarders of a name, they are numbered.
+  private static func mayNameForwarder(_ text: Substring) -> Bool { text.has("TA\"") || text.has("TA.") }
 
   /// Looks for places that put functions into a context, and hand it on beside its forwarder.
   private mutating func note(_ function: Substring) {
-    guard Self.namesForwarder(function) else { return }
+    guard Self.mayNameForwarder(function) else { return }
     var places = FunctionPlaces()
     var functions: [Substring: [Substring: Substring]] = [:]
     var contexts: [Substring: Substring] = [:]
@@ -36,12 +36,12 @@ struct ClosureInlining {
       places.note(line)
       if line.hasPrefix("  store ptr @"), let place = LLVMIR.names(in: line).last.flatMap({ places[$0] }) {
         functions[place.context, default: [:]][place.field] = LLVMIR.symbols(in: line)[0]
-      } else if line.has(" = ptrtoint ptr %") {
+      } else if line.hasSyntax(" = ptrtoint ptr %") {
         let names = LLVMIR.names(in: line)
         contexts[names[0]] = names[1]
       }
-      guard Self.namesForwarder(line) else { continue }
-      for symbol in LLVMIR.symbols(in: line) where Self.namesForwarder(symbol) {
+      guard Self.mayNameForwarder(line) else { continue }
+      for symbol in LLVMIR.symbols(in: line) where SwiftSymbol(symbol).isForwarder {
         let isKnown = captured[symbol] != nil
         // Behind it, alone or as a number.
         let rest = line[symbol.endIndex...]
@@ -53,24 +53,24 @@ struct ClosureInlining {
 
   private func inlining(in function: Substring) -> String {
     let head = LLVMIR.head(of: function)
-    if head.has(" optnone ") { return String(function) }
+    if head.hasSyntax(" optnone ") { return String(function) }
     // The loop of an action is given guard and effect as arguments.
-    if let name = LLVMIR.symbols(in: head).first, Self.namesForwarder(name) {
+    if let name = LLVMIR.symbols(in: head).first, SwiftSymbol(name).isForwarder {
       return Self.inliningCalls(in: naming(captured[name] ?? [:], in: function)[...], of: " @")
     }
-    return head.has("SuccessorBuffer") ? Self.inliningCalls(in: function, of: " %") : String(function)
+    return SwiftSymbol(definedBy: head).isLoopOfAction ? Self.inliningCalls(in: function, of: " %") : String(function)
   }
 
   /// A forwarder that names what it is known to find in its context.
   private func naming(_ functions: [Substring: Substring], in forwarder: Substring) -> String {
-    let context = LLVMIR.arguments(of: LLVMIR.head(of: forwarder)).last { $0.has(" swiftself ") }
+    let context = LLVMIR.arguments(of: LLVMIR.head(of: forwarder)).last { $0.hasSyntax(" swiftself ") }
     guard !functions.isEmpty, let context = context.flatMap({ LLVMIR.names(in: $0).last }) else {
       return String(forwarder)
     }
     var places = FunctionPlaces()
     return LLVMIR.lines(of: forwarder).map { line in
       places.note(line)
-      guard line.has(" = load ptr, "),
+      guard line.hasSyntax(" = load ptr, "),
         let place = places[LLVMIR.names(in: line)[1]], place.context == context,
         let function = functions[place.field]
       else { return line }
@@ -83,9 +83,9 @@ struct ClosureInlining {
     guard function.has(" call swiftcc ") else { return String(function) }
     return LLVMIR.lines(of: function).map { line in
       // A call with attributes of its own may be one that is not to be inlined.
-      guard let call = line.first(" call swiftcc "), let arguments = line[call.upperBound...].first("("),
+      guard let call = line.firstSyntax(" call swiftcc "), let arguments = line[call.upperBound...].firstSyntax("("),
         line[call.upperBound..<arguments.lowerBound].has(called), let end = line.lastIndex(of: ")"),
-        !line[end...].has(" #")
+        !line[end...].hasSyntax(" #")
       else { return line }
       return line[...end] + " alwaysinline" + line[end...].dropFirst()
     }.joined(separator: "\n")
@@ -104,11 +104,11 @@ private struct FunctionPlaces {
   subscript(address: Substring) -> Place? { functions[address] }
 
   mutating func note(_ line: Substring) {
-    guard line.has(" = getelementptr inbounds nuw ") else { return }
+    guard line.hasSyntax(" = getelementptr inbounds nuw ") else { return }
     let names = LLVMIR.names(in: line)
-    if line.has("nuw <{ %swift.refcounted, "), let index = line.first(", i32 0, i32 ") {
+    if line.hasSyntax("nuw <{ %swift.refcounted, "), let index = line.firstSyntax(", i32 0, i32 ") {
       fields[names[0]] = Place(context: names.last!, field: line[index.upperBound...].prefix { $0.isNumber })
-    } else if line.has("nuw %swift.function, "), line.has(", i32 0, i32 0") {
+    } else if line.hasSyntax("nuw %swift.function, "), line.hasSyntax(", i32 0, i32 0") {
       functions[names[0]] = fields[names.last!]
     }
   }

@@ -41,8 +41,8 @@ struct CopyRemoval {
     lines = LLVMIR.lines(of: function)
     let arguments = LLVMIR.arguments(of: lines[0])
     let takesStates = Self.takesStates(lines[0])
-    for argument in arguments where argument.hasPrefix("ptr ") && argument.has(" readonly ") {
-      if takesStates || argument.has(" noalias "), let name = LLVMIR.names(in: argument).last {
+    for argument in arguments where argument.hasPrefix("ptr ") && argument.hasSyntax(" readonly ") {
+      if takesStates || argument.hasSyntax(" noalias "), let name = LLVMIR.names(in: argument).last {
         constants.insert(name)
       }
     }
@@ -55,9 +55,10 @@ struct CopyRemoval {
   }
 
   /// Whether it is one of the functions that the engine calls with pointers to states, which it leaves alone meanwhile: they
-  /// take raw pointers, of which Swift promises nothing. The names hold the types of the closures they come from.
+  /// take raw pointers, of which Swift promises nothing.
   private static func takesStates(_ head: Substring) -> Bool {
-    ["SuccessorBuffer", "SbSVcfU", "SbSV_SVtcfU"].contains(where: head.has)
+    let symbol = SwiftSymbol(definedBy: head)
+    return symbol.isLoopOfAction || symbol.isCondition
   }
 
   private func withoutCopies() -> String {
@@ -71,7 +72,7 @@ struct CopyRemoval {
 
   private mutating func removeCopies() -> Bool {
     var hasChanged = false
-    for number in lines.indices where lines[number].has(" = alloca ") {
+    for number in lines.indices where lines[number].hasSyntax(" = alloca ") {
       if removeCopy(at: number) { hasChanged = true }
     }
     return hasChanged
@@ -91,9 +92,9 @@ struct CopyRemoval {
       next += 1
       for use in uses[pointer] ?? [] where !lines[use].isEmpty {
         let line = lines[use]
-        if line.has(" call void @llvm.lifetime.") {
+        if line.hasSyntax(" call void @llvm.lifetime.") {
           marks.append(use)
-        } else if line.has(" call void @llvm.memcpy.") {
+        } else if line.hasSyntax(" call void @llvm.memcpy.") {
           let places = LLVMIR.arguments(of: line).prefix(2).map { LLVMIR.names(in: $0).last }
           if places[0] != pointer {
             readers.append(use)
@@ -102,9 +103,9 @@ struct CopyRemoval {
           } else {
             return false
           }
-        } else if line.has(" = load "), !line.has(" load volatile "), !line.has(" load atomic ") {
+        } else if line.hasSyntax(" = load "), !line.hasSyntax(" load volatile "), !line.hasSyntax(" load atomic ") {
           readers.append(use)
-        } else if line.has(" = getelementptr ") {
+        } else if line.hasSyntax(" = getelementptr ") {
           pointers.append(LLVMIR.names(in: line)[0])
         } else if isOnlyRead(pointer, by: line) {
           readers.append(use)
@@ -127,19 +128,19 @@ struct CopyRemoval {
 
   /// Whether a line calls a function that does nothing with a pointer but read what is there.
   private func isOnlyRead(_ pointer: Substring, by line: Substring) -> Bool {
-    guard line.has(" call "), let name = LLVMIR.symbols(in: line).first, line[name.endIndex...].hasPrefix("("),
+    guard line.hasSyntax(" call "), let name = LLVMIR.symbols(in: line).first, line[name.endIndex...].hasPrefix("("),
       let head = heads[name]
     else { return false }
     let (arguments, parameters) = (LLVMIR.arguments(of: line), LLVMIR.arguments(of: head))
     return arguments.count == parameters.count
       && zip(arguments, parameters).allSatisfy { argument, parameter in
         LLVMIR.names(in: argument).last != pointer
-          || parameter.has(" readonly ") && parameter.has(" captures(none) ")
+          || parameter.hasSyntax(" readonly ") && parameter.hasSyntax(" captures(none) ")
       }
   }
 
   private static func alignment(_ line: Substring) -> Int {
-    line.first("align ").flatMap { Int(line[$0.upperBound...].prefix(while: \.isNumber)) } ?? 1
+    line.firstSyntax(" align ").flatMap { Int(line[$0.upperBound...].prefix(while: \.isNumber)) } ?? 1
   }
 
   /// Part of an argument, in bytes.
@@ -163,7 +164,7 @@ struct CopyRemoval {
       if constants.contains(name) {
         return Source(argument: name, offset: offset, size: size, alignment: alignment)
       }
-      guard let line = definitions[name].map({ lines[$0] }), let start = line.first("= getelementptr "),
+      guard let line = definitions[name].map({ lines[$0] }), let start = line.firstSyntax("= getelementptr "),
         let part = line[start.upperBound...].prefixMatch(of: patterns.offset), let bytes = Int(part.2)
       else { return nil }
       name = part.1
@@ -180,14 +181,18 @@ struct CopyRemoval {
 
   /// A line that reads the place instead, which may be less aligned, and for which what was said of the variable is not true.
   private func reading(_ line: Substring, alignment: Int) -> Substring {
-    let aligned = line.replacing(patterns.alignment) { "align \(min(Int($0.1) ?? 1, alignment))" }
-    return aligned.has("alias") || aligned.has("!tbaa") ? aligned.replacing(patterns.aliasing, with: "") : aligned
+    let aligned = line.replacing(patterns.alignment) { match in
+      match.1.map { " align \(min(Int($0) ?? 1, alignment))" } ?? String(match.0)
+    }
+    guard aligned.has("alias") || aligned.has("!tbaa") else { return aligned }
+    return aligned.replacing(patterns.aliasing) { $0.1 ?? "" }
   }
 }
 
 /// One for all functions, as each regular expression is compiled when it is first used.
 private struct Patterns {
   let offset = /[a-z ]*i8, ptr (%"[^"]*"|%[\w.$-]+), i64 (-?\d+)(,|$)/
-  let alignment = /align (\d+)/
-  let aliasing = /, !(noalias|alias\.scope|tbaa|tbaa\.struct) !\d+/
+  // These two also match quoted names, which then stay as they are.
+  let alignment = /"[^"]*"| align (\d+)/
+  let aliasing = /("[^"]*")|, !(?:noalias|alias\.scope|tbaa|tbaa\.struct) !\d+/
 }

@@ -2,6 +2,9 @@ import Foundation
 
 /// How LLVM writes a module down (LLVM Language Reference Manual).
 enum LLVMIR {
+  /// Encloses a name with unusual characters. Inside the name it is escaped.
+  fileprivate static let quote = UInt8(ascii: "\"")
+
   /// The text with each function replaced, from behind the word `define` to the closing brace.
   static func replacingFunctions(in text: String, by replacement: (Substring) -> String) -> String {
     var result = ""
@@ -44,11 +47,17 @@ enum LLVMIR {
     let text = line.utf8
     var names: [Substring] = []
     var place = text.startIndex
-    while let start = text[place...].firstIndex(of: UInt8(ascii: sign)) {
+    func end(ofQuoteAt start: Substring.Index) -> Substring.Index {
+      text[text.index(after: start)...].firstIndex(of: quote).map { text.index(after: $0) } ?? text.endIndex
+    }
+    while let start = text[place...].firstIndex(where: { $0 == UInt8(ascii: sign) || $0 == quote }) {
+      if text[start] == quote {
+        place = end(ofQuoteAt: start)
+        continue
+      }
       place = text.index(after: start)
-      if place < text.endIndex, text[place] == UInt8(ascii: "\"") {
-        let end = text[text.index(after: place)...].firstIndex(of: UInt8(ascii: "\""))
-        place = end.map { text.index(after: $0) } ?? text.endIndex
+      if place < text.endIndex, text[place] == quote {
+        place = end(ofQuoteAt: place)
       } else {
         place = text[place...].firstIndex { !isPartOfName($0) } ?? text.endIndex
       }
@@ -69,7 +78,7 @@ enum LLVMIR {
 
   /// What stands between the parentheses behind the name of a function, piece by piece.
   static func arguments(of line: Substring) -> [Substring] {
-    guard let at = line.first("@")?.lowerBound else { return [] }
+    guard let at = line.firstSyntax("@")?.lowerBound else { return [] }
     var pieces: [Substring] = []
     var (depth, isQuoted) = (0, false)
     var start = at
@@ -115,4 +124,16 @@ extension Substring {
   }
 
   func has(_ text: StaticString) -> Bool { first(text) != nil }
+
+  /// Where a text occurs first in a line of LLVM IR, outside quotes. Values are named after the user's fields.
+  func firstSyntax(_ text: StaticString) -> Range<Index>? {
+    var rest = self
+    while let found = rest.first(text) {
+      if utf8[..<found.lowerBound].count(where: { $0 == LLVMIR.quote }).isMultiple(of: 2) { return found }
+      rest = rest[found.upperBound...]
+    }
+    return nil
+  }
+
+  func hasSyntax(_ text: StaticString) -> Bool { firstSyntax(text) != nil }
 }

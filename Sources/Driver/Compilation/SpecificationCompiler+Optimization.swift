@@ -52,13 +52,13 @@ extension SpecificationCompiler {
   /// run once at most. It is left as it is, or left out if nobody calls it, which takes half the time.
   private static func prepared(_ function: Substring) -> String {
     let first = LLVMIR.head(of: function)
-    let isSeldomRun = first.has(" swiftcc ") && isSeldomRun(first)
+    let isSeldomRun = first.hasSyntax(" swiftcc ") && isSeldomRun(first)
     var head = String(first)
     if isSeldomRun, let attributes = head.lastIndex(of: "#") {
       head.insert(contentsOf: "noinline optnone ", at: attributes)
     }
     // Proofs call the accessors of types by their names.
-    let mayGo = isSeldomRun && !first.has("Ma\"(")
+    let mayGo = isSeldomRun && !SwiftSymbol(definedBy: first).isTypeAccessor
     for linkage in ["linkonce_odr hidden "] + (mayGo ? ["hidden "] : []) where head.hasPrefix(linkage) {
       head = "internal " + head.dropFirst(linkage.count)
     }
@@ -68,7 +68,7 @@ extension SpecificationCompiler {
   /// Whether it makes a model or the list of them, or is generic, and not specialised for the types of the specification: then
   /// it has arguments for those, which are the only ones with names.
   private static func isSeldomRun(_ head: Substring) -> Bool {
-    head.has("6models") || head.has("@\"$s17DistCheckLanguage5ModelV")
+    SwiftSymbol(definedBy: head).makesModels
       || LLVMIR.arguments(of: head).contains { argument in
         LLVMIR.names(in: argument).last.map { !$0.dropFirst().allSatisfy(\.isNumber) } ?? false
       }

@@ -355,7 +355,9 @@ final class Interpreter {
       name = symbols.symbol(at: address)
     }
     if let name {
-      if name.contains("20specificationFailure") || name.contains("17_assertionFailure") { return nil }
+      if ["$s13DistCheckCore20specificationFailure", "$ss17_assertionFailure"].contains(where: name.hasPrefix) {
+        return nil
+      }
       if let function = try code.function(named: name) {
         return try call(function, arguments, position ?? specificationPosition(location))
       }
