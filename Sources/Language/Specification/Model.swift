@@ -125,6 +125,7 @@ public struct Model {
 
   /// Checks only these properties. That helps if the model violates another property on a shorter path: the search
   /// would end there, and never come to the violation that you want to see.
+  /// A proof still uses the `Inductive` properties.
   ///
   /// ```swift
   /// Model("any number of crashes", Bully<3>()).checking("one coordinator")
@@ -190,7 +191,7 @@ public struct Model {
     if !fairness.isEmpty { try system.validateFairness() }
     if !hasStrengthenings { system = system.withoutStrengthenings() }
     for name in checked where !system.properties.contains(where: { $0.name == name }) { throw .noSuchProperty(name) }
-    if !checked.isEmpty { system.properties.removeAll { !checked.contains($0.name) } }
+    if !checked.isEmpty { system.properties.removeAll { !checked.contains($0.name) && !$0.isStrengthening } }
     if mayStop { system.mayStop = { _ in true } }
     for kind in faultBudget.limits.keys.sorted(by: { $0.name < $1.name }) where !system.faultKinds.contains(kind) {
       throw .noSuchFault(kind.name, others: system.faultKinds.map(\.name))
