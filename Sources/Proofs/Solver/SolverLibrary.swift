@@ -7,10 +7,17 @@
 #endif
 
 /// The library of Z3, if there is one on this machine.
+///
+/// `DISTCHECK_Z3` names the file. Without that variable, the first folder of `LD_LIBRARY_PATH` that has the library
+/// provides it, and then the system. The name of the file has a version in it, so the loader cannot be asked by name.
 public enum SolverLibrary {
-  private static let names = ["libz3.so.4", "libz3.so", "libz3.so.4.8", "libz3.dylib"]
+  /// Loaded once, and never changed or closed.
+  nonisolated(unsafe) private static let loaded = load()
 
-  static var handle: UnsafeMutableRawPointer? { names.lazy.compactMap { dlopen($0, RTLD_NOW) }.first }
+  static var handle: UnsafeMutableRawPointer? { loaded.handle }
+
+  /// One line that says why the library that `DISTCHECK_Z3` names cannot be used. No other copy is tried then.
+  package static var problem: String? { loaded.problem }
 
   /// `4.8.12`; nil where there is none.
   public static var version: String? {
@@ -23,5 +30,84 @@ public enum SolverLibrary {
     var (major, minor, build, revision): (UInt32, UInt32, UInt32, UInt32) = (0, 0, 0, 0)
     unsafeBitCast(function, to: GetVersion.self)(&major, &minor, &build, &revision)
     return "\(major).\(minor).\(build)"
+  }
+
+  // MARK: Loading
+
+  private typealias Attempt = (handle: UnsafeMutableRawPointer?, problem: String?)
+
+  private static func load() -> Attempt {
+    if let chosen = variable("DISTCHECK_Z3") {
+      let attempt = load(chosen)
+      return (attempt.handle, attempt.problem.map { "DISTCHECK_Z3=\(chosen): \($0)" })
+    }
+    for path in candidates {
+      if let handle = load(path).handle { return (handle, nil) }
+    }
+    return (nil, nil)
+  }
+
+  private static func load(_ path: String) -> Attempt {
+    guard let handle = dlopen(path, RTLD_NOW) else {
+      let reason = dlerror().map { String(cString: $0) } ?? "unknown reason"
+      return (nil, "cannot be loaded: \(reason.trimmingPrefix("\(path): "))")
+    }
+    guard dlsym(handle, "Z3_eval_smtlib2_string") != nil else {
+      dlclose(handle)
+      return (nil, "is not the library of Z3 in version 4.8 or later")
+    }
+    return (handle, nil)
+  }
+
+  private static func variable(_ name: String) -> String? {
+    getenv(name).map { String(cString: $0) }.flatMap { $0.isEmpty ? nil : $0 }
+  }
+
+  // MARK: Finding
+
+  /// In the order of the loader. The bare names come last, for the folders that only the loader knows of.
+  private static var candidates: [String] {
+    let chosen = (variable("LD_LIBRARY_PATH") ?? "").split { $0 == ":" || $0 == ";" }.map(String.init)
+    let system = [
+      "/usr/local/lib", "/usr/lib/x86_64-linux-gnu", "/usr/lib/aarch64-linux-gnu", "/usr/lib64", "/lib64", "/usr/lib",
+      "/lib",
+    ]
+    return chosen.flatMap { libraries(among: files(in: $0)) } + libraries(among: cachedFiles)
+      + system.flatMap { libraries(among: files(in: $0)) } + ["libz3.so.4", "libz3.so", "libz3.dylib"]
+  }
+
+  /// The paths that are named as Z3's library is, the highest version first.
+  private static func libraries(among paths: [String]) -> [String] {
+    let versions = paths.compactMap { path -> (path: String, version: [Int])? in
+      let parts = path.split(separator: "/").last?.split(separator: ".") ?? []
+      let version = parts.dropFirst(2).compactMap { Int($0) }
+      return parts.starts(with: ["libz3", "so"]) && version.count == parts.count - 2 ? (path, version) : nil
+    }
+    return versions.sorted { $1.version.lexicographicallyPrecedes($0.version) }.map(\.path)
+  }
+
+  /// The paths in a folder that can be the library.
+  private static func files(in folder: String) -> [String] {
+    guard let stream = opendir(folder) else { return [] }
+    defer { closedir(stream) }
+    var paths: [String] = []
+    while let entry = readdir(stream) {
+      // An entry may be shorter than its type, so the name is read in place.
+      let start = UnsafeRawPointer(entry) + MemoryLayout<dirent>.offset(of: \.d_name)!
+      let name = String(cString: start.assumingMemoryBound(to: CChar.self))
+      if name.hasPrefix("libz3") { paths.append("\(folder)/\(name)") }
+    }
+    return paths
+  }
+
+  /// The paths in the cache of glibc's loader. Every format of that file holds them as strings that end with a zero.
+  private static var cachedFiles: [String] {
+    guard let file = fopen("/etc/ld.so.cache", "rb") else { return [] }
+    defer { fclose(file) }
+    var (bytes, block) = ([UInt8](), [UInt8](repeating: 0, count: 1 << 16))
+    while case let count = fread(&block, 1, 1 << 16, file), count > 0 { bytes += block[..<count] }
+    return bytes.split(separator: 0).filter { $0.first == UInt8(ascii: "/") }.map {
+      String(decoding: $0, as: UTF8.self)
+    }
   }
 }

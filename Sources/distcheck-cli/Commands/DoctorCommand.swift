@@ -118,7 +118,8 @@ struct DoctorCommand: AsyncParsableCommand {
     guard let version = SolverLibrary.version else {
       return Finding(
         name: "Z3",
-        text: "not found: distcheck prove needs it, --reduce leaves out more with it; apt-get install libz3-4",
+        text: SolverLibrary.problem
+          ?? "not found: distcheck prove needs it, --reduce leaves out more with it; apt-get install libz3-4",
         isMissing: true, isNeeded: false)
     }
     return Finding(name: "Z3", text: "\(version): for distcheck prove and --reduce")
