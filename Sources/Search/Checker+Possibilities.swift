@@ -27,8 +27,12 @@ extension Checker {
     } catch {
       switch error {
       case .tooManyStates: return leaveOut(.memory)
-      case .stopped: return leaveOut(ce_interrupted() ? .interrupt : .timeout)
-      case .fault: return leaveOut(.memory)  // all states were explored before, so there is none
+      case .fault(let fault) where !fault.isEndless:
+        for index in properties { result.properties[index].verdict = .inconclusive }
+        // A counterexample that was found stays the verdict.
+        if result.counterexample == nil { report(fault, in: &result) }
+        return
+      case .fault, .stopped: return leaveOut(ce_interrupted() ? .interrupt : .timeout)
       }
     }
     for index in properties {
@@ -39,6 +43,25 @@ extension Checker {
       result.properties[index].verdict = .violated
       result.properties[index].trace = try? Trace(graph.path(to: lost), of: system)
       result.verdict = .violated
+    }
+  }
+
+  /// Reports an evaluation error in a state that the search has left out. A reduced search can pass by a full
+  /// container, so a search without reduction looks for the trace.
+  private func report(_ fault: SpecificationFault, in result: inout CheckResult) {
+    if system.relation != nil {
+      var checker = self
+      checker.system.relation = nil
+      checker.system.properties = []
+      checker.bounds.timeout = bounds.timeout.map { max(.milliseconds(1), $0 - result.elapsed) }
+      let unreduced = checker.check()
+      result.fault = unreduced.fault
+      result.elapsed += unreduced.elapsed
+    }
+    result.fault = result.fault ?? CheckResult.Fault(fault: fault, place: "a state that the search had left out")
+    (result.verdict, result.isComplete) = (.specificationError, false)
+    for index in result.properties.indices where result.properties[index].verdict != .leftOut {
+      (result.properties[index].verdict, result.properties[index].trace) = (.inconclusive, nil)
     }
   }
 }

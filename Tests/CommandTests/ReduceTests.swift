@@ -52,6 +52,44 @@ import Testing
     #expect(reduced["five nodes"]?.states ?? .max < 1_000)
   }
 
+  /// The reduced search empties the queue before it is filled again. `AlwaysPossible` needs all states.
+  @Test(.needs(.slow)) func aFullQueueIsAnEvaluationError() async throws {
+    let workspace = try Workspace()
+    try workspace.write(
+      "pipe.swift",
+      """
+      import DistCheck
+
+      struct Pipe: Specification {
+        struct State: BitwiseCopyable {
+          var queue = Queue<1, Bool>()
+          var written: Bounded<0, 2> = 0
+          var read: Bounded<0, 2> = 0
+          var hasMore = false
+        }
+        var initial: Initial<State> { State() }
+        var actions: Actions<State> {
+          Action("Read") { s in !s.queue.isEmpty } then: { s in
+            _ = s.queue.dequeue()
+            s.read += 1
+          }
+          Action("Write") { s in s.written == 0 || s.written == 1 && s.hasMore } then: { s in
+            s.queue.enqueue(true)
+            s.written += 1
+          }
+          Action("Prepare") { s in s.written == 1 && !s.hasMore } then: { s in s.hasMore = true }
+        }
+        func mayStop(_ s: State) -> Bool { true }
+        var properties: Properties<State> { AlwaysPossible("all is read") { s in s.read == 2 } }
+        static var models: Models { Model("pipe", Pipe()) }
+      }
+
+      """)
+    let outcome = try await workspace.run("pipe.swift", "--reduce", "--threads", "1")
+    #expect(outcome.code == 75, "\(outcome.output)\(outcome.errors)")
+    #expect(outcome.output.contains(" is full\n") && outcome.output.contains("4. Write\n"), "\(outcome.output)")
+  }
+
   @Test(
     .needs(.slow),
     arguments: [
