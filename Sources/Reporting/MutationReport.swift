@@ -4,6 +4,8 @@ public struct MutationReport {
   public var models: [Model]
   /// In the order of the source.
   public var mutants: [Mutant]
+  /// How many further mutants the compiler has refused.
+  package var notCompiled = 0
 
   public struct Model {
     public var name: String
@@ -117,6 +119,7 @@ extension MutationReport {
     ]
     let parts = counts.filter { $0.0 > 0 || $0.1 == "unnoticed" }.map { "\($0.0) \($0.1)" }
     return "\(mutants.count) \(mutants.count == 1 ? "mutant" : "mutants"): \(parts.joined(separator: ", "))"
+      + (notCompiled > 0 ? "; \(notCompiled) more did not compile" : "")
   }
 }
 
@@ -148,7 +151,7 @@ extension MutationReport {
       "schema": .integer(Report.schema), "spec": .string(specification),
       "models": .array(
         models.map { .object(["name": .string($0.name), "distinctStates": .integer($0.distinctStates)]) }),
-      "mutants": .array(mutants.map(\.json)),
+      "mutants": .array(mutants.map(\.json)), "notCompiled": .integer(notCompiled),
     ])
   }
 }

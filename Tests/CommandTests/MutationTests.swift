@@ -84,6 +84,45 @@ import Testing
     #expect(outcome.code == 0 && !outcome.output.contains("\"in\":\"isLate\""), "\(outcome.output)")
   }
 
+  /// Both actions do the same. The compiler refuses 256 as a `UInt8`, and `next` has to keep its assignment.
+  @Test func shorthandParametersGetTheSameMutants() async throws {
+    let outcome = try await Self.run(
+      """
+      import DistCheck
+
+      struct Vote: Specification {
+        enum Nodes {}
+        typealias Node = ID<Nodes, 3>
+        struct State: BitwiseCopyable { var votes = Node.Set(); var won = false }
+        var initial: Initial<State> { State() }
+        var actions: Actions<State> {
+          Action("Vote", for: Node.self) { s, n in true } then: { s, n in
+            let next: Node
+            if UInt8(s.votes.count) != 255 { next = n } else { next = n }
+            s.votes.insert(next)
+          }
+          Action("Named", for: Node.self) { s, n in
+            s.votes.isMajority && !s.won && s.votes.contains { v in v == v } && s.votes.contains(n)
+          } then: { [self] s, n in s.won = mayStop(s) && n == n }
+          Action("Short", for: Node.self) {
+            $0.votes.isMajority && !$0.won && $0.votes.contains { $0 == $0 } && $0.votes.contains($1)
+          } then: { [self] in $0.won = mayStop($0) && $1 == $1 }
+        }
+        func mayStop(_ s: State) -> Bool { true }
+        static var models: Models { Model("vote", Vote()) }
+      }
+
+      """, "--json")
+    let report = try #require(outcome.report, "\(outcome.errors)")
+    let mutants = try #require(report["mutants"] as? [[String: Any]])
+    func verdicts(in action: String) -> [String?] {
+      mutants.filter { $0["in"] as? String == action }.map { $0["verdict"] as? String }
+    }
+    #expect(verdicts(in: "Short") == verdicts(in: "Named") && verdicts(in: "Short").count > 15)
+    #expect(outcome.output.contains("$0.votes.isMajorityWithOneMore") && !outcome.output.contains("shorthand"))
+    #expect(report["notCompiled"] as? Int == 1)
+  }
+
   @Test(.needs(.slow)) func strictEndsWithOne() async throws {
     #expect(try await Self.run(Self.counter(), "--strict").code == 1)
   }

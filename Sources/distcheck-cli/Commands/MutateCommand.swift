@@ -35,7 +35,8 @@ struct MutateCommand: AsyncParsableCommand, TimeLimited {
     let all = try await runner.models()
     let chosen = try choose(from: all, runner)
     let tree = try await SyntaxTree(runner.builds)
-    let (program, mutants) = try await runner.program(with: MutantFinder.mutants(in: tree))
+    let found = MutantFinder.mutants(in: tree)
+    let (program, mutants) = try await runner.program(with: found, in: tree)
     let trial = try await MutantTrial(
       chosen, isChosen: !models.names.isEmpty, runner, program, limit: limit.duration)
     if trial.models.isEmpty {
@@ -46,6 +47,7 @@ struct MutateCommand: AsyncParsableCommand, TimeLimited {
     var report = MutationReport(
       specification: path,
       models: trial.models.map { .init(name: $0.model.name, distinctStates: $0.report.distinctStates) }, mutants: [])
+    report.notCompiled = found.count - mutants.count
     for (index, (number, mutant)) in mutants.enumerated() {
       Terminal.showProgress("mutant \(index + 1) of \(mutants.count), \(report.count("unnoticed")) unnoticed")
       report.mutants.append(mutant.reported(try await trial.outcome(of: number), in: tree.text))

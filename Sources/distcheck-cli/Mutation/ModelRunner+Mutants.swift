@@ -4,11 +4,12 @@ import Foundation
 extension ModelRunner {
   /// One program with all mutants in it that the compiler takes, and these with the numbers that the program knows them by.
   func program(
-    with mutants: [Mutant]
+    with mutants: [Mutant], in tree: SyntaxTree
   ) async throws -> (program: URL, mutants: [(number: Int, mutant: Mutant)]) {
     var mutants = mutants.enumerated().map { (number: $0 + 1, mutant: $1) }
+    let named = NamedParameters(tree)
     while true {
-      let source = MutatedSource(Array(file.source.utf8), mutants)
+      let source = MutatedSource(named, mutants)
       let mutated = try file.with(source: String(decoding: source.text, as: UTF8.self))
       let (builds, build) = (try Builds(of: mutated), Build(kind == .optimized ? .mutated : kind))
       let wrong = builds.isCached(build) ? [] : try await refused(source, mutated)

@@ -6,6 +6,8 @@ struct Mutant {
   var range: Range<Int>
   /// What takes its place; nothing where a statement is left out.
   var text: String
+  /// The same as it is compiled: see `NamedParameters`.
+  var code: String
   var shape: Shape
   /// The action, or the function, that it is in.
   var scope: String
@@ -14,7 +16,7 @@ struct Mutant {
   enum Shape {
     /// A condition. Each version is in a statement of its own, for the compiler takes too long over many in one expression.
     case condition
-    /// A value of any type; or a condition that has `$0`, which no closure around it may have.
+    /// A value of any type.
     case value
     case statement
   }

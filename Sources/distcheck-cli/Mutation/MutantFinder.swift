@@ -6,6 +6,7 @@ import DistCheckReporting
 /// would notice nothing.
 struct MutantFinder {
   private let tree: SyntaxTree
+  private let named: NamedParameters
   private var mutants: [Mutant] = []
   private var known: Set<[String]> = []
   /// Functions and computed variables, by the name that the compiler gives them.
@@ -13,8 +14,16 @@ struct MutantFinder {
   private var visited: Set<String> = []
   /// By how much an integer changes, by where it begins; by 1 where nothing is said.
   private var steps: [Int: Int] = [:]
-  /// Whether the closure around what is looked at calls its parameters `$0`, `$1`.
-  private var isShorthand = false
+  /// The local variables in scope that are declared without a value.
+  private var uninitialized: Set<String> = []
+
+  /// A text twice: as the user would write it, and as it is compiled.
+  private struct Text {
+    var written: String
+    var compiled: String
+
+    func map(_ change: (String) -> String) -> Text { Text(written: change(written), compiled: change(compiled)) }
+  }
 
   /// In the order of the source.
   static func mutants(in tree: SyntaxTree) -> [Mutant] {
@@ -29,7 +38,7 @@ struct MutantFinder {
     }
   }
 
-  private init(tree: SyntaxTree) { self.tree = tree }
+  private init(tree: SyntaxTree) { (self.tree, named) = (tree, NamedParameters(tree)) }
 
   // MARK: Functions
 
@@ -62,13 +71,10 @@ struct MutantFinder {
   ///   - isCode: Whether it runs at each step; what only declares actions is left as it is.
   private mutating func visit(_ node: JSON, in scope: String, isCode: Bool) {
     var (scope, isCode) = (scope, isCode)
-    let wasShorthand = isShorthand
-    defer { isShorthand = wasShorthand }
-    if node.kind == "accessor_decl" || node.kind == "func_decl" { isShorthand = false }
-    if node.kind == "closure_expr" {
-      isCode = true
-      isShorthand = node["params"]["params"].array.contains { name($0).hasPrefix("$") }
-    }
+    let outer = uninitialized
+    defer { uninitialized = outer }
+    if node.kind == "brace_stmt" { uninitialized.formUnion(declaredWithoutValue(in: node)) }
+    if node.kind == "closure_expr" { isCode = true }
     if node.kind == "call_expr", !isCode, let name = node.arguments.first?["value"].string { scope = name }
     if let name = node["decl"]["decl_usr"].string, let function = functions[name], visited.insert(name).inserted {
       visit(function, in: isCode ? self.name(function) : scope, isCode: isCode)
@@ -90,15 +96,20 @@ struct MutantFinder {
     }
   }
 
-  private mutating func add(_ node: JSON, _ text: String?, _ scope: String, _ shape: Mutant.Shape = .condition) {
-    guard let range = tree.range(node), let text, tree.words(range) != text,
-      known.insert(["\(range)", text]).inserted
+  private mutating func add(_ node: JSON, _ text: Text?, _ scope: String, _ shape: Mutant.Shape = .condition) {
+    guard let range = tree.range(node), let text, tree.words(range) != text.written,
+      known.insert(["\(range)", text.written]).inserted
     else { return }
-    let isInline = isShorthand && shape == .condition
-    mutants.append(Mutant(range: range, text: text, shape: isInline ? .value : shape, scope: scope))
+    mutants.append(Mutant(range: range, text: text.written, code: text.compiled, shape: shape, scope: scope))
   }
 
-  private func text(_ node: JSON) -> String? { tree.range(node).map { tree.words($0) } }
+  private func text(_ node: JSON) -> Text? { tree.range(node).map { text($0) } }
+
+  private func text(_ range: Range<Int>) -> Text {
+    Text(written: tree.words(range), compiled: String(decoding: named[range], as: UTF8.self))
+  }
+
+  private func literal(_ text: String) -> Text { Text(written: text, compiled: text) }
 
   // MARK: Conditions
 
@@ -109,7 +120,7 @@ struct MutantFinder {
     guard statements.count == 1, statements[0].kind == "return_stmt" else { return }
     let condition = statements[0]["result"].written
     guard condition["type"].string == "$sSbD", condition.kind != "boolean_literal_expr" else { return }
-    add(condition, "true", scope)
+    add(condition, literal("true"), scope)
     addNegation(of: condition, scope)
   }
 
@@ -129,15 +140,18 @@ struct MutantFinder {
       return add(condition, text(condition, with: opposite), scope)
     }
     guard let text = text(condition) else { return }
-    if ["binary_expr", "ternary_expr"].contains(condition.kind) { return add(condition, "!(\(text))", scope) }
-    add(condition, text.hasPrefix("!") ? String(text.dropFirst()) : "!\(text)", scope)
+    if ["binary_expr", "ternary_expr"].contains(condition.kind) {
+      return add(condition, text.map { "!(\($0))" }, scope)
+    }
+    add(condition, text.map { $0.hasPrefix("!") ? String($0.dropFirst()) : "!\($0)" }, scope)
   }
 
   /// A binary expression with another operator.
-  private func text(_ node: JSON, with symbol: String) -> String? {
+  private func text(_ node: JSON, with symbol: String) -> Text? {
     guard let range = tree.range(node), let old = self.symbol(node), let offset = node["fn"]["range"]["start"].integer
     else { return nil }
-    return tree.words(range.lowerBound..<offset) + symbol + tree.words(offset + old.utf8.count..<range.upperBound)
+    let (left, right) = (text(range.lowerBound..<offset), text(offset + old.utf8.count..<range.upperBound))
+    return Text(written: left.written + symbol + right.written, compiled: left.compiled + symbol + right.compiled)
   }
 
   // MARK: Numbers
@@ -159,13 +173,13 @@ struct MutantFinder {
   private mutating func addNumber(_ node: JSON, _ scope: String) {
     guard let range = tree.range(node), let value = Int(tree.words(range)) else { return }
     let step = steps[range.lowerBound] ?? 1
-    add(node, "\(value + step < 0 ? value + 1 : value + step)", scope, .value)
+    add(node, literal("\(value + step < 0 ? value + 1 : value + step)"), scope, .value)
   }
 
   /// One element less is enough.
   private mutating func addMajority(_ node: JSON, _ scope: String) {
     guard let set = text(node["base"].written) else { return }
-    add(node, "\(set).\(MutatedSource.nearMajority)", scope)
+    add(node, set.map { "\($0).\(MutatedSource.nearMajority)" }, scope)
   }
 
   // MARK: Statements
@@ -175,7 +189,18 @@ struct MutantFinder {
     let expression = (statement.kind == "return_stmt" && statement.isImplicit ? statement["result"] : statement).written
     let changes = expression["args"]["args"].array + expression["fn"]["args"]["args"].array
     guard expression.kind == "assign_expr" || changes.contains(where: { $0["inout"].boolean == true }) else { return }
-    add(expression, "", scope, .statement)
+    // The compiler would complain where the variable is read, and that does not tell which mutant it refuses.
+    let targets = expression["dest"].kind == "tuple_expr" ? expression["dest"]["elements"].array : [expression["dest"]]
+    if targets.contains(where: { $0.kind == "declref_expr" && uninitialized.contains($0.declarationName ?? "") }) {
+      return
+    }
+    add(expression, literal(""), scope, .statement)
+  }
+
+  private func declaredWithoutValue(in block: JSON) -> [String] {
+    func names(_ node: JSON) -> [String] { node.kind == "pattern_named" ? [name(node)] : node.parts.flatMap(names) }
+    return block["elements"].array.flatMap { $0["pattern_entries"].array }
+      .filter { $0["original_init"].isNull && $0["processed_init"].isNull }.flatMap(names)
   }
 }
 

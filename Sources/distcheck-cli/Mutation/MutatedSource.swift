@@ -4,7 +4,7 @@
 /// Mutants are told apart by their numbers, which begin with 1.
 struct MutatedSource {
   private(set) var text: [UInt8] = []
-  private let source: [UInt8]
+  private let source: NamedParameters
   /// Where in the text mutants stand: each for itself, and those of one site around what is there without them.
   private var spans: [(range: Range<Int>, numbers: [Int])] = []
 
@@ -15,7 +15,7 @@ struct MutatedSource {
   }
 
   /// - Parameter mutants: In the order in which they begin, and of those that begin together the longer first.
-  init(_ source: [UInt8], _ mutants: [(number: Int, mutant: Mutant)]) {
+  init(_ source: NamedParameters, _ mutants: [(number: Int, mutant: Mutant)]) {
     self.source = source
     var sites: [Site] = []
     for mutant in mutants {
@@ -57,7 +57,7 @@ struct MutatedSource {
     text += frame.start.utf8
     for (number, mutant) in site.mutants {
       let start = text.count
-      text += frame.version("DistCheck.SpecificationProgram.isMutant(\(number))", mutant.text).utf8
+      text += frame.version("DistCheck.SpecificationProgram.isMutant(\(number))", mutant.code).utf8
       spans.append((start..<text.count, [number]))
     }
     text += frame.original.utf8
