@@ -116,6 +116,9 @@ public enum Event: Codable, Sendable {
     public var fields: [String]
     public var states: [UInt64]
     public var transitions: [UInt64]
+    package var initialCount = 0
+    /// The evaluation error that has kept the states from being collected.
+    package var failure: String?
 
     public init(fields: [String], states: [UInt64], transitions: [UInt64]) {
       self.fields = fields

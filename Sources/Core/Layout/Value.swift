@@ -28,7 +28,7 @@ public indirect enum Value: Equatable {
     }
 
     /// The elements of a tuple without labels are called 0, 1, …
-    fileprivate var isLabeled: Bool { !(name.first?.isNumber ?? true) }
+    package var isLabeled: Bool { !(name.first?.isNumber ?? true) }
   }
 
   public struct Entry: Equatable {
@@ -135,7 +135,7 @@ extension Value {
   }
 
   /// The path of a field; one without a name goes by its number.
-  static func path(_ path: String, _ name: String, _ index: Int) -> String {
+  package static func path(_ path: String, _ name: String, _ index: Int) -> String {
     let name = name.isEmpty ? "\(index)" : name
     return path.isEmpty ? name : "\(path).\(name)"
   }

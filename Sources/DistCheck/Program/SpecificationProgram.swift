@@ -117,7 +117,7 @@ struct Program {
       try draw(try lower(model, of: entry), model, options)
     case .summarize(let subject, let options):
       let (entry, model) = try find(subject, in: all)
-      summarize(try lower(model, of: entry), options)
+      try summarize(try lower(model, of: entry), options)
     case .compare(let subject, let wanted):
       let (entry, model) = try find(subject, in: all)
       compare(try lower(model, of: entry), wanted)

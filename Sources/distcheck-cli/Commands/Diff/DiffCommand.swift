@@ -80,13 +80,17 @@ struct DiffCommand: AsyncParsableCommand, TimeLimited {
   private func states(
     _ old: SpecificationVersion, _ before: ModelRunner.Model, _ new: SpecificationVersion, _ after: ModelRunner.Model
   ) async throws -> [String] {
-    guard var first = try await old.summary(before), var second = try await new.summary(after) else {
+    let summaries = (old: try await old.summary(before), new: try await new.summary(after))
+    let failures = [(old, summaries.old), (new, summaries.new)].compactMap { version, summary in
+      summary?.failure.map { "the states are not compared, because \(version.name) fails: \($0)" }
+    }
+    guard failures.isEmpty else { return failures }
+    guard var first = summaries.old, var second = summaries.new else {
       return ["there are too many states to compare them"]
     }
-    var lines: [String] = []
-    if first.fields != second.fields {
+    var lines = difference("fields", first.fields, second.fields)
+    if !lines.isEmpty {
       let common = first.fields.filter { second.fields.contains($0) }
-      lines = difference("fields", first.fields, second.fields)
       guard !common.isEmpty, let one = try await old.summary(before, fields: common),
         let other = try await new.summary(after, fields: common)
       else { return lines }
@@ -94,6 +98,8 @@ struct DiffCommand: AsyncParsableCommand, TimeLimited {
     }
     lines += try await missing(from: first, in: second, new, after, "new")
     lines += try await missing(from: second, in: first, old, before, "gone")
+    lines += try await initial(of: second, butNotOf: first, new, after)
+    lines += try await initial(of: first, butNotOf: second, old, before)
     guard lines.isEmpty else { return lines }
     let (old, new) = (Set(first.transitions), Set(second.transitions))
     if old == new { return [] }
@@ -118,6 +124,22 @@ struct DiffCommand: AsyncParsableCommand, TimeLimited {
     guard let index = summary.states.firstIndex(where: { !known.contains($0) }) else { return [] }
     let head =
       "\(grouped(count)) \(count == 1 ? "state is" : "states are") \(word); a shortest way to one, in \(version.name):"
+    let trace = try await version.trace(to: index, of: model)
+    return [head] + (trace?.text(Terminal.outputStyle) ?? []).map { "  \($0)" }
+  }
+
+  /// How many states both versions reach but only one begins in, with one of these states.
+  private func initial(
+    of summary: Event.Summary, butNotOf others: Event.Summary, _ version: SpecificationVersion,
+    _ model: ModelRunner.Model
+  ) async throws -> [String] {
+    let states = Set(summary.states.prefix(summary.initialCount)).intersection(others.states)
+      .subtracting(others.states.prefix(others.initialCount))
+    guard let index = summary.states.firstIndex(where: states.contains) else { return [] }
+    let head =
+      states.count == 1
+      ? "1 state is initial only in \(version.name):"
+      : "\(grouped(states.count)) states are initial only in \(version.name), for example:"
     let trace = try await version.trace(to: index, of: model)
     return [head] + (trace?.text(Terminal.outputStyle) ?? []).map { "  \($0)" }
   }
