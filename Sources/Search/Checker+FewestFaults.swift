@@ -11,65 +11,74 @@ extension Checker {
   ///
   /// - Parameters:
   ///   - limit: How many faults there are at most, all kinds together.
-  ///   - budget: How many of each kind.
-  /// - Returns: The first result that is violated, else the last; with `faults`.
+  ///   - budget: Further bounds, for example on each kind.
+  /// - Returns: The first result that is violated, else the last. Its `faults` name each bound that has kept a fault
+  ///   from happening.
   public func checkWithFewestFaults(limit: Int, within budget: FaultBudget = .unlimited) -> CheckResult {
     let start = ContinuousClock.now
-    let kinds = system.faultKinds
+    let (kinds, limit) = (system.faultKinds, min(limit, budget.total))
     var plain = system
-    plain.properties.removeAll { if case .sometimes = $0.predicate { true } else { false } }
+    plain.properties.removeAll { $0.kind == .sometimes }
     var (found, front): (CheckResult?, [[Int]]) = (nil, [])
     var last: CheckResult?
-    var isLimited = false
+    var (isKindLimited, isTotalLimited) = (false, false)
     var occurring = Set<Int>()
     var next: [[Int]] = [kinds.map { _ in 0 }]
-    for total in 0...limit {
+    search: for total in 0...limit {
       var following: [[Int]] = []
       for counts in next where !front.contains(where: { zip($0, counts).allSatisfy { $0 <= $1 } }) {
         var checker = self
         checker.system = plain.withFaults(
           FaultBudget(limits: Dictionary(zip(kinds, counts)) { $1 }, others: 0, total: .max))
         checker.bounds.timeout = bounds.timeout.map { max(.milliseconds(1), $0 - (ContinuousClock.now - start)) }
-        let result = checker.check()
+        var result = checker.check()
         switch result.verdict {
         case .violated, .specificationError:
           front.append(counts)
           found = found ?? result
         case .inconclusive:
-          return finished(found ?? result, front, kinds, limit: limit, isLimited: true, occurring, start)
+          (last, isKindLimited, isTotalLimited) = (result, true, true)
+          break search
         case .holds:
+          // The verdict is about all searches, so it has to name a state constraint that only one of them has met.
+          result.statesOutsideConstraint = max(result.statesOutsideConstraint, last?.statesOutsideConstraint ?? 0)
           last = result
           for kind in checker.system.faultLimits?.refusedKinds ?? [] {
-            guard let kindIndex = kinds.firstIndex(of: kind), budget.limit(of: kind) > 0 else { continue }
-            occurring.insert(kindIndex)
-            guard total < limit, counts[kindIndex] < budget.limit(of: kind) else {
-              isLimited = true
-              continue
+            guard let kindIndex = kinds.firstIndex(of: kind) else { continue }
+            if budget.limit(of: kind) > 0 { occurring.insert(kindIndex) }
+            if counts[kindIndex] >= budget.limit(of: kind) {
+              isKindLimited = true
+            } else if total >= limit {
+              isTotalLimited = true
+            } else {
+              var more = counts
+              more[kindIndex] += 1
+              if !following.contains(more) { following.append(more) }
             }
-            var more = counts
-            more[kindIndex] += 1
-            if !following.contains(more) { following.append(more) }
           }
         }
       }
       next = following
       if next.isEmpty { break }
     }
-    guard let result = found ?? last else { return check() }
-    return finished(result, front, kinds, limit: limit, isLimited: isLimited, occurring, start)
-  }
-
-  private func finished(
-    _ result: CheckResult, _ front: [[Int]], _ kinds: [FaultKind], limit: Int, isLimited: Bool,
-    _ occurring: Set<Int>, _ start: ContinuousClock.Instant
-  ) -> CheckResult {
-    var result = result
+    guard var result = found ?? last else { return check() }
+    var covered = isKindLimited ? budget : .unlimited
+    covered.limits = covered.limits.filter { kinds.contains($0.key) }
+    covered.total = isTotalLimited ? limit : .max
     result.elapsed = ContinuousClock.now - start
     result.faults = FaultFindings(
-      budget: isLimited ? .atMost(limit) : .unlimited, isLimited: isLimited,
+      budget: covered, isLimited: isKindLimited || isTotalLimited,
       fewest: front.map { counts in FaultCount(zip(kinds, counts).map { ($0, $1) }) },
       occurring: occurring.union(front.flatMap { counts in counts.indices.filter { counts[$0] > 0 } })
         .sorted().map { kinds[$0] })
+    listSometimesAsLeftOut(in: &result)
     return result
+  }
+
+  private func listSometimesAsLeftOut(in result: inout CheckResult) {
+    for (index, var property) in CheckResult(system, []).properties.enumerated() where property.kind == .sometimes {
+      property.verdict = .leftOut
+      result.properties.insert(property, at: index)
+    }
   }
 }

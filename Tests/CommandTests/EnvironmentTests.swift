@@ -86,6 +86,21 @@ import Testing
     #expect(replay.code == 0 && replay.output.contains("violates \"kept\""), "\(replay.output)\(replay.errors)")
   }
 
+  /// A verdict names each bound that has kept a fault from happening, and the properties that were left out.
+  @Test(arguments: [
+    ("loss=1 --fewest-faults 3", "with at most one loss", "loss=1"), ("0 --fewest-faults 3", "without faults", "0"),
+    ("loss=any --fewest-faults 1", "with any number of losses, and at most one fault in all", "loss=any,1"),
+  ])
+  func fewestWithinABudget(arguments: String, phrase: String, budget: String) async throws {
+    let text = try await workspace.shell("\"$distcheck\" pair.swift --model pair --faults \(arguments)")
+    #expect(text.output.contains("pair: holds \(phrase) (1 Sometimes property left out)\n"), "\(text.output)")
+    let report = try await json("pair.swift --model pair --faults \(arguments)")
+    let faults = try #require(report["faults"] as? [String: Any])
+    #expect(faults["budget"] as? String == budget && faults["limited"] as? Bool == true)
+    let properties = try #require(report["properties"] as? [[String: Any]])
+    #expect(properties.map { $0["verdict"] as? String } == ["holds", "holds", "left-out", "holds"])
+  }
+
   @Test func fallacies() async throws {
     let report = try await json("fallacies pair.swift")
     let rows = try #require(report["fallacies"] as? [[String: Any]])

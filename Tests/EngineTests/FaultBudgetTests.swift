@@ -154,11 +154,26 @@ import Testing
     #expect(broken > Scale.share(of: 50) && unbroken > Scale.share(of: 50), "\(broken), \(unbroken)")
   }
 
+  /// A plain search within the budget that the verdict names finds nothing either.
+  @Test(arguments: ["a=1", "b=any", "a=any,b=1", "none", "1"])
+  func fewestFaultsClaimNoMore(text: String) throws {
+    let budget = try #require(FaultBudget(text))
+    for seed in Scale.first(20, of: 0..<300) {
+      var system = Case(seed: 5_000 + seed).system
+      system.properties.removeAll { if case .sometimes = $0.predicate { true } else { false } }
+      let result = Checker(system).checkWithFewestFaults(limit: 2, within: budget)
+      let claimed = try #require(result.faults?.budget)
+      #expect((FaultBudget(claimed.description) ?? .unlimited).phrase == claimed.phrase, "seed \(seed)")
+      #expect(!result.holds || Checker(system.withFaults(claimed)).check().holds, "seed \(seed): \(claimed)")
+    }
+  }
+
   @Test(
     arguments: [
       ("none", "none"), ("2", "2"), ("crash=1,loss=2", "crash=1,loss=2"), ("loss=any", "loss=any"), ("", nil),
       ("crash", nil), ("crash=", nil), ("crash=1,", nil), ("crash=1,crash=2", nil), ("-1", nil), ("255", nil),
-      ("loss=-1", nil),
+      ("loss=-1", nil), ("3,crash=1", "crash=1,3"), ("*=any,crash=0", "crash=0,*=any"), ("*=2", "*=2"),
+      ("crash=1,2,3", nil), ("*=1,*=2", nil),
     ] as [(String, String?)])
   func text(text: String, expected: String?) {
     #expect(FaultBudget(text)?.description == expected)
@@ -169,6 +184,9 @@ import Testing
     #expect(phrase([.crash: 1, .loss: 2]) == "with at most one crash and two losses")
     #expect(phrase([.crash: .max, .loss: 1]) == "with at most one loss and any number of crashes")
     #expect(phrase([.crash: .max]) == "with any number of crashes")
+    #expect(phrase(FaultBudget("crash=2,3")!) == "with at most two crashes, and at most three faults in all")
+    #expect(phrase(FaultBudget("crash=0,*=any")!) == "with no crashes and any number of other faults")
+    #expect(phrase(FaultBudget("*=1")!) == "with at most one fault of each kind")
     #expect(phrase(.none) == "without faults")
     #expect(phrase(.atMost(1)) == "with at most one fault")
     #expect(phrase([.forgery: 3, .byzantine: 2]) == "with at most two Byzantine steps and three forgeries")

@@ -41,23 +41,24 @@ extension FaultBudget: ExpressibleByDictionaryLiteral {
 }
 
 extension FaultBudget {
-  /// `none`, `2` (of any kind), or `crash=1,loss=2`, where a kind can be `any`; nil for anything else.
+  /// `none`, `2` (of any kind), or `crash=1,loss=2`, where a kind can be `any`; nil for anything else. In a list of
+  /// kinds, `*=1` stands for each other kind, and a number alone for all kinds together.
   public init?(_ text: String) {
+    func count(_ text: Substring) -> Int? { Int(text).flatMap { (0...Self.mostOfOneKind).contains($0) ? $0 : nil } }
     if text == "none" { self = .none; return }
-    if let total = Int(text) {
-      guard (0...Self.mostOfOneKind).contains(total) else { return nil }
-      self = .atMost(total)
-      return
-    }
+    if let total = count(text[...]) { self = .atMost(total); return }
     self = .none
+    var named: Set<Substring> = []
     for part in text.split(separator: ",", omittingEmptySubsequences: false) {
+      if total == .max, let count = count(part) {
+        total = count
+        continue
+      }
       let sides = part.split(separator: "=", omittingEmptySubsequences: false)
-      guard sides.count == 2, !sides[0].isEmpty else { return nil }
-      let kind = FaultKind(String(sides[0]))
-      guard limits[kind] == nil, let limit = sides[1] == "any" ? Int.max : Int(sides[1]),
-        limit == .max || (0...Self.mostOfOneKind).contains(limit)
+      guard sides.count == 2, !sides[0].isEmpty, named.insert(sides[0]).inserted,
+        let limit = sides[1] == "any" ? Int.max : count(sides[1])
       else { return nil }
-      limits[kind] = limit
+      if sides[0] == "*" { others = limit } else { limits[FaultKind(String(sides[0]))] = limit }
     }
   }
 }
@@ -65,27 +66,35 @@ extension FaultBudget {
 extension FaultBudget: CustomStringConvertible {
   /// As the command line takes it.
   public var description: String {
-    if others == .max { return total == .max ? "any" : "\(total)" }
-    if limits.isEmpty { return "none" }
-    return limits.sorted { $0.key.name < $1.key.name }
-      .map { "\($0.key)=\($0.value == .max ? "any" : "\($0.value)")" }.joined(separator: ",")
+    if limits.isEmpty && others == .max { return total == .max ? "any" : "\(total)" }
+    if limits.isEmpty && others == 0 { return "none" }
+    let kinds = limits.map { ($0.key.name, $0.value) }.sorted { $0.0 < $1.0 } + (others > 0 ? [("*", others)] : [])
+    return (kinds.map { "\($0)=\($1 == .max ? "any" : "\($1)")" } + (total == .max ? [] : ["\(total)"]))
+      .joined(separator: ",")
   }
 }
 
 extension FaultBudget {
   /// As a verdict says it: `with at most one crash and two losses`.
   public var phrase: String {
-    if others == .max {
-      return total == .max
-        ? "with any number of faults" : "with at most \(FaultCount.number(total)) \(total == 1 ? "fault" : "faults")"
+    func faults(_ count: Int) -> String { "\(FaultCount.number(count)) \(count == 1 ? "fault" : "faults")" }
+    if total == 0 { return "without faults" }
+    if limits.isEmpty && others == .max {
+      return total == .max ? "with any number of faults" : "with at most \(faults(total))"
     }
     // What is bounded comes first, so that "at most" stands only before numbers.
-    let allowed = limits.filter { $0.value > 0 }.sorted {
+    let named = limits.filter { $0.value > 0 || others > 0 }.sorted {
       ($0.value == .max ? 1 : 0, $0.key.name) < ($1.value == .max ? 1 : 0, $1.key.name)
     }
-    .map { (kind: $0.key, count: $0.value) }
-    guard let first = allowed.first else { return "without faults" }
-    return "with \(first.count == .max ? "" : "at most ")\(FaultCount(allowed))"
+    var parts = named.map { FaultCount.text($0.value, of: $0.key) }
+    if others > 0 {
+      let kind = named.isEmpty ? "kind" : "other kind"
+      parts.append(others == .max ? "any number of other faults" : "\(faults(others)) of each \(kind)")
+    }
+    if parts.isEmpty { return "without faults" }
+    let isBounded = (1..<Int.max).contains(named.first?.value ?? others)
+    return "with \(isBounded ? "at most " : "")\(FaultCount.list(parts))"
+      + (total == .max ? "" : ", and at most \(faults(total)) in all")
   }
 }
 
@@ -103,12 +112,14 @@ public struct FaultCount: Equatable, Sendable {
 
 extension FaultCount: CustomStringConvertible {
   /// `one crash and two losses`; `no faults`.
-  public var description: String {
-    let parts = counts.map { kind, count in
-      "\(count == .max ? "any number of" : Self.number(count)) \(kind.noun(plural: count > 1))"
-    }
-    guard let last = parts.last else { return "no faults" }
-    return parts.count == 1 ? last : "\(parts.dropLast().joined(separator: ", ")) and \(last)"
+  public var description: String { counts.isEmpty ? "no faults" : Self.list(counts.map { Self.text($1, of: $0) }) }
+
+  fileprivate static func text(_ count: Int, of kind: FaultKind) -> String {
+    "\(count == .max ? "any number of" : number(count)) \(kind.noun(plural: count != 1))"
+  }
+
+  fileprivate static func list(_ parts: [String]) -> String {
+    parts.count == 1 ? parts[0] : "\(parts.dropLast().joined(separator: ", ")) and \(parts[parts.count - 1])"
   }
 
   public static func number(_ number: Int) -> String {

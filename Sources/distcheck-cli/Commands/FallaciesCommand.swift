@@ -86,7 +86,7 @@ private struct FallacyCheck {
         let isCut = report.statesOutsideConstraint > 0 && actions.allSatisfy { $0.coverage.newStates == 0 }
         return !actions.isEmpty && isCut
           ? .unknown("the state constraint leaves no room for such faults")
-          : .holds(faults: faults.occurring, isLimited: faults.isLimited)
+          : .holds(faults: faults.occurring, isLimited: faults.budget.total < .max)
       }
       let declared = fallacy.faults.filter { fault in report.actions.contains { $0.fault == fault.name } }
       if !declared.isEmpty { return .holds(faults: declared, isLimited: false) }
