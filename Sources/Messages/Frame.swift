@@ -3,27 +3,42 @@
 import DistCheckReporting
 
 /// How requests and events travel: a magic number, the length of what follows and a seal, then the message as JSON. All
-/// numbers are little-endian; the header has 16 bytes.
+/// numbers are little-endian; the header has 16 bytes. The long arrays of a message travel ahead of it in
+/// pieces, which are frames with another magic number.
 ///
-/// The seal is a hash of the key, the number of the frame and the message. Only the request contains the key, so the
+/// The seal is a hash of the key, the number of the message and the text. Only the request contains the key, so the
 /// output of a specification is never mistaken for an event. This guards against accidents and against output that
 /// imitates an answer. It does not guard against code that reads the key from memory.
 public enum Frame {
   static let headerBytes = 16
   static let magic: UInt32 = 0x6B63_6864  // "dhck"
-  /// The greatest length of a message.
+  static let pieceMagic: UInt32 = 0x7063_6864  // "dhcp"
+  /// The greatest length of a frame.
   static let lengthLimit = 1 << 30
 
-  /// - Parameter number: How many frames came before it.
+  /// - Parameter number: How many messages came before it.
   public static func bytes(of message: some Encodable, number: UInt64, key: UInt64) throws -> [UInt8] {
-    let text = Array(try JSON(encoding: message).description.utf8)
     var bytes: [UInt8] = []
-    bytes.reserveCapacity(headerBytes + text.count)
-    append(magic, to: &bytes)
-    append(UInt32(text.count), to: &bytes)
-    append(seal(text[...], number: number, key: key), to: &bytes)
-    bytes += text
+    try write(message, number: number, key: key) { bytes += $0 }
     return bytes
+  }
+
+  /// The same a frame at a time, so that the text of a long message is never in memory as a whole.
+  package static func write(_ message: some Encodable, number: UInt64, key: UInt64, to output: ([UInt8]) -> Void) throws
+  {
+    func write(_ json: JSON, _ magic: UInt32) {
+      let text = Array(json.description.utf8)
+      var bytes: [UInt8] = []
+      bytes.reserveCapacity(headerBytes + text.count)
+      append(magic, to: &bytes)
+      append(UInt32(text.count), to: &bytes)
+      append(seal(text[...], number: number, key: key), to: &bytes)
+      bytes += text
+      output(bytes)
+    }
+    let (rest, arrays) = LongArray.split(try JSON(encoding: message))
+    for array in arrays { array.forEachPiece { write($0, pieceMagic) } }
+    write(rest, magic)
   }
 
   private static func append<T: FixedWidthInteger>(_ number: T, to bytes: inout [UInt8]) {
@@ -54,6 +69,8 @@ public struct FrameReader {
   private var number: UInt64 = 0
   private var bytes: [UInt8] = []
   private var first = 0
+  /// Those of the next message.
+  private var arrays: [LongArray] = []
 
   /// The bytes are not a frame: something else has written to the stream.
   public struct ForeignBytes: Error {}
@@ -69,24 +86,38 @@ public struct FrameReader {
   }
 
   /// Whether an incomplete frame is pending.
-  public var isInFrame: Bool { first < bytes.count }
+  public var isInFrame: Bool { first < bytes.count || !arrays.isEmpty }
 
   /// The next message, or nil if it is still incomplete.
   ///
   /// - Throws: `ForeignBytes`; nothing more can be read then.
   public mutating func next<Message: Decodable>(_ type: Message.Type) throws(ForeignBytes) -> Message? {
+    while let (json, isPiece) = try nextFrame() {
+      if isPiece {
+        LongArray.receive(json, into: &arrays)
+        continue
+      }
+      let whole = arrays.reduce(json) { $1.inserted(into: $0) }
+      guard let message = try? whole.decoded(as: type) else { throw ForeignBytes() }
+      arrays = []
+      number += 1
+      return message
+    }
+    return nil
+  }
+
+  private mutating func nextFrame() throws(ForeignBytes) -> (json: JSON, isPiece: Bool)? {
     guard bytes.count - first >= Frame.headerBytes else { return nil }
-    let length = Int(load(UInt32.self, at: 4))
-    guard load(UInt32.self, at: 0) == Frame.magic, length <= Frame.lengthLimit else { throw ForeignBytes() }
+    let (magic, length) = (load(UInt32.self, at: 0), Int(load(UInt32.self, at: 4)))
+    guard magic == Frame.magic || magic == Frame.pieceMagic, length <= Frame.lengthLimit else { throw ForeignBytes() }
     let begin = first + Frame.headerBytes
     guard bytes.count - begin >= length else { return nil }
     let text = bytes[begin..<begin + length]
     guard load(UInt64.self, at: 8) == Frame.seal(text, number: number, key: key),
-      let message = try? JSON(parsing: String(decoding: text, as: UTF8.self))?.decoded(as: type)
+      let json = JSON(parsing: String(decoding: text, as: UTF8.self))
     else { throw ForeignBytes() }
     first = begin + length
-    number += 1
-    return message
+    return (json, magic == Frame.pieceMagic)
   }
 
   private func load<T: FixedWidthInteger>(_ type: T.Type, at offset: Int) -> T {

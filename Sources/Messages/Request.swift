@@ -253,6 +253,8 @@ public struct Request: Codable, Sendable {
     public var fewestFaults: Int?
     /// `Sometimes` properties of which a path is wanted.
     public var witnesses: [String] = []
+    /// Whether only the ends of long traces are wanted, as text shows them.
+    package var abridgesTraces: Bool?
 
     public init() {}
   }

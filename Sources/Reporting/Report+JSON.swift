@@ -247,10 +247,16 @@ extension Report.Allocation {
 
 extension Report.Trace {
   public var json: JSON {
-    let json = JSON.object([
-      "token": .string(token), "loop": JSON(loop), "steps": .array(steps.map(\.json)),
+    var last = JSON.null
+    let steps = steps.map { step in
+      last = step.json.sharing(with: last)
+      return last
+    }
+    var json = JSON.object([
+      "token": .string(token), "loop": JSON(loop), "steps": .array(steps),
       "reasons": .array(reasons.map { .string($0) }),
     ])
+    if omittedSteps > 0 { json = json.with("omittedSteps", .integer(omittedSteps)) }
     return simplicity.map { json.with("simplicity", $0.json) } ?? json
   }
 
@@ -258,6 +264,7 @@ extension Report.Trace {
     token = json["token"].string ?? ""
     reasons = json["reasons"].array.compactMap(\.string)
     loop = json["loop"].integer
+    omittedSteps = json["omittedSteps"].integer ?? 0
     simplicity = json["simplicity"].isNull ? nil : Simplicity(json["simplicity"])
     steps = json["steps"].array.map { Report.Step($0) }
   }

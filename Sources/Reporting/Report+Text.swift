@@ -7,7 +7,7 @@ extension Report {
     let lossy = loss == nil ? "" : " in a lossy search"
     let found =
       switch verdict {
-      case .holds: "holds" + inEnvironment + safetyOnly
+      case .holds: "holds" + inEnvironment + leftOut
       case .violated: violation + lossy + inEnvironment
       case .specificationError:
         // Without a trace, nothing else says where.
@@ -38,10 +38,14 @@ extension Report {
     return verdict == .violated ? "" : " \(faults.budget.phrase)"
   }
 
-  /// A note that temporal properties were left out, for a model that holds.
-  private var safetyOnly: String {
-    let count = properties.count { $0.verdict == .leftOut }
-    return count == 0 ? "" : " (safety; \(count) temporal \(count == 1 ? "property" : "properties") left out)"
+  /// A note on the properties that were left out, for a model that holds.
+  private var leftOut: String {
+    func note(_ kind: CheckResult.Property.Kind, _ name: String) -> String? {
+      let count = properties.count { $0.verdict == .leftOut && $0.kind == kind }
+      return count == 0 ? nil : "\(count) \(name) \(count == 1 ? "property" : "properties") left out"
+    }
+    let notes = [note(.temporal, "temporal").map { "safety; \($0)" }, note(.sometimes, "Sometimes")].compactMap { $0 }
+    return notes.isEmpty ? "" : " (\(notes.joined(separator: "; ")))"
   }
 
   /// What was found, in a few words, for a table.
@@ -269,16 +273,16 @@ extension Report.Trace {
   ///   - isFull: The whole state at each step instead of what changed.
   ///   - columns: What a line should have room in, where there is a choice.
   public func text(_ style: Style, isFull: Bool = false, columns: Int = 100) -> [String] {
-    let width = "\(steps.count)".count
-    let shownAtEachEnd = 100
-    let left = shownAtEachEnd..<max(shownAtEachEnd, steps.count - shownAtEachEnd)
+    let width = "\(length)".count
+    let left = Self.shownAtEachEnd..<max(Self.shownAtEachEnd, length - Self.shownAtEachEnd)
     var lines: [String] = []
-    for (index, step) in steps.enumerated() {
-      if !isFull && left.contains(index) {
+    for index in 0..<length {
+      if (!isFull || omittedSteps > 0) && left.contains(index) {
         if index == left.lowerBound { lines.append(style.dim("… \(grouped(left.count)) steps; shown by --full")) }
         if index == loop { lines.append(style.bold("from state \(index + 1) on, again and again:")) }
         continue
       }
+      let step = steps[index < left.lowerBound ? index : index - omittedSteps]
       let number = "\(index + 1)"
       let padding = String(repeating: " ", count: width - number.count)
       lines.append(
@@ -298,10 +302,10 @@ extension Report.Trace {
       }
       for fairness in step.fairness { lines.append(indent + style.green("✓ ") + style.dim(fairness)) }
       if index == loop {
-        lines.append(style.bold(index == steps.count - 1 ? "stops here for ever" : "then, again and again:"))
+        lines.append(style.bold(index == length - 1 ? "stops here for ever" : "then, again and again:"))
       }
     }
-    if let loop, loop < steps.count - 1 { lines.append(style.bold("back to state \(loop + 1)")) }
+    if let loop, loop < length - 1 { lines.append(style.bold("back to state \(loop + 1)")) }
     return lines
   }
 }
@@ -388,7 +392,8 @@ extension CheckResult: CustomStringConvertible {
   /// The verdict, and the counterexample step by step: what a test prints when it fails.
   public var description: String {
     let report = Report(
-      self, specification: "", model: "check", expectation: Report.Expectation(outcome: "", mismatches: []))
+      self, specification: "", model: "check", allocations: [],
+      expectation: Report.Expectation(outcome: "", mismatches: []), abridgesTraces: true)
     return ([report.headline(.plain), report.counts()] + (report.counterexample?.text(.plain) ?? []))
       .joined(separator: "\n")
   }

@@ -113,6 +113,12 @@ public struct Report: Equatable, Sendable {
     public var reasons: [String] = []
     /// The complexity of the trace, if it was chosen as the simplest of its length.
     public var simplicity: Simplicity?
+    /// How many steps are missing in the middle of `steps`. Only a trace that is to become text lacks any.
+    var omittedSteps = 0
+
+    /// How many steps text shows at each end of a long trace.
+    static let shownAtEachEnd = 100
+    var length: Int { steps.count + omittedSteps }
   }
 
   public struct Step: Equatable, Sendable {
@@ -161,6 +167,16 @@ extension Report {
     _ result: CheckResult, specification: String, model: String, allocations: [DistCheckCore.Allocation] = [],
     expectation: Expectation
   ) {
+    self.init(
+      result, specification: specification, model: model, allocations: allocations, expectation: expectation,
+      abridgesTraces: false)
+  }
+
+  /// - Parameter abridgesTraces: Whether traces get only the steps that their text shows.
+  package init(
+    _ result: CheckResult, specification: String, model: String, allocations: [DistCheckCore.Allocation],
+    expectation: Expectation, abridgesTraces: Bool
+  ) {
     self.specification = specification
     self.model = model
     self.expectation = expectation
@@ -192,7 +208,7 @@ extension Report {
     properties = result.properties.map {
       Property(
         name: $0.name, line: $0.location?.line, kind: $0.kind, verdict: $0.verdict, temporal: $0.temporal,
-        trace: $0.trace.map { Trace($0) }, image: $0.image.map { Image($0) })
+        trace: $0.trace.map { Trace($0, isAbridged: abridgesTraces) }, image: $0.image.map { Image($0) })
     }
     actions = result.actions.map {
       Action(
@@ -202,7 +218,7 @@ extension Report {
       Fault(
         message: $0.fault.message, place: $0.place, line: $0.action.map { result.actions[$0].location.line },
         frames: $0.fault.frames,
-        trace: $0.trace.map { Trace($0) })
+        trace: $0.trace.map { Trace($0, isAbridged: abridgesTraces) })
     }
     faults = result.faults
     self.allocations = allocations.map { Allocation(place: $0.place, line: nil, frames: $0.frames) }
@@ -236,7 +252,7 @@ extension Report {
     func isExpected(_ property: Property) -> Bool {
       expectation.outcome == (property.kind == .deadlock ? "deadlocks" : "violates \"\(property.name)\"")
     }
-    func length(_ property: Property) -> Int { property.trace?.steps.count ?? Int.max }
+    func length(_ property: Property) -> Int { property.trace?.length ?? Int.max }
     return violated.first(where: isExpected)
       ?? violated.enumerated()
       .min { (length($0.element), $0.offset) < (length($1.element), $1.offset) }?
@@ -245,17 +261,26 @@ extension Report {
 }
 
 extension Report.Trace {
-  public init(_ trace: DistCheckCore.Trace) {
+  public init(_ trace: DistCheckCore.Trace) { self.init(trace, isAbridged: false) }
+
+  init(_ trace: DistCheckCore.Trace, isAbridged: Bool) {
     token = trace.token.description
     loop = trace.loop
     reasons = trace.reasons
     simplicity = trace.simplicity
-    steps = zip(trace.steps, trace.interactions).map { step, interaction in
-      Report.Step(
+    omittedSteps = isAbridged ? max(0, trace.steps.count - 2 * Self.shownAtEachEnd) : 0
+    let kept =
+      omittedSteps == 0
+      ? trace.steps : Array(trace.steps.prefix(Self.shownAtEachEnd) + trace.steps.suffix(Self.shownAtEachEnd))
+    // Text does not show interactions.
+    let interactions = omittedSteps == 0 ? trace.interactions : kept.map { _ in Interaction() }
+    var state = JSON.null
+    steps = zip(kept, interactions).map { step, interaction in
+      state = step.state.map { JSON($0).sharing(with: state) } ?? .null
+      return Report.Step(
         action: step.action, arguments: step.arguments.map { JSON($0) }, title: step.title,
         fault: step.fault?.name, changes: step.changes.map { Report.Change($0) }, fairness: step.fairness,
-        interaction: interaction, state: step.state.map { JSON($0) } ?? .null,
-        lines: step.state.map { Report.Line.all(of: $0) } ?? [])
+        interaction: interaction, state: state, lines: step.state.map { Report.Line.all(of: $0) } ?? [])
     }
   }
 }

@@ -290,7 +290,7 @@ public struct Checker {
   }
 
   private func violatedProperties(_ trace: Trace) -> [String] {
-    let before = trace.path.choices.isEmpty ? nil : try? Trace(trace.path.dropLast(), of: system).lastState
+    let before = trace.path.choices.isEmpty ? nil : try? trace.path.dropLast().states(in: system).last
     var violated: [String] = []
     for property in system.properties {
       var holds = true

@@ -36,6 +36,22 @@ import Testing
     #expect(!reader.isInFrame)
   }
 
+  /// No frame grows with the length of an array, wherever in the message that is.
+  @Test(arguments: [256, 257, 512, 3_000]) func longArrays(count: Int) throws {
+    let steps = JSON.array((0..<count).map { .object(["n": .integer($0), "same": .array([1, 2])]) })
+    let message = JSON.object(["first": steps, "empty": .array([]), "others": .array([7, steps, steps])])
+    var reader = FrameReader(key: 7)
+    var (frames, read) = ([[UInt8]](), [JSON]())
+    try Frame.write(message, number: 0, key: 7) { frames.append($0) }
+    for frame in frames {
+      #expect(frame.count < 3 * 256 * 25)
+      reader.append(frame)
+      if let json = try reader.next(JSON.self) { read.append(json) }
+      #expect(reader.isInFrame == read.isEmpty)
+    }
+    #expect(read == [message])
+  }
+
   @Test func requests() throws {
     var check = Request.Check()
     check.maxDepth = 4

@@ -80,7 +80,7 @@ extension Trace {
     token = ReplayToken(path, failing: failing, fingerprint: system.fingerprint)
     for (number, choice) in path.choices.enumerated() {
       if control?.pointee.isLeft ?? false { throw .stopped }
-      let after = system.shownValue(of: states[number + 1])
+      let after = system.shownValue(of: states[number + 1]).sharing(with: value)
       steps.append(
         Step(
           action: system.actions[choice.action].name,

@@ -16,8 +16,8 @@ import Synchronization
 final class EventChannel: Sendable {
   let request: Request
   private let output: Int32
-  /// How many frames were written; nil where events are for people to read, one a line.
-  private let frameCount: Mutex<UInt64?>
+  /// How many events were written; nil where events are for people to read, one a line.
+  private let eventCount: Mutex<UInt64?>
 
   /// Takes both descriptors away from the specification: what it prints itself goes to standard error, and it reads nothing.
   ///
@@ -29,14 +29,14 @@ final class EventChannel: Sendable {
     ce_silence_trials()
     signal(SIGPIPE, SIG_IGN)
     if CommandLine.arguments.count > 1 {
-      frameCount = Mutex(nil)
+      eventCount = Mutex(nil)
       guard let request = try? JSON(parsing: CommandLine.arguments[1])?.decoded(as: Request.self) else {
         Self.refuse("the argument is no request of the command distcheck\n")
       }
       self.request = request
       return
     }
-    frameCount = Mutex(0)
+    eventCount = Mutex(0)
     let input = duplicate(0)
     let nothing = open("/dev/null", O_RDONLY)
     if nothing >= 0 {
@@ -80,18 +80,12 @@ final class EventChannel: Sendable {
 
   /// Any thread may send.
   func send(_ event: Event) {
-    frameCount.withLock { number in
-      let bytes: [UInt8]
-      if let count = number {
-        guard let frame = try? Frame.bytes(of: event, number: count, key: request.key) else {
-          _exit(Status.internalFault.exitCode)
-        }
-        bytes = frame
-        number = count + 1
-      } else {
-        bytes = Array("\((try? JSON(encoding: event)) ?? .null)\n".utf8)
+    eventCount.withLock { number in
+      guard let count = number else { return write(Array("\((try? JSON(encoding: event)) ?? .null)\n".utf8)) }
+      do { try Frame.write(event, number: count, key: request.key) { write($0) } } catch {
+        _exit(Status.internalFault.exitCode)
       }
-      write(bytes)
+      number = count + 1
     }
   }
 

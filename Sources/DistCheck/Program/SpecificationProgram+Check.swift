@@ -51,7 +51,8 @@ extension Program {
       result, specification: self.request.path, model: model.name,
       allocations: isOver && result.fault == nil ? system.allocations() : [],
       expectation: Report.Expectation(
-        outcome: expectation.outcome.description, mismatches: expectation.mismatches(result)))
+        outcome: expectation.outcome.description, mismatches: expectation.mismatches(result)),
+      abridgesTraces: request.abridgesTraces ?? false)
     if let code = request.coverageCode, isOver, result.fault == nil, result.verdict != .violated {
       report.conditions = conditionCoverage(system, code: code)
     }

@@ -102,7 +102,7 @@ public final class TextRecorder: Recorder {
     showWitnesses(report)
     guard let trace = report.counterexample else { return }
     if report.expectation.isMet && !context.isChosen {
-      let states = "\(trace.steps.count) \(trace.steps.count == 1 ? "state" : "states")"
+      let states = "\(trace.length) \(trace.length == 1 ? "state" : "states")"
       return write("    in \(states); shown by --model \"\(report.model)\"")
     }
     show(
@@ -118,8 +118,13 @@ public final class TextRecorder: Recorder {
     write(trace.reasons, indent: 4)
     if let simplicity = trace.simplicity { write("    " + style.dim(simplicity.text)) }
     write(remarks, indent: 4)
-    if let command = context.replayCommand { write("    replay: \(command)") }
+    guard let command = context.replayCommand else { return }
+    let fits = trace.token.utf8.count <= Self.longestArgument
+    write("    replay: \(fits ? command : "the token is too long for a command line; --json has it")")
   }
+
+  /// The most bytes that Linux passes to a program in one argument.
+  private static let longestArgument = 131_071
 
   private func lines(of trace: Report.Trace) -> [String] {
     options.drawing?(trace, 6) ?? trace.text(style, isFull: options.isFull, columns: options.columns - 6)

@@ -99,7 +99,7 @@ struct FindingsReport {
     switch system.properties[property].predicate {
     case .always(let holds): !holds(trace.lastState)
     case .step(let holds):
-      (try? Trace(trace.path.dropLast(), of: system)).map { !holds($0.lastState, trace.lastState) } ?? false
+      (try? trace.path.dropLast().states(in: system).last).map { !holds($0, trace.lastState) } ?? false
     case .sometimes, .possible, .temporal: false
     }
   }
@@ -124,7 +124,7 @@ struct FindingsReport {
   /// What the abstract specification sees of the step that it does not allow.
   private func image(of trace: Trace, in property: Int) -> Refinement.Image? {
     guard let refinement = system.properties[property].refinement else { return nil }
-    let before = trace.path.choices.isEmpty ? nil : try? Trace(trace.path.dropLast(), of: system).lastState
+    let before = trace.path.choices.isEmpty ? nil : try? trace.path.dropLast().states(in: system).last
     return refinement.image(of: trace.lastState, after: before)
   }
 

@@ -77,6 +77,11 @@ struct ExportOptions: ParsableArguments {
   /// Whether standard output is for the counterexample alone.
   var takesOutput: Bool { traceFormat != nil && traceTo == nil }
 
+  /// Whether anything but the usual text is made of traces.
+  var readsTraces: Bool { !arguments.isEmpty || Self.isInGitHubActions }
+
+  private static var isInGitHubActions: Bool { ProcessInfo.processInfo.environment["GITHUB_ACTIONS"] == "true" }
+
   /// How traces are drawn on the terminal; nil where that is as usual.
   var drawing: ((Report.Trace, _ indent: Int) -> [String])? {
     lanes ? { $0.lanes(width: Terminal.columns - $1) } : nil
@@ -123,7 +128,7 @@ struct ExportOptions: ParsableArguments {
 
   private func tellGitHub(_ run: Run) {
     let environment = ProcessInfo.processInfo.environment
-    guard environment["GITHUB_ACTIONS"] == "true", !run.models.isEmpty else { return }
+    guard Self.isInGitHubActions, !run.models.isEmpty else { return }
     // Commands are read from both outputs; this one is not for results.
     for line in run.annotations { Terminal.passOn(line) }
     guard let path = environment["GITHUB_STEP_SUMMARY"], let file = FileHandle(forWritingAtPath: path) else { return }

@@ -50,6 +50,7 @@ struct SpecificationVersion {
   func check(_ model: ModelRunner.Model, milliseconds: Int) async throws -> Report {
     var options = Request.Check()
     options.timeoutMilliseconds = milliseconds
+    options.abridgesTraces = true
     let events = try await runner.ask(program, .check(subject(model), options), about: model)
     guard case .report(let report)? = events.last(where: { if case .report = $0 { true } else { false } }) else {
       throw CommandError(.internalFault, "\(name): \(model.name): the compiled specification gave no report")
