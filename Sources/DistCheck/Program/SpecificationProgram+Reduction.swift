@@ -17,6 +17,7 @@ extension Program {
     guard let program = ProgramCode(path: path, specification: self.request.path) else {
       throw refusal("needs Linux, where a program can read its own file")
     }
+    if let problem = SolverLibrary.problem { throw Event.Failure(status: .internalFault, message: problem) }
     let start = ContinuousClock.now
     let deadline = request.timeoutMilliseconds.map { start + .milliseconds($0) }
     channel.beginSearch(timeoutMilliseconds: request.timeoutMilliseconds)

@@ -36,7 +36,7 @@ extension Explainer {
     let sample = (0..<distance).flatMap { first in
       stride(from: first, to: reached.count, by: distance).map { reached[$0] }
     }
-    var random = RandomStates(SystemFormulas(system, program.code, program.symbols))
+    var random = RandomStates(SystemFormulas(system, program, isStopped: { false }))
     let others = (0..<200).map { _ in random.next(from: reached) }
     var result = ConditionCoverage(states: reached.count)
     var parts = system.actions.count + system.properties.count
