@@ -75,26 +75,3 @@ import Testing
     print(Renderer(smallest.specification).source())
   }
 }
-
-/// The seeds, handed out in batches until there are no more, or time is up.
-private actor Seeds {
-  private var rest: AnyIterator<Int>
-  private let time: Duration?
-  /// Set by who comes first: other tests can keep all threads busy for minutes before.
-  private var deadline: ContinuousClock.Instant?
-  /// How many were handed out.
-  private(set) var count = 0
-
-  init(_ seeds: some Sequence<Int> & Sendable, time: Duration?) {
-    rest = AnyIterator(seeds.makeIterator())
-    self.time = time
-  }
-
-  func next(_ most: Int) -> [Int]? {
-    deadline = deadline ?? time.map { .now + $0 }
-    if let deadline, .now > deadline { return nil }
-    let batch = (0..<most).compactMap { _ in rest.next() }
-    count += batch.count
-    return batch.isEmpty ? nil : batch
-  }
-}

@@ -1,0 +1,83 @@
+/// The idioms that allocate memory, or that reach the same memory in two ways.
+extension CodeWriter {
+  /// An array of numbers. It may be empty, and its length may depend on the state.
+  mutating func list(_ depth: Int) -> String {
+    switch idiom(Idiom.List.self) {
+    case .literal: return literal(count: random.int(1...3), depth: depth)
+    case .staticArray:
+      let name = newName("table")
+      members.append("static let \(name): [Int] = \((0..<random.int(2...4)).map { _ in random.int(-3...6) })")
+      return "Self.\(name)"
+    case .returned:
+      let name = newName("peers")
+      let lines = body { "return \($0.condition(0)) ? [\($0.stateNumber())] : \($0.random.pick(["[]", "[2, -1]"]))" }
+      members += block("@inline(never) func \(name)(_ s: State) -> [Int] {", lines)
+      return bind("[Int]", "\(name)(s)")
+    case .appended:
+      let name = newName("list")
+      statements.append("var \(name): [Int] = [\(random.chance(0.5) ? stateNumber() : "")]")
+      for _ in 0..<random.int(1...2) {
+        let statement = "if \(condition(0)) { \(name).append(\(stateNumber())) }"
+        statements.append(statement)
+      }
+      return name
+    case .mapped: return bind("[Int]", "\(operand(depth)).map { $0 - \(stateNumber()) }")
+    case .sorted: return bind("[Int]", "\(operand(depth)).sorted(\(random.pick(["", "by: >"])))")
+    }
+  }
+
+  private mutating func operand(_ depth: Int) -> String {
+    depth > 0 ? list(depth - 1) : literal(count: random.int(2...3))
+  }
+
+  /// An array of exactly that many numbers. The constant among them keeps them from being all equal.
+  mutating func literal(count: Int, depth: Int = 0) -> String {
+    var elements = [number(depth)]
+    if count > 1 { elements.append("\(random.int(-2...7))") }
+    while elements.count < count { elements.append(stateNumber()) }
+    return bind("[Int]", "[\(elements.shuffled(using: &random).joined(separator: ", "))]")
+  }
+
+  /// A write to a copy, which must not show in the original.
+  mutating func copyOnWrite(_ depth: Int) -> String {
+    let (old, index, new) = (literal(count: 2, depth: depth), residue(stateNumber(), 2), newName("copy"))
+    statements += ["var \(new) = \(old)", "\(new)[\(index)] += \(random.pick([1, 2, 4]))"]
+    return "\(old)[\(index)] + \(new)[\(index)]"
+  }
+
+  mutating func pointerIntoEitherArray() -> String {
+    let (first, second, index) = (literal(count: 2), literal(count: 3), residue(stateNumber(), 2))
+    let read = "(\(condition(0)) ? p : q)[\(index)]"
+    return "\(first).withUnsafeBufferPointer { p in \(second).withUnsafeBufferPointer { q in \(read) } }"
+  }
+
+  mutating func spanOfEitherArray() -> String {
+    let chosen = bind("[Int]", "\(condition(0)) ? \(literal(count: 3)) : \(literal(count: 2))")
+    return "\(bind("Span<Int>", "\(chosen).span"))[\(residue(stateNumber(), 2))]"
+  }
+
+  /// A variable that a closure changes.
+  mutating func capturedVariable(_ depth: Int) -> String {
+    let (start, total, add) = (number(depth), newName("total"), newName("add"))
+    statements += ["var \(total) = \(start)", "let \(add) = { (x: Int) in \(total) += x }"]
+    let calls = ["\(add)(\(stateNumber()))", "if \(condition(0)) { \(add)(\(total)) }"]
+    statements += calls
+    return total
+  }
+
+  /// A copy of a map that must survive a change of the original. `distcheck` removes copies that it takes for needless.
+  mutating func copyBeforeChange() -> String {
+    let (value, slot) = (stateNumber(), bind("Slot", "Slot(\(residue(stateNumber(), 8)))"))
+    let (map, before) = (newName("map"), newName("before"))
+    statements.append("var \(map) = Slot.Map<Int>(\(value))")
+    statements += block(
+      "@inline(never) func \(before)(_ i: Slot, _ change: () -> Void) -> Int {",
+      ["let old = \(map)", "change()", "return old[i]"])
+    return "\(before)(\(slot)) { \(map)[\(slot)] += 1 }"
+  }
+}
+
+/// Lines of Swift between a line that opens a brace and one that closes it.
+func block(_ opening: String, _ lines: [String], closing: String = "}") -> [String] {
+  [opening] + lines.map { "  \($0)" } + [closing]
+}

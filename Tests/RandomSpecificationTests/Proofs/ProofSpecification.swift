@@ -1,0 +1,107 @@
+/// A random specification for `prove`, `--reduce`, `--fewest-faults` and `diff`, as pieces of Swift text.
+///
+/// Nothing here knows which properties hold. The plain search of the executable decides that.
+struct ProofSpecification: Sendable {
+  /// One invariant, or several that differ in the number `residue`, which is their index in `names`.
+  struct Invariants {
+    var names: [String]
+    var condition: String
+    /// Whether it is declared as `Inductive`.
+    var isHelper = false
+  }
+
+  struct Action {
+    var name: String
+    var parameter: String?
+    var fault: String?
+    /// The statements of the guard.
+    var condition: [String]
+    var effect: [String]
+  }
+
+  /// What a model of the specification is for.
+  enum Role: String, CaseIterable {
+    /// Has all properties, and is given to `prove`.
+    case claims
+    /// Has a `Sometimes` for the opposite of each invariant. So one complete search decides all invariants.
+    case opposites
+    /// Checks one invariant only, which lets `--reduce` leave out more steps.
+    case single
+    /// Checks the `Step` property only.
+    case step
+    /// Has no properties, but may deadlock.
+    case deadlock
+    /// Checks the invariant that faults may break.
+    case faults
+    /// Has two properties of one name.
+    case duplicate
+    /// The same as `opposites`, but with another initial state in the first version.
+    case otherStart
+    /// The same as `opposites`, but with a stricter guard in the first version.
+    case otherGuard
+  }
+
+  /// The two texts that `diff` compares.
+  enum Version { case first, second }
+
+  /// How many crashes and losses there are, or may be.
+  struct Faults: Hashable, CustomStringConvertible {
+    var crash: Int
+    var loss: Int
+
+    var description: String { "crash=\(crash),loss=\(loss)" }
+
+    func isWithin(_ other: Faults) -> Bool { crash <= other.crash && loss <= other.loss }
+  }
+
+  /// What `--fewest-faults` is given.
+  static let faultLimit = 3
+
+  /// Every way to have at most `faultLimit` faults. Each has a model.
+  static let budgets = (0...faultLimit).flatMap { crash in
+    (0...faultLimit - crash).map { Faults(crash: crash, loss: $0) }
+  }
+
+  var seed: Int
+  var typeName: String
+  var nodeCount: Int
+  var isSymmetric: Bool
+  /// Whether most guards are true in one of 50,000 states only. Such a specification has fewer models.
+  var isRare: Bool
+  var fields: [String] = []
+  /// The same fields as the second version declares them.
+  var secondFields: [String] = []
+  var members: [String] = []
+  var actions: [Action] = []
+  /// The statements of the condition that the model `otherGuard` adds to the first action.
+  var stricterGuard: [String] = []
+  var mayStop: [String] = []
+  var invariants: [Invariants] = []
+  var goal = (name: "", condition: "")
+  var step: (name: String, condition: String)?
+  /// The names of the invariants that the models `single` and `faults` check.
+  var singleInvariant = ""
+  var faultInvariant: String?
+  var hasDuplicate = false
+  /// What `prove --bound` is given.
+  var bound = 1
+  /// The names of the idioms in the code.
+  var idioms: Set<String> = []
+
+  var roles: [Role] {
+    Role.allCases.filter { role in
+      switch role {
+      case .claims, .opposites, .single: true
+      case .step: step != nil
+      case .faults: faultInvariant != nil
+      case .duplicate: hasDuplicate
+      case .deadlock, .otherStart, .otherGuard: !isRare
+      }
+    }
+  }
+
+  /// The name of a model. It is unique in a file of several specifications.
+  func model(_ role: Role) -> String { "\(seed) \(role.rawValue)" }
+
+  func model(_ budget: Faults) -> String { "\(seed) \(budget)" }
+}

@@ -1,0 +1,89 @@
+import Foundation
+import TestSupport
+import Testing
+
+/// Random specifications in ordinary Swift. `prove`, `--reduce`, `--fewest-faults` and `diff` must agree with the plain
+/// search on each.
+///
+/// Variables of the environment say what is run:
+/// - `DISTCHECK_RANDOM_SECONDS`: new specifications are begun for that long. `Tests/nightly proofs` sets it;
+/// - `DISTCHECK_RANDOM_SEED`: the first seed of such a run. Without a time, it is the only seed;
+/// - `DISTCHECK_RANDOM_KEEP`: a folder, which gets both versions of each specification that differs.
+///
+/// Without a time or a seed, the test takes `fixedSeeds`, and more at a higher `Scale`.
+@Suite(.timed) struct RandomProofTests {
+  private static func variable(_ name: String) -> String? {
+    ProcessInfo.processInfo.environment["DISTCHECK_RANDOM_\(name)"]
+  }
+
+  /// Few seeds that have everything between them; see `fixedSeedsHaveEverything`.
+  private static let fixedSeeds = [1079, 39, 886]
+
+  /// How many specifications are compiled together.
+  private static let batchSize = 4
+
+  @Test(.needs(.slow, .z3)) func commandsAgreeWithThePlainSearch() async throws {
+    let (first, seconds) = (Self.variable("SEED").flatMap { Int($0) }, Self.variable("SECONDS").flatMap { Int($0) })
+    let isChosen = first != nil || seconds != nil
+    let others = (1...).lazy.filter { !Self.fixedSeeds.contains($0) }.prefix(Self.batchSize * (Scale.factor - 1))
+    let seeds =
+      seconds.map { Seeds((first ?? 1)..., time: .seconds($0)) }
+      ?? Seeds(first.map { [$0] } ?? Self.fixedSeeds + others, time: nil)
+    let isThorough = isChosen || Scale.factor > 1
+    async let one = Self.compare(seeds, isThorough: isThorough)
+    async let other = Self.compare(seeds, isThorough: isThorough)
+    var findings = try await one
+    findings.add(try await other)
+
+    let count = await seeds.count
+    let counts = ProofComparison.Event.allCases.map { "\(findings.counts[$0] ?? 0) \($0.rawValue)" }
+    print("random proofs: \(count) seeds; \(counts.joined(separator: ", "))")
+    #expect(count > 0)
+    // A few seeds that somebody has chosen need not have everything.
+    var required: [ProofComparison.Event] = []
+    if !isChosen || count >= 100 {
+      required += [.proved, .refuted, .refused, .reduced, .reducedWithSymmetry, .brokenByFaults, .same, .changed]
+    }
+    if count >= 100 { required.append(.reducedToFewer) }
+    let missing = required.filter { findings.counts[$0] == nil }
+    #expect(missing.isEmpty)
+  }
+
+  /// A change to the generator changes what a seed means. Choose other seeds if this test fails after one.
+  @Test func fixedSeedsHaveEverything() {
+    let all = Self.fixedSeeds.map { ProofSpecification(seed: $0) }
+    #expect(Idiom.all.subtracting(all.flatMap(\.idioms)).isEmpty)
+    #expect(all.contains { $0.isRare } && all.contains { $0.hasDuplicate } && all.contains { $0.faultInvariant != nil })
+    #expect(all.contains { !$0.isRare && $0.fields != $0.secondFields })
+    let text = ProofSpecification.file(of: all, .first)
+    let pieces = ["struct SuccessorBuffers", "Sometimes(\"\")", "s.holder == n", "s.log.elementsEqual", "Double("]
+    #expect(pieces.filter { !text.contains($0) }.isEmpty)
+  }
+
+  /// Compares batches until there are no more, and records each difference at once.
+  private static func compare(_ seeds: Seeds, isThorough: Bool) async throws -> ProofComparison.Findings {
+    var all = ProofComparison.Findings()
+    let command = try Command()
+    while let batch = await seeds.next(batchSize)?.map({ ProofSpecification(seed: $0) }) {
+      let findings = try await ProofComparison.findings(batch, command, isThorough: isThorough)
+      for difference in findings.differences {
+        print("differs: \(difference)")
+        Issue.record("\(difference)\n  Documentation/Testing.md says how to run seed \(difference.seed) alone")
+      }
+      for specification in batch where findings.differences.contains(where: { $0.seed == specification.seed }) {
+        try keep(specification)
+      }
+      all.add(findings)
+    }
+    return all
+  }
+
+  private static func keep(_ specification: ProofSpecification) throws {
+    guard let folder = variable("KEEP").map({ URL(filePath: $0) }) else { return }
+    try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
+    for version in [ProofSpecification.Version.first, .second] {
+      let file = folder.appending(path: "\(specification.seed)-\(version).swift")
+      try Data(ProofSpecification.file(of: [specification], version).utf8).write(to: file)
+    }
+  }
+}
