@@ -102,7 +102,7 @@ let package = Package(
     .target(name: "TestSupport", dependencies: ["DistCheckTemporal"], path: "Tests/TestSupport"),
     .testTarget(
       name: "CommandTests", dependencies: ["distcheck-cli", "DistCheckDriver", "DistCheckReporting", "TestSupport"],
-      exclude: ["Shapes"]),
+      exclude: ["Shapes", "Translations"]),
     .testTarget(
       name: "DistCheckTests", dependencies: ["DistCheck", "DistCheckCore", "DistCheckEngine", "TestSupport"]),
     .testTarget(name: "DocumentationTests", dependencies: ["distcheck-cli", "DistCheck", "Specs", "TestSupport"]),

@@ -50,17 +50,22 @@ enum Reason {
   static let wideNumbers = "it uses numbers of more than 64 bits; use Int"
   static let hashing = "it uses a Set, a Dictionary or a String; use a Subset, a ValueSet, a Map or an array"
   static let classInstance = "it makes an instance of a class; use a struct"
-  static let unboundedArray = "it makes an array that can have more than 4,096 bytes; bound its length by a small number"
-  static let anyAddress = "it indexes memory by a number with more than 4,096 values; compare the index with a small bound"
+  static let unboundedArray =
+    "it makes an array that can have more than 4,096 bytes; bound its length by a small number"
+  static let anyAddress =
+    "it indexes memory by a number with more than 4,096 values; compare the index with a small bound"
   static let stray = "it can read or write outside of an object; index arrays and containers, not unsafe pointers"
   static let foreign = "it reads a variable of another module; pass the value as a constant of the specification"
   static let global = "it writes to a global variable; keep all that changes in the state"
   static let unboundedLoop = "a loop has no small bound on its rounds; loop over a fixed range, and skip with `where`"
   static let recursion = "a function calls itself more than 200 deep; write a loop over a fixed range"
   static let severalFunctions = "it calls a closure that is chosen by the state; choose with `if` or `switch` instead"
-  static let tooLarge = "its formula is too large; use smaller capacities, or keep the result of a long calculation in the state"
+  static let tooLarge =
+    "its formula is too large; use smaller capacities, or keep the result of a long calculation in the state"
   static let transport =
     "it has a network with another transport than the first initial state has; make the transport a constant of the model"
 
-  static func unknown(_ what: String) -> String { "the compiler has made \(what) of it; write this line in another way" }
+  static func unknown(_ what: String) -> String {
+    "the compiler has made \(what) of it; write this line in another way"
+  }
 }

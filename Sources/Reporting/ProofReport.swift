@@ -152,8 +152,10 @@ extension ProofReport {
     let name = "\"\(property.name)\""
     if let run = property.counterexample {
       let title =
-        property.verdict == .falseInitially ? "\(name): it is false in an initial state:" : "\(name): a run violates the property:"
-      return [style.red(title)] + run.text(style, isFull: isFull).map { "  \($0)" } + (property.image?.refusal(style) ?? [])
+        property.verdict == .falseInitially
+        ? "\(name): it is false in an initial state:" : "\(name): a run violates the property:"
+      return [style.red(title)] + run.text(style, isFull: isFull).map { "  \($0)" }
+        + (property.image?.refusal(style) ?? [])
         + (property.replayCommand.map { ["replay: \($0)"] } ?? [])
     }
     guard let step = property.step else { return ["\(name): \(property.reason ?? "no answer")"] }

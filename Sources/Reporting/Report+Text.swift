@@ -123,6 +123,9 @@ extension Report {
     if verdict == .violated, counterexample == nil, violatedProperty?.kind != .sometimes {
       remarks.append(style.yellow("there was no time to find the steps that lead there"))
     }
+    if verdict == .holds, reductions.contains("partial-order") {
+      remarks.append(style.dim("capacities were not checked: a step that finds a container full waits"))
+    }
     if let loss { remarks += loss.remarks.map { style.dim($0) } }
     if isComplete && !sums.isEmpty {
       remarks.append(style.dim("evaluated twice, in an optimized and in an unoptimized build, without a difference"))

@@ -85,7 +85,8 @@ extension Program {
     guard Prover.hasSolverCrashed else { return }
     throw Event.Failure(
       status: .internalFault,
-      message: "Z3 \(SolverLibrary.version ?? "") has crashed, so nothing is proved; DISTCHECK_Z3 can name another copy of it")
+      message:
+        "Z3 \(SolverLibrary.version ?? "") has crashed, so nothing is proved; DISTCHECK_Z3 can name another copy of it")
   }
 
   private func proverOptions(_ options: Request.Proving, _ system: TransitionSystem) -> Prover.Options {

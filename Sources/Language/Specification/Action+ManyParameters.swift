@@ -126,7 +126,8 @@ extension Action {
   ///
   /// From nine parameters on, Swift 6.3 wants to see the type of the effect's first one:
   /// `then: { (s: inout State, a, b, c, d, e) in … }`.
-  @inlinable @inline(__always)
+  // Otherwise Swift prefers it where a guard compares a parameter with an optional, and leaves its code generic.
+  @inlinable @inline(__always) @_disfavoredOverload
   public init<each Parameter: Finite>(
     _ name: String, for parameters: repeat (each Parameter).Type, fairness: Fairness = .none, fault: FaultKind? = nil,
     file: String = #fileID,

@@ -20,10 +20,18 @@ extension Executor {
     for (isMeant, address) in try alternatives(of: pointer, &known, location) {
       guard let condition = condition.adding(isMeant, terms) else { continue }
       let facts = condition.facts(of: address, terms)
-      let valid = try validAddresses(facts, near: base(of: address), size: size, memory, location)
+      var isAll = false
+      var candidates = try addresses(within: facts, near: base(of: address), size: size, memory, location)
+      if candidates == nil { (candidates, isAll) = (values(of: address, where: condition), true) }
+      guard let candidates else { throw Untranslatable(Reason.anyAddress, at: location) }
+      let valid = candidates.filter { address in
+        room(at: address, memory).map { $0 >= size } ?? (ProcessMemory.read(max(1, size), at: address) != nil)
+      }
+      // How many addresses there can be after the first.
+      let count = isAll ? UInt64(candidates.count) &- 1 : (facts.high - facts.low) / max(1, facts.step)
       let tests = valid.map { facts.isConstant ? terms.isTrue : terms.equal(address, terms.constant($0, 64)) }
       found += zip(tests, valid).map { Target(isChosen: terms.and(isMeant, $0), address: $1) }
-      if valid.isEmpty || UInt64(valid.count - 1) != (facts.high - facts.low) / max(1, facts.step) {
+      if valid.isEmpty || UInt64(valid.count - 1) != count {
         noteStray(terms.and(isMeant, terms.not(terms.any(tests))), location)
       }
     }
@@ -40,12 +48,13 @@ extension Executor {
 
   /// How many bytes there are from an address to the end of its object; nil in the memory of the process.
   func room(at address: UInt64, _ memory: Memory) -> Int? {
-    Memory.region(at: address).map { (bytes(in: $0.number, memory)?.count ?? 0) - $0.offset }
+    Memory.region(at: address).map { (bytes(in: $0.number, memory)?.count ?? -1) - $0.offset }
   }
 
-  private func validAddresses(
-    _ facts: Facts, near base: UInt64?, size: Int, _ memory: Memory, _ location: Int?
-  ) throws(Untranslatable) -> [UInt64] {
+  /// The addresses of an interval, as far as they are in the object that a base belongs to; nil if they are too many.
+  private func addresses(
+    within facts: Facts, near base: UInt64?, size: Int, _ memory: Memory, _ location: Int?
+  ) throws(Untranslatable) -> [UInt64]? {
     let step = max(1, facts.step)
     var (low, high) = (facts.low, facts.high)
     if let region = (facts.isConstant ? low : base).flatMap(Memory.region(near:)) {
@@ -59,10 +68,24 @@ extension Executor {
       high = min(high, start + UInt64(count - size))
     }
     if low > high { return [] }
-    guard (high - low) / step < Self.mostAddresses else { throw Untranslatable(Reason.anyAddress, at: location) }
-    return stride(from: low, through: high, by: Int(step)).filter { address in
-      room(at: address, memory).map { $0 >= size } ?? (ProcessMemory.read(max(1, size), at: address) != nil)
+    return (high - low) / step < Self.mostAddresses ? Array(stride(from: low, through: high, by: Int(step))) : nil
+  }
+
+  /// All values of a term, as the solver finds them one by one; nil if they are too many, or it gives no answer.
+  private func values(of term: Term, where condition: Condition) -> [UInt64]? {
+    var (found, query) = ([UInt64](), condition.term(terms))
+    var evaluation = Evaluation(of: [term], terms)
+    while found.count <= Self.mostObjects {
+      switch solver.check(query, milliseconds: 10_000) {
+      case .impossible: return found.sorted()
+      case .unknown: return nil
+      case .possible(let model):
+        evaluation.run(model)
+        found.append(evaluation[term])
+        query = terms.and(query, terms.not(terms.equal(term, terms.constant(evaluation[term], 64))))
+      }
     }
+    return nil
   }
 
   // MARK: Objects

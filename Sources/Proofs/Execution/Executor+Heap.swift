@@ -28,6 +28,13 @@ extension Executor {
       try refuseClass(try term(0), location)
       return try allocate(try term(1), &memory, location)
     case "swift_slowAlloc": return try allocate(try term(0), &memory, location)
+    case "$sSa28_allocateBufferUninitialized15minimumCapacitys016_ContiguousArrayB0VyxGSi_tFZ":
+      // The header of an array has four words. The last is twice its capacity.
+      let elements = terms.multiply(try term(0), try stride(of: try term(1), memory, location))
+      let array = try allocate(terms.add(elements, terms.constant(32, 64)), &memory, location)
+      let capacity = bytes(of: .scalar(terms.add(try term(0), try term(0))), .integer(64))
+      try store(capacity, to: terms.add(try scalar(array, location), terms.constant(24, 64)), &memory, location)
+      return array
     case "malloc_usable_size":
       let sizes = try targets(of: try term(0), size: 0, memory, location).map { target in
         (target.isChosen, terms.constant(UInt64(room(at: target.address, memory) ?? 0), 64))
@@ -36,11 +43,8 @@ extension Executor {
     case "swift_arrayInitWithCopy", "swift_arrayInitWithTakeNoAlias", "swift_arrayInitWithTakeFrontToBack",
       "swift_arrayInitWithTakeBackToFront", "swift_arrayAssignWithCopyNoAlias", "swift_arrayAssignWithCopyFrontToBack",
       "swift_arrayAssignWithCopyBackToFront", "swift_arrayAssignWithTake":
-      // The stride stands in the table of value witnesses, whose address stands before the description of the type.
-      let table = try load(.pointer, from: terms.add(try term(3), terms.constant(0 &- 8, 64)), memory, location)
-      let address = terms.add(try scalar(table, location), terms.constant(72, 64))
-      let stride = try scalar(try load(.integer(64), from: address, memory, location), location)
-      try copy(terms.multiply(try term(2), stride), from: try term(1), to: try term(0), &memory, location)
+      let amount = terms.multiply(try term(2), try stride(of: try term(3), memory, location))
+      try copy(amount, from: try term(1), to: try term(0), &memory, location)
       return .aggregate([])
     default: return nil
     }
@@ -50,6 +54,13 @@ extension Executor {
   {
     let region = newRegion(zeros: try bound(of: size, location), in: &memory)
     return .scalar(terms.constant(Memory.address(of: region), 64))
+  }
+
+  /// It stands in the table of value witnesses, whose address stands before the description of the type.
+  private func stride(of type: Term, _ memory: Memory, _ location: Int?) throws(Untranslatable) -> Term {
+    let table = try load(.pointer, from: terms.add(type, terms.constant(0 &- 8, 64)), memory, location)
+    let address = terms.add(try scalar(table, location), terms.constant(72, 64))
+    return try scalar(try load(.integer(64), from: address, memory, location), location)
   }
 
   private func refuseClass(_ type: Term, _ location: Int?) throws(Untranslatable) {

@@ -18,7 +18,9 @@ extension Executor {
       if combined(a, b, width, -) != nil { return (difference, terms.isFalse) }
       return (difference, terms.and(highest(terms.xor(a, b)), highest(terms.xor(a, difference))))
     case "smul":
-      return (terms.multiply(a, b), combined(a, b, width, *) != nil ? terms.isFalse : terms.overflowsSigned(a, times: b))
+      return (
+        terms.multiply(a, b), combined(a, b, width, *) != nil ? terms.isFalse : terms.overflowsSigned(a, times: b)
+      )
     default:
       let (high, isTooHigh) = condition.facts(of: a, terms).high
         .multipliedReportingOverflow(by: condition.facts(of: b, terms).high)

@@ -146,7 +146,9 @@ final class Executor {
   private func count(_ instruction: Instruction) throws(Untranslatable) {
     budget -= 1
     var isOver = budget < 0 || terms.count > Column<Terms.Node>.capacity / 2
-    if budget % 32 == 0 { isOver = isOver || isStopped() || Double(clock() - start) / Double(CLOCKS_PER_SEC) > patience }
+    if budget % 32 == 0 {
+      isOver = isOver || isStopped() || Double(clock() - start) / Double(CLOCKS_PER_SEC) > patience
+    }
     if isOver { throw Untranslatable(Reason.tooLarge, at: instruction.location, kind: .limit) }
   }
 

@@ -73,7 +73,9 @@ final class SystemFormulas {
     let outcome = try call(Closure(of: action.expand), arguments, memory)
     guard let outcome, let room = outcome.memory[Memory.region(at: buffer)!.number]?[8],
       let successor = outcome.memory[Memory.region(at: target)!.number]
-    else { return Step(isEnabled: terms.isFalse, successor: state, failures: executor.failures, strays: executor.strays) }
+    else {
+      return Step(isEnabled: terms.isFalse, successor: state, failures: executor.failures, strays: executor.strays)
+    }
     return Step(
       isEnabled: terms.and(outcome.condition.term(terms), terms.equal(room, zero)),
       successor: Array(successor.prefix(state.count)), failures: executor.failures, strays: executor.strays)

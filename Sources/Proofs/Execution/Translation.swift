@@ -95,7 +95,9 @@ struct Translation {
 
   // MARK: Parts
 
-  private mutating func translate(action index: Int, atMost limit: Int, mostInstances: Int) throws(Untranslatable) -> [Term] {
+  private mutating func translate(action index: Int, atMost limit: Int, mostInstances: Int) throws(Untranslatable)
+    -> [Term]
+  {
     let action = system.actions[index]
     let count = try formulas.instanceLimit(of: action)
     guard min(count, limit) <= mostInstances - instances.count else {

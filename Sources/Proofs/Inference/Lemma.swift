@@ -22,7 +22,8 @@ struct Lemma {
       (vocabulary.atoms[literal.atom], literal.variables.map { used.firstIndex(of: $0)! }, literal.isPositive)
     }
     let (names, terms) = (vocabulary.names(of: sorts), vocabulary.terms)
-    let body = clause.map { atom, holes, isPositive in (isPositive ? atom.text : atom.negation)(holes.map { names[$0] }) }
+    let body = clause.map { atom, holes, isPositive in (isPositive ? atom.text : atom.negation)(holes.map { names[$0] })
+    }
     text = zip(sorts, names).reversed().reduce(body.joined(separator: " || ")) {
       "\(vocabulary.sorts[$1.0].name)\(Self.quantifier)\($1.1) in \($0) }"
     }

@@ -13,6 +13,11 @@ extension Phrases {
         atoms += first.isStatic ? comparisons(second, first) : comparisons(first, second)
       }
     }
+    for set in all where !set.isOptional {
+      for element in all where !element.isOptional && !element.isStatic && set.holes.count + element.holes.count <= 3 {
+        atoms += membership(of: element, in: set).map { [$0] } ?? []
+      }
+    }
     return atoms + sorts.indices.compactMap(ringOrder)
   }
 
@@ -67,7 +72,8 @@ extension Phrases {
       return cases.enumerated().map { equality(phrase, qualifier($1), UInt64($0)) }
     }
     // Other constants than the first value fit one size of the model only, unless the protocol is about them.
-    return values.prefix(values.count <= 4 && phrase.layout.identity == nil ? 4 : 1).enumerated().map { ordinal, value in
+    return values.prefix(values.count <= 4 && phrase.layout.identity == nil ? 4 : 1).enumerated().map {
+      ordinal, value in
       let text = if case .integer(let number) = value { "\(number)" } else { "\(ordinal)" }
       return equality(phrase, text, UInt64(ordinal), cost: ordinal == 0 && phrase.layout.identity == nil ? 1 : 2)
     }
@@ -79,12 +85,13 @@ extension Phrases {
     let members = { (bytes: [Term]) in (0..<count).map { member($0, bytes) } }
     var atoms = [test(phrase, { _ in ".isEmpty" }) { [terms] in terms.not(terms.any(members($1))) }]
     if let cases = Self.cases(of: domain.layout) {
-      atoms += cases.enumerated().map { index, name in test(phrase, { _ in ".contains(\(name))" }) { member(index, $1) } }
+      atoms += cases.enumerated().map { index, name in test(phrase, { _ in ".contains(\(name))" }) { member(index, $1) }
+      }
     } else if let sort = sort(of: domain.layout) {
       let hole = phrase.holes.count
       atoms.append(test(phrase, element: sort, { ".contains(\($0[hole]))" }) { member($0[hole], $1) })
     }
-    if domain.layout.identity != nil {
+    if hasQuorums(domain.layout) {
       atoms.append(test(phrase, { _ in ".isMajority" }) { [terms] in terms.isMajority(members($1)) })
     }
     return atoms + [equality(phrase, ".all", Facts.mask(count), cost: 2)]
@@ -113,7 +120,9 @@ extension Phrases {
         guard enumCase.payload == nil else { return nil }
         (atom.text, atom.negation) = ({ "\(phrase.text($0)) == nil" }, { "\(phrase.text($0)) != nil" })
       } else {
-        let text = { (names: [String]) in "{ if case .\(enumCase.name) = \(phrase.text(names)) { true } else { false } }()" }
+        let text = { (names: [String]) in
+          "{ if case .\(enumCase.name) = \(phrase.text(names)) { true } else { false } }()"
+        }
         (atom.text, atom.negation) = ({ "(\(text($0)))" }, { "!(\(text($0)))" })
       }
       return atom
@@ -161,7 +170,8 @@ extension Phrases {
     guard isSameType, Self.cases(of: first.layout).map({ $0.count > 2 }) ?? true else { return [] }
     let isCase = Self.cases(of: first.layout) != nil
     var atoms = [
-      relation(first, second, cost: isCase ? 2 : 1, { ("\($0) == \($1)", "\($0) != \($1)") }, isTrueOfNil: true, terms.equal)
+      relation(
+        first, second, cost: isCase ? 2 : 1, { ("\($0) == \($1)", "\($0) != \($1)") }, isTrueOfNil: true, terms.equal)
     ]
     guard let count = first.layout.identity?.count, !first.isOptional, !second.isOptional else { return atoms }
     for (a, b) in [(first, second), (second, first)] {
@@ -169,20 +179,43 @@ extension Phrases {
       atoms.append(
         relation(a, b, cost: 2, { ("\($0).next == \($1)", "\($0).next != \($1)") }) { [terms] one, other in
           let sum = terms.add(one, terms.constant(1, 64))
-          return terms.equal(terms.choose(terms.equal(sum, terms.constant(UInt64(count), 64)), terms.constant(0, 64), sum), other)
+          return terms.equal(
+            terms.choose(terms.equal(sum, terms.constant(UInt64(count), 64)), terms.constant(0, 64), sum), other)
         })
     }
     return atoms
   }
 
+  private func membership(of element: Phrase, in set: Phrase) -> Atom? {
+    guard case .subset(let values) = set.layout.kind, case .ordinal = element.layout.kind,
+      set.layout.domain?.layout.typeName == element.layout.typeName
+    else { return nil }
+    let split = set.holes.count
+    let text = { (names: [String]) in "\(set.text(names)).contains(\(element.text(Array(names[split...]))))" }
+    return Atom(
+      holes: set.holes + element.holes, text: text, negation: { "!\(text($0))" },
+      term: { [terms] holes, state in
+        let bits = terms.number(of: set.value(holes, state).bytes)
+        let ordinal = terms.number(of: element.value(Array(holes[split...]), state).bytes)
+        return terms.any(
+          values.indices.map { index in
+            let isMeant = terms.equal(ordinal, terms.constant(UInt64(index), terms.width(ordinal)))
+            return terms.and(isMeant, terms.extract(bits, from: index, width: 1))
+          })
+      })
+  }
+
   private func numberComparisons(_ first: Phrase, _ second: Phrase, isSameType: Bool) -> [Atom] {
     let counts = [first, second].filter { $0.layout.typeName == "count" }.count
     // A number of elements is compared with a counter. Against a variable or each other they are the model's size in disguise.
-    if counts > 0, first.isStatic || second.isStatic || counts == 2 && first.holes.count + second.holes.count > 2 { return [] }
+    if counts > 0, first.isStatic || second.isStatic || counts == 2 && first.holes.count + second.holes.count > 2 {
+      return []
+    }
     if !isSameType, first.isOptional || second.isOptional || first.isStatic && second.isStatic { return [] }
     let cost = isSameType && counts == 0 ? 1 : 2
     let asInt = { (phrase: Phrase, text: String) in phrase.layout.typeName == "count" ? text : "Int(\(text))" }
-    func compare(_ a: Phrase, _ b: Phrase, _ symbols: (String, String), _ holds: @escaping (Term, Term) -> Term) -> Atom {
+    func compare(_ a: Phrase, _ b: Phrase, _ symbols: (String, String), _ holds: @escaping (Term, Term) -> Term) -> Atom
+    {
       relation(
         a, b, cost: cost,
         { one, other in

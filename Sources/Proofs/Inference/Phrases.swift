@@ -51,6 +51,12 @@ struct Phrases {
   /// The number of the sort of a type, if it is one.
   func sort(of layout: Layout) -> Int? { sorts.firstIndex { $0.layout.typeName == layout.typeName } }
 
+  /// Whether majorities of a type mean something. A majority of two values only says that both are there.
+  func hasQuorums(_ layout: Layout) -> Bool {
+    guard let count = layout.identity?.count else { return false }
+    return count > 2 || sorts.allSatisfy { $0.layout.identity?.count ?? 0 <= 2 }
+  }
+
   /// `.red`, `true`: the values of a type that are named one by one, and not quantified over. Nil for other types.
   static func cases(of layout: Layout) -> [String]? {
     guard case .ordinal(let values) = layout.kind else { return nil }
@@ -138,12 +144,15 @@ struct Phrases {
     let name = names.name(of: layout.typeName)
     // The state is `s`, and `x` and `y` are bound within atoms.
     let taken = sorts.map(\.stem) + ["s", "x", "y"]
-    let letters = (name.lowercased() + "abcdefghijklmnopqrtuvwz").filter { $0.isASCII && $0.isLetter }.map(String.init)
-    let stem = letters.first { !taken.contains($0) } ?? "v\(sorts.count)_"
+    let word = name.lowercased().filter { $0.isASCII && $0.isLetter }
+    let isKeyword = ["self", "static", "struct", "subscript", "super", "switch"].contains(word)
+    let stems = [String(word.prefix(1))] + (word.hasPrefix("s") && !isKeyword ? [word] : []) + word.map(String.init)
+    let stem = stems.first { !$0.isEmpty && !taken.contains($0) } ?? "v\(sorts.count)_"
     let bytes = values.map { $0.map { terms.constant(UInt64($0), 8) } }
     sorts.append(Sort(name: name, stem: stem, layout: layout, values: bytes))
     var variable = Phrase(
-      layout: layout, holes: [sorts.count - 1], text: { $0[0] }, value: { [terms] holes, _ in (terms.isTrue, bytes[holes[0]]) })
+      layout: layout, holes: [sorts.count - 1], text: { $0[0] },
+      value: { [terms] holes, _ in (terms.isTrue, bytes[holes[0]]) })
     variable.isStatic = true
     add(variable)
   }

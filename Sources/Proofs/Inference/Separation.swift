@@ -69,7 +69,8 @@ final class Separation {
   private func variableLists(atMost limit: Int) -> [[Int]] {
     var (all, last) = ([[Int]()], [[Int]()])
     for _ in 0..<limit {
-      last = last.flatMap { list in vocabulary.sorts.indices.dropFirst(list.last ?? 0).map { list + [$0] } }.filter { list in
+      last = last.flatMap { list in vocabulary.sorts.indices.dropFirst(list.last ?? 0).map { list + [$0] } }.filter {
+        list in
         let sort = list[list.count - 1]
         return list.count { $0 == sort } <= 3 && list.reduce(1) { $0 * vocabulary.sorts[$1].values.count } <= 1024
       }
@@ -99,7 +100,9 @@ final class Separation {
     template.rows = Rows(width: template.atoms.count / 64 + 1)
     template.representatives = assignments.indices.filter { number in
       let values = assignments[number]
-      return variables.indices.dropFirst().allSatisfy { variables[$0] != variables[$0 - 1] || values[$0] >= values[$0 - 1] }
+      return variables.indices.dropFirst().allSatisfy {
+        variables[$0] != variables[$0 - 1] || values[$0] >= values[$0 - 1]
+      }
     }
     return template
   }
@@ -141,7 +144,9 @@ final class Separation {
 
   private func hittingSets(_ template: Template, _ truths: [UInt8]) -> [HittingSet] {
     while template.stateCount < allowed.count, !relation.isStopped() {
-      for assignment in template.ground.indices { template.rows.insert(template.row(allowed[template.stateCount], assignment)) }
+      for assignment in template.ground.indices {
+        template.rows.insert(template.row(allowed[template.stateCount], assignment))
+      }
       template.stateCount += 1
     }
     var seen: Set<[UInt64]> = []

@@ -7,10 +7,13 @@ struct Vocabulary {
   let sorts: [Sort]
   private(set) var atoms: [Atom] = []
   private let basic: [Atom]
+  /// By sort.
+  private let hasQuorums: [Bool]
 
   init(_ phrases: Phrases) {
     (terms, sorts) = (phrases.terms, phrases.sorts)
     basic = phrases.basicAtoms()
+    hasQuorums = phrases.sorts.map { phrases.hasQuorums($0.layout) }
     let simple = basic.filter { $0.cost == 1 && !$0.isStatic }
     var some = simple.flatMap { atom in
       atom.holes.indices.filter { $0 != atom.elementHole }.map { exists($0, atom, as: "x") }
@@ -20,7 +23,7 @@ struct Vocabulary {
     some += notEmpty.flatMap { atom in atom.holes.indices.map { exists($0, atom, as: "x") } }
     let twice = some.flatMap { atom in atom.holes.indices.map { exists($0, atom, as: "y") } }
     let majorities = simple.flatMap { atom in
-      identityHoles(of: atom).filter { $0 != atom.elementHole }.map { majority($0, atom) }
+      voterHoles(of: atom).filter { $0 != atom.elementHole }.map { majority($0, atom) }
     }
     atoms = basic + some + twice + majorities
   }
@@ -29,7 +32,7 @@ struct Vocabulary {
   mutating func addPairs() {
     let simple = basic.filter { $0.cost == 1 && !$0.isStatic && $0.holes.count <= 3 }
     let literals = simple.flatMap { atom in
-      let holes = identityHoles(of: atom).filter { hole in atom.holes.count { $0 == atom.holes[hole] } == 1 }
+      let holes = voterHoles(of: atom).filter { hole in atom.holes.count { $0 == atom.holes[hole] } == 1 }
       return holes.flatMap { [(atom, $0), (atom.negated(terms), $0)] }
     }
     for (index, (first, hole)) in literals.enumerated() {
@@ -49,11 +52,13 @@ struct Vocabulary {
       holes: first.holes + rest,
       text: { "\(first.text($0)) || \(second.text(Array($0[split...]).inserting($0[hole], at: other)))" },
       negation: { _ in "" },
-      term: { [terms] in terms.or(first.term($0, $1), second.term(Array($0[split...]).inserting($0[hole], at: other), $1)) })
+      term: { [terms] in
+        terms.or(first.term($0, $1), second.term(Array($0[split...]).inserting($0[hole], at: other), $1))
+      })
   }
 
-  private func identityHoles(of atom: Atom) -> [Int] {
-    atom.holes.indices.filter { sorts[atom.holes[$0]].layout.identity != nil }
+  private func voterHoles(of atom: Atom) -> [Int] {
+    atom.holes.indices.filter { hasQuorums[atom.holes[$0]] }
   }
 
   private func exists(_ hole: Int, _ atom: Atom, as name: String) -> Atom {

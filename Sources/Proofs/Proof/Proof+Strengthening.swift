@@ -46,6 +46,7 @@ extension Proof {
         refute(index, by: trace.path)
         findings[index]?.counterexample = trace
       case .holds: findings[index] = Prover.Finding(isViolated: false)
+      case .fails(let error): noteReachable(error)
       case .unknown: break
       }
     }

@@ -107,14 +107,17 @@ final class Proof {
         claims.append(claim)
         claim.value = try holds(index, in: past?.states ?? [], and: claim.value)
         assumed.append(claim)
-      } catch { outcomes[index] = isStopped() ? .open(shownSteps: 0) : .untranslatable(reason: error.reason, line: error.line) }
+      } catch {
+        outcomes[index] = isStopped() ? .open(shownSteps: 0) : .untranslatable(reason: error.reason, line: error.line)
+      }
     }
     if isStopped() { throw .stopped }
     // Properties of steps support nothing, so they are asked about when the invariants are known.
     var given = [past?.steps ?? terms.isTrue]
     for isOfSteps in [false, true] {
       let proof = induction.run(
-        assumed.filter { system.properties[$0.number].isOfSteps == isOfSteps }, given: given, preferred: initialValues())
+        assumed.filter { system.properties[$0.number].isOfSteps == isOfSteps }, given: given, preferred: initialValues()
+      )
       for failure in proof.failures { outcomes[failure.claim] = outcome(of: failure) }
       for claim in proof.kept { outcomes[claim.number] = proof.shownSteps.map { .open(shownSteps: $0) } ?? .proved }
       if proof.shownSteps == nil { given += proof.kept.map(\.value) }
@@ -179,9 +182,10 @@ final class Proof {
   func refute(_ index: Int, by path: DistCheckCore.Path) {
     guard let trace = try? Trace(path, of: system), let states = try? path.states(in: system) else { return }
     findings[index] = Prover.Finding(isViolated: true, counterexample: trace)
-    outcomes[index] = path.choices.last.map {
-      .fails(state: states[states.count - 2], action: $0.action, ordinal: $0.ordinal)
-    } ?? .isFalseInitially
+    outcomes[index] =
+      path.choices.last.map {
+        .fails(state: states[states.count - 2], action: $0.action, ordinal: $0.ordinal)
+      } ?? .isFalseInitially
   }
 
   // MARK: What a proof rests on
@@ -200,10 +204,17 @@ final class Proof {
   /// A short search has no part in common with a proof: what it finds violated is not proved, whatever the formulas say.
   private func checkAgainstSearch() throws(Prover.Stop) {
     for (index, outcome) in outcomes where outcome.isProved && !isStopped() {
-      if case .violated = refutation.search(for: index, maxStates: 10_000, seconds: 1) {
-        throw .disagreement("a run violates \"\(system.properties[index].name)\"")
+      switch refutation.search(for: index, maxStates: 10_000, seconds: 1) {
+      case .violated: throw .disagreement("a run violates \"\(system.properties[index].name)\"")
+      case .fails(let error): noteReachable(error)
+      case .holds, .unknown: break
       }
     }
+  }
+
+  func noteReachable(_ error: String) {
+    let note = "a run comes to an evaluation error, which a proof counts as no step: \(error)"
+    if !result.notes.contains(note) { result.notes.append(note) }
   }
 
   /// Which actions can never happen, and what can fail.

@@ -28,7 +28,8 @@ struct RefinementFormulas {
     for action in refinement.abstract.actions {
       for ordinal in 0..<(try abstract.instanceLimit(of: action)) {
         let step = try abstract.step(action, ordinal)
-        isAllowed = terms.or(isAllowed, terms.all([step.isEnabled, abstract.staysInMemory, after.isMeant(by: step.successor)]))
+        isAllowed = terms.or(
+          isAllowed, terms.all([step.isEnabled, abstract.staysInMemory, after.isMeant(by: step.successor)]))
       }
     }
     areImages = terms.and(before.isMeant(by: first.bytes), after.isMeant(by: second.bytes))

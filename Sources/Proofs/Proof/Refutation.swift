@@ -6,6 +6,8 @@ struct Refutation {
     case violated(Trace)
     /// A complete search has found no violation.
     case holds
+    /// The search has ended at an evaluation error, in this action or property.
+    case fails(String)
     case unknown
   }
 
@@ -20,6 +22,7 @@ struct Refutation {
     if let found = result.properties.first, found.verdict == .violated, let trace = found.trace {
       return .violated(trace)
     }
+    if let fault = result.fault, !fault.fault.isEndless { return .fails("\(fault.place): \(fault.fault.message)") }
     return result.isComplete && result.fault == nil ? .holds : .unknown
   }
 

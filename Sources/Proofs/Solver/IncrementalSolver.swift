@@ -13,7 +13,8 @@ final class IncrementalSolver {
     guard let solver = Z3(isStopped: isStopped) else { return nil }
     self.solver = solver
     text = SMTText(terms)
-    _ = solver.evaluate("(set-option :produce-unsat-cores true)\n(set-logic QF_BV)\n\(text.claim(axioms))")
+    // A context of the C interface refuses the standard option `:produce-unsat-cores`.
+    _ = solver.evaluate("(set-option :unsat_core true)\n(set-logic QF_BV)\n\(text.claim(axioms))")
   }
 
   /// Something that is true in all queries from here on.
@@ -31,7 +32,9 @@ final class IncrementalSolver {
 
   /// After an answer `impossible`: assumptions that are enough for that.
   func core() -> Set<Term> {
-    let words = solver.evaluate("(get-unsat-core)\n").utf8.split { $0 < 48 || $0 > 57 }
+    let answer = solver.evaluate("(get-unsat-core)\n")
+    if answer.hasPrefix("(error") { return named }
+    let words = answer.utf8.split { $0 < 48 || $0 > 57 }
     return Set(words.compactMap { Int32(Substring($0)) }.map { Term(number: $0) })
   }
 }

@@ -52,7 +52,9 @@ struct SMTText {
     var stack = [term]
     while let next = stack.popLast() {
       let node = terms.node(next)
-      if node.operation == .constant || isDefined.contains(next.number) || !seen.insert(next.number).inserted { continue }
+      if node.operation == .constant || isDefined.contains(next.number) || !seen.insert(next.number).inserted {
+        continue
+      }
       node.forEachPart { stack.append($0) }
     }
     // Whatever a term consists of was made before it.

@@ -44,7 +44,9 @@ struct Comparison {
     let evaluation = ColumnEvaluation(of: roots + [state.isOrdered], translation.formulas.terms)
     self.evaluation = evaluation
     isOrdered = evaluation.bytes(of: state.isOrdered)
-    self.predicates = predicates.map { Predicate(name: translation.name(of: $0.part), holds: $0.holds, truth: evaluation.bytes(of: $0.term)) }
+    self.predicates = predicates.map {
+      Predicate(name: translation.name(of: $0.part), holds: $0.holds, truth: evaluation.bytes(of: $0.term))
+    }
     values = Array(repeating: 0, count: translation.formulas.terms.variables.count)
     var last = -1
     for instance in translation.instances {
@@ -80,7 +82,9 @@ struct Comparison {
       if isOrdered[row] == 0 { note("a list is not in the order of its elements", state) }
       for (action, limit) in instanceLimits {
         let action = system.actions[action]
-        if (try? code.instanceCount(of: action, in: state)) ?? 0 > limit { note("\(action.name) has more instances", state) }
+        if (try? code.instanceCount(of: action, in: state)) ?? 0 > limit {
+          note("\(action.name) has more instances", state)
+        }
       }
       for group in groups {
         count += group.instances.count

@@ -29,7 +29,9 @@ struct ProofSweep {
 
   var summary: [String] {
     let list = { (isProved: Bool) in results.filter { $0.isProved == isProved }.map(\.label).joined(separator: "; ") }
-    var lines = [("proved for", list(true)), ("not proved for", list(false))].filter { !$1.isEmpty }.map { "\($0) \($1)" }
+    var lines = [("proved for", list(true)), ("not proved for", list(false))].filter { !$1.isEmpty }.map {
+      "\($0) \($1)"
+    }
     lines += inferences.map {
       "the invariants that were found for \($0.labels[0]) are enough for \($0.labels.joined(separator: "; "))"
     }

@@ -43,7 +43,7 @@ struct ProveCommand: AsyncParsableCommand, TimeLimited {
   var skipsInference = false
 
   @OptionGroup var timeout: TimeoutOption<Self>
-  static let timeoutHelp = 
+  static let timeoutHelp =
     "Give up on a model after this time: 90, 90s, 5m, 2h. (default: none, but a minute to look for invariants)"
 
   @OptionGroup var json: JSONFlag
@@ -85,7 +85,9 @@ struct ProveCommand: AsyncParsableCommand, TimeLimited {
     if status != .success { throw ExitCode(status) }
   }
 
-  private func prove(_ choice: ModelChoice, _ sweep: inout ProofSweep, _ recorder: [any Recorder]) async throws -> Status {
+  private func prove(_ choice: ModelChoice, _ sweep: inout ProofSweep, _ recorder: [any Recorder]) async throws
+    -> Status
+  {
     let chosen = try await ChosenModel(choice, command: "prove", prefersHolding: true, optimization: .always)
     var proving = Request.Proving(code: try await chosen.code().ir.path)
     (proving.property, proving.bound, proving.comparedStates) = (property, bound, comparedStates)

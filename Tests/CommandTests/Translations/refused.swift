@@ -1,0 +1,50 @@
+import DistCheck
+
+nonisolated(unsafe) var calls = 0
+
+final class Box {
+  var value = 0
+}
+
+/// Each action has no translation. The comment on its line is the beginning of the reason.
+struct Refused: Specification {
+  struct State: BitwiseCopyable {
+    var a: Bounded<0, 3> = 0
+    var large: UInt32 = 0
+  }
+
+  @inline(never) func change(_ box: Box) -> Box {
+    box.value += 1
+    return box
+  }
+
+  var initial: Initial<State> { State() }
+
+  var actions: Actions<State> {
+    Action("Floating point") { s in
+      Double(Int(s.a)) / 3 < 0.5  // it uses floating point
+    } then: { _ in
+    }
+    Action("Class") { s in
+      change(Box()).value > s.a  // it makes an instance of a class
+    } then: { _ in
+    }
+    Action("Set") { s in
+      Set([Int(s.a), 1]).count == 1  // it uses a Set
+    } then: { _ in
+    }
+    Action("Global") { s in
+      s.large == 7
+    } then: { _ in
+      calls += 1  // it writes to a global variable
+    }
+    Action("Long array") { s in
+      s.large < 100_000 && Array(repeating: 1, count: Int(s.large)).contains(2)  // it makes an array
+    } then: { _ in
+    }
+  }
+
+  func mayStop(_ s: State) -> Bool { true }
+
+  static var models: Models { Model("refused", Refused()) }
+}
