@@ -125,8 +125,9 @@ let package = Package(
     // Imports nothing of the library: it has its own idea of what a specification means.
     .testTarget(name: "RandomSpecificationTests", dependencies: ["distcheck-cli", "TestSupport"]),
     .testTarget(
-      name: "SpecsTests", dependencies: ["DistCheck", "DistCheckCore", "DistCheckSymmetry", "Specs", "TestSupport"]),
-    .testTarget(name: "SymbolicTests", dependencies: ["DistCheckProofs", "TestSupport"]),
+      name: "SpecsTests",
+      dependencies: ["DistCheck", "DistCheckConformance", "DistCheckCore", "DistCheckSymmetry", "Specs", "TestSupport"]),
+    .testTarget(name: "SymbolicTests", dependencies: ["DistCheckCore", "DistCheckProofs", "TestSupport"]),
     .testTarget(name: "TemporalTests", dependencies: ["DistCheckTemporal", "TestSupport"]),
   ],
   swiftLanguageModes: [.v6]

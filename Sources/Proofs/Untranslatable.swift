@@ -4,8 +4,6 @@ struct Untranslatable: Error {
     case refusal
     /// The path has no way to go on. A stray access was noted for it, which a proof has to exclude.
     case deadEnd
-    /// The part is to be translated again, with what was learnt of its loops.
-    case retry
     /// No solver can help: the time or the room for terms is used up.
     case limit
   }

@@ -156,7 +156,7 @@ extension ProofReport {
         ? "\(name): it is false in an initial state:" : "\(name): a run violates the property:"
       return [style.red(title)] + run.text(style, isFull: isFull).map { "  \($0)" }
         + (property.image?.refusal(style) ?? [])
-        + (property.replayCommand.map { ["replay: \($0)"] } ?? [])
+        + (property.replayCommand.map { [run.replayLine($0)] } ?? [])
     }
     guard let step = property.step else { return ["\(name): \(property.reason ?? "no answer")"] }
     let advice = "an invariant that excludes the first state is missing: Inductive(\"…\") { s in … }"

@@ -401,3 +401,10 @@ extension CheckResult: CustomStringConvertible {
       .joined(separator: "\n")
   }
 }
+
+extension Report.Trace {
+  func replayLine(_ command: String) -> String {
+    // The most bytes that Linux passes to a program in one argument.
+    "replay: \(token.utf8.count <= 131_071 ? command : "the token is too long for a command line; --json has it")"
+  }
+}

@@ -9,7 +9,8 @@ import Testing
 
     init() throws {
       workspace = try Workspace()
-      // The second model has 4⁸ states. Only the unoptimised build evaluates `assert`, and so takes seconds for them.
+      // The second model has 4⁸ states. Only the unoptimised build evaluates `assert`, and so takes hours for them
+      // as long as no draft has been begun.
       try workspace.write(
         "counters.swift",
         """
@@ -27,7 +28,7 @@ import Testing
           }
           var properties: Properties<State> {
             Always("low") { s in
-              assert(usleep(300) <= 0)
+              assert(usleep(top == 1 || access("drafted", F_OK) == 0 ? 300 : 200_000) <= 0)
               return s.counts.allSatisfy { $0 <= top }
             }
           }

@@ -71,7 +71,7 @@ import Testing
   }
 
   @Test(.needs(.slow, .z3)) func showsTheStepThatBreaksIt() async throws {
-    let outcome = try await run(Self.specification(""))
+    let outcome = try await run(Self.specification(""), "--no-inference")
     #expect(outcome.code == 20, "\(outcome.output)\(outcome.errors)")
     #expect(outcome.output.contains("three clients: cannot prove \"one inside\""))
     #expect(outcome.output.contains("\"one inside\" can become false in one step:"))
@@ -84,7 +84,7 @@ import Testing
     let first = try await run(Self.specification("\(Self.strengthening)\n\(claim)"))
     #expect(first.code == 12, "\(first.output)\(first.errors)")
     #expect(first.output.contains("a run violates the property"))
-    let second = try await run(Self.specification("Always(\"a ticket is out\") { s in s.next > 1 }"))
+    let second = try await run(Self.specification("Always(\"a ticket is out\") { s in s.next > 1 }"), "--no-inference")
     #expect(second.code == 12, "\(second.output)\(second.errors)")
     #expect(second.output.contains("it is false in an initial state"))
   }
@@ -187,7 +187,8 @@ import Testing
     let workspace = try Workspace()
     try workspace.write("tickets.swift", Self.specification(""))
     let file = name == "tickets" ? "tickets.swift" : "\(Self.specifications)/\(name).swift"
-    let proof = try await workspace.shell("exec \"$distcheck\" prove '\(file)' --smt questions.smt2")
+    let proof = try await workspace.shell(
+      "exec \"$distcheck\" prove '\(file)' --smt questions.smt2\(name == "tickets" ? " --no-inference" : "")")
     #expect(proof.code == (name == "tickets" ? 20 : 0), "\(proof.output)\(proof.errors)")
     let answers = try await workspace.shell(
       "exec python3 '\(Self.specifications)/../Tests/Oracles/proof-questions.py' questions.smt2")
@@ -210,8 +211,8 @@ import Testing
     #expect(outcome.output.contains("\"untranslated\":[]"))
   }
 
-  /// Only the last of many initial states leads to a violation, and only after four million states. An invariant that was true
-  /// of the first states once proved that it does not.
+  /// Only the last of many initial states leads to a violation, and only after four million states. No invariant that is true
+  /// of the first states only may prove that it does not.
   @Test(.needs(.z3, .nightly)) func nothingIsProvedFromTheFirstStatesAlone()
     async throws
   {
@@ -245,8 +246,8 @@ import Testing
     try workspace.write("late.swift", source)
     for arguments in ["", "--bound 2"] {
       let outcome = try await workspace.shell("exec \"$distcheck\" prove late.swift \(arguments)")
-      #expect(outcome.code == 20, "\(outcome.output)\(outcome.errors)")
-      #expect(outcome.output.contains("cannot prove \"whole\""))
+      #expect(outcome.code == 12, "\(outcome.output)\(outcome.errors)")
+      #expect(outcome.output.contains("cannot prove \"whole\"; a run violates"))
     }
   }
 

@@ -1,8 +1,8 @@
-import DistCheck
-import Foundation
 import TestSupport
 import Testing
 
+@testable import DistCheck
+@testable import DistCheckConformance
 @testable import Specs
 
 /// The verifier of logs, fed by a program.
@@ -25,34 +25,17 @@ struct LogMonitorTests {
     #expect(monitor.eventCount == 3)
   }
 
-  /// What a line takes does not grow with those before it.
-  ///
-  /// An old monitor and a new one take turns, and the median of their ratios counts. So the machine's speed cancels out, even
-  /// if it changes during the test.
-  @Test func costIsBounded() throws {
-    func committed() throws -> LogMonitor<TwoPhaseCommitLog<1>> {
-      let monitor = try LogMonitor(TwoPhaseCommitLog<1>())
-      for event in ["RMPrepare", "TMRcvPrepared"] { try monitor.observe(Self.line(event, "a")) }
-      try monitor.observe("{\"event\": \"TMCommit\"}")
-      return monitor
+  /// A monitor can run for ever, because it forgets all but its last steps.
+  @Test(.needs(.slow)) func memoryIsBounded() throws {
+    let monitor = try LogMonitor(TwoPhaseCommitLog<1>())
+    for event in ["RMPrepare", "TMRcvPrepared"] { try monitor.observe(Self.line(event, "a")) }
+    try monitor.observe("{\"event\": \"TMCommit\"}")
+    var most = 0
+    for _ in 0..<Scale.size(20_000, nightly: 200_000) {
+      try monitor.observe { event in event.is("RMRcvCommitMsg") }
+      most = max(most, monitor.follower.tracker.history.nodes.count)
     }
-    func time(_ monitor: LogMonitor<TwoPhaseCommitLog<1>>, lines: Int) throws -> Duration {
-      let start = Self.processorTime
-      for _ in 0..<lines { try monitor.observe(Self.line("RMRcvCommitMsg", "a")) }
-      return Self.processorTime - start
-    }
-    let lines = Scale.size(100, nightly: 2000)
-    let old = try committed()
-    _ = try time(old, lines: 50 * lines)
-    let ratios = try (0..<9).map { _ -> Double in try time(old, lines: lines) / time(committed(), lines: lines) }
-      .sorted()
-    #expect(old.verdict == .fits(states: 1))
-    #expect(ratios[ratios.count / 2] < 3, "\(ratios)")
-  }
-
-  private static var processorTime: Duration {
-    var time = timespec()
-    clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time)
-    return .seconds(time.tv_sec) + .nanoseconds(time.tv_nsec)
+    #expect(monitor.verdict == .fits(states: 1))
+    #expect((16_000...16_400).contains(most))
   }
 }

@@ -38,7 +38,7 @@ public final class LogMonitor<Mapping: LogMapping> {
     }
   }
 
-  private let follower: LogFollower
+  let follower: LogFollower
   private let mapped: MappedLog<Mapping>
   private let record = LogRecord()
   /// Events that were observed.

@@ -10,6 +10,12 @@ extension Executor {
   private static let mostObjects = 256
   private static let mostAddresses: UInt64 = 4096
 
+  /// The object that all empty arrays share, and the address of its elements, of which it has none.
+  static let emptyArray: ClosedRange<UInt64> = {
+    let start = unsafeBitCast([Int](), to: UInt64.self)
+    return start...start + 32
+  }()
+
   /// Every address that a pointer can have, of those where there is memory for so many bytes.
   ///
   /// Swift checks indices, so no run should come to another address. That is not taken on trust: the rest is noted as a stray
@@ -66,6 +72,9 @@ extension Executor {
       let start = Memory.address(of: region)
       if low < start { low += (start - low + step - 1) / step * step }
       high = min(high, start + UInt64(count - size))
+    } else if !facts.isConstant, let base, Self.emptyArray.contains(base) {
+      // An index into it is behind a check that intervals cannot see.
+      return size == 0 && facts.contains(Self.emptyArray.upperBound) ? [Self.emptyArray.upperBound] : []
     }
     if low > high { return [] }
     return (high - low) / step < Self.mostAddresses ? Array(stride(from: low, through: high, by: Int(step))) : nil

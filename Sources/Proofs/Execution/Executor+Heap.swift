@@ -22,13 +22,14 @@ extension Executor {
     // The compiler has placed an array there, and nothing reads its header.
     case "swift_initStaticObject": return call.arguments[1]
     case "swift_initStackObject":
-      try refuseClass(try term(0), location)
+      _ = try isArray(try term(0), location)
       return call.arguments[1]
     case "swift_allocObject":
-      try refuseClass(try term(0), location)
+      if try isArray(try term(0), location) { hasArrays = true }
       return try allocate(try term(1), &memory, location)
     case "swift_slowAlloc": return try allocate(try term(0), &memory, location)
     case "$sSa28_allocateBufferUninitialized15minimumCapacitys016_ContiguousArrayB0VyxGSi_tFZ":
+      hasArrays = true
       // The header of an array has four words. The last is twice its capacity.
       let elements = terms.multiply(try term(0), try stride(of: try term(1), memory, location))
       let array = try allocate(terms.add(elements, terms.constant(32, 64)), &memory, location)
@@ -63,12 +64,13 @@ extension Executor {
     return try scalar(try load(.integer(64), from: address, memory, location), location)
   }
 
-  private func refuseClass(_ type: Term, _ location: Int?) throws(Untranslatable) {
+  /// False for the context of a closure. Other types are refused.
+  private func isArray(_ type: Term, _ location: Int?) throws(Untranslatable) -> Bool {
     // The description of a class begins with zero; that of a closure's context does not.
     guard let address = terms.value(type), let kind = ProcessMemory.read(8, at: address), kind.allSatisfy({ $0 == 0 })
-    else { return }
+    else { return false }
     let name = _typeName(unsafeBitCast(UInt(address), to: Any.Type.self), qualified: true)
-    if name.hasPrefix("Swift._ContiguousArrayStorage<") { return }
+    if name.hasPrefix("Swift._ContiguousArrayStorage<") { return true }
     throw Untranslatable(name.hasPrefix("Swift.") ? Reason.hashing : Reason.classInstance, at: location)
   }
 

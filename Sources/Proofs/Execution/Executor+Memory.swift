@@ -54,6 +54,7 @@ extension Executor {
     // The runtime remembers the descriptions of types there, and finds them again if it does not.
     let name = symbols.symbol(at: address) ?? named.first { $1 == address }?.key ?? ""
     if name.hasPrefix("$s"), ["WL", "ML", "Md", "MD"].contains(where: name.hasSuffix) { return }
+    if Self.emptyArray.contains(address) { return noteStray(test, location) }
     if !isExcluded(test) { throw Untranslatable(Reason.global, at: location) }
   }
 

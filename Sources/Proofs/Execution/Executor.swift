@@ -34,8 +34,10 @@ final class Executor {
   var strays: [Failure] = []
   /// Since ``begin()``: by branch that depends on the state, the conditions of the first few paths that take it.
   private(set) var branches: [Branch: [[Term]]] = [:]
-  /// Heads of loops whose end only the solver sees.
-  private var opaqueLoops: Set<Branch> = []
+  /// Whether an array was allocated since ``begin()``, and the solver is still worth asking about loops.
+  var hasArrays = false
+  /// By the head of a loop, a round that the solver could not exclude.
+  private var knownRounds: [Branch: Int] = [:]
   /// How many instructions may still be executed.
   private var budget = Executor.allowance
   private static let allowance = 20_000_000
@@ -64,20 +66,21 @@ final class Executor {
 
   /// Begins to translate a part of the specification.
   func begin() {
-    (failures, strays, branches) = ([], [], [:])
+    (failures, strays, branches, hasArrays) = ([], [], [:], false)
     budget = Self.allowance
     start = clock()
   }
 
   /// Whether a term is known to be false on this path, by intervals or by the solver.
-  func isExcluded(_ term: Term) -> Bool {
+  func isExcluded(_ term: Term, milliseconds: Int = 10_000) -> Bool {
     if let known = condition.decides(term, terms), !known { return true }
     let query = terms.and(condition.term(terms), term)
     if query == terms.isTrue { return false }
     if let known = exclusions[query] { return known }
-    let answer = solver.check(query, milliseconds: 10_000).isImpossible
-    exclusions[query] = answer
-    return answer
+    let answer = solver.check(query, milliseconds: milliseconds)
+    // Later rounds of a loop have larger conditions.
+    if case .unknown = answer { hasArrays = false } else { exclusions[query] = answer.isImpossible }
+    return answer.isImpossible
   }
 
   /// In the library's code, the specification's call of it is meant.
@@ -128,15 +131,17 @@ final class Executor {
 
   /// Whether no run takes a loop as often as this path does.
   ///
-  /// Intervals show the end of most loops. The solver is asked when a loop has had more rounds than a set has elements. If it
-  /// sees an end, the part is translated again, and the solver is asked in each round of that loop.
+  /// Intervals show the end of most loops. Queries are slow, so the solver is asked only when the number of rounds has doubled,
+  /// and not about rounds that the loop is known to have on other paths.
   private func isBeyondLastRound(_ path: Path, of function: Function) throws(Untranslatable) -> Bool {
     guard path.round > 0, function.order.loops[path.block].last == path.block else { return false }
+    // The length of an array goes through memory, where intervals are lost.
+    if hasArrays, isExcluded(terms.isTrue, milliseconds: 1_000) { return true }
     let loop = Branch(function: ObjectIdentifier(function), source: path.block, target: path.block)
-    if opaqueLoops.contains(loop) { return isExcluded(terms.isTrue) }
-    if path.round == 66 || path.round == 1_100, isExcluded(terms.isTrue) {
-      opaqueLoops.insert(loop)
-      throw Untranslatable(Reason.unboundedLoop, kind: .retry)
+    // A loop that is shared by paths of different lengths is asked about again after 64 rounds.
+    if path.round.nonzeroBitCount == 1, path.round > min(knownRounds[loop] ?? 2, 64) {
+      if isExcluded(terms.isTrue, milliseconds: path.round < 64 ? 1_000 : 10_000) { return true }
+      knownRounds[loop] = path.round
     }
     // Each round that depends on the state has added to the condition.
     if path.condition.terms.count > 1_200 { throw Untranslatable(Reason.unboundedLoop, kind: .limit) }

@@ -138,12 +138,8 @@ final class SystemFormulas {
     }
     guard let function = try executor.code.function(named: name) else { throw .function(name, at: nil) }
     let values = (arguments + [UInt64(closure.context)]).map { SymbolicValue.scalar(terms.constant($0, 64)) }
-    while true {
-      executor.begin()
-      do { return try executor.call(function, values, memory, Condition()) } catch {
-        if error.kind != .retry { throw error }
-      }
-    }
+    executor.begin()
+    return try executor.call(function, values, memory, Condition())
   }
 
   // MARK: States

@@ -204,7 +204,7 @@ final class Proof {
   /// A short search has no part in common with a proof: what it finds violated is not proved, whatever the formulas say.
   private func checkAgainstSearch() throws(Prover.Stop) {
     for (index, outcome) in outcomes where outcome.isProved && !isStopped() {
-      switch refutation.search(for: index, maxStates: 10_000, seconds: 1) {
+      switch refutation.search(for: index, maxStates: 10_000, seconds: 5) {
       case .violated: throw .disagreement("a run violates \"\(system.properties[index].name)\"")
       case .fails(let error): noteReachable(error)
       case .holds, .unknown: break

@@ -118,13 +118,8 @@ public final class TextRecorder: Recorder {
     write(trace.reasons, indent: 4)
     if let simplicity = trace.simplicity { write("    " + style.dim(simplicity.text)) }
     write(remarks, indent: 4)
-    guard let command = context.replayCommand else { return }
-    let fits = trace.token.utf8.count <= Self.longestArgument
-    write("    replay: \(fits ? command : "the token is too long for a command line; --json has it")")
+    if let command = context.replayCommand { write("    \(trace.replayLine(command))") }
   }
-
-  /// The most bytes that Linux passes to a program in one argument.
-  private static let longestArgument = 131_071
 
   private func lines(of trace: Report.Trace) -> [String] {
     options.drawing?(trace, 6) ?? trace.text(style, isFull: options.isFull, columns: options.columns - 6)

@@ -105,7 +105,8 @@ struct ProveCommand: AsyncParsableCommand, TimeLimited {
     case .proved(var report)?:
       if !label.isEmpty { report.model += ", \(label)" }
       report.foundAt = sweep.add(report, as: label)
-      for (index, property) in report.properties.enumerated() {
+      // A replay ignores `Inductive` properties, as a search does, so it would not show that one is violated.
+      for (index, property) in report.properties.enumerated() where !property.isStrengthening {
         report.properties[index].replayCommand = property.counterexample.map {
           chosen.runner.replayCommand(choice.constants.settings, choice.compilation.companions, $0.token)
         }
