@@ -26,7 +26,7 @@ import Testing
   @Test func eachRefusalNamesItsLine() async throws {
     let outcome = try await run("refused.swift", "--self-check 10", in: Workspace())
     let reasons = try lines(of: "refused.swift").enumerated().compactMap { index, line in
-      line.firstMatch(of: /  \/\/ (it .*)/).map { "(line \(index + 1)): \($0.1)" }
+      line.firstMatch(of: #/// (it .*)/#).map { "(line \(index + 1)): \($0.1)" }
     }
     #expect(reasons.count == 5)
     for reason in reasons { #expect(outcome.output.contains(reason), "\(outcome.output)\(outcome.errors)") }

@@ -1,9 +1,21 @@
 /// A condition on a state, with holes for variables: `s.votes[_].contains(_)`.
 struct Atom {
+  /// Lemmas are first made of plain atoms alone.
+  enum Kind {
+    case plain
+    /// That a majority satisfies a condition. That no majority does often only says "at most one of three".
+    case majority
+    /// That a majority satisfies one of two conditions.
+    case pair
+    /// Counts, sums and most constants: they are true of a small model by chance more often than by design.
+    case arithmetic
+  }
+
   /// The sort of each hole.
   var holes: [Int]
   /// How hard it is to read, and how unlikely to be meant.
   var cost = 1
+  var kind = Kind.plain
   /// In Swift, by the names in the holes. No `||` stands outside of brackets.
   var text: ([String]) -> String
   var negation: ([String]) -> String
@@ -13,6 +25,12 @@ struct Atom {
   var isStatic = false
   /// A hole that needs no quantifier of its own, because there are atoms such as `isEmpty` for that.
   var elementHole: Int?
+
+  func of(_ kind: Kind) -> Atom {
+    var result = self
+    result.kind = kind
+    return result
+  }
 
   func negated(_ terms: Terms) -> Atom {
     var result = self

@@ -26,20 +26,24 @@ final class HittingSet {
   private let costs: [Int]
   /// The positions that cost 1. All others cost 2.
   private let cheap: [UInt64]
+  /// The positions that may be chosen.
+  private let all: [UInt64]
   /// Of the rows that were added, where they differ from the target.
   private var differences: [UInt64] = []
   private var steps = 0
 
-  init(target: [UInt64], rows: Rows, costs: [Int]) {
+  init(target: [UInt64], rows: Rows, costs: [Int], excluded: [Int] = []) {
     (self.target, self.rows, self.costs) = (target, rows, costs)
     var cheap = [UInt64](repeating: 0, count: rows.width)
     for (position, cost) in costs.enumerated() where cost == 1 { cheap[position >> 6] |= 1 << UInt64(position & 63) }
     self.cheap = cheap
+    var all = [UInt64](repeating: .max, count: rows.width)
+    for position in excluded { all[position >> 6] ^= 1 << UInt64(position & 63) }
+    self.all = all
   }
 
   /// Nil if there are no such positions that cost so much at most, or if it is stopped.
   func solve(cost: Int, isStopped: () -> Bool) -> [Int]? {
-    let all = [UInt64](repeating: .max, count: rows.width)
     while let chosen = search(Array(stride(from: 0, to: differences.count, by: rows.width)), all, cost, isStopped) {
       guard let start = nearestRow(missedBy: chosen) else { return chosen }
       differences += (0..<rows.width).map { rows.words[start + $0] ^ target[$0] }
@@ -53,7 +57,7 @@ final class HittingSet {
     for start in stride(from: 0, to: words.count, by: width) {
       if positions.contains(where: { (words[start + $0 >> 6] ^ target[$0 >> 6]) &>> UInt64($0) & 1 == 1 }) { continue }
       var distance = 0
-      for word in 0..<width { distance += (words[start + word] ^ target[word]).nonzeroBitCount }
+      for word in 0..<width { distance += ((words[start + word] ^ target[word]) & all[word]).nonzeroBitCount }
       if distance < best?.distance ?? .max { best = (start, distance) }
     }
     return best?.start

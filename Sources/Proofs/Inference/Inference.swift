@@ -2,26 +2,29 @@
 ///
 /// The solver gives a counterexample to induction: a step that breaks a goal or a lemma. The simplest lemma that excludes
 /// the state before the step, and no reachable sample, is added. If no lemma of the language excludes that state, then none
-/// may exclude the state after it, and the lemmas that do are dropped. If that happens to a goal, the language grows.
+/// may exclude the state after it, and the lemmas that do are dropped. If that happens to a goal, another language is tried.
 /// (Schultz, Dardik and Tripakis, "Plain and Simple Inductive Invariant Inference for Distributed Protocols in TLA+", 2022.)
 final class Inference {
   enum Outcome {
     case found([Lemma])
-    /// No lemmas of the largest language make the goal with this number inductive.
+    /// No lemmas of any language make the goal with this number inductive.
     case stuck(goal: Int)
     case stopped
   }
 
-  /// The limits on a lemma, from the smallest language to the largest.
-  private static let languages: [(variables: Int, cost: Int, hasPairs: Bool)] = [
-    (3, 3, false), (4, 4, false), (4, 5, false), (4, 5, true),
+  /// In the order in which they are tried.
+  private static let languages = [
+    Separation.Language(variables: 3, cost: 3, kinds: [.plain, .majority]),
+    Separation.Language(variables: 4, cost: 4, kinds: [.plain, .majority]),
+    Separation.Language(variables: 4, cost: 5, kinds: [.plain, .majority, .pair]),
+    Separation.Language(variables: 3, cost: 3, kinds: [.plain, .majority, .arithmetic]),
+    Separation.Language(variables: 4, cost: 5, kinds: [.plain, .majority, .arithmetic]),
   ]
 
   private let relation: TransitionRelation
   private let samples: Samples
   private let goals: [Induction.Claim]
-  private var vocabulary: Vocabulary
-  private let largest: Vocabulary
+  private let vocabulary: Vocabulary
   private var lemmas: [Lemma] = []
   /// By a goal's or a lemma's formula after the step: the lemmas that make it true, by their formulas before the step.
   private var supports: [Term: Set<Term>] = [:]
@@ -29,28 +32,24 @@ final class Inference {
   init(_ relation: TransitionRelation, _ phrases: Phrases, _ samples: Samples, goals: [Induction.Claim]) {
     (self.relation, self.samples, self.goals) = (relation, samples, goals)
     vocabulary = Vocabulary(phrases)
-    var largest = vocabulary
-    largest.addPairs()
-    self.largest = largest
   }
 
   /// - Parameter known: Texts of lemmas to begin with.
   func run(from known: [String]) -> Outcome {
-    lemmas = known.compactMap { Lemma($0, vocabulary, relation) ?? Lemma($0, largest, relation) }
+    lemmas = known.compactMap { Lemma($0, vocabulary, relation) }
       .filter { samples.counterexamples(to: $0.value).isEmpty }
     var outcome = Outcome.stopped
     for language in Self.languages {
-      if language.hasPairs { vocabulary = largest }
-      outcome = run(mostVariables: language.variables, mostCost: language.cost)
+      outcome = run(in: language)
       guard case .stuck = outcome else { break }
     }
     return outcome
   }
 
-  private func run(mostVariables: Int, mostCost: Int) -> Outcome {
+  private func run(in language: Separation.Language) -> Outcome {
     // Not needed where known lemmas are enough.
     lazy var separation: Separation? = {
-      let separation = Separation(vocabulary, relation, mostVariables: mostVariables, mostCost: mostCost)
+      let separation = Separation(vocabulary, relation, language)
       separation?.allow(samples.chosen)
       return separation
     }()

@@ -57,7 +57,7 @@ extension Phrases {
       let number = terms.number(of: bytes)
       return terms.equal(number, terms.constant(value, terms.width(number)))
     }
-    atom.cost = cost
+    (atom.cost, atom.kind) = (cost, cost == 1 ? .plain : .arithmetic)
     (atom.text, atom.negation) = ({ "\(phrase.text($0)) == \(constant)" }, { "\(phrase.text($0)) != \(constant)" })
     return atom
   }
@@ -92,7 +92,7 @@ extension Phrases {
       atoms.append(test(phrase, element: sort, { ".contains(\($0[hole]))" }) { member($0[hole], $1) })
     }
     if hasQuorums(domain.layout) {
-      atoms.append(test(phrase, { _ in ".isMajority" }) { [terms] in terms.isMajority(members($1)) })
+      atoms.append(test(phrase, { _ in ".isMajority" }) { [terms] in terms.isMajority(members($1)) }.of(.majority))
     }
     return atoms + [equality(phrase, ".all", Facts.mask(count), cost: 2)]
   }
@@ -155,7 +155,8 @@ extension Phrases {
     let split = first.holes.count
     let both = { (names: [String]) in texts(first.text(names), second.text(Array(names[split...]))) }
     return Atom(
-      holes: first.holes + second.holes, cost: cost, text: { both($0).0 }, negation: { both($0).1 },
+      holes: first.holes + second.holes, cost: cost, kind: first.isNumber && cost > 1 ? .arithmetic : .plain,
+      text: { both($0).0 }, negation: { both($0).1 },
       term: { [terms] holes, state in
         let (one, other) = (first.value(holes, state), second.value(Array(holes[split...]), state))
         let result = holds(first.number(one.bytes, terms), second.number(other.bytes, terms))

@@ -51,9 +51,9 @@ struct Phrases {
   /// The number of the sort of a type, if it is one.
   func sort(of layout: Layout) -> Int? { sorts.firstIndex { $0.layout.typeName == layout.typeName } }
 
-  /// Whether majorities of a type mean something. A majority of two values only says that both are there.
+  /// Whether majorities of a type can mean something. A majority of two values only says that both are there.
   func hasQuorums(_ layout: Layout) -> Bool {
-    guard let count = layout.identity?.count else { return false }
+    guard let count = layout.identity?.count, names.speaksOfQuorums else { return false }
     return count > 2 || sorts.allSatisfy { $0.layout.identity?.count ?? 0 <= 2 }
   }
 

@@ -5,11 +5,19 @@
 /// the clause is a hitting set. (Separation: Koenig et al., "First-Order Quantified Separators", 2020. Rows of samples:
 /// Yao et al., "DistAI", 2021.)
 final class Separation {
+  /// The limits on a lemma.
+  struct Language {
+    var variables: Int
+    var cost: Int
+    var kinds: [Atom.Kind]
+  }
+
   /// The atoms whose holes can be filled with some variables.
   private final class Template {
     let variables: [Int]
     var atoms: [(atom: Int, variables: [Int])] = []
     var costs: [Int] = []
+    var majorities: [Int] = []
     /// By assignment and atom, the number of the ground atom.
     var ground: [[Int32]] = []
     /// The assignments that are enough for a state that is to be excluded: the others only exchange variables.
@@ -31,7 +39,7 @@ final class Separation {
 
   private let vocabulary: Vocabulary
   private let relation: TransitionRelation
-  private let mostCost: Int
+  private let language: Language
   private var templates: [Template] = []
   private let evaluation: ColumnEvaluation
   private let columns: [UnsafePointer<UInt8>]
@@ -39,17 +47,19 @@ final class Separation {
   private var allowed: [[UInt8]] = []
 
   /// Nil if it is stopped, or there are too many atoms.
-  init?(_ vocabulary: Vocabulary, _ relation: TransitionRelation, mostVariables: Int, mostCost: Int) {
-    (self.vocabulary, self.relation, self.mostCost) = (vocabulary, relation, mostCost)
+  init?(_ vocabulary: Vocabulary, _ relation: TransitionRelation, _ language: Language) {
+    (self.vocabulary, self.relation, self.language) = (vocabulary, relation, language)
     let counts = vocabulary.sorts.map(\.values.count)
-    guard vocabulary.atoms.reduce(0, { $0 + $1.holes.reduce(1) { $0 * counts[$1] } }) < 2_000_000 else { return nil }
+    let atoms = vocabulary.atoms.filter { language.kinds.contains($0.kind) }
+    guard atoms.reduce(0, { $0 + $1.holes.reduce(1) { $0 * counts[$1] } }) < 2_000_000 else { return nil }
     var numbers: [Term: Int32] = [:]
     var roots: [Term] = []
     var tables: [[Int32]] = []
     for atom in vocabulary.atoms {
       if relation.isStopped() { return nil }
+      let assignments = language.kinds.contains(atom.kind) ? vocabulary.assignments(of: atom.holes) : []
       tables.append(
-        vocabulary.assignments(of: atom.holes).map { values in
+        assignments.map { values in
           let term = atom.term(values, relation.state.bytes)
           if let number = numbers[term] { return number }
           numbers[term] = Int32(roots.count)
@@ -59,7 +69,7 @@ final class Separation {
     }
     let evaluation = ColumnEvaluation(of: roots, vocabulary.terms)
     (self.evaluation, columns) = (evaluation, roots.map(evaluation.bytes))
-    for variables in variableLists(atMost: mostVariables) {
+    for variables in variableLists(atMost: language.variables) {
       if relation.isStopped() { return nil }
       templates.append(template(variables, tables, roots))
     }
@@ -85,13 +95,15 @@ final class Separation {
     let counts = variables.map { vocabulary.sorts[$0].values.count }
     var seen: Set<[Term]> = [assignments.map { _ in terms.isTrue }, assignments.map { _ in terms.isFalse }]
     template.ground = assignments.map { _ in [] }
-    for index in vocabulary.atoms.indices.sorted(by: { vocabulary.atoms[$0].cost < vocabulary.atoms[$1].cost }) {
+    for index in vocabulary.atoms.indices.sorted(by: { vocabulary.atoms[$0].cost < vocabulary.atoms[$1].cost })
+    where !tables[index].isEmpty {
       for holes in vocabulary.fillings(of: vocabulary.atoms[index], with: variables) {
         let numbers = assignments.map { values in tables[index][holes.reduce(0) { $0 * counts[$1] + values[$1] }] }
         // Of atoms that say the same, or the opposite, the first is enough.
         let meaning = numbers.map { roots[Int($0)] }
         guard seen.insert(meaning).inserted else { continue }
         seen.insert(meaning.map(terms.not))
+        if vocabulary.atoms[index].kind == .majority { template.majorities.append(template.atoms.count) }
         template.atoms.append((index, holes))
         template.costs.append(vocabulary.atoms[index].cost)
         for (assignment, number) in numbers.enumerated() { template.ground[assignment].append(number) }
@@ -122,10 +134,10 @@ final class Separation {
     // By template, for each row of the state that no allowed state has.
     var problems: [[HittingSet]?] = templates.map { _ in nil }
     // A variable counts as half an atom.
-    for size in 2...2 * mostCost + (templates.last?.variables.count ?? 0) {
+    for size in 2...2 * language.cost + (templates.last?.variables.count ?? 0) {
       for (number, template) in templates.enumerated() {
         let rest = size - template.variables.count
-        guard rest >= 2, rest.isMultiple(of: 2), rest / 2 <= mostCost else { continue }
+        guard rest >= 2, rest.isMultiple(of: 2), rest / 2 <= language.cost else { continue }
         if problems[number] == nil { problems[number] = hittingSets(template, truths) }
         for problem in problems[number]! {
           if relation.isStopped() { return nil }
@@ -152,6 +164,12 @@ final class Separation {
     var seen: Set<[UInt64]> = []
     return template.representatives.map { template.row(truths, $0) }
       .filter { !template.rows.contains($0) && seen.insert($0).inserted }
-      .map { HittingSet(target: $0, rows: template.rows, costs: template.costs) }
+      .map { row in
+        // An atom that is true in the row would be negated in the lemma.
+        let excluded =
+          language.kinds.contains(.arithmetic)
+          ? [] : template.majorities.filter { row[$0 >> 6] >> UInt64($0 & 63) & 1 == 1 }
+        return HittingSet(target: row, rows: template.rows, costs: template.costs, excluded: excluded)
+      }
   }
 }

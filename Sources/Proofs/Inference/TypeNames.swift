@@ -1,10 +1,13 @@
-/// What a specification calls its types: `Node`, where the compiled program only knows `ID<Nodes, 3>`.
+/// What the text of a specification tells of its words. It says `Node`, where the compiled program only knows `ID<Nodes, 3>`.
 struct TypeNames {
   /// The longest types first, since they can contain others.
   private let aliases: [(type: String, name: String)]
+  /// Whether it counts the elements of a set anywhere, other than to say that there is one at most.
+  let speaksOfQuorums: Bool
 
   /// - Parameter sizes: The integer generic parameters of the model.
   init(source: String, sizes: [String: Int]) {
+    speaksOfQuorums = ["isMajority", "isQuorum", ".count >", ".count *", "/ 2"].contains { source.contains($0) }
     var aliases: [(type: String, name: String)] = []
     for statement in source.split(whereSeparator: { $0.isNewline || $0 == ";" }) {
       let words = statement.split(separator: " ", maxSplits: 3)

@@ -14,7 +14,7 @@ struct Vocabulary {
     (terms, sorts) = (phrases.terms, phrases.sorts)
     basic = phrases.basicAtoms()
     hasQuorums = phrases.sorts.map { phrases.hasQuorums($0.layout) }
-    let simple = basic.filter { $0.cost == 1 && !$0.isStatic }
+    let simple = basic.filter { $0.cost == 1 && $0.kind == .plain && !$0.isStatic }
     var some = simple.flatMap { atom in
       atom.holes.indices.filter { $0 != atom.elementHole }.map { exists($0, atom, as: "x") }
     }
@@ -26,11 +26,12 @@ struct Vocabulary {
       voterHoles(of: atom).filter { $0 != atom.elementHole }.map { majority($0, atom) }
     }
     atoms = basic + some + twice + majorities
+    addPairs()
   }
 
   /// Adds majorities of nodes that satisfy one of two conditions, such as "has voted, or may still vote".
-  mutating func addPairs() {
-    let simple = basic.filter { $0.cost == 1 && !$0.isStatic && $0.holes.count <= 3 }
+  private mutating func addPairs() {
+    let simple = basic.filter { $0.cost == 1 && $0.kind == .plain && !$0.isStatic && $0.holes.count <= 3 }
     let literals = simple.flatMap { atom in
       let holes = voterHoles(of: atom).filter { hole in atom.holes.count { $0 == atom.holes[hole] } == 1 }
       return holes.flatMap { [(atom, $0), (atom.negated(terms), $0)] }
@@ -38,7 +39,7 @@ struct Vocabulary {
     for (index, (first, hole)) in literals.enumerated() {
       for (second, other) in literals[(index + 1)...]
       where first.holes[hole] == second.holes[other] && first.holes.count + second.holes.count <= 5 {
-        atoms.append(majority(hole, either(first, hole, second, other)))
+        atoms.append(majority(hole, either(first, hole, second, other)).of(.pair))
       }
     }
   }
@@ -66,7 +67,7 @@ struct Vocabulary {
   }
 
   private func majority(_ hole: Int, _ atom: Atom) -> Atom {
-    bind(hole, atom, as: "x", { "Subset<\($0)>(where: \($1)).isMajority" }, terms.isMajority)
+    bind(hole, atom, as: "x", { "Subset<\($0)>(where: \($1)).isMajority" }, terms.isMajority).of(.majority)
   }
 
   /// - Parameter text: By the name of the sort, and the closure.
