@@ -34,6 +34,8 @@ struct Untranslatable: Error {
     {
       return Untranslatable(Reason.hashing, at: location)
     }
+    if name.contains("DistCheckLanguage.Accesses") { return Untranslatable(Reason.sessions, at: location) }
+    if symbol == "swift_getAtKeyPath" { return Untranslatable(Reason.keyPath, at: location) }
     return Untranslatable(
       "it calls \(name), whose code is not compiled with the specification; write what it does as a loop or a comparison",
       at: location)
@@ -47,6 +49,8 @@ enum Reason {
   static let floatingPoint = "it uses floating point; calculate with integers"
   static let wideNumbers = "it uses numbers of more than 64 bits; use Int"
   static let hashing = "it uses a Set, a Dictionary or a String; use a Subset, a ValueSet, a Map or an array"
+  static let sessions = "it tries the orders of the operations in Sessions; state what the protocol keeps true instead"
+  static let keyPath = "it reads through a key path; write a closure, such as { $0.field }"
   static let classInstance = "it makes an instance of a class; use a struct"
   static let unboundedArray =
     "it makes an array that can have more than 4,096 bytes; bound its length by a small number"

@@ -50,7 +50,7 @@ import Testing
       guard code == 12 else { continue }
       let command = try #require(text.firstMatch(of: /replay: distcheck (.*)/)).1
       let replay = try await workspace.shell("exec \"$distcheck\" \(command)")
-      #expect(replay.code == 12, "\(replay.errors)")
+      #expect(replay.output.contains("violates \"ok\""), "\(replay.errors)")
     }
   }
 

@@ -77,7 +77,7 @@ import Testing
     /// Tries all 64 states.
     func isInductiveAndSafe(_ invariant: Term) -> Bool {
       var evaluation = Evaluation(of: [invariant], terms)
-      let states = (0..<64).map { [UInt64($0 % 4), UInt64($0 / 4 % 4), UInt64($0 / 16)] }.filter { state in
+      let states = combinations([4, 4, 4]).map { $0.map { UInt64($0) } }.filter { state in
         evaluation.run(state)
         return evaluation[invariant] == 1 && state != bad
       }

@@ -28,6 +28,10 @@ public struct History<Client: Finite, let clients: Int, let capacity: Int, Objec
 
     @inlinable
     init(_ object: Object) { self.object = object }
+
+    // Written out, since proofs see a derived `==` only where the library is optimised.
+    @inlinable
+    static func == (left: Self, right: Self) -> Bool { left.object == right.object && left.responses == right.responses }
   }
 
   /// The operations that have not returned. Those that have taken effect in every outcome are no longer needed.

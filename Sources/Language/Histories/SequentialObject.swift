@@ -61,3 +61,21 @@ extension Register: LayoutDescribing {
     try Layout.of(Value.self)
   }
 }
+
+// Written out, since proofs see a derived `==` only where the library is optimised.
+
+extension Register {
+  @inlinable
+  public static func == (left: Self, right: Self) -> Bool { left.value == right.value }
+}
+
+extension Register.Operation {
+  @inlinable
+  public static func == (left: Self, right: Self) -> Bool {
+    switch (left, right) {
+    case (.read, .read): true
+    case (.write(let one), .write(let other)): one == other
+    default: false
+    }
+  }
+}

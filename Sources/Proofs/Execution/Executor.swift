@@ -131,7 +131,7 @@ final class Executor {
 
   /// Whether no run takes a loop as often as this path does.
   ///
-  /// Intervals show the end of most loops. Queries are slow, so the solver is asked only when the number of rounds has doubled,
+  /// Intervals show the end of most loops. Queries are slow, so the solver is asked only in rounds 16, 32 and so on,
   /// and not about rounds that the loop is known to have on other paths.
   private func isBeyondLastRound(_ path: Path, of function: Function) throws(Untranslatable) -> Bool {
     guard path.round > 0, function.order.loops[path.block].last == path.block else { return false }
@@ -139,7 +139,7 @@ final class Executor {
     if hasArrays, isExcluded(terms.isTrue, milliseconds: 1_000) { return true }
     let loop = Branch(function: ObjectIdentifier(function), source: path.block, target: path.block)
     // A loop that is shared by paths of different lengths is asked about again after 64 rounds.
-    if path.round.nonzeroBitCount == 1, path.round > min(knownRounds[loop] ?? 2, 64) {
+    if path.round.nonzeroBitCount == 1, path.round > min(knownRounds[loop] ?? 8, 64) {
       if isExcluded(terms.isTrue, milliseconds: path.round < 64 ? 1_000 : 10_000) { return true }
       knownRounds[loop] = path.round
     }

@@ -75,7 +75,7 @@ struct Ranges {
         let first = facts(of: node.a)
         let (high, isTooHigh) = first.high.multipliedReportingOverflow(by: factor)
         if !isTooHigh && high <= mask {
-          result = .range(first.low * factor, high, step: first.step * factor, width: width)
+          result = .range(first.low * factor, high, step: first.step &* factor, width: width)
         }
       }
     case .shiftLeft:
@@ -94,7 +94,9 @@ struct Ranges {
     if let range = self[term] {
       // Steps are counted from the lowest value that there was.
       if result.step > 1, range.low > result.low {
-        result.low += (range.low - result.low + result.step - 1) / result.step * result.step
+        let rest = (range.low - result.low) % result.step
+        let (low, isBeyond) = range.low.addingReportingOverflow(rest == 0 ? 0 : result.step - rest)
+        result.low = isBeyond ? range.low : low
       } else {
         result.low = max(result.low, range.low)
       }
@@ -182,7 +184,7 @@ struct Ranges {
     if !isLess {
       return restrict(a, second.low, .max, all, choices: choices) && restrict(b, 0, first.high, all, choices: choices)
     }
-    if second.high == 0 { return false }
+    if second.high == 0 || first.low == .max { return false }
     return restrict(a, 0, second.high - 1, all, choices: choices)
       && restrict(b, first.low + 1, .max, all, choices: choices)
   }

@@ -25,7 +25,7 @@ public struct Agreement {
     instancesPerAction: Int = 32, isStopped: @escaping () -> Bool = { false }
   ) -> Agreement {
     let translation = Translation(
-      system, program, instancesPerAction: instancesPerAction, patience: 5, isStopped: isStopped)
+      system, program, instancesPerAction: instancesPerAction, patience: 20, isStopped: isStopped)
     let reached = NativeCode(system).reachedStates(atMost: reachedStates, isStopped: isStopped)
     return Agreement(translation, reached, randomStates: randomStates, isStopped: isStopped)
   }
