@@ -27,6 +27,52 @@ import Testing
     #expect(pasted.output.contains("with the help of \"lemma 1\""))
   }
 
+  /// Each property needs a lemma about a part whose name in Swift is not that of its layout.
+  @Test func lemmasAboutOddPartsCompile() async throws {
+    let workspace = try Workspace()
+    let source = """
+      import DistCheck
+      struct Odd: Specification {
+        enum Nodes {}
+        typealias Node = ID<Nodes, 2>
+        struct State: BitwiseCopyable {
+          var pair = (false, false)
+          var links = Node.Links()
+          var level: Bounded<0, 100> = 0
+          var seen = Subset<Bounded< -1, 1>>()
+          var known = Subset<Bounded< -1, 1>>()
+          var holder: Node? = nil
+          var busy = Node.Set()
+          var isBad = false
+        }
+        var initial: Initial<State> { State() }
+        var actions: Actions<State> {
+          Action("Pair") { _ in true } then: { s in s.pair = (true, true) }
+          Action("Cut", for: Node.self) { _, _ in true } then: { s, n in s.links.cut(n, n.next) }
+          Action("Rise") { s in s.level < 4 } then: { s in s.level += 2 }
+          Action("See", for: Bounded< -1, 1>.self) { _, v in v < 1 } then: { s, v in s.seen.insert(v); s.known.insert(v) }
+          Action("Take", for: Node.self) { s, _ in s.holder == nil } then: { s, n in s.holder = n; s.busy.insert(n) }
+          Action("Break", for: Node.self) { s, n in
+            s.pair.0 && !s.pair.1 || !s.links.connects(n, n) || s.level > 40 || !s.seen.isSubset(of: s.known)
+              || s.holder == n && !s.busy.contains(n)
+          } then: { s, _ in s.isBad = true }
+        }
+        var properties: Properties<State> {
+          Always("good") { s in !s.isBad }
+          // lemmas
+        }
+        static var models: Models { Model("odd", Odd()) }
+      }
+      """
+    try workspace.write("odd.swift", source)
+    let found = try await workspace.shell("exec \"$distcheck\" prove odd.swift --timeout 1h")
+    let lemmas = found.output.split(separator: "\n").filter { $0.contains("Inductive(\"lemma") }
+    #expect(lemmas.count >= 5, "\(found.output)\(found.errors)")
+    try workspace.write("odd.swift", source.replacing("// lemmas", with: lemmas.joined(separator: "\n")))
+    let pasted = try await workspace.shell("exec \"$distcheck\" prove odd.swift --no-inference")
+    #expect(pasted.code == 0, "\(pasted.output)\(pasted.errors)")
+  }
+
   /// Each of 40 digits has to be right, or the lock starts again, and 2⁴⁰ settings of switches lie between any two steps.
   @Test(.needs(.nightly)) func aViolationTooDeepForASearch() async throws {
     let workspace = try Workspace()

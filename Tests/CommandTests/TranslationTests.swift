@@ -37,16 +37,17 @@ import Testing
     let stray = try #require(try lines(of: "verdicts.swift").firstIndex { $0.hasSuffix("// strays") }) + 1
     for (arguments, code, texts) in [
       ("copyOnWrite", 12, ["a run violates \"ok\"", "out: 0 → 7"]),
-      ("unnamed", 12, ["a run violates \"ok\""]),
+      ("unnamed --no-inference", 20, ["cannot prove \"ok\""]),
       ("falseHelper", 0, ["{ s in s.n == s.m }", "\"wrong\": a run violates the property"]),
       ("set --no-inference", 0, ["proves \"ok\""]),
-      ("overflow --bound 2", 0, ["could not exclude that this fails: Overflow", "a run comes to an evaluation error"]),
+      ("overflow --bound 2", 0, ["this fails: Overflow: x is above 3", "a run comes to an evaluation error"]),
       ("stray", 20, ["verdicts.swift:\(stray): the action Peek has no translation: it can read or write outside"]),
     ] as [(String, Int32, [String])] {
       let outcome = try await run("verdicts.swift", "-D claim=\(arguments)", in: workspace)
       let text = outcome.output + outcome.errors
       #expect(outcome.code == code, "\(text)")
       for expected in texts { #expect(text.contains(expected), "\(text)") }
+      #expect(!text.contains("never enabled"), "\(text)")
       guard code == 12 else { continue }
       let command = try #require(text.firstMatch(of: /replay: distcheck (.*)/)).1
       let replay = try await workspace.shell("exec \"$distcheck\" \(command)")

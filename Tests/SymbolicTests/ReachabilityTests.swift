@@ -111,7 +111,7 @@ import Testing
       let system = System(seed: seed)
       guard !system.reachable.contains(system.bad) else { continue }
       let (relation, goal) = try system.formulas()
-      let phrases = Phrases(System.layout, TypeNames(source: "", sizes: [:]), system.terms)
+      let phrases = Phrases(System.layout, SourceText(source: "", sizes: [:]), system.terms)
       let inference = Inference(relation, phrases, Samples(system.reachable, system.terms), goals: [goal])
       guard case .found(let lemmas) = inference.run(from: []) else { continue }
       found += lemmas.count

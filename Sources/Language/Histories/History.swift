@@ -31,7 +31,9 @@ public struct History<Client: Finite, let clients: Int, let capacity: Int, Objec
 
     // Written out, since proofs see a derived `==` only where the library is optimised.
     @inlinable
-    static func == (left: Self, right: Self) -> Bool { left.object == right.object && left.responses == right.responses }
+    static func == (left: Self, right: Self) -> Bool {
+      left.object == right.object && left.responses == right.responses
+    }
   }
 
   /// The operations that have not returned. Those that have taken effect in every outcome are no longer needed.

@@ -33,7 +33,11 @@ struct Elements<let capacity: Int, Element: BitwiseCopyable>: BitwiseCopyable {
 
   @inlinable @inline(__always)
   var count: Int {
-    @inline(__always) get { Int(size) }
+    @inline(__always) get {
+      // No instruction is left of this. It tells the translation to formulas where loops over the elements end.
+      let count: Int? = Int(size) <= capacity ? Int(size) : nil
+      return count.unsafelyUnwrapped
+    }
     // A capacity is at most 65,535.
     @inline(__always) set { size = UInt16(truncatingIfNeeded: newValue) }
   }

@@ -64,9 +64,8 @@ extension Executor {
   private func name(of call: Call, _ path: Path) throws(Untranslatable) -> String {
     if case .symbol(let symbol) = call.callee { return symbol }
     let address = try scalar(try value(call.callee, path.registers, call.location), call.location)
-    guard let value = terms.value(address), let symbol = symbols.symbol(at: value) else {
-      throw Untranslatable(Reason.severalFunctions, at: call.location)
-    }
+    guard let value = terms.value(address) else { throw Untranslatable(Reason.severalFunctions, at: call.location) }
+    guard let symbol = symbol(at: value) else { throw .function("a function of Swift's library", at: call.location) }
     return symbol
   }
 
@@ -80,7 +79,18 @@ extension Executor {
     let address = try scalar(call.arguments[0], call.location)
     let count = terms.value(try scalar(call.arguments[1], call.location)) ?? 0
     let text = try loadBytes(min(Int(count), 200), from: address, memory, call.location)
-    return String(decoding: text.map { UInt8(terms.value($0) ?? 0) }, as: UTF8.self).replacing("%", with: "n")
+    let pieces = String(decoding: text.map { UInt8(terms.value($0) ?? 0) }, as: UTF8.self)
+      .split(separator: "%", omittingEmptySubsequences: false)
+    // The last number of a message is mostly a capacity or a bound, and known.
+    return pieces.indices.dropFirst().reduce(String(pieces[0])) { message, index in
+      var number = index == 1 ? "x" : "y"
+      if index == pieces.count - 1, call.arguments.indices.contains(index + 2),
+        case .scalar(let term) = call.arguments[index + 2], let value = terms.value(term)
+      {
+        number = "\(Int64(bitPattern: value))"
+      }
+      return message + number + pieces[index]
+    }
   }
 
   /// What functions of the engine do; nil for all others.

@@ -28,14 +28,13 @@ extension Executor {
       if try isArray(try term(0), location) { hasArrays = true }
       return try allocate(try term(1), &memory, location)
     case "swift_slowAlloc": return try allocate(try term(0), &memory, location)
-    case "$sSa28_allocateBufferUninitialized15minimumCapacitys016_ContiguousArrayB0VyxGSi_tFZ":
-      hasArrays = true
-      // The header of an array has four words. The last is twice its capacity.
-      let elements = terms.multiply(try term(0), try stride(of: try term(1), memory, location))
-      let array = try allocate(terms.add(elements, terms.constant(32, 64)), &memory, location)
-      let capacity = bytes(of: .scalar(terms.add(try term(0), try term(0))), .integer(64))
-      try store(capacity, to: terms.add(try scalar(array, location), terms.constant(24, 64)), &memory, location)
-      return array
+    case "$sSa28_allocateBufferUninitialized15minimumCapacitys016_ContiguousArrayB0VyxGSi_tFZ",
+      "$ss15ContiguousArrayV28_allocateBufferUninitialized15minimumCapacitys01_abD0VyxGSi_tFZ":
+      let stride = try stride(of: try term(1), memory, location)
+      return .scalar(try allocateArray(capacity: try term(0), stride: stride, &memory, location))
+    // Fewer than 64 elements are sorted in one run.
+    case "$ss22_minimumMergeRunLengthyS2iF" where terms.value(try term(0)) == nil:
+      return isExcluded(terms.less(terms.constant(63, 64), try term(0))) ? call.arguments[0] : nil
     case "malloc_usable_size":
       let sizes = try targets(of: try term(0), size: 0, memory, location).map { target in
         (target.isChosen, terms.constant(UInt64(room(at: target.address, memory) ?? 0), 64))
@@ -47,7 +46,7 @@ extension Executor {
       let amount = terms.multiply(try term(2), try stride(of: try term(3), memory, location))
       try copy(amount, from: try term(1), to: try term(0), &memory, location)
       return .aggregate([])
-    default: return nil
+    default: return try callForNestedArray(name, call, &memory)
     }
   }
 
@@ -59,9 +58,17 @@ extension Executor {
 
   /// It stands in the table of value witnesses, whose address stands before the description of the type.
   private func stride(of type: Term, _ memory: Memory, _ location: Int?) throws(Untranslatable) -> Term {
-    let table = try load(.pointer, from: terms.add(type, terms.constant(0 &- 8, 64)), memory, location)
-    let address = terms.add(try scalar(table, location), terms.constant(72, 64))
-    return try scalar(try load(.integer(64), from: address, memory, location), location)
+    try word(at: field(72, of: try word(at: field(-8, of: type), memory, location)), memory, location)
+  }
+
+  /// An array without elements. Its header has four words, the last of which is twice its capacity.
+  func allocateArray(capacity: Term, stride: Term, _ memory: inout Memory, _ location: Int?) throws(Untranslatable)
+    -> Term
+  {
+    hasArrays = true
+    let array = try scalar(try allocate(field(32, of: terms.multiply(capacity, stride)), &memory, location), location)
+    try store(terms.add(capacity, capacity), at: field(24, of: array), &memory, location)
+    return array
   }
 
   /// False for the context of a closure. Other types are refused.

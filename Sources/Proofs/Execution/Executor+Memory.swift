@@ -52,7 +52,7 @@ extension Executor {
 
   private func refuseWrite(to address: UInt64, where test: Term, _ location: Int?) throws(Untranslatable) {
     // The runtime remembers the descriptions of types there, and finds them again if it does not.
-    let name = symbols.symbol(at: address) ?? named.first { $1 == address }?.key ?? ""
+    let name = symbol(at: address) ?? ""
     if name.hasPrefix("$s"), ["WL", "ML", "Md", "MD"].contains(where: name.hasSuffix) { return }
     if Self.emptyArray.contains(address) { return noteStray(test, location) }
     if !isExcluded(test) { throw Untranslatable(Reason.global, at: location) }
@@ -68,6 +68,18 @@ extension Executor {
   }
 
   // MARK: Values
+
+  func field(_ offset: Int, of object: Term) -> Term {
+    terms.add(object, terms.constant(UInt64(truncatingIfNeeded: offset), 64))
+  }
+
+  func word(at address: Term, _ memory: Memory, _ location: Int?) throws(Untranslatable) -> Term {
+    try scalar(try load(.pointer, from: address, memory, location), location)
+  }
+
+  func store(_ word: Term, at address: Term, _ memory: inout Memory, _ location: Int?) throws(Untranslatable) {
+    try store(bytes(of: .scalar(word), .pointer), to: address, &memory, location)
+  }
 
   func load(_ type: CodeType, from address: Term, _ memory: Memory, _ location: Int?) throws(Untranslatable)
     -> SymbolicValue

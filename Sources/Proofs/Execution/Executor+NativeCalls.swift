@@ -4,12 +4,9 @@ import DistCheckCore
 extension Executor {
   /// Runs a function of Swift or of the library that this process has, but not as LLVM IR. Nil if an argument is not known.
   ///
-  /// Such a function gives a size or the description of a type, or initialises a constant. Functions of C are not run: with the
-  /// same arguments they can give another result each time.
+  /// Such a function gives a size or the description of a type, or initialises a constant.
   func callNatively(_ name: String, _ call: Call) -> SymbolicValue? {
-    guard ["$s", "swift_", "__swift_"].contains(where: name.hasPrefix),
-      let address = symbols.address(of: name) ?? ProcessMemory.address(of: name)
-    else { return nil }
+    guard let address = symbols.address(of: name) ?? ProcessMemory.address(of: name) else { return nil }
     var words: [UInt64] = []
     var own: UInt64 = 0
     for (index, argument) in call.arguments.enumerated() {
@@ -18,7 +15,9 @@ extension Executor {
       }
       if index == call.context { own = value } else { words.append(value) }
     }
-    guard words.count <= 4, let widths = Self.widths(of: call.result) else { return nil }
+    guard Self.onlyCalculates(name, words + [own]), words.count <= 4, let widths = Self.widths(of: call.result) else {
+      return nil
+    }
     words += Array(repeating: 0, count: 4 - words.count)
     // A fault leaves the call by a jump, so the result is behind a pointer.
     let returned = UnsafeMutablePointer<ce_two_words>.allocate(capacity: 1)
@@ -30,6 +29,16 @@ extension Executor {
     }
     if case .structure = call.result { return .aggregate(values) }
     return values.first ?? .aggregate([])
+  }
+
+  /// Functions of C can give another result each time. Those of Swift's library can change or free an object that they get.
+  private static func onlyCalculates(_ name: String, _ arguments: [UInt64]) -> Bool {
+    let runtime = [
+      "__swift_instantiate", "swift_get", "swift_checkMetadataState", "swift_once", "swift_stdlib_isStack",
+    ]
+    guard name.hasPrefix("$s") else { return runtime.contains(where: name.hasPrefix) }
+    return name.hasSuffix("Ma") || name.hasSuffix("Wl") || name.contains("DistCheck")
+      || arguments.allSatisfy { Int32(exactly: Int64(bitPattern: $0)) != nil }
   }
 
   /// The widths of the registers in which a result comes back; nil if two are not enough.

@@ -257,6 +257,8 @@ final class Executor {
     newRegion(Array(repeating: terms.constant(0, 8), count: count), in: &memory)
   }
 
+  func symbol(at address: UInt64) -> String? { symbols.symbol(at: address) ?? named.first { $1 == address }?.key }
+
   /// The address of something that has a name.
   func address(of symbol: String) throws(Untranslatable) -> UInt64 {
     if let address = symbols.address(of: symbol) ?? named[symbol] ?? ProcessMemory.address(of: symbol) {

@@ -3,7 +3,7 @@ import DistCheckCore
 /// The atoms without quantifiers: what can be asked of one phrase, and how two can be compared.
 extension Phrases {
   func basicAtoms() -> [Atom] {
-    var atoms = all.flatMap(tests)
+    var atoms = all.flatMap(tests) + all.flatMap(thresholds)
     let scalars = (all + all.compactMap(length)).filter(\.isScalar)
     for (index, first) in scalars.enumerated() {
       // A phrase with holes is also compared with itself.
@@ -76,6 +76,26 @@ extension Phrases {
       ordinal, value in
       let text = if case .integer(let number) = value { "\(number)" } else { "\(ordinal)" }
       return equality(phrase, text, UInt64(ordinal), cost: ordinal == 0 && phrase.layout.identity == nil ? 1 : 2)
+    }
+  }
+
+  /// Comparisons with the numbers that the specification itself has. A few values are told apart by equality.
+  private func thresholds(of phrase: Phrase) -> [Atom] {
+    guard phrase.isNumber, !phrase.isOptional, !phrase.isStatic else { return [] }
+    var range = 0...(phrase.layout.size == 1 ? 127 : phrase.layout.size == 2 ? 32_767 : Int(Int32.max))
+    if case .ordinal(let values) = phrase.layout.kind, case .integer(let lowest)? = values.first {
+      guard values.count > 4 else { return [] }
+      range = lowest...lowest + values.count - 1
+    }
+    return source.numbers.filter(range.contains).flatMap { number in
+      [("<", ">=", number), ("<=", ">", number + 1)].map { symbol, opposite, limit in
+        Atom(
+          holes: phrase.holes, cost: 2, text: { "\(phrase.text($0)) \(symbol) \(number)" },
+          negation: { "\(phrase.text($0)) \(opposite) \(number)" },
+          term: { [terms] in
+            terms.lessSigned(phrase.number(phrase.value($0, $1).bytes, terms), terms.constant(UInt64(limit), 64))
+          })
+      }
     }
   }
 

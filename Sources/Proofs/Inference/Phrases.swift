@@ -41,10 +41,10 @@ struct Phrases {
   let terms: Terms
   private(set) var sorts: [Sort] = []
   private(set) var all: [Phrase] = []
-  private let names: TypeNames
+  let source: SourceText
 
-  init(_ layout: Layout, _ names: TypeNames, _ terms: Terms) {
-    (self.terms, self.names) = (terms, names)
+  init(_ layout: Layout, _ source: SourceText, _ terms: Terms) {
+    (self.terms, self.source) = (terms, source)
     add(Phrase(layout: layout, text: { _ in "s" }, value: { (terms.isTrue, $1) }))
   }
 
@@ -53,7 +53,7 @@ struct Phrases {
 
   /// Whether majorities of a type can mean something. A majority of two values only says that both are there.
   func hasQuorums(_ layout: Layout) -> Bool {
-    guard let count = layout.identity?.count, names.speaksOfQuorums else { return false }
+    guard let count = layout.identity?.count, source.speaksOfQuorums else { return false }
     return count > 2 || sorts.allSatisfy { $0.layout.identity?.count ?? 0 <= 2 }
   }
 
@@ -73,8 +73,13 @@ struct Phrases {
   private mutating func add(_ phrase: Phrase) {
     let layout = phrase.layout
     switch layout.kind {
+    case .record(let fields) where layout.typeName.hasPrefix("Links<") && fields.map(\.name) == ["cut"]:
+      if let domain = fields[0].layout.domain, let sort = addSort(domain) { add(connections(of: phrase, sort)) }
     case .record(let fields):
-      for field in fields { add(phrase.part(".\(field.name)", field.layout, at: field.offset)) }
+      for (index, field) in fields.enumerated() where !source.privateNames.contains(field.name[...]) {
+        // The elements of a tuple need not have names.
+        add(phrase.part(".\(field.name.isEmpty ? "\(index)" : field.name)", field.layout, at: field.offset))
+      }
     case .map(_, let element):
       guard let domain = layout.domain else { return }
       if let cases = Self.cases(of: domain.layout) {
@@ -109,6 +114,21 @@ struct Phrases {
     return entry
   }
 
+  /// `Links` keeps a set of cut links for each node, but shows only whether two nodes are connected.
+  private func connections(of links: Phrase, _ sort: Int) -> Phrase {
+    var phrase = links
+    let truths = Layout(typeName: "Bool", size: 1, stride: 1, kind: .ordinal([.boolean(false), .boolean(true)]))
+    let hole = links.holes.count
+    (phrase.layout, phrase.chaining, phrase.holes) = (truths, "", links.holes + [sort, sort])
+    phrase.text = { "\(links.text($0))\(links.chaining).connects(\($0[hole]), \($0[hole + 1]))" }
+    phrase.value = { [terms] holes, state in
+      let (isPresent, bytes) = links.value(holes, state)
+      let isCut = terms.extract(bytes[holes[hole] * 8 + holes[hole + 1] / 8], from: holes[hole + 1] % 8, width: 1)
+      return (isPresent, [terms.zeroExtend(terms.not(isCut), to: 8)])
+    }
+    return phrase
+  }
+
   private func payload(of optional: Phrase, _ enumeration: Layout.Enumeration) -> Phrase {
     let index = enumeration.cases.firstIndex { $0.payload != nil }!
     let tags = CaseTag.all(of: enumeration, size: optional.layout.size)
@@ -141,7 +161,7 @@ struct Phrases {
 
   private mutating func addSort(_ layout: Layout, _ values: [[UInt8]]) {
     guard sort(of: layout) == nil else { return }
-    let name = names.name(of: layout.typeName)
+    let name = source.name(of: layout.typeName)
     // The state is `s`, and `x` and `y` are bound within atoms.
     let taken = sorts.map(\.stem) + ["s", "x", "y"]
     let word = name.lowercased().filter { $0.isASCII && $0.isLetter }

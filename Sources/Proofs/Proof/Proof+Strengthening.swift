@@ -3,7 +3,7 @@ import DistCheckCore
 /// What is done about properties that are not inductive: either a run violates them, or an invariant is missing.
 extension Proof {
   func strengthenOrRefute() {
-    search(maxStates: 200_000, seconds: 3)
+    if options.looksForInvariants, !goals.isEmpty { search(maxStates: 200_000, seconds: 3) }
     if options.looksForInvariants, !goals.isEmpty {
       options.progress("sampling reachable states")
       reached.explore(atMost: 30_000)
@@ -40,15 +40,7 @@ extension Proof {
 
   private func search(maxStates: Int, seconds: Int) {
     for index in undecided where findings[index] == nil && !isStopped() {
-      options.progress("searching for a run that violates \"\(system.properties[index].name)\"")
-      switch refutation.search(for: index, maxStates: maxStates, seconds: seconds) {
-      case .violated(let trace):
-        refute(index, by: trace.path)
-        findings[index]?.counterexample = trace
-      case .holds: findings[index] = Prover.Finding(isViolated: false)
-      case .fails(let error): noteReachable(error)
-      case .unknown: break
-      }
+      search(for: index, maxStates: maxStates, seconds: seconds)
     }
   }
 
@@ -75,7 +67,7 @@ extension Proof {
     let kept = Set(proof.kept.map(\.number))
     guard proof.shownSteps == nil, (wanted + helpers).allSatisfy({ kept.contains($0.number) }) else { return false }
     invariants += proof.kept.map(\.value)
-    for number in kept where number >= 0 { (outcomes[number], findings[number]) = (.proved, nil) }
+    for number in kept where number >= 0 { outcomes[number] = .proved }
     return true
   }
 
@@ -84,10 +76,10 @@ extension Proof {
   private func inferLemmas(until deadline: ContinuousClock.Instant) {
     var wanted = goals
     guard !wanted.isEmpty else { return }
-    let names = TypeNames(source: options.source, sizes: options.sizes)
+    let source = SourceText(source: options.source, sizes: options.sizes)
     let samples = Samples(reached.states.map { Array(formulas.values(of: $0)[formulas.state.variables]) }, terms)
     while !wanted.isEmpty, let relation = relation(until: deadline) {
-      let inference = Inference(relation, Phrases(system.layout, names, terms), samples, goals: wanted)
+      let inference = Inference(relation, Phrases(system.layout, source, terms), samples, goals: wanted)
       let outcome = inference.run(from: options.knownLemmas)
       result.questions += relation.solver.queryCount
       switch outcome {

@@ -64,11 +64,9 @@ final class Proof {
   }
 
   func run() throws(Prover.Stop) -> Prover.Result {
-    options.progress("proving")
     try proveByInduction()
     if !isStopped() { strengthenOrRefute() }
     try checkMemory()
-    try checkAgainstSearch()
     checkActions()
     if translation.constraint != terms.isTrue, outcomes.values.contains(where: \.isProved) {
       result.notes.append("runs end where they leave the state constraint, as in a search")
@@ -76,7 +74,7 @@ final class Proof {
     for (index, outcome) in outcomes.sorted(by: { $0.key < $1.key }) {
       let property = system.properties[index]
       result.properties.append((property.name, property.isStrengthening, outcome))
-      result.findings.append(findings[index] ?? Prover.Finding())
+      result.findings.append(outcome.isProved ? Prover.Finding() : findings[index] ?? Prover.Finding())
     }
     result.steps = induction.transitions.count
     result.questions += solving.queryCount
@@ -102,6 +100,8 @@ final class Proof {
         refute(index, by: path)
         continue
       }
+      // A short search is quicker than the solver, and has no formula in common with it.
+      if search(for: index, maxStates: 30_000, seconds: 2) { continue }
       do throws(Translation.Gap) {
         var claim = try claim(index)
         claims.append(claim)
@@ -113,6 +113,7 @@ final class Proof {
     }
     if isStopped() { throw .stopped }
     // Properties of steps support nothing, so they are asked about when the invariants are known.
+    options.progress("proving")
     var given = [past?.steps ?? terms.isTrue]
     for isOfSteps in [false, true] {
       let proof = induction.run(
@@ -178,6 +179,24 @@ final class Proof {
     return .fails(state: formulas.words(of: values), action: transition.action, ordinal: transition.ordinal)
   }
 
+  /// - Returns: Whether it has found a violation.
+  @discardableResult
+  func search(for index: Int, maxStates: Int, seconds: Int) -> Bool {
+    options.progress("searching for a run that violates \"\(system.properties[index].name)\"")
+    switch refutation.search(for: index, maxStates: maxStates, seconds: seconds) {
+    case .violated(let trace):
+      refute(index, by: trace.path)
+      findings[index]?.counterexample = trace
+      return outcomes[index] != nil
+    case .holds: findings[index] = Prover.Finding(isViolated: false)
+    case .fails(let error):
+      let note = "a run comes to an evaluation error, which a proof counts as no step: \(error)"
+      if !result.notes.contains(note) { result.notes.append(note) }
+    case .unknown: break
+    }
+    return false
+  }
+
   /// Notes a run at whose end a property is false, or fails.
   func refute(_ index: Int, by path: DistCheckCore.Path) {
     guard let trace = try? Trace(path, of: system), let states = try? path.states(in: system) else { return }
@@ -201,27 +220,12 @@ final class Proof {
     }
   }
 
-  /// A short search has no part in common with a proof: what it finds violated is not proved, whatever the formulas say.
-  private func checkAgainstSearch() throws(Prover.Stop) {
-    for (index, outcome) in outcomes where outcome.isProved && !isStopped() {
-      switch refutation.search(for: index, maxStates: 10_000, seconds: 5) {
-      case .violated: throw .disagreement("a run violates \"\(system.properties[index].name)\"")
-      case .fails(let error): noteReachable(error)
-      case .holds, .unknown: break
-      }
-    }
-  }
-
-  func noteReachable(_ error: String) {
-    let note = "a run comes to an evaluation error, which a proof counts as no step: \(error)"
-    if !result.notes.contains(note) { result.notes.append(note) }
-  }
-
   /// Which actions can never happen, and what can fail.
   private func checkActions() {
     for (index, action) in system.actions.enumerated() where !isStopped() {
       let instances = translation.instances.filter { $0.action == index }
-      let isEnabled = terms.any(instances.map(\.step.isEnabled))
+      // An instance that fails has been enabled, too.
+      let isEnabled = terms.any(instances.flatMap { [$0.step.isEnabled] + $0.step.failures.map(\.condition) })
       if solving.canHold(invariants + [isEnabled], "can an action happen?").isImpossible {
         result.idleActions.append(action.name)
       }

@@ -162,6 +162,14 @@ extension Terms {
     let whole = Int(node.width)
     if firstBit == 0 && width == whole { return a }
     if firstBit >= whole { return constant(0, width) }
+    if node.b.number < 0 { return extract(a, node, firstBit, width) }
+    return remembering(Rewriting(operation: .extract, term: a, argument: UInt64(firstBit << 8 | width))) {
+      extract(a, node, firstBit, width)
+    }
+  }
+
+  private func extract(_ a: Term, _ node: Node, _ firstBit: Int, _ width: Int) -> Term {
+    let whole = Int(node.width)
     switch node.operation {
     case .constant: return constant(node.value >> UInt64(firstBit), width)
     case .extract: return extract(node.a, from: Int(node.value) + firstBit, width: width)

@@ -6,7 +6,9 @@ extension Terms {
     let width = Int(node.width)
     if let value = value(a) { return constant(~value, width) }
     if node.operation == .not { return node.a }
-    if width == 1, node.operation == .choose { return choose(node.a, not(node.b), not(node.c)) }
+    if width == 1, node.operation == .choose {
+      return remembering(Rewriting(operation: .not, term: a)) { choose(node.a, not(node.b), not(node.c)) }
+    }
     return make(Node(operation: .not, width: node.width, a: a), .any(width: width))
   }
 

@@ -62,6 +62,22 @@ final class Terms {
   /// Names of variables, for solvers.
   private(set) var variables: [(name: String, term: Term)] = []
 
+  /// What operations have made of terms whose parts they go through. Parts are shared, so that doing it again would take exponential time.
+  private var rewritten: [Rewriting: Term] = [:]
+
+  struct Rewriting: Hashable {
+    var operation: Operation
+    var term: Term
+    var argument: UInt64 = 0
+  }
+
+  func remembering(_ rewriting: Rewriting, _ body: () -> Term) -> Term {
+    if let known = rewritten[rewriting] { return known }
+    let result = body()
+    rewritten[rewriting] = result
+    return result
+  }
+
   let isFalse: Term
   let isTrue: Term
 

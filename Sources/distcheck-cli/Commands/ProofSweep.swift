@@ -2,8 +2,13 @@ import DistCheckReporting
 
 /// What has come of the proofs of one model at several sizes.
 struct ProofSweep {
-  /// `nodes=3`, and whether it was proved.
-  private var results: [(label: String, isProved: Bool)] = []
+  private enum Verdict: String, CaseIterable {
+    case proved, violated
+    case open = "not proved"
+  }
+
+  /// A label is such as `nodes=3`.
+  private var results: [(label: String, verdict: Verdict)] = []
   /// Each set of invariants that was found: where, and for which sizes it was enough.
   private var inferences: [(lemmas: [String], labels: [String])] = []
 
@@ -15,7 +20,8 @@ struct ProofSweep {
 
   /// - Returns: The size whose invariants were enough for this one, if there is one.
   mutating func add(_ report: ProofReport, as label: String) -> String? {
-    results.append((label, report.isProved))
+    let isViolated = report.properties.contains { $0.isViolated == true }
+    results.append((label, report.isProved ? .proved : isViolated ? .violated : .open))
     guard report.isProved, !report.found.isEmpty else { return nil }
     guard let index = inferences.firstIndex(where: { Set(report.found).isSubset(of: $0.lemmas) }) else {
       inferences.append((report.found, [label]))
@@ -25,12 +31,12 @@ struct ProofSweep {
     return inferences[index].labels[0]
   }
 
-  mutating func addFailure(as label: String) { results.append((label, false)) }
+  mutating func addFailure(as label: String) { results.append((label, .open)) }
 
   var summary: [String] {
-    let list = { (isProved: Bool) in results.filter { $0.isProved == isProved }.map(\.label).joined(separator: "; ") }
-    var lines = [("proved for", list(true)), ("not proved for", list(false))].filter { !$1.isEmpty }.map {
-      "\($0) \($1)"
+    var lines = Verdict.allCases.compactMap { verdict in
+      let labels = results.filter { $0.verdict == verdict }.map(\.label)
+      return labels.isEmpty ? nil : "\(verdict.rawValue) for \(labels.joined(separator: "; "))"
     }
     lines += inferences.map {
       "the invariants that were found for \($0.labels[0]) are enough for \($0.labels.joined(separator: "; "))"

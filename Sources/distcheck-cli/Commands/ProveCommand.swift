@@ -72,7 +72,10 @@ struct ProveCommand: AsyncParsableCommand, TimeLimited {
       var choice = choice
       choice.constants.settings = values.map { "\($0.name)=\($0.value)" }
       do { statuses.append(try await prove(choice, &sweep, recorder)) } catch let error as CommandError {
-        guard combinations.count > 1, error.status != .usage else { throw error }
+        // What is wrong with the first values is most likely wrong with the file or the command line.
+        guard !statuses.isEmpty || combinations.count > 1 && ![.usage, .notASpecification].contains(error.status) else {
+          throw error
+        }
         let label = choice.constants.settings.joined(separator: ", ")
         Terminal.complain("\(label): \(error.message)")
         sweep.addFailure(as: label)

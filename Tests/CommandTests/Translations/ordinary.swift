@@ -18,6 +18,7 @@ struct Ordinary: Specification {
     var result: Int8 = 0
   }
 
+  var nested = [[1, 2], [3]]
   static let limit = 2
   static let weights = [3, 1, 2]
   static let squares = (0..<4).map { $0 * $0 }
@@ -61,6 +62,19 @@ struct Ordinary: Specification {
       true
     } then: { s in
       s.result = Int8([Int(s.a), Int(s.b), Int(s.i)].sorted()[1])
+    }
+    Action("Sorted voters") { _ in
+      true
+    } then: { s in
+      s.result = Int8(s.voters.map { $0.index + Int(s.a) }.sorted(by: >).first ?? 9)
+    }
+    Action("Nested") { _ in
+      true
+    } then: { s in
+      var copy = nested
+      copy[Int(s.i)][0] = 7
+      copy.append([Int(s.a)])
+      s.result = Int8(copy[0][0] + nested[0][0] + copy[2][0])
     }
     Action("Either array") { _ in
       true

@@ -1,6 +1,6 @@
 import DistCheck
 
-/// Models whose verdicts a proof can get wrong. A counter keeps the interesting steps out of the first states.
+/// Models whose verdicts a proof can get wrong.
 struct Verdicts: Specification {
   enum Claim: Enumeration { case copyOnWrite, unnamed, falseHelper, set, overflow, stray }
 
@@ -27,7 +27,7 @@ struct Verdicts: Specification {
       Action("Overflow") { _ in
         true
       } then: { s in
-        s.i += 2
+        s.i += 4
       }
     } else {
       Action("Tick") { s in
@@ -63,8 +63,9 @@ struct Verdicts: Specification {
     switch claim {
     case .copyOnWrite: Always("ok") { s in s.out != 7 }
     case .unnamed:
-      Always("ok") { s in s.n < 2_400 }
-      Sometimes("") { s in s.n == 3 }
+      // It would be inductive if the other property were taken for the state constraint.
+      Always("ok") { s in s.m <= 2_500 }
+      Sometimes("") { s in s.m == 3 }
     case .falseHelper:
       Always("ok") { s in s.m <= 2_500 }
       Inductive("wrong") { s in s.n < 5 }

@@ -1,13 +1,23 @@
 /// What the text of a specification tells of its words. It says `Node`, where the compiled program only knows `ID<Nodes, 3>`.
-struct TypeNames {
+struct SourceText {
   /// The longest types first, since they can contain others.
   private let aliases: [(type: String, name: String)]
   /// Whether it counts the elements of a set anywhere, other than to say that there is one at most.
   let speaksOfQuorums: Bool
 
+  /// Its numbers above 1, the first few.
+  let numbers: [Int]
+  /// Properties that a lemma could not name.
+  let privateNames: Set<Substring>
+
   /// - Parameter sizes: The integer generic parameters of the model.
   init(source: String, sizes: [String: Int]) {
     speaksOfQuorums = ["isMajority", "isQuorum", ".count >", ".count *", "/ 2"].contains { source.contains($0) }
+    let words = Self.words(of: source)
+    var seen: Set<Int> = [0, 1]
+    let all: [Int] = words.compactMap { Int($0.replacing("_", with: "")) }
+    numbers = Array(all.filter { seen.insert($0).inserted }.prefix(12))
+    privateNames = Set(zip(words, words.dropFirst(2)).filter { $0.0 == "private" }.map(\.1))
     var aliases: [(type: String, name: String)] = []
     for statement in source.split(whereSeparator: { $0.isNewline || $0 == ";" }) {
       let words = statement.split(separator: " ", maxSplits: 3)
@@ -21,6 +31,17 @@ struct TypeNames {
     self.aliases = aliases.sorted { $0.type.count > $1.type.count }
   }
 
+  /// Without the comments at the ends of lines.
+  private static func words(of source: String) -> [Substring] {
+    source.split(whereSeparator: \.isNewline).flatMap { (line: Substring) -> [Substring] in
+      let code = line.firstRange(of: "//").map { line[..<$0.lowerBound] } ?? line
+      return code.split { (character: Character) in !character.isLetter && !character.isNumber && character != "_" }
+    }
+  }
+
   /// Without an alias, the name has the sizes of this model in it.
-  func name(of type: String) -> String { aliases.reduce(type) { $0.replacing($1.type, with: $1.name) } }
+  func name(of type: String) -> String {
+    // Swift would read `<-` as an operator.
+    aliases.reduce(type) { $0.replacing($1.type, with: $1.name) }.replacing("<-", with: "< -")
+  }
 }
