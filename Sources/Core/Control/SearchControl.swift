@@ -17,7 +17,7 @@ package struct SearchControl {
   @usableFromInline var stop: UInt64 = 0
   @usableFromInline var left: UInt64 = 0
   /// What is done is done in phases; each has a moment of its own to come to its end once the search is to stop.
-  private(set) var phase: UInt64 = 0
+  private var phaseCount: UInt64 = 0
 
   private static let reasons: [StopReason] = [.maxDepth, .maxStates, .timeout, .interrupt, .memory, .disk]
 
@@ -40,8 +40,9 @@ package struct SearchControl {
   package mutating func leave() { ce_store(&left, 1) }
   package mutating func beginPhase() {
     ce_store(&left, 0)
-    _ = ce_add(&phase, 1)
+    _ = ce_add(&phaseCount, 1)
   }
+  var phase: UInt64 { mutating get { ce_load(&phaseCount) } }
   @inlinable package var isLeft: Bool { mutating get { ce_load(&left) != 0 } }
   @inlinable package var wantsRendezvous: Bool { mutating get { ce_load(&rendezvous) != 0 } }
 }

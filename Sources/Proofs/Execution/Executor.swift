@@ -24,7 +24,8 @@ final class Executor {
   private var constants: [Int: [Term]] = [:]
   /// By its bytes, a number that was stored: put together again it would be a larger term, of which less is known.
   var wholes: [[Term]: Term] = [:]
-  private var depth = 0
+  /// The calls that have not returned, each with the length that the condition had at its beginning.
+  private var stack: [(function: Function, start: Int)] = []
   /// The condition of the path that is being executed.
   private(set) var condition = Condition()
   /// The innermost call in the specification's own file that has not returned.
@@ -74,7 +75,10 @@ final class Executor {
   /// Whether a term is known to be false on this path, by intervals or by the solver.
   func isExcluded(_ term: Term, milliseconds: Int = 10_000) -> Bool {
     if let known = condition.decides(term, terms), !known { return true }
-    let query = terms.and(condition.term(terms), term)
+    return isUnsatisfiable(terms.and(condition.term(terms), term), milliseconds: milliseconds)
+  }
+
+  private func isUnsatisfiable(_ query: Term, milliseconds: Int) -> Bool {
     if query == terms.isTrue { return false }
     if let known = exclusions[query] { return known }
     let answer = solver.check(query, milliseconds: milliseconds)
@@ -100,9 +104,10 @@ final class Executor {
   func call(
     _ function: Function, _ arguments: [SymbolicValue], _ memory: Memory, _ condition: Condition
   ) throws(Untranslatable) -> Outcome? {
-    depth += 1
-    defer { depth -= 1 }
-    if depth > 200 { throw Untranslatable(Reason.recursion) }
+    if isBeyondLastCall(of: function, condition) { return nil }
+    stack.append((function, condition.terms.count))
+    defer { stack.removeLast() }
+    if stack.count > 200 { throw Untranslatable(Reason.recursion, kind: .limit) }
     var paths = Paths(function: function, terms: terms)
     paths.begin(arguments, memory, condition)
     while var path = paths.next() {
@@ -129,6 +134,16 @@ final class Executor {
     return paths.finish()
   }
 
+  /// Whether no run lets a function call itself as often as this path does.
+  ///
+  /// What ends a recursion has mostly happened within it. Leaving out the rest of the condition keeps the query small.
+  private func isBeyondLastCall(of function: Function, _ condition: Condition) -> Bool {
+    let outer = stack.filter { $0.function === function }
+    guard outer.count > 1 else { return false }
+    return isUnsatisfiable(terms.all(condition.terms.dropFirst(outer[0].start)), milliseconds: 1_000)
+      || outer.count > 8 && isUnsatisfiable(condition.term(terms), milliseconds: 10_000)
+  }
+
   /// Whether no run takes a loop as often as this path does.
   ///
   /// Intervals show the end of most loops. Queries are slow, so the solver is asked only in rounds 16, 32 and so on,
@@ -152,7 +167,8 @@ final class Executor {
     budget -= 1
     var isOver = budget < 0 || terms.count > Column<Terms.Node>.capacity / 2
     if budget % 32 == 0 {
-      isOver = isOver || isStopped() || Double(clock() - start) / Double(CLOCKS_PER_SEC) > patience
+      if isStopped() { throw Untranslatable("it was stopped first", kind: .limit) }
+      isOver = isOver || Double(clock() - start) / Double(CLOCKS_PER_SEC) > patience
     }
     if isOver { throw Untranslatable(Reason.tooLarge, at: instruction.location, kind: .limit) }
   }

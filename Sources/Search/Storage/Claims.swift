@@ -9,7 +9,7 @@ struct Claims {
 
   init(_ count: Int = 0) { claimed = UInt64(count) }
 
-  var count: Int { Int(claimed) }
+  var count: Int { mutating get { Int(ce_load(&claimed)) } }
 
   /// Claims room for so many more. False when there would be more than the limit then.
   mutating func claim(_ more: Int, limit: Int) -> Bool {

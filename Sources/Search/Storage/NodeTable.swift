@@ -78,7 +78,7 @@ struct NodeTable {
 
   /// Numbers given out, or about to be.
   var count: Int { shared.pointee.claims.count }
-  var byteCount: Int { Int(shared.pointee.nextChunk) * chunk * 8 + shared.pointee.index.byteCount }
+  var byteCount: Int { Int(ce_load(nextChunk)) * chunk * 8 + shared.pointee.index.byteCount }
 
   func probe(worker: Int) -> Probe {
     Probe(
