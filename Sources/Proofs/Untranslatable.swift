@@ -29,7 +29,10 @@ struct Untranslatable: Error {
   /// A function that the LLVM IR of the specification does not have.
   static func function(_ symbol: String, at location: Int?) -> Untranslatable {
     let name = Demangling.name(of: symbol)
-    if ["Swift.Hasher", "Swift._HashTable", "Swift._SetStorage", "Swift._DictionaryStorage"].contains(
+    if [
+      "Swift.Hasher", "Swift._Hash", "Swift.Set.", "Swift._Set", "Swift.Dictionary", "Swift._Dictionary",
+      "Swift.String",
+    ].contains(
       where: name.contains)
     {
       return Untranslatable(Reason.hashing, at: location)

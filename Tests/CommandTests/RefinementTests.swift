@@ -96,7 +96,7 @@ import Testing
     #expect(proof.output.contains("right: proves \"hours\" for any number of steps"))
     let open = try await run("prove clock.swift --model jumps")
     #expect(open.code == 12, "\(open.output)\(open.errors)")
-    #expect(open.output.contains("\"hours\" can become false in one step:"))
+    #expect(open.output.contains("Hours does not allow the last step"))
     #expect(open.output.contains("Strike"))
   }
 }
