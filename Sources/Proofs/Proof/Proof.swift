@@ -187,7 +187,7 @@ final class Proof {
     case .violated(let trace):
       refute(index, by: trace.path)
       findings[index]?.counterexample = trace
-      return outcomes[index] != nil
+      return true
     case .holds: findings[index] = Prover.Finding(isViolated: false)
     case .fails(let error):
       let note = "a run comes to an evaluation error, which a proof counts as no step: \(error)"
@@ -199,7 +199,12 @@ final class Proof {
 
   /// Notes a run at whose end a property is false, or fails.
   func refute(_ index: Int, by path: DistCheckCore.Path) {
-    guard let trace = try? Trace(path, of: system), let states = try? path.states(in: system) else { return }
+    guard let trace = try? Trace(path, of: system), let states = try? path.states(in: system) else {
+      outcomes[index] = .untranslatable(
+        reason: "a run violates it, but not when it is repeated; let actions depend on the state alone",
+        line: system.properties[index].location.line)
+      return
+    }
     findings[index] = Prover.Finding(isViolated: true, counterexample: trace)
     outcomes[index] =
       path.choices.last.map {
