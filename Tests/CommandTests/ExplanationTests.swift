@@ -151,7 +151,9 @@ import Testing
     #expect(outcome.code == 0, "\(outcome.errors)")
     let action = outcome.output.split(separator: "  counter: ").first { $0.hasPrefix("X is enabled") }
     #expect(action?.contains("every property still holds") == false, "\(outcome.output)")
-    #expect(outcome.output.contains("Root cannot be explained: it uses floating point (line 19)"), "\(outcome.output)")
+    #expect(
+      outcome.output.contains("Root cannot be explained: it uses floating point; calculate with integers (line 19)"),
+      "\(outcome.output)")
   }
 
   @Test func unknownName() async throws {

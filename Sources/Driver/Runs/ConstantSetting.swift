@@ -43,7 +43,7 @@ package struct ConstantSetting: Sendable {
   {
     let settings = try all(texts)
     for setting in settings where setting.values.count > 1 {
-      throw CommandError(.usage, "-D \(setting.name): \(command) takes one value; ranges are for checking and proving")
+      throw CommandError(.usage, "-D \(setting.name): \(command) takes one value; ranges are for checking")
     }
     return combinations(settings)[0]
   }

@@ -74,9 +74,8 @@ extension Layout.List {
     } else {
       if (1..<max(1, count)).allSatisfy({ isBefore($0 - 1, $0) }) { return }
       order.sort(by: isBefore)
-      if isSet(address) {
-        order = order.indices.filter { $0 == 0 || isBefore(order[$0 - 1], order[$0]) }.map { order[$0] }
-      }
+      // Also in bags: a second copy of a message is no instance of an action, and coverage would blame its guard for that.
+      order = order.indices.filter { $0 == 0 || isBefore(order[$0 - 1], order[$0]) }.map { order[$0] }
     }
     withUnsafeTemporaryAllocation(byteCount: max(1, count * stride), alignment: 16) { copy in
       copy.baseAddress!.copyMemory(from: slots, byteCount: count * stride)
