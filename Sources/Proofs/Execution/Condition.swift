@@ -57,8 +57,8 @@ struct Condition {
     let common = terms.filter { other.terms.contains($0) }
     let (first, second) = (terms.filter { !common.contains($0) }, other.terms.filter { !common.contains($0) })
     let opposite = first.first { second.contains(all.not($0)) }
-    let left = first.reduce(all.isTrue) { all.and($0, $1) }
-    let right = second.reduce(all.isTrue) { all.and($0, $1) }
+    let left = all.all(first)
+    let right = all.all(second)
     var condition = Condition()
     condition.terms = common
     condition.ranges = ranges.union(other.ranges)
@@ -69,5 +69,5 @@ struct Condition {
     return (condition, opposite ?? left)
   }
 
-  func term(_ all: Terms) -> Term { terms.reduce(all.isTrue) { all.and($0, $1) } }
+  func term(_ all: Terms) -> Term { all.all(terms) }
 }

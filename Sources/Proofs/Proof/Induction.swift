@@ -111,13 +111,18 @@ struct Induction {
     return Result(kept: kept, failures: failures)
   }
 
+  /// That one of some steps leads to the next state.
+  func isTaken(_ steps: some Sequence<Transition>) -> Term {
+    terms.any(steps.lazy.map { terms.and($0.isEnabled, $0.leadsToNext) })
+  }
+
   /// Whether one of some steps can make one of some invariants false.
   private func ask(
     _ group: ArraySlice<Transition>, _ kept: [Claim], _ given: [Term], _ preferred: [(term: Term, value: UInt64)],
     breaking: [Claim]? = nil
   ) -> SolverAnswer {
-    let step = group.reduce(terms.isFalse) { terms.or($0, terms.and($1.isEnabled, $1.leadsToNext)) }
-    let isBroken = (breaking ?? kept).reduce(terms.isFalse) { terms.or($0, terms.not($1.next)) }
+    let step = isTaken(group)
+    let isBroken = terms.any((breaking ?? kept).lazy.map { terms.not($0.next) })
     let comment = "can one of \(group.count) steps make one of \((breaking ?? kept).count) invariants false?"
     return solving.canHold(given + kept.map(\.value) + [step, isBroken], comment, preferred: preferred)
   }

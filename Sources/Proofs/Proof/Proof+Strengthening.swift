@@ -46,7 +46,7 @@ extension Proof {
 
   /// All steps from the states in which the invariants are true.
   private func relation(until deadline: ContinuousClock.Instant) -> TransitionRelation? {
-    let step = terms.any(induction.transitions.map { terms.and($0.isEnabled, $0.leadsToNext) })
+    let step = induction.isTaken(induction.transitions)
     let axioms = terms.all(invariants + [formulas.state.isOrdered, translation.constraint, step])
     let isStopped = { [isStopped] in isStopped() || ContinuousClock.now > deadline }
     guard !isStopped(), let solver = IncrementalSolver(terms, axioms: axioms, isStopped: isStopped) else { return nil }

@@ -185,8 +185,7 @@ final class Proof {
     options.progress("searching for a run that violates \"\(system.properties[index].name)\"")
     switch refutation.search(for: index, maxStates: maxStates, seconds: seconds) {
     case .violated(let trace):
-      refute(index, by: trace.path)
-      findings[index]?.counterexample = trace
+      refute(index, by: trace.path, replayed: trace)
       return true
     case .holds: findings[index] = Prover.Finding(isViolated: false)
     case .fails(let error):
@@ -198,8 +197,10 @@ final class Proof {
   }
 
   /// Notes a run at whose end a property is false, or fails.
-  func refute(_ index: Int, by path: DistCheckCore.Path) {
-    guard let trace = try? Trace(path, of: system), let states = try? path.states(in: system) else {
+  ///
+  /// - Parameter replayed: Its trace, if a search has made one already.
+  func refute(_ index: Int, by path: DistCheckCore.Path, replayed: Trace? = nil) {
+    guard let trace = replayed ?? (try? Trace(path, of: system)), let states = try? path.states(in: system) else {
       outcomes[index] = .untranslatable(
         reason: "a run violates it, but not when it is repeated; let actions depend on the state alone",
         line: system.properties[index].location.line)

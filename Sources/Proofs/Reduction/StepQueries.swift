@@ -57,8 +57,8 @@ final class StepQueries {
       let otherAfter = step(second, from: .afterFirst), let oneAfter = step(first, from: .afterSecond)
     else { return nil }
     let terms = formulas.terms
-    func all(_ parts: Term...) -> Term { parts.reduce(terms.isTrue) { terms.and($0, $1) } }
-    func any(_ parts: Term...) -> Term { parts.reduce(terms.isFalse) { terms.or($0, $1) } }
+    func all(_ parts: Term...) -> Term { terms.all(parts) }
+    func any(_ parts: Term...) -> Term { terms.any(parts) }
     func leads(_ step: Step, to state: StateVariables) -> Term {
       terms.and(step.isTaken, state.isMeant(by: step.successor, at: offsets, terms))
     }
