@@ -19,9 +19,12 @@ import DistCheck
 /// limits on the size of messages and on their number. So a message carries all entries that a peer lacks.
 ///
 /// The actions are without bounds; the state constraint bounds terms, logs, changes, and messages on their way.
-struct EtcdRaft<let servers: Int, let logCapacity: Int, let networkCapacity: Int, let outboxCapacity: Int>:
-  Specification
-{
+///
+/// A mapping takes all sizes from its log. The models use ``EtcdRaft``, which needs only the first four.
+struct SizedEtcdRaft<
+  let servers: Int, let logCapacity: Int, let networkCapacity: Int, let outboxCapacity: Int, let ackCapacity: Int,
+  let runCapacity: Int, let highestTerm: Int, let highestIndex: Int
+>: Specification {
   // Bounds.
   var maxTerm = 2
   /// The length of the longest log.
@@ -42,6 +45,9 @@ struct EtcdRaft<let servers: Int, let logCapacity: Int, let networkCapacity: Int
   /// begins anything. This makes for fewer states. A log of a real system is not like that.
   var oneAtATime = false
   var heartbeats = true
+  /// Whether a leader remembers which commit index it has sent to each peer, and answers an acknowledgement with a newer
+  /// one. etcd does so in the version of April 2024. Otherwise the leader answers a peer whose probe it was waiting for.
+  var tracksSentCommit = false
   /// The servers whose election timeouts can end.
   var candidates = Server.Set.all
   /// The kinds of changes that are asked for.
@@ -64,9 +70,9 @@ struct EtcdRaft<let servers: Int, let logCapacity: Int, let networkCapacity: Int
   enum Servers {}
   typealias Server = ID<Servers, servers>
   /// 0 is the term before the first election, and of the entry that is not there.
-  typealias Term = Bounded<0, 15>
+  typealias Term = Bounded<0, highestTerm>
   /// Logs begin with index 1.
-  typealias Index = Bounded<0, 255>
+  typealias Index = Bounded<0, highestIndex>
   enum Role: Enumeration { case follower, candidate, leader }
 
   enum ChangeKind: Enumeration { case add, remove, swap }
@@ -82,6 +88,12 @@ struct EtcdRaft<let servers: Int, let logCapacity: Int, let networkCapacity: Int
   struct Entry: BitwiseCopyable, Equatable {
     var term: Term
     var change: Change?
+  }
+
+  /// An entry, and the commands of the same term that follow it.
+  struct Run: BitwiseCopyable {
+    var first: Entry
+    var commands: Index = 0
   }
 
   struct Configuration: BitwiseCopyable, Equatable {
@@ -111,6 +123,8 @@ struct EtcdRaft<let servers: Int, let logCapacity: Int, let networkCapacity: Int
     var isReplicating = false
     /// Whether a probe is on its way.
     var isPaused = false
+    /// The commit index in the last message to the peer. It stays 0 without `tracksSentCommit`.
+    var sentCommit: Index = 0
   }
 
   enum MessageType: Enumeration { case vote, voteResp, app, appResp, heartbeat, heartbeatResp }
@@ -124,11 +138,29 @@ struct EtcdRaft<let servers: Int, let logCapacity: Int, let networkCapacity: Int
     /// that is acknowledged, or the entry that was refused.
     var index: Index = 0
     var logTerm: Term = 0
-    var entries = Log<logCapacity, Entry>()
+    /// The entries. A message can carry a whole log, and a state has room for hundreds of messages. Runs keep it small.
+    var runs = Log<runCapacity, Run>()
     var commit: Index = 0
     var reject = false
     /// Where the log of the follower could match.
     var rejectHint: Index = 0
+
+    var entries: Log<logCapacity, Entry> {
+      var entries = Log<logCapacity, Entry>()
+      for k in runs.indices {
+        entries.append(runs[k].first)
+        for _ in 0..<runs[k].commands.value { entries.append(Entry(term: runs[k].first.term, change: nil)) }
+      }
+      return entries
+    }
+
+    mutating func append(_ entry: Entry) {
+      if entry.change == nil && !runs.isEmpty && runs[runs.lastIndex].first.term == entry.term {
+        runs[runs.lastIndex].commands += 1
+      } else {
+        runs.append(Run(first: entry))
+      }
+    }
 
     /// Each pair of servers has a link of its own.
     var link: Int { from.index * servers + to.index }
@@ -174,11 +206,13 @@ struct EtcdRaft<let servers: Int, let logCapacity: Int, let networkCapacity: Int
     /// The index of the last change that may not be applied yet.
     var pendingChange = Server.Map<Index>(0)
 
+    /// The servers that bootstrap. This never changes; it is in the state so that a mapping can take it from a log.
+    var founders = Server.Set()
     var task: Server.Map<Task>
     var inHand = Server.Map<Message?>(nil)
     var due = Server.Map<Server.Set>(Server.Set())
     var outbox = Server.Map<Queue<outboxCapacity, Message>>(Queue())
-    var acks = Server.Map<Queue<outboxCapacity, Message>>(Queue())
+    var acks = Server.Map<Queue<ackCapacity, Message>>(Queue())
     var network: Network<networkCapacity, Message>
 
     func lastIndex(_ i: Server) -> Index { Index(log[i].lastIndex) }
@@ -270,7 +304,7 @@ struct EtcdRaft<let servers: Int, let logCapacity: Int, let networkCapacity: Int
     }
 
     // What a server does with a message. Requests are kept in hand: their handlers reply. Responses are done with at once.
-    mutating func receive(_ m: Message) {
+    mutating func receive(_ m: Message, tracksSentCommit: Bool = false) {
       let i = m.to
       if m.term < currentTerm[i] || m.term == currentTerm[i] && m.isFromLeader && role[i] == .leader { return }
       if m.term > currentTerm[i] || m.isRequest {
@@ -284,7 +318,7 @@ struct EtcdRaft<let servers: Int, let logCapacity: Int, let networkCapacity: Int
         } else if m.reject {
           receiveRejection(m)
         } else {
-          receiveAcknowledgement(m)
+          receiveAcknowledgement(m, tracksSentCommit: tracksSentCommit)
         }
       }
     }
@@ -315,6 +349,7 @@ struct EtcdRaft<let servers: Int, let logCapacity: Int, let networkCapacity: Int
         let hint = m.logTerm > 0 ? lastIndex(i, upTo: m.rejectHint, term: m.logTerm) : m.rejectHint
         peer.next = max(min(m.index, hint + 1), peer.match + 1)
       }
+      peer.sentCommit = min(peer.sentCommit, Index(peer.next - 1))
       peer.isReplicating = false
       peer.isPaused = false
       progress[i][j] = peer
@@ -323,7 +358,7 @@ struct EtcdRaft<let servers: Int, let logCapacity: Int, let networkCapacity: Int
 
     /// If the leader learns from it, it looks for what is committed now; if that is nothing, it may still have something
     /// to send to that peer.
-    mutating func receiveAcknowledgement(_ m: Message) {
+    mutating func receiveAcknowledgement(_ m: Message, tracksSentCommit: Bool = false) {
       let (i, j) = (m.to, m.from)
       var peer = progress[i][j]
       if m.index < peer.match || m.index == peer.match && peer.isReplicating { return }
@@ -334,16 +369,19 @@ struct EtcdRaft<let servers: Int, let logCapacity: Int, let networkCapacity: Int
       peer.isPaused = false
       progress[i][j] = peer
       task[i] = .advancingCommit
-      due[i] = j != i && (wasWaiting || peer.next <= lastIndex(i)) ? Server.Set(j) : Server.Set()
+      let lacksCommit = peer.sentCommit < commitIndex[i] && peer.sentCommit < peer.next - 1
+      let answers = tracksSentCommit ? lacksCommit : wasWaiting
+      due[i] = j != i && (answers || peer.next <= lastIndex(i)) ? Server.Set(j) : Server.Set()
     }
 
     /// Appends the entries, except those that are there already. The first that conflicts is removed, with all after it.
     mutating func append(_ m: Message, _ i: Server) {
-      for k in m.entries.indices {
+      let entries = m.entries
+      for k in entries.indices {
         let index: Index = m.index + k
-        if term(i, at: index) != m.entries[k].term {
+        if term(i, at: index) != entries[k].term {
           log[i].truncate(after: index.value - 1)
-          log[i].append(m.entries[k])
+          log[i].append(entries[k])
         }
       }
     }
@@ -369,21 +407,27 @@ struct EtcdRaft<let servers: Int, let logCapacity: Int, let networkCapacity: Int
 
     /// Whether the logs of two servers are the same up to every index at which they have entries of the same term.
     func logsMatch(_ i: Server, _ j: Server) -> Bool {
+      // Agreement up to the last such index implies agreement up to the earlier ones.
+      var last = 0
       for index in 1..<min(log[i].count, log[j].count) + 1 where log[i][index].term == log[j][index].term {
-        if !log[i].agrees(with: log[j], upTo: index) { return false }
+        last = index
       }
-      return true
+      return log[i].agrees(with: log[j], upTo: last)
     }
   }
 
   var initial: Initial<State> {
     if bootstraps {
-      State(task: Server.Map(.starting), network: Network(transport))
+      unstarted(founders: initialVoters)
     } else if let firstLeader {
       elected(firstLeader)
     } else {
       configured
     }
+  }
+
+  func unstarted(founders: Server.Set) -> State {
+    State(founders: founders, task: Server.Map(.starting), network: Network(transport))
   }
 
   var configured: State {
@@ -438,7 +482,7 @@ struct EtcdRaft<let servers: Int, let logCapacity: Int, let networkCapacity: Int
     switch s.task[i] {
     case .restoring: return s.config[i]
     case .enteringVoters:
-      let missing = initialVoters.subtracting(s.config[i].voters)
+      let missing = s.founders.subtracting(s.config[i].voters)
       guard let next = missing.first(where: { s.isNext($0, of: missing) }) else { return nil }
       return apply(.add(next), to: s.config[i])
     default:
@@ -481,9 +525,9 @@ struct EtcdRaft<let servers: Int, let logCapacity: Int, let networkCapacity: Int
       s.role[i] = .follower
       switch s.task[i] {
       case .following:
-        s.task[i] = initialVoters.contains(i) ? .bootstrapping : .nothing
+        s.task[i] = s.founders.contains(i) ? .bootstrapping : .nothing
       case .bootstrapping:
-        for j in initialVoters { s.log[i].append(Entry(term: 1, change: .add(j))) }
+        for j in s.founders { s.log[i].append(Entry(term: 1, change: .add(j))) }
         s.commitIndex[i] = s.lastIndex(i)
         s.task[i] = .enteringVoters
       default:
@@ -569,9 +613,10 @@ struct EtcdRaft<let servers: Int, let logCapacity: Int, let networkCapacity: Int
       s.send(.app, from: i, to: j) { m in
         m.index = previous
         m.logTerm = logTerm
-        m.entries = entries
+        for k in entries.indices { m.append(entries[k]) }
         m.commit = commit
       }
+      if tracksSentCommit { s.progress[i][j].sentCommit = commit }
       if s.progress[i][j].isReplicating {
         s.progress[i][j].next += entries.count
       } else if !entries.isEmpty {
@@ -616,7 +661,9 @@ struct EtcdRaft<let servers: Int, let logCapacity: Int, let networkCapacity: Int
       } then: { s, i, j in
         if s.task[i] != .beating { s.begin(.beating, i, to: s.config[i].members.subtracting(Server.Set(i))) }
         let (match, committed) = (s.progress[i][j].match, s.commitIndex[i])
-        s.send(.heartbeat, from: i, to: j) { $0.commit = boundsHeartbeatCommit ? min(match, committed) : committed }
+        let commit = boundsHeartbeatCommit ? min(match, committed) : committed
+        s.send(.heartbeat, from: i, to: j) { $0.commit = commit }
+        if tracksSentCommit { s.progress[i][j].sentCommit = commit }
         s.finish(i, with: j)
       }
 
@@ -692,7 +739,7 @@ struct EtcdRaft<let servers: Int, let logCapacity: Int, let networkCapacity: Int
         case .restoring:
           s.task[i] = .following
         case .enteringVoters:
-          if new.voters == initialVoters { s.task[i] = .nothing }
+          if new.voters == s.founders { s.task[i] = .nothing }
         default:
           s.applied[i] += 1
           s.applyCommands(i)
@@ -726,13 +773,13 @@ struct EtcdRaft<let servers: Int, let logCapacity: Int, let networkCapacity: Int
       s.isFree(i) && !s.acks[i].isEmpty
     } then: { s, i in
       let m = s.acks[i].dequeue()
-      s.receive(m)
+      s.receive(m, tracksSentCommit: tracksSentCommit)
     }
 
     Action("Receive", receiving: \.network) { s, m in
       canBegin(s, m.to)
     } then: { s, m in
-      s.receive(m)
+      s.receive(m, tracksSentCommit: tracksSentCommit)
     }
 
     Action("Lose", losing: \.network)
@@ -759,7 +806,7 @@ struct EtcdRaft<let servers: Int, let logCapacity: Int, let networkCapacity: Int
     /// Two logs that have an entry of the same term at the same index are the same up to there.
     Always("log matching") { s in
       Server.all.allSatisfy { i in
-        Server.all.allSatisfy { j in s.logsMatch(i, j) }
+        Server.all.allSatisfy { j in j.index <= i.index || s.logsMatch(i, j) }
       }
     }
 
@@ -777,7 +824,7 @@ struct EtcdRaft<let servers: Int, let logCapacity: Int, let networkCapacity: Int
     Always("state machine safety") { s in
       Server.all.allSatisfy { i in
         Server.all.allSatisfy { j in
-          s.log[i].agrees(with: s.log[j], upTo: min(s.commitIndex[i], s.commitIndex[j]).value)
+          j.index < i.index || s.log[i].agrees(with: s.log[j], upTo: min(s.commitIndex[i], s.commitIndex[j]).value)
         }
       }
     }
@@ -863,3 +910,7 @@ struct EtcdRaft<let servers: Int, let logCapacity: Int, let networkCapacity: Int
     ).nightly().expects(.violates("leader completeness"))
   }
 }
+
+/// The specification with terms up to 15 and indices up to 255, which is enough for a search. A log can need more.
+typealias EtcdRaft<let servers: Int, let logCapacity: Int, let networkCapacity: Int, let outboxCapacity: Int> =
+  SizedEtcdRaft<servers, logCapacity, networkCapacity, outboxCapacity, outboxCapacity, logCapacity, 15, 255>

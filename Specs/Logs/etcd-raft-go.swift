@@ -6,35 +6,58 @@ import DistCheck
 /// `{…, "event": {"name": "Ready", "nid": "1", "state": {"term": 1, "vote": "0", "commit": 5}, "role": "StateFollower",
 /// "log": 5, "conf": [["1", "2", "3"], []]}}`. Each line stands for one step, in the order in which they were written.
 ///
-/// All servers of the log are initial voters, and start within it. The log was made for a specification in TLA+,
-/// Traceetcdraft.tla, which reads the same fields.
-struct EtcdRaftLog<let servers: Int, let entries: Int, let messages: Int, let outbox: Int>: LogMapping {
-  typealias Spec = EtcdRaft<servers, entries, messages, outbox>
+/// The log was made for a specification in TLA+, Traceetcdraft.tla, which reads the same fields. Every server starts within
+/// the log, with nothing stored: it bootstraps with its peers in ascending order, or it joins later. ``EtcdRaft`` has no
+/// restarts, snapshots or learners, so a log with one of these does not fit.
+///
+/// Sizes and initial voters come from the log. A log from standard input cannot be read beforehand, so it gets fixed sizes
+/// unless `-D` gives others. Its servers must first appear in ascending order, the initial voters before the others.
+struct EtcdRaftLog<
+  let servers: Int, let entries: Int, let messages: Int, let outbox: Int, let acks: Int, let runs: Int, let terms: Int,
+  let indices: Int
+>: LogMapping {
+  typealias Spec = SizedEtcdRaft<servers, entries, messages, outbox, acks, runs, terms, indices>
   typealias Server = Spec.Server
   typealias Message = Spec.Message
 
-  // A log can call for more, where the specification says what is full: -D entries=96 then makes room. The first 1,000
-  // lines of etcd's example have logs of 43 entries, 94 messages on their way, and 23 that one server sends at once.
-  static func sizes(_ log: LogPreview) throws -> [Int] { [try names(log).count, 48, 104, 32] }
+  static func sizes(_ log: LogPreview) throws -> [Int] {
+    guard log.isComplete else { return [16, 256, 256, 32, 16, 32, 255, 4_095] }
+    let survey = try EtcdLogSurvey(log)
+    // A wrong line can stand for one entry or message more than it shows, and must be rejected without overflowing anything.
+    // Sizes are rounded up so that similar logs share a compiled program.
+    func room(_ most: Int, step: Int) -> Int { (most / step + 1) * step }
+    let entries = room(survey.entries, step: 8)
+    return [
+      survey.servers.count, entries, room(survey.network.most, step: 16), room(survey.mostInOutbox, step: 4),
+      room(survey.mostAcks, step: 4), room(survey.runs, step: 4), room(survey.terms, step: 16), entries + 1,
+    ]
+  }
 
   var specification: Spec {
     Spec(
-      maxTerm: Spec.Term.max.value, maxEntries: entries, maxChanges: entries, maxMessages: messages, bootstraps: true,
-      transport: .unordered)
+      maxTerm: terms, maxEntries: entries, maxChanges: entries, maxMessages: messages, bootstraps: true,
+      tracksSentCommit: true, transport: .unordered)
   }
+
+  private(set) var initial: [Spec.State]?
 
   mutating func begin(_ log: LogPreview) throws {
-    // Of a log from standard input the servers are known once they start, in that order.
-    if log.isComplete { try log.names(Server.self, are: try Self.names(log)) }
-  }
-
-  /// The servers, in the order in which etcd goes through them.
-  private static func names(_ log: LogPreview) throws -> [String] {
-    let names = try log.distinct { line in line["event"]["nid"] }
-    return names.sorted { left, right in (left.count, left) < (right.count, right) }
+    guard log.isComplete else {
+      // The first bootstrap will show how many initial voters there are. Until then any number is possible.
+      initial = (1...servers).map { count in specification.unstarted(founders: Server.Set { i in i.index < count }) }
+      return
+    }
+    let survey = try EtcdLogSurvey(log)
+    let (names, founders) = (survey.servers, survey.founders)
+    try log.names(Server.self, are: names)
+    let voters = Server.Set { i in i.index < names.count && founders.contains(names[i.index]) }
+    // A rejection can be replayed only from an initial state of the specification, so keep that one where it is right.
+    if voters != .all { initial = [specification.unstarted(founders: voters)] }
   }
 
   mutating func read(_ line: LogValue, _ event: inout LogEvent<Spec>) throws {
+    // The program may write its other messages to the same log.
+    guard line["tag"] == "trace" else { return event.skip() }
     let entry = line["event"]
     let i = try entry["nid"].as(Server.self)
     event.actor(i)
@@ -212,4 +235,103 @@ struct EtcdRaftLog<let servers: Int, let entries: Int, let messages: Int, let ou
       event.after(name, is: value, read)
     }
   }
+}
+
+/// What one pass over a log finds out: who takes part, and how much room the specification needs.
+struct EtcdLogSurvey {
+  /// A number of messages, and the highest that it has been.
+  struct Gauge {
+    private var count = 0
+    private(set) var most = 0
+
+    mutating func add() {
+      count += 1
+      most = max(most, count)
+    }
+
+    mutating func remove() { count = max(count - 1, 0) }
+
+    mutating func clear() { count = 0 }
+  }
+
+  /// Messages that were sent and not received. A lost message stays among them, because no line shows the loss.
+  private(set) var network = Gauge()
+  private var outboxes: [String: Gauge] = [:]
+  private var acks: [String: Gauge] = [:]
+  private var names: Set<String> = []
+  private var elections = 0
+  private var commands = 0
+  private var changes = 0
+  private var longestLog = 0
+  // Term 1 has no leader, so its lines show the bootstrap alone. They repeat it many times. Taking what most of them say
+  // keeps one wrong line from changing the initial state, which would get an earlier line rejected.
+  private var bootstrapLengths: [Int: Int] = [:]
+  private var bootstrapMentions: [String: Int] = [:]
+
+  init(_ log: LogPreview) throws {
+    try log.forEachLine { line in
+      if line["tag"] == "trace" { try note(line["event"]) }
+      return true
+    }
+  }
+
+  private mutating func note(_ entry: LogValue) throws {
+    let (i, length) = (try entry["nid"].name, try entry["log"].integer)
+    names.insert(i)
+    longestLog = max(longestLog, length)
+    switch entry["name"] {
+    case "Ready": outboxes[i]?.clear()
+    case "BecomeCandidate": elections += 1
+    case "Replicate": commands += 1
+    case "ChangeConf":
+      changes += 1
+      // A server can be added without ever starting.
+      for change in try entry["prop"]["cc"]["changes"].elements { names.insert(try change["nid"].name) }
+    case "ApplyConfChange":
+      let voters = entry["prop"]["cc"]["newconf"]
+      guard voters.isPresent, try entry["state"]["term"].integer == 1 else { break }
+      bootstrapLengths[length, default: 0] += 1
+      for voter in try voters.elements { bootstrapMentions[try voter.name, default: 0] += 1 }
+    default:
+      let m = entry["msg"]
+      guard m.isPresent else { break }
+      let isOwn = try m["from"].name == m["to"].name
+      if try entry["name"].string.hasPrefix("Send") {
+        outboxes[i, default: Gauge()].add()
+        if isOwn { acks[i, default: Gauge()].add() } else { network.add() }
+      } else if isOwn {
+        acks[i]?.remove()
+      } else {
+        network.remove()
+      }
+    }
+  }
+
+  var mostInOutbox: Int { outboxes.values.map(\.most).max() ?? 0 }
+
+  var mostAcks: Int { acks.values.map(\.most).max() ?? 0 }
+
+  /// The highest term. Only an election begins a term after the first.
+  var terms: Int { 1 + elections }
+
+  /// The length of the longest log. No log is longer than all entries that were ever made, whatever a line claims.
+  var entries: Int { min(max(longestLog, servers.count), founders.count + changes + commands) }
+
+  /// The most runs in a log: only a change or a new term begins one.
+  var runs: Int { founders.count + changes + elections }
+
+  /// The initial voters. A bootstrap makes one entry for each.
+  var founders: [String] {
+    let count = bootstrapLengths.max { ($0.value, $0.key) < ($1.value, $1.key) }?.key ?? names.count
+    let known = names.union(bootstrapMentions.keys).sorted(by: Self.precedes)
+    let ranked = known.sorted { bootstrapMentions[$0, default: 0] > bootstrapMentions[$1, default: 0] }
+    // A log can end before its bootstrap has named them all. These names sort after every number.
+    let unnamed = (known.count..<max(known.count, 64)).map { "not named by the log \($0)" }
+    return Array((ranked + unnamed).prefix(max(count, 0)))
+  }
+
+  /// The servers, in the order in which etcd goes through them.
+  var servers: [String] { names.union(founders).sorted(by: Self.precedes) }
+
+  private static func precedes(_ left: String, _ right: String) -> Bool { (left.count, left) < (right.count, right) }
 }

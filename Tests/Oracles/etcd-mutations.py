@@ -1,13 +1,13 @@
 """Changes a field of a line in a trace log of etcd's Raft, and looks whether distcheck rejects the log at that very line.
 
 It tells whether Specs/Logs/etcd-raft-go.swift reads every field, and compares it with the right state. Each mutation is a
-run of distcheck of its own, over the log up to some lines behind the changed one. Kinds of mutations, which are a field of
-an event and a message, take turns, so that a few hundred reach every field of every event. As the tests run it:
+run of distcheck of its own, over the whole log, or with --last up to some lines behind that one. Kinds of mutations, which
+are a field of an event and a message, take turns, so that a few hundred reach every field of every event. As the tests run it:
 
     python3 Tests/Oracles/etcd-mutations.py .build/release/distcheck Specs/etcd-raft.swift Specs/Logs/etcd-raft-go.swift \
-        first-1000.ndjson --count 300 --last 250 -D entries=16 -D messages=32 -D outbox=12
+        example.ndjson --count 378
 
-Some changed lines are a step that is possible there, too. These are counted, and not expected to be rejected.
+Some changed lines are a step that is possible there, too. These are counted by field, with what becomes of the log later.
 """
 
 import argparse
@@ -32,11 +32,23 @@ POSSIBLE = {
     ('Ready', 'name'), ('Replicate', 'name'),
     # Any member can be removed.
     ('ChangeConf', 'prop.cc.changes.0.nid'),
-    # It receives another message that is on its way.
-    ('ReceiveAppendEntriesRequest', 'msg.index'), ('ReceiveAppendEntriesRequest', 'msg.entries'),
-    ('ReceiveAppendEntriesRequest', 'msg.commit'), ('ReceiveAppendEntriesResponse', 'msg.index'),
-    ('ReceiveAppendEntriesResponse', 'msg.from'), ('ReceiveRequestVoteResponse', 'msg.from'),
 }
+
+
+def is_on_its_way(event, earlier):
+    """Whether a line receives a message from another server that the earlier lines have sent and not yet received."""
+    message = event.get('msg')
+    if not event['name'].startswith('Receive') or not message or message['from'] == message['to']:
+        return False
+    waiting = on_its_way = 0
+    for other in earlier:
+        if other['name'] == 'Ready' and other['nid'] == message['from']:
+            waiting, on_its_way = 0, on_its_way + waiting
+        elif other.get('msg') == message and other['name'].startswith('Send'):
+            waiting += 1
+        elif other.get('msg') == message:
+            on_its_way -= 1
+    return on_its_way > 0
 
 
 def near(number):
@@ -142,7 +154,7 @@ def main():
     parser.add_argument('--seed', type=int, default=1)
     parser.add_argument('--event', help='change lines of this name alone')
     parser.add_argument('--last', type=int, help='the last line to change; that of the log')
-    parser.add_argument('--behind', type=int, default=10, help='how many lines are kept behind the changed one; 10')
+    parser.add_argument('--behind', type=int, default=10, help='how many lines are kept behind that one; 10')
     parser.add_argument('-D', action='append', default=[], help='handed to distcheck')
     options = parser.parse_args()
     command = [options.distcheck, 'verify', options.specification, '--log', options.mapping]
@@ -152,9 +164,9 @@ def main():
     records = [json.loads(line) for line in lines]
     events = [record['event'] for record in records]
     servers = sorted({event['nid'] for event in events}, key=int)
-    # The log must name all servers.
-    least = max(next(n for n, event in enumerate(events) if event['nid'] == server) for server in servers) + 1
-    found = verdict(command, lines[:(options.last or len(lines)) + options.behind])
+    # All mutants have the same length. Otherwise each length would have sizes of its own, and be compiled anew.
+    lines = lines[:(options.last or len(lines)) + options.behind]
+    found = verdict(command, lines)
     if found != ('accepted', None):
         sys.exit(f'the log as it is: {found}')
 
@@ -163,18 +175,20 @@ def main():
     for _ in range(options.count):
         number, path, new = next(mutants)
         event = changed(events[number], path, new)
-        mutant = lines[:max(least, number + 1 + options.behind)]
+        mutant = list(lines)
         mutant[number] = json.dumps(records[number] | {'event': event})
         kind, line = verdict(command, mutant)
         field = '.'.join(map(str, path))
+        name = events[number]['name']
+        is_possible = (name, field) in POSSIBLE or path[0] == 'msg' and is_on_its_way(event, events[:number])
         if line == number + 1:
             counts[f'{kind} at the changed line'] += 1
-        elif (events[number]['name'], field) in POSSIBLE and (line or number + 2) > number + 1:
-            counts['possible as changed'] += 1
+        elif is_possible and (kind == 'accepted' or kind == 'rejected' and line > number + 1):
+            counts[f'possible as changed: {name} {field}, {"rejected later" if line else kind}'] += 1
         else:
             wrong += 1
             old = value(events[number], path)
-            print(f'line {number + 1}: {events[number]["name"]} {field}: {old} -> {new}: {kind}, line {line}')
+            print(f'line {number + 1}: {name} {field}: {old} -> {new}: {kind}, line {line}')
     for kind, count in sorted(counts.items()):
         print(f'{count} {kind}')
     print(f'{wrong} wrong')
