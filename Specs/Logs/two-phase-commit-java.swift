@@ -26,7 +26,11 @@ struct TwoPhaseCommitLog<let resourceManagers: Int>: LogMapping {
       if let rm { event.actor(rm) }
     }
     for (variable, updates) in try line.fields where variable != "event" && variable != "event_args" {
-      for update in try updates.elements { try read(variable, update, &event) }
+      for update in try updates.elements {
+        // No action sets the TM to "init". Such a line shows the TM's initial values, and is compared with the state.
+        if variable == "tmState" && update["args"][0] == "init" && !line["event"].isPresent { event.isNoStep() }
+        try read(variable, update, &event)
+      }
     }
   }
 
@@ -42,10 +46,14 @@ struct TwoPhaseCommitLog<let resourceManagers: Int>: LogMapping {
         expected[rm] = phase
         return after.phase == expected
       }
+    case "tmState" where value == "init":
+      event.after("tmState", is: .undecided) { s in s.manager }
     case "tmState":
       // The log calls it done, whatever was decided.
       guard value == "done" else { throw value.error("\(value.shown) is no state of the TM") }
       event.after("tmState done", is: true) { s in s.manager == .committed || s.manager == .aborted }
+    case "tmPrepared" where update["op"] == "Clear":
+      event.after("tmPrepared", is: RM.Set()) { s in s.tmPrepared }
     case "tmPrepared":
       event.adds(try value.as(RM.self), to: "tmPrepared") { s in s.tmPrepared }
     case "msgs":
