@@ -378,7 +378,7 @@ struct StateStore<let workers: Int, let states: Int, let slots: Int>: Specificat
     } then: { s in
       let old = s.tables[s.current].count.value
       var count = old
-      while s.threshold(count) < s.claimed + workers { count += count / 2 }
+      for _ in 0..<slots where s.threshold(count) < s.claimed + workers { count += count / 2 }
       if count == old {
         s.resume(renewing: renewsProbes)
         return

@@ -28,7 +28,7 @@ extension Report {
       "threads": .integer(threads),
       "contention": contention?.json ?? .null,
       "strategy": .string(strategy.rawValue),
-      "reductions": .array(reductions.map { .string($0) }),
+      "reductions": .array(reductions.map { .string($0) }), "unvalidated": .array(unvalidatedParts.map { .string($0) }),
       "lossy": loss?.json ?? .null,
       "properties": .array(properties.map(\.json)),
       "actions": .array(actions.map { $0.json(knowsDepths: spilledBytes == 0) }),
@@ -79,6 +79,7 @@ extension Report {
     threads = json["threads"].integer ?? 1
     contention = Contention(json["contention"])
     reductions = json["reductions"].array.compactMap(\.string)
+    unvalidatedParts = json["unvalidated"].array.compactMap(\.string)
     loss = Loss(json["lossy"])
     strategy = json["strategy"].named() ?? .breadthFirst
     sums = json["sums"].array.map { $0.array.compactMap(\.string) }

@@ -125,6 +125,11 @@ extension Report {
     }
     if verdict == .holds, reductions.contains("partial-order") {
       remarks.append(style.dim("capacities were not checked: a step that finds a container full waits"))
+      if !unvalidatedParts.isEmpty {
+        let parts = unvalidatedParts.joined(separator: ", ")
+        remarks.append(
+          style.dim("some branches were not compared with their formulas, for lack of an answer from Z3: \(parts)"))
+      }
     }
     if let loss { remarks += loss.remarks.map { style.dim($0) } }
     if isComplete && !sums.isEmpty {

@@ -35,6 +35,8 @@ public struct Report: Equatable, Sendable {
   public var contention: Contention?
   /// The reductions that were applied: `symmetry`, `partial-order`.
   public var reductions: [String]
+  /// In a reduced search, the parts that have a branch whose formula was not compared with the compiled code.
+  public var unvalidatedParts: [String] = []
   public var loss: Loss?
   /// The checksums of the self-check. Only the command uses them.
   public var sums: [[String]]

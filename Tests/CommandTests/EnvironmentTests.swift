@@ -101,6 +101,12 @@ import Testing
     #expect(properties.map { $0["verdict"] as? String } == ["holds", "holds", "left-out", "holds"])
   }
 
+  @Test func fewestRefusesAnUnknownKind() async throws {
+    let plain = try await workspace.shell("\"$distcheck\" pair.swift --model pair --faults crahs=1")
+    let fewest = try await workspace.shell("\"$distcheck\" pair.swift --model pair --faults crahs=1 --fewest-faults 3")
+    #expect(fewest.code == 64 && fewest.errors.contains("crahs") && fewest.errors == plain.errors)
+  }
+
   @Test func fallacies() async throws {
     let report = try await json("fallacies pair.swift")
     let rows = try #require(report["fallacies"] as? [[String: Any]])

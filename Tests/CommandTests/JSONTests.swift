@@ -127,7 +127,7 @@ import Testing
         "generatedStates", "depth", "unexploredStates", "statesOutsideConstraint", "seconds", "peakMemoryBytes",
         "searchMemoryBytes", "spilledBytes", "diskFailure", "checkpoint", "stateBits", "threads", "contention",
         "strategy",
-        "reductions", "lossy", "properties", "actions", "error", "faults", "conditions",
+        "reductions", "unvalidated", "lossy", "properties", "actions", "error", "faults", "conditions",
         "allocations",
         "expectation",
       ])

@@ -60,6 +60,8 @@ public struct StepRelation: Sendable {
     }
   }
 
+  /// The parts of the specification that have a branch whose formula was not compared with the compiled code.
+  public var unvalidatedParts: [String] = []
   public var actions: [Action]
   /// By step, those that have to be explored with it in a state in which it is enabled.
   ///

@@ -53,6 +53,7 @@ extension Program {
       expectation: Report.Expectation(
         outcome: expectation.outcome.description, mismatches: expectation.mismatches(result)),
       abridgesTraces: request.abridgesTraces ?? false)
+    report.unvalidatedParts = system.relation?.unvalidatedParts ?? []
     if let code = request.coverageCode, isOver, result.fault == nil, result.verdict != .violated {
       report.conditions = conditionCoverage(system, code: code)
     }

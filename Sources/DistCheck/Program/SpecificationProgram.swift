@@ -135,11 +135,11 @@ struct Program {
     }
     let (entry, model) = all[subject.model]
     let chosen = try configured(model, of: entry, subject.constants)
-    // Whoever looks for the fewest faults goes through budgets of its own.
-    if case .check(_, let options) = request.task, options.fewestFaults != nil {
-      return (entry, chosen.faults(.unlimited))
-    }
-    return (entry, subject.faults.flatMap { FaultBudget($0) }.map { chosen.faults($0) } ?? chosen)
+    let budgeted = subject.faults.flatMap { FaultBudget($0) }.map { chosen.faults($0) } ?? chosen
+    guard case .check(_, let options) = request.task, options.fewestFaults != nil else { return (entry, budgeted) }
+    // A search for the fewest faults goes through budgets of its own. Lowering refuses an unknown kind of fault.
+    _ = try lower(budgeted, of: entry)
+    return (entry, chosen.faults(.unlimited))
   }
 
   /// Whether there is what a model is expected to violate. With other constants there may be other properties.

@@ -36,6 +36,10 @@ public struct History<Client: Finite, let clients: Int, let capacity: Int, Objec
     }
   }
 
+  /// A set of clients. Each recursion below takes one client out of such a set. So it ends whatever the state is, and its
+  /// formula for a proof stays small.
+  @usableFromInline typealias Clients = Map<Client, clients, Bool>
+
   /// The operations that have not returned. Those that have taken effect in every outcome are no longer needed.
   @usableFromInline var pending = Map<Client, clients, Object.Operation?>(nil)
   /// The outcomes in which no operation has taken effect before it had to; all others follow from these (Lowe, "Testing
@@ -64,7 +68,15 @@ public struct History<Client: Finite, let clients: Int, let capacity: Int, Objec
     if !isWaiting(client) { specificationFailure("client % has no operation that could return", client.ordinal) }
     let before = outcomes
     outcomes = ValueSet()
-    for outcome in before { complete(client, with: response, after: outcome) }
+    var others = Clients(true)
+    others[client] = false
+    for outcome in before {
+      if outcome.responses[client] == nil {
+        complete(client, with: response, after: outcome, untried: others, others)
+      } else {
+        keep(outcome, if: client, returns: response, others)
+      }
+    }
     pending[client] = nil
     for other in Client.allValues where outcomes.allSatisfy({ $0.responses[other] != nil }) { pending[other] = nil }
   }
@@ -74,21 +86,32 @@ public struct History<Client: Finite, let clients: Int, let capacity: Int, Objec
     pending[client] != nil || outcomes.contains { $0.responses[client] != nil }
   }
 
-  /// Lets operations take effect in every order until that of the client has. Keeps the outcomes in which it returns
-  /// what it did return.
+  /// Lets operations take effect in every order until that of the client has.
   @inlinable
-  mutating func complete(_ client: Client, with response: Object.Response, after outcome: Outcome) {
-    guard let expected = outcome.responses[client] else {
-      for next in Client.allValues {
-        if let outcome = effect(of: next, after: outcome) { complete(client, with: response, after: outcome) }
+  mutating func complete(
+    _ client: Client, with response: Object.Response, after outcome: Outcome, untried: Clients, _ others: Clients
+  ) {
+    for next in Client.allValues where next == client || untried[next] {
+      guard let outcome = effect(of: next, after: outcome) else { continue }
+      if next == client {
+        keep(outcome, if: client, returns: response, others)
+      } else {
+        var rest = untried
+        rest[next] = false
+        complete(client, with: response, after: outcome, untried: rest, others)
       }
-      return
     }
-    if expected != response { return }
+  }
+
+  /// Keeps an outcome in which the operation of a client returns what it did return, unless it follows from another.
+  @inlinable
+  mutating func keep(_ outcome: Outcome, if client: Client, returns response: Object.Response, _ others: Clients) {
+    if outcome.responses[client] != response { return }
     var outcome = outcome
     outcome.responses[client] = nil
-    if outcomes.contains(where: { leads($0, to: outcome) }) { return }
-    for other in outcomes where leads(outcome, to: other) { outcomes.remove(other) }
+    let history = self
+    if outcomes.contains(where: { history.leads($0, to: outcome, untried: others) }) { return }
+    outcomes.elements.removeAll { history.leads(outcome, to: $0, untried: others) }
     if outcomes.isFull { specificationFailure("a history with room for % outcomes is full", capacity) }
     outcomes.insert(outcome)
   }
@@ -104,12 +127,15 @@ public struct History<Client: Finite, let clients: Int, let capacity: Int, Objec
 
   /// Whether one outcome becomes the other when more operations take effect.
   @inlinable
-  func leads(_ outcome: Outcome, to other: Outcome) -> Bool {
-    outcome == other
-      || Client.allValues.contains { client in
-        guard other.responses[client] != nil, let next = effect(of: client, after: outcome) else { return false }
-        return leads(next, to: other)
-      }
+  func leads(_ outcome: Outcome, to other: Outcome, untried: Clients) -> Bool {
+    if outcome == other { return true }
+    for client in Client.allValues where untried[client] && other.responses[client] != nil {
+      guard let next = effect(of: client, after: outcome) else { continue }
+      var rest = untried
+      rest[client] = false
+      if leads(next, to: other, untried: rest) { return true }
+    }
+    return false
   }
 }
 

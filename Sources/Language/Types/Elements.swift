@@ -86,6 +86,14 @@ struct Elements<let capacity: Int, Element: BitwiseCopyable>: BitwiseCopyable {
     count = last
   }
 
+  /// The elements that stay keep their order.
+  @inlinable @inline(__always)
+  mutating func removeAll(where isRemoved: (Element) -> Bool) {
+    let old = self
+    self = Elements()
+    for index in 0..<old.count where !isRemoved(old[index]) { append(old[index], full: "") }
+  }
+
   @inlinable @inline(__always)
   mutating func truncate(to newCount: Int) {
     let end = count

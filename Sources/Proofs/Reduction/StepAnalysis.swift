@@ -37,8 +37,9 @@ public struct StepAnalysis {
     of system: TransitionSystem, _ program: ProgramCode, isStopped: @escaping () -> Bool
   ) throws(Obstacle) -> StepRelation {
     var analysis = StepAnalysis(system, program, isStopped)
-    try analysis.validate()
+    let unvalidated = try analysis.validate()
     try analysis.findUses()
+    analysis.relation.unvalidatedParts = unvalidated
     let count = min(5_000, 500 + 200_000 / max(1, analysis.steps.count))
     let reached = NativeCode(system).reachedStates(atMost: count, isStopped: isStopped)
     analysis.sample = stride(from: 0, to: reached.count, by: max(1, reached.count / 500)).map { reached[$0] }
@@ -64,8 +65,10 @@ public struct StepAnalysis {
 
   private var stepSet: StepRelation.Steps { StepRelation.Steps(of: steps.count) }
 
-  private func validate() throws(Obstacle) {
-    do { _ = try translation.validate(isStopped: isStopped) } catch {
+  /// - Returns: The parts whose branches could not all be compared with the compiled code.
+  private func validate() throws(Obstacle) -> [String] {
+    let unvalidated: [String]
+    do { unvalidated = try translation.validate(isStopped: isStopped) } catch {
       switch error {
       case .gap(let gap): throw obstacle(gap)
       case .disagreement(let difference): throw .disagreement(difference)
@@ -73,6 +76,7 @@ public struct StepAnalysis {
       }
     }
     if let gap = translation.strayAccess(where: formulas.terms.isTrue) { throw obstacle(gap) }
+    return unvalidated
   }
 
   private func obstacle(_ gap: Translation.Gap) -> Obstacle {
