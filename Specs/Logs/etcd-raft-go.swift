@@ -99,19 +99,18 @@ struct EtcdRaftLog<
   /// The message that a line shows is the last one in the outbox.
   private func readSending(_ entry: LogValue, _ i: Server, _ event: inout LogEvent<Spec>) throws {
     let m = entry["msg"]
-    let (from, to) = (try m["from"].as(Server.self), try m["to"].as(Server.self))
-    guard from == i else { throw m["from"].error("it is not who sends, \(entry["nid"].shown)") }
-    switch (try entry["name"].string, try type(m)) {
-    case ("SendRequestVoteRequest", .vote): event.is("RequestVote", i, to)
-    case ("SendRequestVoteResponse", .voteResp) where to == i: event.is("RequestVote", i, i)
-    case ("SendRequestVoteResponse", .voteResp): event.is("HandleRequestVoteRequest", i)
-    case ("SendAppendEntriesRequest", .app): event.is("AppendEntries", i, to)
-    case ("SendAppendEntriesRequest", .heartbeat): event.is("Heartbeat", i, to)
-    case ("SendAppendEntriesResponse", .appResp) where to == i: event.is("AppendEntriesToSelf", i)
-    case ("SendAppendEntriesResponse", .appResp): event.is("HandleAppendEntriesRequest", i)
-    case ("SendAppendEntriesResponse", .heartbeatResp): event.is("HandleHeartbeat", i)
-    default: throw m["type"].error("\(m["type"].shown) is not of this event")
+    let (to, kind) = (try m["to"].as(Server.self), try type(m))
+    switch kind {
+    case .vote: event.is("RequestVote", i, to)
+    case .voteResp where to == i: event.is("RequestVote", i, i)
+    case .voteResp: event.is("HandleRequestVoteRequest", i)
+    case .app: event.is("AppendEntries", i, to)
+    case .heartbeat: event.is("Heartbeat", i, to)
+    case .appResp where to == i: event.is("AppendEntriesToSelf", i)
+    case .appResp: event.is("HandleAppendEntriesRequest", i)
+    case .heartbeatResp: event.is("HandleHeartbeat", i)
     }
+    require("name", try entry["name"].string, toBe: "Send" + eventName(of: kind), &event)
     try readMessage(m, .sent(by: i), &event)
     // What a leader knows of itself.
     let progress = entry["prop"]
@@ -124,14 +123,8 @@ struct EtcdRaftLog<
   private func readReceiving(_ entry: LogValue, _ i: Server, _ event: inout LogEvent<Spec>) throws {
     let m = entry["msg"]
     let (from, to) = (try m["from"].as(Server.self), try m["to"].as(Server.self))
-    guard to == i else { throw m["to"].error("it is not who receives, \(entry["nid"].shown)") }
-    switch (try entry["name"].string, try type(m)) {
-    case ("ReceiveRequestVoteRequest", .vote), ("ReceiveRequestVoteResponse", .voteResp),
-      ("ReceiveAppendEntriesRequest", .app), ("ReceiveAppendEntriesRequest", .heartbeat),
-      ("ReceiveAppendEntriesResponse", .appResp), ("ReceiveAppendEntriesResponse", .heartbeatResp):
-      break
-    default: throw m["type"].error("\(m["type"].shown) is not of this event")
-    }
+    require("nid", i, toBe: to, &event)
+    require("name", try entry["name"].string, toBe: "Receive" + eventName(of: try type(m)), &event)
     if from == i {
       event.is("Advance", i)
       try readMessage(m, .next(of: i), &event)
@@ -139,6 +132,21 @@ struct EtcdRaftLog<
       event.is("Receive")
       try readMessage(m, .received, &event)
     }
+  }
+
+  /// What follows "Send" or "Receive" in the name of an event.
+  private func eventName(of type: Spec.MessageType) -> String {
+    switch type {
+    case .vote: "RequestVoteRequest"
+    case .voteResp: "RequestVoteResponse"
+    case .app, .heartbeat: "AppendEntriesRequest"
+    case .appResp, .heartbeatResp: "AppendEntriesResponse"
+    }
+  }
+
+  /// Rejects a line whose field has a value that is wrong in every state.
+  private func require<V: Equatable>(_ name: String, _ value: V, toBe expected: V, _ event: inout LogEvent<Spec>) {
+    if value != expected { event.before(name, is: value) { _ in expected } }
   }
 
   private func type(_ m: LogValue) throws -> Spec.MessageType {
@@ -165,7 +173,7 @@ struct EtcdRaftLog<
     show("msg.reject", try m["reject"].boolean, place, &event) { m in m.reject }
     show("msg.rejectHint", try m["rejectHint"].integer, place, &event) { m in m.rejectHint.value }
     // It belongs to the storage of etcd.
-    guard m["vote"] == "0" else { throw m["vote"].error("it is not \"0\"") }
+    require("msg.vote", try m["vote"].string, toBe: "0", &event)
   }
 
   /// Where a message is: the last one in the outbox of its sender, the next one of a server's own, or the parameter of the
