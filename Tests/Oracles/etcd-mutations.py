@@ -5,7 +5,7 @@ run of distcheck of its own, over the whole log, or with --last up to some lines
 are a field of an event and a message, take turns, so that a few hundred reach every field of every event. As the tests run it:
 
     python3 Tests/Oracles/etcd-mutations.py .build/release/distcheck Specs/etcd-raft.swift Specs/Logs/etcd-raft-go.swift \
-        example.ndjson --count 378
+        example.ndjson --count 388 -D entries=136 -D messages=176 -D outbox=24 -D acks=8 -D runs=16 -D terms=16 -D indices=137
 
 Some changed lines are a step that is possible there, too. These are counted by field, with what becomes of the log later.
 """
@@ -16,6 +16,7 @@ import copy
 import json
 import pathlib
 import random
+import re
 import subprocess
 import sys
 import tempfile
@@ -130,20 +131,15 @@ def verdict(command, lines):
     with tempfile.NamedTemporaryFile('w', suffix='.ndjson') as log:
         log.writelines(line + '\n' for line in lines)
         log.flush()
-        output = subprocess.run(command + ['--json', log.name], capture_output=True, text=True)
-    try:
-        answer = json.loads(output.stdout)
-    except json.JSONDecodeError:
-        sys.exit(f'distcheck: {output.stderr or output.stdout}')
-    if answer['verdict'] == 'accepted':
+        # Not --json: that prints every state up to the rejected line, which takes minutes for a long log.
+        output = subprocess.run(command + [log.name], capture_output=True, text=True)
+    if output.returncode == 0:
         return 'accepted', None
-    if answer['verdict'] == 'rejected':
-        return 'rejected', answer['rejection']['at']['line']
-    message = answer['error']['message']
-    place = message.removeprefix(log.name + ':').split(':')[0]
-    if output.returncode == 65 and place.isdigit():
-        return 'unreadable', int(place)
-    return message, None
+    if found := re.match(rf'{re.escape(log.name)}: rejected at line (\d+)\n', output.stdout):
+        return 'rejected', int(found[1])
+    if output.returncode == 65 and (found := re.search(rf'{re.escape(log.name)}:(\d+):', output.stderr)):
+        return 'unreadable', int(found[1])
+    return (output.stderr or output.stdout).strip(), None
 
 
 def main():
