@@ -67,7 +67,7 @@ let package = Package(
       "Exports", uses: ["Core", "Reporting", "Runtime", "XML"],
       resources: [
         "report.html", "report.css", "report.js", "tables.js", "viewer.js", "explorer.html", "explorer.css",
-        "explorer.js",
+        "explorer.js", "timeline.html", "timeline.css",
       ].map { .embedInCode("HTML/Resources/\($0)") }),
     .module(
       "Histories", uses: ["Graphs", "JSON", "Logs", "Runtime", "XML"],

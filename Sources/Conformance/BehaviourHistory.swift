@@ -17,6 +17,10 @@ final class BehaviourHistory {
     var line: UInt32
     /// Whether it left no line.
     var isHidden: Bool
+    /// Among the events of several processes, the number of the one that it belongs to.
+    var event: UInt32 = 0
+
+    var choice: Path.Choice { Path.Choice(action: Int(action), ordinal: Int(ordinal)) }
   }
 
   /// Another way to a state that had been reached before.
@@ -27,7 +31,9 @@ final class BehaviourHistory {
     var ordinal: UInt32
   }
 
-  private(set) var nodes: [Node] = []
+  @exclusivity(unchecked) private(set) var nodes: [Node] = []
+  /// What new nodes get as their `event`.
+  @exclusivity(unchecked) var event: UInt32 = 0
   /// Kept where all behaviours are to be drawn.
   private(set) var edges: [Edge] = []
   private let limit: Int
@@ -38,7 +44,7 @@ final class BehaviourHistory {
     nodes.append(
       Node(
         parent: parent, action: Int32(choice.action), ordinal: UInt32(truncatingIfNeeded: choice.ordinal),
-        line: UInt32(truncatingIfNeeded: line), isHidden: isHidden))
+        line: UInt32(truncatingIfNeeded: line), isHidden: isHidden, event: event))
     return Int32(nodes.count - 1)
   }
 
@@ -101,13 +107,14 @@ final class BehaviourHistory {
   }
 
   /// The steps that lead to a node, the first one first.
-  func steps(to node: Int32) -> [Node] {
+  func steps(to node: Int32, last count: Int = .max) -> [Node] {
     var steps: [Node] = []
     var node = node
-    while node >= 0 {
+    while node >= 0, steps.count < count {
       steps.append(nodes[Int(node)])
       node = nodes[Int(node)].parent
     }
-    return steps.reversed()
+    steps.reverse()
+    return steps
   }
 }

@@ -9,6 +9,10 @@ extension LogTracker {
   ///
   /// - Parameter lineNumber: Where a line stands in its file.
   public func drawing(_ lineNumber: (Int) -> Int) -> [String] {
+    drawing { (step: BehaviourHistory.Node) in "line \(lineNumber(Int(step.line)))" }
+  }
+
+  func drawing(_ place: (BehaviourHistory.Node) -> String) -> [String] {
     refreshShown()
     var isLive = Set<Int32>()
     var parents: [Int32: [(parent: Int32, choice: Path.Choice)]] = [:]
@@ -26,35 +30,46 @@ extension LogTracker {
     let drawn = isLive.sorted()
     let numbers = Dictionary(uniqueKeysWithValues: drawn.enumerated().map { ($1, $0 + 1) })
     var lines: [String] = []
-    var line: UInt32?
+    var last: String?
+    let width = max(10, (drawn.suffix(Self.mostDrawnNodes).map { place(history.nodes[Int($0)]).count }.max() ?? 0) + 1)
+    var states: [Int32: [UInt64]] = [:]
     for node in drawn.suffix(Self.mostDrawnNodes) {
       let step = history.nodes[Int(node)]
       guard step.action >= 0 else {
         let number = system.initialStates.count > 1 ? " \(step.ordinal + 1)" : ""
-        lines.append("\("".padded(to: 10))\(numbers[node] ?? 0). Initial state\(number)")
+        lines.append("\("".padded(to: width))\(numbers[node] ?? 0). Initial state\(number)")
         continue
       }
-      let head = step.line == line ? "" : "line \(lineNumber(Int(step.line)))"
-      line = step.line
+      let head = place(step) == last ? "" : place(step)
+      last = place(step)
       let ways = [step.parent] + parents[node, default: []].map(\.parent)
       let origins = ways.compactMap { numbers[$0] }.map { "\($0)" }
       let from = origins.isEmpty ? "" : " after \(origins.joined(separator: " or "))"
       let title =
-        title(of: node).map { $0 + (step.isHidden ? " (hidden)" : "") } ?? system.actions[Int(step.action)].name
-      lines.append("\(head.padded(to: 10))\(numbers[node] ?? 0). \(title)\(from)")
+        state(of: step.parent, &states).map { shown.title(of: step.choice, in: $0) + (step.isHidden ? " (hidden)" : "") }
+        ?? system.actions[Int(step.action)].name
+      lines.append("\(head.padded(to: width))\(numbers[node] ?? 0). \(title)\(from)")
     }
     let dropped = drawn.count - Self.mostDrawnNodes
     return dropped > 0 ? ["… \(dropped) steps before these"] + lines : lines
   }
 
-  /// With its arguments, where what came before is known.
-  private func title(of node: Int32) -> String? {
-    let steps = history.steps(to: node)
-    guard let first = steps.first, first.action < 0 else { return nil }
-    let choices = steps.dropFirst().map { Path.Choice(action: Int($0.action), ordinal: Int($0.ordinal)) }
-    let path = Path(initial: Int(first.ordinal), choices: Array(choices.dropLast()))
-    guard let last = choices.last, let state = try? path.states(in: system).last else { return nil }
-    return shown.title(of: last, in: state)
+  /// Nil where the beginning is forgotten.
+  ///
+  /// - Parameter known: States that were asked for before. They spare the steps from the beginning.
+  private func state(of node: Int32, _ known: inout [Int32: [UInt64]]) -> [UInt64]? {
+    var (open, node) = ([Int32](), node)
+    while node >= 0, known[node] == nil, history.nodes[Int(node)].action >= 0 {
+      open.append(node)
+      node = history.nodes[Int(node)].parent
+    }
+    guard node >= 0 else { return nil }
+    var state: [UInt64]? = known[node] ?? system.initialStates[Int(history.nodes[Int(node)].ordinal)]
+    for (distance, next) in open.enumerated().reversed() {
+      state = state.flatMap { matcher.successor(of: $0, history.nodes[Int(next)].choice) }
+      if distance < Self.mostDrawnNodes { known[next] = state }
+    }
+    return state
   }
 }
 

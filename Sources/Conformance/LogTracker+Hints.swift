@@ -24,38 +24,44 @@ extension LogTracker {
     if let before, previous.count > 0 {
       note(.swappedWithPrevious, survived(from: previous, [observation, before] + following), outOf: rest + 2)
     }
+    let changes = changes(of: observation, lines: rest + 1) { [self] states, changed in
+      survived(from: states, [changed] + following) == rest + 1
+    }
+    let steps = changes.prefix { if case .hiddenStep = $0.kind { true } else { false } }
+    return steps + hints + changes.dropFirst(steps.count)
+  }
+
+  /// A step before a line, and other fields or arguments of the line, after which the log fits.
+  ///
+  /// - Parameter fits: Whether a changed line fits in some states, and the lines behind it do.
+  func changes(of observation: Observation, lines: Int, fits: (StateSet, Observation) -> Bool) -> [Hint] {
+    refreshShown()
+    var kinds = hiddenStep(observation, fits).map { [Hint.Kind.hiddenStep($0)] } ?? []
     for index in observation.fields.indices {
       var relaxed = observation
       let field = relaxed.fields.remove(at: index)
-      guard survived(from: current, [relaxed] + following) == rest + 1, let specified = specified(field, relaxed) else {
-        continue
-      }
-      hints.append(
-        Hint(kind: .otherField(name: field.name, logged: field.logged(), specified: specified), lines: rest + 1))
+      guard fits(current, relaxed), let specified = afterHiddenSteps({ specified(field, relaxed) }) else { continue }
+      kinds.append(.otherField(name: field.name, logged: field.logged(), specified: specified))
     }
     for index in observation.parameters.indices {
       var relaxed = observation
       let field = relaxed.parameters.remove(at: index)
-      guard survived(from: current, [relaxed] + following) == rest + 1 else { continue }
-      hints.append(
-        Hint(kind: .otherField(name: field.name, logged: field.logged(), specified: "another"), lines: rest + 1))
+      if fits(current, relaxed) { kinds.append(.otherField(name: field.name, logged: field.logged(), specified: "another")) }
     }
     for index in observation.alternatives.indices where observation.alternatives[index].count == 1 {
       guard !observation.alternatives[index][0].arguments.isEmpty else { continue }
       var relaxed = observation
       relaxed.alternatives[index][0].arguments = []
-      guard survived(from: current, [relaxed] + following) == rest + 1,
-        let step = firstStep(relaxed)
-      else { continue }
-      hints.append(Hint(kind: .otherArguments(step: step), lines: rest + 1))
+      guard fits(current, relaxed), let step = afterHiddenSteps({ firstStep(relaxed) }) else { continue }
+      kinds.append(.otherArguments(step: step))
     }
-    return hiddenStep(observation, following) + hints
+    return kinds.map { Hint(kind: $0, lines: lines) }
   }
 
   private static let mostTrials = 200
 
   /// A step more, of any action, before the line.
-  private func hiddenStep(_ observation: Observation, _ following: [Observation]) -> [Hint] {
+  private func hiddenStep(_ observation: Observation, _ fits: (StateSet, Observation) -> Bool) -> String? {
     var trials = 0
     for number in system.actions.indices {
       for index in 0..<min(current.count, 4) {
@@ -71,17 +77,15 @@ extension LogTracker {
         }
         for (choice, successor) in successors.list {
           trials += 1
-          if trials > Self.mostTrials || options.isStopped() { return [] }
+          if trials > Self.mostTrials || options.isStopped() { return nil }
           let set = emptySet()
           let canonical = system.packing.canonical(successor)
           _ = insert(canonical, into: set, broken: -1)
-          if survived(from: set, [observation] + following) == following.count + 1 {
-            return [Hint(kind: .hiddenStep(shown.title(of: choice, in: state)), lines: following.count + 1)]
-          }
+          if fits(set, observation) { return shown.title(of: choice, in: state) }
         }
       }
     }
-    return []
+    return nil
   }
 
   private final class Successors { var list: [(Path.Choice, [UInt64])] = [] }

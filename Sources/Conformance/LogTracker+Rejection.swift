@@ -9,6 +9,11 @@ extension LogTracker {
   /// Why the line that ``advance(_:)`` has just rejected cannot be followed.
   public func explain(_ observation: Observation) -> Rejection {
     refreshShown()
+    disabledInstances = [:]
+    return afterHiddenSteps { rejection(of: observation) }
+  }
+
+  private func rejection(of observation: Observation) -> Rejection {
     var candidates: [Rejection.Candidate] = []
     for index in 0..<min(current.count, Self.mostStates) {
       let state = Array(UnsafeBufferPointer(start: current[index], count: current.words))
@@ -21,11 +26,10 @@ extension LogTracker {
       }
     }
     let (allowed, further) = allowed(observation)
-    let steps = steps(to: 0)
     return Rejection(
       stateCount: current.count, candidates: Array(candidates.prefix(Self.mostCandidates)),
       isCut: candidates.count > Self.mostCandidates || current.count > Self.mostStates, allowed: allowed,
-      furtherAllowed: further, recent: recent(steps, observation))
+      furtherAllowed: further, recent: recent(observation))
   }
 
   // MARK: Candidates
@@ -99,8 +103,10 @@ extension LogTracker {
               agreement, shown.title(of: choice, in: state),
               .field(name: field.name, logged: field.logged(), specified: specified))
           }
-          guard let after = successor(of: state, choice) else {
-            return add(agreement + 1, title(choice, state, pattern), .notEnabled)
+          guard let after = matcher.successor(of: state, choice) else {
+            let title = title(choice, state, pattern)
+            if disabledInstances[title] == nil { disabledInstances[title] = (state, choice) }
+            return add(agreement + 1, title, .notEnabled)
           }
           if !rest.isEmpty {
             return add(
@@ -139,12 +145,6 @@ extension LogTracker {
     pattern.action.map { system.actions[$0].name } ?? "any action"
   }
 
-  func successor(of state: [UInt64], _ choice: Path.Choice) -> [UInt64]? {
-    let scan = SuccessorScan(system)
-    defer { scan.deallocate() }
-    return scan.successor(of: state, choice)
-  }
-
   // MARK: Context
 
   private func allowed(_ observation: Observation) -> ([String], Int) {
@@ -181,67 +181,19 @@ extension LogTracker {
     return isOfActor(shown.actions[choice.action].arguments(before, choice.ordinal), observation)
   }
 
-  /// The steps that led to a state of the set, each with the state before it.
-  func steps(to index: Int) -> [BehaviourHistory.Node] {
-    guard index < current.count else { return [] }
-    return history.steps(to: current.note(index).node)
-  }
-
-  private func recent(_ steps: [BehaviourHistory.Node], _ observation: Observation) -> [Rejection.Step] {
-    guard let states = states(of: steps) else { return [] }
+  private func recent(_ observation: Observation) -> [Rejection.Step] {
     var found: [Rejection.Step] = []
-    for (index, step) in steps.enumerated().dropFirst().reversed() where found.count < Self.mostRecent {
-      let choice = Path.Choice(action: Int(step.action), ordinal: Int(step.ordinal))
-      let before = states[index - 1]
-      guard isOfActor(step, choice, before, observation) else { continue }
+    for (step, before) in lastSteps().reversed() where found.count < Self.mostRecent {
+      guard isOfActor(step, step.choice, before, observation) else { continue }
       found.append(
-        Rejection.Step(line: Int(step.line), title: shown.title(of: choice, in: before), isHidden: step.isHidden))
+        Rejection.Step(line: Int(step.line), title: shown.title(of: step.choice, in: before), isHidden: step.isHidden))
     }
     return found.reversed()
-  }
-
-  /// The path that led to a state of the set; nil where its beginning is forgotten.
-  func path(to index: Int) -> Path? {
-    let steps = steps(to: index)
-    guard let first = steps.first, first.action < 0 else { return nil }
-    return Path(
-      initial: Int(first.ordinal),
-      choices: steps.dropFirst().map { Path.Choice(action: Int($0.action), ordinal: Int($0.ordinal)) })
-  }
-
-  private func states(of steps: [BehaviourHistory.Node]) -> [[UInt64]]? {
-    guard let first = steps.first, first.action < 0 else { return nil }
-    let path = Path(
-      initial: Int(first.ordinal),
-      choices: steps.dropFirst().map { Path.Choice(action: Int($0.action), ordinal: Int($0.ordinal)) })
-    return try? path.states(in: system)
-  }
-
-  /// A behaviour that leads to a state of the set; nil where its beginning is forgotten.
-  ///
-  /// - Parameter isWhole: Whether all its steps are wanted, which takes time and memory for each state. Without, there is the
-  ///   last one, and the token.
-  public func trace(of index: Int, isWhole: Bool = true) -> Trace? {
-    refreshShown()
-    guard let path = path(to: index) else { return nil }
-    if isWhole { return try? Trace(path, of: shown) }
-    guard let states = try? path.states(in: system), let last = states.last else { return nil }
-    let after = shown.layout.value(at: last)
-    var step = Trace.Step(action: nil, arguments: [], state: after, changes: [])
-    if let choice = path.choices.last {
-      let before = states[states.count - 2]
-      step.action = shown.actions[choice.action].name
-      step.arguments = shown.actions[choice.action].arguments(before, choice.ordinal)
-      step.changes = Value.changes(from: shown.layout.value(at: before), to: after)
-    }
-    return Trace(
-      steps: [step], loop: nil, token: ReplayToken(path, failing: nil, fingerprint: system.fingerprint),
-      lastState: last, path: path)
   }
 }
 
 /// A value that code which a fault can leave writes to.
-private final class Found<T> {
+final class Found<T> {
   var value: T
   init(_ value: T) { self.value = value }
 }

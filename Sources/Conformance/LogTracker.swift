@@ -53,27 +53,39 @@ public final class LogTracker {
   let matcher: StepMatcher
   let history: BehaviourHistory
   /// What states are compared by, where that is not the states themselves.
-  private var merging: StateMerging?
+  @exclusivity(unchecked) private(set) var merging: StateMerging?
   private let invariants: [PropertyChecks.StateCheck]
   private let stepProperties: [PropertyChecks.StepCheck]
 
   /// The states before the line that is read next, or before the one that was rejected.
-  private(set) var current: StateSet
+  @exclusivity(unchecked) private(set) var current: StateSet
   /// Those before the line before that.
-  private(set) var previous: StateSet
-  private var next: StateSet
+  @exclusivity(unchecked) private(set) var previous: StateSet
+  @exclusivity(unchecked) private var next: StateSet
+  /// The states before a line, with those that hidden steps lead to. They are kept apart from `current`, so that a line
+  /// that is tried again gets no more hidden steps than the first time.
+  private var withHidden: StateSet
+  /// Set while a line is only tried out: then nothing is recorded of it.
+  @exclusivity(unchecked) private var isTrial = false
+  @exclusivity(unchecked) private var stopPolls = 0
+  /// Whether coverage is counted in all states that fit, and not along one behaviour at the end.
+  @exclusivity(unchecked) private var countsCoverage: Bool
+  /// Where a step has first failed although the line fitted by other steps.
+  package private(set) var firstFault: (fault: SpecificationFault, part: String, line: Int)?
+  /// Of the last explanation, by title, the instances that were not enabled, each with a state in which it was not.
+  package internal(set) var disabledInstances: [String: (state: [UInt64], choice: Path.Choice)] = [:]
   let workerState: UnsafeMutablePointer<WorkerState>
-  private var actors: [(line: Int, actor: (() -> Value)?)] = []
+  @exclusivity(unchecked) private var actors: [(line: Int, actor: (() -> Value)?)] = []
   /// The indices of the states in a set that hidden steps have changed.
-  private var changed: [Int] = []
+  @exclusivity(unchecked) private var changed: [Int] = []
 
   /// A line that takes more than so many instances is given up as one with too many states.
-  public var lineWorkLimit = Int.max
+  @exclusivity(unchecked) public var lineWorkLimit = Int.max
 
   /// How many lines were followed.
-  public private(set) var lineCount = 0
+  @exclusivity(unchecked) public private(set) var lineCount = 0
   /// The most states that there were after a line.
-  public private(set) var mostStates = 0
+  @exclusivity(unchecked) public private(set) var mostStates = 0
   /// Steps that broke a property though another behaviour of the same log does not.
   public private(set) var firstBroken: (property: Int, line: Int)?
   public let coverage: LogCoverage
@@ -98,6 +110,8 @@ public final class LogTracker {
     current = StateSet(words: words)
     previous = StateSet(words: words)
     next = StateSet(words: words)
+    withHidden = StateSet(words: words)
+    countsCoverage = options.countsCoverage
     workerState = .allocate(capacity: 1)
     workerState.initialize(to: WorkerState())
     coverage = LogCoverage(system)
@@ -189,6 +203,12 @@ public final class LogTracker {
   /// Whether whoever asked for it wants it to stop.
   public var isStopped: Bool { options.isStopped() }
 
+  /// The same for an inner loop: it asks only now and then.
+  var isStoppedSeldom: Bool {
+    stopPolls &+= 1
+    return stopPolls & 255 == 0 && isStopped
+  }
+
   /// How many instances of actions were tried, about.
   public var work: Int { matcher.work }
 
@@ -219,25 +239,13 @@ public final class LogTracker {
     if history.isFull { history.collect([previous, current]) }
     lineCount += 1
     noteActor(observation, line: lineCount)
-    var fault: (SpecificationFault, String)?
-    if options.hidden.limit > 0 {
-      let (isDone, failure) = addHidden(to: current)
-      if !isDone {
-        lineCount -= 1
-        return options.isStopped() ? .stopped : .tooMany
-      }
-      fault = failure
-      mostStates = max(mostStates, current.count)
-    }
-    next.removeAll()
-    if let outcome = follow(observation, from: current, into: next, &fault) {
+    let (stop, fault) = step(observation, from: current, into: next)
+    if let stop {
       lineCount -= 1
-      return outcome
+      return stop
     }
-    if next.count == 0 {
-      if let fault { return .fails(fault.0, place: fault.1) }
-      return .rejected
-    }
+    if next.count == 0 { return fault.map { .fails($0, place: $1) } ?? .rejected }
+    if let fault, firstFault == nil { firstFault = (fault.0, fault.1, lineCount) }
     (previous, current, next) = (current, next, previous)
     return outcome(of: current)
   }
@@ -264,79 +272,68 @@ public final class LogTracker {
     return actors[line % Self.rememberedActors].actor?()
   }
 
-  /// Adds the states after a line to a set.
+  /// Replaces a set by the states after hidden steps and a line.
   ///
-  /// - Returns: Why that was not done to its end; nil where it was.
-  func follow(
-    _ observation: Observation, from source: StateSet, into target: StateSet,
-    _ fault: inout (SpecificationFault, String)?
-  ) -> Outcome? {
+  /// - Returns: Why that was not done to its end, and what has failed.
+  private func step(_ observation: Observation, from source: StateSet, into target: StateSet) -> (Outcome?, Fault?) {
+    var (source, fault): (StateSet, Fault?) = (source, nil)
+    target.removeAll()
+    if options.hidden.limit > 0 {
+      let (closed, isDone, failure) = addingHidden(to: source)
+      if !isDone { return (options.isStopped() ? .stopped : .tooMany, nil) }
+      (source, fault) = (closed, failure)
+      if !isTrial { mostStates = max(mostStates, source.count) }
+    }
     let work = matcher.work
     for index in 0..<source.count {
-      if index & 63 == 63 && options.isStopped() { return .stopped }
-      if matcher.work &- work > lineWorkLimit { return .tooMany }
+      if index & 63 == 63 && options.isStopped() { return (.stopped, nil) }
+      if matcher.work &- work > lineWorkLimit { return (.tooMany, nil) }
       workerState.pointee = WorkerState(
         source: index, parent: source.note(index).node, broken: source.note(index).broken)
+      if countsCoverage && !isTrial {
+        // A guard can fail that the line has nothing to do with.
+        ignoringFaults { [coverage, source] in coverage.noteEnabled(in: source[index]) }
+      }
+      var job = (tracker: self, observation: observation, origin: source[index], target: target)
       do {
-        try catchingFaults { [self] in match(observation, source, target) }
+        try catchingFaults(with: &job) {
+          let job = $0!.assumingMemoryBound(
+            to: (tracker: LogTracker, observation: Observation, origin: UnsafePointer<UInt64>, target: StateSet).self)
+          job.pointee.tracker.match(job.pointee.observation, job.pointee.origin, job.pointee.target)
+        }
       } catch {
-        if let failure = recover(error, observation, source, target) { fault = failure }
+        let origin = Array(UnsafeBufferPointer(start: source[index], count: source.words))
+        fault = recover(observation, from: origin, into: target) ?? fault
       }
-      if workerState.pointee.isTooMany { return .tooMany }
+      if workerState.pointee.isTooMany { return (.tooMany, nil) }
     }
-    return nil
+    return (nil, fault)
   }
 
-  private func match(_ observation: Observation, _ source: StateSet, _ target: StateSet) {
-    let origin = source[workerState.pointee.source]
-    if options.countsCoverage { coverage.noteEnabled(in: origin) }
-    matcher.forEachMatch(from: origin, observation) { [self] state in reach(state, from: origin, target) }
-  }
-
-  /// After a fault: what has been found stays, and the rest is tried one instance at a time.
+  /// The same for one of the events of several processes.
   ///
-  /// - Returns: What fails; nil where nothing did once it was tried one by one.
-  private func recover(
-    _ fault: SpecificationFault, _ observation: Observation, _ source: StateSet, _ target: StateSet
-  ) -> (SpecificationFault, String)? {
-    let partName = (workerState.pointee.part ?? matcher.part)?.name(in: system) ?? "specification"
-    guard observation.alternatives.allSatisfy({ $0.count <= 1 }) else { return (fault, partName) }
-    refreshShown()
-    var found = (fault, partName)
-    let origin = source[workerState.pointee.source]
-    let patterns = observation.alternatives.isEmpty ? [.any] : observation.alternatives.compactMap(\.first)
-    for pattern in patterns {
-      for number in pattern.action.map({ $0..<$0 + 1 }) ?? system.actions.indices {
-        var ordinals: [Int] = []
-        let collected = Ordinals()
-        ignoringFaults { [self] in
-          matcher.forEachOrdinal(of: pattern, action: number, in: origin) { collected.list.append($0) }
-        }
-        ordinals = collected.list
-        for ordinal in ordinals {
-          workerState.pointee.part = nil
-          do {
-            try catchingFaults { [self] in
-              matcher.forEachMatch(from: origin, observation, only: Path.Choice(action: number, ordinal: ordinal)) {
-                [self] state in reach(state, from: origin, target)
-              }
-            }
-          } catch {
-            let choice = Path.Choice(action: number, ordinal: ordinal)
-            found = (
-              error, workerState.pointee.part?.name(in: system) ?? "action \(shown.title(of: choice, in: origin))"
-            )
-          }
-        }
-      }
-    }
-    return found
+  /// - Parameter number: How many events there are up to this one.
+  func step(_ event: LoggedEvent, number: Int, from source: StateSet, into target: StateSet) -> (Outcome?, Fault?) {
+    let before = lineCount
+    (lineCount, history.event, countsCoverage) = (number, UInt32(truncatingIfNeeded: event.number), false)
+    defer { lineCount = before }
+    return step(event.observation, from: source, into: target)
   }
 
-  private final class Ordinals { var list: [Int] = [] }
+  /// The same without a record of it.
+  func tryOut(_ observation: Observation, from source: StateSet, into target: StateSet) -> StateSet {
+    isTrial = true
+    defer { isTrial = false }
+    _ = step(observation, from: source, into: target)
+    return target
+  }
+
+  private func match(_ observation: Observation, _ origin: UnsafePointer<UInt64>, _ target: StateSet) {
+    matcher.forEachMatch(from: origin, observation) { state in reach(state, from: origin, target) }
+  }
 
   /// Takes note of a state that a line, or a hidden step, leads to.
-  private func reach(_ state: UnsafePointer<UInt64>, from origin: UnsafePointer<UInt64>, _ target: StateSet) {
+  func reach(_ state: UnsafePointer<UInt64>, from origin: UnsafePointer<UInt64>, _ target: StateSet) {
     system.packing.clearPadding(UnsafeMutablePointer(mutating: state))
     let parent = workerState.pointee.broken
     if parent < 0 {
@@ -344,7 +341,10 @@ public final class LogTracker {
     }
     let (index, isNew) = insert(state, into: target)
     if isNew && workerState.pointee.isHidden { changed.append(index) }
-    if options.countsCoverage { coverage.noteTaken(matcher.trail, line: lineCount) }
+    if isNew, target.count > options.maxStates || target.memory > options.memory { workerState.pointee.isTooMany = true }
+    defer { workerState.pointee.broken = parent }
+    if isTrial { return }
+    if countsCoverage { coverage.noteTaken(matcher.trail, line: lineCount) }
     if isNew {
       if parent < 0 && workerState.pointee.broken >= 0 && firstBroken == nil {
         firstBroken = (Int(workerState.pointee.broken), lineCount)
@@ -354,12 +354,10 @@ public final class LogTracker {
         node = history.add(parent: node, choice, line: lineCount, isHidden: workerState.pointee.isHidden)
       }
       target.setNode(node, of: index)
-      if target.count > options.maxStates || target.memory > options.memory { workerState.pointee.isTooMany = true }
     }
     if !isNew && options.keepsAllWays && matcher.trail.count == 1 {
       history.addEdge(to: target.note(index).node, from: workerState.pointee.parent, matcher.trail[0])
     }
-    workerState.pointee.broken = parent
   }
 
   func insert(_ state: UnsafePointer<UInt64>, into set: StateSet) -> (index: Int, isNew: Bool) {
@@ -414,11 +412,32 @@ public final class LogTracker {
 
   // MARK: Hidden steps
 
+  /// The states of a set, and those that hidden steps lead to. The result is valid until the next call.
+  private func addingHidden(to set: StateSet) -> (StateSet, isDone: Bool, Fault?) {
+    withHidden.removeAll()
+    for index in 0..<set.count {
+      let note = set.note(index)
+      withHidden.setNode(note.node, of: withHidden.insert(set[index], broken: note.broken).index)
+    }
+    let (isDone, fault) = addHidden(to: withHidden)
+    return (withHidden, isDone, fault)
+  }
+
+  /// Runs the body in the states in which a line can happen: the current ones, and those that hidden steps lead to.
+  func afterHiddenSteps<Result>(_ body: () -> Result) -> Result {
+    guard options.hidden.limit > 0 else { return body() }
+    let (plain, counted) = (current, countsCoverage)
+    countsCoverage = false
+    current = addingHidden(to: plain).0
+    defer { (current, countsCoverage) = (plain, counted) }
+    return body()
+  }
+
   /// Adds what hidden steps lead to, level by level.
   ///
   /// - Returns: False where there are too many states, or where it was stopped; and what fails.
-  func addHidden(to set: StateSet) -> (Bool, (SpecificationFault, String)?) {
-    var fault: (SpecificationFault, String)?
+  func addHidden(to set: StateSet) -> (Bool, Fault?) {
+    var fault: Fault?
     // What a level has added, or has found another way to that breaks nothing.
     var level = Array(0..<set.count)
     for _ in 0..<options.hidden.limit where !level.isEmpty {
@@ -438,7 +457,9 @@ public final class LogTracker {
             }
           }
         } catch {
-          fault = (error, (workerState.pointee.part ?? matcher.part)?.name(in: system) ?? "specification")
+          var steps = Observation()
+          steps.alternatives = options.hidden.actions.map { [StepPattern(action: $0)] }
+          fault = recover(steps, from: origin, into: set) ?? fault
         }
         if workerState.pointee.isTooMany { return (false, fault) }
       }

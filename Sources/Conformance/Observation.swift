@@ -15,6 +15,12 @@ public struct Observation {
 
   public init() {}
 
+  /// Whether there is something in it that a specification could disagree with.
+  package var saysSomething: Bool { !fields.isEmpty || alternatives.allSatisfy { !$0.isEmpty } || alternatives.count > 1 }
+
+  /// Whether the mapping has said nothing of the line, which then stands for a step of any action.
+  package var isBlank: Bool { alternatives.isEmpty && fields.isEmpty && parameters.isEmpty }
+
   public mutating func removeAll() {
     alternatives.removeAll(keepingCapacity: true)
     fields.removeAll(keepingCapacity: true)
@@ -30,7 +36,7 @@ public struct StepPattern {
   /// What is known of its parameters, in their order; those behind are unknown.
   public var arguments: [Argument]
 
-  public enum Argument: Equatable {
+  public enum Argument: Hashable {
     case unknown
     /// A value of a finite type, by its ordinal.
     case ordinal(Int)

@@ -10,7 +10,7 @@ import DistCheckCore
 final class StepMatcher {
   let system: TransitionSystem
   /// One for each step of a sequence.
-  private var levels: [Level] = []
+  @exclusivity(unchecked) private var levels: [Level] = []
   /// By action, what its parameters' numbers of values are; nil where they range over what is in the state.
   private let counts: [[Int]?]
   /// By action, how many instances there are to try, about.
@@ -18,7 +18,7 @@ final class StepMatcher {
   private let scratch: UnsafeMutableRawPointer
 
   /// The steps that have led to the state that the body is called with.
-  private(set) var trail: [Path.Choice] = []
+  @exclusivity(unchecked) private(set) var trail: [Path.Choice] = []
   /// In which order instances are tried. It matters to whoever takes the first that fits.
   enum Sequence {
     /// As a search of all states explores them: the first parameter changes fastest.
@@ -29,13 +29,11 @@ final class StepMatcher {
     case reversed
   }
 
-  var sequence = Sequence.ordinals
+  @exclusivity(unchecked) var sequence = Sequence.ordinals
   /// Set to false by the body when it has enough.
-  var wantsMore = true
+  @exclusivity(unchecked) var wantsMore = true
   /// How many instances were tried, about.
-  private(set) var work = 0
-  /// Where the specification is being evaluated.
-  private(set) var part: SpecificationPart?
+  @exclusivity(unchecked) private(set) var work = 0
 
   /// A class, as a scan has many parts to retain.
   private final class Level {
@@ -89,20 +87,17 @@ final class StepMatcher {
     }
   }
 
-  /// The same for one instance alone, of a line that stands for at most one step.
-  func forEachMatch(
-    from state: UnsafePointer<UInt64>, _ observation: Observation, only choice: Path.Choice,
-    _ body: (UnsafePointer<UInt64>) -> Void
-  ) {
-    trail.removeAll(keepingCapacity: true)
+  /// The state that one instance leads to; nil where it is not enabled.
+  func successor(of state: [UInt64], _ choice: Path.Choice) -> [UInt64]? {
     if levels.isEmpty { addLevel() }
-    for field in observation.fields where field.isBefore && !field.agrees(state, state) { return }
-    guard mismatch(observation.parameters, action: choice.action, choice.ordinal, state) == nil else { return }
-    part = .action(choice.action)
-    levels[0].scan.successor(of: state, choice) { choice, successor in
-      trail.append(choice)
-      match(state, from: successor, [], 0, observation, body)
-    }
+    return levels[0].scan.successor(of: state, choice)
+  }
+
+  /// Makes steps that were taken elsewhere the trail.
+  func setTrail(_ steps: [(choice: Path.Choice, state: [UInt64])]) {
+    trail = steps.map(\.choice)
+    while levels.count < steps.count { addLevel() }
+    for (level, step) in zip(levels, steps) { level.state.update(from: step.state, count: step.state.count) }
   }
 
   private func addLevel() {
@@ -156,7 +151,6 @@ final class StepMatcher {
     for index in actions {
       guard wantsMore else { return }
       let number = sequence == .reversed ? actions.upperBound - 1 - (index - actions.lowerBound) : index
-      part = .action(number)
       if fields.isEmpty, let ordinal = fixedOrdinal(of: pattern, action: number) {
         work &+= 1
         level.scan.successor(of: state, Path.Choice(action: number, ordinal: ordinal), body)

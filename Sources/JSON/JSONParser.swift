@@ -16,12 +16,15 @@ enum LenientGrammar: JSONGrammar {
 /// A recursive-descent parser that appends one token for each value and each key.
 struct JSONParser<Grammar: JSONGrammar> {
   private let bytes: UnsafeRawBufferPointer
+  private let allowsRepeatedKeys: Bool
   private var offset = 0
 
   typealias Token = JSONText.Token
   typealias Failure = JSONText.Failure
 
-  init(bytes: UnsafeRawBufferPointer) { self.bytes = bytes }
+  init(bytes: UnsafeRawBufferPointer, allowsRepeatedKeys: Bool = false) {
+    (self.bytes, self.allowsRepeatedKeys) = (bytes, allowsRepeatedKeys)
+  }
 
   /// Parses the whole text, which must hold exactly one value.
   mutating func parse(into tokens: inout [Token]) throws(Failure) {
@@ -91,7 +94,7 @@ struct JSONParser<Grammar: JSONGrammar> {
       skipSpace()
       if current == UInt8(ascii: "}") {
         close(index, &tokens)
-        if Grammar.isStrict { try validateNames(of: index, tokens) }
+        if Grammar.isStrict && !allowsRepeatedKeys { try validateNames(of: index, tokens) }
         return
       }
       guard current == UInt8(ascii: ",") else { throw failure(ending("object")) }

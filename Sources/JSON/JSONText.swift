@@ -44,18 +44,24 @@ public struct JSONText {
     try parser.parse(into: &tokens)
   }
 
-  /// Replaces the tokens by an object of strings, given as byte ranges. A member without a value is left out.
-  package mutating func setMembers(_ members: [(key: Range<Int>, value: Range<Int>?)]) {
+  /// The same, but an object may have a key twice.
+  package mutating func parseWithRepeatedKeys(_ bytes: UnsafeRawBufferPointer) throws(Failure) {
     tokens.removeAll(keepingCapacity: true)
-    tokens.append(Token(kind: .object, start: 0, end: 0, next: 0))
+    var parser = JSONParser<StrictGrammar>(bytes: bytes, allowsRepeatedKeys: true)
+    try parser.parse(into: &tokens)
+  }
+
+  /// Replaces the tokens by an object of strings, given as byte ranges. A member without a value is `null`.
+  package mutating func setMembers(_ members: [(key: Range<Int>, value: Range<Int>?)], text: Range<Int>) {
+    tokens.removeAll(keepingCapacity: true)
+    func append(_ kind: Kind, _ range: Range<Int>) {
+      tokens.append(
+        Token(kind: kind, start: Int32(range.lowerBound), end: Int32(range.upperBound), next: Int32(tokens.count + 1)))
+    }
+    append(.object, text)
     for member in members {
-      guard let value = member.value else { continue }
-      for range in [member.key, value] {
-        tokens.append(
-          Token(
-            kind: .string, start: Int32(range.lowerBound), end: Int32(range.upperBound),
-            next: Int32(tokens.count + 1)))
-      }
+      append(.string, member.key)
+      append(member.value == nil ? .null : .string, member.value ?? 0..<0)
     }
     tokens[0].next = Int32(tokens.count)
   }

@@ -10,6 +10,8 @@ public struct LogError: Error, Equatable {
   /// Whether the log ends in the middle of a line. The earlier lines can still be verified.
   public var isCutOff = false
 
+  package static let missingField = "the field is missing"
+
   public init(_ reason: String, path: String = "", file: String? = nil, line: Int? = nil) {
     self.reason = reason
     self.path = path

@@ -6,11 +6,13 @@ public final class LogNames {
   /// The name of the type in errors: `RM`.
   private let type: String
   private var numbers: [String: Int] = [:]
-  public private(set) var names: [String] = []
+  @exclusivity(unchecked) public private(set) var names: [String] = []
   /// The values that a line has named: bit k stands for number k. There are at most 64 identities of a type.
-  public private(set) var named: UInt64 = 0
-  /// Whether new names are rejected.
-  private var isClosed = false
+  @exclusivity(unchecked) public private(set) var named: UInt64 = 0
+  /// Whether the names were given beforehand. New names are then rejected.
+  package private(set) var isDeclared = false
+  /// The names that were declared more than once.
+  package private(set) var repeated: [String] = []
 
   init(type: String, capacity: Int) {
     self.type = type
@@ -20,7 +22,7 @@ public final class LogNames {
   /// The number of a name. A new name gets the next number.
   func number(of name: String) throws(Failure) -> Int {
     if let number = numbers[name] { return noting(number) }
-    if isClosed { throw Failure(reason: "\"\(name)\" is not one of \(type): \(list)") }
+    if isDeclared { throw Failure(reason: "\"\(name)\" is not one of \(type): \(list)") }
     guard names.count < capacity else {
       throw Failure(
         reason: "\"\(name)\" would be number \(names.count + 1) of \(type), and there are \(capacity): \(list)")
@@ -37,7 +39,7 @@ public final class LogNames {
 
   /// The number of a string value, if it is among the first eight names. This allocates no string.
   func number(of value: LogValue) -> Int? {
-    for (number, name) in names.prefix(8).enumerated() where value.isString(name) { return noting(number) }
+    for number in 0..<min(8, names.count) where value.isString(names[number]) { return noting(number) }
     return nil
   }
 
@@ -47,17 +49,19 @@ public final class LogNames {
 
   /// Fixes the names, in the order of the values. Other names are then rejected.
   func set(_ names: [String]) throws(Failure) {
-    guard names.count <= capacity else {
-      throw Failure(reason: "there are \(names.count) names, and \(capacity) of \(type)")
-    }
-    self.names = []
-    numbers = [:]
+    (self.names, numbers, repeated) = ([], [:], [])
     for name in names {
-      if numbers[name] != nil { throw Failure(reason: "the name \"\(name)\" of \(type) is given twice") }
+      if numbers[name] != nil {
+        repeated.append(name)
+        continue
+      }
       numbers[name] = self.names.count
       self.names.append(name)
     }
-    isClosed = true
+    guard self.names.count <= capacity else {
+      throw Failure(reason: "there are \(self.names.count) names, and \(capacity) of \(type)")
+    }
+    isDeclared = true
   }
 
   struct Failure: Error {
@@ -69,6 +73,9 @@ public final class LogNames {
 public final class LogNameTables {
   private var tables: [ObjectIdentifier: LogNames] = [:]
   private var order: [(type: String, names: LogNames)] = []
+
+  /// By the name of a type, the names that an earlier reading of the log has found.
+  package var reported: [String: [String]] = [:]
 
   public init() {}
 
@@ -82,6 +89,10 @@ public final class LogNameTables {
 
   /// The table of a type, if a name of it has appeared.
   public func existing(_ type: ObjectIdentifier) -> LogNames? { tables[type] }
+
+  package var byType: [(type: ObjectIdentifier, name: String, table: LogNames)] {
+    order.compactMap { name, table in tables.first { $1 === table }.map { ($0.key, name, table) } }
+  }
 
   /// All tables, in the order in which their first names appeared.
   public var all: [(type: String, names: [String])] { order.map { ($0.type, $0.names.names) } }
@@ -101,7 +112,7 @@ extension LogValue {
 }
 
 extension LogNames {
-  /// - Throws: `LogError` where there are more names than values, or one is given twice.
+  /// - Throws: `LogError` where there are more names than values. A name that is given twice counts once.
   public func declare(_ names: [String]) throws(LogError) {
     do { try set(names) } catch { throw LogError(error.reason) }
   }

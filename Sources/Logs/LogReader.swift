@@ -1,88 +1,185 @@
 /// Reads a log line by line, and parses each line into fields.
+///
+/// Each line tells its own form. What has no fields is *other text*, such as a stack trace: it is counted, and some of it
+/// is kept for the report.
 public final class LogReader {
-  private let input: LogInput
-  private let format: LogFormat
-  private let pattern: LinePattern?
-  /// Lines that a pattern sees together.
-  private var window: [[UInt8]] = []
-  private var states: ITFTrace?
+  /// How a line holds its fields.
+  enum Form: Equatable {
+    case json, jsonValue, splitJSON, logfmt, csv, pattern, itf, openTelemetry
+    /// Behind a prefix of that many words.
+    case prefixedJSON(Int), prefixedLogfmt(Int)
+    /// Text within an envelope, which has only the envelope's fields.
+    case envelope
+  }
 
-  /// The number of skipped lines: empty lines, and lines that the pattern does not match.
-  public private(set) var passedOver = 0
+  let lines: ProgramOutput
+  private let format: LogFormat
+  let pattern: LinePattern?
+  private var states: ITFTrace?
+  var splitter = JSONSplitter()
+  var table: (csv: CSV, header: ProgramOutput.Line, firstRow: [ProgramOutput.Line])?
+  private var telemetry: OpenTelemetry?
+  /// By field, values that it has had. They tell whether a last line without a line feed is whole.
+  var knownValues: [String: Set<[UInt8]>] = [:]
+
+  /// The forms of the lines that were events.
+  @exclusivity(unchecked) private(set) var forms: [Form] = []
+  /// The form of the last record, until it is known that it was not dismissed.
+  @exclusivity(unchecked) private var lastForm: Form?
+  /// Whether the file has been one JSON object a line so far, which takes the shortest way.
+  @exclusivity(unchecked) private var isPlainJSON = false
+  private var emptyLines = 0
+  /// An end that is cut off, which is reported after the records before it.
+  var pendingCutOff: LogError?
+
+  /// The number of lines of other text, and the first few.
+  package private(set) var otherLines = 0
+  package private(set) var otherText: [(line: Int, text: String)] = []
+
+  /// The number of skipped lines: empty lines, and other text.
+  public var passedOver: Int { emptyLines + otherLines }
 
   /// - Parameters:
   ///   - path: A file, or a named pipe.
   ///   - name: What errors call it.
   ///   - isStopped: Asked while there is nothing to read.
   /// - Throws: `LogError` where the file cannot be read, or the pattern is none.
-  public init(
+  public convenience init(
     path: String, name: String, format: LogFormat, isStopped: @escaping () -> Bool = { false }
   ) throws(LogError) {
+    try self.init(path: path, name: name, format: format, spool: nil, isStopped: isStopped)
+  }
+
+  package init(
+    path: String, name: String, format: LogFormat, spool: Spool?, isStopped: @escaping () -> Bool
+  ) throws(LogError) {
     self.format = format
-    if case .pattern(let text) = format { pattern = try LinePattern(text) } else { pattern = nil }
-    input = try LogInput(path: path, name: name, isStopped: isStopped)
+    if case .pattern(let text) = format { pattern = try LinePattern(text, needsNames: true) } else { pattern = nil }
+    lines = ProgramOutput(try LogInput(path: path, name: name, spool: spool, isStopped: isStopped))
   }
 
   /// As the user named it.
-  public var name: String { input.name }
+  public var name: String { lines.input.name }
   /// The number of the line that was read last, from 1.
-  public var line: Int { input.line }
+  public var line: Int { lines.input.line }
 
   /// Reads the next line into the record.
   ///
   /// - Returns: False where there is none.
   /// - Throws: `LogError` for a line that cannot be taken apart.
   public func next(into record: LogRecord) throws(LogError) -> Bool {
-    switch format {
-    case .json: return try nextJSON(into: record)
-    case .pattern: return try nextMatch(into: record)
-    case .itf:
-      if states == nil { states = try ITFTrace(input) }
-      return try states!.next(into: record)
+    if isPlainJSON {
+      guard let bytes = try lines.next() else { return false }
+      if bytes.first == UInt8(ascii: "{"), record.parse(bytes, file: name, line: lines.number) == nil { return true }
+      lines.putBack([lines.keep(bytes)])
     }
+    if let form = lastForm.take(), !forms.contains(form) { forms.append(form) }
+    guard var form = try nextForm(into: record) else { return try end() }
+    if forms.isEmpty, form == .json || form == .splitJSON, OpenTelemetry.isBatch(record.root) {
+      form = .openTelemetry
+      guard try collectTelemetry(record) else { return try end() }
+    }
+    lastForm = form
+    isPlainJSON = form == .json && lines.wrapping == .some(.none) && forms.contains(.json)
+    if let envelope = lines.envelope, form != .envelope { record.madeExtras.envelope = envelope }
+    if form == .envelope || !forms.contains(form) && isDoubtful(form, record) {
+      record.madeExtras.doubt = record.doubt ?? .foreign
+    }
+    return true
   }
 
-  private func nextJSON(into record: LogRecord) throws(LogError) -> Bool {
-    while let text = try input.next() {
-      if text.allSatisfy({ $0 == 0x20 || $0 == 9 }) {
-        passedOver += 1
-        continue
-      }
-      do throws(LogError) {
-        try record.read(text, file: input.name, line: input.line)
-      } catch {
-        guard input.isUnfinished else { throw error }
-        var cutOff = LogError("the last line is cut off: \(error.reason)", file: input.name, line: input.line)
-        cutOff.isCutOff = true
-        throw cutOff
-      }
-      return true
-    }
+  private func end() throws(LogError) -> Bool {
+    if let error = pendingCutOff.take() { throw error }
     return false
   }
 
-  private func nextMatch(into record: LogRecord) throws(LogError) -> Bool {
-    guard let pattern else { return false }
-    while true {
-      while window.count < pattern.lineCount, let text = try input.next() { window.append(Array(text)) }
-      guard window.count == pattern.lineCount else {
-        passedOver += window.count
-        window.removeAll()
-        return false
-      }
-      let first = input.line - pattern.lineCount + 1
-      let bytes = Array(window.joined(separator: [10]))
-      guard let text = String(validating: bytes, as: UTF8.self) else {
-        throw LogError("it is not valid UTF-8", file: input.name, line: first)
-      }
-      guard let fields = pattern.fields(in: text) else {
-        passedOver += 1
-        window.removeFirst()
-        continue
-      }
-      record.read(bytes, fields: fields, file: input.name, line: first)
-      window.removeAll()
-      return true
+  private func nextForm(into record: LogRecord) throws(LogError) -> Form? {
+    if telemetry != nil { return try telemetry!.next(into: record, file: name) ? .openTelemetry : nil }
+    switch format {
+    case .json: return try nextWithFields(into: record)
+    case .pattern: return try nextMatch(into: record) ? .pattern : nil
+    case .itf:
+      if states == nil { states = try ITFTrace(lines.input) }
+      return try states!.next(into: record) ? .itf : nil
     }
+  }
+
+  private func collectTelemetry(_ record: LogRecord) throws(LogError) -> Bool {
+    var batches = OpenTelemetry()
+    do throws(LogError) {
+      repeat {
+        if OpenTelemetry.isBatch(record.root) { try batches.add(record) } else { noteOther(record) }
+      } while try nextWithFields(into: record) != nil
+    } catch {
+      guard error.isCutOff else { throw error }
+      pendingCutOff = error
+    }
+    telemetry = batches
+    return try telemetry!.next(into: record, file: name)
+  }
+
+  // MARK: Other text
+
+  /// Whether a line of a form that no event has had yet may be other text that happens to have fields.
+  private func isDoubtful(_ form: Form, _ record: LogRecord) -> Bool {
+    switch form {
+    case .json, .jsonValue, .pattern, .itf, .openTelemetry: false
+    case .splitJSON: !forms.isEmpty && record.text(limit: 3).hasPrefix("{ ")
+    case .prefixedJSON: !forms.isEmpty || !LinePrefix(record.extras?.prefix ?? []).isUsual
+    case .logfmt, .prefixedLogfmt, .csv, .envelope: true
+    }
+  }
+
+  /// Takes a doubtful record for other text if the mapping could make nothing of it.
+  ///
+  /// - Parameter error: What the mapping has thrown.
+  /// - Returns: Whether the record is no event.
+  package func dismisses(_ record: LogRecord, after error: LogError?) -> Bool {
+    guard let extras = record.extras, extras.doubt == .foreign else { return false }
+    let isEvent =
+      error.map { extras.wasFound && $0.reason != LogError.missingField } ?? (extras.wasFound || extras.wasListed)
+    if isEvent { return false }
+    // What looked like a header may have been a title, and what looked like the first row may be the header.
+    if lastForm.take() == .csv, let table = table.take() {
+      noteOther(table.header.bytes, line: table.header.number)
+      lines.putBack(table.firstRow)
+    } else {
+      noteOther(record)
+    }
+    return true
+  }
+
+  private func noteOther(_ record: LogRecord) { noteOther(Array(record.text(limit: 200).utf8), line: record.line) }
+
+  func noteOther(_ bytes: [UInt8], line: Int) {
+    if bytes.isBlank { return emptyLines += 1 }
+    otherLines += 1
+    if otherText.count < 3 { otherText.append((line, LinePrefix.withoutColours(bytes.prefix(400)).trimmed.text)) }
+  }
+
+  func cutOff(_ reason: String, line: Int) -> LogError {
+    var error = LogError("the last line is cut off: \(reason)", file: name, line: line)
+    error.isCutOff = true
+    return error
+  }
+
+  /// How the file was read: `gzip, Docker's json-file, JSON`.
+  package var description: String {
+    var parts = lines.input.encodings + (lines.wrapping.map { $0 == .none ? [] : [$0.rawValue] } ?? [])
+    for form in forms + (lastForm.map { [$0] } ?? []) {
+      let name =
+        switch form {
+        case .json, .jsonValue, .splitJSON: "JSON"
+        case .prefixedJSON: "JSON behind a prefix"
+        case .logfmt: "logfmt"
+        case .prefixedLogfmt: "logfmt behind a prefix"
+        case .csv: "CSV"
+        case .pattern, .envelope: "text"
+        case .itf: "ITF"
+        case .openTelemetry: "OpenTelemetry's \(telemetry?.hasSpans == true ? "spans" : "logs"), sorted by time"
+        }
+      if !parts.contains(name) { parts.append(name) }
+    }
+    return parts.joined(separator: ", ")
   }
 }

@@ -1,100 +1,165 @@
 import DistCheckJSON
 
-/// One line of a log with its tokens: the memory behind ``LogLine`` and ``LogValue``. It is used again for the next line.
+/// A field of a line that is not JSON.
+typealias TextField = (name: String, value: TextValue)
+
+enum TextValue {
+  case null
+  case text([UInt8])
+
+  /// logfmt and CSV have no types. Writers leave a missing value empty, or spell it in their language.
+  init(unquoted word: ArraySlice<UInt8>) {
+    self = word.isEmpty || word.count <= 5 && ["null", "NULL", "<nil>"].contains(word.text) ? .null : .text(Array(word))
+  }
+
+  var bytes: [UInt8] { if case .text(let bytes) = self { bytes } else { [] } }
+}
+
+/// One line of a log with its tokens: the memory behind ``LogValue``. It is used again for the next line.
+///
+/// Every access to a value reads its properties, so Swift is told not to check them for exclusive access.
 public final class LogRecord {
   /// The file, as the user named it.
-  public internal(set) var file = ""
+  @exclusivity(unchecked) public internal(set) var file = ""
   /// From 1.
-  public internal(set) var line = 0
+  @exclusivity(unchecked) public internal(set) var line = 0
 
   /// State that the reader of the log attaches to it.
-  public var context: AnyObject?
+  @exclusivity(unchecked) public var context: AnyObject?
 
   /// If set, records which fields are read.
-  public var use: FieldUse?
-
-  /// Every access to a value reads this. It is behind a pointer, so that Swift makes no exclusivity checks.
-  private let contents: UnsafeMutablePointer<Contents>
-
-  private struct Contents {
-    var generation = 0
-    var isText = false
-    var bytes: [UInt8] = []
-    var json = JSONText()
-  }
+  @exclusivity(unchecked) public var use: FieldUse?
 
   /// Counts the lines that were read, to detect a value that was kept from an earlier line.
-  var generation: Int { contents.pointee.generation }
-  /// Whether the fields are untyped text from a regular expression. Numbers are then parsed from strings.
-  var isText: Bool { contents.pointee.isText }
-  var tokens: [JSONText.Token] { contents.pointee.json.tokens }
-  private var bytes: [UInt8] { contents.pointee.bytes }
+  @exclusivity(unchecked) private(set) var generation = 0
+  @exclusivity(unchecked) private var bytes: [UInt8] = []
+  @exclusivity(unchecked) private var json = JSONText()
+  /// The length of the line itself. In a line that is not JSON, the names and values of the fields follow it in `bytes`.
+  @exclusivity(unchecked) private var textLength = 0
+  /// Whether some object may have two fields of one name.
+  @exclusivity(unchecked) private(set) var mayRepeatNames = false
+  /// What few lines have; nil for a plain line of JSON.
+  @exclusivity(unchecked) var extras: Extras?
+  /// The regular expressions that the mapping has used.
+  var patterns: [String: LinePattern] = [:]
 
-  public init() {
-    contents = .allocate(capacity: 1)
-    contents.initialize(to: Contents())
+  final class Extras {
+    /// The fields that a container runtime or journald has added.
+    var envelope: LogRecord?
+    var prefix: [UInt8] = []
+    var origin: RecordOrigin?
+    var doubt: Doubt?
+    /// Whether a field of the line was found by its name, and whether all fields were asked for.
+    var wasFound = false
+    var wasListed = false
+    /// A field that was read, and that the line has twice with different values.
+    var ambiguousName: String?
+    /// If the record was made of a field of a line, the path of that field.
+    var path = ""
   }
 
-  deinit {
-    contents.deinitialize(count: 1)
-    contents.deallocate()
+  /// Why a line may be no event of the log.
+  package enum Doubt {
+    /// It has another form than the events before it, as a banner with `key=value` has.
+    case foreign
+    /// It is text, ends the file, and has no line feed.
+    case unfinished
   }
+
+  var tokens: [JSONText.Token] { json.tokens }
+
+  package internal(set) var origin: RecordOrigin? {
+    get { extras?.origin }
+    set { madeExtras.origin = newValue }
+  }
+
+  package var doubt: Doubt? { extras?.doubt }
+
+  /// An error for a field that the mapping has read, and that the line has twice.
+  package var ambiguity: LogError? {
+    extras?.ambiguousName.map { error("the field occurs twice, with different values", path: $0) }
+  }
+
+  var madeExtras: Extras {
+    if extras == nil { extras = Extras() }
+    return extras!
+  }
+
+  public init() {}
 
   /// Reads a line of JSON.
-  public func read(
-    _ text: some Collection<UInt8>, file: String, line: Int
-  ) throws(LogError) {
-    begin(text, file, line)
-    guard bytes.count < Int(Int32.max) else { throw error("the line is longer than 2 GB") }
-    contents.pointee.isText = false
-    let result: JSONText.Failure? = bytes.withUnsafeBytes { bytes in
-      do throws(JSONText.Failure) {
-        try contents.pointee.json.parse(bytes)
-        return nil
-      } catch { return error }
+  public func read(_ text: some Collection<UInt8>, file: String, line: Int) throws(LogError) {
+    guard text.count < Int(Int32.max) else { throw LogError("the line is longer than 2 GB", file: file, line: line) }
+    if let failure = Array(text).withUnsafeBytes({ parse($0, file: file, line: line, allowsRepeatedNames: false) }) {
+      throw error(failure)
     }
-    if let failure = result { throw error("\(failure.reason) (column \(failure.place + 1))") }
+  }
+
+  /// The same, but loggers may add a field that the program has set already. That matters only if the mapping reads it.
+  func parse(
+    _ text: UnsafeRawBufferPointer, file: String, line: Int, allowsRepeatedNames: Bool = true
+  ) -> JSONText.Failure? {
+    begin(text, file, line)
+    do throws(JSONText.Failure) {
+      do throws(JSONText.Failure) { try json.parse(text) } catch {
+        guard allowsRepeatedNames, error.reason.hasSuffix("occurs twice") else { throw error }
+        mayRepeatNames = true
+        try json.parseWithRepeatedKeys(text)
+      }
+      return nil
+    } catch { return error }
   }
 
   /// Reads fields that were found in a text.
-  func read(
-    _ text: some Collection<UInt8>, fields: [(name: String, value: Range<Int>?)], file: String, line: Int
-  ) {
+  func read(_ text: UnsafeRawBufferPointer, fields: [TextField], file: String, line: Int) {
     begin(text, file, line)
-    contents.pointee.isText = true
-    var members: [(key: Range<Int>, value: Range<Int>?)] = []
-    for (name, value) in fields {
-      let start = bytes.count
-      contents.pointee.bytes += name.utf8
-      members.append((start..<bytes.count, value))
+    mayRepeatNames = true
+    func append(_ more: some Collection<UInt8>) -> Range<Int> {
+      bytes += more
+      return bytes.count - more.count..<bytes.count
     }
-    contents.pointee.json.setMembers(members)
+    let members = fields.map { name, value -> (key: Range<Int>, value: Range<Int>?) in
+      guard case .text(let text) = value else { return (append(name.utf8), nil) }
+      return (append(name.utf8), append(text))
+    }
+    json.setMembers(members, text: 0..<textLength)
   }
 
-  private func begin(_ text: some Collection<UInt8>, _ file: String, _ line: Int) {
-    self.file = file
-    self.line = line
-    contents.pointee.generation += 1
-    contents.pointee.bytes.removeAll(keepingCapacity: true)
-    contents.pointee.bytes.append(contentsOf: text)
+  private func begin(_ text: UnsafeRawBufferPointer, _ file: String, _ line: Int) {
+    (self.file, self.line, textLength) = (file, line, text.count)
+    (generation, mayRepeatNames, extras) = (generation + 1, false, nil)
+    bytes.removeAll(keepingCapacity: true)
+    bytes.append(contentsOf: text.assumingMemoryBound(to: UInt8.self))
   }
 
   public func error(_ reason: String, path: String = "") -> LogError {
-    LogError(reason, path: path, file: file, line: line)
+    let parts = [extras?.path ?? "", path].filter { !$0.isEmpty }
+    return LogError(reason, path: parts.joined(separator: "."), file: file, line: line)
+  }
+
+  /// In an object of several lines, the error names the line of the mistake.
+  func error(_ failure: JSONText.Failure) -> LogError {
+    let before = bytes.prefix(failure.place)
+    var error = error("\(failure.reason) (column \(before.count - (before.lastIndex(of: 10) ?? -1)))")
+    error.line = line + before.count { $0 == 10 }
+    return error
+  }
+
+  /// The offset and the line at which a value begins, counted on from an earlier position.
+  func position(of value: LogValue, from known: (offset: Int, line: Int)) -> (offset: Int, line: Int) {
+    guard let offset = value.token.map({ Int(tokens[$0].start) }) else { return known }
+    let start = offset < known.offset ? (offset: 0, line: line) : known
+    return (offset, start.line + bytes[start.offset..<offset].count { $0 == 10 })
   }
 
   /// The line as a whole.
-  public var root: LogValue { LogValue(record: self, token: 0, generation: generation, missing: nil) }
+  public var root: LogValue { LogValue(record: self, token: 0) }
 
-  /// The line as it stands in the log, cut where it is long.
+  /// The line as it stands in the log, cut where it is long. An object of several lines becomes one line.
   public func text(limit: Int) -> String {
-    let text = String(decoding: bytes.prefix(isText ? textLength : bytes.count), as: UTF8.self)
-    return text.count <= limit ? text : text.prefix(limit - 1) + "…"
-  }
-
-  /// The length of the line itself. The names of the fields follow it in `bytes`.
-  private var textLength: Int {
-    tokens.count > 1 ? Int(tokens[1].start) : bytes.count
+    var text = bytes.withUnsafeBufferPointer { String(decoding: $0[..<textLength], as: UTF8.self) }
+    if text.utf8.contains(10) { text = text.utf8.split(separator: 10).map(\.trimmed.text).joined(separator: " ") }
+    return textLength <= limit || text.count <= limit ? text : text.prefix(limit - 1) + "…"
   }
 
   /// The names of all fields, wherever they stand.
@@ -133,6 +198,12 @@ public final class LogRecord {
       let text = UnsafeRawBufferPointer(rebasing: bytes[range])
       return token.kind == .escapedString ? unescaped(text) : String(decoding: text, as: UTF8.self)
     }
+  }
+
+  /// The token as JSON.
+  func source(_ token: JSONText.Token) -> String {
+    let text = bytes[Int(token.start)..<Int(token.end)].text
+    return token.kind == .null ? "null" : token.kind == .string || token.kind == .escapedString ? "\"\(text)\"" : text
   }
 
   func integer(_ token: JSONText.Token) -> Int? {

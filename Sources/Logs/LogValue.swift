@@ -7,22 +7,27 @@ public struct LogValue {
   /// The index of the value's token; nil if the field is missing.
   let token: Int?
   let generation: Int
-  /// The path of the missing field.
-  let missing: String?
+  /// Of a missing field: the token that lacks it, and the name of the field or `[index]`.
+  private var missing: (owner: Int, step: String)?
 
-  init(record: LogRecord, token: Int?, generation: Int, missing: String?) {
+  init(record: LogRecord, token: Int) {
     self.record = record
     self.token = token
-    self.generation = generation
-    self.missing = missing
+    generation = record.generation
   }
 
-  private init(_ other: LogValue, token: Int) {
-    self.init(record: other.record, token: token, generation: other.generation, missing: nil)
+  private init(_ other: LogValue, token: Int) { self.init(record: other.record, token: token) }
+
+  private init(_ other: LogValue, missing step: String) {
+    (record, token, generation) = (other.record, nil, other.generation)
+    missing = (other.token ?? 0, step)
   }
 
-  private init(_ other: LogValue, missing: String) {
-    self.init(record: other.record, token: nil, generation: other.generation, missing: missing)
+  /// Where it is in its line: `msg.entries[2]`.
+  var path: String {
+    guard let (owner, step) = missing else { return token.map { record.path(of: $0) } ?? "" }
+    let path = record.path(of: owner)
+    return path.isEmpty || step.hasPrefix("[") ? path + step : "\(path).\(step)"
   }
 
   private func validate() {
@@ -44,14 +49,32 @@ public struct LogValue {
       while child < end {
         if record.isEqual(record.tokens[child], name) {
           record.use?.noteRead(name)
+          record.extras?.wasFound = true
+          if record.mayRepeatNames { noteRepetition(of: name, at: child, before: end) }
           return LogValue(self, token: child + 1)
         }
         child = Int(record.tokens[child + 1].next)
       }
     }
+    if token == 0, let envelope = record.extras?.envelope {
+      envelope.context = record.context
+      let outer = envelope.root[name]
+      if outer.token != nil { return outer }
+    }
     record.use?.noteMissed(name)
-    let path = record.path(of: token)
-    return LogValue(self, missing: path.isEmpty ? name : "\(path).\(name)")
+    return LogValue(self, missing: name)
+  }
+
+  private func noteRepetition(of name: String, at first: Int, before end: Int) {
+    var child = Int(record.tokens[first + 1].next)
+    while child < end {
+      if record.isEqual(record.tokens[child], name),
+        record.source(record.tokens[child + 1]) != record.source(record.tokens[first + 1])
+      {
+        record.madeExtras.ambiguousName = name
+      }
+      child = Int(record.tokens[child + 1].next)
+    }
   }
 
   /// The element of an array, from 0. O(elements).
@@ -68,7 +91,7 @@ public struct LogValue {
         child = Int(record.tokens[child].next)
       }
     }
-    return LogValue(self, missing: "\(record.path(of: token))[\(index)]")
+    return LogValue(self, missing: index == 0 ? "[0]" : "[\(index)]")
   }
 
   /// Whether there is such a field, and it is not `null`.
@@ -103,14 +126,28 @@ public struct LogValue {
       let token = try existing()
       guard record.tokens[token].kind == .object else { throw error("\(shown) is no object") }
       var found: [(name: String, value: LogValue)] = []
+      found.reserveCapacity(4)
+      record.extras?.wasListed = true
       var child = token + 1
       while child < Int(record.tokens[token].next) {
         let name = record.string(record.tokens[child])
         record.use?.noteRead(name)
+        if record.mayRepeatNames { noteRepetition(of: name, at: child, before: Int(record.tokens[token].next)) }
         found.append((name, LogValue(self, token: child + 1)))
         child = Int(record.tokens[child + 1].next)
       }
       return found
+    }
+  }
+
+  /// The different names in an array, in their order: a set, as a configuration lists it.
+  ///
+  /// - Throws: `LogError` where it is no array of strings and integers.
+  public var names: [String] {
+    get throws(LogError) {
+      var (names, seen) = ([String](), Set<String>())
+      for element in try elements where seen.insert(try element.name).inserted { names.append(try element.name) }
+      return names
     }
   }
 
@@ -125,23 +162,33 @@ public struct LogValue {
     }
   }
 
+  /// An integer, also in a string, and also with a fraction of zeros.
+  ///
   /// - Throws: `LogError` where it is not an integer of 64 bits, or missing.
   public var integer: Int {
     get throws(LogError) {
       let token = record.tokens[try existing()]
-      if token.kind == .integer || token.kind == .string && record.isText, let value = record.integer(token) {
-        return value
+      if token.kind == .integer || token.kind == .string, let value = record.integer(token) { return value }
+      if token.kind == .number || token.kind == .string {
+        let parts = record.string(token).split(separator: ".")
+        // `1.000` may be a thousand.
+        if parts.count == 2, parts[1].count != 3, parts[1].allSatisfy({ $0 == "0" }), let value = Int(parts[0]) {
+          return value
+        }
       }
       throw error(token.kind == .integer ? "\(shown) has more than 64 bits" : "\(shown) is not an integer")
     }
   }
 
+  /// A number, also in a string.
+  ///
   /// - Throws: `LogError` where it is no number, or missing.
   public var number: Double {
     get throws(LogError) {
       let token = record.tokens[try existing()]
-      let isNumber = token.kind == .integer || token.kind == .number || token.kind == .string && record.isText
-      guard isNumber, let value = Double(record.string(token)) else { throw error("\(shown) is no number") }
+      if token.kind == .integer, let value = record.integer(token) { return Double(value) }
+      let isNumber = token.kind == .integer || token.kind == .number || token.kind == .string
+      guard isNumber, let value = Double(record.string(token)), !value.isNaN else { throw error("\(shown) is no number") }
       guard value.isFinite else { throw error("\(shown) is too large") }
       return value
     }
@@ -151,10 +198,10 @@ public struct LogValue {
   public var boolean: Bool {
     get throws(LogError) {
       let token = record.tokens[try existing()]
-      let isBoolean = token.kind == .boolean || token.kind == .string && record.isText
+      let isBoolean = token.kind == .boolean || token.kind == .string
       switch isBoolean ? record.string(token) : "" {
-      case "true": return true
-      case "false": return false
+      case "true", "True", "TRUE": return true
+      case "false", "False", "FALSE": return false
       default: throw error("\(shown) is neither true nor false")
       }
     }
@@ -204,25 +251,26 @@ public struct LogValue {
 
   private func existing() throws(LogError) -> Int {
     validate()
-    guard let token else { throw record.error("the field is missing", path: missing ?? "") }
+    guard let token else { throw error(LogError.missingField) }
     return token
   }
 
   /// An error that names file, line and field.
   public func error(_ reason: String) -> LogError {
-    record.error(reason, path: token.map { record.path(of: $0) } ?? missing ?? "")
+    record.error(reason, path: path)
   }
 
   /// The text of the value, shortened if it is long.
   public var shown: String {
     guard let token else { return "nothing" }
     let (kind, text) = (record.tokens[token].kind, record.string(record.tokens[token]))
+    if kind == .null { return "null" }
     let whole = kind == .string || kind == .escapedString ? "\"\(text)\"" : text
     return whole.count <= 40 ? whole : whole.prefix(39) + "…"
   }
 }
 
 extension LogValue {
-  /// The full text of the value.
-  var whole: String { token.map { record.string(record.tokens[$0]) } ?? "" }
+  /// The value as JSON.
+  var source: String { token.map { record.source(record.tokens[$0]) } ?? "null" }
 }

@@ -151,6 +151,10 @@ public struct Request: Codable, Sendable {
     public var pattern: String?
     /// The first line of a log that can be read only once.
     public var firstLine: String?
+    /// For each path that is a pipe, a file that keeps what has been read of it.
+    package var spools: [String: String] = [:]
+    /// Whether files are different logs even if their names say that one log was rotated.
+    package var separatesFiles = false
 
     public init(
       paths: [String], names: [String], configurations: [String], pattern: String? = nil, firstLine: String? = nil
@@ -178,6 +182,22 @@ public struct Request: Codable, Sendable {
     /// Whether the report has the whole of the longest behaviour that fits, instead of only its last step and its
     /// token.
     public var wantsTrace = false
+    /// Whether orders are followed that differ only in events which have commuted in trials.
+    package var triesAllOrders = false
+    package var wantsTimeline = false
+    /// If set, no log is read. The answer says why these instances are not enabled.
+    package var guards: Guards?
+
+    package struct Guards: Codable, Sendable {
+      /// The file with the LLVM IR of the specification.
+      package var code: String
+      package var instances: [VerificationReport.Instance]
+      package var names: [VerificationReport.Names]
+
+      package init(code: String, instances: [VerificationReport.Instance], names: [VerificationReport.Names]) {
+        (self.code, self.instances, self.names) = (code, instances, names)
+      }
+    }
 
     public init(log: Log, mapping: String?) {
       self.log = log

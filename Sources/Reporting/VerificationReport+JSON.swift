@@ -18,7 +18,8 @@ extension VerificationReport {
       "violated": broken?.json ?? .null, "possiblyViolated": possiblyBroken?.json ?? .null,
       "rejection": rejection?.json ?? .null, "trace": trace?.published.json ?? .null,
       "error": fault?.json ?? .null, "actions": .array(coverage.map(\.json)),
-      "goals": .array(goals.map(\.json)),
+      "goals": .array(goals.map(\.json)), "files": .array(files.map(\.json)), "ordering": ordering.json,
+      "notes": strings(notes),
     ])
     return .object(what.members + counts.members + found.members)
   }
@@ -52,6 +53,7 @@ extension VerificationReport.Rejection {
       "order": order.map { .object(["followed": .integer($0.followed), "total": .integer($0.total)]) } ?? .null,
       "others": .array(
         others.map { .object(["at": $0.place.json, "candidates": .array($0.candidates.map(\.json))]) }),
+      "processes": .array(processes.map(\.json)),
     ])
   }
 }
@@ -61,6 +63,35 @@ extension VerificationReport.Candidate {
     .object([
       "step": .string(step), "line": JSON(line), "reason": .string(reason),
       "field": JSON(field), "log": JSON(logged), "spec": JSON(specified), "states": .integer(states),
+      "condition": JSON(condition), "values": strings(values),
+    ])
+  }
+}
+
+extension VerificationReport.File {
+  fileprivate var json: JSON {
+    .object([
+      "file": .string(name), "log": .string(log), "format": .string(format), "read": .integer(read),
+      "matched": .integer(matched), "skipped": .integer(skipped), "checked": .integer(checked),
+      "other": .integer(other), "otherText": .array(otherText.map(\.json)), "cutOff": cutOff?.json ?? .null,
+    ])
+  }
+}
+
+extension VerificationReport.Ordering {
+  fileprivate var json: JSON {
+    .object([
+      "processes": .integer(processes), "by": strings(means.map(\.rawValue)), "skew": skew.map { .number($0) } ?? .null,
+      "reduced": .boolean(isReduced),
+    ])
+  }
+}
+
+extension VerificationReport.Process {
+  fileprivate var json: JSON {
+    .object([
+      "process": .string(name), "standing": .string(standing.rawValue), "at": place?.json ?? .null,
+      "waitsFor": waitsFor?.json ?? .null,
     ])
   }
 }

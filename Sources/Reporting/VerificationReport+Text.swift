@@ -1,13 +1,13 @@
 extension VerificationReport {
-  /// The verdict as text, with the reasons if the log is rejected, in at most forty lines.
+  /// The verdict as text, with the reasons if the log is rejected.
   public func text(_ style: Style, isFull: Bool, replayCommand: String?) -> [String] {
     var lines = [headline(style), "  " + counts]
-    for note in notes { lines.append("  " + style.dim(note)) }
+    lines += (fileLines + remarks).map { "  " + style.dim($0) }
     if let rejection { lines += rejection.text(style, in: specification, withFile: logs.count > 1) }
     if let location = broken?.place ?? fault?.place, !location.text.isEmpty {
       lines += ["", "  \(style.dim("\(location.text(withFile: logs.count > 1)):")) \(location.text)"]
     }
-    if verdict != .rejected, !isFull, let last = trace?.steps.last {
+    if rejection == nil, !isFull, let last = trace?.steps.last {
       lines.append("  \(verdict == .violated ? "It may have been" : "Before it") \(style.bold(last.title)):")
       lines += last.changes.prefix(6).map { "    " + $0.text(style) }
     }
@@ -29,9 +29,9 @@ extension VerificationReport {
     return lines
   }
 
-  private var source: String { logs.joined(separator: ", ") }
+  private var source: String { (logs.count > 4 ? [logs[0], "…", logs.last!] : logs).joined(separator: ", ") }
 
-  private func headline(_ style: Style) -> String {
+  package func headline(_ style: Style) -> String {
     let found =
       switch verdict {
       case .accepted: style.green("accepted")
@@ -51,11 +51,12 @@ extension VerificationReport {
 
   private var reason: String {
     switch stopReason {
+    case _ where rejection != nil:
+      "no order that was tried gets beyond \(rejection!.place.text(withFile: true)), but not all were tried"
     case "states":
       "more than \(grouped(limit ?? mostStates)) states fit the next line; nothing is wrong up to there; see --max-states"
     case "time": "out of time; nothing is wrong up to there"
     case "interrupt": "interrupted; nothing is wrong up to there"
-    case "broken": "some behaviours that fit break a property or fail, and none that fits to the end was found"
     default: "nothing is wrong up to there"
     }
   }
@@ -73,11 +74,11 @@ extension VerificationReport {
     return parts.joined(separator: ", ")
   }
 
-  private var notes: [String] {
-    var notes: [String] = []
+  package var remarks: [String] {
+    var notes = notes
     if let possiblyBroken {
       notes.append(
-        "some behaviours that fit break \"\(possiblyBroken.property)\" at \(possiblyBroken.place.text(withFile: logs.count > 1)); others do not"
+        "some behaviours that fit break \"\(possiblyBroken.property)\" at \(possiblyBroken.place.text(withFile: logs.count > 1))\(verdict == .rejected ? "" : "; others do not")"
       )
     }
     if !fieldsNotFound.isEmpty {
@@ -112,11 +113,11 @@ extension VerificationReport.Rejection {
   /// The text without colours, for a program that monitors itself.
   public var explanation: String { text(.plain, in: "", withFile: false).dropFirst().joined(separator: "\n") }
 
-  fileprivate func text(_ style: Style, in specification: String, withFile: Bool) -> [String] {
+  package func text(_ style: Style, in specification: String, withFile: Bool) -> [String] {
     var lines = ["", "  \(style.dim(withFile ? "\(place.file):\(place.line):" : "\(place.line):")) \(place.text)"]
     if let order {
       lines.append(
-        "  The events fit in no order that the log allows. The best order fits for \(grouped(order.followed)) of \(grouped(order.total)), and this is the next one."
+        "  The best order fits for \(grouped(order.followed)) of \(grouped(order.total)) events, and this one could come next."
       )
     }
     if let actor { lines.append("  \(actor) acts.") }
@@ -127,12 +128,12 @@ extension VerificationReport.Rejection {
     for candidate in candidates.prefix(8) {
       let some = candidate.states < states ? style.dim(" [in \(grouped(candidate.states))]") : ""
       lines.append("    " + candidate.text(style, in: specification) + some)
+      if let condition = candidate.condition {
+        let values = candidate.values.isEmpty ? "" : " with " + candidate.values.prefix(6).map(cut).joined(separator: ", ")
+        lines.append("      \(cut(condition)) is false\(values)")
+      }
     }
     if isCut { lines.append("    …") }
-    for other in others {
-      lines.append("  Nor does \(other.place.text(withFile: true)), which could come next:")
-      for candidate in other.candidates.prefix(2) { lines.append("    " + candidate.text(style, in: specification)) }
-    }
     if !allowed.isEmpty {
       let more = furtherAllowed > 0 ? ", and \(grouped(furtherAllowed)) more" : ""
       lines.append("  Enabled there: \(allowed.map { cut($0) }.joined(separator: ", "))\(more).")
@@ -147,7 +148,25 @@ extension VerificationReport.Rejection {
       }
     }
     for hint in hints.prefix(4) { lines.append("  " + style.cyan(hint + ".")) }
+    if processes.count > 1 { lines += ["  The processes:"] + standings(style, in: specification).map { "    " + $0 } }
     return lines
+  }
+
+  private func standings(_ style: Style, in specification: String) -> [String] {
+    let sorted = processes.filter { $0.standing != .finished } + processes.filter { $0.standing == .finished }
+    let lines = sorted.prefix(20).map { process in
+      let place = process.place?.text(withFile: true) ?? ""
+      let name = process.name == process.place?.file ? "" : "\(process.name): "
+      switch process.standing {
+      case .finished: return "\(process.name): all its lines fit"
+      case .blamed: return "\(name)\(place) is the line above"
+      case .waits: return "\(name)\(place) waits for \(process.waitsFor?.text(withFile: true) ?? "another process")"
+      case .stuck:
+        let candidate = others.first { $0.place == process.place }?.candidates.first
+        return "\(name)\(place) does not fit either" + (candidate.map { ": " + $0.text(style, in: specification) } ?? "")
+      }
+    }
+    return lines + (processes.count > 20 ? ["and \(grouped(processes.count - 20)) more"] : [])
   }
 }
 

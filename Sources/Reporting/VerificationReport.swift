@@ -22,7 +22,7 @@ public struct VerificationReport: Codable, Equatable, Sendable {
   public var logs: [String]
   public var constants: [JSON.Member] = []
   public var verdict: Verdict
-  /// Why it is inconclusive: `states`, `time`, `interrupt`.
+  /// Why it is inconclusive: `states`, `time`, `interrupt`, `orders`.
   public var stopReason: String?
   public var strategy: String
   /// Whether the log begins in the initial states of the specification, instead of states that the mapping gives.
@@ -37,12 +37,12 @@ public struct VerificationReport: Codable, Equatable, Sendable {
   public var peakMemory = 0
   /// What the log calls identities, by type.
   public var names: [Names] = []
-  /// A property that some behaviours of the log break, while others keep all.
   /// The limit on possible states, if the log exceeded it.
   public var limit: Int?
   /// Fields of the first lines that the mapping does not read, and fields that it asks for but that no line has.
   public var fieldsNotRead: [String] = []
   public var fieldsNotFound: [String] = []
+  /// A property that some behaviours of the log break, while others keep all.
   public var possiblyBroken: Broken?
   public var broken: Broken?
   public var rejection: Rejection?
@@ -53,12 +53,19 @@ public struct VerificationReport: Codable, Equatable, Sendable {
   public var graph: [String] = []
   /// The longest behaviour that fits, if the log is rejected or violates a property.
   public var trace: Report.Trace?
+  public var files: [File] = []
+  /// What has ordered the lines.
+  public var ordering = Ordering()
+  /// What was assumed, left out or not understood, in sentences.
+  public var notes: [String] = []
+  /// For `--html`, the last events.
+  package var timeline: [Moment] = []
 
   /// All fields except those that are encoded separately.
   private enum CodingKeys: CodingKey {
     case specification, mapping, logs, verdict, stopReason, strategy, lines, skippedLines, states, mostStates, seconds,
       peakMemory, names, beginsAsSpecified, limit, fieldsNotRead, fieldsNotFound, possiblyBroken, broken, rejection,
-      fault, coverage, goals, graph
+      fault, coverage, goals, graph, files, ordering, notes, timeline
   }
 
   public struct Names: Codable, Equatable, Sendable {
@@ -135,6 +142,8 @@ public struct VerificationReport: Codable, Equatable, Sendable {
     public var order: Order?
     /// Other events that could have come next, and do not fit.
     public var others: [Other] = []
+    /// With several processes, where each of them stands.
+    public var processes: [Process] = []
   }
 
   public struct Order: Codable, Equatable, Sendable {
@@ -169,6 +178,10 @@ public struct VerificationReport: Codable, Equatable, Sendable {
     public var specified: String?
     /// The number of examined states in which this reason applies.
     public var states = 0
+    /// Of a step that is not enabled: the condition of its guard that is false, and what that has read of the state.
+    public var condition: String?
+    public var values: [String] = []
+    package var instance: Instance?
 
     public init(
       step: String, line: Int? = nil, reason: String, field: String? = nil, logged: String? = nil,

@@ -11,7 +11,7 @@ final class LogContext {
   private var actions: [String: Int] = [:]
   private var parameters: [Parameters] = []
   /// What is wrong with the mapping, found out while a line was read.
-  private(set) var flaw: String?
+  @exclusivity(unchecked) var flaw: String?
   private var layouts: [ObjectIdentifier: KnownLayout] = [:]
 
   fileprivate struct Parameters {

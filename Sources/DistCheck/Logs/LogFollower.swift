@@ -22,14 +22,14 @@ final class LogFollower {
   let system: TransitionSystem
   let interpreter: LogInterpreter
   let tracker: LogTracker
-  /// Lines that were read, and those of them that did not matter.
-  private(set) var lineCount = 0
-  private(set) var skippedCount = 0
+  /// How many lines were read.
+  @exclusivity(unchecked) private var lineCount = 0
   /// Which fields the mapping looks at.
   let use = FieldUse()
   /// Of how many lines that is noted.
   private let watchedLines: Int
-  private let current: UnsafeMutablePointer<RawEvent>
+  /// What the line that was read last means.
+  let current: UnsafeMutablePointer<RawEvent>
 
   /// - Throws: `LogFailure` where the mapping hides an action that there is not.
   init(
@@ -60,34 +60,45 @@ final class LogFollower {
     current.deallocate()
   }
 
-  /// What a line means; nil where it does not matter. The event is used again for the next line.
+  /// What a line means; nil where it does not matter.
   func read(_ record: LogRecord) throws(LogFailure) -> RawEvent? {
+    try interpret(record)
+    return current.pointee.isSkipped ? nil : current.pointee
+  }
+
+  private struct Reading {
+    let interpreter: LogInterpreter
+    let record: LogRecord
+    let event: UnsafeMutablePointer<RawEvent>
+    var error: (any Error)?
+  }
+
+  /// Puts what a line means into `current`.
+  func interpret(_ record: LogRecord) throws(LogFailure) {
     record.context = interpreter.context
     lineCount += 1
     record.use = lineCount <= watchedLines ? use : nil
-    let failure = Failure()
+    var reading = Reading(interpreter: interpreter, record: record, event: current)
     do {
-      try catchingFaults { [interpreter, current] in
-        do { try interpreter.read(record, into: &current.pointee) } catch { failure.error = error }
+      try catchingFaults(with: &reading) {
+        let reading = $0!.assumingMemoryBound(to: Reading.self)
+        do {
+          try reading.pointee.interpreter.read(reading.pointee.record, into: &reading.pointee.event.pointee)
+        } catch { reading.pointee.error = error }
       }
     } catch { throw .fault(error, at: record.error("")) }
-    if let error = failure.error {
-      guard let error = error as? LogError else { throw .log(record.error("\(error)")) }
-      throw .log(error)
-    }
+    let flaw = interpreter.context.flaw.take()
+    if let error = reading.error { throw .log(error as? LogError ?? record.error("\(error)")) }
+    if let error = record.ambiguity { throw .log(error) }
     record.use?.note(record)
     record.use = nil
-    if let flaw = interpreter.context.flaw { throw .mapping(flaw, at: record.error("")) }
-    if current.pointee.isSkipped {
-      skippedCount += 1
-      return nil
-    }
+    if let flaw { throw .mapping(flaw, at: record.error("")) }
+    if current.pointee.isSkipped || current.pointee.observation.parameters.isEmpty { return }
     if let field = current.pointee.observation.parameters.first(where: { !hasParameter(for: $0) }) {
       throw .mapping(
         "the mapping says \"\(field.name)\" of a parameter of type \(field.type), and no step of the line has one",
         at: record.error(""))
     }
-    return current.pointee
   }
 
   /// Whether some step that the line may stand for has a parameter of the type that a field is of: otherwise nothing would
@@ -101,8 +112,6 @@ final class LogFollower {
       }
     }
   }
-
-  private final class Failure { var error: (any Error)? }
 
   /// Follows what the line that was read last means.
   func advance(_ event: RawEvent) -> LogTracker.Outcome { tracker.advance(event.observation) }

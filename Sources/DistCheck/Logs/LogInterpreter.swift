@@ -18,6 +18,9 @@ class LogInterpreter {
 
   func begin(_ log: LogPreview) throws {}
 
+  /// Whether reading a line has changed what the mapping remembers. Then the order in which it gets the lines matters.
+  var remembersLines: Bool { false }
+
   /// Runs the mapping's code for a line. What it throws is a `LogError` as a rule.
   func read(_ record: LogRecord, into event: inout RawEvent) throws {}
 }
@@ -28,8 +31,12 @@ final class MappedLog<Mapping: LogMapping>: LogInterpreter {
   @usableFromInline
   typealias Read = (inout Mapping, LogValue, inout LogEvent<Mapping.Spec>) throws -> Void
 
-  private var mapping: Mapping
-  private var event: LogEvent<Mapping.Spec>
+  @exclusivity(unchecked) private var mapping: Mapping
+  /// The mapping before the first line. While this copy lives, an array or dictionary that changes has to move.
+  private var pristine: Mapping
+  @exclusivity(unchecked) private var beginning: [UInt8] = []
+  private var hasChanged = false
+  @exclusivity(unchecked) private var event: LogEvent<Mapping.Spec>
   private let read: Read
 
   /// Inlined where the mapping's type and its sizes are known, so that its code is compiled for them.
@@ -40,7 +47,7 @@ final class MappedLog<Mapping: LogMapping>: LogInterpreter {
 
   @usableFromInline
   init(_ mapping: Mapping, _ read: @escaping Read) {
-    self.mapping = mapping
+    (self.mapping, pristine) = (mapping, mapping)
     self.read = read
     event = LogEvent(LogContext())
     super.init()
@@ -55,11 +62,21 @@ final class MappedLog<Mapping: LogMapping>: LogInterpreter {
     mapping.initial.map { states in states.map { layout.words(of: $0) } }
   }
 
-  override func begin(_ log: LogPreview) throws { try mapping.begin(log) }
+  override func begin(_ log: LogPreview) throws {
+    try mapping.begin(log)
+    pristine = mapping
+    // A copy need not have the same padding.
+    beginning = withUnsafeBytes(of: &mapping) { Array($0) }
+  }
+
+  override var remembersLines: Bool { hasChanged }
 
   override func read(_ record: LogRecord, into raw: inout RawEvent) throws {
     event.raw.removeAll()
     try read(&mapping, record.root, &event)
     swap(&raw, &event.raw)
+    if !beginning.isEmpty, !withUnsafeBytes(of: &mapping, { $0.elementsEqual(beginning) }) {
+      (hasChanged, beginning) = (true, [])
+    }
   }
 }

@@ -35,7 +35,7 @@ public protocol LogMapping {
   static func sizes(_ log: LogPreview) throws -> [Int]
 
   /// For logs of text: a regular expression whose named groups become the fields of a line. None by default: then each
-  /// line is a JSON object. `--pattern` replaces it.
+  /// line is JSON, logfmt or CSV. `--pattern` replaces it.
   static var pattern: String? { get }
 
   /// The specification with the constants that the system has. By default, these are the defaults of the constants.
@@ -107,7 +107,7 @@ public enum LogOrder: Sendable, Equatable {
 public struct LogPreview {
   /// The fields of the files that `--config` names, one after the other; of a field that is in several lines the first.
   public let configuration: LogConfiguration
-  /// Whether all lines can be looked at beforehand; of a log from standard input that is the first one alone.
+  /// Whether all lines can be looked at beforehand. With `distcheck verify` they can, also those of a pipe.
   public let isComplete: Bool
   let context: LogContext
   private let lines: (_ body: (LogValue) throws -> Bool) throws -> Void
@@ -122,13 +122,10 @@ public struct LogPreview {
     self.lines = lines
   }
 
-  /// Calls the body with each line of the log until it returns false. Of a log that is read from standard input there is the
-  /// first line alone.
+  /// Calls the body with each line of the log until it returns false. Of a pipe, it waits for the lines.
   public func forEachLine(_ body: (LogValue) throws -> Bool) throws { try lines(body) }
 
   /// The different names that a field has in the log, which is read for that from its beginning to its end.
-  ///
-  /// - Throws: `LogError` also where the log comes from standard input.
   public func distinct(_ field: (LogValue) throws -> LogValue?) throws -> [String] {
     guard isComplete else {
       throw LogError(

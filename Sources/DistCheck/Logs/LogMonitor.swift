@@ -92,7 +92,7 @@ public final class LogMonitor<Mapping: LogMapping> {
     guard case .fits = verdict else { return verdict }
     var event = LogEvent<Mapping.Spec>(mapped.context)
     try say(&event)
-    if let flaw = mapped.context.flaw { throw LogError(flaw, file: "event", line: eventCount + 1) }
+    if let flaw = mapped.context.flaw.take() { throw LogError(flaw, file: "event", line: eventCount + 1) }
     eventCount += 1
     if event.raw.isSkipped { return verdict }
     return follow(event.raw.observation, shown: "event \(eventCount)")

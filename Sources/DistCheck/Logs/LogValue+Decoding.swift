@@ -75,11 +75,7 @@ extension Layout {
     case .subset:
       guard let domain else { throw value.error("a \(typeName) cannot be read") }
       var bits: UInt64 = 0
-      for element in try value.elements {
-        let bit = UInt64(1) << UInt64(try domain.ordinal(of: element, context))
-        if bits & bit != 0 { throw element.error("\(element.shown) is in the set twice") }
-        bits |= bit
-      }
+      for element in try value.elements { bits |= 1 << UInt64(try domain.ordinal(of: element, context)) }
       target.storeBytes(of: bits, as: UInt64.self)
     case .map(let keys, let layout): try decodeMap(value, keys, layout, to: target, context)
     case .list(let list):
@@ -122,8 +118,10 @@ extension Layout {
         if case .name(let name) = meaning, value.isString(name) { return ordinal }
       }
       let text = try value.string
-      return values.firstIndex { $0.description == text }
-    case .integer:
+      if let ordinal = values.firstIndex(where: { $0.description == text }) { return ordinal }
+      if let truth = try? value.boolean { return values.firstIndex(of: .boolean(truth)) }
+      return (try? value.integer).flatMap { values.firstIndex(of: .integer($0)) }
+    case .integer, .number:
       let integer = try value.integer
       // A range has no gaps, so the ordinal is the distance from its first value.
       if case .integer(let first)? = values.first {
@@ -232,7 +230,7 @@ extension Layout.Domain {
 extension LogPreview {
   /// Says what the log calls the identities of a type, in their order; no other name is known then.
   ///
-  /// - Throws: `LogError` where there are more names than identities, or one is given twice.
+  /// - Throws: `LogError` where there are more names than identities. A name that is given twice counts once.
   public func names<Kind, let size: Int>(_ type: ID<Kind, size>.Type, are names: [String]) throws(LogError) {
     let kind = ID<Kind, size>.kind
     try context.names.table(kind.type, name: kind.name, capacity: kind.count).declare(names)

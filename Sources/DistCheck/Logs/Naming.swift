@@ -9,7 +9,7 @@ extension Layout {
   func named(by names: LogNameTables) -> Layout {
     var layout = self
     if let identity, case .ordinal(let values) = kind {
-      let names = names.existing(identity.type)?.names ?? []
+      let names = names.existing(identity.type)?.names ?? names.reported[identity.name] ?? []
       layout.kind = .ordinal(values.indices.map { $0 < names.count ? .name(names[$0]) : .integer($0) })
       return layout
     }

@@ -4,6 +4,7 @@ import DistCheckLanguage
 import DistCheckLogs
 import DistCheckMessages
 import DistCheckReporting
+import DistCheckSymbolic
 
 extension SpecificationProgram {
   /// The mapping of a log, compiled with the specification.
@@ -52,7 +53,7 @@ extension Program {
         do { outcome.value = try entry.sizes(preview) } catch { outcome.error = error }
       }
     } catch { throw .fault(error, in: "the sizes that \(entry.name) gives fail") }
-    if let error = outcome.error { throw Event.Failure(status: .notASpecification, message: "\(error)") }
+    if let error = outcome.error { throw Self.failure(error) }
     let sizes = outcome.value ?? []
     guard sizes.count == entry.sizeNames.count else {
       let names = entry.sizeNames.joined(separator: ", ")
@@ -69,6 +70,12 @@ extension Program {
     channel.send(.sizes(sizes))
   }
 
+  private static func failure(_ error: any Error) -> Event.Failure {
+    error is LogSource.Stopped
+      ? Event.Failure(status: .inconclusive, message: "interrupted while the mapping was reading ahead")
+      : Event.Failure(status: .notASpecification, message: "\(error)")
+  }
+
   private final class Outcome<T> {
     var value: T?
     var error: (any Error)?
@@ -80,17 +87,7 @@ extension Program {
   ) throws(Event.Failure) -> LogPreview {
     do throws(LogError) {
       var records: [LogRecord] = []
-      for path in log.configurations {
-        let reader = try LogReader(path: path, name: path, format: .json)
-        var record = LogRecord()
-        record.context = context
-        while try reader.next(into: record) {
-          records.append(record)
-          record = LogRecord()
-          record.context = context
-        }
-      }
-      let pattern = log.pattern ?? pattern
+      for path in log.configurations { records += try LogConfiguration.records(of: path, in: log, context) }
       return LogPreview(
         configuration: LogConfiguration(records: records), isComplete: log.firstLine == nil, context: context
       ) { body in
@@ -101,11 +98,8 @@ extension Program {
           _ = try body(record.root)
           return
         }
-        for (path, name) in zip(log.paths, log.names) {
-          let reader = try LogReader(path: path, name: name, format: LogFormat(path: name, pattern: pattern))
-          while try reader.next(into: record) {
-            guard try body(record.root) else { return }
-          }
+        for source in LogSource.all(of: log, pattern: pattern, keepsPipes: true, isStopped: { ce_interrupted() }) {
+          guard try source.forEachRecord(in: record, body) else { return }
         }
       }
     } catch { throw Event.Failure(status: .notASpecification, message: "\(error)") }
@@ -126,39 +120,33 @@ extension Program {
     let sizeNames = entries.first { $0.name == name }?.sizeNames ?? []
     let entry = SpecificationProgram.Entry(name: name, sizeNames: sizeNames, models: { [] })
     let system = try lower(try configured(model, of: entry, subject.constants), of: entry)
-    try verify(system, logEntry.interpreter(), logEntry, request)
+    try verify(system, logEntry.interpreter, logEntry, request)
   }
 
   /// Verifies a log, as the request says.
   ///
   /// - Parameter entry: The mapping; nil where the log is in the form that distcheck writes itself.
   func verify(
-    _ system: TransitionSystem, _ interpreter: LogInterpreter, _ entry: SpecificationProgram.LogEntry?,
+    _ system: TransitionSystem, _ interpreter: () -> LogInterpreter, _ entry: SpecificationProgram.LogEntry?,
     _ request: Request.Verification
   ) throws(Event.Failure) {
-    let name = entry?.name ?? ""
-    let pattern = entry?.pattern()
-    let preview = try preview(of: request.log, pattern: pattern, context: interpreter.context)
-    let outcome = Outcome<Void>()
+    if let guards = request.guards { return explain(guards, system) }
+    var hasBegun = false
     do {
-      try catchingFaults {
-        do { try interpreter.begin(preview) } catch { outcome.error = error }
+      let report = try LogVerification.report(
+        of: system, request, specification: self.request.path, pattern: entry?.pattern()
+      ) {
+        let interpreter = interpreter()
+        try begin(interpreter, entry, request.log)
+        if !hasBegun { channel.beginSearch(timeoutMilliseconds: request.timeoutMilliseconds) }
+        hasBegun = true
+        return interpreter
       }
-    } catch { throw .fault(error, in: "\(name) fails before the first line") }
-    if let error = outcome.error { throw Event.Failure(status: .notASpecification, message: "\(error)") }
-    var system = system
-    let states = interpreter.initialStates(system.layout)
-    if let states { system.initialStates = states.map { system.canonical($0) } }
-    channel.beginSearch(timeoutMilliseconds: request.timeoutMilliseconds)
-    do throws(LogFailure) {
-      let verification = try LogVerification(
-        system, interpreter, request, specification: self.request.path, pattern: pattern)
-      var report = try verification.run()
-      report.beginsAsSpecified = states == nil
       channel.send(.verified(Event.Verification(report)))
     } catch {
-      switch error {
-      case .log(let error): throw Event.Failure(status: .notASpecification, message: "\(error)")
+      switch error as? LogFailure {
+      case nil: throw error as? Event.Failure ?? Self.failure(error)
+      case .log(let error): throw Self.failure(error)
       case .usage(let reason): throw Event.Failure(status: .usage, message: reason)
       case .mapping(let reason, let location):
         throw Event.Failure(
@@ -167,6 +155,59 @@ extension Program {
         throw .fault(fault, in: "the mapping fails at \(location.file ?? ""):\(location.line ?? 0)")
       }
     }
+  }
+
+  private func begin(
+    _ interpreter: LogInterpreter, _ entry: SpecificationProgram.LogEntry?, _ log: Request.Log
+  ) throws(Event.Failure) {
+    let preview = try preview(of: log, pattern: entry?.pattern(), context: interpreter.context)
+    let outcome = Outcome<Void>()
+    do {
+      try catchingFaults {
+        do { try interpreter.begin(preview) } catch { outcome.error = error }
+      }
+    } catch { throw .fault(error, in: "\(entry?.name ?? "") fails before the first line") }
+    if let error = outcome.error { throw Self.failure(error) }
+  }
+
+  /// Answers for each instance with the condition of its guard that is false; with nil where that cannot be told.
+  private func explain(_ guards: Request.Verification.Guards, _ system: TransitionSystem) {
+    channel.beginSearch(timeoutMilliseconds: nil)
+    let names = LogNameTables()
+    for table in guards.names { names.reported[table.type] = table.names }
+    let explainer = ProgramCode(path: guards.code, specification: request.path).flatMap {
+      Explainer(system.named(by: names), $0, specification: request.path)
+    }
+    for instance in guards.instances {
+      let action = system.actions[instance.action]
+      let reason = try? explainer?.reason(action, instance.ordinal, isDisabledIn: instance.words)
+      let report = reason.map { reason in
+        ExplanationReport(
+          specification: request.path, model: "log", name: action.name, isProperty: false, states: 0, instances: 1,
+          enabled: 0,
+          reasons: [
+            .init(line: reason.line, column: reason.column, condition: reason.condition, values: reason.values, instance: "")
+          ])
+      }
+      channel.send(.explained(report))
+    }
+  }
+}
+
+extension LogConfiguration {
+  /// A configuration is JSON throughout, so a line that is not is an error.
+  fileprivate static func records(of path: String, in log: Request.Log, _ context: LogContext) throws(LogError) -> [LogRecord] {
+    let spool = log.spools[path].map { Spool(path: $0, isKept: true) }
+    let reader = try LogReader(
+      path: path, name: spool == nil ? path : "--config", format: .json, spool: spool, isStopped: { ce_interrupted() })
+    var (records, record) = ([LogRecord](), LogRecord())
+    while try reader.next(into: record) {
+      record.context = context
+      records.append(record)
+      record = LogRecord()
+    }
+    if let other = reader.otherText.first { throw LogError("it is no JSON", file: reader.name, line: other.line) }
+    return records
   }
 }
 

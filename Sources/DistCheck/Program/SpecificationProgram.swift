@@ -73,7 +73,7 @@ struct Program {
     case .verify(let subject, let options):
       let (entry, model) = try find(subject, in: all)
       let system = try lower(model, of: entry).named()
-      try verify(system, NativeLog(system), nil, options)
+      try verify(system, { NativeLog(system) }, nil, options)
     case .write(let subject, let options):
       let (entry, model) = try find(subject, in: all)
       try write(try lower(model, of: entry).named(), options, model: model)

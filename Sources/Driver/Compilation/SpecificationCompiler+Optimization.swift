@@ -14,10 +14,15 @@ extension SpecificationCompiler {
     let prepared = ClosureInlining.apply(to: LLVMIR.replacingFunctions(in: ir, by: Self.prepared))
     guard let output = try await translate(prepared, by: optimizer, ["-O1", "-S", "-emit-llvm"], in: work),
       let inlined = try? String(contentsOfFile: output, encoding: .utf8),
-      let object = try await translate(CopyRemoval.apply(to: inlined), by: optimizer, ["-O2", "-c"], in: work)
+      let object = try await translate(CopyRemoval.apply(to: inlined), by: optimizer, Self.lastStage, in: work)
     else { return false }
     return try await link(object, in: work, sharing: nil)
   }
+
+  /// For a function that is marked `optnone`, LLVM 21 would use its fast instruction selector. That one folds a load of
+  /// Swift's error register into a comparison, as if the register were an address. Swift itself never writes such a load,
+  /// but the first stage leaves one where it has inlined the call of a function with typed throws.
+  private static let lastStage = ["-O2", "-c", "-mllvm", "-fast-isel=false"]
 
   /// Lends a program that Swift has optimised and LLVM has not. It is ready several seconds before the optimised one, and
   /// takes about ten times as long to search; the unoptimised one takes some hundred times as long.

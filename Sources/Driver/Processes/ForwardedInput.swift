@@ -1,53 +1,56 @@
 import DistCheckReporting
 import Foundation
 
-/// Standard input, handed on to the process of a specification by a named pipe, as that has no standard input of its own.
-package final class ForwardedInput: @unchecked Sendable {
+/// Standard input or a pipe, handed on to the process of a specification by a named pipe, as that has neither.
+package final class ForwardedInput: Sendable {
   /// The pipe.
   package let path: String
-  /// The first line, which may say what the rest needs to be read.
-  package let firstLine: String
-  private let beginning: Data
+  /// Nil for standard input.
+  private let source: String?
 
-  /// - Parameter waits: Whether it waits for the first line.
-  package init(waits: Bool = true) throws(CommandError) {
+  package init(from source: String?) throws(CommandError) {
+    self.source = source
     path = try PrivateFolder.make().appending(path: "log").path
-    guard mkfifo(path, 0o600) == 0 else {
-      throw CommandError(.internalFault, "\(path): \(String(cString: strerror(errno)))")
-    }
-    var data = Data()
-    while waits, !data.contains(10), data.count < 1 << 20 {
-      let more = StandardInput.read()
-      if more.isEmpty { break }
-      data += more
-    }
-    if Interrupts.count > 0 { throw CommandError(.inconclusive, "standard input: interrupted") }
-    beginning = data
-    firstLine = String(decoding: data.prefix { $0 != 10 }, as: UTF8.self)
+    guard mkfifo(path, 0o600) == 0 else { throw Self.failure(path) }
+    if let source, access(source, R_OK) != 0 { throw CommandError(.usage, "\(source): \(String(cString: strerror(errno)))") }
+  }
+
+  private static func failure(_ path: String) -> CommandError {
+    CommandError(.internalFault, "\(path): \(String(cString: strerror(errno)))")
   }
 
   /// From now on what comes is handed on, until one of both ends closes.
   package func begin() {
-    Thread.detachNewThread { [path, beginning] in
-      signal(SIGPIPE, SIG_IGN)
-      let pipe = open(path, O_WRONLY | O_CLOEXEC)
-      guard pipe >= 0 else { return }
-      defer { close(pipe) }
-      var data = beginning.isEmpty ? StandardInput.read() : beginning
-      while !data.isEmpty {
-        let isWritten = data.withUnsafeBytes { bytes in
-          var done = 0
-          while done < bytes.count {
-            let count = write(pipe, bytes.baseAddress! + done, bytes.count - done)
-            if count < 0 && errno == EINTR { continue }
-            if count <= 0 { return false }
-            done += count
-          }
-          return true
+    Thread.detachNewThread { [self] in forward(to: open(path, O_WRONLY | O_CLOEXEC)) }
+  }
+
+  /// The same for readers that follow each other. This process keeps the pipe open, so that no byte is lost between them.
+  package func beginForSeveralReaders() throws(CommandError) {
+    guard open(path, O_RDONLY | O_NONBLOCK | O_CLOEXEC) >= 0 else { throw Self.failure(path) }
+    let pipe = open(path, O_WRONLY | O_CLOEXEC)
+    guard pipe >= 0 else { throw Self.failure(path) }
+    Thread.detachNewThread { [self] in forward(to: pipe) }
+  }
+
+  private func forward(to pipe: Int32) {
+    signal(SIGPIPE, SIG_IGN)
+    guard pipe >= 0 else { return }
+    // Opening a named pipe waits for its writer.
+    let input = source.map { open($0, O_RDONLY | O_CLOEXEC) } ?? 0
+    while input >= 0, case let data = StandardInput.read(from: input), !data.isEmpty {
+      let isWritten = data.withUnsafeBytes { bytes in
+        var done = 0
+        while done < bytes.count {
+          let count = write(pipe, bytes.baseAddress! + done, bytes.count - done)
+          if count < 0 && errno == EINTR { continue }
+          if count <= 0 { return false }
+          done += count
         }
-        if !isWritten { return }
-        data = StandardInput.read()
+        return true
       }
+      if !isWritten { break }
     }
+    // After a signal the reader must not see an end, or it would take the log for complete.
+    if Interrupts.count == 0 { close(pipe) }
   }
 }

@@ -3,15 +3,15 @@ import Foundation
 /// Standard input, read so that a signal ends the waiting.
 package enum StandardInput {
   /// What comes next; nothing at the end, and once there was a signal.
-  static func read() -> Data {
+  static func read(from descriptor: Int32 = 0) -> Data {
     var bytes = [UInt8](repeating: 0, count: 1 << 16)
     while true {
       // A signal does not end a read.
-      var input = pollfd(fd: 0, events: Int16(POLLIN), revents: 0)
+      var input = pollfd(fd: descriptor, events: Int16(POLLIN), revents: 0)
       let ready = poll(&input, 1, 100)
       if Interrupts.count > 0 { return Data() }
       if ready == 0 || ready < 0 && errno == EINTR { continue }
-      let count = Foundation.read(0, &bytes, bytes.count)
+      let count = Foundation.read(descriptor, &bytes, bytes.count)
       if count < 0 && errno == EINTR { continue }
       return Data(bytes.prefix(max(0, count)))
     }

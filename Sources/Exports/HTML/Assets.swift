@@ -24,4 +24,4 @@ package enum ExplorerPage {
   package static let script = decoded(PackageResources.explorer_js)
 }
 
-private func decoded(_ resource: [UInt8]) -> String { String(decoding: resource, as: UTF8.self) }
+func decoded(_ resource: [UInt8]) -> String { String(decoding: resource, as: UTF8.self) }

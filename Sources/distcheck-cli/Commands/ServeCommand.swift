@@ -19,7 +19,7 @@ struct ServeCommand: AsyncParsableCommand {
 
   func run() async throws {
     let chosen = try await ChosenModel(choice, command: "serve")
-    let input = try ForwardedInput(waits: false)
+    let input = try ForwardedInput(from: nil)
     input.begin()
     _ = try await chosen.runner.ask(chosen.program, .serve(chosen.subject, path: input.path), about: chosen.model) {
       event in

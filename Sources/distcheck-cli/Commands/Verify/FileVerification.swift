@@ -1,4 +1,5 @@
 import DistCheckDriver
+import DistCheckExports
 import DistCheckMessages
 import DistCheckReporting
 import Foundation
@@ -26,18 +27,10 @@ struct FileVerification {
       try CoverageFile(path, specification: file.path)
     }
     let values = try ConstantSetting.values(options.constants.settings, command: "verify")
-    var input: ForwardedInput?
-    var log = Request.Log(
-      paths: options.logs, names: options.logs, configurations: options.configurations, pattern: options.pattern)
-    if options.logs.isEmpty || options.logs == ["-"] {
-      let forwarded = try ForwardedInput()
-      log.firstLine = forwarded.firstLine
-      (log.paths, log.names) = ([forwarded.path], [Self.standardInput])
-      input = forwarded
-    }
-    let (program, subject) = try await configure(log, values)
-    input?.begin()
-    var report = try await verify(program, subject, log)
+    let log = try log()
+    let (programs, subject) = try await configure(log, values)
+    var report = try await verify(try await programs(runner.kind, .shown), subject, log)
+    await explainGuards(in: &report, programs, subject, log)
     if sum != nil {
       sum?.add(report)
       try sum?.write()
@@ -47,18 +40,50 @@ struct FileVerification {
     let status = Self.status(of: report)
     tally.count(status, passes: status == .success)
     tally.record(.verified(report, replayCommand: replayCommand(report)))
+    guard let html = options.html else { return }
+    do { try Data(TimelinePage.text(of: report).utf8).write(to: URL(filePath: html)) } catch {
+      throw CommandError(.usage, "--html \(html): cannot be written")
+    }
+  }
+
+  /// The log as the compiled specification is to read it. That is another process, and may read the log twice, so what
+  /// is no regular file is handed on.
+  private func log() throws -> Request.Log {
+    let given = options.logs.isEmpty ? ["-"] : options.logs
+    var spools: [String: String] = [:]
+    func readable(_ path: String) throws -> String {
+      var status = stat()
+      // The names of open descriptors mean something else in another process.
+      if path != "-", !path.hasPrefix("/dev/"), !path.hasPrefix("/proc/self/"), stat(path, &status) == 0,
+        status.st_mode & S_IFMT == S_IFREG
+      {
+        return path
+      }
+      let pipe = try ForwardedInput(from: path == "-" ? nil : path)
+      try pipe.beginForSeveralReaders()
+      spools[pipe.path] = pipe.path + ".read"
+      return pipe.path
+    }
+    var log = Request.Log(
+      paths: try given.map(readable), names: given.map { $0 == "-" ? Self.standardInput : $0 },
+      configurations: try options.configurations.map(readable), pattern: options.pattern)
+    (log.spools, log.separatesFiles) = (spools, options.separate)
+    return log
   }
 
   // MARK: Sizes
 
-  /// The program for the sizes that the log calls for, and the constants that it is to be given.
+  /// Makes a build for the sizes of the log.
+  private typealias Programs = (Build.Kind, Builds.Manner) async throws -> URL
+
+  /// The builds for the sizes that the log calls for, and the constants that the program is to be given.
   private func configure(
     _ log: Request.Log, _ values: [(name: String, value: String)]
-  ) async throws -> (URL, Request.Subject) {
+  ) async throws -> (Programs, Request.Subject) {
     guard let mapping = file.mapping else {
       let all = try await runner.models(limit: limit?.duration)
       let model = try runner.choose(from: all, named: options.model.map { [$0] } ?? [], setsConstants: true)[0]
-      return try await runner.configure(model, values)
+      return ({ try await runner.configure(model, values, $0, $1).program }, try await runner.configure(model, values).subject)
     }
     var sizes: [Int?] = mapping.sizeNames.map { _ in nil }
     var subject = Request.Subject(model: 0, name: "log", isChanged: !values.isEmpty)
@@ -87,7 +112,7 @@ struct FileVerification {
       }
     }
     let chosen = sizes.compactMap { $0 }
-    return (try await runner.builds.program(Build(runner.kind, sizes: .init(of: mapping.name, chosen))), subject)
+    return ({ try await runner.builds.program(Build($0, sizes: .init(of: mapping.name, chosen)), $1) }, subject)
   }
 
   // MARK: Verification
@@ -105,6 +130,7 @@ struct FileVerification {
     request.timeoutMilliseconds = limit?.milliseconds
     request.countsCoverage = options.coverage || options.coverageFile != nil
     request.explains = options.explain
+    (request.triesAllOrders, request.wantsTimeline) = (options.allOrders, options.html != nil)
     request.wantsTrace = options.full || options.json.isSet
     let events = try await runner.ask(
       program, .verify(subject, request), about: nil, deadline: limit.map { .init(limit: $0.duration) })
@@ -112,6 +138,26 @@ struct FileVerification {
       throw CommandError(.internalFault, "the compiled specification gave no report")
     }
     return verification.report
+  }
+
+  /// Adds to each step that is not enabled what its guard has read. That takes the IR of the optimised build, so it is done
+  /// only after a rejection. The verdict stands without it.
+  private func explainGuards(
+    in report: inout VerificationReport, _ programs: Programs, _ subject: Request.Subject, _ log: Request.Log
+  ) async {
+    let candidates = (report.rejection?.candidates ?? []).enumerated().filter { $1.instance != nil }
+    guard !candidates.isEmpty, runner.kind == .optimized, Interrupts.count == 0,
+      let code = try? await programs(.ir, .quiet)
+    else { return }
+    var request = Request.Verification(log: log, mapping: options.mapping)
+    request.guards = .init(code: code.path, instances: candidates.compactMap(\.element.instance), names: report.names)
+    let events = try? await runner.ask(programs(.optimized, .quiet), .verify(subject, request), about: nil)
+    var indices = candidates.map(\.offset)[...]
+    for case .explained(let explanation) in events ?? [] {
+      guard let index = indices.popFirst(), let reason = explanation?.reasons.first else { continue }
+      report.rejection?.candidates[index].condition = reason.condition
+      report.rejection?.candidates[index].values = reason.values
+    }
   }
 
   static func status(of report: VerificationReport) -> Status {
@@ -125,7 +171,8 @@ struct FileVerification {
 
   /// The command that shows a behaviour of the log as one of the specification: with the constants that the log called for.
   private func replayCommand(_ report: VerificationReport) -> String? {
-    guard let token = report.trace?.token else { return nil }
+    // A shell takes no argument of more than 128 kB, and nobody reads one.
+    guard let token = report.trace?.token, token.utf8.count <= 20_000 else { return nil }
     let constants = report.constants.map { "\($0.key)=\($0.value.string ?? $0.value.description)" }
     guard report.beginsAsSpecified, constants.allSatisfy({ !$0.contains("[") && !$0.contains("{") }) else { return nil }
     return runner.replayCommand(constants, options.compilation.companions, token)

@@ -12,7 +12,7 @@ struct VerifyCommand: AsyncParsableCommand, StateLimited, TimeLimited {
     discussion: """
       The mapping, a Swift file beside the specification, says what the lines of the log mean \
       (Documentation/Logs.md). Exit code 0: the log is a behaviour of the specification, or the beginning of one; \
-      12: it is not; 65: a line cannot be read; 20: a limit or a signal stopped it.
+      12: it is not; 65: a line cannot be read, or no line of some file was checked; 20: a limit or a signal stopped it.
       """)
 
   enum Strategy: String, ExpressibleByArgument, CaseIterable { case auto, breadth, depth }
@@ -33,7 +33,7 @@ struct VerifyCommand: AsyncParsableCommand, StateLimited, TimeLimited {
   var model: String?
 
   @Argument(
-    help: "Files of the log; those that end in .gz are unpacked. Without a file, or for \"-\", standard input.")
+    help: "Files or pipes of the log, one for each process. Without a file, or for \"-\", standard input.")
   var logs: [String] = []
 
   @Option(
@@ -54,6 +54,12 @@ struct VerifyCommand: AsyncParsableCommand, StateLimited, TimeLimited {
     help:
       "Follow all behaviours at once, or one at a time. auto changes to one at a time when a line needs too much work.")
   var strategy = Strategy.auto
+
+  @Flag(help: "With several processes, also follow the orders that differ only in events which commuted in trials.")
+  var allOrders = false
+
+  @Flag(help: "Take files for different logs even if their names say that one log was rotated: app.log.1, app.log.")
+  var separate = false
 
   @OptionGroup var maxStates: MaxStatesOption<Self>
   static let maxStatesHelp = "Stop if more states than this fit the log. (default: 1,000,000)"
@@ -78,6 +84,9 @@ struct VerifyCommand: AsyncParsableCommand, StateLimited, TimeLimited {
   @Flag(help: "Show the longest behaviour that fits.")
   var full = false
 
+  @Option(help: ArgumentHelp("Write a page with a diagram of the last events of all processes.", valueName: "file"))
+  var html: String?
+
   func validate() throws {
     if model != nil && mapping != nil {
       throw ValidationError("--model: the mapping of --log says already with which constants the log is compared")
@@ -90,7 +99,12 @@ struct VerifyCommand: AsyncParsableCommand, StateLimited, TimeLimited {
       throw ValidationError("--explain: draws all behaviours that fit; leave out --strategy depth")
     }
     if json.isSet && full { throw ValidationError("--json has the behaviour already: leave out --full") }
-    if logs.contains("-") && logs.count > 1 { throw ValidationError("-: standard input cannot be combined with files") }
+    if let twice = logs.indices.first(where: { logs[..<$0].contains(logs[$0]) }) {
+      throw ValidationError("\(logs[twice]): is given twice")
+    }
+    if let html, (logs + configurations + [path, mapping]).contains(html) {
+      throw ValidationError("--html \(html): would overwrite an input")
+    }
   }
 
   func run() async throws {

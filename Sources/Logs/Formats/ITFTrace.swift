@@ -12,7 +12,7 @@ struct ITFTrace {
   init(_ input: LogInput) throws(LogError) {
     name = input.name
     var bytes: [UInt8] = []
-    while let line = try input.next() {
+    while let line = try input.nextBytes() {
       bytes += line
       bytes.append(10)
       if bytes.count > LogInput.longestLine {
@@ -43,7 +43,7 @@ struct ITFTrace {
     case .object: try writeObject(value, to: &writer)
     case .array: try writeArray(try value.elements, to: &writer)
     case .string: writer.string(try value.string)
-    default: writer.literal(value.whole)
+    default: writer.literal(value.source)
     }
   }
 

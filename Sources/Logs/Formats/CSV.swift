@@ -1,0 +1,44 @@
+/// A table whose first row names the fields (RFC 4180). Commas, semicolons, tabs or bars separate the cells.
+struct CSV {
+  let names: [String]
+  private let separator: UInt8
+
+  /// Nil unless the line looks like a header.
+  ///
+  /// - Parameter allowsOneColumn: Any word would look like the header of one column.
+  init?(header line: [UInt8], allowsOneColumn: Bool) {
+    let tables = ",;\t|".utf8.map { separator in
+      (separator, (Self.cells(of: line, separator) ?? []).map { $0.bytes.text })
+    }
+    guard let (separator, names) = tables.max(by: { $0.1.count < $1.1.count }) else { return nil }
+    // A data frame writes its index without a name, and a spreadsheet adds empty columns.
+    let given = names.filter { !$0.isEmpty }
+    guard given.count >= (allowsOneColumn ? 1 : 2), given.allSatisfy({ $0.count <= 80 && Double($0) == nil }) else {
+      return nil
+    }
+    (self.names, self.separator) = (names, separator)
+  }
+
+  /// Nil if the text ends within quotes.
+  func cells(of row: [UInt8]) -> [TextValue]? { Self.cells(of: row, separator) }
+
+  private static func cells(of row: [UInt8], _ separator: UInt8) -> [TextValue]? {
+    let quote = UInt8(ascii: "\"")
+    var (cells, rest) = ([TextValue](), row[...])
+    while true {
+      rest = rest.drop { $0 == 0x20 }
+      var quoted: [UInt8]?
+      // Two quotes in a row stand for one.
+      while rest.first == quote {
+        guard let end = rest.dropFirst().firstIndex(of: quote) else { return nil }
+        quoted = (quoted.map { $0 + [quote] } ?? []) + rest[(rest.startIndex + 1)..<end]
+        rest = rest[(end + 1)...]
+      }
+      let plain = rest.prefix { $0 != separator }
+      let text = quoted.map { $0 + plain.trimmed }
+      cells.append(text.map { $0.isEmpty ? .null : .text($0) } ?? TextValue(unquoted: plain.trimmed))
+      if plain.count == rest.count { return cells }
+      rest = rest.dropFirst(plain.count + 1)
+    }
+  }
+}

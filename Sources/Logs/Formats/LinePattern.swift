@@ -1,0 +1,40 @@
+/// A regular expression with named groups.
+///
+/// One line is matched at a time. An expression that is to see several lines together says so by `\n`, as ShiViz's do.
+struct LinePattern {
+  private let regex: Regex<AnyRegexOutput>
+  /// How many lines it is matched with.
+  let lineCount: Int
+
+  /// - Parameter needsNames: Whether an expression without a named group is a mistake.
+  init(_ text: String, needsNames: Bool) throws(LogError) {
+    do { regex = try Regex(text) } catch {
+      throw LogError("the pattern \"\(text)\" is no regular expression: \(error)")
+    }
+    guard !needsNames || text.contains(/\(\?P?[<']\w+[>']/) else {
+      throw LogError("the pattern \"\(text)\" has no named group, such as (?<event>\\w+)")
+    }
+    lineCount = Self.lineFeeds(in: text) + 1
+  }
+
+  /// Those that a match has to contain: `[^\n]`, `\n?` and `\\n` are none.
+  private static func lineFeeds(in text: String) -> Int {
+    var (rest, count, depth) = (Array(text.utf8)[...], 0, 0)
+    while var byte = rest.popFirst() {
+      if byte == UInt8(ascii: "[") { depth += 1 }
+      if byte == UInt8(ascii: "]") { depth = max(0, depth - 1) }
+      if byte == UInt8(ascii: "\\") { byte = rest.popFirst() == UInt8(ascii: "n") ? 10 : 0 }
+      if byte == 10, depth == 0, rest.first?.isOne(of: "?*") != true { count += 1 }
+    }
+    return count
+  }
+
+  /// The groups that have matched; nil if the text does not match.
+  func fields(in text: String) -> [TextField]? {
+    guard let match = try? regex.firstMatch(in: text) else { return nil }
+    return match.output.compactMap { group in
+      guard let name = group.name, let value = group.substring else { return nil }
+      return (name, .text(Array(value.utf8)))
+    }
+  }
+}

@@ -1,0 +1,32 @@
+/// The text that kubectl, Docker Compose, journald or a logger has put before a line's JSON object or logfmt pairs.
+struct LinePrefix {
+  /// Without colours, and without spaces around it.
+  let bytes: [UInt8]
+
+  init(_ bytes: some Collection<UInt8>) { self.bytes = Array(Self.withoutColours(bytes).trimmed) }
+
+  /// The prefixes that one tool writes have the same number of words.
+  var wordCount: Int { bytes.split(whereSeparator: \.isSpace).count }
+
+  /// Whether it ends as the prefixes of these tools do: `web-1 |`, `[pod/web/app]`, `host app[12]:`, or with a time.
+  var isUsual: Bool {
+    guard let last = bytes.split(whereSeparator: \.isSpace).last else { return false }
+    return last.last!.isOne(of: "|]") || last.suffix(2).text == "]:"
+      || last.first!.isDigit && last.contains(UInt8(ascii: ":"))
+  }
+
+  /// Where the first JSON object of a line begins.
+  static func objectStart(in line: [UInt8]) -> Int? {
+    line.indices.first { line[$0] == UInt8(ascii: "{") && line[($0 + 1)...].first { !$0.isSpace } == 0x22 }
+  }
+
+  /// Without the escape sequences that set colours.
+  static func withoutColours(_ bytes: some Collection<UInt8>) -> [UInt8] {
+    var isInSequence = false
+    return bytes.filter { byte in
+      defer { if byte.isLetter { isInSequence = false } }
+      if byte == 0x1B { isInSequence = true }
+      return !isInSequence
+    }
+  }
+}

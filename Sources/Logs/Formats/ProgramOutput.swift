@@ -1,0 +1,167 @@
+/// The lines that a program has written, taken out of the envelopes into which a container runtime or journald has put them.
+final class ProgramOutput {
+  /// A line that is kept beyond the next one.
+  struct Line {
+    var bytes: [UInt8]
+    var number: Int
+    var isUnfinished: Bool
+    var envelope: LogRecord?
+  }
+
+  enum Wrapping: String {
+    case none
+    case docker = "Docker's json-file"
+    case journal = "journald's JSON"
+    case cri = "the container runtime's format"
+  }
+
+  let input: LogInput
+  /// Nil until the first line that is not empty has told.
+  private(set) var wrapping: Wrapping?
+  /// Of the line that was read last.
+  @exclusivity(unchecked) private(set) var number = 0
+  @exclusivity(unchecked) private(set) var isUnfinished = false
+  @exclusivity(unchecked) private(set) var envelope: LogRecord?
+
+  /// Lines that come again, the last one first.
+  @exclusivity(unchecked) private var returned: [Line] = []
+  /// By stream, the beginning of a long line that the runtime has cut into pieces.
+  private var pieces: [String: Line] = [:]
+  private var memory = UnsafeMutableRawBufferPointer.allocate(byteCount: 1, alignment: 1)
+
+  init(_ input: LogInput) { self.input = input }
+
+  deinit { memory.deallocate() }
+
+  /// The next line, which is valid until the next call.
+  func next() throws(LogError) -> UnsafeRawBufferPointer? {
+    while returned.isEmpty {
+      guard let bytes = try input.nextBytes() else {
+        returned = pieces.values.sorted { $0.number > $1.number }
+        pieces = [:]
+        if returned.isEmpty { return nil }
+        break
+      }
+      (number, isUnfinished, envelope) = (input.line, input.isUnfinished, nil)
+      if wrapping == nil, !bytes.isBlank { wrapping = Self.wrapping(of: bytes) }
+      if wrapping == nil || wrapping == Wrapping.none { return bytes }
+      guard try unwrap(bytes) else { return bytes }
+    }
+    let line = returned.removeLast()
+    (number, isUnfinished, envelope) = (line.number, line.isUnfinished, line.envelope)
+    if line.bytes.count > memory.count {
+      memory.deallocate()
+      memory = .allocate(byteCount: 2 * line.bytes.count, alignment: 1)
+    }
+    memory.copyBytes(from: line.bytes)
+    return UnsafeRawBufferPointer(rebasing: memory[..<line.bytes.count])
+  }
+
+  /// A copy of the line that was read last.
+  func keep(_ bytes: UnsafeRawBufferPointer) -> Line {
+    Line(bytes: Array(bytes), number: number, isUnfinished: isUnfinished, envelope: envelope)
+  }
+
+  func putBack(_ lines: [Line]) { returned += lines.reversed() }
+
+  /// The next line that is not empty, which stays to be read. The bytes of the last line are no longer valid.
+  func peek() throws(LogError) -> Line? {
+    let before = (number, isUnfinished, envelope)
+    var seen: [Line] = []
+    defer {
+      putBack(seen)
+      (number, isUnfinished, envelope) = before
+    }
+    while let bytes = try next() {
+      seen.append(keep(bytes))
+      if !bytes.isBlank { return seen.last }
+    }
+    return nil
+  }
+
+  // MARK: Envelopes
+
+  private static func wrapping(of bytes: UnsafeRawBufferPointer) -> Wrapping {
+    if criParts(bytes) != nil { return .cri }
+    guard let root = object(bytes, file: "", line: 0)?.root, let names = try? root.fields.map(\.name) else {
+      return .none
+    }
+    if Set(names).subtracting(["attrs"]) == ["log", "stream", "time"] { return .docker }
+    let isJournal = names.contains("MESSAGE") && names.contains { $0 == "__CURSOR" || $0 == "__REALTIME_TIMESTAMP" }
+    return isJournal ? .journal : .none
+  }
+
+  private static func object(_ bytes: UnsafeRawBufferPointer, file: String, line: Int) -> LogRecord? {
+    let record = LogRecord()
+    return bytes.first == UInt8(ascii: "{") && record.parse(bytes, file: file, line: line) == nil ? record : nil
+  }
+
+  /// `2026-01-02T03:04:05.000Z stdout F text`, with `P` for a piece that is not the last.
+  private static func criParts(_ bytes: UnsafeRawBufferPointer) -> [Slice<UnsafeRawBufferPointer>]? {
+    let parts = bytes.split(separator: 0x20, maxSplits: 3, omittingEmptySubsequences: false)
+    guard parts.count == 4, ["stdout", "stderr"].contains(parts[1].text), ["F", "P"].contains(parts[2].text) else {
+      return nil
+    }
+    return parts
+  }
+
+  /// - Returns: False for a line that is no envelope.
+  private func unwrap(_ bytes: UnsafeRawBufferPointer) throws(LogError) -> Bool {
+    var (text, stream, isLast): ([UInt8], String, Bool)
+    if wrapping == .cri {
+      guard let parts = Self.criParts(bytes) else { return false }
+      (text, stream, isLast) = (Array(parts[3]), parts[1].text, parts[2].text == "F" && !isUnfinished)
+      envelope = LogRecord()
+      envelope?.read(
+        bytes, fields: [("time", .text(Array(parts[0]))), ("stream", .text(Array(parts[1])))], file: input.name,
+        line: number)
+    } else {
+      guard let record = Self.object(bytes, file: input.name, line: number),
+        let message = try? Self.bytes(of: record.root[wrapping == .docker ? "log" : "MESSAGE"])
+      else { return false }
+      (text, stream, envelope) = (message, (try? record.root["stream"].string) ?? "", record)
+      isLast = wrapping == .journal || text.last == 10
+    }
+    var line = pieces.removeValue(forKey: stream) ?? Line(bytes: [], number: number, isUnfinished: true)
+    while text.last == 10 || text.last == 13 { text.removeLast() }
+    line.bytes += text
+    (line.envelope, line.isUnfinished) = (envelope, !isLast)
+    guard line.bytes.count <= LogInput.longestLine else {
+      throw LogError("the line is longer than \(LogInput.longestLine >> 20) MB", file: input.name, line: line.number)
+    }
+    if isLast { returned = [line] } else { pieces[stream] = line }
+    return true
+  }
+
+  /// journald writes a message with control characters as an array of bytes.
+  private static func bytes(of message: LogValue) throws -> [UInt8] {
+    guard message.kind == .array else { return Array(try message.string.utf8) }
+    return try message.elements.map { UInt8(truncatingIfNeeded: try $0.integer) }
+  }
+}
+
+extension Collection<UInt8> {
+  var isBlank: Bool { allSatisfy(\.isSpace) }
+
+  var text: String { String(decoding: self, as: UTF8.self) }
+}
+
+extension BidirectionalCollection<UInt8> {
+  var trimmed: SubSequence {
+    var rest = drop(while: \.isSpace)
+    while rest.last?.isSpace == true { rest = rest.dropLast() }
+    return rest
+  }
+}
+
+extension UInt8 {
+  /// A file that was truncated while it was written has zeros.
+  var isSpace: Bool { self == 0x20 || self == 9 || self == 13 || self == 10 || self == 0 }
+
+  var isDigit: Bool { self &- UInt8(ascii: "0") < 10 }
+
+  /// Bytes beyond ASCII count as letters.
+  var isLetter: Bool { (self | 0x20) &- UInt8(ascii: "a") < 26 || self >= 0x80 }
+
+  func isOne(of characters: StaticString) -> Bool { characters.withUTF8Buffer { $0.contains(self) } }
+}

@@ -1,0 +1,54 @@
+/// Recognises the files into which logrotate and its like have cut one log.
+package enum RotatedFiles {
+  /// The indices of the names, grouped by log. The files of a group come in the order in which they were written.
+  ///
+  /// `app.log.1` counts as a part of `app.log` only if that file is given too: `node.1` and `node.2` are two logs.
+  package static func groups(of names: [String]) -> [[Int]] {
+    let plain = names.map(withoutCompression)
+    var groups: [Int: [(age: Age, index: Int)]] = [:]
+    for index in names.indices {
+      var (current, age) = (index, Age.current)
+      for other in names.indices {
+        guard let found = Self.age(of: plain[index], asPartOf: plain[other]),
+          current == index || plain[other].count < plain[current].count
+        else { continue }
+        (current, age) = (other, found)
+      }
+      groups[current, default: []].append((age, index))
+    }
+    return groups.values.map { $0.sorted { $0.age < $1.age }.map(\.index) }.sorted { $0.min()! < $1.min()! }
+  }
+
+  /// Older files compare as less.
+  private enum Age: Comparable {
+    case dated(String)
+    /// The number, negated.
+    case numbered(Int)
+    case current
+  }
+
+  static func withoutCompression(_ name: String) -> String {
+    [".gz", ".zst", ".xz"].first(where: name.hasSuffix).map { String(name.dropLast($0.count)) } ?? name
+  }
+
+  private static func age(of name: String, asPartOf current: String) -> Age? {
+    guard name.count > current.count else { return nil }
+    if name.hasPrefix(current) {
+      let suffix = name.dropFirst(current.count)
+      if suffix.first == ".", suffix.count <= 5, let number = UInt(suffix.dropFirst()) { return .numbered(-Int(number)) }
+      return date(suffix)
+    }
+    // Some put the date before the extension: `app-2026-01-02T15-04-05.000.log`.
+    guard let dot = current.lastIndex(of: "."), name.hasPrefix(current[..<dot]), name.hasSuffix(current[dot...])
+    else { return nil }
+    return date(name.dropFirst(current[..<dot].count).dropLast(current[dot...].count))
+  }
+
+  private static func date(_ suffix: Substring) -> Age? {
+    let digits = suffix.filter(\.isNumber)
+    guard let first = suffix.first, "-._".contains(first), digits.count >= 8, digits.hasPrefix("20"),
+      suffix.allSatisfy({ $0.isNumber || "-._T".contains($0) })
+    else { return nil }
+    return .dated(String(digits))
+  }
+}

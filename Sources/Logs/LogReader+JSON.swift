@@ -1,0 +1,109 @@
+// Lines that hold JSON, in one way or another.
+extension LogReader {
+  /// Reads the next line that has fields without a pattern.
+  func nextWithFields(into record: LogRecord) throws(LogError) -> Form? {
+    while true {
+      if let document = splitter.next() {
+        guard let failure = parse(document.bytes, into: record, line: document.line) else { return .splitJSON }
+        // Node.js prints objects in its own syntax, with the first brace alone in its line.
+        guard forms.contains(.json), document.bytes.starts(with: "{\n".utf8) else { throw failure }
+        for (offset, text) in document.bytes.split(separator: 10).enumerated() {
+          noteOther(Array(text), line: document.line + offset)
+        }
+        continue
+      }
+      guard let bytes = try lines.next() else {
+        if splitter.open != nil { try giveUpObject(record) }
+        return nil
+      }
+      if splitter.isAtWork {
+        try split(Array(bytes), record)
+      } else if let form = try read(lines.keep(bytes), into: record) {
+        return form
+      }
+    }
+  }
+
+  /// Nil if the line gives no record by itself.
+  private func read(_ line: ProgramOutput.Line, into record: LogRecord) throws(LogError) -> Form? {
+    let text = line.bytes.trimmed
+    let second = text.dropFirst().first { !$0.isSpace }
+    if text.first == UInt8(ascii: "{"), second?.isOne(of: "\"}") ?? true {
+      if parse(line.bytes, into: record, line: line.number) == nil { return .json }
+      try split(line.bytes, record)
+      return nil
+    }
+    let isArrayOfObjects = text.first == UInt8(ascii: "[") && (second ?? UInt8(ascii: "{")) == UInt8(ascii: "{")
+    if forms.isEmpty || forms == [.jsonValue], table == nil, parse(line.bytes, into: record, line: line.number) == nil {
+      // A file of arrays has an event in each line. A single array has an event in each element.
+      if !forms.isEmpty { return .jsonValue }
+      let next = try lines.peek()?.bytes.trimmed.first
+      if isArrayOfObjects ? next == text.first : text.first == UInt8(ascii: "[") || text.first == next ?? text.first {
+        return .jsonValue
+      }
+    }
+    if isArrayOfObjects, !forms.contains(.json) {
+      try split(line.bytes, record)
+      return nil
+    }
+    if text.isEmpty {
+      noteOther(line.bytes, line: line.number)
+      return nil
+    }
+    return try readText(line, into: record)
+  }
+
+  func parse(_ bytes: [UInt8], into record: LogRecord, line: Int) -> LogError? {
+    bytes.withUnsafeBytes { record.parse($0, file: name, line: line) }.map { record.error($0) }
+  }
+
+  // MARK: Objects that are not one a line
+
+  private func split(_ line: [UInt8], _ record: LogRecord) throws(LogError) {
+    let wasBetween = splitter.open == nil
+    if let offset = splitter.feed(line, number: lines.number) {
+      guard wasBetween, line[..<offset].isBlank else {
+        throw LogError("there is something behind the value (column \(offset + 1))", file: name, line: lines.number)
+      }
+      noteOther(line, line: lines.number)
+    }
+    if splitter.isInString || splitter.open?.bytes.count ?? 0 > LogInput.longestLine { try giveUpObject(record) }
+  }
+
+  /// Throws for an object that does not end. If a crash can have cut it off, the lines before it count.
+  private func giveUpObject(_ record: LogRecord) throws(LogError) {
+    let wasInArray = splitter.isInArray
+    guard let document = splitter.abandon() else { return }
+    guard document.bytes.count <= LogInput.longestLine else {
+      throw LogError("the object is longer than \(LogInput.longestLine >> 20) MB", file: name, line: document.line)
+    }
+    let parts = document.bytes.split(separator: 10)
+    // A line that was cut in the midst of a file takes the whole lines behind it for its continuation.
+    let swallowsLines = !wasInArray && parts.dropFirst().contains { $0.first == UInt8(ascii: "{") }
+    let failure = parse(swallowsLines ? Array(parts[0]) : document.bytes, into: record, line: document.line)
+    guard let failure else { return }
+    guard !swallowsLines, try lines.peek() == nil else { throw failure }
+    pendingCutOff = cutOff(failure.reason, line: failure.line ?? document.line)
+  }
+
+  // MARK: Prefixes
+
+  /// Reads a line that ends with a JSON object; nil if it does not.
+  func readPrefixedJSON(_ line: ProgramOutput.Line, into record: LogRecord) throws(LogError) -> Form? {
+    guard let start = LinePrefix.objectStart(in: line.bytes) else { return nil }
+    let prefix = LinePrefix(line.bytes[..<start])
+    let form = Form.prefixedJSON(prefix.wordCount)
+    let object = Array(LinePrefix.withoutColours(line.bytes[start...]).trimmed)
+    guard let failure = parse(object, into: record, line: line.number) else {
+      record.madeExtras.prefix = prefix.bytes
+      return prefix.bytes.isEmpty ? .json : form
+    }
+    guard forms.contains(form) || forms.isEmpty && prefix.isUsual else { return nil }
+    var brackets = JSONSplitter()
+    _ = brackets.feed(object, number: line.number)
+    guard brackets.open != nil, try lines.peek() == nil else {
+      throw LogError("the JSON behind the prefix is damaged: \(failure.reason)", file: name, line: line.number)
+    }
+    throw cutOff(failure.reason, line: line.number)
+  }
+}
