@@ -131,7 +131,9 @@ public final class DepthFirstVerification {
       for index in first..<set.count { found.append(Task(position: position, index: index, limit: 16)) }
       if set.count > first { note(position) }
       // One state for each line is no sign that many fit.
-      if stateCount - mostEvents > tracker.options.maxStates || stateCount * (set.words * 8 + 64) > tracker.options.memory {
+      if stateCount - mostEvents > tracker.options.maxStates
+        || stateCount * (set.words * 8 + 64) > tracker.options.memory
+      {
         return .tooMany
       }
     }

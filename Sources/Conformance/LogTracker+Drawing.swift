@@ -46,7 +46,9 @@ extension LogTracker {
       let origins = ways.compactMap { numbers[$0] }.map { "\($0)" }
       let from = origins.isEmpty ? "" : " after \(origins.joined(separator: " or "))"
       let title =
-        state(of: step.parent, &states).map { shown.title(of: step.choice, in: $0) + (step.isHidden ? " (hidden)" : "") }
+        state(of: step.parent, &states).map {
+          shown.title(of: step.choice, in: $0) + (step.isHidden ? " (hidden)" : "")
+        }
         ?? system.actions[Int(step.action)].name
       lines.append("\(head.padded(to: width))\(numbers[node] ?? 0). \(title)\(from)")
     }

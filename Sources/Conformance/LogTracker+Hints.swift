@@ -46,7 +46,9 @@ extension LogTracker {
     for index in observation.parameters.indices {
       var relaxed = observation
       let field = relaxed.parameters.remove(at: index)
-      if fits(current, relaxed) { kinds.append(.otherField(name: field.name, logged: field.logged(), specified: "another")) }
+      if fits(current, relaxed) {
+        kinds.append(.otherField(name: field.name, logged: field.logged(), specified: "another"))
+      }
     }
     for index in observation.alternatives.indices where observation.alternatives[index].count == 1 {
       guard !observation.alternatives[index][0].arguments.isEmpty else { continue }

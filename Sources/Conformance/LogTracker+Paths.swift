@@ -4,8 +4,8 @@ import DistCheckCore
 extension LogTracker {
   /// How many of the last steps of a behaviour a report looks at.
   static let shownSteps = 2_000
-  /// A trace with more steps would take more memory than the verification.
-  private static let mostTracedSteps = 100_000
+  /// A longer trace would take more time and memory than the verification.
+  private var mostTracedSteps: Int { min(100_000, (32 << 20) / (8 * system.layout.words)) }
 
   /// The steps that led to a state of the set.
   func steps(to index: Int) -> [BehaviourHistory.Node] {
@@ -32,7 +32,8 @@ extension LogTracker {
   func lastSteps() -> [(step: BehaviourHistory.Node, before: [UInt64])] {
     let steps = steps(to: 0)
     var found: [(step: BehaviourHistory.Node, before: [UInt64])] = []
-    replay(steps) { index, before in if index >= steps.count - Self.shownSteps { found.append((steps[index], before)) } }
+    replay(steps) { index, before in if index >= steps.count - Self.shownSteps { found.append((steps[index], before)) }
+    }
     return found
   }
 
@@ -63,7 +64,9 @@ extension LogTracker {
   package func noteCoverageOfBehaviour() {
     let steps = steps(to: 0)
     let last = replay(steps) { index, before in
-      if steps[index].line != steps[index - 1].line { ignoringFaults { [coverage] in coverage.noteEnabled(in: before) } }
+      if steps[index].line != steps[index - 1].line {
+        ignoringFaults { [coverage] in coverage.noteEnabled(in: before) }
+      }
       coverage.noteTaken([steps[index].choice], line: Int(steps[index].line))
     }
     if let last { ignoringFaults { [coverage] in coverage.noteGoals(in: last) } }
@@ -72,13 +75,13 @@ extension LogTracker {
   /// A behaviour that leads to a state of the set; nil where its beginning is forgotten.
   ///
   /// - Parameter isWhole: Whether all its steps are wanted, which takes time and memory for each state. Without, and of
-  ///   more than 100,000 steps, there is the last one, and the token.
+  ///   more than 100,000 steps or 32 MB of states, there is the last one, and the token.
   public func trace(of index: Int, isWhole: Bool = true) -> Trace? {
     refreshShown()
     let steps = steps(to: index)
     guard let first = steps.first, first.action < 0 else { return nil }
     let path = Path(initial: Int(first.ordinal), choices: steps.dropFirst().map(\.choice))
-    if isWhole, steps.count <= Self.mostTracedSteps { return try? Trace(path, of: shown) }
+    if isWhole, steps.count <= mostTracedSteps { return try? Trace(path, of: shown) }
     var before: [UInt64] = []
     guard let last = replay(steps, { before = $1 }) else { return nil }
     let after = shown.layout.value(at: last)

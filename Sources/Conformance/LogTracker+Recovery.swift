@@ -1,14 +1,12 @@
 internal import CDistCheckEngine
 import DistCheckCore
 
-/// `catchingFaults` without its allocations, for each line of a log. The body gets the address of the context.
-@inline(__always)
-package func catchingFaults<Context>(
-  with context: inout Context, _ body: @convention(c) (UnsafeMutableRawPointer?) -> Void
+/// `catchingFaults` without its allocations, for each line of a log. The body gets the context.
+package func catchingFaults(
+  with context: UnsafeMutableRawPointer, _ body: @convention(c) (UnsafeMutableRawPointer?) -> Void
 ) throws(SpecificationFault) {
   var fault = ce_fault()
-  withUnsafeMutablePointer(to: &context) { _ = ce_guard(body, $0, &fault, true) }
-  if fault.kind != CE_OK { throw SpecificationFault(fault) }
+  if ce_guard(body, context, &fault, true) != CE_OK { throw SpecificationFault(fault) }
 }
 
 extension LogTracker {

@@ -54,6 +54,7 @@ public final class LogTracker {
   let history: BehaviourHistory
   /// What states are compared by, where that is not the states themselves.
   @exclusivity(unchecked) private(set) var merging: StateMerging?
+  private let hasProperties: Bool
   private let invariants: [PropertyChecks.StateCheck]
   private let stepProperties: [PropertyChecks.StepCheck]
 
@@ -117,6 +118,7 @@ public final class LogTracker {
     coverage = LogCoverage(system)
     let checks = PropertyChecks(system)
     (invariants, stepProperties) = (checks.invariants, checks.steps)
+    hasProperties = !checks.invariants.isEmpty || !checks.steps.isEmpty
   }
 
   deinit {
@@ -262,6 +264,7 @@ public final class LogTracker {
 
   /// Who acted in one of the last lines.
   func noteActor(_ observation: Observation, line: Int) {
+    if actors.isEmpty && observation.actor == nil { return }
     if actors.isEmpty { actors = Array(repeating: (-1, nil), count: Self.rememberedActors) }
     actors[line % Self.rememberedActors] = (line, observation.actor)
   }
@@ -276,6 +279,12 @@ public final class LogTracker {
   ///
   /// - Returns: Why that was not done to its end, and what has failed.
   private func step(_ observation: Observation, from source: StateSet, into target: StateSet) -> (Outcome?, Fault?) {
+    withUnsafePointer(to: observation) { step(at: $0, from: source, into: target) }
+  }
+
+  private func step(at observation: UnsafePointer<Observation>, from source: StateSet, into target: StateSet) -> (
+    Outcome?, Fault?
+  ) {
     var (source, fault): (StateSet, Fault?) = (source, nil)
     target.removeAll()
     if options.hidden.limit > 0 {
@@ -294,16 +303,14 @@ public final class LogTracker {
         // A guard can fail that the line has nothing to do with.
         ignoringFaults { [coverage, source] in coverage.noteEnabled(in: source[index]) }
       }
-      var job = (tracker: self, observation: observation, origin: source[index], target: target)
+      var job = Job(
+        tracker: .passUnretained(self), observation: observation, origin: source[index], target: .passUnretained(target)
+      )
       do {
-        try catchingFaults(with: &job) {
-          let job = $0!.assumingMemoryBound(
-            to: (tracker: LogTracker, observation: Observation, origin: UnsafePointer<UInt64>, target: StateSet).self)
-          job.pointee.tracker.match(job.pointee.observation, job.pointee.origin, job.pointee.target)
-        }
+        try catchingFaults(with: &job) { $0!.assumingMemoryBound(to: Job.self).pointee.run() }
       } catch {
         let origin = Array(UnsafeBufferPointer(start: source[index], count: source.words))
-        fault = recover(observation, from: origin, into: target) ?? fault
+        fault = recover(observation.pointee, from: origin, into: target) ?? fault
       }
       if workerState.pointee.isTooMany { return (.tooMany, nil) }
     }
@@ -328,25 +335,36 @@ public final class LogTracker {
     return target
   }
 
-  private func match(_ observation: Observation, _ origin: UnsafePointer<UInt64>, _ target: StateSet) {
-    matcher.forEachMatch(from: origin, observation) { state in reach(state, from: origin, target) }
+  /// A line in one state. It holds no references, since it is made for each of them.
+  private struct Job {
+    let tracker: Unmanaged<LogTracker>
+    let observation: UnsafePointer<Observation>
+    let origin: UnsafePointer<UInt64>
+    let target: Unmanaged<StateSet>
+
+    func run() {
+      let (tracker, target) = (tracker.takeUnretainedValue(), target.takeUnretainedValue())
+      tracker.matcher.forEachMatch(from: origin, observation.pointee) { tracker.reach($0, from: origin, target) }
+    }
   }
 
   /// Takes note of a state that a line, or a hidden step, leads to.
   func reach(_ state: UnsafePointer<UInt64>, from origin: UnsafePointer<UInt64>, _ target: StateSet) {
     system.packing.clearPadding(UnsafeMutablePointer(mutating: state))
     let parent = workerState.pointee.broken
-    if parent < 0 {
+    if parent < 0, hasProperties {
       workerState.pointee.broken = brokenOnTheWay(origin, state)
     }
     let (index, isNew) = insert(state, into: target)
     if isNew && workerState.pointee.isHidden { changed.append(index) }
-    if isNew, target.count > options.maxStates || target.memory > options.memory { workerState.pointee.isTooMany = true }
+    if isNew, target.count > 1, target.count > options.maxStates || target.memory > options.memory {
+      workerState.pointee.isTooMany = true
+    }
     defer { workerState.pointee.broken = parent }
     if isTrial { return }
     if countsCoverage { coverage.noteTaken(matcher.trail, line: lineCount) }
     if isNew {
-      if parent < 0 && workerState.pointee.broken >= 0 && firstBroken == nil {
+      if workerState.pointee.broken >= 0 && parent < 0 && firstBroken == nil {
         firstBroken = (Int(workerState.pointee.broken), lineCount)
       }
       var node = workerState.pointee.parent

@@ -16,17 +16,23 @@ public struct Observation {
   public init() {}
 
   /// Whether there is something in it that a specification could disagree with.
-  package var saysSomething: Bool { !fields.isEmpty || alternatives.allSatisfy { !$0.isEmpty } || alternatives.count > 1 }
+  @inlinable package var saysSomething: Bool { alternatives.count != 1 || !alternatives[0].isEmpty || !fields.isEmpty }
 
   /// Whether the mapping has said nothing of the line, which then stands for a step of any action.
-  package var isBlank: Bool { alternatives.isEmpty && fields.isEmpty && parameters.isEmpty }
+  @inlinable package var isBlank: Bool { alternatives.isEmpty && fields.isEmpty && parameters.isEmpty }
 
   public mutating func removeAll() {
-    alternatives.removeAll(keepingCapacity: true)
-    fields.removeAll(keepingCapacity: true)
-    parameters.removeAll(keepingCapacity: true)
+    alternatives = []
+    fields.empty()
+    parameters.empty()
     actor = nil
   }
+}
+
+extension Array {
+  /// Keeps a small capacity for the next line. Where the storage is shared, each copy of it would be a little larger.
+  @inlinable @inline(__always)
+  package mutating func empty() { if !isEmpty { removeAll(keepingCapacity: capacity <= 8) } }
 }
 
 /// Instances of an action of which some parameters are known.

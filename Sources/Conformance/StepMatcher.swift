@@ -11,6 +11,7 @@ final class StepMatcher {
   let system: TransitionSystem
   /// One for each step of a sequence.
   @exclusivity(unchecked) private var levels: [Level] = []
+  private let first: Level
   /// By action, what its parameters' numbers of values are; nil where they range over what is in the state.
   private let counts: [[Int]?]
   /// By action, how many instances there are to try, about.
@@ -64,6 +65,8 @@ final class StepMatcher {
     }
     instanceCounts = counts.map { $0?.reduce(1, *) ?? 32 }
     scratch = .allocate(byteCount: limit, alignment: 16)
+    first = Level(system)
+    levels = [first]
   }
 
   deinit { scratch.deallocate() }
@@ -78,7 +81,19 @@ final class StepMatcher {
     from state: UnsafePointer<UInt64>, _ observation: Observation, _ body: (UnsafePointer<UInt64>) -> Void
   ) {
     trail.removeAll(keepingCapacity: true)
-    for field in observation.fields where field.isBefore && !field.agrees(state, state) { return }
+    guard observation.fields.agree(state, state, isBefore: true) else { return }
+    // Most lines name one instance.
+    if observation.alternatives.count == 1, observation.alternatives[0].count == 1, observation.parameters.isEmpty,
+      let action = observation.alternatives[0][0].action,
+      let ordinal = fixedOrdinal(of: observation.alternatives[0][0], action: action)
+    {
+      work &+= 1
+      return first.scan.successor(of: state, Path.Choice(action: action, ordinal: ordinal)) { choice, successor in
+        guard observation.fields.agree(state, successor, isBefore: false) else { return }
+        trail.append(choice)
+        body(successor)
+      }
+    }
     if observation.alternatives.isEmpty {
       return match(state, from: state, [.any], 0, observation, body)
     }
@@ -89,8 +104,7 @@ final class StepMatcher {
 
   /// The state that one instance leads to; nil where it is not enabled.
   func successor(of state: [UInt64], _ choice: Path.Choice) -> [UInt64]? {
-    if levels.isEmpty { addLevel() }
-    return levels[0].scan.successor(of: state, choice)
+    return first.scan.successor(of: state, choice)
   }
 
   /// Makes steps that were taken elsewhere the trail.
@@ -109,8 +123,8 @@ final class StepMatcher {
     _ observation: Observation, _ body: (UnsafePointer<UInt64>) -> Void
   ) {
     if index == steps.count {
-      for field in observation.fields where !field.isBefore && !field.agrees(origin, state) { return }
-      return body(state)
+      if observation.fields.agree(origin, state, isBefore: false) { body(state) }
+      return
     }
     if levels.count == index { addLevel() }
     forEachInstance(of: steps[index], in: state, observation.parameters, level: levels[index]) { choice, successor in
@@ -131,9 +145,8 @@ final class StepMatcher {
     from state: UnsafePointer<UInt64>, actions: [Int], _ body: (UnsafePointer<UInt64>) -> Void
   ) {
     trail.removeAll(keepingCapacity: true)
-    if levels.isEmpty { addLevel() }
     for action in actions {
-      forEachInstance(of: StepPattern(action: action), in: state, [], level: levels[0]) { choice, successor in
+      forEachInstance(of: StepPattern(action: action), in: state, [], level: first) { choice, successor in
         trail.append(choice)
         body(successor)
         trail.removeLast()
@@ -275,5 +288,14 @@ final class StepMatcher {
     }
     guard case .bytes(_, _, let write) = system.actions[number].identity else { return false }
     return write(state, ordinal, parameter, scratch) >= 0
+  }
+}
+
+extension [StateField] {
+  /// Whether those that are known before the step agree, or those that are known after it.
+  @inline(__always)
+  fileprivate func agree(_ before: UnsafePointer<UInt64>, _ after: UnsafePointer<UInt64>, isBefore: Bool) -> Bool {
+    for index in indices where self[index].isBefore == isBefore && !self[index].agrees(before, after) { return false }
+    return true
   }
 }

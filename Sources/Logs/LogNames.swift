@@ -7,6 +7,7 @@ public final class LogNames {
   private let type: String
   private var numbers: [String: Int] = [:]
   @exclusivity(unchecked) public private(set) var names: [String] = []
+  @exclusivity(unchecked) private var fingerprints: [(print: Fingerprint, number: Int)] = []
   /// The values that a line has named: bit k stands for number k. There are at most 64 identities of a type.
   @exclusivity(unchecked) public private(set) var named: UInt64 = 0
   /// Whether the names were given beforehand. New names are then rejected.
@@ -37,10 +38,18 @@ public final class LogNames {
     return number
   }
 
-  /// The number of a string value, if it is among the first eight names. This allocates no string.
+  /// The number of a name that has appeared, found by the first and the last bytes of its token. This allocates no string.
   func number(of value: LogValue) -> Int? {
-    for number in 0..<min(8, names.count) where value.isString(names[number]) { return noting(number) }
+    guard let print = value.fingerprint else { return nil }
+    for index in fingerprints.indices where fingerprints[index].print == print {
+      let number = fingerprints[index].number
+      if print.isWhole || value.isString(names[number]) { return noting(number) }
+    }
     return nil
+  }
+
+  func remember(_ value: LogValue, as number: Int) {
+    if let print = value.fingerprint, fingerprints.count < 256 { fingerprints.append((print, number)) }
   }
 
   private var list: String {
@@ -49,7 +58,7 @@ public final class LogNames {
 
   /// Fixes the names, in the order of the values. Other names are then rejected.
   func set(_ names: [String]) throws(Failure) {
-    (self.names, numbers, repeated) = ([], [:], [])
+    (self.names, numbers, repeated, fingerprints) = ([], [:], [], [])
     for name in names {
       if numbers[name] != nil {
         repeated.append(name)
@@ -71,8 +80,9 @@ public final class LogNames {
 
 /// The names of all types, for one log.
 public final class LogNameTables {
-  private var tables: [ObjectIdentifier: LogNames] = [:]
-  private var order: [(type: String, names: LogNames)] = []
+  /// In the order in which their first names appeared. There are few, so they are not hashed.
+  @exclusivity(unchecked) package private(set) var byType: [(type: ObjectIdentifier, name: String, table: LogNames)] =
+    []
 
   /// By the name of a type, the names that an earlier reading of the log has found.
   package var reported: [String: [String]] = [:]
@@ -80,29 +90,36 @@ public final class LogNameTables {
   public init() {}
 
   public func table(_ type: ObjectIdentifier, name: String, capacity: Int) -> LogNames {
-    if let table = tables[type] { return table }
-    let table = LogNames(type: name, capacity: capacity)
-    tables[type] = table
-    order.append((name, table))
-    return table
+    if let table = existing(type) { return table }
+    byType.append((type, name, LogNames(type: name, capacity: capacity)))
+    return byType[byType.count - 1].table
   }
 
   /// The table of a type, if a name of it has appeared.
-  public func existing(_ type: ObjectIdentifier) -> LogNames? { tables[type] }
-
-  package var byType: [(type: ObjectIdentifier, name: String, table: LogNames)] {
-    order.compactMap { name, table in tables.first { $1 === table }.map { ($0.key, name, table) } }
+  public func existing(_ type: ObjectIdentifier) -> LogNames? {
+    for index in byType.indices where byType[index].type == type { return byType[index].table }
+    return nil
   }
 
   /// All tables, in the order in which their first names appeared.
-  public var all: [(type: String, names: [String])] { order.map { ($0.type, $0.names.names) } }
+  public var all: [(type: String, names: [String])] { byType.map { ($0.name, $0.table.names) } }
+}
+
+/// The length of a token and its last eight bytes.
+struct Fingerprint: Equatable {
+  var count: Int
+  var last: UInt64
+
+  var isWhole: Bool { count <= 8 }
 }
 
 extension LogValue {
   /// The number that a name stands for; a name that has not appeared before has the next one.
   public func number(in names: LogNames) throws(LogError) -> Int {
     if let known = names.number(of: self) { return known }
-    return try number(of: try name, in: names)
+    let number = try number(of: try name, in: names)
+    names.remember(self, as: number)
+    return number
   }
 
   /// The number of a name that belongs to this value, such as its key.

@@ -36,9 +36,10 @@ extension LogReader {
     let isArrayOfObjects = text.first == UInt8(ascii: "[") && (second ?? UInt8(ascii: "{")) == UInt8(ascii: "{")
     if forms.isEmpty || forms == [.jsonValue], table == nil, parse(line.bytes, into: record, line: line.number) == nil {
       // A file of arrays has an event in each line. A single array has an event in each element.
-      if !forms.isEmpty { return .jsonValue }
-      let next = try lines.peek()?.bytes.trimmed.first
-      if isArrayOfObjects ? next == text.first : text.first == UInt8(ascii: "[") || text.first == next ?? text.first {
+      let next = forms.isEmpty && isArrayOfObjects ? try lines.peek()?.bytes.trimmed.first : text.first
+      if next == text.first {
+        // Such a value has no names to be found by.
+        (record.madeExtras.wasFound, record.madeExtras.wasListed) = (true, true)
         return .jsonValue
       }
     }
@@ -79,7 +80,8 @@ extension LogReader {
     }
     let parts = document.bytes.split(separator: 10)
     // A line that was cut in the midst of a file takes the whole lines behind it for its continuation.
-    let swallowsLines = !wasInArray && parts.dropFirst().contains { $0.first == UInt8(ascii: "{") }
+    let swallowsLines =
+      !wasInArray && parts[0].trimmed.count > 1 && parts.dropFirst().contains { $0.first == UInt8(ascii: "{") }
     let failure = parse(swallowsLines ? Array(parts[0]) : document.bytes, into: record, line: document.line)
     guard let failure else { return }
     guard !swallowsLines, try lines.peek() == nil else { throw failure }

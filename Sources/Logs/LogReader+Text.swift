@@ -53,7 +53,8 @@ extension LogReader {
       line.isUnfinished = window.last!.isUnfinished
       // A pattern can also be written for the envelope.
       if window.count == pattern.lineCount,
-        let fields = pattern.fields(in: line.bytes.text) ?? line.envelope.flatMap({ pattern.fields(in: $0.text(limit: .max)) })
+        let fields = pattern.fields(in: line.bytes.text)
+          ?? line.envelope.flatMap({ pattern.fields(in: $0.text(limit: .max)) })
       {
         try read(line, fields, into: record)
         return true
@@ -88,7 +89,9 @@ extension LogReader {
       parts.append(lines.keep(bytes))
       row.bytes += [10] + bytes
       row.isUnfinished = lines.isUnfinished
-      if row.bytes.count > LogInput.longestLine { throw LogError("a quote is never closed", file: name, line: first.number) }
+      if row.bytes.count > LogInput.longestLine {
+        throw LogError("a quote is never closed", file: name, line: first.number)
+      }
       if bytes.contains(UInt8(ascii: "\"")) { cells = csv.cells(of: row.bytes) }
     }
     guard let cells, cells.contains(where: { !$0.bytes.isEmpty }) else {

@@ -123,10 +123,10 @@ public final class LogReader {
   /// Whether a line of a form that no event has had yet may be other text that happens to have fields.
   private func isDoubtful(_ form: Form, _ record: LogRecord) -> Bool {
     switch form {
-    case .json, .jsonValue, .pattern, .itf, .openTelemetry: false
+    case .json, .pattern, .itf, .openTelemetry: false
     case .splitJSON: !forms.isEmpty && record.text(limit: 3).hasPrefix("{ ")
     case .prefixedJSON: !forms.isEmpty || !LinePrefix(record.extras?.prefix ?? []).isUsual
-    case .logfmt, .prefixedLogfmt, .csv, .envelope: true
+    case .jsonValue, .logfmt, .prefixedLogfmt, .csv, .envelope: true
     }
   }
 

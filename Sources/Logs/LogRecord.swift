@@ -9,7 +9,8 @@ enum TextValue {
 
   /// logfmt and CSV have no types. Writers leave a missing value empty, or spell it in their language.
   init(unquoted word: ArraySlice<UInt8>) {
-    self = word.isEmpty || word.count <= 5 && ["null", "NULL", "<nil>"].contains(word.text) ? .null : .text(Array(word))
+    self =
+      word.isEmpty || word.count <= 5 && ["null", "NULL", "<nil>"].contains(word.text) ? .null : .text(Array(word))
   }
 
   var bytes: [UInt8] { if case .text(let bytes) = self { bytes } else { [] } }
@@ -32,7 +33,9 @@ public final class LogRecord {
 
   /// Counts the lines that were read, to detect a value that was kept from an earlier line.
   @exclusivity(unchecked) private(set) var generation = 0
-  @exclusivity(unchecked) private var bytes: [UInt8] = []
+  /// The first `count` bytes of this memory are in use.
+  @exclusivity(unchecked) private var memory = UnsafeMutableRawBufferPointer.allocate(byteCount: 128, alignment: 1)
+  @exclusivity(unchecked) private var count = 0
   @exclusivity(unchecked) private var json = JSONText()
   /// The length of the line itself. In a line that is not JSON, the names and values of the fields follow it in `bytes`.
   @exclusivity(unchecked) private var textLength = 0
@@ -66,7 +69,11 @@ public final class LogRecord {
     case unfinished
   }
 
-  var tokens: [JSONText.Token] { json.tokens }
+  @inline(__always) var tokens: [JSONText.Token] { json.tokens }
+
+  @inline(__always) private var bytes: UnsafeRawBufferPointer {
+    UnsafeRawBufferPointer(start: memory.baseAddress, count: count)
+  }
 
   package internal(set) var origin: RecordOrigin? {
     get { extras?.origin }
@@ -80,12 +87,17 @@ public final class LogRecord {
     extras?.ambiguousName.map { error("the field occurs twice, with different values", path: $0) }
   }
 
+  /// Whether somebody wants to know which fields are read.
+  @inline(__always) var isWatched: Bool { use != nil || extras != nil || mayRepeatNames }
+
   var madeExtras: Extras {
     if extras == nil { extras = Extras() }
     return extras!
   }
 
   public init() {}
+
+  deinit { memory.deallocate() }
 
   /// Reads a line of JSON.
   public func read(_ text: some Collection<UInt8>, file: String, line: Int) throws(LogError) {
@@ -115,8 +127,8 @@ public final class LogRecord {
     begin(text, file, line)
     mayRepeatNames = true
     func append(_ more: some Collection<UInt8>) -> Range<Int> {
-      bytes += more
-      return bytes.count - more.count..<bytes.count
+      Array(more).withUnsafeBytes(self.append)
+      return count - more.count..<count
     }
     let members = fields.map { name, value -> (key: Range<Int>, value: Range<Int>?) in
       guard case .text(let text) = value else { return (append(name.utf8), nil) }
@@ -128,8 +140,19 @@ public final class LogRecord {
   private func begin(_ text: UnsafeRawBufferPointer, _ file: String, _ line: Int) {
     (self.file, self.line, textLength) = (file, line, text.count)
     (generation, mayRepeatNames, extras) = (generation + 1, false, nil)
-    bytes.removeAll(keepingCapacity: true)
-    bytes.append(contentsOf: text.assumingMemoryBound(to: UInt8.self))
+    count = 0
+    append(text)
+  }
+
+  private func append(_ text: UnsafeRawBufferPointer) {
+    if count + text.count > memory.count {
+      let larger = UnsafeMutableRawBufferPointer.allocate(byteCount: 2 * (count + text.count), alignment: 1)
+      larger.copyMemory(from: bytes)
+      memory.deallocate()
+      memory = larger
+    }
+    UnsafeMutableRawBufferPointer(rebasing: memory[count...]).copyMemory(from: text)
+    count += text.count
   }
 
   public func error(_ reason: String, path: String = "") -> LogError {
@@ -157,8 +180,10 @@ public final class LogRecord {
 
   /// The line as it stands in the log, cut where it is long. An object of several lines becomes one line.
   public func text(limit: Int) -> String {
-    var text = bytes.withUnsafeBufferPointer { String(decoding: $0[..<textLength], as: UTF8.self) }
-    if text.utf8.contains(10) { text = text.utf8.split(separator: 10).map(\.trimmed.text).joined(separator: " ") }
+    var text = String(decoding: UnsafeRawBufferPointer(rebasing: bytes[..<textLength]), as: UTF8.self)
+    if bytes[..<textLength].contains(10) {
+      text = text.utf8.split(separator: 10).map(\.trimmed.text).joined(separator: " ")
+    }
     return textLength <= limit || text.count <= limit ? text : text.prefix(limit - 1) + "…"
   }
 
@@ -179,25 +204,48 @@ public final class LogRecord {
 
   @inline(__always)
   func isEqual(_ token: JSONText.Token, _ text: String) -> Bool {
-    if token.kind == .escapedString { return string(token) == text }
-    let count = Int(token.end &- token.start)
     var text = text
-    return text.withUTF8 { key in
-      guard key.count == count else { return false }
-      return bytes.withUnsafeBufferPointer { bytes in
-        let start = Int(token.start)
-        for k in 0..<count where bytes[start &+ k] != key[k] { return false }
-        return true
+    return text.withUTF8 { isEqual(token, $0) }
+  }
+
+  @inline(__always)
+  func isEqual(_ token: JSONText.Token, _ text: UnsafeBufferPointer<UInt8>) -> Bool {
+    if token.kind == .escapedString { return string(token).utf8.elementsEqual(text) }
+    guard text.count == Int(token.end &- token.start) else { return false }
+    let start = memory.baseAddress.unsafelyUnwrapped + Int(token.start)
+    for offset in 0..<text.count where start.load(fromByteOffset: offset, as: UInt8.self) != text[offset] {
+      return false
+    }
+    return true
+  }
+
+  /// The index of the first key of an object that has this name.
+  func key(_ name: String, of object: Int) -> Int? {
+    var name = name
+    return name.withUTF8 { name in
+      tokens.withUnsafeBufferPointer { tokens in
+        guard tokens[object].kind == .object else { return nil }
+        var child = object &+ 1
+        while child < Int(tokens[object].next) {
+          if isEqual(tokens[child], name) { return child }
+          child = Int(tokens[child &+ 1].next)
+        }
+        return nil
       }
     }
   }
 
   func string(_ token: JSONText.Token) -> String {
-    let range = Int(token.start)..<Int(token.end)
-    return bytes.withUnsafeBytes { bytes in
-      let text = UnsafeRawBufferPointer(rebasing: bytes[range])
-      return token.kind == .escapedString ? unescaped(text) : String(decoding: text, as: UTF8.self)
-    }
+    let text = UnsafeRawBufferPointer(rebasing: bytes[Int(token.start)..<Int(token.end)])
+    return token.kind == .escapedString ? unescaped(text) : String(decoding: text, as: UTF8.self)
+  }
+
+  /// Nil unless it is an integer, or a string without escapes.
+  func fingerprint(_ token: JSONText.Token) -> Fingerprint? {
+    guard token.kind == .string || token.kind == .integer else { return nil }
+    var last: UInt64 = 0
+    for offset in Int(max(token.start, token.end &- 8))..<Int(token.end) { last = last << 8 | UInt64(memory[offset]) }
+    return Fingerprint(count: Int(token.end &- token.start), last: last)
   }
 
   /// The token as JSON.
@@ -207,26 +255,40 @@ public final class LogRecord {
   }
 
   func integer(_ token: JSONText.Token) -> Int? {
-    bytes.withUnsafeBufferPointer { bytes in
-      var offset = Int(token.start)
-      let end = Int(token.end)
-      let isNegative = offset < end && bytes[offset] == UInt8(ascii: "-")
-      if isNegative { offset += 1 }
-      guard offset < end else { return nil }
-      var value = 0
-      while offset < end {
-        let digit = bytes[offset] &- UInt8(ascii: "0")
-        guard digit < 10 else { return nil }
-        let (product, isTooLarge) = value.multipliedReportingOverflow(by: 10)
-        let (sum, overflows) =
-          isNegative
-          ? product.subtractingReportingOverflow(Int(digit)) : product.addingReportingOverflow(Int(digit))
-        if isTooLarge || overflows { return nil }
-        value = sum
-        offset += 1
-      }
-      return value
+    var offset = Int(token.start)
+    let end = Int(token.end)
+    let isNegative = offset < end && bytes[offset] == UInt8(ascii: "-")
+    if isNegative { offset += 1 }
+    guard offset < end else { return nil }
+    var value = 0
+    while offset < end {
+      let digit = bytes[offset] &- UInt8(ascii: "0")
+      guard digit < 10 else { return nil }
+      let (product, isTooLarge) = value.multipliedReportingOverflow(by: 10)
+      let (sum, overflows) =
+        isNegative
+        ? product.subtractingReportingOverflow(Int(digit)) : product.addingReportingOverflow(Int(digit))
+      if isTooLarge || overflows { return nil }
+      value = sum
+      offset += 1
     }
+    return value
+  }
+
+  /// A number without an exponent that has up to 15 digits. Both it and the power of ten are then exact, and so is their
+  /// quotient after rounding.
+  func shortDecimal(_ token: JSONText.Token) -> Double? {
+    guard token.end - token.start <= 16 else { return nil }
+    var (digits, scale, hasPoint) = (0, 1.0, false)
+    for byte in bytes[Int(token.start)..<Int(token.end)] {
+      if byte.isDigit {
+        (digits, scale) = (digits * 10 + Int(byte - UInt8(ascii: "0")), hasPoint ? scale * 10 : scale)
+      } else {
+        guard byte == UInt8(ascii: ".") else { return nil }
+        hasPoint = true
+      }
+    }
+    return Double(digits) / scale
   }
 
   /// The path of a token in the line: `msg.entries[2]`.

@@ -43,18 +43,13 @@ public struct LogValue {
   public subscript(name: String) -> LogValue {
     validate()
     guard let token else { return self }
-    if record.tokens[token].kind == .object {
-      var child = token + 1
-      let end = Int(record.tokens[token].next)
-      while child < end {
-        if record.isEqual(record.tokens[child], name) {
-          record.use?.noteRead(name)
-          record.extras?.wasFound = true
-          if record.mayRepeatNames { noteRepetition(of: name, at: child, before: end) }
-          return LogValue(self, token: child + 1)
-        }
-        child = Int(record.tokens[child + 1].next)
+    if let key = record.key(name, of: token) {
+      if record.isWatched {
+        record.use?.noteRead(name)
+        record.extras?.wasFound = true
+        if record.mayRepeatNames { noteRepetition(of: name, at: key, before: Int(record.tokens[token].next)) }
       }
+      return LogValue(self, token: key + 1)
     }
     if token == 0, let envelope = record.extras?.envelope {
       envelope.context = record.context
@@ -153,6 +148,8 @@ public struct LogValue {
 
   // MARK: Values
 
+  /// A string.
+  ///
   /// - Throws: `LogError` where it is no string, or missing.
   public var string: String {
     get throws(LogError) {
@@ -187,13 +184,18 @@ public struct LogValue {
     get throws(LogError) {
       let token = record.tokens[try existing()]
       if token.kind == .integer, let value = record.integer(token) { return Double(value) }
+      if token.kind == .number, let value = record.shortDecimal(token) { return value }
       let isNumber = token.kind == .integer || token.kind == .number || token.kind == .string
-      guard isNumber, let value = Double(record.string(token)), !value.isNaN else { throw error("\(shown) is no number") }
+      guard isNumber, let value = Double(record.string(token)), !value.isNaN else {
+        throw error("\(shown) is no number")
+      }
       guard value.isFinite else { throw error("\(shown) is too large") }
       return value
     }
   }
 
+  /// A truth value, also in a string.
+  ///
   /// - Throws: `LogError` where it is neither `true` nor `false`, or missing.
   public var boolean: Bool {
     get throws(LogError) {
@@ -271,6 +273,11 @@ public struct LogValue {
 }
 
 extension LogValue {
+  var fingerprint: Fingerprint? {
+    validate()
+    return token.flatMap { record.fingerprint(record.tokens[$0]) }
+  }
+
   /// The value as JSON.
   var source: String { token.map { record.source(record.tokens[$0]) } ?? "null" }
 }

@@ -87,7 +87,8 @@ extension VerificationReport {
         "\(file.name)\(format): \(grouped(file.read)) read, \(grouped(file.matched)) matched, "
           + "\(grouped(file.skipped)) skipped, \(grouped(file.checked)) checked")
       if let first = file.otherText.first {
-        let count = file.other == 1 ? "1 line is no event: line" : "\(grouped(file.other)) lines are no events, first line"
+        let count =
+          file.other == 1 ? "1 line is no event: line" : "\(grouped(file.other)) lines are no events, first line"
         lines.append("  \(count) \(first.line): \(first.text.count > 100 ? first.text.prefix(99) + "…" : first.text)")
       }
       if let cutOff = file.cutOff { lines.append("  line \(cutOff.line) was left out, since \(cutOff.text)") }

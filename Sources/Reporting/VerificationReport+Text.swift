@@ -85,7 +85,8 @@ extension VerificationReport {
       notes.append("the mapping looks for fields that no line has: \(fieldsNotFound.joined(separator: ", "))")
     }
     if !fieldsNotRead.isEmpty {
-      notes.append("fields that the mapping does not read: \(fieldsNotRead.joined(separator: ", "))")
+      let more = fieldsNotRead.count > 10 ? ", and \(fieldsNotRead.count - 10) more" : ""
+      notes.append("fields that the mapping does not read: \(fieldsNotRead.prefix(10).joined(separator: ", "))\(more)")
     }
     return notes
   }
@@ -129,7 +130,8 @@ extension VerificationReport.Rejection {
       let some = candidate.states < states ? style.dim(" [in \(grouped(candidate.states))]") : ""
       lines.append("    " + candidate.text(style, in: specification) + some)
       if let condition = candidate.condition {
-        let values = candidate.values.isEmpty ? "" : " with " + candidate.values.prefix(6).map(cut).joined(separator: ", ")
+        let values =
+          candidate.values.isEmpty ? "" : " with " + candidate.values.prefix(6).map(cut).joined(separator: ", ")
         lines.append("      \(cut(condition)) is false\(values)")
       }
     }
@@ -158,12 +160,13 @@ extension VerificationReport.Rejection {
       let place = process.place?.text(withFile: true) ?? ""
       let name = process.name == process.place?.file ? "" : "\(process.name): "
       switch process.standing {
-      case .finished: return "\(process.name): all its lines fit"
+      case .finished: return "\(process.name): has no more lines"
       case .blamed: return "\(name)\(place) is the line above"
       case .waits: return "\(name)\(place) waits for \(process.waitsFor?.text(withFile: true) ?? "another process")"
       case .stuck:
         let candidate = others.first { $0.place == process.place }?.candidates.first
-        return "\(name)\(place) does not fit either" + (candidate.map { ": " + $0.text(style, in: specification) } ?? "")
+        return "\(name)\(place) does not fit either"
+          + (candidate.map { ": " + $0.text(style, in: specification) } ?? "")
       }
     }
     return lines + (processes.count > 20 ? ["and \(grouped(processes.count - 20)) more"] : [])

@@ -65,6 +65,8 @@ import Testing
     let expected = """
       bad.ndjson: rejected at line 3
         3 lines, TIME
+        bad.ndjson (JSON): 3 read, 3 matched, 0 skipped, 3 checked
+        order: that of the lines
         fields that the mapping does not read: op
 
         3: {"tmState": [{"op": "Update", "path": [], "args": ["done"]}], "event": "TMCommit"}
@@ -151,12 +153,12 @@ import Testing
         { cat $log; kill -TERM $!; wait $!; } > $log.pipe
         echo $? >> codes
       done
-      cat codes early.err late.out
+      cat codes early.out late.out
       """)
+    #expect(outcome.output.hasPrefix("20\n20\n"), "\(outcome.output)")
     #expect(
-      outcome.output.hasPrefix(
-        "20\n20\ndistcheck: standard input: interrupted\nstandard input: inconclusive: interrupted; nothing is wrong up to there\n"
-      ), "\(outcome.output)")
+      outcome.output.ranges(of: "standard input: inconclusive: interrupted; nothing is wrong up to there\n").count == 2,
+      "\(outcome.output)")
   }
 
   @Test func packed() async throws {
@@ -195,7 +197,10 @@ import Testing
 
   @Test(
     arguments: [
-      (["x"], "l.ndjson:1: it is no JSON (column 1)"),
+      (
+        ["x", "y"],
+        "l.ndjson: none of its 2 lines is JSON, logfmt or CSV with a field that the mapping reads; for text, give --pattern"
+      ),
       (
         ["{\"event\": \"RMPrepare\", \"event_args\": [\"rm-9\"]}"],
         "l.ndjson:1: event_args[0]: \"rm-9\" is not one of ResourceManager: rm-0, rm-1"
@@ -229,8 +234,8 @@ import Testing
   @Test func truncated() async throws {
     try write("l.ndjson", [Self.good[0], String(Self.good[1].dropLast(5))], ending: "")
     let outcome = try await verify("l.ndjson")
-    #expect(outcome.code == 65)
-    #expect(outcome.errors.hasPrefix("distcheck: l.ndjson:2: the last line is cut off: "))
+    #expect(outcome.code == 0)
+    #expect(outcome.output.contains("line 2 was left out, since the last line is cut off: "), "\(outcome.output)")
   }
 
   @Test func usage() async throws {

@@ -22,7 +22,9 @@ public func fuzz(_ bytes: UnsafePointer<UInt8>, _ count: Int) -> CInt {
   for format in [LogFormat.json, .itf] + text {
     guard let reader = try? LogReader(path: "/proc/self/fd/\(file)", name: "log", format: format) else { continue }
     let record = LogRecord()
-    while (try? reader.next(into: record)) == true { visit(record.root, depth: 0) }
+    while (try? reader.next(into: record)) == true {
+      if count % 2 == 0 || !reader.dismisses(record, after: nil) { visit(record.root, depth: 0) }
+    }
   }
   // A record that is used again must not remember what was in it.
   let record = LogRecord()
@@ -38,9 +40,11 @@ public func fuzz(_ bytes: UnsafePointer<UInt8>, _ count: Int) -> CInt {
 private func visit(_ value: LogValue, depth: Int) {
   _ = (value.shown, value.kind, value.isPresent, value.error("").description)
   _ = (try? value.integer, try? value.number, try? value.boolean, try? value.string, try? value.name)
+  _ = (try? value.time, try? value.parsed)
   for element in (try? value.elements) ?? [] where depth < 6 { visit(element, depth: depth + 1) }
   for (name, field) in (try? value.fields) ?? [] where depth < 6 {
-    precondition(value[name].isPresent == field.isPresent)
+    // Of two fields with one name, the subscript finds the first.
+    precondition(value[name].kind != .missing)
     visit(field, depth: depth + 1)
   }
 }

@@ -1,5 +1,11 @@
 import DistCheckCore
 
+#if canImport(Glibc)
+  import Glibc
+#else
+  import Darwin
+#endif
+
 /// Finds out by trial whether an event can be taken before all events that are concurrent with it.
 ///
 /// An event that is a left mover (Lipton 1975) loses nothing by coming first. The guards of a specification and the
@@ -14,12 +20,12 @@ final class CommutationTrials {
   private static let mostStates = 64
 
   /// Whether an event was taken to commute although it was not tried with all concurrent events.
-  private(set) var wasCutShort = false
+  @exclusivity(unchecked) private(set) var wasCutShort = false
 
   private var kinds: [Int: Int] = [:]
   private static let mostKinds = 1024
   /// For two kinds of events, how often they have commuted; `UInt8.max` if they once have not.
-  @exclusivity(unchecked) private var record = [UInt8](repeating: 0, count: mostKinds * mostKinds)
+  private let record = calloc(mostKinds * mostKinds, 1).assumingMemoryBound(to: UInt8.self)
 
   /// By process, the bits of the state that its events have changed.
   @exclusivity(unchecked) private var changes: [UInt64]
@@ -34,6 +40,8 @@ final class CommutationTrials {
     changes = Array(repeating: 0, count: events.capacity * words)
     sets = (0..<5).map { [words] _ in StateSet(words: words) }
   }
+
+  deinit { free(record) }
 
   /// Replaces a set by the states after an event.
   private func step(_ event: LoggedEvent, from source: StateSet, into target: StateSet, evenIfBroken: Bool) {
@@ -100,7 +108,9 @@ final class CommutationTrials {
       let agrees =
         (1...Self.mostStates).contains(with.count) && without.count <= Self.mostStates
         && (0..<spare.count).allSatisfy { !with.insert(spare[$0], broken: -1).isNew }
-      if let pair = pair(event, other), record[pair] < .max { record[pair] = agrees ? min(record[pair] + 1, .max - 1) : .max }
+      if let pair = pair(event, other), record[pair] < .max {
+        record[pair] = agrees ? min(record[pair] + 1, .max - 1) : .max
+      }
       if !agrees { return false }
     }
     return false
@@ -111,7 +121,8 @@ final class CommutationTrials {
   /// Whether each event that can come before this one is of a kind that has always commuted with its kind, and often.
   func isTrusted(_ event: LoggedEvent, at cut: Cut) -> Bool {
     var isCutShort = false
-    let length = length
+    let (length, row) = (length, event.kind ?? kind(of: event))
+    guard row < Self.mostKinds else { return false }
     for number in events.processes.indices where number != event.process {
       let process = events.processes[number]
       var index = Int(cut[number])
@@ -120,7 +131,10 @@ final class CommutationTrials {
           isCutShort = true
           break
         }
-        guard let pair = pair(event, other), record[pair] >= thresholds.trust, record[pair] < .max else { return false }
+        let column = other.kind ?? kind(of: other)
+        guard column < Self.mostKinds else { return false }
+        let count = record[row * Self.mostKinds + column]
+        if count < thresholds.trust || count == .max { return false }
         index += 1
       }
     }
@@ -183,7 +197,8 @@ extension Layout {
     switch kind {
     case .subset: break
     case .record(let fields): for field in fields { field.layout.widen(toWholeValues: mask + field.offset) }
-    case .map(let keys, let value): for index in keys.indices { value.widen(toWholeValues: mask + index * value.stride) }
+    case .map(let keys, let value):
+      for index in keys.indices { value.widen(toWholeValues: mask + index * value.stride) }
     default:
       guard UnsafeRawBufferPointer(start: mask, count: size).contains(where: { $0 != 0 }) else { return }
       mask.initializeMemory(as: UInt8.self, repeating: .max, count: size)

@@ -6,10 +6,10 @@ typealias Cut = UnsafePointer<UInt32>
 extension ConcurrentEvents {
   /// The earliest time of an event behind a cut.
   func earliestTime(at cut: Cut) -> Double {
-    guard skew != nil else { return .infinity }
+    guard skew != nil, !ignoresTimes else { return .infinity }
     var earliest = Double.infinity
     for number in processes.indices {
-      if let next = processes[number][Int(cut[number])] { earliest = min(earliest, next.earliest) }
+      earliest = min(earliest, processes[number].earliest(at: Int(cut[number])))
     }
     return earliest
   }

@@ -13,10 +13,13 @@ package final class ConcurrentEvents {
     /// How many events were read, and how many of them some behaviour has passed.
     @exclusivity(unchecked) var count = 0
     @exclusivity(unchecked) var followed = 0
-    var latestTime = -Double.infinity
-    var lastClock: [String: Int]?
+    @exclusivity(unchecked) var latestTime = -Double.infinity
+    @exclusivity(unchecked) var lastClock: [String: Int]?
 
     init(name: String, source: Int) { (self.name, self.source) = (name, source) }
+
+    /// As a number, since a reference to the event would be counted.
+    func earliest(at index: Int) -> Double { index - first < events.count ? events[index - first].earliest : .infinity }
 
     /// Nil behind the events that are known.
     subscript(index: Int) -> LoggedEvent? { index - first < events.count ? events[index - first] : nil }
@@ -35,15 +38,19 @@ package final class ConcurrentEvents {
     let next: () throws -> LoggedEvent?
     var count = 0
     var isFinished = false
+    /// That of the process of its last event, which is mostly that of the next.
+    var lastName: Int?
     var latestTime = -Double.infinity
   }
 
   let skew: Double?
+  /// Set to find out whether the skew is too small.
+  @exclusivity(unchecked) var ignoresTimes = false
   @exclusivity(unchecked) private(set) var processes: [Process] = []
   @exclusivity(unchecked) private(set) var names: [Name] = []
   private var numbers: [String: Int] = [:]
   @exclusivity(unchecked) private var sources: [Source]
-  private(set) var messages = MessageTable()
+  @exclusivity(unchecked) private(set) var messages = MessageTable()
   private let lookahead: Int
   private let dependsOnOrder: () -> Bool
 
@@ -52,15 +59,15 @@ package final class ConcurrentEvents {
   /// Whether all files were read to their ends.
   @exclusivity(unchecked) package private(set) var isComplete = false
   /// How many processes a cut has room for.
-  private(set) var capacity = Int.max
-  private var followedTime = -Double.infinity
-  private var isInterleaved = false
-  private var keepsEvents = true
+  @exclusivity(unchecked) private(set) var capacity = Int.max
+  @exclusivity(unchecked) private var followedTime = -Double.infinity
+  @exclusivity(unchecked) private var isInterleaved = false
+  @exclusivity(unchecked) private var keepsEvents = true
   /// Whether a late event could have come next at a cut that the search had expanded without it.
   private var hasMissedOrders = false
-  private(set) var hasTimes = false
-  private(set) var hasClocks = false
-  private var firstWithoutClock: LoggedEvent?
+  @exclusivity(unchecked) private(set) var hasTimes = false
+  @exclusivity(unchecked) private(set) var hasClocks = false
+  @exclusivity(unchecked) private var firstWithoutClock: LoggedEvent?
 
   /// - Parameters:
   ///   - sources: For each log, a function that reads its next event.
@@ -102,7 +109,10 @@ package final class ConcurrentEvents {
   }
 
   private func add(_ event: LoggedEvent, from source: Int) throws {
-    let name = number(of: event.processName)
+    if sources[source].lastName.map({ names[$0].text != event.processName }) ?? true {
+      sources[source].lastName = number(of: event.processName)
+    }
+    let name = sources[source].lastName!
     if names[name].process == nil {
       guard processes.count < capacity else { throw NeedsWholeLog() }
       names[name].process = processes.count
@@ -143,7 +153,9 @@ package final class ConcurrentEvents {
       throw event.error("it has no time")
     }
     if time < process.latestTime - skew {
-      throw event.error("time runs backwards by more than the skew of \(skew): \(time) after \(process.latestTime)")
+      throw event.error(
+        "time runs backwards by more than the skew of \(skew): it is \(((process.latestTime - time) * 1e6).rounded() / 1e6) before that of an earlier line"
+      )
     }
     if time < followedTime - skew { throw NeedsWholeLog() }
     process.latestTime = max(process.latestTime, time)

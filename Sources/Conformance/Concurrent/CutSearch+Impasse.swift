@@ -21,8 +21,8 @@ package struct Impasse {
   /// The event that is most likely wrong.
   package var blamed: LoggedEvent
   package var hints: [Hint]
-  /// An event after which the blamed one would fit, but which is ordered behind it.
-  package var laterHelper: LoggedEvent?
+  /// Whether the events would fit if their times did not order them.
+  package var fitsWithoutTimes = false
   package var processes: [(name: String, standing: Standing)]
   /// How many events the best order has.
   package var followed: Int
@@ -51,7 +51,8 @@ extension CutSearch {
       isConclusive: !isTruncated && !(isReduced && trials.wasCutShort && hopeless.count < stuck.count))
     var goal = cut
     for event in stuck { goal[event.process] += 1 }
-    if try halt == nil && followBroken(to: goal), let found, let (event, number) = level(found.level).breaks[found.node] {
+    if try halt == nil && followBroken(to: goal), let found, let (event, number) = level(found.level).breaks[found.node]
+    {
       let note = level(found.level).nodes.note(found.node)
       adopt(found.node, at: found.level)
       rewind(to: number)
@@ -71,13 +72,25 @@ extension CutSearch {
     _ impasse: inout Impasse
   ) {
     // Other processes are often stuck only because they wait for the wrong line. Changing their lines then does not help.
-    impasse.blamed = suspects.first { event in hopeless.contains { $0 === event } } ?? suspects[0]
-    let goal = further(than: cut, atLeast: goal)
-    for event in suspects.prefix(8) where !tracker.isStopped {
+    let sorted =
+      suspects.filter { event in hopeless.contains { $0 === event } }
+      + suspects.filter { event in !hopeless.contains { $0 === event } }
+    let (stuck, goal) = (goal, further(than: cut, atLeast: goal))
+    var best = (hasHints: -1, freed: 0, passed: 0)
+    impasse.blamed = sorted[0]
+    for event in sorted.prefix(8) where !tracker.isStopped {
       let hints = hints(for: event, at: cut, goal: goal)
-      guard !hints.isEmpty else { continue }
-      (impasse.blamed, impasse.hints) = (event, hints)
-      break
+      var after = cut
+      after[event.process] += 1
+      // Whatever was wrong with the line, it should have been one step, or none.
+      for lines in [[Observation()], []] {
+        let reached = advance(toward: goal, from: tracker.current, following: lines, at: after) ?? cut
+        let score = (
+          hints.isEmpty ? 0 : 1, stuck.indices.count { reached[$0] >= stuck[$0] },
+          goal.indices.reduce(0) { $0 + Int(min(reached[$1], goal[$1])) }
+        )
+        if score > best { (best, impasse.blamed, impasse.hints) = (score, event, hints) }
+      }
     }
     let (source, reached) = (tracker.current, tracker.emptySet())
     let (_, fault) = tracker.step(impasse.blamed, number: deepest + 1, from: source, into: reached)
@@ -87,8 +100,10 @@ extension CutSearch {
       bestCut[impasse.blamed.process] += 1
     } else if let (fault, part) = fault {
       impasse.cause = .fails(fault, part: part)
-    } else {
-      impasse.laterHelper = laterHelper(of: impasse.blamed, at: cut)
+    } else if events.skew != nil {
+      events.ignoresTimes = true
+      impasse.fitsWithoutTimes = reaches(goal, from: tracker.current, following: [], at: cut)
+      events.ignoresTimes = false
     }
   }
 
@@ -103,7 +118,9 @@ extension CutSearch {
   @discardableResult
   private func adopt(_ node: Int, at number: Int) -> [UInt32] {
     let (nodes, states) = (level(number).nodes, StateSet(words: stateWords))
-    func cut(of node: Int) -> [UInt32] { Array(UnsafeBufferPointer(start: self.cut(of: nodes[node]), count: events.capacity)) }
+    func cut(of node: Int) -> [UInt32] {
+      Array(UnsafeBufferPointer(start: self.cut(of: nodes[node]), count: events.capacity))
+    }
     let own = cut(of: node)
     for other in [node] + (0..<nodes.count).filter({ $0 != node && nodes.note($0).broken < 0 && cut(of: $0) == own }) {
       states.setNode(nodes.note(other).node, of: states.insert(nodes[other], broken: nodes.note(other).broken).index)
@@ -156,8 +173,17 @@ extension CutSearch {
     return hints
   }
 
-  /// Whether some lines fit, and the events from a cut on then reach a goal if each time the first that fits is taken.
-  private func reaches(_ goal: [UInt32], from states: StateSet, following lines: [Observation], at start: [UInt32]) -> Bool {
+  private func reaches(_ goal: [UInt32], from states: StateSet, following lines: [Observation], at start: [UInt32])
+    -> Bool
+  {
+    advance(toward: goal, from: states, following: lines, at: start).map { zip($0, goal).allSatisfy { $0 >= $1 } }
+      ?? false
+  }
+
+  /// The cut that the events reach after some lines if each time the first that fits is taken; nil if the lines do not fit.
+  private func advance(
+    toward goal: [UInt32], from states: StateSet, following lines: [Observation], at start: [UInt32]
+  ) -> [UInt32]? {
     var (states, cut) = (states, start)
     func follow(_ observation: Observation) -> Bool {
       guard states.count <= 1000, !tracker.isStopped else { return false }
@@ -165,25 +191,15 @@ extension CutSearch {
       if next.count > 0 { states = next }
       return next.count > 0
     }
-    guard lines.allSatisfy(follow) else { return false }
-    for _ in 0..<200 {
-      if zip(cut, goal).allSatisfy({ $0 >= $1 }) { return true }
+    guard lines.allSatisfy(follow) else { return nil }
+    for _ in 0..<200 where zip(cut, goal).contains(where: { $0 < $1 }) {
       // Events within the goal come first, so that a process that can run on for ever does not use up the steps.
       let next = events.next(at: cut)
       let sorted = next.filter { $0.index < goal[$0.process] } + next.filter { $0.index >= goal[$0.process] }
-      guard let event = sorted.first(where: { $0.isSkipped || follow($0.observation) }) else { return false }
+      guard let event = sorted.first(where: { $0.isSkipped || follow($0.observation) }) else { break }
       cut[event.process] += 1
     }
-    return false
-  }
-
-  /// The next event of another process, if it fits, makes an event fit, and is ordered behind it.
-  private func laterHelper(of event: LoggedEvent, at cut: [UInt32]) -> LoggedEvent? {
-    events.processes.indices.lazy.filter { $0 != event.process }.compactMap { self.events.processes[$0][Int(cut[$0])] }
-      .first { [self] other in
-        !other.isSkipped && events.isAfter(other, event)
-          && reaches([], from: tracker.current, following: [other.observation, event.observation], at: cut)
-      }
+    return cut
   }
 }
 

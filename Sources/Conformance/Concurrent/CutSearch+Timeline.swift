@@ -12,7 +12,8 @@ extension CutSearch {
     guard tracker.current.count > 0 else { return [:] }
     let kept = keptEvents
     var found: [Int: LoggedEvent] = [:]
-    for step in tracker.history.steps(to: tracker.current.note(0).node, last: LogTracker.shownSteps) where step.action >= 0 {
+    for step in tracker.history.steps(to: tracker.current.note(0).node, last: LogTracker.shownSteps)
+    where step.action >= 0 {
       guard let event = kept[Int(step.event)] else { continue }
       found[Int(step.line)] = event
       tracker.noteActor(event.observation, line: Int(step.line))
@@ -23,7 +24,9 @@ extension CutSearch {
   /// The behaviours that fit the last events, as `LogTracker.drawing(_:)` has them.
   package func drawing() -> [String] {
     let kept = keptEvents
-    return tracker.drawing { (step: BehaviourHistory.Node) in kept[Int(step.event)].map { "\($0.file):\($0.line)" } ?? "" }
+    return tracker.drawing { (step: BehaviourHistory.Node) in
+      kept[Int(step.event)].map { "\($0.file):\($0.line)" } ?? ""
+    }
   }
 
   /// Whether the best behaviour has passed an event.
@@ -35,19 +38,24 @@ extension CutSearch {
   /// The last events of each process that the best behaviour has passed, in its order, and then the next event of each.
   ///
   /// - Returns: With each event its level, and the indices of the events whose messages or clocks it has received.
-  package func timeline(eventsPerProcess count: Int) -> [(event: LoggedEvent, level: Int?, isPassed: Bool, causes: [Int])] {
+  package func timeline(eventsPerProcess count: Int) -> [(
+    event: LoggedEvent, level: Int?, isPassed: Bool, causes: [Int]
+  )] {
     let levels = Dictionary(lastEvents().map { ($1.number, $0) }) { $1 }
     var cut = bestCut.indices.map { number in
       number < events.processes.count ? UInt32(max(events.processes[number].first, Int(bestCut[number]) - count)) : 0
     }
     var shown: [LoggedEvent] = []
-    while let next = events.next(at: cut).filter(isPassed).min(by: { levels[$0.number] ?? 0 < levels[$1.number] ?? 0 }) {
+    while let next = events.next(at: cut).filter(isPassed).min(by: { levels[$0.number] ?? 0 < levels[$1.number] ?? 0 })
+    {
       shown.append(next)
       cut[next.process] += 1
     }
     let rest = events.processes.indices.compactMap { events.processes[$0][Int(bestCut[$0])] }
     shown += rest.sorted { $0.rank < $1.rank }
-    return shown.map { event in (event, levels[event.number], isPassed(event), shown.indices.filter { isCause(shown[$0], of: event) }) }
+    return shown.map { event in
+      (event, levels[event.number], isPassed(event), shown.indices.filter { isCause(shown[$0], of: event) })
+    }
   }
 
   private func isCause(_ other: LoggedEvent, of event: LoggedEvent) -> Bool {

@@ -24,7 +24,7 @@ package final class CutSearch {
     /// Nodes of which trials have left out events.
     @exclusivity(unchecked) var deferred: [Int32] = []
     /// For a node that has broken a property, the event that has, and the level after it.
-    var breaks: [Int: (event: LoggedEvent?, level: Int)] = [:]
+    @exclusivity(unchecked) var breaks: [Int: (event: LoggedEvent?, level: Int)] = [:]
 
     init(_ nodes: StateSet) { self.nodes = nodes }
   }
@@ -49,7 +49,7 @@ package final class CutSearch {
   @exclusivity(unchecked) private var levels: [Level] = []
   @exclusivity(unchecked) private var offset = 0
   @exclusivity(unchecked) private(set) var lowest = 0
-  private var spareLevels: [Level] = []
+  @exclusivity(unchecked) private var spareLevels: [Level] = []
   /// The highest level with a node that has broken nothing.
   @exclusivity(unchecked) private(set) var deepest = 0
   /// No level above these has an open, or a deferred, node.
@@ -59,24 +59,23 @@ package final class CutSearch {
   @exclusivity(unchecked) private var bottomOpen = 0
   @exclusivity(unchecked) private var openCount = 0
   @exclusivity(unchecked) private var nodeCount = 0
-  package private(set) var mostNodes = 0
   /// Nodes that were added: in all, while settling, and up to the last time that `deepest` grew.
   @exclusivity(unchecked) private var added = (all: 0, settling: 0, atProgress: 0)
   /// Set while the orders that trials have left out are explored: the value of `added.all` at which that ends.
-  private var confirmationEnd: Int?
+  @exclusivity(unchecked) private var confirmationEnd: Int?
 
   /// Whether orders were left out because events commuted in trials.
-  package private(set) var isReduced = false
+  @exclusivity(unchecked) package private(set) var isReduced = false
   /// Whether nodes were dropped for lack of room or time, so that no rejection can be claimed.
-  package private(set) var isTruncated = false
+  @exclusivity(unchecked) package private(set) var isTruncated = false
   /// Where some behaviour has first broken a property, and where a step has first failed.
   package private(set) var firstBroken: (property: Int, event: LoggedEvent)?
   package private(set) var firstFault: (fault: SpecificationFault, part: String, event: LoggedEvent)?
   /// Set once behaviours that have broken a property are followed: the cut that one of them has to reach.
-  private var goal: [UInt32]?
+  @exclusivity(unchecked) private var goal: [UInt32]?
   /// The node that has reached the end of the log, or the goal.
-  private(set) var found: (level: Int, node: Int)?
-  private(set) var halt: Outcome?
+  @exclusivity(unchecked) private(set) var found: (level: Int, node: Int)?
+  @exclusivity(unchecked) private(set) var halt: Outcome?
   /// The cut of the node that the tracker was put into.
   var bestCut: [UInt32] = []
 
@@ -186,7 +185,9 @@ package final class CutSearch {
     guard let node = level(topDeferred).deferred.popLast() else { return false }
     confirmationEnd = confirmationEnd ?? added.all + thresholds.confirmation
     let number = topDeferred
-    for event in events.next(at: cut(of: level(number).nodes[Int(node)])) { try take(event, from: Int(node), at: number) }
+    for event in events.next(at: cut(of: level(number).nodes[Int(node)])) {
+      try take(event, from: Int(node), at: number)
+    }
     return true
   }
 
@@ -196,7 +197,8 @@ package final class CutSearch {
     openCount -= 1
     let node = Int(task.node)
     let (state, cut) = (level.nodes[node], cut(of: level.nodes[node]))
-    if task.first >= 0, usesTrials, isSettling, let first = events.processes[Int(task.first)][Int(cut[Int(task.first)])],
+    if task.first >= 0, usesTrials, isSettling,
+      let first = events.processes[Int(task.first)][Int(cut[Int(task.first)])],
       trials.isTrusted(first, at: cut)
     {
       return postpone(node, at: number)
@@ -289,7 +291,6 @@ package final class CutSearch {
     guard isNew else { return }
     level.nodes.setNode(note.node, of: node)
     (nodeCount, added.all) = (nodeCount + level.nodes.count - before, added.all + 1)
-    mostNodes = max(mostNodes, level.nodes.count)
     if note.broken >= 0 {
       level.breaks[node] = cause()
       if goal != nil { openBroken(node, at: number) }

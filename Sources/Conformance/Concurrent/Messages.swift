@@ -23,7 +23,8 @@ struct MessageTable {
     for id in event.sent {
       let message = self.message(id)
       guard let message, message.sender == nil else {
-        throw event.error("message \(id) is sent twice" + (message?.sender.map { ": before in \($0.file):\($0.line)" } ?? ""))
+        throw event.error(
+          "message \(id) is sent twice" + (message?.sender.map { ": before in \($0.file):\($0.line)" } ?? ""))
       }
       if message.earlyReceivers.contains(event.process) {
         throw event.error("message \(id) is sent here, but an earlier line of the same process receives it")

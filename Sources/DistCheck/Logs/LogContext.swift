@@ -8,22 +8,38 @@ import DistCheckLogs
 @usableFromInline
 final class LogContext {
   let names = LogNameTables()
-  private var actions: [String: Int] = [:]
-  private var parameters: [Parameters] = []
+  @exclusivity(unchecked) private var actions: [Parameters] = []
+  private var numbers: [String: Int] = [:]
   /// What is wrong with the mapping, found out while a line was read.
   @exclusivity(unchecked) var flaw: String?
-  private var layouts: [ObjectIdentifier: KnownLayout] = [:]
+  @exclusivity(unchecked) private var layouts: [(type: ObjectIdentifier, layout: KnownLayout)] = []
+  /// The step that the mapping is naming: its action, -1 if there is no such action, and its arguments so far.
+  @exclusivity(unchecked) private var action = -1
+  @exclusivity(unchecked) private var arguments: [StepPattern.Argument] = []
 
-  fileprivate struct Parameters {
-    var action: String
-    var types: [Any.Type]
+  /// The parameters of an action.
+  private final class Parameters {
+    let action: String
+    let types: [Any.Type]
+    /// The numbers of values of finite parameters; empty if steps are too many to be remembered.
+    let counts: [Int]
+    /// What `endStep()` has returned, by the known arguments. Most lines then allocate nothing for their steps.
+    @exclusivity(unchecked) var steps: [[[StepPattern]]]
+
+    init(_ table: ActionTable) {
+      (action, types) = (table.name, table.parameterTypes)
+      let all =
+        if case .ordinals(let parameters, let counts) = table.identity, parameters > 0 { counts() } else { [Int]() }
+      counts = all.reduce(1.0) { $0 * Double($1 + 1) } <= 4096 ? all : []
+      steps = Array(repeating: [], count: counts.reduce(1) { $0 * ($1 + 1) })
+    }
   }
 
   init() {}
 
   func use(_ system: TransitionSystem) {
-    parameters = system.actions.map { Parameters(action: $0.name, types: $0.parameterTypes) }
-    for (index, action) in system.actions.enumerated() { actions[action.name] = index }
+    actions = system.actions.map(Parameters.init)
+    for (index, action) in system.actions.enumerated() { numbers[action.name] = index }
   }
 
   func note(_ flaw: String) { if self.flaw == nil { self.flaw = flaw } }
@@ -31,22 +47,39 @@ final class LogContext {
   // MARK: Steps
 
   @usableFromInline
-  func step<each P>(_ name: String, _ arguments: repeat each P) -> StepPattern {
-    guard let number = actions[name] else {
-      let others = parameters.map(\.action).joined(separator: ", ")
-      note("there is no action \"\(name)\"; the specification has \(others)")
-      return StepPattern(action: nil)
-    }
-    var known: [StepPattern.Argument] = []
-    for argument in repeat each arguments { known.append(self.argument(argument, known.count, of: parameters[number])) }
-    while known.last == .unknown { known.removeLast() }
-    return StepPattern(action: number, arguments: known)
+  func beginStep(_ name: String) {
+    arguments.removeAll(keepingCapacity: true)
+    // Comparing a few names is faster than hashing one.
+    action = (actions.count <= 12 ? actions.lastIndex { $0.action == name } : numbers[name]) ?? -1
+    guard action < 0 else { return }
+    note("there is no action \"\(name)\"; the specification has \(actions.map(\.action).joined(separator: ", "))")
   }
 
-  private func argument<P>(_ value: P, _ position: Int, of action: Parameters) -> StepPattern.Argument {
-    let kind = argumentKind(P.self)
-    return withMemory(of: value) { argument($0, P.self, kind, position, of: action) }
+  @inlinable
+  func add<P>(_ argument: P) { withUnsafePointer(to: argument) { add($0, P.self) } }
+
+  @usableFromInline
+  func add(_ value: UnsafeRawPointer, _ type: Any.Type) {
+    if action >= 0 { arguments.append(argument(value, type, argumentKind(type), arguments.count, of: actions[action])) }
   }
+
+  /// The step, as the only alternative of a line.
+  @usableFromInline
+  func endStep() -> [[StepPattern]] {
+    guard action >= 0 else { return [[StepPattern(action: nil)]] }
+    while case .unknown? = arguments.last { arguments.removeLast() }
+    let parameters = actions[action]
+    var (key, weight) = (0, 1)
+    for position in arguments.indices {
+      guard position < parameters.counts.count else { return made() }
+      if case .ordinal(let ordinal) = arguments[position] { key += (ordinal + 1) * weight }
+      weight *= parameters.counts[position] + 1
+    }
+    if parameters.steps[key].isEmpty { parameters.steps[key] = made() }
+    return parameters.steps[key]
+  }
+
+  private func made() -> [[StepPattern]] { [[StepPattern(action: action, arguments: arguments.map { $0 })]] }
 
   private func argument(
     _ value: UnsafeRawPointer, _ given: Any.Type, _ kind: ArgumentKind, _ position: Int, of action: Parameters
@@ -72,7 +105,8 @@ final class LogContext {
 
   // MARK: Types of arguments
 
-  private var argumentKinds: [ObjectIdentifier: ArgumentKind] = [:]
+  /// A mapping has few types, so this list and that of layouts are searched from their beginnings.
+  @exclusivity(unchecked) private var argumentKinds: [(type: ObjectIdentifier, kind: ArgumentKind)] = []
 
   /// What there is to know of a type, found out once: to ask Swift's runtime for each line would take longer than to read it.
   fileprivate final class ArgumentKind {
@@ -93,12 +127,14 @@ final class LogContext {
   }
 
   private func argumentKind(_ type: Any.Type) -> ArgumentKind {
-    if let kind = argumentKinds[ObjectIdentifier(type)] { return kind }
+    for index in argumentKinds.indices where argumentKinds[index].type == ObjectIdentifier(type) {
+      return argumentKinds[index].kind
+    }
     func size<T>(_: T.Type) -> Int { MemoryLayout<T>.size }
     let kind = ArgumentKind(
       size: _openExistential(type, do: size), ordinal: (type as? any Finite.Type)?.readOrdinal,
       form: (type as? any OptionalValue.Type)?.form ?? .plain)
-    argumentKinds[ObjectIdentifier(type)] = kind
+    argumentKinds.append((ObjectIdentifier(type), kind))
     return kind
   }
 
@@ -129,9 +165,9 @@ final class LogContext {
   }
 
   func layout(of type: Any.Type) throws(LayoutError) -> KnownLayout {
-    if let layout = layouts[ObjectIdentifier(type)] { return layout }
+    for index in layouts.indices where layouts[index].type == ObjectIdentifier(type) { return layouts[index].layout }
     let layout = KnownLayout(try Layout.of(type))
-    layouts[ObjectIdentifier(type)] = layout
+    layouts.append((ObjectIdentifier(type), layout))
     return layout
   }
 }

@@ -30,7 +30,26 @@ public struct LogEvent<Spec: Specification> {
   /// - Parameter arguments: The first parameters of the action; one that is `nil` is unknown, and so are those behind.
   @inlinable
   public mutating func `is`<each P>(_ action: String, _ arguments: repeat each P) {
-    raw.observation.alternatives.append([context.step(action, repeat each arguments)])
+    context.beginStep(action)
+    repeat context.add(each arguments)
+    raw.add(context.endStep())
+  }
+
+  // The compiler does not specialise the function above, so the commonest calls have their own.
+
+  /// The line stands for a step of this action.
+  @inlinable
+  public mutating func `is`(_ action: String) {
+    context.beginStep(action)
+    raw.add(context.endStep())
+  }
+
+  /// The line stands for a step of this action, with this first parameter.
+  @inlinable
+  public mutating func `is`<P>(_ action: String, _ argument: P) {
+    context.beginStep(action)
+    context.add(argument)
+    raw.add(context.endStep())
   }
 
   /// The line stands for several steps, one after the other:
@@ -42,7 +61,9 @@ public struct LogEvent<Spec: Specification> {
   /// A step, for ``is(steps:)``.
   @inlinable
   public func step<each P>(_ action: String, _ arguments: repeat each P) -> LogStep {
-    LogStep(pattern: context.step(action, repeat each arguments))
+    context.beginStep(action)
+    repeat context.add(each arguments)
+    return LogStep(pattern: context.endStep()[0][0])
   }
 
   /// The line does not stand for a step: it only shows the state. If you also name steps, it may stand for one of them
@@ -214,11 +235,20 @@ struct RawEvent {
   @usableFromInline
   init() {}
 
+  @usableFromInline
+  mutating func add(_ alternatives: [[StepPattern]]) {
+    if observation.alternatives.isEmpty {
+      observation.alternatives = alternatives
+    } else {
+      observation.alternatives += alternatives
+    }
+  }
+
   mutating func removeAll() {
     observation.removeAll()
     isSkipped = false
     (process, clock, time) = (nil, nil, nil)
-    sent.removeAll(keepingCapacity: true)
-    received.removeAll(keepingCapacity: true)
+    sent.empty()
+    received.empty()
   }
 }

@@ -24,6 +24,9 @@ final class LogFollower {
   let tracker: LogTracker
   /// How many lines were read.
   @exclusivity(unchecked) private var lineCount = 0
+  /// The line that the mapping is reading, and what it has thrown.
+  @exclusivity(unchecked) private var record: LogRecord?
+  @exclusivity(unchecked) private var thrown: (any Error)?
   /// Which fields the mapping looks at.
   let use = FieldUse()
   /// Of how many lines that is noted.
@@ -66,32 +69,28 @@ final class LogFollower {
     return current.pointee.isSkipped ? nil : current.pointee
   }
 
-  private struct Reading {
-    let interpreter: LogInterpreter
-    let record: LogRecord
-    let event: UnsafeMutablePointer<RawEvent>
-    var error: (any Error)?
+  /// Runs the mapping for the line in `record`.
+  private func readRecord() {
+    do { try interpreter.read(record!, into: &current.pointee) } catch { thrown = error }
   }
 
   /// Puts what a line means into `current`.
   func interpret(_ record: LogRecord) throws(LogFailure) {
-    record.context = interpreter.context
+    if self.record !== record { (self.record, record.context) = (record, interpreter.context) }
     lineCount += 1
-    record.use = lineCount <= watchedLines ? use : nil
-    var reading = Reading(interpreter: interpreter, record: record, event: current)
+    if lineCount <= watchedLines { record.use = use }
     do {
-      try catchingFaults(with: &reading) {
-        let reading = $0!.assumingMemoryBound(to: Reading.self)
-        do {
-          try reading.pointee.interpreter.read(reading.pointee.record, into: &reading.pointee.event.pointee)
-        } catch { reading.pointee.error = error }
+      try catchingFaults(with: Unmanaged.passUnretained(self).toOpaque()) {
+        Unmanaged<LogFollower>.fromOpaque($0!).takeUnretainedValue().readRecord()
       }
     } catch { throw .fault(error, at: record.error("")) }
+    if lineCount <= watchedLines {
+      if thrown == nil { use.note(record) }
+      record.use = nil
+    }
     let flaw = interpreter.context.flaw.take()
-    if let error = reading.error { throw .log(error as? LogError ?? record.error("\(error)")) }
+    if let error = thrown.take() { throw .log(error as? LogError ?? record.error("\(error)")) }
     if let error = record.ambiguity { throw .log(error) }
-    record.use?.note(record)
-    record.use = nil
     if let flaw { throw .mapping(flaw, at: record.error("")) }
     if current.pointee.isSkipped || current.pointee.observation.parameters.isEmpty { return }
     if let field = current.pointee.observation.parameters.first(where: { !hasParameter(for: $0) }) {

@@ -35,7 +35,7 @@ final class MappedLog<Mapping: LogMapping>: LogInterpreter {
   /// The mapping before the first line. While this copy lives, an array or dictionary that changes has to move.
   private var pristine: Mapping
   @exclusivity(unchecked) private var beginning: [UInt8] = []
-  private var hasChanged = false
+  @exclusivity(unchecked) private var hasChanged = false
   @exclusivity(unchecked) private var event: LogEvent<Mapping.Spec>
   private let read: Read
 

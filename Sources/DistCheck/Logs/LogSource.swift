@@ -29,7 +29,9 @@ final class LogSource {
   private var wasStopped = false
 
   /// - Parameter keepsPipes: Whether the log may be read once more.
-  static func all(of log: Request.Log, pattern: String?, keepsPipes: Bool, isStopped: @escaping () -> Bool) -> [LogSource] {
+  static func all(of log: Request.Log, pattern: String?, keepsPipes: Bool, isStopped: @escaping () -> Bool)
+    -> [LogSource]
+  {
     let groups = log.separatesFiles ? log.names.indices.map { [$0] } : RotatedFiles.groups(of: log.names)
     return groups.map { group in
       let files = group.map { index in
@@ -43,12 +45,13 @@ final class LogSource {
 
   private init(_ files: [File], pattern: String?, isStopped: @escaping () -> Bool) {
     (self.files, self.pattern, self.isStopped) = (files, pattern, isStopped)
+    file = files[0]
   }
 
   var name: String { files[0].counts.log }
 
   /// The file of the line that was read last.
-  var file: File { files[index] }
+  @exclusivity(unchecked) private(set) var file: File
 
   /// The counts of its files, up to now.
   var counts: [VerificationReport.File] {
@@ -78,8 +81,11 @@ final class LogSource {
       reader = nil
       guard index + 1 < files.count else { return false }
       index += 1
+      file = files[index]
       let name = file.counts.name
-      reader = try LogReader(path: file.path, name: name, format: LogFormat(path: name, pattern: pattern), spool: file.spool) {
+      reader = try LogReader(
+        path: file.path, name: name, format: LogFormat(path: name, pattern: pattern), spool: file.spool
+      ) {
         [unowned self] in
         wasStopped = isStopped() || patience.map { ContinuousClock.now > $0 } ?? false
         return wasStopped
@@ -91,7 +97,8 @@ final class LogSource {
   private func dismisses(_ record: LogRecord, after failure: LogFailure?) -> Bool {
     guard let doubt = record.doubt, let reader else { return false }
     if doubt == .unfinished, let failure, file.counts.matched > 0 {
-      let reason = "the last line has no line feed and may be cut off: \(failure.error.path.isEmpty ? "" : "\(failure.error.path): ")\(failure.error.reason)"
+      let reason =
+        "the last line has no line feed and may be cut off: \(failure.error.path.isEmpty ? "" : "\(failure.error.path): ")\(failure.error.reason)"
       file.counts.cutOff = .init(file: record.file, line: record.line, text: reason)
       return true
     }
@@ -111,8 +118,7 @@ final class LogSource {
         if dismisses(record, after: error) { continue }
         throw error
       }
-      if dismisses(record, after: nil) { continue }
-      let file = file
+      if record.doubt != nil, dismisses(record, after: nil) { continue }
       file.counts.matched += 1
       if follower.current.pointee.isSkipped { file.counts.skipped += 1 }
       if file.counts.matched & 1023 == 0, isStopped() { throw Stopped() }

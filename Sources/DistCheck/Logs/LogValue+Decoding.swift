@@ -23,10 +23,17 @@ extension LogValue {
   }
 
   /// The identity that a name stands for.
+  @inlinable
   public func `as`<Kind, let size: Int>(_ type: ID<Kind, size>.Type) throws(LogError) -> ID<Kind, size> {
-    let identity = ID<Kind, size>.kind
-    let names = try logContext(for: type).names.table(identity.type, name: identity.name, capacity: identity.count)
-    return ID(uncheckedOrdinal: try number(in: names))
+    ID(uncheckedOrdinal: try number(of: Kind.self, count: size))
+  }
+
+  @usableFromInline
+  func number(of kind: Any.Type, count: Int) throws(LogError) -> Int {
+    let names = try logContext(for: kind).names
+    if let table = names.existing(ObjectIdentifier(kind)) { return try number(in: table) }
+    let identity = Layout.IdentityKind(name: "\(kind)", count: count, type: kind)
+    return try number(in: names.table(identity.type, name: identity.name, capacity: count))
   }
 
   private func logContext(for type: Any.Type) throws(LogError) -> LogContext {
@@ -40,6 +47,7 @@ extension LogValue {
   }
 
   /// Decodes an identity that may be missing or `null`.
+  @inlinable
   public func optional<Kind, let size: Int>(_ type: ID<Kind, size>.Type) throws(LogError) -> ID<Kind, size>? {
     isPresent ? try self.as(type) : nil
   }

@@ -158,7 +158,9 @@ private final class LineVerification {
   /// The report of a line after which not all is well.
   ///
   /// - Parameter following: Some lines behind it.
-  private func conclude(_ outcome: LogTracker.Outcome, _ line: Line, following: () -> [Observation]) -> VerificationReport {
+  private func conclude(_ outcome: LogTracker.Outcome, _ line: Line, following: () -> [Observation])
+    -> VerificationReport
+  {
     if line.isUnfinished {
       pass.draft.notes.append("line \(line.place.line) ends the file without a line feed; if it is cut off, remove it")
     }
@@ -175,7 +177,9 @@ private final class LineVerification {
     if pass.request.wantsTimeline {
       let title = report.verdict == .violated ? report.timeline.popLast()?.title : nil
       report.timeline.append(
-        .init(process: line.observation.actor?().description ?? source.name, place: line.place, title: title, kind: .blamed))
+        .init(
+          process: line.observation.actor?().description ?? source.name, place: line.place, title: title, kind: .blamed)
+      )
     }
     guard outcome == .rejected else { return report }
     let hints = tracker.hints(line.observation, before: previous, following: following())
@@ -211,7 +215,9 @@ private struct LineLocations {
   private var runs: [(first: Int, file: String, line: Int)] = []
 
   mutating func note(_ number: Int, file: String, line: Int) {
-    if let last = runs.indices.last, line - runs[last].line == number - runs[last].first, runs[last].file == file { return }
+    if let last = runs.indices.last, line - runs[last].line == number - runs[last].first, runs[last].file == file {
+      return
+    }
     // Of a log that leaves out many lines, the last locations are enough.
     if runs.count > 100_000 { runs.removeFirst(50_000) }
     runs.append((number, file, line))

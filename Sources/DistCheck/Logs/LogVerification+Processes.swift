@@ -28,15 +28,19 @@ private final class ProcessVerification {
   }
 
   func run(isWhole: Bool, first: LogRecord?) throws -> VerificationReport {
-    if let skew, !(skew >= 0) { throw LogFailure.mapping("the skew of the mapping is \(skew); it cannot be negative", at: LogError("")) }
+    if let skew, !(skew >= 0) {
+      throw LogFailure.mapping("the skew of the mapping is \(skew); it cannot be negative", at: LogError(""))
+    }
     let isBreadthFirst = pass.request.strategy == .breadth || pass.request.explains
     pass.draft.strategy = isBreadthFirst ? "breadth" : "depth"
     (pass.draft.ordering.processes, pass.draft.ordering.means) = (pass.sources.count, [])
     let events = try ConcurrentEvents(
-      pass.sources.map { reader(of: $0, first: first) }, skew: skew, lookahead: isWhole ? nil : pass.thresholds.lookahead
+      pass.sources.map { reader(of: $0, first: first) }, skew: skew,
+      lookahead: isWhole ? nil : pass.thresholds.lookahead
     ) { [pass] in pass.follower.interpreter.remembersLines }
     if events.isComplete { pass.follower.mergeUnnamed() }
-    let search = CutSearch(tracker, events, pass.thresholds, isBreadthFirst: isBreadthFirst, usesTrials: !pass.request.triesAllOrders)
+    let search = CutSearch(
+      tracker, events, pass.thresholds, isBreadthFirst: isBreadthFirst, usesTrials: !pass.request.triesAllOrders)
     var outcome = CutSearch.Outcome.stopped
     var impasse: Impasse?
     do {
@@ -44,7 +48,8 @@ private final class ProcessVerification {
       if outcome == .stuck || outcome == .tooMany { impasse = try search.impasse() }
     } catch is LogSource.Stopped { outcome = .stopped }
     if impasse == nil { search.adoptBest() }
-    pass.noteUnchecked(search.eventsLeft.lazy.filter { !$0.isSkipped && $0 !== impasse?.blamed }.map { ($0.file, $0.observation) })
+    pass.noteUnchecked(
+      search.eventsLeft.lazy.filter { !$0.isSkipped && $0 !== impasse?.blamed }.map { ($0.file, $0.observation) })
     // What is shown of the events has to be known before the rest of the log is read.
     let path = search.lastEvents()
     if pass.request.wantsTimeline { pass.draft.timeline = timeline(search, impasse) }
@@ -129,14 +134,17 @@ private final class ProcessVerification {
   ) -> VerificationReport {
     pass.draft.ordering.isReduced = search.isReduced
     if search.isReduced {
-      pass.draft.notes.append("orders that differ only in events which commuted in trials were left out; see --all-orders")
+      pass.draft.notes.append(
+        "orders that differ only in events which commuted in trials were left out; see --all-orders")
     }
     if unfinished.contains(where: { $0 == (impasse.blamed.file, impasse.blamed.line) }) {
-      pass.draft.notes.append("line \(impasse.blamed.line) ends its file without a line feed; if it is cut off, remove it")
+      pass.draft.notes.append(
+        "line \(impasse.blamed.line) ends its file without a line feed; if it is cut off, remove it")
     }
     switch impasse.cause {
     case .breaks(let property, let event) where impasse.isConclusive: return pass.broken(property, at: event?.place)
-    case .fails(let fault, let part) where impasse.isConclusive: return pass.failed(fault, part, at: impasse.blamed.place)
+    case .fails(let fault, let part) where impasse.isConclusive:
+      return pass.failed(fault, part, at: impasse.blamed.place)
     default: break
     }
     if let (fault, part, event) = search.firstFault { pass.noteFault(fault, part, at: (event.file, event.line)) }
@@ -152,7 +160,8 @@ private final class ProcessVerification {
           ? "to settle it, order the events by times, clocks or messages, or give --all-orders"
           : "to settle it, order the events by times, clocks or messages, or raise --max-states")
       if case .breaks(let property, let event?) = impasse.cause {
-        report.notes.append("the best order breaks \"\(pass.follower.system.properties[property].name)\" at \(event.file):\(event.line)")
+        report.notes.append(
+          "the best order breaks \"\(pass.follower.system.properties[property].name)\" at \(event.file):\(event.line)")
       }
     }
     if case .breaks = impasse.cause { return report }
@@ -167,8 +176,8 @@ private final class ProcessVerification {
     }
     rejection.recent.removeAll { $0.line == 0 }
     rejection.order = .init(followed: impasse.followed, total: total)
-    if let helper = impasse.laterHelper {
-      rejection.hints.append("It would fit after \(helper.file):\(helper.line), which the log orders behind it")
+    if impasse.fitsWithoutTimes {
+      rejection.hints.insert("It would fit with a larger skew: the clocks may differ by more", at: 0)
     }
     for (name, standing) in impasse.processes {
       switch standing {
@@ -195,8 +204,10 @@ private final class ProcessVerification {
     }
     return search.timeline(eventsPerProcess: 6).map { event, level, isPassed, causes in
       let kind: VerificationReport.Moment.Kind =
-        event === blamed ? .blamed : stuck.contains { $0 === event } ? .stuck : !isPassed ? .waits : event.isSkipped ? .skipped : .fits
-      return .init(process: event.processName, place: event.place, title: level.flatMap { titles[$0] }, kind: kind, causes: causes)
+        event === blamed
+        ? .blamed : stuck.contains { $0 === event } ? .stuck : !isPassed ? .waits : event.isSkipped ? .skipped : .fits
+      return .init(
+        process: event.processName, place: event.place, title: level.flatMap { titles[$0] }, kind: kind, causes: causes)
     }
   }
 }

@@ -97,8 +97,9 @@ final class LogVerification {
 
   /// Counts the line that was interpreted last as one that is compared with the specification.
   func noteChecked(in source: LogSource) {
-    if follower.current.pointee.observation.saysSomething { source.file.counts.checked += 1 }
-    if follower.current.pointee.observation.isBlank { blankLines += 1 }
+    let event = follower.current
+    if event.pointee.observation.saysSomething { source.file.counts.checked += 1 }
+    if event.pointee.observation.alternatives.isEmpty, event.pointee.observation.isBlank { blankLines += 1 }
   }
 
   /// Takes that back for lines that were read, but never reached.
@@ -128,7 +129,8 @@ final class LogVerification {
     report.notes += notesOnNames
     if blankLines > 0 {
       report.notes.append(
-        "the mapping says nothing of \(grouped(blankLines)) of the lines; each of them stands for one step of any action")
+        "the mapping says nothing of \(grouped(blankLines)) of the lines; each of them stands for one step of any action"
+      )
     }
     if request.countsCoverage {
       // One behaviour has its own end, which is counted with it.
@@ -147,7 +149,8 @@ final class LogVerification {
   private var notesOnNames: [String] {
     follower.interpreter.context.names.byType.compactMap { type, name, table in
       if let repeated = table.repeated.first, table.names.count < table.capacity {
-        return "the name \"\(repeated)\" is given twice, so only \(table.names.count) of the \(table.capacity) of \(name) have "
+        return
+          "the name \"\(repeated)\" is given twice, so only \(table.names.count) of the \(table.capacity) of \(name) have "
           + "a name; count the configuration's `names` in sizes(_:), not its `elements`"
       }
       let isNumbered = table.names.enumerated().allSatisfy { $1 == "\($0)" }

@@ -186,7 +186,9 @@ extension Program {
           specification: request.path, model: "log", name: action.name, isProperty: false, states: 0, instances: 1,
           enabled: 0,
           reasons: [
-            .init(line: reason.line, column: reason.column, condition: reason.condition, values: reason.values, instance: "")
+            .init(
+              line: reason.line, column: reason.column, condition: reason.condition, values: reason.values, instance: ""
+            )
           ])
       }
       channel.send(.explained(report))
@@ -196,7 +198,9 @@ extension Program {
 
 extension LogConfiguration {
   /// A configuration is JSON throughout, so a line that is not is an error.
-  fileprivate static func records(of path: String, in log: Request.Log, _ context: LogContext) throws(LogError) -> [LogRecord] {
+  fileprivate static func records(of path: String, in log: Request.Log, _ context: LogContext) throws(LogError)
+    -> [LogRecord]
+  {
     let spool = log.spools[path].map { Spool(path: $0, isKept: true) }
     let reader = try LogReader(
       path: path, name: spool == nil ? path : "--config", format: .json, spool: spool, isStopped: { ce_interrupted() })

@@ -12,7 +12,9 @@ package final class ForwardedInput: Sendable {
     self.source = source
     path = try PrivateFolder.make().appending(path: "log").path
     guard mkfifo(path, 0o600) == 0 else { throw Self.failure(path) }
-    if let source, access(source, R_OK) != 0 { throw CommandError(.usage, "\(source): \(String(cString: strerror(errno)))") }
+    if let source, access(source, R_OK) != 0 {
+      throw CommandError(.usage, "\(source): \(String(cString: strerror(errno)))")
+    }
   }
 
   private static func failure(_ path: String) -> CommandError {

@@ -19,7 +19,10 @@ package enum TimelinePage {
   private static func diagram(_ moments: [VerificationReport.Moment]) -> String {
     let lanes = Set(moments.map(\.process)).sorted()
     let centres = moments.indices.map { index in
-      (x: lanes.firstIndex(of: moments[index].process)! * laneWidth + laneWidth / 2, y: top + index * rowHeight + boxHeight / 2)
+      (
+        x: lanes.firstIndex(of: moments[index].process)! * laneWidth + laneWidth / 2,
+        y: top + index * rowHeight + boxHeight / 2
+      )
     }
     let height = top + moments.count * rowHeight
     var parts = [
@@ -35,7 +38,8 @@ package enum TimelinePage {
       for from in moment.causes.map({ centres[$0] }) {
         let (to, edge) = (centres[index], from.x < centres[index].x ? boxWidth / 2 : -boxWidth / 2)
         parts.append(
-          #"<line class="arrow" x1="\#(from.x + edge)" y1="\#(from.y)" x2="\#(to.x - edge)" y2="\#(to.y)" marker-end="url(#head)"/>"#)
+          #"<line class="arrow" x1="\#(from.x + edge)" y1="\#(from.y)" x2="\#(to.x - edge)" y2="\#(to.y)" marker-end="url(#head)"/>"#
+        )
       }
     }
     return (parts + zip(moments, centres).map { box($0, at: $1) } + ["</svg>"]).joined(separator: "\n")

@@ -17,7 +17,7 @@ final class ProgramOutput {
 
   let input: LogInput
   /// Nil until the first line that is not empty has told.
-  private(set) var wrapping: Wrapping?
+  @exclusivity(unchecked) private(set) var wrapping: Wrapping?
   /// Of the line that was read last.
   @exclusivity(unchecked) private(set) var number = 0
   @exclusivity(unchecked) private(set) var isUnfinished = false
@@ -35,6 +35,13 @@ final class ProgramOutput {
 
   /// The next line, which is valid until the next call.
   func next() throws(LogError) -> UnsafeRawBufferPointer? {
+    guard returned.isEmpty, case .some(.none) = wrapping else { return try nextUnwrapped() }
+    let bytes = try input.nextBytes()
+    (number, isUnfinished) = (input.line, input.isUnfinished)
+    return bytes
+  }
+
+  private func nextUnwrapped() throws(LogError) -> UnsafeRawBufferPointer? {
     while returned.isEmpty {
       guard let bytes = try input.nextBytes() else {
         returned = pieces.values.sorted { $0.number > $1.number }

@@ -23,7 +23,7 @@ public final class LogInput {
   private let waits: Bool
   private var hasBegun = false
   /// Old versions of macOS end lines with a carriage return.
-  private var lineEnd: UInt8 = 10
+  @exclusivity(unchecked) private var lineEnd: UInt8 = 10
 
   @exclusivity(unchecked) private var buffer = UnsafeMutableRawBufferPointer.allocate(byteCount: 1 << 16, alignment: 1)
   @exclusivity(unchecked) private var first = 0

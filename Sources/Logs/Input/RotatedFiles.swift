@@ -35,7 +35,9 @@ package enum RotatedFiles {
     guard name.count > current.count else { return nil }
     if name.hasPrefix(current) {
       let suffix = name.dropFirst(current.count)
-      if suffix.first == ".", suffix.count <= 5, let number = UInt(suffix.dropFirst()) { return .numbered(-Int(number)) }
+      if suffix.first == ".", suffix.count <= 5, let number = UInt(suffix.dropFirst()) {
+        return .numbered(-Int(number))
+      }
       return date(suffix)
     }
     // Some put the date before the extension: `app-2026-01-02T15-04-05.000.log`.

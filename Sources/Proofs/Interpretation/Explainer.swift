@@ -146,7 +146,23 @@ public final class Explainer {
       if isOne && text.hasPrefix("\(part)[") && !arguments.isEmpty && !arguments.contains(String(key)) { continue }
       if !values.contains(text) { values.append(text) }
     }
+    if values.isEmpty { values = namedParts(names, keys: isOne ? arguments : nil) }
     return Reason(line: condition.line, column: condition.column, condition: condition.text, values: values)
+  }
+
+  /// The parts of the state that a condition names, for code that has read a copy which the interpreter has lost track of.
+  ///
+  /// - Parameter keys: Of a map, only the parts with these keys matter, and those whose keys are values of other such parts.
+  private func namedParts(_ names: Set<String>, keys: [String]?) -> [String] {
+    let parts = system.layout.value(at: memory.source).lines().compactMap {
+      path, text -> (keys: [String], text: String, line: String)? in
+      let pieces = path.split { $0 == "." || $0 == "[" }
+      guard pieces.allSatisfy({ $0.last == "]" || names.contains(String($0)) }) else { return nil }
+      return (pieces.filter { $0.last == "]" }.map { String($0.dropLast()) }, text, "\(path): \(text)")
+    }
+    guard var known = keys.map(Set.init) else { return parts.prefix(8).map(\.line) }
+    known.formUnion(parts.filter { known.isSuperset(of: $0.keys) }.map(\.text))
+    return parts.filter { known.isSuperset(of: $0.keys) }.prefix(8).map(\.line)
   }
 
   /// As traces write it: `Enter(0)`.

@@ -83,7 +83,9 @@ struct FileVerification {
     guard let mapping = file.mapping else {
       let all = try await runner.models(limit: limit?.duration)
       let model = try runner.choose(from: all, named: options.model.map { [$0] } ?? [], setsConstants: true)[0]
-      return ({ try await runner.configure(model, values, $0, $1).program }, try await runner.configure(model, values).subject)
+      return (
+        { try await runner.configure(model, values, $0, $1).program }, try await runner.configure(model, values).subject
+      )
     }
     var sizes: [Int?] = mapping.sizeNames.map { _ in nil }
     var subject = Request.Subject(model: 0, name: "log", isChanged: !values.isEmpty)
@@ -106,7 +108,8 @@ struct FileVerification {
       for (index, size) in found.enumerated() where sizes[index] == nil {
         guard (0...65_535).contains(size) else {
           throw CommandError(
-            .notASpecification, "\(options.mapping ?? ""): \(mapping.sizeNames[index]) is to be \(size)")
+            .notASpecification,
+            "\(options.mapping ?? ""): \(mapping.sizeNames[index]) is to be \(size), and a size is at most 65,535")
         }
         sizes[index] = size
       }
