@@ -9,6 +9,12 @@ package func catchingFaults(
   if ce_guard(body, context, &fault, true) != CE_OK { throw SpecificationFault(fault) }
 }
 
+/// The same where it does not matter what has failed.
+func isFault(in context: UnsafeMutableRawPointer, _ body: @convention(c) (UnsafeMutableRawPointer?) -> Void) -> Bool {
+  var fault = ce_fault()
+  return ce_guard(body, context, &fault, false) != CE_OK
+}
+
 extension LogTracker {
   /// What fails, and in which part of the specification.
   typealias Fault = (SpecificationFault, String)

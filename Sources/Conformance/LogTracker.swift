@@ -54,6 +54,8 @@ public final class LogTracker {
   let history: BehaviourHistory
   /// What states are compared by, where that is not the states themselves.
   @exclusivity(unchecked) private(set) var merging: StateMerging?
+  @exclusivity(unchecked) private(set) var lastFault: Fault?
+  private let hiddenLimit: Int
   private let hasProperties: Bool
   private let invariants: [PropertyChecks.StateCheck]
   private let stepProperties: [PropertyChecks.StepCheck]
@@ -105,6 +107,7 @@ public final class LogTracker {
     self.system = system
     shown = system
     self.options = options
+    hiddenLimit = options.hidden.limit
     matcher = StepMatcher(system)
     history = BehaviourHistory(limit: options.historyLimit)
     let words = system.layout.words
@@ -241,14 +244,14 @@ public final class LogTracker {
     if history.isFull { history.collect([previous, current]) }
     lineCount += 1
     noteActor(observation, line: lineCount)
-    let (stop, fault) = step(observation, from: current, into: next)
-    if let stop {
+    if let stop = step(observation, from: current, into: next) {
       lineCount -= 1
       return stop
     }
-    if next.count == 0 { return fault.map { .fails($0, place: $1) } ?? .rejected }
-    if let fault, firstFault == nil { firstFault = (fault.0, fault.1, lineCount) }
-    (previous, current, next) = (current, next, previous)
+    if next.count == 0 { return lastFault.map { .fails($0, place: $1) } ?? .rejected }
+    if let fault = lastFault, firstFault == nil { firstFault = (fault.0, fault.1, lineCount) }
+    swap(&previous, &current)
+    swap(&current, &next)
     return outcome(of: current)
   }
 
@@ -277,50 +280,48 @@ public final class LogTracker {
 
   /// Replaces a set by the states after hidden steps and a line.
   ///
-  /// - Returns: Why that was not done to its end, and what has failed.
-  private func step(_ observation: Observation, from source: StateSet, into target: StateSet) -> (Outcome?, Fault?) {
-    withUnsafePointer(to: observation) { step(at: $0, from: source, into: target) }
-  }
-
-  private func step(at observation: UnsafePointer<Observation>, from source: StateSet, into target: StateSet) -> (
-    Outcome?, Fault?
-  ) {
-    var (source, fault): (StateSet, Fault?) = (source, nil)
+  /// - Returns: Why that was not done to its end, if it was not. `lastFault` says what has failed.
+  private func step(_ observation: Observation, from source: StateSet, into target: StateSet) -> Outcome? {
+    var source = source
     target.removeAll()
-    if options.hidden.limit > 0 {
+    if lastFault != nil { lastFault = nil }
+    if hiddenLimit > 0 {
       let (closed, isDone, failure) = addingHidden(to: source)
-      if !isDone { return (options.isStopped() ? .stopped : .tooMany, nil) }
-      (source, fault) = (closed, failure)
+      if !isDone { return options.isStopped() ? .stopped : .tooMany }
+      (source, lastFault) = (closed, failure)
       if !isTrial { mostStates = max(mostStates, source.count) }
     }
     let work = matcher.work
     for index in 0..<source.count {
-      if index & 63 == 63 && options.isStopped() { return (.stopped, nil) }
-      if matcher.work &- work > lineWorkLimit { return (.tooMany, nil) }
+      if index & 63 == 63 && options.isStopped() { return .stopped }
+      if matcher.work &- work > lineWorkLimit { return .tooMany }
       workerState.pointee = WorkerState(
         source: index, parent: source.note(index).node, broken: source.note(index).broken)
-      if countsCoverage && !isTrial {
-        // A guard can fail that the line has nothing to do with.
-        ignoringFaults { [coverage, source] in coverage.noteEnabled(in: source[index]) }
-      }
+      if countsCoverage && !isTrial { noteEnabled(in: source[index]) }
       var job = Job(
         tracker: .passUnretained(self), observation: observation, origin: source[index], target: .passUnretained(target)
       )
-      do {
-        try catchingFaults(with: &job) { $0!.assumingMemoryBound(to: Job.self).pointee.run() }
-      } catch {
-        let origin = Array(UnsafeBufferPointer(start: source[index], count: source.words))
-        fault = recover(observation.pointee, from: origin, into: target) ?? fault
+      let fails = withUnsafeMutablePointer(to: &job) { job in
+        isFault(in: job) { $0!.assumingMemoryBound(to: Job.self).pointee.run() }
       }
-      if workerState.pointee.isTooMany { return (.tooMany, nil) }
+      if fails {
+        let origin = Array(UnsafeBufferPointer(start: source[index], count: source.words))
+        lastFault = recover(observation, from: origin, into: target) ?? lastFault
+      }
+      if workerState.pointee.isTooMany { return .tooMany }
     }
-    return (nil, fault)
+    return nil
+  }
+
+  /// A guard can fail that the line has nothing to do with.
+  private func noteEnabled(in state: UnsafePointer<UInt64>) {
+    ignoringFaults { [coverage] in coverage.noteEnabled(in: state) }
   }
 
   /// The same for one of the events of several processes.
   ///
   /// - Parameter number: How many events there are up to this one.
-  func step(_ event: LoggedEvent, number: Int, from source: StateSet, into target: StateSet) -> (Outcome?, Fault?) {
+  func step(_ event: LoggedEvent, number: Int, from source: StateSet, into target: StateSet) -> Outcome? {
     let before = lineCount
     (lineCount, history.event, countsCoverage) = (number, UInt32(truncatingIfNeeded: event.number), false)
     defer { lineCount = before }
@@ -335,22 +336,22 @@ public final class LogTracker {
     return target
   }
 
-  /// A line in one state. It holds no references, since it is made for each of them.
+  /// A line in one state.
   private struct Job {
     let tracker: Unmanaged<LogTracker>
-    let observation: UnsafePointer<Observation>
+    let observation: Observation
     let origin: UnsafePointer<UInt64>
     let target: Unmanaged<StateSet>
 
     func run() {
       let (tracker, target) = (tracker.takeUnretainedValue(), target.takeUnretainedValue())
-      tracker.matcher.forEachMatch(from: origin, observation.pointee) { tracker.reach($0, from: origin, target) }
+      tracker.matcher.forEachMatch(from: origin, observation) { tracker.reach($0, from: origin, target) }
     }
   }
 
   /// Takes note of a state that a line, or a hidden step, leads to.
   func reach(_ state: UnsafePointer<UInt64>, from origin: UnsafePointer<UInt64>, _ target: StateSet) {
-    system.packing.clearPadding(UnsafeMutablePointer(mutating: state))
+    matcher.packing.clearPadding(UnsafeMutablePointer(mutating: state))
     let parent = workerState.pointee.broken
     if parent < 0, hasProperties {
       workerState.pointee.broken = brokenOnTheWay(origin, state)

@@ -12,6 +12,13 @@ final class StepMatcher {
   /// One for each step of a sequence.
   @exclusivity(unchecked) private var levels: [Level] = []
   private let first: Level
+  private let words: Int
+  let packing: Packing
+  private let expansions: [Expansion]
+
+  /// In an array of bare functions, Swift would call each through another.
+  private struct Expansion { let expand: ActionTable.Expand }
+
   /// By action, what its parameters' numbers of values are; nil where they range over what is in the state.
   private let counts: [[Int]?]
   /// By action, how many instances there are to try, about.
@@ -40,20 +47,28 @@ final class StepMatcher {
   private final class Level {
     let scan: SuccessorScan
     let state: UnsafeMutablePointer<UInt64>
+    let successor: UnsafeMutablePointer<UInt64>
+    let ordinal = UnsafeMutablePointer<UInt32>.allocate(capacity: 1)
 
     init(_ system: TransitionSystem) {
       scan = SuccessorScan(system)
       state = .allocate(capacity: system.layout.words)
+      successor = .allocate(capacity: system.layout.words)
+      // The last word may hold bytes that the specification never writes.
+      successor.initialize(repeating: 0, count: system.layout.words)
     }
 
     deinit {
       scan.deallocate()
       state.deallocate()
+      successor.deallocate()
+      ordinal.deallocate()
     }
   }
 
   init(_ system: TransitionSystem) {
-    self.system = system
+    (self.system, words, packing) = (system, system.layout.words, system.packing)
+    expansions = system.actions.map { Expansion(expand: $0.expand) }
     var limit = 8
     counts = system.actions.map { action in
       switch action.identity {
@@ -80,7 +95,7 @@ final class StepMatcher {
   func forEachMatch(
     from state: UnsafePointer<UInt64>, _ observation: Observation, _ body: (UnsafePointer<UInt64>) -> Void
   ) {
-    trail.removeAll(keepingCapacity: true)
+    while !trail.isEmpty { trail.removeLast() }
     guard observation.fields.agree(state, state, isBefore: true) else { return }
     // Most lines name one instance.
     if observation.alternatives.count == 1, observation.alternatives[0].count == 1, observation.parameters.isEmpty,
@@ -88,11 +103,11 @@ final class StepMatcher {
       let ordinal = fixedOrdinal(of: observation.alternatives[0][0], action: action)
     {
       work &+= 1
-      return first.scan.successor(of: state, Path.Choice(action: action, ordinal: ordinal)) { choice, successor in
-        guard observation.fields.agree(state, successor, isBefore: false) else { return }
-        trail.append(choice)
-        body(successor)
-      }
+      let choice = Path.Choice(action: action, ordinal: ordinal)
+      guard take(choice, from: state, into: first), observation.fields.agree(state, first.successor, isBefore: false)
+      else { return }
+      trail.append(choice)
+      return body(first.successor)
     }
     if observation.alternatives.isEmpty {
       return match(state, from: state, [.any], 0, observation, body)
@@ -104,7 +119,19 @@ final class StepMatcher {
 
   /// The state that one instance leads to; nil where it is not enabled.
   func successor(of state: [UInt64], _ choice: Path.Choice) -> [UInt64]? {
-    return first.scan.successor(of: state, choice)
+    take(choice, from: state, into: first)
+      ? Array(UnsafeBufferPointer(start: first.successor, count: state.count)) : nil
+  }
+
+  /// Whether an instance is enabled; then the level has its successor. A scan would copy the whole system for each call.
+  private func take(_ choice: Path.Choice, from state: UnsafePointer<UInt64>, into level: Level) -> Bool {
+    var buffer = SuccessorBuffer(
+      next: UnsafeMutableRawPointer(level.successor), room: 1, stride: words &* 8, ordinals: level.ordinal)
+    ce_enter()
+    _ = expansions[choice.action].expand(state, &buffer, choice.ordinal, choice.ordinal &+ 1)
+    ce_leave()
+    if buffer.room == 0 { packing.clearUnusedPayloads(level.successor) }
+    return buffer.room == 0
   }
 
   /// Makes steps that were taken elsewhere the trail.
@@ -166,7 +193,8 @@ final class StepMatcher {
       let number = sequence == .reversed ? actions.upperBound - 1 - (index - actions.lowerBound) : index
       if fields.isEmpty, let ordinal = fixedOrdinal(of: pattern, action: number) {
         work &+= 1
-        level.scan.successor(of: state, Path.Choice(action: number, ordinal: ordinal), body)
+        let choice = Path.Choice(action: number, ordinal: ordinal)
+        if take(choice, from: state, into: level) { body(choice, level.successor) }
       } else if sequence == .ordinals && pattern.arguments.isEmpty && !hasField(fields, number) {
         work &+= instanceCounts[number]
         level.scan.forEachSuccessor(of: state, action: number) { choice, successor in
@@ -177,7 +205,8 @@ final class StepMatcher {
         forEachOrdinal(of: pattern, action: number, in: state) { ordinal in
           work &+= 1
           guard wantsMore, mismatch(fields, action: number, ordinal, state) == nil else { return }
-          level.scan.successor(of: state, Path.Choice(action: number, ordinal: ordinal), body)
+          let choice = Path.Choice(action: number, ordinal: ordinal)
+          if take(choice, from: state, into: level) { body(choice, level.successor) }
         }
       }
     }

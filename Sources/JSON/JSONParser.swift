@@ -18,6 +18,7 @@ struct JSONParser<Grammar: JSONGrammar> {
   private let bytes: UnsafeRawBufferPointer
   private let allowsRepeatedKeys: Bool
   private var offset = 0
+  private var hasEscapes = false
 
   typealias Token = JSONText.Token
   typealias Failure = JSONText.Failure
@@ -42,6 +43,7 @@ struct JSONParser<Grammar: JSONGrammar> {
   private mutating func skipSpace() {
     while offset < bytes.count {
       let byte = bytes[offset]
+      if byte > 0x20 { return }
       let isSpace = byte == 0x20 || byte == 9 || byte == 10 || byte == 13
       guard isSpace || (!Grammar.isStrict && (byte == 11 || byte == 12)) else { return }
       offset &+= 1
@@ -104,7 +106,7 @@ struct JSONParser<Grammar: JSONGrammar> {
 
   /// Rejects duplicate keys: a reader would see only one of the two values.
   private func validateNames(of object: Int, _ tokens: [Token]) throws(Failure) {
-    if hasEscapedName(object, tokens) { return try validateUnescapedNames(of: object, tokens) }
+    if hasEscapes, hasEscapedName(object, tokens) { return try validateUnescapedNames(of: object, tokens) }
     var names: Set<[UInt8]> = []
     let (first, end) = (object + 1, Int(tokens[object].next))
     var (child, count) = (first, 0)
@@ -241,7 +243,12 @@ struct JSONParser<Grammar: JSONGrammar> {
     offset &+= 1
     let start = offset
     var kind = JSONText.Kind.string
-    while offset < bytes.count {
+    while true {
+      // Most bytes are plain. A local offset stays in a register.
+      var end = offset
+      while end < bytes.count, Int8(bitPattern: bytes[end]) > 0x22, bytes[end] != UInt8(ascii: "\\") { end &+= 1 }
+      offset = end
+      guard offset < bytes.count else { break }
       let byte = bytes[offset]
       if byte == UInt8(ascii: "\"") {
         append(kind, start, offset, &tokens)
@@ -249,7 +256,7 @@ struct JSONParser<Grammar: JSONGrammar> {
         return
       }
       if byte == UInt8(ascii: "\\") {
-        kind = .escapedString
+        (kind, hasEscapes) = (.escapedString, true)
         try escape()
       } else if Grammar.isStrict && byte < 0x20 {
         throw failure("there is a control character in a string")

@@ -139,7 +139,8 @@ public final class LogRecord {
 
   private func begin(_ text: UnsafeRawBufferPointer, _ file: String, _ line: Int) {
     (self.file, self.line, textLength) = (file, line, text.count)
-    (generation, mayRepeatNames, extras) = (generation + 1, false, nil)
+    (generation, mayRepeatNames) = (generation + 1, false)
+    if extras != nil { extras = nil }
     count = 0
     append(text)
   }

@@ -10,8 +10,7 @@ import DistCheck
 /// the log, with nothing stored: it bootstraps with its peers in ascending order, or it joins later. ``EtcdRaft`` has no
 /// restarts, snapshots or learners, so a log with one of these does not fit.
 ///
-/// Sizes and initial voters come from the log. A log from standard input cannot be read beforehand, so it gets fixed sizes
-/// unless `-D` gives others. Its servers must first appear in ascending order, the initial voters before the others.
+/// Sizes and initial voters come from the log.
 struct EtcdRaftLog<
   let servers: Int, let entries: Int, let messages: Int, let outbox: Int, let acks: Int, let runs: Int, let terms: Int,
   let indices: Int
@@ -21,7 +20,6 @@ struct EtcdRaftLog<
   typealias Message = Spec.Message
 
   static func sizes(_ log: LogPreview) throws -> [Int] {
-    guard log.isComplete else { return [16, 256, 256, 32, 16, 32, 255, 4_095] }
     let survey = try EtcdLogSurvey(log)
     // A wrong line can stand for one entry or message more than it shows, and must be rejected without overflowing anything.
     // Sizes are rounded up so that similar logs share a compiled program.
@@ -42,11 +40,6 @@ struct EtcdRaftLog<
   private(set) var initial: [Spec.State]?
 
   mutating func begin(_ log: LogPreview) throws {
-    guard log.isComplete else {
-      // The first bootstrap will show how many initial voters there are. Until then any number is possible.
-      initial = (1...servers).map { count in specification.unstarted(founders: Server.Set { i in i.index < count }) }
-      return
-    }
     let survey = try EtcdLogSurvey(log)
     let (names, founders) = (survey.servers, survey.founders)
     try log.names(Server.self, are: names)

@@ -11,21 +11,15 @@ struct KeyValueStoreLog<let transactions: Int, let keys: Int, let values: Int>: 
   typealias Val = Spec.Val
 
   static func sizes(_ log: LogPreview) throws -> [Int] {
-    try ["TxId", "Key", "Val"].map { set in try names(of: set, log).count }
-  }
-
-  /// The configuration lists sets, so a name that it repeats counts once.
-  private static func names(of set: String, _ log: LogPreview) throws -> [String] {
-    var seen: Set<String> = []
-    return try log.configuration[set].elements.map { try $0.name }.filter { seen.insert($0).inserted }
+    try ["TxId", "Key", "Val"].map { set in try log.configuration[set].names.count }
   }
 
   var identitiesComeFromLines: Bool { true }
 
   mutating func begin(_ log: LogPreview) throws {
-    try log.names(TxId.self, are: try Self.names(of: "TxId", log))
-    try log.names(Key.self, are: try Self.names(of: "Key", log))
-    try log.names(Val.self, are: try Self.names(of: "Val", log))
+    try log.names(TxId.self, are: try log.configuration["TxId"].names)
+    try log.names(Key.self, are: try log.configuration["Key"].names)
+    try log.names(Val.self, are: try log.configuration["Val"].names)
   }
 
   mutating func read(_ line: LogValue, _ event: inout LogEvent<Spec>) throws {

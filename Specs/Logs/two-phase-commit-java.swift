@@ -9,14 +9,12 @@ struct TwoPhaseCommitLog<let resourceManagers: Int>: LogMapping {
   typealias Spec = TwoPhaseCommit<resourceManagers>
   typealias RM = Spec.RM
 
-  static func sizes(_ log: LogPreview) throws -> [Int] { [try log.configuration["RM"].elements.count] }
+  static func sizes(_ log: LogPreview) throws -> [Int] { [try log.configuration["RM"].names.count] }
 
   var identitiesComeFromLines: Bool { true }
 
   mutating func begin(_ log: LogPreview) throws {
-    var names: [String] = []
-    for name in try log.configuration["RM"].elements { names.append(try name.string) }
-    try log.names(RM.self, are: names)
+    try log.names(RM.self, are: try log.configuration["RM"].names)
   }
 
   mutating func read(_ line: LogValue, _ event: inout LogEvent<Spec>) throws {

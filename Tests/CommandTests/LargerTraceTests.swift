@@ -117,7 +117,7 @@ import Testing
 
   /// The mapping cannot look ahead for the initial voters here.
   @Test(.needs(.shared("traces/larger/etcd-raft/example.ndjson"), .nightly)) func raftFromStandardInput() async throws {
-    let outcome = try await verifyRaft("-D servers=10 -D entries=136 -D messages=176 -D outbox=24 < '\(Self.example)'")
+    let outcome = try await verifyRaft("< '\(Self.example)'")
     #expect(outcome.code == 0, "\(outcome.output)\(outcome.errors)")
     #expect(outcome.output.contains("  4,888 lines, 1 state at the end, "), "\(outcome.output)")
   }

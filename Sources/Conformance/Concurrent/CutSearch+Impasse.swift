@@ -93,12 +93,12 @@ extension CutSearch {
       }
     }
     let (source, reached) = (tracker.current, tracker.emptySet())
-    let (_, fault) = tracker.step(impasse.blamed, number: deepest + 1, from: source, into: reached)
+    _ = tracker.step(impasse.blamed, number: deepest + 1, from: source, into: reached)
     if reached.count > 0 {
       impasse.cause = .breaks(property: Int(reached.note(0).broken), at: impasse.blamed)
       tracker.replaceCurrent(by: reached, lineCount: deepest + 1)
       bestCut[impasse.blamed.process] += 1
-    } else if let (fault, part) = fault {
+    } else if let (fault, part) = tracker.lastFault {
       impasse.cause = .fails(fault, part: part)
     } else if events.skew != nil {
       events.ignoresTimes = true

@@ -255,9 +255,9 @@ package final class CutSearch {
     source.setNode(note.node, of: source.insert(origin, broken: note.broken).index)
     var reached = source
     if !event.isSkipped {
-      let (stop, fault) = tracker.step(event, number: number + 1, from: source, into: targets)
+      let stop = tracker.step(event, number: number + 1, from: source, into: targets)
       if let stop { halt = stop == .stopped ? .stopped : .tooMany }
-      if let fault, firstFault == nil { firstFault = (fault.0, fault.1, event) }
+      if let fault = tracker.lastFault, firstFault == nil { firstFault = (fault.0, fault.1, event) }
       reached = targets
     }
     guard reached.count > 0 else { return false }

@@ -48,7 +48,7 @@ final class LogContext {
 
   @usableFromInline
   func beginStep(_ name: String) {
-    arguments.removeAll(keepingCapacity: true)
+    while !arguments.isEmpty { arguments.removeLast() }
     // Comparing a few names is faster than hashing one.
     action = (actions.count <= 12 ? actions.lastIndex { $0.action == name } : numbers[name]) ?? -1
     guard action < 0 else { return }
