@@ -9,10 +9,11 @@ package func catchingFaults(
   if ce_guard(body, context, &fault, true) != CE_OK { throw SpecificationFault(fault) }
 }
 
-/// The same where it does not matter what has failed.
-func isFault(in context: UnsafeMutableRawPointer, _ body: @convention(c) (UnsafeMutableRawPointer?) -> Void) -> Bool {
+/// The same without the frames of the fault, which take long to find. Most faults of a log's steps are never reported.
+func fault(in context: UnsafeMutableRawPointer, _ body: @convention(c) (UnsafeMutableRawPointer?) -> Void) -> ce_fault?
+{
   var fault = ce_fault()
-  return ce_guard(body, context, &fault, false) != CE_OK
+  return ce_guard(body, context, &fault, false) == CE_OK ? nil : fault
 }
 
 extension LogTracker {
@@ -50,8 +51,12 @@ private final class Recovery {
   func attempt<Value>(_ part: () -> String, _ body: @escaping () -> Value) -> Value? {
     let result = Found<Value?>(nil)
     tracker.workerState.pointee.part = nil
-    do { try catchingFaults { result.value = body() } } catch {
-      fault = fault ?? (error, tracker.workerState.pointee.part?.name(in: tracker.system) ?? part())
+    var run = { result.value = body() }
+    let failure = withUnsafeMutablePointer(to: &run) { run in
+      DistCheckConformance.fault(in: run) { $0!.assumingMemoryBound(to: (() -> Void).self).pointee() }
+    }
+    if let failure, fault == nil {
+      fault = (SpecificationFault(failure), tracker.workerState.pointee.part?.name(in: tracker.system) ?? part())
     }
     return result.value
   }

@@ -291,20 +291,14 @@ public final class LogTracker {
       (source, lastFault) = (closed, failure)
       if !isTrial { mostStates = max(mostStates, source.count) }
     }
-    let work = matcher.work
+    let (work, instance) = (matcher.work, matcher.onlyInstance(of: observation))
     for index in 0..<source.count {
       if index & 63 == 63 && options.isStopped() { return .stopped }
       if matcher.work &- work > lineWorkLimit { return .tooMany }
       workerState.pointee = WorkerState(
         source: index, parent: source.note(index).node, broken: source.note(index).broken)
       if countsCoverage && !isTrial { noteEnabled(in: source[index]) }
-      var job = Job(
-        tracker: .passUnretained(self), observation: observation, origin: source[index], target: .passUnretained(target)
-      )
-      let fails = withUnsafeMutablePointer(to: &job) { job in
-        isFault(in: job) { $0!.assumingMemoryBound(to: Job.self).pointee.run() }
-      }
-      if fails {
+      if fails(observation, instance, from: source[index], into: target) {
         let origin = Array(UnsafeBufferPointer(start: source[index], count: source.words))
         lastFault = recover(observation, from: origin, into: target) ?? lastFault
       }
@@ -336,22 +330,48 @@ public final class LogTracker {
     return target
   }
 
-  /// A line in one state.
+  /// A line in one state. It holds no references, since it is made for each of them.
   private struct Job {
     let tracker: Unmanaged<LogTracker>
-    let observation: Observation
+    let observation: UnsafePointer<Observation>
+    let instance: Path.Choice?
     let origin: UnsafePointer<UInt64>
     let target: Unmanaged<StateSet>
 
     func run() {
-      let (tracker, target) = (tracker.takeUnretainedValue(), target.takeUnretainedValue())
-      tracker.matcher.forEachMatch(from: origin, observation) { tracker.reach($0, from: origin, target) }
+      tracker._withUnsafeGuaranteedRef { tracker in
+        target._withUnsafeGuaranteedRef { target in
+          guard let instance else {
+            return tracker.matcher.forEachMatch(from: origin, observation.pointee) {
+              tracker.reach($0, from: origin, target)
+            }
+          }
+          if let state = tracker.matcher.match(instance, from: origin, observation) {
+            tracker.reach(state, from: origin, target)
+          }
+        }
+      }
+    }
+  }
+
+  /// Adds the states after a line in one state to a set, and says whether a fault has ended that early.
+  private func fails(
+    _ observation: borrowing Observation, _ instance: Path.Choice?, from origin: UnsafePointer<UInt64>,
+    into target: StateSet
+  ) -> Bool {
+    withUnsafePointer(to: observation) { observation in
+      var job = Job(
+        tracker: .passUnretained(self), observation: observation, instance: instance, origin: origin,
+        target: .passUnretained(target))
+      return withUnsafeMutablePointer(to: &job) { job in
+        fault(in: job) { $0!.assumingMemoryBound(to: Job.self).pointee.run() } != nil
+      }
     }
   }
 
   /// Takes note of a state that a line, or a hidden step, leads to.
   func reach(_ state: UnsafePointer<UInt64>, from origin: UnsafePointer<UInt64>, _ target: StateSet) {
-    matcher.packing.clearPadding(UnsafeMutablePointer(mutating: state))
+    matcher.packing.pointee.clearPadding(UnsafeMutablePointer(mutating: state))
     let parent = workerState.pointee.broken
     if parent < 0, hasProperties {
       workerState.pointee.broken = brokenOnTheWay(origin, state)

@@ -13,7 +13,8 @@ final class StepMatcher {
   @exclusivity(unchecked) private var levels: [Level] = []
   private let first: Level
   private let words: Int
-  let packing: Packing
+  /// Behind a pointer, or Swift would copy it for each use.
+  let packing = UnsafeMutablePointer<Packing>.allocate(capacity: 1)
   private let expansions: [Expansion]
 
   /// In an array of bare functions, Swift would call each through another.
@@ -67,7 +68,8 @@ final class StepMatcher {
   }
 
   init(_ system: TransitionSystem) {
-    (self.system, words, packing) = (system, system.layout.words, system.packing)
+    (self.system, words) = (system, system.layout.words)
+    packing.initialize(to: system.packing)
     expansions = system.actions.map { Expansion(expand: $0.expand) }
     var limit = 8
     counts = system.actions.map { action in
@@ -84,12 +86,37 @@ final class StepMatcher {
     levels = [first]
   }
 
-  deinit { scratch.deallocate() }
+  deinit {
+    scratch.deallocate()
+    packing.deinitialize(count: 1).deallocate()
+  }
 
   /// The state that a step of the trail led to, if it is not the last one.
   func intermediate(_ step: Int) -> UnsafePointer<UInt64> { UnsafePointer(levels[step].state) }
 
   // MARK: Lines
+
+  /// The instance that a line stands for, if it names just one, as most lines do.
+  func onlyInstance(of observation: Observation) -> Path.Choice? {
+    guard observation.parameters.isEmpty, observation.alternatives.count == 1 else { return nil }
+    return observation.alternatives[0].withUnsafeBufferPointer { steps in
+      guard steps.count == 1, let action = steps[0].action else { return nil }
+      return fixedOrdinal(of: steps[0], action: action).map { Path.Choice(action: action, ordinal: $0) }
+    }
+  }
+
+  /// The state after such a line, which is valid until the next call; nil if the line does not fit.
+  func match(
+    _ choice: Path.Choice, from state: UnsafePointer<UInt64>, _ observation: UnsafePointer<Observation>
+  ) -> UnsafePointer<UInt64>? {
+    work &+= 1
+    let hasFields = !observation.pointee.fields.isEmpty
+    if hasFields, !observation.pointee.fields.agree(state, state, isBefore: true) { return nil }
+    guard take(choice, from: state, into: first) else { return nil }
+    if hasFields, !observation.pointee.fields.agree(state, first.successor, isBefore: false) { return nil }
+    if trail.count == 1 { trail[0] = choice } else { trail = [choice] }
+    return UnsafePointer(first.successor)
+  }
 
   /// Calls the body with each state after a line, as often as it is found.
   func forEachMatch(
@@ -97,18 +124,6 @@ final class StepMatcher {
   ) {
     while !trail.isEmpty { trail.removeLast() }
     guard observation.fields.agree(state, state, isBefore: true) else { return }
-    // Most lines name one instance.
-    if observation.alternatives.count == 1, observation.alternatives[0].count == 1, observation.parameters.isEmpty,
-      let action = observation.alternatives[0][0].action,
-      let ordinal = fixedOrdinal(of: observation.alternatives[0][0], action: action)
-    {
-      work &+= 1
-      let choice = Path.Choice(action: action, ordinal: ordinal)
-      guard take(choice, from: state, into: first), observation.fields.agree(state, first.successor, isBefore: false)
-      else { return }
-      trail.append(choice)
-      return body(first.successor)
-    }
     if observation.alternatives.isEmpty {
       return match(state, from: state, [.any], 0, observation, body)
     }
@@ -130,7 +145,7 @@ final class StepMatcher {
     ce_enter()
     _ = expansions[choice.action].expand(state, &buffer, choice.ordinal, choice.ordinal &+ 1)
     ce_leave()
-    if buffer.room == 0 { packing.clearUnusedPayloads(level.successor) }
+    if buffer.room == 0 { packing.pointee.clearUnusedPayloads(level.successor) }
     return buffer.room == 0
   }
 

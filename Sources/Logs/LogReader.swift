@@ -84,6 +84,9 @@ public final class LogReader {
     if let envelope = lines.envelope, form != .envelope { record.madeExtras.envelope = envelope }
     if form == .envelope || !forms.contains(form) && isDoubtful(form, record) {
       record.madeExtras.doubt = record.doubt ?? .foreign
+    } else if form == .logfmt, record.doubt == nil {
+      // A banner can have pairs too, but none that the mapping needs.
+      (record.madeExtras.doubt, record.madeExtras.wasListed) = (.foreign, true)
     }
     return true
   }
@@ -136,8 +139,10 @@ public final class LogReader {
   /// - Returns: Whether the record is no event.
   package func dismisses(_ record: LogRecord, after error: LogError?) -> Bool {
     guard let extras = record.extras, extras.doubt == .foreign else { return false }
+    let isKnown = lastForm == .logfmt && forms.contains(.logfmt)
     let isEvent =
-      error.map { extras.wasFound && $0.reason != LogError.missingField } ?? (extras.wasFound || extras.wasListed)
+      error.map { extras.wasFound && (isKnown || $0.reason != LogError.missingField) }
+      ?? (extras.wasFound || extras.wasListed)
     if isEvent { return false }
     // What looked like a header may have been a title, and what looked like the first row may be the header.
     if lastForm.take() == .csv, let table = table.take() {

@@ -112,18 +112,26 @@ import Testing
 
   /// The other process is stuck first, but only because it waits for the lock.
   @Test func theLineToBlame() async throws {
-    try write("a", ["Take a t=1", "Close a t=3.2", "Take a t=9", "Give a t=10"])
+    try write("a", ["Take a t=1", "Give c t=3.2", "Take a t=9", "Give a t=10"])
     try write("b", ["Take b t=3", "Give b t=5"])
     try write("c", ["Open c t=20"])
     let outcome = try await verify("a b c --explain --html page.html", skew: 0.5)
     #expect(outcome.code == 12 && outcome.output.contains(": rejected at a:2\n"), "\(outcome.output)\(outcome.errors)")
     let parts = [
-      "ordered by times with a skew of 0.5", "It would fit if Give(a) had happened before this line",
+      "ordered by times with a skew of 0.5", "It would fit as Give(a)",
       "b:1 does not fit either: Take(b): not enabled", "c:1 waits for b:1", "Behaviours that fit:",
     ]
     for part in parts { #expect(outcome.output.contains(part), "\(part) in \(outcome.output)") }
     let page = try workspace.contents(of: "page.html")
     #expect(page.contains(#/<g class="blamed"><title>a:2:/#) && page.contains(#/<g class="stuck"><title>b:1:/#))
+  }
+
+  @Test func aSkewThatIsTooSmall() async throws {
+    try write("a", ["Take a t=1", "Open a t=4", "Give a t=5"])
+    try write("b", ["Take b t=3", "Give b t=3.1"])
+    let outcome = try await verify("a b", skew: 0.5)
+    #expect(outcome.code == 12 && outcome.output.contains("It would fit with a larger skew"), "\(outcome.output)")
+    #expect(try await verify("a b", skew: 2).code == 0)
   }
 
   /// Optimised, because a `begin` that calls functions with typed throws was once miscompiled.
@@ -161,7 +169,7 @@ import Testing
       ),
       (
         ["Open 2"], ["Open 0"], 0,
-        #"Node is not declared interchangeable, and its names were numbered as they appear: "2" as 0"#
+        #"Nodes is not declared interchangeable, and its names were numbered as they appear: "2" as 0"#
       ),
       (["Take a receives=x", "Give a sends=x"], ["Open b"], 65, "a:2: message x is sent here, but an earlier line"),
       (["Take a receives=x", "Give a sends=y"], ["Open b receives=y sends=x"], 65, "the order is impossible"),

@@ -67,7 +67,6 @@ import Testing
         3 lines, TIME
         bad.ndjson (JSON): 3 read, 3 matched, 0 skipped, 3 checked
         order: that of the lines
-        fields that the mapping does not read: op
 
         3: {"tmState": [{"op": "Update", "path": [], "args": ["done"]}], "event": "TMCommit"}
         One state fits the lines before it. In it:

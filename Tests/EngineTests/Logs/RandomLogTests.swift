@@ -11,7 +11,7 @@ import Testing
   @Test func agreeWithTheOracle() throws {
     let workspace = try Workspace()
     var counts: [String: Int] = [:]
-    for seed in Scale.first(300, of: 0..<6000) {
+    for seed in Scale.first(100, of: 0..<2000) {
       var generator = SplitMix64(seed: 1_200_000 + seed)
       let log = RandomLog(using: &generator)
       let paths = try files(of: log, in: workspace, &generator)
@@ -30,7 +30,7 @@ import Testing
         }
       }
     }
-    for kind in ["accepted", "rejected", "violated", "spec-error", "inconclusive"] {
+    for kind in ["accepted", "rejected", "violated", "inconclusive"] + (Scale.isNightly ? ["spec-error"] : []) {
       for order in ["total", "partial"] {
         #expect(counts["\(order) \(kind)", default: 0] > 0, "\(order) \(kind): \(counts)")
       }

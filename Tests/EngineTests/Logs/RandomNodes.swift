@@ -32,7 +32,7 @@ struct NodeRules {
 
   static func random(using generator: inout SplitMix64) -> NodeRules {
     var rules = NodeRules()
-    let overflow = generator.chance(0.3) ? 0.15 : 0
+    let overflow = generator.chance(0.3) ? 0.25 : 0
     for _ in 0..<actionCount {
       let (readsShared, readsOwner) = (generator.chance(0.3), generator.chance(0.2))
       let writesShared = generator.chance(0.3)
