@@ -73,7 +73,7 @@ struct SkeenBroadcast<let processes: Int>: Specification {
 
   /// Delivers from the front of the queue, as long as the timestamp there is final.
   func deliver(_ p: Process, _ s: inout State) {
-    while true {
+    for _ in Message.all {
       let queue = Message.Set { m in s.queue(p).contains(m) && (waitsForFront || s.isFinal(p, m)) }
       guard let front = queue.min(by: { s.timestamp(p, $0) < s.timestamp(p, $1) }), s.isFinal(p, front) else { return }
       s.delivered[p].append(front)

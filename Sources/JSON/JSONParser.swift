@@ -16,15 +16,15 @@ enum LenientGrammar: JSONGrammar {
 /// A recursive-descent parser that appends one token for each value and each key.
 struct JSONParser<Grammar: JSONGrammar> {
   private let bytes: UnsafeRawBufferPointer
-  private let allowsRepeatedKeys: Bool
+  private let isTolerant: Bool
   private var offset = 0
   private var hasEscapes = false
 
   typealias Token = JSONText.Token
   typealias Failure = JSONText.Failure
 
-  init(bytes: UnsafeRawBufferPointer, allowsRepeatedKeys: Bool = false) {
-    (self.bytes, self.allowsRepeatedKeys) = (bytes, allowsRepeatedKeys)
+  init(bytes: UnsafeRawBufferPointer, isTolerant: Bool = false) {
+    (self.bytes, self.isTolerant) = (bytes, isTolerant)
   }
 
   /// Parses the whole text, which must hold exactly one value.
@@ -61,6 +61,10 @@ struct JSONParser<Grammar: JSONGrammar> {
     case UInt8(ascii: "f"): try word("false", .boolean, &tokens)
     case UInt8(ascii: "n"): try word("null", .null, &tokens)
     case _ where !Grammar.isStrict: try numeral(&tokens)
+    case UInt8(ascii: "N") where isTolerant: try word("NaN", .number, &tokens)
+    case UInt8(ascii: "I") where isTolerant: try word("Infinity", .number, &tokens)
+    case UInt8(ascii: "-") where isTolerant && bytes[offset...].starts(with: "-I".utf8):
+      try word("-Infinity", .number, &tokens)
     case UInt8(ascii: "-"), UInt8(ascii: "0")...UInt8(ascii: "9"): try number(&tokens)
     default: throw failure("it is no JSON")
     }
@@ -96,7 +100,7 @@ struct JSONParser<Grammar: JSONGrammar> {
       skipSpace()
       if current == UInt8(ascii: "}") {
         close(index, &tokens)
-        if Grammar.isStrict && !allowsRepeatedKeys { try validateNames(of: index, tokens) }
+        if Grammar.isStrict && !isTolerant { try validateNames(of: index, tokens) }
         return
       }
       guard current == UInt8(ascii: ",") else { throw failure(ending("object")) }

@@ -44,10 +44,10 @@ public struct JSONText {
     try parser.parse(into: &tokens)
   }
 
-  /// The same, but an object may have a key twice.
-  package mutating func parseWithRepeatedKeys(_ bytes: UnsafeRawBufferPointer) throws(Failure) {
+  /// The same, but an object may have a key twice, and a number may be `NaN` or `Infinity`, as loggers write them.
+  package mutating func parseTolerantly(_ bytes: UnsafeRawBufferPointer) throws(Failure) {
     tokens.removeAll(keepingCapacity: true)
-    var parser = JSONParser<StrictGrammar>(bytes: bytes, allowsRepeatedKeys: true)
+    var parser = JSONParser<StrictGrammar>(bytes: bytes, isTolerant: true)
     try parser.parse(into: &tokens)
   }
 

@@ -18,6 +18,9 @@ public final class FieldUse {
 
   func noteMissed(_ name: String) { if !missed.contains(name) { missed.append(name) } }
 
+  /// Fields that were read.
+  package var found: [String] { present.filter(read.contains) }
+
   /// Fields that were never read.
   public var notRead: [String] { present.filter { !read.contains($0) } }
 

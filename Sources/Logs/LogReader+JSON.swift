@@ -92,15 +92,27 @@ extension LogReader {
 
   /// Reads a line that ends with a JSON object; nil if it does not.
   func readPrefixedJSON(_ line: ProgramOutput.Line, into record: LogRecord) throws(LogError) -> Form? {
-    guard let start = LinePrefix.objectStart(in: line.bytes) else { return nil }
-    let prefix = LinePrefix(line.bytes[..<start])
-    let form = Form.prefixedJSON(prefix.wordCount)
-    let object = Array(LinePrefix.withoutColours(line.bytes[start...]).trimmed)
-    guard let failure = parse(object, into: record, line: line.number) else {
-      record.madeExtras.prefix = prefix.bytes
-      return prefix.bytes.isEmpty ? .json : form
+    let text = LinePrefix.withoutColours(line.bytes)
+    var (start, first) = (LinePrefix.objectStart(in: text[...]), (object: [UInt8], failure: LogError)?.none)
+    // The message before the fields can have an object too.
+    while let offset = start {
+      let prefix = LinePrefix(text[..<offset])
+      let form = Form.prefixedJSON(prefix.wordCount)
+      var object = Array(text[offset...].trimmed)
+      // Monolog ends a line with an empty list of further fields.
+      if object.suffix(3).text == " []" { object.removeLast(3) }
+      guard let failure = parse(object, into: record, line: line.number) else {
+        // It is the value of a pair.
+        if offset > 0, text[offset - 1] == UInt8(ascii: "=") { return nil }
+        record.madeExtras.prefix = prefix.bytes
+        return prefix.bytes.isEmpty ? .json : form
+      }
+      if first == nil, forms.contains(form) || forms.isEmpty && prefix.isUsual { first = (object, failure) }
+      var splitter = JSONSplitter()
+      _ = splitter.feed(text[offset...], number: line.number)
+      start = splitter.next().flatMap { LinePrefix.objectStart(in: text[(offset + $0.bytes.count)...]) }
     }
-    guard forms.contains(form) || forms.isEmpty && prefix.isUsual else { return nil }
+    guard let (object, failure) = first else { return nil }
     var brackets = JSONSplitter()
     _ = brackets.feed(object, number: line.number)
     guard brackets.open != nil, try lines.peek() == nil else {

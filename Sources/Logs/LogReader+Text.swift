@@ -3,17 +3,16 @@ extension LogReader {
   /// Reads a line that does not begin with JSON. Nil if it is other text, or a header.
   func readText(_ line: ProgramOutput.Line, into record: LogRecord) throws(LogError) -> Form? {
     if table != nil { return try readRow(line, into: record) }
-    let (start, object) = (Logfmt.start(in: line.bytes), LinePrefix.objectStart(in: line.bytes))
-    if let start, start < object ?? .max, let fields = Logfmt.fields(of: line.bytes[start...].trimmed) {
-      let prefix = LinePrefix(line.bytes[..<start])
-      if prefix.bytes.isEmpty || prefix.isUsual {
-        try read(line, fields, into: record)
-        record.madeExtras.prefix = prefix.bytes
-        return prefix.bytes.isEmpty ? .logfmt : .prefixedLogfmt(prefix.wordCount)
-      }
-    }
     if let form = try readPrefixedJSON(line, into: record) { return form }
-    if line.isUnfinished, !forms.isEmpty, start != nil { throw cutOff("it ends within a pair", line: line.number) }
+    let plain = LinePrefix.withoutColours(line.bytes)
+    if let start = Logfmt.start(in: plain), !forms.contains(where: \.isJSON) {
+      if let fields = Logfmt.fields(of: plain[start...].trimmed) {
+        try read(line, fields, into: record)
+        record.madeExtras.prefix = LinePrefix(plain[..<start]).bytes
+        return .logfmt
+      }
+      if line.isUnfinished, !forms.isEmpty { throw cutOff("it ends within quotes", line: line.number) }
+    }
     if forms.isEmpty, try beginsTable(line) { return nil }
     guard let envelope = line.envelope, lines.wrapping != .cri else {
       noteOther(line.bytes, line: line.number)
@@ -97,6 +96,11 @@ extension LogReader {
     guard let cells, cells.contains(where: { !$0.bytes.isEmpty }) else {
       noteOther([], line: first.number)
       return nil
+    }
+    if parts.count > 1, !csv.hasProperQuotes(row.bytes) {
+      throw LogError(
+        "a cell begins with a quote that line \(lines.number) closes in the midst of a cell", file: name,
+        line: first.number)
     }
     if !forms.contains(.csv) { table?.firstRow = parts }
     let needed = (csv.names.lastIndex { !$0.isEmpty } ?? 0) + 1

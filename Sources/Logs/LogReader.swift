@@ -7,9 +7,11 @@ public final class LogReader {
   enum Form: Equatable {
     case json, jsonValue, splitJSON, logfmt, csv, pattern, itf, openTelemetry
     /// Behind a prefix of that many words.
-    case prefixedJSON(Int), prefixedLogfmt(Int)
+    case prefixedJSON(Int)
     /// Text within an envelope, which has only the envelope's fields.
     case envelope
+
+    var isJSON: Bool { if case .prefixedJSON = self { true } else { self == .json || self == .splitJSON } }
   }
 
   let lines: ProgramOutput
@@ -35,6 +37,9 @@ public final class LogReader {
   /// The number of lines of other text, and the first few.
   package private(set) var otherLines = 0
   package private(set) var otherText: [(line: Int, text: String)] = []
+
+  /// Other text that may have pairs in it.
+  private var suspects: [(line: Int, bytes: [UInt8])] = []
 
   /// The number of skipped lines: empty lines, and other text.
   public var passedOver: Int { emptyLines + otherLines }
@@ -129,7 +134,7 @@ public final class LogReader {
     case .json, .pattern, .itf, .openTelemetry: false
     case .splitJSON: !forms.isEmpty && record.text(limit: 3).hasPrefix("{ ")
     case .prefixedJSON: !forms.isEmpty || !LinePrefix(record.extras?.prefix ?? []).isUsual
-    case .jsonValue, .logfmt, .prefixedLogfmt, .csv, .envelope: true
+    case .jsonValue, .logfmt, .csv, .envelope: true
     }
   }
 
@@ -154,12 +159,31 @@ public final class LogReader {
     return true
   }
 
-  private func noteOther(_ record: LogRecord) { noteOther(Array(record.text(limit: 200).utf8), line: record.line) }
+  private func noteOther(_ record: LogRecord) { noteOther(Array(record.text(limit: 2_000).utf8), line: record.line) }
 
   func noteOther(_ bytes: [UInt8], line: Int) {
     if bytes.isBlank { return emptyLines += 1 }
     otherLines += 1
+    if pattern == nil, suspects.count < 1_000, bytes.contains(where: { $0.isOne(of: "=\"") }) {
+      suspects.append((line, Array(bytes.prefix(2_000))))
+    }
     if otherText.count < 3 { otherText.append((line, LinePrefix.withoutColours(bytes.prefix(400)).trimmed.text)) }
+  }
+
+  /// An error for the first line of other text that has two of the fields which the mapping reads. It was probably an event.
+  package func lostEvent(withFields fields: [String]) -> LogError? {
+    for (line, bytes) in suspects where !fields.isEmpty {
+      let words = bytes.split { !$0.isLetter && !$0.isDigit && !$0.isOne(of: "_-.@") }
+      let keys = words.filter { word in
+        ["=", "\":", "\\\":"].contains { bytes[word.endIndex...].starts(with: $0.utf8) }
+      }
+      let found = fields.filter(keys.map(\.text).contains)
+      guard found.count >= min(2, fields.count) else { continue }
+      return LogError(
+        "it has fields that the mapping reads (\(found.joined(separator: ", "))), but is no event in the form of the "
+          + "others; mend or remove the line, or give --pattern", file: name, line: line)
+    }
+    return nil
   }
 
   func cutOff(_ reason: String, line: Int) -> LogError {
@@ -177,7 +201,6 @@ public final class LogReader {
         case .json, .jsonValue, .splitJSON: "JSON"
         case .prefixedJSON: "JSON behind a prefix"
         case .logfmt: "logfmt"
-        case .prefixedLogfmt: "logfmt behind a prefix"
         case .csv: "CSV"
         case .pattern, .envelope: "text"
         case .itf: "ITF"

@@ -102,21 +102,21 @@ public final class LogRecord {
   /// Reads a line of JSON.
   public func read(_ text: some Collection<UInt8>, file: String, line: Int) throws(LogError) {
     guard text.count < Int(Int32.max) else { throw LogError("the line is longer than 2 GB", file: file, line: line) }
-    if let failure = Array(text).withUnsafeBytes({ parse($0, file: file, line: line, allowsRepeatedNames: false) }) {
+    if let failure = Array(text).withUnsafeBytes({ parse($0, file: file, line: line, isTolerant: false) }) {
       throw error(failure)
     }
   }
 
-  /// The same, but loggers may add a field that the program has set already. That matters only if the mapping reads it.
+  /// The same, but loggers write `NaN`, and add fields that the program has set already. That matters only if the mapping reads it.
   func parse(
-    _ text: UnsafeRawBufferPointer, file: String, line: Int, allowsRepeatedNames: Bool = true
+    _ text: UnsafeRawBufferPointer, file: String, line: Int, isTolerant: Bool = true
   ) -> JSONText.Failure? {
     begin(text, file, line)
     do throws(JSONText.Failure) {
       do throws(JSONText.Failure) { try json.parse(text) } catch {
-        guard allowsRepeatedNames, error.reason.hasSuffix("occurs twice") else { throw error }
+        guard isTolerant else { throw error }
         mayRepeatNames = true
-        try json.parseWithRepeatedKeys(text)
+        try json.parseTolerantly(text)
       }
       return nil
     } catch { return error }

@@ -25,7 +25,7 @@ extension LogValue {
       let part = LogRecord()
       let bytes = Array(try string.utf8)
       if let failure = bytes.withUnsafeBytes({
-        part.parse($0, file: record.file, line: record.line, allowsRepeatedNames: false)
+        part.parse($0, file: record.file, line: record.line, isTolerant: false)
       }) {
         throw error("\(shown) is no JSON: \(failure.reason)")
       }

@@ -50,20 +50,24 @@ extension VerificationReport {
   }
 
   private var reason: String {
-    switch stopReason {
+    // Of several processes, more lines were read than followed.
+    let checked = "the best order fits for \(grouped(files.map(\.checked).reduce(0, +))) lines"
+    let progress = ordering.means == [.lines] ? "nothing is wrong up to there" : checked
+    return switch stopReason {
     case _ where rejection != nil:
       "no order that was tried gets beyond \(rejection!.place.text(withFile: true)), but not all were tried"
     case "states":
-      "more than \(grouped(limit ?? mostStates)) states fit the next line; nothing is wrong up to there; see --max-states"
-    case "time": "out of time; nothing is wrong up to there"
-    case "interrupt": "interrupted; nothing is wrong up to there"
-    default: "nothing is wrong up to there"
+      "more than \(grouped(limit ?? mostStates)) states fit the next line; \(progress); see --max-states"
+    case "time": "out of time; \(progress)"
+    case "interrupt": "interrupted; \(progress)"
+    default: "not all orders were tried; \(progress)"
     }
   }
 
   private var counts: String {
     var parts = ["\(grouped(lines)) \(lines == 1 ? "line" : "lines")"]
-    if skippedLines > 0 { parts.append("\(grouped(skippedLines)) skipped") }
+    let skipped = skippedLines - files.map(\.other).reduce(0, +)
+    if skipped > 0 { parts.append("\(grouped(skipped)) skipped") }
     if verdict == .accepted || verdict == .inconclusive {
       parts.append(
         strategy == "depth" && verdict == .accepted

@@ -173,6 +173,10 @@ import Testing
       ),
       (["Take a receives=x", "Give a sends=x"], ["Open b"], 65, "a:2: message x is sent here, but an earlier line"),
       (["Take a receives=x", "Give a sends=y"], ["Open b receives=y sends=x"], 65, "the order is impossible"),
+      (
+        ["Take a", #"Give a x="open"#, "Open a"], ["Open b"], 65,
+        "a:2: it has fields that the mapping reads (event, node)"
+      ),
       (["Take a"], ["Note b"], 65, "b: nothing was checked: the mapping skips all its 1 lines"),
       (["Take a", "Give a node=b"], ["Open b"], 65, "a:2: node: the field occurs twice, with different values"),
     ] as [([String], [String], Int32, String)])

@@ -61,6 +61,12 @@ import Testing
     for prefix in prefixes { forms["JSON behind \(prefix)"] = objects.map { prefix + $0 } }
     forms["logfmt"] = pairs
     forms["logfmt behind a prefix"] = pairs.map { prefixes[0] + $0 }
+    forms["logfmt behind a time and a message"] = pairs.map { "2026-01-02 03:04:05,123 INFO it happened " + $0 }
+    forms["logfmt with other words"] = pairs.map {
+      #"a=hi, there! "user id"=3 req={ID:1 Name:x} "# + $0 + #" data={"a":1}"#
+    }
+    forms["JSON behind JSON"] = objects.map { "03:04:05\tINFO\tgot {\"a\":{\"b\":1}} k=v\t" + $0 }
+    forms["NaN"] = objects.map { #"{"x":[NaN,-Infinity],"# + $0.dropFirst() }
     forms["numbers in strings"] = events.map { #"{"event":"\#($0)","n":"\#($1)"}"# }
     forms["a field twice"] = objects.map { #"{"x":1,"x":2,"# + $0.dropFirst() }
     forms["an array in a line"] = ["[" + objects.joined(separator: ", ") + "]"]
@@ -207,6 +213,7 @@ import Testing
       groups("a.log a.log.1 a.log.10.zst a.log.2.gz b.log") == ["a.log.10.zst a.log.2.gz a.log.1 a.log", "b.log"])
     #expect(groups("a.log a.log-20260102 a.log-20251231.gz") == ["a.log-20251231.gz a.log-20260102 a.log"])
     #expect(groups("a.log a-2026-01-02T03-04-05.000.log") == ["a-2026-01-02T03-04-05.000.log a.log"])
+    #expect(groups("a.log a.2026-01-02.10.log a.2026-01-02.9.log") == ["a.2026-01-02.9.log a.2026-01-02.10.log a.log"])
     #expect(groups("node.1 node.2 n-1.log n.log x/a.log y/a.log.1").count == 6)
   }
 }

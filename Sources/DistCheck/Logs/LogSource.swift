@@ -13,6 +13,8 @@ final class LogSource {
     @exclusivity(unchecked) var counts: VerificationReport.File
     /// The first line that the mapping could make nothing of, and that was taken for other text.
     var firstDismissal: LogFailure?
+    /// Kept for its other text, if there is any.
+    var reader: LogReader?
 
     init(path: String, spool: Spool?, _ counts: VerificationReport.File) {
       (self.path, self.spool, self.counts) = (path, spool, counts)
@@ -61,6 +63,7 @@ final class LogSource {
 
   private func noteProgress() {
     guard let reader else { return }
+    if reader.otherLines > 0 { file.reader = reader }
     (file.counts.read, file.counts.format, file.counts.other) = (reader.line, reader.description, reader.otherLines)
     file.counts.otherText = reader.otherText.map { .init(file: reader.name, line: $0.line, text: $0.text) }
   }
@@ -102,9 +105,11 @@ final class LogSource {
       file.counts.cutOff = .init(file: record.file, line: record.line, text: reason)
       return true
     }
+    let form = reader.description
     guard reader.dismisses(record, after: failure?.error) else { return false }
-    if file.firstDismissal == nil || failure?.error.reason == LogError.missingField && record.line <= 3 {
-      file.firstDismissal = failure ?? file.firstDismissal
+    if file.firstDismissal == nil, case .log(var error)? = failure {
+      error.reason += " (the line was read as \(form), and no other line is an event)"
+      file.firstDismissal = .log(error)
     }
     return true
   }
@@ -140,6 +145,12 @@ final class LogSource {
       if file.counts.matched & 1023 == 0, isStopped() { throw Stopped() }
     }
     return true
+  }
+
+  /// An error for a line that was taken for other text, although it has fields that the mapping reads.
+  func lostEvent(withFields fields: [String]) -> LogError? {
+    noteProgress()
+    return files.lazy.compactMap { $0.reader?.lostEvent(withFields: fields) }.first
   }
 
   /// Why it is an error that no line of this log was checked; nil if one was.

@@ -155,10 +155,9 @@ private final class ProcessVerification {
     if !impasse.isConclusive {
       let hasRoom = outcome != .tooMany && !search.isTruncated
       report = pass.stopped(outcome == .stopped ? nil : hasRoom ? "orders" : "states")
-      report.notes.append(
-        hasRoom
-          ? "to settle it, order the events by times, clocks or messages, or give --all-orders"
-          : "to settle it, order the events by times, clocks or messages, or raise --max-states")
+      let order =
+        skew == nil ? "order the events by times, clocks or messages" : "use a smaller skew if the clocks allow it"
+      report.notes.append("to settle it, \(order), or \(hasRoom ? "give --all-orders" : "raise --max-states")")
       if case .breaks(let property, let event?) = impasse.cause {
         report.notes.append(
           "the best order breaks \"\(pass.follower.system.properties[property].name)\" at \(event.file):\(event.line)")

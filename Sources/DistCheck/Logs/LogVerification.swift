@@ -86,6 +86,11 @@ final class LogVerification {
       } else {
         report = try verifyLines(from: record)
       }
+      if let error = sources.lazy.compactMap({ [follower] in $0.lostEvent(withFields: follower.use.found) }).first,
+        report.files.contains(where: { $0.name == error.file && $0.read >= error.line ?? 0 })
+      {
+        throw LogFailure.log(error)
+      }
       if report.verdict == .accepted, let failure = sources.lazy.compactMap(\.uncheckedFailure).first { throw failure }
       return report
     } catch is LogSource.Stopped {

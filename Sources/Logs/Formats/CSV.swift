@@ -22,7 +22,10 @@ struct CSV {
   /// Nil if the text ends within quotes.
   func cells(of row: [UInt8]) -> [TextValue]? { Self.cells(of: row, separator) }
 
-  private static func cells(of row: [UInt8], _ separator: UInt8) -> [TextValue]? {
+  /// Whether each closing quote ends its cell.
+  func hasProperQuotes(_ row: [UInt8]) -> Bool { Self.cells(of: row, separator, isStrict: true) != nil }
+
+  private static func cells(of row: [UInt8], _ separator: UInt8, isStrict: Bool = false) -> [TextValue]? {
     let quote = UInt8(ascii: "\"")
     var (cells, rest) = ([TextValue](), row[...])
     while true {
@@ -35,6 +38,7 @@ struct CSV {
         rest = rest[(end + 1)...]
       }
       let plain = rest.prefix { $0 != separator }
+      if isStrict, quoted != nil, !plain.isBlank { return nil }
       let text = quoted.map { $0 + plain.trimmed }
       cells.append(text.map { $0.isEmpty ? .null : .text($0) } ?? TextValue(unquoted: plain.trimmed))
       if plain.count == rest.count { return cells }

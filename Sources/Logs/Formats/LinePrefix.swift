@@ -16,7 +16,7 @@ struct LinePrefix {
   }
 
   /// Where the first JSON object of a line begins.
-  static func objectStart(in line: [UInt8]) -> Int? {
+  static func objectStart(in line: ArraySlice<UInt8>) -> Int? {
     line.indices.first { line[$0] == UInt8(ascii: "{") && line[($0 + 1)...].first { !$0.isSpace } == 0x22 }
   }
 

@@ -4,29 +4,34 @@ import DistCheckJSON
 enum Logfmt {
   /// The offset of the first word that is a pair.
   static func start(in line: [UInt8]) -> Int? {
-    guard let sign = line.firstIndex(of: UInt8(ascii: "=")) else { return nil }
-    let start = line[..<sign].lastIndex(where: \.isSpace).map { $0 + 1 } ?? 0
-    return isKey(line[start..<sign]) ? start : nil
+    line.split(whereSeparator: \.isSpace).first { word in
+      word.firstIndex(of: UInt8(ascii: "=")).map { isKey(word[..<$0]) } ?? false
+    }?.startIndex
   }
 
-  /// Nil unless the line consists of pairs, and of a few keys without a value, which stand for `true`.
+  /// The pairs of a line; nil if a quote is not closed. A key without a value stands for `true`, and other words are
+  /// passed over: programs print values with spaces, and do not quote them.
   static func fields(of line: ArraySlice<UInt8>) -> [TextField]? {
-    var (rest, fields, bare) = (line, [TextField](), 0)
-    while !rest.isEmpty {
-      let key = rest.prefix { $0 != UInt8(ascii: "=") && !$0.isSpace }
-      guard isKey(key) else { return nil }
-      rest = rest.dropFirst(key.count)
+    var (rest, fields) = (line, [TextField]())
+    while let first = rest.first {
+      var key: [UInt8]?
+      if first == UInt8(ascii: "\"") {
+        guard let quoted = value(&rest) else { return nil }
+        key = quoted.bytes
+      } else {
+        let word = rest.prefix { $0 != UInt8(ascii: "=") && !$0.isSpace }
+        (key, rest) = (isKey(word) ? Array(word) : nil, rest.dropFirst(word.count))
+      }
+      var content = TextValue.text(Array("true".utf8))
       if rest.first == UInt8(ascii: "=") {
         rest = rest.dropFirst()
-        guard let value = value(&rest) else { return nil }
-        fields.append((key.text, value))
-      } else {
-        fields.append((key.text, .text(Array("true".utf8))))
-        bare += 1
+        guard let given = value(&rest) else { return nil }
+        content = given
       }
+      if let key { fields.append((key.text, content)) }
       rest = rest.drop(while: \.isSpace)
     }
-    return 2 * bare <= fields.count ? fields : nil
+    return fields
   }
 
   private static func isKey(_ bytes: ArraySlice<UInt8>) -> Bool {

@@ -17,7 +17,7 @@ struct OpenTelemetry {
   private(set) var hasSpans = false
 
   static func isBatch(_ root: LogValue) -> Bool {
-    root["resourceLogs"].kind == .array || root["resourceSpans"].kind == .array
+    ["resourceLogs", "resourceSpans", "resourceMetrics"].contains { root[$0].kind == .array }
   }
 
   mutating func add(_ batch: LogRecord) throws(LogError) {

@@ -6,10 +6,11 @@
   import Darwin
 #endif
 
-/// A compressed source, as the system's `gzip`, `zstd` or `xz` decompresses it.
+/// A compressed source, as the system's `gzip`, `zstd`, `xz` or `bzip2` decompresses it.
 final class Decompression: ByteSource {
   private static let signatures: [(program: String, bytes: [UInt8])] = [
     ("gzip", [0x1F, 0x8B]), ("zstd", [0x28, 0xB5, 0x2F, 0xFD]), ("xz", [0xFD, 0x37, 0x7A, 0x58, 0x5A, 0]),
+    ("bzip2", Array("BZh91A".utf8)),
   ]
 
   /// The program that decompresses a file with this beginning. Pipes have no names to tell it by.

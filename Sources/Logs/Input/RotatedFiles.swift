@@ -28,7 +28,7 @@ package enum RotatedFiles {
   }
 
   static func withoutCompression(_ name: String) -> String {
-    [".gz", ".zst", ".xz"].first(where: name.hasSuffix).map { String(name.dropLast($0.count)) } ?? name
+    [".gz", ".zst", ".xz", ".bz2"].first(where: name.hasSuffix).map { String(name.dropLast($0.count)) } ?? name
   }
 
   private static func age(of name: String, asPartOf current: String) -> Age? {
@@ -51,6 +51,8 @@ package enum RotatedFiles {
     guard let first = suffix.first, "-._".contains(first), digits.count >= 8, digits.hasPrefix("20"),
       suffix.allSatisfy({ $0.isNumber || "-._T".contains($0) })
     else { return nil }
-    return .dated(String(digits))
+    // Behind the date there can be a number without leading zeros.
+    let parts = suffix.split { !$0.isNumber }.map { String(repeating: "0", count: max(0, 20 - $0.count)) + $0 }
+    return .dated(parts.joined())
   }
 }

@@ -39,8 +39,6 @@ final class Executor {
   var hasArrays = false
   /// By the head of a loop, a round that the solver could not exclude.
   private var knownRounds: [Branch: Int] = [:]
-  /// By the head of a loop, the budget at the beginning of its last round.
-  private var roundBudgets: [Branch: Int] = [:]
   /// By function, a depth of recursion that some run can have.
   private var knownDepths: [ObjectIdentifier: Int] = [:]
   /// How many instructions may still be executed.
@@ -153,21 +151,14 @@ final class Executor {
   /// Whether no run takes a loop as often as this path does.
   ///
   /// Intervals show the end of most loops. Queries are slow, so the solver is asked only in rounds 16, 32 and so on,
-  /// and not about rounds that the loop is known to have on other paths. Where a round costs more than a query, the
-  /// first rounds are asked about too, with what has happened within the function alone.
+  /// and not about rounds that the loop is known to have on other paths.
   private func isBeyondLastRound(_ path: Path, of function: Function) throws(Untranslatable) -> Bool {
     guard path.round > 0, function.order.loops[path.block].last == path.block else { return false }
     // The length of an array goes through memory, where intervals are lost.
     if hasArrays, isExcluded(terms.isTrue, milliseconds: 1_000) { return true }
     let loop = Branch(function: ObjectIdentifier(function), source: path.block, target: path.block)
-    let isCostly = roundBudgets.updateValue(budget, forKey: loop).map { $0 - budget > 5_000 } ?? false
-    if isCostly, path.round < 8, path.round > knownRounds[loop] ?? 2 {
-      let within = terms.all(condition.terms.dropFirst(stack.last!.start))
-      if isUnsatisfiable(within, milliseconds: 2_000) { return true }
-      knownRounds[loop] = path.round
-    }
     // A loop that is shared by paths of different lengths is asked about again after 64 rounds.
-    if path.round.nonzeroBitCount == 1, path.round > min(max(8, knownRounds[loop] ?? 0), 64) {
+    if path.round.nonzeroBitCount == 1, path.round > min(knownRounds[loop] ?? 8, 64) {
       if isExcluded(terms.isTrue, milliseconds: path.round < 64 ? 1_000 : 10_000) { return true }
       knownRounds[loop] = path.round
     }
