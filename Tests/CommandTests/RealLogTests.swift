@@ -140,6 +140,9 @@ import Testing
     let outcome = try await verify("a", skew: 0, isOptimized: true)
     #expect(outcome.code == 12, "\(outcome.errors)")
     #expect(outcome.output.contains("\n      s.holder == nil is false with holder: a\n"), "\(outcome.output)")
+    try write("b", ["Open a t=1", "Close b t=2"])
+    let other = try await verify("b", skew: 0, isOptimized: true)
+    #expect(other.output.contains("s.isOpen[n] is false with isOpen[b]: false\n"), "\(other.output)")
   }
 
   @Test func skippedLinesPassOnTheirMessages() async throws {

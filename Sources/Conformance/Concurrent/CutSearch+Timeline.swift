@@ -54,19 +54,26 @@ extension CutSearch {
     let rest = events.processes.indices.compactMap { events.processes[$0][Int(bestCut[$0])] }
     shown += rest.sorted { $0.rank < $1.rank }
     return shown.map { event in
-      (event, levels[event.number], isPassed(event), shown.indices.filter { isCause(shown[$0], of: event) })
+      let causes = shown.indices.filter { isCause(shown[$0], of: event) }
+      // A clock learns of many events at once. Those that another of them knows need no arrow.
+      let direct = causes.filter { cause in
+        !events.messages.isEmpty || !causes.contains { knows(shown[$0], of: shown[cause]) }
+      }
+      return (event, levels[event.number], isPassed(event), direct)
     }
+  }
+
+  private func knows(_ event: LoggedEvent?, of other: LoggedEvent) -> Bool {
+    event?.clock.contains { events.names[$0.name].process == other.process && $0.tick >= other.tick } ?? false
   }
 
   private func isCause(_ other: LoggedEvent, of event: LoggedEvent) -> Bool {
     if event.received.contains(where: { $0.sender?.process == other.process && $0.sender?.index == other.index }) {
       return true
     }
-    // With clocks alone, an arrow shows where a process has learnt of an event.
-    func knows(_ event: LoggedEvent?) -> Bool {
-      event?.clock.contains { events.names[$0.name].process == other.process && $0.tick == other.tick } ?? false
-    }
-    let process = events.processes[event.process]
-    return events.messages.isEmpty && knows(event) && event.index > process.first && !knows(process[event.index - 1])
+    // With clocks alone, an arrow comes from the last event of a process that a clock has learnt of.
+    let (own, theirs) = (events.processes[event.process], events.processes[other.process])
+    guard events.messages.isEmpty, event.index > own.first, knows(event, of: other) else { return false }
+    return !knows(own[event.index - 1], of: other) && theirs[other.index + 1].map { !knows(event, of: $0) } ?? true
   }
 }

@@ -201,12 +201,14 @@ private final class ProcessVerification {
     } else {
       for case (_, .stuck(let event)) in impasse?.processes ?? [] { stuck.append(event) }
     }
-    return search.timeline(eventsPerProcess: 6).map { event, level, isPassed, causes in
+    return search.timeline(eventsPerProcess: 5).map { event, level, isPassed, causes in
       let kind: VerificationReport.Moment.Kind =
         event === blamed
         ? .blamed : stuck.contains { $0 === event } ? .stuck : !isPassed ? .waits : event.isSkipped ? .skipped : .fits
+      let action = event.observation.alternatives.first?.first?.action.map { pass.follower.system.actions[$0].name }
       return .init(
-        process: event.processName, place: event.place, title: level.flatMap { titles[$0] }, kind: kind, causes: causes)
+        process: event.processName, place: event.place, title: level.flatMap { titles[$0] } ?? action, kind: kind,
+        causes: causes)
     }
   }
 }

@@ -175,8 +175,9 @@ extension Program {
     channel.beginSearch(timeoutMilliseconds: nil)
     let names = LogNameTables()
     for table in guards.names { names.reported[table.type] = table.names }
+    let system = system.named(by: names)
     let explainer = ProgramCode(path: guards.code, specification: request.path).flatMap {
-      Explainer(system.named(by: names), $0, specification: request.path)
+      Explainer(system, $0, specification: request.path)
     }
     for instance in guards.instances {
       let action = system.actions[instance.action]

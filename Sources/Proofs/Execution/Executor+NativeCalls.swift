@@ -35,6 +35,8 @@ extension Executor {
   private static func onlyCalculates(_ name: String, _ arguments: [UInt64]) -> Bool {
     let runtime = [
       "__swift_instantiate", "swift_get", "swift_checkMetadataState", "swift_once", "swift_stdlib_isStack",
+      // The library calls this one only if the addresses of two types collide in its table, which differs from run to run.
+      "ce_find_displaced_type",
     ]
     guard name.hasPrefix("$s") else { return runtime.contains(where: name.hasPrefix) }
     return name.hasSuffix("Ma") || name.hasSuffix("Wl") || name.contains("DistCheck")
