@@ -274,6 +274,8 @@ public struct Request: Codable, Sendable {
     public var minimizes = false
     /// The most faults to try, in a search for the fewest faults that violate a property.
     public var fewestFaults: Int?
+    /// Whether the budget of that search may name kinds of faults that the specification does not have, as a fallacy's does.
+    package var allowsUnknownFaults = false
     /// `Sometimes` properties of which a path is wanted.
     public var witnesses: [String] = []
     /// Whether only the ends of long traces are wanted, as text shows them.

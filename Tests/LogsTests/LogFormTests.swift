@@ -214,6 +214,8 @@ import Testing
     #expect(groups("a.log a.log-20260102 a.log-20251231.gz") == ["a.log-20251231.gz a.log-20260102 a.log"])
     #expect(groups("a.log a-2026-01-02T03-04-05.000.log") == ["a-2026-01-02T03-04-05.000.log a.log"])
     #expect(groups("a.log a.2026-01-02.10.log a.2026-01-02.9.log") == ["a.2026-01-02.9.log a.2026-01-02.10.log a.log"])
+    #expect(RotatedFiles.firstMissing(among: ["a.log.3.gz", "a.log.1", "a.log"]) == "a.log.2")
+    #expect(RotatedFiles.firstMissing(among: ["a.log.1.gz", "a.log.0", "a.log"]) == nil)
     #expect(groups("node.1 node.2 n-1.log n.log x/a.log y/a.log.1").count == 6)
   }
 }

@@ -13,6 +13,8 @@ final class LogSource {
     @exclusivity(unchecked) var counts: VerificationReport.File
     /// The first line that the mapping could make nothing of, and that was taken for other text.
     var firstDismissal: LogFailure?
+    /// Lines without fields: other text, and empty lines.
+    var passedOver = 0
     /// Kept for its other text, if there is any.
     var reader: LogReader?
 
@@ -63,6 +65,7 @@ final class LogSource {
 
   private func noteProgress() {
     guard let reader else { return }
+    file.passedOver = reader.passedOver
     if reader.otherLines > 0 { file.reader = reader }
     (file.counts.read, file.counts.format, file.counts.other) = (reader.line, reader.description, reader.otherLines)
     file.counts.otherText = reader.otherText.map { .init(file: reader.name, line: $0.line, text: $0.text) }

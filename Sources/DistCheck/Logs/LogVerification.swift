@@ -120,9 +120,12 @@ final class LogVerification {
     report.verdict = verdict
     report.constants = follower.system.constants.map { JSON.Member(key: $0.name, value: JSON($0.value)) }
     report.files = sources.flatMap(\.counts)
-    for file in report.files {
-      report.lines += file.matched
-      report.skippedLines += file.skipped + file.other
+    for file in sources.flatMap(\.files) {
+      report.lines += file.counts.matched
+      report.skippedLines += file.counts.skipped + file.passedOver
+    }
+    for missing in sources.compactMap({ RotatedFiles.firstMissing(among: $0.files.map(\.counts.name)) }) {
+      report.notes.append("\(missing) is missing between the rotated files, so its lines are lost")
     }
     report.states = report.strategy == "depth" && verdict == .accepted ? 1 : tracker.stateCount
     report.mostStates = tracker.mostStates

@@ -138,7 +138,7 @@ struct Program {
     let budgeted = subject.faults.flatMap { FaultBudget($0) }.map { chosen.faults($0) } ?? chosen
     guard case .check(_, let options) = request.task, options.fewestFaults != nil else { return (entry, budgeted) }
     // A search for the fewest faults goes through budgets of its own. Lowering refuses an unknown kind of fault.
-    _ = try lower(budgeted, of: entry)
+    if !options.allowsUnknownFaults { _ = try lower(budgeted, of: entry) }
     return (entry, chosen.faults(.unlimited))
   }
 

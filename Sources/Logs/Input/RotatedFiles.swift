@@ -19,6 +19,15 @@ package enum RotatedFiles {
     return groups.values.map { $0.sorted { $0.age < $1.age }.map(\.index) }.sorted { $0.min()! < $1.min()! }
   }
 
+  /// The name of a numbered file that a group lacks, although it has an older one.
+  package static func firstMissing(among group: [String]) -> String? {
+    guard let current = group.last.map(withoutCompression) else { return nil }
+    let numbers = group.compactMap { name -> Int? in
+      if case .numbered(let negated)? = age(of: withoutCompression(name), asPartOf: current) { -negated } else { nil }
+    }
+    return stride(from: 1, to: numbers.max() ?? 0, by: 1).first { !numbers.contains($0) }.map { "\(current).\($0)" }
+  }
+
   /// Older files compare as less.
   private enum Age: Comparable {
     case dated(String)

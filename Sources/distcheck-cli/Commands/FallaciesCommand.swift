@@ -63,7 +63,7 @@ private struct FallacyCheck {
     let transport = transport(under: fallacy)
     if let transport { subject.constants.append(Request.Constant(name: transport.name, text: transport.value)) }
     var check = Request.Check()
-    check.fewestFaults = options.mostFaults
+    (check.fewestFaults, check.allowsUnknownFaults) = (options.mostFaults, true)
     check.timeoutMilliseconds = limit.milliseconds
     let events = try await chosen.runner.ask(
       chosen.program, .check(subject, check), about: chosen.model, deadline: .init(limit: limit.duration))

@@ -99,9 +99,7 @@ struct VerifyCommand: AsyncParsableCommand, StateLimited, TimeLimited {
       throw ValidationError("--explain: draws all behaviours that fit; leave out --strategy depth")
     }
     if json.isSet && full { throw ValidationError("--json has the behaviour already: leave out --full") }
-    if let twice = logs.indices.first(where: { logs[..<$0].contains(logs[$0]) }) {
-      throw ValidationError("\(logs[twice]): is given twice")
-    }
+    if (logs + configurations).count(where: { $0 == "-" }) > 1 { throw ValidationError("-: is given twice") }
     if let html, (logs + configurations + [path, mapping]).contains(html) {
       throw ValidationError("--html \(html): would overwrite an input")
     }
