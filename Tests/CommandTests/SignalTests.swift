@@ -14,9 +14,9 @@ import Testing
     private static let loaderTells = false
   #endif
 
-  /// Conditions of the shell: the first instruction of the command is next; `main` is; it has a child; the search is under way.
+  /// Conditions of the shell: the constructors of the libraries are next; `main` is; it has a child; the search is under way.
   private static let moments = [
-    "grep -qs 'calling preinit' loader.$!", "grep -qs 'transferring control' loader.$!",
+    "grep -Pzqs '(?s)calling preinit.*calling init' loader.$!", "grep -qs 'transferring control' loader.$!",
     "pgrep -P $! > /dev/null", "[ -e begun ]",
   ]
 
@@ -24,7 +24,7 @@ import Testing
   func early(moment: String, number: Int32) async throws {
     try await Library.compiled.wait(for: .large)
     // A process is ended by the system until its libraries are loaded, however long that takes on a busy machine. The loader
-    // says when the first instruction of its own is next.
+    // announces the command's first function before it calls it, so only its next message shows that this has run.
     let outcome = try await workspace.shell(
       """
       LD_DEBUG=files LD_DEBUG_OUTPUT=loader "$distcheck" ../large.swift --no-self-check &
