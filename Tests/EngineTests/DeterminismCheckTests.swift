@@ -42,7 +42,9 @@ import Testing
   }
 
   @Test func orderOfASet() throws {
-    let result = try check(Hashed())
+    // The check is a sample: now and then, all sets that it makes begin with the same element.
+    var result = try check(Hashed())
+    for _ in 0..<4 where result.verdict == .holds { result = try check(Hashed()) }
     #expect(result.verdict == .specificationError)
     #expect(result.fault?.place == "action Choose")
   }
