@@ -27,7 +27,7 @@ extension LogTracker {
     let changes = changes(of: observation, lines: rest + 1) { [self] states, changed in
       survived(from: states, [changed] + following) == rest + 1
     }
-    let steps = changes.prefix { if case .hiddenStep = $0.kind { true } else { false } }
+    let steps = changes.prefix(while: \.isAboutHiddenStep)
     return steps + hints + changes.dropFirst(steps.count)
   }
 
@@ -141,4 +141,8 @@ extension LogTracker {
     }
     return observations.count
   }
+}
+
+extension Hint {
+  var isAboutHiddenStep: Bool { if case .hiddenStep = kind { true } else { false } }
 }

@@ -202,7 +202,3 @@ extension CutSearch {
     return cut
   }
 }
-
-extension Hint {
-  fileprivate var isAboutHiddenStep: Bool { if case .hiddenStep = kind { true } else { false } }
-}

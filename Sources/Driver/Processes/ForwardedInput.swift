@@ -40,17 +40,7 @@ package final class ForwardedInput: Sendable {
     // Opening a named pipe waits for its writer.
     let input = source.map { open($0, O_RDONLY | O_CLOEXEC) } ?? 0
     while input >= 0, case let data = StandardInput.read(from: input), !data.isEmpty {
-      let isWritten = data.withUnsafeBytes { bytes in
-        var done = 0
-        while done < bytes.count {
-          let count = write(pipe, bytes.baseAddress! + done, bytes.count - done)
-          if count < 0 && errno == EINTR { continue }
-          if count <= 0 { return false }
-          done += count
-        }
-        return true
-      }
-      if !isWritten { break }
+      guard data.withUnsafeBytes({ Terminal.writeAll($0, to: pipe) }) else { break }
     }
     // After a signal the reader must not see an end, or it would take the log for complete.
     if Interrupts.count == 0 { close(pipe) }
