@@ -2,10 +2,14 @@
 extension LogReader {
   /// Reads a line that does not begin with JSON. Nil if it is other text, or a header.
   func readText(_ line: ProgramOutput.Line, into record: LogRecord) throws(LogError) -> Form? {
+    if forms.isEmpty { continueTable(line) }
     if table != nil { return try readRow(line, into: record) }
-    if let form = try readPrefixedJSON(line, into: record) { return form }
     let plain = LinePrefix.withoutColours(line.bytes)
-    if let start = Logfmt.start(in: plain), !forms.contains(where: \.isJSON) {
+    let start = forms.contains(where: \.isJSON) ? nil : Logfmt.start(in: plain)
+    // Among lines of pairs, an object behind the pairs is part of a message.
+    let endsPairs = forms.contains(.logfmt) && start ?? .max < LinePrefix.objectStart(in: plain[...]) ?? 0
+    if !endsPairs, let form = try readPrefixedJSON(line, into: record) { return form }
+    if let start {
       if let fields = Logfmt.fields(of: plain[start...].trimmed) {
         try read(line, fields, into: record)
         record.madeExtras.prefix = LinePrefix(plain[..<start]).bytes
@@ -75,6 +79,16 @@ extension LogReader {
     return true
   }
 
+  /// A rotated file may go on with the rows of the file before it, without a header of its own.
+  private func continueTable(_ line: ProgramOutput.Line) {
+    guard let (csv, header) = earlierTable, let cells = csv.cells(of: line.bytes), cells.count == csv.names.count else {
+      return
+    }
+    earlierTable = nil
+    guard !cells.contains(where: { !$0.bytes.isEmpty && csv.names.contains($0.bytes.text) }) else { return }
+    (table, forms) = ((csv, header, []), [.csv])
+  }
+
   private func readRow(_ first: ProgramOutput.Line, into record: LogRecord) throws(LogError) -> Form? {
     guard let (csv, header, _) = table, first.bytes != header.bytes else { return nil }
     var (row, parts) = (first, [first])
@@ -115,6 +129,8 @@ extension LogReader {
       lines.putBack(parts)
     } else if row.isUnfinished {
       throw cutOff(reason, line: first.number)
+    } else if cells.count == 1, csv.fitsWithAnotherSeparator(row.bytes) {
+      throw LogError("its cells have another separator than those of the header", file: name, line: first.number)
     } else if cells.count == 1 || first.bytes[0].isSpace || 2 * cells.count < needed {
       for part in parts { noteOther(part.bytes, line: part.number) }
     } else {

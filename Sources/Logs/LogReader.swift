@@ -20,12 +20,14 @@ public final class LogReader {
   private var states: ITFTrace?
   var splitter = JSONSplitter()
   var table: (csv: CSV, header: ProgramOutput.Line, firstRow: [ProgramOutput.Line])?
+  /// The table of the file that was rotated before this one.
+  var earlierTable: (csv: CSV, header: ProgramOutput.Line)?
   private var telemetry: OpenTelemetry?
   /// By field, values that it has had. They tell whether a last line without a line feed is whole.
   var knownValues: [String: Set<[UInt8]>] = [:]
 
   /// The forms of the lines that were events.
-  @exclusivity(unchecked) private(set) var forms: [Form] = []
+  @exclusivity(unchecked) var forms: [Form] = []
   /// The form of the last record, until it is known that it was not dismissed.
   @exclusivity(unchecked) private var lastForm: Form?
   /// Whether the file has been one JSON object a line so far, which takes the shortest way.
@@ -61,6 +63,22 @@ public final class LogReader {
     self.format = format
     if case .pattern(let text) = format { pattern = try LinePattern(text, needsNames: true) } else { pattern = nil }
     lines = ProgramOutput(try LogInput(path: path, name: name, spool: spool, isStopped: isStopped))
+  }
+
+  /// Makes this file the continuation of one that was rotated before it, perhaps in the midst of a line or of a table.
+  ///
+  /// - Returns: Whether its first line completes the last one of the earlier file.
+  package func resume(after earlier: LogReader) throws(LogError) -> Bool {
+    earlierTable = earlier.table.map { ($0.csv, $0.header) } ?? earlier.earlierTable
+    guard pattern == nil, let start = earlier.lines.unfinishedBytes,
+      let offset = LinePrefix.objectStart(in: start[...]),
+      parse(Array(start[offset...]), into: LogRecord(), line: 0) != nil, let bytes = try lines.next()
+    else { return false }
+    var first = lines.keep(bytes)
+    let isWhole = parse(start[offset...] + first.bytes, into: LogRecord(), line: 0) == nil
+    if isWhole { first.bytes = start + first.bytes }
+    lines.putBack([first])
+    return isWhole
   }
 
   /// As the user named it.
@@ -159,12 +177,16 @@ public final class LogReader {
     return true
   }
 
-  private func noteOther(_ record: LogRecord) { noteOther(Array(record.text(limit: 2_000).utf8), line: record.line) }
+  private func noteOther(_ record: LogRecord) {
+    // The text of a line of pairs has its prefix already.
+    let (text, prefix) = (Array(record.text(limit: 2_000).utf8), record.extras?.prefix ?? [])
+    noteOther(prefix.isEmpty || text.first != UInt8(ascii: "{") ? text : prefix + [0x20] + text, line: record.line)
+  }
 
   func noteOther(_ bytes: [UInt8], line: Int) {
     if bytes.isBlank { return emptyLines += 1 }
     otherLines += 1
-    if pattern == nil, suspects.count < 1_000, bytes.contains(where: { $0.isOne(of: "=\"") }) {
+    if pattern == nil, suspects.count < 1_000, bytes.contains(where: { $0.isOne(of: "=\"'") }) {
       suspects.append((line, Array(bytes.prefix(2_000))))
     }
     if otherText.count < 3 { otherText.append((line, LinePrefix.withoutColours(bytes.prefix(400)).trimmed.text)) }
@@ -175,7 +197,7 @@ public final class LogReader {
     for (line, bytes) in suspects where !fields.isEmpty {
       let words = bytes.split { !$0.isLetter && !$0.isDigit && !$0.isOne(of: "_-.@") }
       let keys = words.filter { word in
-        ["=", "\":", "\\\":"].contains { bytes[word.endIndex...].starts(with: $0.utf8) }
+        ["=", "\":", "\\\":", "':"].contains { bytes[word.endIndex...].starts(with: $0.utf8) }
       }
       let found = fields.filter(keys.map(\.text).contains)
       guard found.count >= min(2, fields.count) else { continue }

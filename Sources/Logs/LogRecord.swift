@@ -3,7 +3,7 @@ import DistCheckJSON
 /// A field of a line that is not JSON.
 typealias TextField = (name: String, value: TextValue)
 
-enum TextValue {
+package enum TextValue {
   case null
   case text([UInt8])
 
@@ -13,7 +13,7 @@ enum TextValue {
       word.isEmpty || word.count <= 5 && ["null", "NULL", "<nil>"].contains(word.text) ? .null : .text(Array(word))
   }
 
-  var bytes: [UInt8] { if case .text(let bytes) = self { bytes } else { [] } }
+  package var bytes: [UInt8] { if case .text(let bytes) = self { bytes } else { [] } }
 }
 
 /// One line of a log with its tokens: the memory behind ``LogValue``. It is used again for the next line.

@@ -226,6 +226,42 @@ import Testing
     #expect(try await verify("app.log* --separate").output.contains("order: 3 processes"))
   }
 
+  /// The second file goes on within a line, or within a table. It ends with a second "Take".
+  @Test(arguments: [
+    (#"{"event":"Take","node":"a"}\#n{"event":"Ta"#, #"ke","node":"b"}"#), ("event,node\nTake,a\n", "Take,b"),
+  ])
+  func rotationInTheMidst(older: String, newer: String) async throws {
+    try workspace.write("app.log.1", older)
+    try workspace.write("app.log", newer + "\n")
+    let outcome = try await verify("app.log*")
+    #expect(
+      outcome.code == 12 && outcome.output.contains("rejected at app.log:1\n"), "\(outcome.output)\(outcome.errors)")
+    #expect(try await verify("app.log app.log").code == 64)
+  }
+
+  /// Each log has a second "Take" in a form that could pass for other text.
+  @Test(
+    arguments: [
+      ("event=Take node=a\nevent=Take node=b body: {\"a\":1}", 12),
+      ("event=Take node=a\npath=\"C:\\\" event=Take node=b x=\"y\"", 65),
+      ("event,node,t\nTake,a,1\nTake;b;2", 65),
+      ("{\"event\":\"Take\",\"node\":\"a\"}\n{'event': 'Take', 'node': 'b'}", 65),
+      (
+        "restarted\n" + String(repeating: #"{"log":"event=Take node=a\n","stream":"stdout","time":"1"}\#n"#, count: 2),
+        12
+      ),
+      (#"{"__CURSOR":"1","MESSAGE":"event=Take node=a"}\#n{"__CURSOR":"2","MESSAGE":null}"#, 65),
+      (#"{"resourceLogs":[{"instrumentationLibraryLogs":[{"logs":[\#(takeRecord),\#(takeRecord)]}]}]}"#, 12),
+      (#"{"resourceLogs":[{"scopeLogs":[{"logRecords":[\#(takeRecord)]},{"log_records":[\#(takeRecord)]}]}]}"#, 65),
+    ] as [(String, Int32)])
+  func noEventIsLost(log: String, code: Int32) async throws {
+    try workspace.write("app.log", log + "\n")
+    let outcome = try await verify("app.log")
+    #expect(outcome.code == code, "\(outcome.output)\(outcome.errors)")
+  }
+
+  private static let takeRecord = #"{"body":{"stringValue":"{\"event\":\"Take\",\"node\":\"a\"}"}}"#
+
   @Test func spansAreOrderedByTheirParents() async throws {
     func service(_ name: String, _ spans: [(id: Int, parent: Int, event: String)]) -> String {
       let spans = spans.map {

@@ -84,7 +84,7 @@ final class LogSource {
       }
       if wasStopped { throw Stopped() }
       noteProgress()
-      reader = nil
+      let earlier = reader.take()
       guard index + 1 < files.count else { return false }
       index += 1
       file = files[index]
@@ -96,6 +96,7 @@ final class LogSource {
         wasStopped = isStopped() || patience.map { ContinuousClock.now > $0 } ?? false
         return wasStopped
       }
+      if let earlier, try reader?.resume(after: earlier) == true { files[index - 1].counts.cutOff = nil }
     }
   }
 

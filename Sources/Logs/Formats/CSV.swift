@@ -1,13 +1,15 @@
 /// A table whose first row names the fields (RFC 4180). Commas, semicolons, tabs or bars separate the cells.
-struct CSV {
-  let names: [String]
+package struct CSV {
+  package let names: [String]
   private let separator: UInt8
+
+  private static let separators = Array(",;\t|".utf8)
 
   /// Nil unless the line looks like a header.
   ///
   /// - Parameter allowsOneColumn: Any word would look like the header of one column.
-  init?(header line: [UInt8], allowsOneColumn: Bool) {
-    let tables = ",;\t|".utf8.map { separator in
+  package init?(header line: [UInt8], allowsOneColumn: Bool) {
+    let tables = Self.separators.map { separator in
       (separator, (Self.cells(of: line, separator) ?? []).map { $0.bytes.text })
     }
     guard let (separator, names) = tables.max(by: { $0.1.count < $1.1.count }) else { return nil }
@@ -20,7 +22,11 @@ struct CSV {
   }
 
   /// Nil if the text ends within quotes.
-  func cells(of row: [UInt8]) -> [TextValue]? { Self.cells(of: row, separator) }
+  package func cells(of row: [UInt8]) -> [TextValue]? { Self.cells(of: row, separator) }
+
+  func fitsWithAnotherSeparator(_ row: [UInt8]) -> Bool {
+    names.count > 2 && !row[0].isSpace && Self.separators.contains { Self.cells(of: row, $0)?.count == names.count }
+  }
 
   /// Whether each closing quote ends its cell.
   func hasProperQuotes(_ row: [UInt8]) -> Bool { Self.cells(of: row, separator, isStrict: true) != nil }

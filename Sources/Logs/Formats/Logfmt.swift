@@ -26,6 +26,12 @@ enum Logfmt {
       if rest.first == UInt8(ascii: "=") {
         rest = rest.dropFirst()
         guard let given = value(&rest) else { return nil }
+        // The quote that was taken for the end of this value opens a later one.
+        if rest.first?.isLetter == true || rest.first?.isDigit == true, case .text(let text) = given,
+          text.last == UInt8(ascii: "=")
+        {
+          return nil
+        }
         content = given
       }
       if let key { fields.append((key.text, content)) }

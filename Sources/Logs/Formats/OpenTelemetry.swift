@@ -22,17 +22,28 @@ struct OpenTelemetry {
 
   mutating func add(_ batch: LogRecord) throws(LogError) {
     var position = (offset: 0, line: batch.line)
-    for (signal, list) in [("Logs", "logRecords"), ("Spans", "spans")] {
+    for (signal, lists) in [("Logs", ["logRecords", "logs"]), ("Spans", ["spans"])] {
       for group in try batch.root["resource" + signal].elementsOrNone {
         let resource = try Self.attributes(group["resource"]["attributes"])
-        for scope in try group["scope" + signal].elementsOrNone {
-          for item in try scope[list].elementsOrNone {
+        // Versions before 0.15 call a scope an instrumentation library.
+        for scope in try Self.elements(of: group, in: ["scope" + signal, "instrumentationLibrary" + signal]) {
+          for item in try Self.elements(of: scope, in: lists) {
             position = batch.position(of: item, from: position)
             try add(item, of: resource, isSpan: signal == "Spans", line: position.line)
           }
         }
       }
     }
+  }
+
+  /// The elements of the lists with these names. Any other list would hold records that nobody reads, so it is an error.
+  private static func elements(of owner: LogValue, in names: [String]) throws(LogError) -> [LogValue] {
+    var elements: [LogValue] = []
+    for (name, value) in try owner.fields where value.kind == .array || names.contains(name) {
+      guard names.contains(name) else { throw value.error("OpenTelemetry has no such list here; it has \(names[0])") }
+      elements += try value.elementsOrNone
+    }
+    return elements
   }
 
   private typealias Members = [(name: String, text: String)]

@@ -16,12 +16,16 @@ final class ProgramOutput {
   }
 
   let input: LogInput
-  /// Nil until the first line that is not empty has told.
+  /// Nil until an envelope has come, or so many other lines that they are no banner.
   @exclusivity(unchecked) private(set) var wrapping: Wrapping?
   /// Of the line that was read last.
   @exclusivity(unchecked) private(set) var number = 0
   @exclusivity(unchecked) private(set) var isUnfinished = false
   @exclusivity(unchecked) private(set) var envelope: LogRecord?
+  /// The last line, if it has no end.
+  private(set) var unfinishedBytes: [UInt8]?
+
+  private static let longestBanner = 100
 
   /// Lines that come again, the last one first.
   @exclusivity(unchecked) private var returned: [Line] = []
@@ -38,6 +42,7 @@ final class ProgramOutput {
     guard returned.isEmpty, case .some(.none) = wrapping else { return try nextUnwrapped() }
     let bytes = try input.nextBytes()
     (number, isUnfinished) = (input.line, input.isUnfinished)
+    if isUnfinished, let bytes { unfinishedBytes = Array(bytes) }
     return bytes
   }
 
@@ -50,12 +55,16 @@ final class ProgramOutput {
         break
       }
       (number, isUnfinished, envelope) = (input.line, input.isUnfinished, nil)
-      if wrapping == nil, !bytes.isBlank { wrapping = Self.wrapping(of: bytes) }
+      if wrapping == nil, case let found = Self.wrapping(of: bytes), found != .none || number > Self.longestBanner {
+        wrapping = found
+      }
+      if isUnfinished { unfinishedBytes = Array(bytes) }
       if wrapping == nil || wrapping == Wrapping.none { return bytes }
       guard try unwrap(bytes) else { return bytes }
     }
     let line = returned.removeLast()
     (number, isUnfinished, envelope) = (line.number, line.isUnfinished, line.envelope)
+    if isUnfinished { unfinishedBytes = line.bytes }
     if line.bytes.count > memory.count {
       memory.deallocate()
       memory = .allocate(byteCount: 2 * line.bytes.count, alignment: 1)
@@ -123,9 +132,13 @@ final class ProgramOutput {
         bytes, fields: [("time", .text(Array(parts[0]))), ("stream", .text(Array(parts[1])))], file: input.name,
         line: number)
     } else {
-      guard let record = Self.object(bytes, file: input.name, line: number),
-        let message = try? Self.bytes(of: record.root[wrapping == .docker ? "log" : "MESSAGE"])
-      else { return false }
+      guard let record = Self.object(bytes, file: input.name, line: number) else { return false }
+      if wrapping == .journal, record.root["MESSAGE"].kind == .null {
+        throw record.error("journalctl has left out this long message; run it with --all", path: "MESSAGE")
+      }
+      guard let message = try? Self.bytes(of: record.root[wrapping == .docker ? "log" : "MESSAGE"]) else {
+        return false
+      }
       (text, stream, envelope) = (message, (try? record.root["stream"].string) ?? "", record)
       isLast = wrapping == .journal || text.last == 10
     }

@@ -61,7 +61,7 @@ public final class LogInput {
   public func next() throws(LogError) -> ArraySlice<UInt8>? { try nextBytes().map { ArraySlice($0) } }
 
   /// The same without a copy. The bytes are valid until the next call.
-  func nextBytes() throws(LogError) -> UnsafeRawBufferPointer? {
+  package func nextBytes() throws(LogError) -> UnsafeRawBufferPointer? {
     while true {
       if searched < end, let found = memchr(buffer.baseAddress! + searched, Int32(lineEnd), end - searched) {
         let offset = found - buffer.baseAddress!

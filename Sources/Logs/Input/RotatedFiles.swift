@@ -36,7 +36,7 @@ package enum RotatedFiles {
     case current
   }
 
-  static func withoutCompression(_ name: String) -> String {
+  package static func withoutCompression(_ name: String) -> String {
     [".gz", ".zst", ".xz", ".bz2"].first(where: name.hasSuffix).map { String(name.dropLast($0.count)) } ?? name
   }
 

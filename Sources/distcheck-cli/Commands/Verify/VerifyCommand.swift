@@ -1,5 +1,6 @@
 import ArgumentParser
 import DistCheckDriver
+import DistCheckLogs
 import DistCheckMessages
 import DistCheckReporting
 import Foundation
@@ -100,6 +101,10 @@ struct VerifyCommand: AsyncParsableCommand, StateLimited, TimeLimited {
     }
     if json.isSet && full { throw ValidationError("--json has the behaviour already: leave out --full") }
     if (logs + configurations).count(where: { $0 == "-" }) > 1 { throw ValidationError("-: is given twice") }
+    let plain = logs.map(RotatedFiles.withoutCompression)
+    if !separate, let twice = plain.first(where: { name in plain.count { $0 == name } > 1 }) {
+      throw ValidationError("\(twice): is given twice; --separate takes the files for different logs")
+    }
     if let html, (logs + configurations + [path, mapping]).contains(html) {
       throw ValidationError("--html \(html): would overwrite an input")
     }
