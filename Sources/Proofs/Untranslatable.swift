@@ -31,13 +31,15 @@ struct Untranslatable: Error {
     let name = Demangling.name(of: symbol)
     if [
       "Swift.Hasher", "Swift._Hash", "Swift.Set.", "Swift._Set", "Swift.Dictionary", "Swift._Dictionary",
-      "Swift.String",
+      "Swift.String", "StringInterpolation", "Swift._String", "Swift.CustomStringConvertible",
     ].contains(
       where: name.contains)
     {
       return Untranslatable(Reason.hashing, at: location)
     }
     if name.contains("DistCheckLanguage.Accesses") { return Untranslatable(Reason.sessions, at: location) }
+    if name.hasPrefix("Swift.print(") { return Untranslatable(Reason.output, at: location) }
+    if name.contains("Random") || name.contains("random") { return Untranslatable(Reason.chance, at: location) }
     if symbol == "swift_getAtKeyPath" { return Untranslatable(Reason.keyPath, at: location) }
     return Untranslatable(
       "it calls \(name), whose code is not compiled with the specification; write what it does as a loop or a comparison",
@@ -53,6 +55,8 @@ enum Reason {
   static let wideNumbers = "it uses numbers of more than 64 bits; use Int"
   static let hashing = "it uses a Set, a Dictionary or a String; use a Subset, a ValueSet, a Map or an array"
   static let sessions = "it tries the orders of the operations in Sessions; state what the protocol keeps true instead"
+  static let output = "it prints; remove the call, since a trace shows the values"
+  static let chance = "it draws a random number; make the number a parameter of the action"
   static let keyPath = "it reads through a key path; write a closure, such as { $0.field }"
   static let classInstance = "it makes an instance of a class; use a struct"
   static let unboundedArray =
@@ -71,6 +75,6 @@ enum Reason {
     "it has a network with another transport than the first initial state has; make the transport a constant of the model"
 
   static func unknown(_ what: String) -> String {
-    "the compiler has made \(what) of it; write this line in another way"
+    "the compiler has made \(what) of it; write this line with plain arithmetic, shifts and comparisons of integers"
   }
 }

@@ -121,6 +121,9 @@ extension ProofReport {
       lines.append("    " + style.yellow("never enabled in a state in which these are true: \(action)"))
     }
     lines += progress.map { "    \($0)" }
+    if stopReason != nil, open.contains(where: { $0.isViolated == nil }) {
+      lines.append("    a search may find a violation sooner: run the same command without \"prove\"")
+    }
     for property in properties where property.verdict != .proved && property.verdict != .open {
       lines += explanation(of: property, style, isFull: isFull).map { "    \($0)" }
     }

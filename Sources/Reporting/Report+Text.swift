@@ -32,7 +32,7 @@ extension Report {
   }
 
   /// The number of faults under which the verdict applies.
-  private var inEnvironment: String {
+  var inEnvironment: String {
     guard let faults else { return "" }
     if let least = faults.fewest?.first { return least.counts.isEmpty ? " without any fault" : " with \(least)" }
     return verdict == .violated ? "" : " \(faults.budget.phrase)"

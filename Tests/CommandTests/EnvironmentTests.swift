@@ -72,6 +72,25 @@ import Testing
     }
   }
 
+  @Test func aSweepNamesItsBound() async throws {
+    try workspace.write(
+      "sweep.swift",
+      """
+      import DistCheck
+      struct Sweep: Specification {
+        var most = 1
+        struct State: BitwiseCopyable { var crashes: Bounded<0, 3> = 0 }
+        var initial: Initial<State> { State() }
+        var actions: Actions<State> { Action("Crash") { s in s.crashes < 3 } then: { s in s.crashes += 1 }.fault(.crash) }
+        var properties: Properties<State> { Always("few") { s in s.crashes <= most } }
+        func mayStop(_ s: State) -> Bool { true }
+        static var models: Models { Model("m", Sweep()) }
+      }
+      """)
+    let output = try await workspace.shell("\"$distcheck\" sweep.swift -D most=0...1 --fewest-faults 1").output
+    #expect(output.contains("holds with at most one fault") && output.contains("with 1 crash"), "\(output)")
+  }
+
   @Test func fewest() async throws {
     let report = try await json("pair.swift --model pair --fewest-faults 3")
     let faults = try #require(report["faults"] as? [String: Any])

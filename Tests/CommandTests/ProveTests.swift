@@ -89,6 +89,11 @@ import Testing
     #expect(second.output.contains("it is false in an initial state"))
   }
 
+  @Test func aVerdictIsAboutOneModel() async throws {
+    let outcome = try await run(Self.specification(""), "--model a --model b")
+    #expect(outcome.code == 64 && outcome.errors.contains("--model: is given twice"))
+  }
+
   @Test(.needs(.slow)) func nothingToProve() async throws {
     let workspace = try Workspace()
     let source = Self.specification("").replacing("Always(\"one inside\")", with: "Sometimes(\"one inside\")")

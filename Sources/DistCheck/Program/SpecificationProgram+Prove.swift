@@ -59,6 +59,10 @@ extension Program {
       properties: zip(result.properties, result.findings).map { property($0, $1, system) },
       idleActions: result.idleActions, steps: result.steps, questions: result.questions, seconds: seconds())
     (report.found, report.notes) = (result.found, result.notes)
+    if model.faultBudget != .unlimited {
+      report.notes.append(
+        "a proof lets faults happen any number of times; a search of this model runs \(model.faultBudget.phrase)")
+    }
     report.assumptions = system.assumptions
     report.stopReason = result.isStopped ? Self.stopReason : nil
     report.failures = result.failures.map { "\($0.action): \($0.message)\($0.line.map { " (line \($0))" } ?? "")" }

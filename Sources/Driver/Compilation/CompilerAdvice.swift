@@ -6,6 +6,8 @@ enum CompilerAdvice {
     var advice: String
   }
 
+  private static let readOnly = "guards and properties only read; what changes the state stands behind then:"
+
   // Regexes are not Sendable, and the rules are wanted once.
   private static var rules: [Rule] {
     [
@@ -23,9 +25,7 @@ enum CompilerAdvice {
       Rule(
         message: /cannot convert value of type '\(\)' to closure result type 'Bool'/,
         advice: "guards and properties say what is true: == compares, = assigns"),
-      Rule(
-        message: /: '\w+' is a 'let' constant/,
-        advice: "guards and properties only read; what changes the state stands behind then:"),
+      Rule(message: /: '\w+' is a 'let' constant/, advice: readOnly),
       Rule(
         message: /'\w+' is borrowed and cannot be consumed/,
         advice: "a helper whose closures use the state takes it as `_ s: State`, or is a method of State"),
@@ -65,9 +65,11 @@ enum CompilerAdvice {
 
   /// The advice for what the compiler says of a file, each once, with the line of the first mistake that it is for.
   static func lines(for diagnostics: String) -> [String] {
-    let rules = rules
+    let all = rules
     var given: Set<String> = []
     var lines: [String] = []
+    // If the compiler cannot resolve a member, it gives up the types of the closures, and calls every state a constant.
+    let rules = diagnostics.contains("has no member") ? all.filter { $0.advice != Self.readOnly } : all
     for line in diagnostics.split(separator: "\n") {
       guard let error = line.firstMatch(of: /^(\S.*?:\d+):\d+: error: (.*)$/) else { continue }
       guard let rule = rules.first(where: { error.output.2.firstMatch(of: $0.message) != nil }) else { continue }

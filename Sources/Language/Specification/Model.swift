@@ -19,7 +19,7 @@ public struct Model {
   /// Fairness that is assumed instead of what the actions say; the last one that names an action counts.
   private(set) var fairness: [(actions: [String], fairness: Fairness)] = []
   /// How often faults may happen.
-  private(set) var faultBudget = FaultBudget.unlimited
+  package private(set) var faultBudget = FaultBudget.unlimited
   /// The properties that are checked; all where there are none.
   private(set) var checked: [String] = []
   /// Whether what only supports a proof is there as well.

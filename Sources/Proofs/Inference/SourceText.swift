@@ -28,6 +28,15 @@ struct SourceText {
       let values = arguments.map { sizes[String($0)].map { "\($0)" } ?? String($0) }
       aliases.append(("\(words[3][..<start])<\(values.joined(separator: ", "))>", String(words[1])))
     }
+    // Without an alias, an identity is named as the source spells it, so that a lemma fits every size.
+    for part in source.split(separator: "ID<").dropFirst() {
+      let arguments = part.prefix { $0 != ">" }.filter { $0 != " " }.split(separator: ",")
+      guard arguments.count == 2, let size = sizes[String(arguments[1])] else { continue }
+      let type = "ID<\(arguments[0]), \(size)>"
+      if !aliases.contains(where: { $0.type == type }) {
+        aliases.append((type, "ID<\(arguments[0]), \(arguments[1])>"))
+      }
+    }
     self.aliases = aliases.sorted { $0.type.count > $1.type.count }
   }
 

@@ -163,7 +163,7 @@ public final class TextRecorder: Recorder {
   // MARK: Sweeps
 
   private func addRow(_ report: Report, _ context: RunEvent.Context) {
-    let verdict = report.finding + (report.expectation.isMet ? "" : " (unexpected)")
+    let verdict = report.finding + report.inEnvironment + (report.expectation.isMet ? "" : " (unexpected)")
     sweep?.rows.append(
       context.values.map(\.value) + [
         verdict, grouped(report.distinctStates), grouped(report.generatedStates), "\(report.depth)",

@@ -21,7 +21,7 @@ extension ProofComparison {
       return []
     }
     var found: [(String, String)] = []
-    if let reason = answer.json["stopReason"] as? String { found.append(("does not finish", reason)) }
+    if answer.json["stopReason"] is String { count(.stopped) }
     let violations = violations(of: specification)
     for (name, isViolated) in violations {
       guard let property = answer.properties.first(where: { $0.name == name }) else {

@@ -8,6 +8,8 @@ struct ProofComparison {
     case proved, refuted, refused
     /// An invariant that `prove` neither proves nor refutes.
     case undecided
+    /// A proof that ran out of time. What it had decided by then is still compared.
+    case stopped = "proofs stopped"
     case reduced
     /// A reduced search without symmetry that needed fewer states than the plain search.
     case reducedToFewer = "reduced to fewer states"
@@ -26,7 +28,7 @@ struct ProofComparison {
   static let firstFile = "first.swift"
   static let secondFile = "second.swift"
 
-  /// The specifications are tiny, so work that takes this long does not end.
+  /// The specifications are tiny, so only a proof may take this long.
   static let timeout = ["--timeout", "120s"]
 
   let command: Command

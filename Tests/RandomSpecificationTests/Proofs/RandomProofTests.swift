@@ -6,8 +6,9 @@ import Testing
 /// search on each.
 ///
 /// Variables of the environment say what is run:
-/// - `DISTCHECK_RANDOM_SECONDS`: new specifications are begun for that long. `Tests/nightly proofs` sets it;
-/// - `DISTCHECK_RANDOM_SEED`: the first seed of such a run. Without a time, it is the only seed;
+/// - `DISTCHECK_RANDOM_COUNT`: that many specifications. `Tests/nightly proofs` sets it to a thousand;
+/// - `DISTCHECK_RANDOM_SECONDS`: new specifications are begun for that long;
+/// - `DISTCHECK_RANDOM_SEED`: the first seed of such a run. Without a count or a time, it is the only seed;
 /// - `DISTCHECK_RANDOM_KEEP`: a folder, which gets both versions of each specification that differs.
 ///
 /// Without a time or a seed, the test takes `fixedSeeds`, and more at a higher `Scale`.
@@ -24,11 +25,12 @@ import Testing
 
   @Test(.needs(.slow, .z3)) func commandsAgreeWithThePlainSearch() async throws {
     let (first, seconds) = (Self.variable("SEED").flatMap { Int($0) }, Self.variable("SECONDS").flatMap { Int($0) })
+    let wanted = Self.variable("COUNT").flatMap { Int($0) } ?? 1
     let isChosen = first != nil || seconds != nil
     let others = (1...).lazy.filter { !Self.fixedSeeds.contains($0) }.prefix(Self.batchSize * (Scale.factor - 1))
     let seeds =
       seconds.map { Seeds((first ?? 1)..., time: .seconds($0)) }
-      ?? Seeds(first.map { [$0] } ?? Self.fixedSeeds + others, time: nil)
+      ?? Seeds(first.map { Array($0..<$0 + wanted) } ?? Self.fixedSeeds + others, time: nil)
     let isThorough = isChosen || Scale.factor > 1
     async let one = Self.compare(seeds, isThorough: isThorough)
     async let other = Self.compare(seeds, isThorough: isThorough)
@@ -47,6 +49,8 @@ import Testing
     if count >= 100 { required.append(.reducedToFewer) }
     let missing = required.filter { findings.counts[$0] == nil }
     #expect(missing.isEmpty)
+    // Z3 takes minutes on a few formulas. If it did on many, little would be compared.
+    #expect(findings.counts[.stopped] ?? 0 <= (isChosen ? 1 + count / 10 : 0))
   }
 
   /// A change to the generator changes what a seed means. Choose other seeds if this test fails after one.
