@@ -1,22 +1,14 @@
 extension HistoryCheck {
-  /// Checks a history with ``ObjectChecks`` or ``TransactionChecks``, whichever it is for.
+  /// Checks a history with the checks of its type.
   public init(_ history: RecordedHistory) {
-    self.init(Lattice.models(for: history.type), hasRealTime: history.hasRealTime) { model, isStopped in
-      guard history.hasTransactions else {
-        return ObjectChecks().verdict(of: history, for: model, isStopped: isStopped)
-      }
-      if history.type == .bank { return history.strictSerializability(isStopped: isStopped) }
-      let verdict = TransactionChecks().verdict(of: history, for: model, isStopped: isStopped)
-      // Where values were written twice, the strongest model can still be decided.
-      if case .unknown = verdict, model.name == "strict-serializable", history.type == .rwRegister, !isStopped() {
-        return history.strictSerializability(isStopped: isStopped)
-      }
-      return verdict
-    }
+    self.init(.models(of: history), hasRealTime: history.hasRealTime, check: HistoryChecker(history).verdict)
   }
 }
 
 extension HistoryReport {
+  /// How long the other models may take before a known violation is announced.
+  private static let patience = Duration.milliseconds(300)
+
   /// Checks a history, and says what came of it.
   ///
   /// - Parameters:
@@ -28,71 +20,72 @@ extension HistoryReport {
     checking history: RecordedHistory, file: String, models: [ConsistencyModel] = [], limit: Duration? = nil,
     isStopped: () -> Bool = { false }
   ) {
-    let clock = ContinuousClock()
-    let start = clock.now
-    var check = HistoryCheck(history)
-    if !models.isEmpty { check = check.only(models) }
-    let findings = check.findings(limit: limit, isStopped: isStopped)
-    self.init(
-      file: file, history: history, lattice: check.lattice, findings: findings, isSelective: !models.isEmpty,
-      seconds: (clock.now - start) / .seconds(1))
-    if models.isEmpty, !history.hasTransactions, history.type == .register, history.count > 0 {
-      let isLate = { isStopped() || limit.map { clock.now - start >= $0 } ?? false }
-      notes = Self.notes(on: history, findings, isStopped: isLate)
-    }
+    self.init(checking: history, file: file, models: models, limit: limit, memory: nil, isStopped: isStopped) { _ in }
   }
 
-  /// How old the values were that reads returned, and which session guarantees exclude each other.
-  private static func notes(
-    on history: RecordedHistory, _ findings: [HistoryCheck.Finding], isStopped: () -> Bool
-  ) -> [String] {
-    let checks = ObjectChecks()
-    if case .holds? = findings.first(where: { $0.model.name == "linearizable" })?.verdict { return [] }
-    var notes: [String] = []
-    if let (first, second) = history.repeatedWrites() {
-      notes.append(
-        "\(history.label(first)) and \(history.label(second)) write the same value, so a read may be from either. "
-          + "Checks that rely on unique values were replaced by a search.")
+  /// - Parameters:
+  ///   - memory: How many bytes a search may use.
+  ///   - announce: Is given a report of the first violation, if the other models take long.
+  public init(
+    checking history: RecordedHistory, file: String, models: [ConsistencyModel], limit: Duration?, memory: Int?,
+    isStopped: () -> Bool, announce: (HistoryReport) -> Void
+  ) {
+    let start = ContinuousClock.now
+    let lattice = models.isEmpty ? Lattice.models(of: history) : .models(of: history, named: models)
+    self.init(file: file, history: history, lattice: lattice, findings: [], isSelective: !models.isEmpty, seconds: 0)
+    if let line = history.reading.stoppedAtLine {
+      let verdict = Verdict.unknown("the reading was stopped at line \(line)")
+      findings = lattice.entries.map { HistoryCheck.Finding(model: $0.model, verdict: verdict, isStopped: true) }
+      return
     }
-    if case .atMost(let versions) = checks.versionsStale(of: history, isStopped: isStopped), versions > 1 {
-      notes.append("Each read returned one of the last \(versions) values.")
+    let checker = HistoryChecker(history)
+    var first: (finding: HistoryCheck.Finding, time: ContinuousClock.Instant)?
+    var check = HistoryCheck(lattice, hasRealTime: history.hasRealTime) { model, isStopped in
+      let verdict = checker.verdict(for: model, isStopped: isStopped)
+      if first == nil, verdict.violation != nil { first = (HistoryCheck.Finding(model: model, verdict: verdict), .now) }
+      return verdict
     }
-    if case .atMost(let time) = checks.timeStale(of: history, isStopped: isStopped), time > 0, !history.times.isEmpty {
-      notes.append(
-        "No read returned a value that had been overwritten more than \(formatted(nanoseconds: time)) before.")
-    }
-    if let sets = checks.sessionGuaranteesTogether(of: history, isStopped: isStopped), sets.count > 1 {
-      let all = Set(sets.flatMap { $0 })
-      let missing = sets.map { set in
-        enumerated(Lattice.objects.entries.filter { all.contains($0.model) && !set.contains($0.model) }.map(\.title))
+    check.memory = memory
+    var early: HistoryReport? = history.rivals.isEmpty ? self : nil
+    func stops() -> Bool {
+      if let first, early != nil, ContinuousClock.now - first.time >= Self.patience, var report = early.take() {
+        (report.findings, report.isSelective, report.isEarly) = ([first.finding], true, true)
+        report.seconds = (first.time - start) / .seconds(1)
+        announce(report)
       }
-      notes.append(
-        "A session guarantee was broken: \(missing.joined(separator: ", or ")). The history does not tell which.")
+      return isStopped()
     }
-    return notes
-  }
-}
-
-extension RecordedHistory {
-  /// Two writes of the same value to a key, if there are any. O(operations).
-  fileprivate func repeatedWrites() -> (Int, Int)? {
-    guard case .operations(let operations) = content else { return nil }
-    var firstWrites: [UInt64: Int] = [:]
-    for (historyIndex, operation) in operations.enumerated() where operation.span.outcome != .failed {
-      guard case .write(let value) = operation.call else { continue }
-      let name = UInt64(UInt32(bitPattern: operation.key)) << 32 | UInt64(UInt32(bitPattern: value))
-      if let first = firstWrites.updateValue(historyIndex, forKey: name) { return (first, historyIndex) }
+    // The list of anomalies keeps a tenth of the time.
+    findings = check.findings(limit: limit.map { $0 * 0.9 }, isStopped: stops)
+    var memoryGuard = MemoryGuard(limit: memory)
+    func isLate() -> Bool {
+      let now = ContinuousClock.now
+      return stops() || limit.map { now - start >= $0 } ?? false || memoryGuard.isExceeded(at: now)
     }
-    return nil
+    if history.count > 0 {
+      if summary != .holds || checker.knownAnomalies != nil { take(checker.anomalies(isLate)) }
+      notes += Self.notes(on: history, findings, isSelective: isSelective, isStopped: isLate)
+    }
+    let questions = findings.undecided.compactMap { checker.openQuestions[$0.model] }
+    refusal = questions.first { $0.isEssential || isSelective && summary != .violated }?.question
+    seconds = (ContinuousClock.now - start) / .seconds(1)
   }
-}
 
-/// `500 ns`, `1.5 ms`.
-private func formatted(nanoseconds: Int) -> String {
-  var (unit, name) = (1, "ns")
-  for (next, text) in [(1000, "µs"), (1_000_000, "ms"), (1_000_000_000, "s")] where nanoseconds >= next {
-    (unit, name) = (next, text)
+  /// Keeps the anomalies that matter to the models of the report, and lets them settle models that are still open.
+  private mutating func take(_ list: AnomalyList) {
+    let whole = Lattice.models(of: history)
+    anomalies = list.all.filter { anomaly in
+      let isTimed = anomaly.forbiddenBy.allSatisfy { whole[$0]?.needsRealTime == true }
+      let isAsked = findings.contains { anomaly.violates($0.model, in: whole) || whole[$0.model] == nil }
+      return (history.hasBeginnings || !isTimed) && (isAsked || !history.hasTransactions)
+    }
+    for index in findings.indices where !history.rivals.contains(where: \.isEssential) {
+      guard case .unknown = findings[index].verdict,
+        let anomaly = anomalies.first(where: { $0.violates(findings[index].model, in: whole) })
+      else { continue }
+      findings[index] = HistoryCheck.Finding(model: findings[index].model, verdict: .violated(anomaly.example))
+    }
+    if history.hasBeginnings { notes += list.notes }
+    if let gap = list.gap, !anomalies.isEmpty { notes.append("There may be more anomalies: \(gap).") }
   }
-  let tenths = unit == 1 ? 0 : nanoseconds / (unit / 10) % 10
-  return "\(nanoseconds / unit)\(tenths == 0 ? "" : ".\(tenths)") \(name)"
 }

@@ -9,6 +9,8 @@ public struct HistoryCheck {
 
   public let lattice: Lattice
   public let hasRealTime: Bool
+  /// How many bytes the check of one model may use.
+  public var memory: Int?
   private let check: Check
 
   public init(_ lattice: Lattice, hasRealTime: Bool = true, check: @escaping Check) {
@@ -26,7 +28,7 @@ public struct HistoryCheck {
     public var verdict: Verdict
     /// The model from whose verdict this one follows; nil where it was checked itself.
     public var follows: ConsistencyModel?
-    /// Whether the check was given up for lack of time, or because the caller wished it.
+    /// Whether the check was given up for lack of time or memory, or because the caller wished it.
     public var isStopped = false
   }
 
@@ -40,19 +42,26 @@ public struct HistoryCheck {
     var known = [Finding?](repeating: nil, count: lattice.entries.count)
     let clock = ContinuousClock()
     let end = limit.map { clock.now + $0 }
+    var memoryGuard = MemoryGuard(limit: memory)
     while let index = next(known) {
       let entry = lattice.entries[index]
       let now = clock.now
       let isLast = open(known).count == 1
       let deadline = end.map { isLast ? $0 : now + ($0 - now) / 2 }
-      var wasStopped = false
+      var (wasStopped, isFull) = (false, false)
       let verdict = check(entry.model) {
-        if !wasStopped { wasStopped = isStopped() || deadline.map { clock.now >= $0 } ?? false }
+        guard !wasStopped else { return true }
+        let now = clock.now
+        isFull = memoryGuard.isExceeded(at: now)
+        wasStopped = isFull || isStopped() || deadline.map { now >= $0 } ?? false
         return wasStopped
       }
       known[index] = Finding(model: entry.model, verdict: verdict)
-      if case .unknown = verdict { known[index]?.isStopped = wasStopped }
-      for (other, weaker) in lattice.entries.enumerated() where known[other] == nil {
+      if case .unknown = verdict {
+        known[index]?.isStopped = wasStopped
+        if isFull { known[index]?.verdict = .unknown("there was not enough memory: see --memory") }
+      }
+      for (other, weaker) in lattice.entries.enumerated() where known[other]?.verdict.isOpen ?? true {
         switch verdict {
         case .holds where lattice.implies(entry.model, weaker.model),
           .violated where lattice.implies(weaker.model, entry.model):
@@ -91,7 +100,7 @@ public struct HistoryCheck {
 }
 
 extension [HistoryCheck.Finding] {
-  var holding: [HistoryCheck.Finding] { filter { if case .holds = $0.verdict { true } else { false } } }
+  var holding: [HistoryCheck.Finding] { filter(\.verdict.isHolding) }
 
   /// The models that hold and are not implied by another one that does.
   public func strongest(in lattice: Lattice) -> [HistoryCheck.Finding] {
@@ -103,12 +112,12 @@ extension [HistoryCheck.Finding] {
 
   /// The models that are violated and imply no other one that is.
   public func weakestViolated(in lattice: Lattice) -> [HistoryCheck.Finding] {
-    let violated = filter { if case .violated = $0.verdict { true } else { false } }
+    let violated = filter { $0.verdict.violation != nil }
     return violated.filter { one in
       !violated.contains { $0.model != one.model && lattice.implies(one.model, $0.model) }
     }
   }
 
   /// The models about which nothing is known.
-  public var undecided: [HistoryCheck.Finding] { filter { if case .unknown = $0.verdict { true } else { false } } }
+  public var undecided: [HistoryCheck.Finding] { filter(\.verdict.isOpen) }
 }

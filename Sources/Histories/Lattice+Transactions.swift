@@ -42,8 +42,12 @@ extension Lattice {
       "Read committed, in an order that has the transactions of each process as they were issued."),
     Entry(
       "serializable", "serializability", "Papadimitriou 1979; Adya 1999: PL-3",
-      implies: ["snapshot-isolation", "update-serializable"],
+      implies: ["snapshot-isolation", "update-serializable", "repeatable-read"],
       "Transactions take effect one after the other."),
+    Entry(
+      "repeatable-read", "repeatable read", "Adya 1999: PL-2.99",
+      implies: ["cursor-stability", "monotonic-atomic-view", "item-cut-isolation"],
+      "Serializability, but for reads of predicates. Histories have none, so the two verdicts agree."),
     Entry(
       "update-serializable", "update serializability", "Hansdah, Patnaik 1986; Adya 1999: PL-3U",
       implies: ["parallel-snapshot-isolation"],
@@ -58,7 +62,7 @@ extension Lattice {
       "As snapshot isolation, but transactions without a cause in common are seen in different orders."),
     Entry(
       "non-monotonic-snapshot-isolation", "non-monotonic snapshot isolation", "Ardekani et al. 2013",
-      implies: ["read-atomic"],
+      implies: ["read-atomic", "cursor-stability"],
       "As parallel snapshot isolation, but a snapshot may have later transactions without earlier ones."),
     Entry(
       "prefix", "prefix consistency", "Burckhardt et al. 2015; Biswas, Enea 2019", implies: ["read-atomic"],
@@ -69,6 +73,9 @@ extension Lattice {
     Entry(
       "monotonic-atomic-view", "monotonic atomic view", "Bailis et al. 2013", implies: ["read-committed"],
       "Once a transaction has seen something of another, it sees all of it."),
+    Entry(
+      "cursor-stability", "cursor stability", "Adya 1999: PL-CS", implies: ["read-committed"],
+      "Read committed, and nobody writes a key between a transaction's read and its write of that key."),
     Entry(
       "item-cut-isolation", "item cut isolation", "Bailis et al. 2013", implies: [],
       "A transaction that reads a key twice gets the same value."),

@@ -65,15 +65,4 @@ public struct Lattice: Sendable {
   private func strongest(_ entries: [Entry]) -> [ConsistencyModel] {
     entries.filter { one in !entries.contains { $0.model != one.model && implies($0.model, one.model) } }.map(\.model)
   }
-
-  /// The models that a history of this type can be checked against.
-  public static func models(for type: RecordedHistory.ObjectType) -> Lattice {
-    switch type {
-    case .register: .objects
-    case .listAppend, .rwRegister: .transactions
-    case .bank: transactions.only { $0.model.name == "strict-serializable" }
-    // The others are defined by what reads return of single writes.
-    default: objects.only { ["linearizable", "sequential"].contains($0.model.name) }
-    }
-  }
 }

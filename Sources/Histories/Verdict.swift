@@ -32,3 +32,9 @@ public struct Violation: Sendable {
 
   public init(core: [Int], summary: String) { (self.core, self.summary) = (core, summary) }
 }
+
+extension Verdict {
+  var isHolding: Bool { if case .holds = self { true } else { false } }
+  var isOpen: Bool { if case .unknown = self { true } else { false } }
+  var violation: Violation? { if case .violated(let violation) = self { violation } else { nil } }
+}

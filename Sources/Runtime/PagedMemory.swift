@@ -104,6 +104,16 @@ public enum MachineMemory {
     #endif
   }
 
+  /// The memory that this process has in use now, in bytes. Where the system does not tell, it is the peak.
+  package static var resident: Int { line(beginning: "VmRSS:", inFile: "/proc/self/status").map { $0 * 1024 } ?? peak }
+
+  /// Gives the memory that this process has freed back to the system.
+  package static func trim() {
+    // Only glibc has this function, and Swift does not import it.
+    guard let symbol = dlsym(nil, "malloc_trim") else { return }
+    _ = unsafeBitCast(symbol, to: (@convention(c) (Int) -> CInt).self)(0)
+  }
+
   /// The first integer of a file.
   private static func number(inFile path: String) -> Int? { line(beginning: "", inFile: path) }
 

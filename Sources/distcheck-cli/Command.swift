@@ -75,9 +75,14 @@ enum Main {
 /// Options that were given twice: of two values one would be ignored.
 enum Repetitions {
   /// Each of these adds to those before.
-  private static let lists: Set<Substring> = ["--model", "--witness", "--with", "--config", "--goal", "--show"]
+  private static let lists: Set<Substring> = [
+    "--model", "--witness", "--with", "--config", "--goal", "--show", "--field", "--function", "--ignore",
+  ]
+  /// These give a verdict on one model, which must not pass for a verdict on two.
+  private static let commandsOfOneModel: Set<String> = ["prove", "verify"]
 
-  static func refuse(_ arguments: some Sequence<String>) throws(CommandError) {
+  static func refuse(_ arguments: some Collection<String>) throws(CommandError) {
+    let lists = lists.subtracting(commandsOfOneModel.contains(arguments.first ?? "") ? ["--model"] : [])
     var seen: Set<Substring> = []
     // A value that begins with a dash is joined to its option by "=", so what begins so is an option.
     for argument in arguments.prefix(while: { $0 != "--" }) where argument.hasPrefix("--") {

@@ -25,6 +25,12 @@ import Testing
     ("stale-read.edn --model linearizable", 12, "violates linearizability"),
     ("write-skew.ndjson stale-read.edn --model serializable", 64, "violates serializability"),
     ("- < write-skew.ndjson", 0, "standard input: satisfies strong snapshot isolation"),
+    ("stale-read.edn --model linearizable --ignore 2 --ignore ping", 0, "satisfies linearizability"),
+    (
+      "stale-read.edn --field time=none --field key=x --function a=read --function b=read --initial -1", 0,
+      "initial value -1"
+    ),
+    ("write-skew.ndjson --model G2-item", 12, "violates absence of G2-item"),
     ("empty.ndjson", 20, "has no operations, so there is nothing to check"),
   ])
   func verdicts(arguments: String, code: Int32, text: String) async throws {
@@ -44,6 +50,10 @@ import Testing
     ("stale-read.edn --timeout soon", 64, "--timeout soon: write a time such as 90, 90s, 5m or 2h"),
     ("stale-read.edn cut.edn --svg a.svg", 64, "--svg: draws one history; give one file"),
     ("stale-read.edn --svg none/a.svg", 70, "--svg none/a.svg: cannot be written: "),
+    ("stale-read.edn --field thread=t", 64, "--field thread=t: write FIELD=NAME"),
+    ("stale-read.edn --function a=jump", 64, "--function a=jump: write NAME=FUNCTION"),
+    ("stale-read.edn --keys maybe", 64, "--keys maybe: write pairs or none"),
+    ("stale-read.edn --field process=client", 65, "the event has no field client"),
     ("- -", 64, "-: standard input can be read once"),
   ])
   func refusals(arguments: String, code: Int32, text: String) async throws {
@@ -59,6 +69,24 @@ import Testing
     let picture = try String(contentsOf: workspace.folder.appending(path: "picture.svg"), encoding: .utf8)
     #expect(picture.hasPrefix("<svg ") && picture.hasSuffix("</svg>\n"))
   }
+
+  /// Without the limit, the reading would never end.
+  @Test func readingHearsTheTimeLimit() async throws {
+    let outcome = try await workspace.shell("yes '' | \"$distcheck\" history - --timeout 1")
+    #expect(outcome.code == 20 && outcome.output.contains("the reading was stopped at line"), "\(outcome.output)")
+  }
+
+  /// A pop returns what nobody pushed, and then forty time-outs make the search for a sequential order explode.
+  @Test func violationComesFirstAndMemoryIsBounded() async throws {
+    var lines = ["process,type,f,value", "0,invoke,pop,", "0,ok,pop,0"]
+    for number in 1...40 { lines += ["\(number),invoke,push,\(number)", "\(number),info,push,\(number)"] }
+    try workspace.write("stack.csv", lines.joined(separator: "\n"))
+    let outcome = try await workspace.shell("\"$distcheck\" history stack.csv --memory 48M --timeout 10m")
+    #expect(outcome.code == 20 && outcome.output.hasPrefix("stack.csv: violates linearizability"), "\(outcome.output)")
+    #expect(outcome.output.contains("open       sequential") && outcome.output.contains("not enough memory"))
+    #expect(outcome.output.ranges(of: "Violates linearizability").count == 1)
+  }
+
   /// Recorded histories with the verdicts of others.
   @Test(.needs(.shared("histories/verdicts.tsv"), .slow)) func sharedHistories() async throws {
     let folder = Self.root.appending(path: "../shared/histories")

@@ -93,7 +93,7 @@ import Testing
        {:process 0, :type :ok, :f :txn, :value [[:write :x 0] [:write :y 1]]}]
       """
     let history = try RecordedHistory(parsing: text)
-    #expect(history.count == 3 && history.remarks.count == 1)
+    #expect(history.count == 2 && history.reading.initial == "0 (inferred)")
     #expect(HistoryReport(checking: history, file: "text").summary != .violated)
     let wrong = text.replacing("[:read :x 0]", with: "[:read :x 7]")
     #expect(HistoryReport(checking: try RecordedHistory(parsing: wrong), file: "text").summary == .violated)
@@ -121,7 +121,7 @@ import Testing
     ("{:type :invoke, :f :read, :process}", 1, "the last key of a map has no value (column 35)"),
     ("{\"type\": \"invoke\"", 1, "it ends in the midst of an object (column 18)"),
     (
-      "{\"type\": \"ok\", \"f\": \"read\", \"process\": 3}", 1,
+      "{:type :ok, :f :read, :process 3}\n{:type :invoke, :f :read, :process 3}", 1,
       "process 3 has no operation that could end: it never began, or ended before"
     ),
     (
@@ -129,7 +129,7 @@ import Testing
         + "{:process 0 :type :invoke :f :read}\n{:process 0 :type :ok :f :read :value 7}]", 3,
       "what this read of a bank returned is no map of balances"
     ),
-    ("hello", 1, "this is no history in JSON, EDN, Jepsen's log or AWDIT's text"),
+    ("hello", 1, "this is no history in JSON, EDN, CSV, or the text of Jepsen, Plume or AWDIT"),
     ("w 1 2\nx 1 2", 2, "this is neither r KEY VALUE, w KEY VALUE, a line of - nor one of ="),
   ])
   func errors(text: String, line: Int, reason: String) {
@@ -150,13 +150,17 @@ import Testing
     (["invoke write 1", "ok write 1", "invoke write \"a\""], "a is a text, and the object had a number before"),
     (
       ["invoke write 1", "ok write 1", "invoke push 1"],
-      "the operation push does not belong to a register, kv or cas-register, which earlier lines have"
+      "the operation push does not belong to a register, kv or cas-register, which earlier lines have; see --type, "
+        + "--function and --ignore"
     ),
     (["invoke write 1", "ok read 1"], "\"read\" ends what began in line 1 as write"),
-    (["invoke write null"], "write has no value"),
-    (["invoke jump 1"], "there is no operation \"jump\""),
+    (["invoke add null"], "the operation has no value; if its field has another name, say --field value=NAME"),
+    (
+      ["invoke jump 1"],
+      "there is no operation \"jump\"; say what it does, as in --function jump=write, or --ignore jump"
+    ),
     (["begin write 1"], "the type \"begin\" is not one of invoke, ok, fail and info"),
-    (["invoke txn [[\"r\",\"x\"]]"], "[r x] is no part of a transaction, such as [r x nil] or [w x 1]"),
+    (["invoke txn [[\"w\",\"x\"]]"], "[w x] is no part of a transaction, such as [r x nil] or [w x 1]"),
   ])
   func mistakes(events: [String], reason: String) {
     let lines = events.map { event in

@@ -73,7 +73,9 @@ import Testing
     report.seconds = 0.034
     let text = report.text()
     #expect(text[0] == "stale-read.edn: satisfies sequential consistency and regular register semantics")
-    #expect(text[1] == "  register, 4 operations, 3 processes, 0.03 s")
+    #expect(
+      text[1]
+        == "  register, 4 operations, 3 processes (field process), no keys, initial value nil, 0 final reads, 0.03 s")
     #expect(text.suffix(5).prefix(4).map { String($0.suffix(6)) } == ["line 2", "line 5", "line 6", "line 8"])
     #expect(text.last == "    Possible orders: #1 #2 #3 without #4")
   }
@@ -106,6 +108,34 @@ import Testing
     #expect(report.text().count <= 40)
     #expect(XMLParser(data: Data(report.svg.utf8)).parse())
     #expect((try? JSONSerialization.jsonObject(with: Data(report.json.utf8))) != nil)
+  }
+
+  /// Random cycles among random bars.
+  @Test func arrowsPassNoBar() throws {
+    for seed in Scale.first(10, of: 0..<200) {
+      var generator = SplitMix64(seed: seed)
+      let history = try StoreSimulation.history(.serial, type: .rwRegister, using: &generator)
+      let cycle = Array((0..<20).shuffled(using: &generator).prefix(6))
+      var violation = Violation(core: cycle.sorted(), summary: "a cycle")
+      violation.edges = zip(cycle, cycle.dropFirst() + cycle.prefix(1)).map { .init(from: $0, to: $1, reason: "") }
+      let findings = HistoryCheck(.transactions) { _, _ in .violated(violation) }.findings()
+      let svg = HistoryReport(file: "", history: history, lattice: .transactions, findings: findings, seconds: 0).svg
+      let bars = svg.matches(of: /<rect x="(.+?)" y="(.+?)" width="(.+?)" height="(.+?)"/).map { match in
+        [match.1, match.2, match.3, match.4].map { Double($0)! }
+      }
+      let arrows = svg.matches(of: /<path d="M([^"]+)" class="e"/).map { match in
+        match.1.split(separator: "L").map { $0.split(separator: " ").map { Double($0)! } }
+      }
+      #expect(arrows.count == 6 && bars.count >= 6)
+      for (from, to) in arrows.flatMap({ zip($0, $0.dropFirst()) }) {
+        func overlaps(_ bar: [Double], _ axis: Int) -> Bool {
+          let (start, end): (Double, Double) = (bar[axis] + 0.2, bar[axis] + bar[axis + 2] - 0.2)
+          return max(from[axis], to[axis]) > start && min(from[axis], to[axis]) < end
+        }
+        let isCrossing = bars.contains { overlaps($0, 0) && overlaps($0, 1) }
+        #expect(!isCrossing, "\(seed): \(from) to \(to)")
+      }
+    }
   }
 
   /// A browser draws the core in its colour.

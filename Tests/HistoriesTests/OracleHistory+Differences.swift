@@ -2,7 +2,29 @@ import DistCheckHistories
 
 extension OracleHistory {
   /// What is not as the oracle says, or does not fit together.
-  func differences() -> [String] { history.hasTransactions ? transactionDifferences() : objectDifferences() }
+  func differences() -> [String] {
+    (history.hasTransactions ? transactionDifferences() + misnamedViolations() : objectDifferences())
+      + history.report().contradictions { (verdicts[$0.name] as? Bool).map(!) }
+  }
+
+  /// For each name that an explanation can have, the weakest level that forbids it.
+  private static let forbidding = [
+    "G0": "read-uncommitted", "G1a": "read-committed", "G1b": "read-committed", "G1c": "read-committed",
+    "incompatible-order": "read-committed", "lost update": "cursor-stability", "fractured read": "read-atomic",
+    "G-single": "parallel-snapshot-isolation", "long fork": "prefix", "G-nonadjacent": "snapshot-isolation",
+    "write skew": "repeatable-read", "G2-item": "repeatable-read", "non-repeatable read": "item-cut-isolation",
+    "G1c-process": "strong-session-read-committed", "G-single-process": "strong-session-parallel-snapshot-isolation",
+    "G-single-realtime": "strong-snapshot-isolation",
+  ]
+
+  private func misnamedViolations() -> [String] {
+    let explained = TransactionChecks().verdicts(of: history).compactMap { _, verdict in
+      if case .violated(let violation) = verdict { violation } else { nil }
+    }
+    return (explained + history.report().anomalies.map(\.example)).compactMap(\.anomaly).compactMap { name in
+      Self.forbidding[name].flatMap { verdicts[$0] as? Bool == true ? "\(name), but \($0) holds" : nil }
+    }
+  }
 
   private func objectDifferences() -> [String] {
     let checks = ObjectChecks()

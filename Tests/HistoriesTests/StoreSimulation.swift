@@ -8,7 +8,7 @@ struct StoreSimulation {
     case serial
     /// Reads are from the state at the beginning. Who finds a key changed since then that it wrote itself fails.
     case snapshot
-    /// The same, but nobody fails.
+    /// The same, but only who has read its own appends fails.
     case forgetful
     /// Each read is of what has committed by then.
     case committed
@@ -18,6 +18,8 @@ struct StoreSimulation {
     var steps: [(isRead: Bool, key: Int, text: String)]
     var next = 0
     var own: [Int: [Int]] = [:]
+    /// The lists that it has read with its own appends behind them. It commits only if that is where they end up.
+    var shown: [(key: Int, before: [Int])] = []
     var start: Int
     var isOver = false
   }
@@ -73,6 +75,7 @@ struct StoreSimulation {
         let isOld = isolation == .snapshot || isolation == .forgetful
         let before = states[isOld ? transaction.start : states.count - 1][key] ?? []
         let own = transaction.own[key] ?? []
+        if isLists, !own.isEmpty { transaction.shown.append((key, before)) }
         let found = isLists ? before + own : Array((before + own).suffix(1))
         transaction.steps[transaction.next].text = isLists ? "\(found)" : found.first.map(String.init) ?? "null"
       } else {
@@ -85,7 +88,8 @@ struct StoreSimulation {
   private mutating func commit(_ transaction: inout Transaction, of process: Int) {
     transaction.isOver = true
     var state = states[states.count - 1]
-    if isolation == .snapshot, transaction.own.keys.contains(where: { state[$0] != states[transaction.start][$0] }) {
+    let isOvertaken = transaction.own.keys.contains { state[$0] != states[transaction.start][$0] }
+    if isolation == .snapshot && isOvertaken || transaction.shown.contains(where: { state[$0] ?? [] != $1 }) {
       return write("fail", process, transaction.steps)
     }
     for (key, values) in transaction.own { state[key, default: []] += values }

@@ -29,7 +29,7 @@ f        read, write, cas (value [OLD, NEW]; fail if the value is another)   reg
                                                                              ["append", KEY, VALUE]
 key      which object; without it there is one. Objects are independent of each other and of the same kind.
 value    what is written, or what the operation returned, which the second line has. Registers begin with null, which
-         nobody writes; lists begin empty, which is [] or null.
+         a delete writes again; lists begin empty, which is [] or null.
 time     optional, then on all lines: a number, greater on each line. Without it the number of the line.
 final    optional, true on both lines: a read after all writes are over, when replicas had the time to converge.
 
@@ -146,7 +146,7 @@ def collection(state, f, value, known):
     if f == "add":
         return state | {value}
     if f == "remove":
-        return state - {value} if value in state else IMPOSSIBLE
+        return state - {value}
     if f == "contains":
         return state if (value[0] in state) == value[1] else IMPOSSIBLE
     return state if frozenset(value or ()) == state else IMPOSSIBLE
@@ -313,7 +313,7 @@ def sources(operations):
     choices = []
     for read in reads(operations):
         found = [write for write in writes(operations) if write.key == read.key and write.value == read.value]
-        choices.append(found if read.value is not None else [None])
+        choices.append(found if read.value is not None else [None] + found)
     for choice in itertools.product(*choices):
         yield dict(zip(reads(operations), choice))
 
@@ -522,7 +522,7 @@ class Transaction:
 
     def __init__(self, operation, lists):
         self.operation, self.reads, self.writes, self.possible = operation, [], {}, True
-        self.intermediate = set()
+        self.intermediate, self.pinned = set(), set()  # a list with its own appends shows which version they follow
         for place, (f, key, value) in enumerate(operation.value):
             mine = self.writes.get(key, () if lists else None)
             if f == "append":
@@ -537,6 +537,7 @@ class Transaction:
                     length = len(value) - len(mine)
                     self.possible &= length >= 0 and value[length:] == mine
                     self.reads.append((place, key, value[:max(length, 0)]))
+                    self.pinned |= {(key, value[:max(length, 0)])} if mine else set()
                 elif key in self.writes:
                     self.possible &= value == mine
                 else:
@@ -578,13 +579,13 @@ class Commits:
     def __init__(self, order, lists):
         self.order, self.place = order, {transaction: place for place, transaction in enumerate(order)}
         self.place[None] = -1
-        self.versions, last = {}, {}
+        self.versions, last, self.possible = {}, {}, True
         for transaction in order:
+            self.possible &= all(last.get(key, ()) == value for key, value in transaction.pinned)
             for key, value in transaction.writes.items():
                 last[key] = last.get(key, ()) + value if lists else value
                 self.versions[key, last[key]] = transaction
         self.reads = []
-        self.possible = True
         for reader in order:
             for place, key, value in reader.reads:
                 initial = value == (() if lists else None)
@@ -711,6 +712,11 @@ def conflict(commits, before):
         b is reader and commits.place[other] <= commits.place[a] for a, b in over)
 
 
+def cursor(commits, before):
+    """Cursor stability: who overwrites what it has read sees all that it overwrites."""
+    return lambda other, reader, place, key: key in reader.writes and commits.place[other] < commits.place[reader]
+
+
 def earlier(commits, before):
     """Serializability: T2 commits before the reader."""
     return lambda other, reader, place, key: commits.place[other] < commits.place[reader]
@@ -720,7 +726,7 @@ def read_uncommitted(history):
     """PL-1 of Adya 1999, chapter 3: no cycle of writes (G0). Reads return anything that was written before.
 
     Of registers nothing shows the order of writes, so only values that nobody wrote are too much. Of lists every read
-    shows the order in which committed transactions appended; what others appended may be among it.
+    shows the first appends of committed transactions in their order; what others appended may be among them.
     """
     for some, others, lists in committed(history):
         written = {(key, value): t for t in some + others for f, key, value in t.operation.value if f != "r"}
@@ -728,15 +734,14 @@ def read_uncommitted(history):
         if any(written.get((key, value), t) is t for t, key, value in seen if lists or value is not None):
             continue
 
-        pairs = set()
-        for reader in some:
-            for _, key, found in reader.reads if lists else ():
-                writers = [written[key, value] for value in found if written[key, value] in some]
-                turns = [writer for writer, _ in itertools.groupby(writers)]
-                pairs |= set(itertools.combinations(turns, 2))
-                if len(set(found)) < len(found):
-                    pairs.add((reader, reader))
-        if not cyclic(pairs):
+        def shows(order, key, found):
+            appended = [value for t in order for value in t.writes.get(key, ())]
+            certain = [value for value in found if written[key, value] in some]
+            return len(set(found)) == len(found) and appended[:len(certain)] == certain
+
+        found = [(key, value or ()) for t in some if t.operation.outcome == "ok" and lists
+                 for f, key, value in t.operation.value if f == "r"]
+        if any(all(shows(order, *read) for read in found) for order in orders(some, unordered)):
             return True
     return False
 
@@ -785,6 +790,8 @@ TRANSACTIONS = {
         ("parallel-snapshot-isolation", parallel, unordered),
         ("prefix", prefix, unordered),
         ("snapshot-isolation", conflict, unordered),
+        ("cursor-stability", cursor, unordered),
+        ("repeatable-read", earlier, unordered),
         ("serializable", earlier, unordered),
         ("strong-session-read-committed", no_axiom, sessions),
         ("strong-session-monotonic-atomic-view", seen_before, sessions),
@@ -815,6 +822,8 @@ def anomalies(some, others, order, lists):
         before = ()
         for place, writer in enumerate(writers):
             partly |= {(key, before + value if lists else value) for same, value in writer.intermediate if same == key}
+            if any(same == key and value != before for same, value in writer.pinned):
+                names.add("incompatible-order")
             before = before + writer.writes[key] if lists else writer.writes[key]
             version[key, before] = place
     aborted = {(key, value) for t in others for f, key, value in t.operation.value if f != "r"}
@@ -938,6 +947,8 @@ def random_history(generator, kind):
     def new(key):
         unique = transactions or kind in ("register", "kv", "queue", "stack")
         value = len(written[key]) + 1 if unique else generator.randint(1, 2)
+        if kind == "repeated" and generator.random() < 0.2:
+            return None
         written[key].append("ab"[value - 1] if kind == "text" else value)
         return written[key][-1]
 
@@ -1093,11 +1104,13 @@ IMPLICATIONS = {
     "strong-session-read-atomic": ["read-atomic", "strong-session-monotonic-atomic-view"],
     "strong-session-monotonic-atomic-view": ["monotonic-atomic-view", "strong-session-read-committed"],
     "strong-session-read-committed": ["read-committed"],
-    "serializable": ["snapshot-isolation", "update-serializable"],
+    "serializable": ["snapshot-isolation", "update-serializable", "repeatable-read"],
+    "repeatable-read": ["cursor-stability", "monotonic-atomic-view", "item-cut-isolation"],
+    "cursor-stability": ["read-committed"],
     "update-serializable": ["parallel-snapshot-isolation"],
     "snapshot-isolation": ["parallel-snapshot-isolation", "prefix"],
     "parallel-snapshot-isolation": ["non-monotonic-snapshot-isolation"],
-    "non-monotonic-snapshot-isolation": ["read-atomic"],
+    "non-monotonic-snapshot-isolation": ["read-atomic", "cursor-stability"],
     "prefix": ["read-atomic"],
     "read-atomic": ["monotonic-atomic-view", "item-cut-isolation"],
     "monotonic-atomic-view": ["read-committed"],
@@ -1333,7 +1346,8 @@ def snapshots(history, first_committer_wins, before):
                         other.writes.keys() & transaction.writes for other in order[number:place]))
                     for number, state in enumerate(states[:place + 1]))
 
-            if all(right(place, transaction) for place, transaction in enumerate(order)):
+            if all(right(place, transaction) and all(states[place].get(key, ()) == value for key, value in transaction.pinned)
+                   for place, transaction in enumerate(order)):
                 return True
     return False
 
@@ -1341,6 +1355,7 @@ def snapshots(history, first_committer_wins, before):
 DIRTY = {"G1a", "G1b", "G1c", "incompatible-order", "unwritten"}
 PROSCRIBED = {  # what no order of versions may show
     "read-committed": DIRTY,
+    "cursor-stability": DIRTY | {"lost-update"},
     "monotonic-atomic-view": DIRTY | {"observed-transaction-vanishes"},
     "read-atomic": DIRTY | {"fractured-read", "non-repeatable-read"},
     "parallel-snapshot-isolation": DIRTY | {"G-single"},

@@ -27,6 +27,8 @@ package struct Build: Hashable, Sendable {
     case ir
     /// Optimised by Swift alone, which takes less time, for the large source that `distcheck mutate` writes.
     case mutated
+    /// No program, but a shared library with the type of `distcheck history --object`.
+    case object
   }
 
   /// Other values for the integer generic parameters of one specification or mapping.

@@ -2,8 +2,43 @@
 enum GeneratedSource {
   static let mainName = "distcheck-main.swift"
 
-  /// The program's entry point: it names the specifications and their sizes.
+  /// The entry points. Those of a program name the specifications and their sizes.
   static func main(for file: SpecificationFile, sizes: Build.Sizes?) -> String {
+    let text = file.object.map { library(for: $0.name) } ?? program(for: file, sizes: sizes)
+    let hasOwnAssertions = file.sources.contains { $0.source[...].has("func assert") }
+    return text + (!hasOwnAssertions && file.sources.contains { $0.source[...].has("assert") } ? assertions : "")
+  }
+
+  /// The optimiser removes the standard library's assertions, so a verdict would depend on the build. These shadow them.
+  private static let assertions = """
+    @_transparent func assert(
+      _ condition: @autoclosure () -> Bool, _ message: @autoclosure () -> String = "", file: StaticString = #file,
+      line: UInt = #line
+    ) { precondition(condition(), message(), file: file, line: line) }
+    @_transparent func assertionFailure(
+      _ message: @autoclosure () -> String = "", file: StaticString = #file, line: UInt = #line
+    ) { precondition(false, message(), file: file, line: line) }
+
+    """
+
+  /// The functions that `ObjectLibrary` calls.
+  private static func library(for type: String) -> String {
+    """
+    import DistCheck
+    nonisolated(unsafe) private let distcheckHost = ObjectHost<\(type)>()
+    @_cdecl("distcheck_add")
+    public func distcheckAdd(_ json: UnsafePointer<CChar>, _ kind: UnsafeMutablePointer<Int>) -> UnsafePointer<CChar> {
+      distcheckHost.add(json, kind)
+    }
+    @_cdecl("distcheck_forget")
+    public func distcheckForget(_ operationsToo: Bool) { distcheckHost.forget(operationsToo: operationsToo) }
+    @_cdecl("distcheck_step")
+    public func distcheckStep(_ operation: Int, _ state: Int) -> Int { distcheckHost.state(after: operation, in: state) }
+
+    """
+  }
+
+  private static func program(for file: SpecificationFile, sizes: Build.Sizes?) -> String {
     func type(_ name: String, _ values: [Int]) -> String {
       values.isEmpty ? name : "\(name)<\(values.map(String.init).joined(separator: ", "))>"
     }

@@ -95,7 +95,9 @@ struct SpecificationCompiler: Sendable {
 
   var sharedLibraryInputs: String { "\(identity)\n--\nshared library" }
 
-  private func sharesLibrary(_ build: Build) -> Bool { build.kind == .unoptimized && canShareLibrary }
+  private func sharesLibrary(_ build: Build) -> Bool {
+    [.unoptimized, .object].contains(build.kind) && canShareLibrary
+  }
 
   // MARK: Compiling
 
@@ -116,7 +118,9 @@ struct SpecificationCompiler: Sendable {
     let optimizer = build.kind == .optimized ? toolchain.optimizer : nil
     let product =
       optimizer != nil || build.kind == .ir
-      ? ["-emit-irgen"] : linkArguments(sharing: sharesLibrary(build) ? try await sharedLibrary() : nil)
+      ? ["-emit-irgen"]
+      : (build.kind == .object ? ["-emit-library"] : [])
+        + linkArguments(sharing: sharesLibrary(build) ? try await sharedLibrary() : nil)
     let result = try await run(
       toolchain.compiler,
       build.flags + moduleArguments + [generated] + sources.map(\.compiled) + ["-o", work.program.path] + product,

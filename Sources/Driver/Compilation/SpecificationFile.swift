@@ -19,6 +19,9 @@ package struct SpecificationFile: Sendable {
   /// The mapping of a log, if one is compiled with it.
   package private(set) var mapping: Declaration?
 
+  /// The type against which a history is checked, if the file is compiled for that.
+  package private(set) var object: Declaration?
+
   /// As the user named it.
   package var path: String { file.path }
   package var source: String { file.source }
@@ -30,13 +33,31 @@ package struct SpecificationFile: Sendable {
   package init(path: String, with others: [String] = []) throws(CommandError) {
     file = try SourceFile(path: path)
     specifications = try Self.declarations(in: file.source, path: path)
+    try addCompanions()
+    for other in others { try add(other) }
+  }
+
+  /// A file with the type against which histories are checked.
+  package init(objectAt path: String) throws(CommandError) {
+    (file, specifications) = (try SourceFile(path: path), [])
+    let found = try Self.declarations(of: "RecordedObject", in: file.source, path: path)
+    guard found.count == 1, found[0].sizeNames.isEmpty else {
+      throw CommandError(
+        .notASpecification,
+        "\(path): needs exactly one struct without generic parameters that is declared as \"struct Name: RecordedObject\""
+      )
+    }
+    object = found[0]
+    try addCompanions()
+  }
+
+  private mutating func addCompanions() throws(CommandError) {
     for (line, other) in try Self.companions(in: file) {
       do { try add(other) } catch {
         throw CommandError(
           error.status == .usage ? .notASpecification : error.status, "\(path):\(line): \(error.message)")
       }
     }
-    for other in others { try add(other) }
   }
 
   /// The specification with another text, and with the same companions.

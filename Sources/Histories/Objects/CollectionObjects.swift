@@ -85,7 +85,7 @@ struct SetObject: SequentialSpecification {
       if isThere { return state }
       elements.insert(effect.value, at: index)
     default:
-      if !isThere { return impossible }
+      if !isThere { return state }
       elements.remove(at: index)
     }
     return states.number(of: elements)

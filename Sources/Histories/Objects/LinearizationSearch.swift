@@ -155,7 +155,7 @@ struct LinearizationSearch<Object: SequentialSpecification> {
       if !seen.insert(configuration) {
         event = limit
         isNew = false
-      } else if seen.count & 1023 == 0, seen.count >= most || isStopped() {
+      } else if seen.count & 63 == 0, seen.count >= most || isStopped() {
         return .stopped
       }
       var end = limit

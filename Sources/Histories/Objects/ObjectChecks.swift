@@ -24,7 +24,7 @@ public struct ObjectChecks {
 
   /// The least number of versions for which each read can have returned one of the last: 1 if the history is linearizable.
   public func versionsStale(of history: RecordedHistory, isStopped: () -> Bool = { false }) -> Staleness {
-    guard let objects = ObjectHistory(history), objects.type == .register else {
+    guard let objects = ObjectHistory(history), objects.hasRegisters else {
       return .unknown(ObjectHistory.onlyRegisters)
     }
     return objects.versionsStale(isStopped: isStopped)
@@ -34,7 +34,7 @@ public struct ObjectChecks {
   ///
   /// In the unit of the history's times, or in events if it has none.
   public func timeStale(of history: RecordedHistory, isStopped: () -> Bool = { false }) -> Staleness {
-    guard let objects = ObjectHistory(history), objects.type == .register else {
+    guard let objects = ObjectHistory(history), objects.hasRegisters else {
       return .unknown(ObjectHistory.onlyRegisters)
     }
     return objects.timeStale(isStopped: isStopped)
@@ -47,7 +47,7 @@ public struct ObjectChecks {
   public func sessionGuaranteesTogether(
     of history: RecordedHistory, isStopped: () -> Bool = { false }
   ) -> [[ConsistencyModel]]? {
-    guard let objects = ObjectHistory(history), objects.type == .register,
+    guard let objects = ObjectHistory(history), objects.hasRegisters,
       objects.operations.count <= ObjectHistory.mostForGuarantees
     else { return nil }
     return objects.guaranteesTogether(RegisterAccesses(objects), isStopped: isStopped)?.map {
@@ -65,12 +65,13 @@ extension ObjectHistory {
     case "linearizable": return linearizable(isStopped: isStopped)
     case "sequential":
       // Of queues and stacks, say, it is far easier to see that they are linearizable, as most histories are.
-      var patience = 2000
+      var patience = 32_000
       let isLate = {
         patience -= 1
         return patience < 0 || isStopped()
       }
-      if type != .register, case .holds = linearizable(isStopped: isLate) { return .holds }
+      if type == .set, let verdict = growingSetOrder(isStopped: isStopped) { return verdict }
+      if !hasRegisters, case .holds = linearizable(isStopped: isLate) { return .holds }
       switch sequential(isStopped: isStopped) {
       case .possible: return .holds
       case .stopped: return .unknown(Self.noTime)
@@ -81,7 +82,7 @@ extension ObjectHistory {
     guard ObjectChecks.models.contains(ConsistencyModel(model)) else {
       return .unknown("\(model) is no model of single objects")
     }
-    guard type == .register else { return .unknown(Self.onlyRegisters) }
+    guard hasRegisters else { return .unknown(Self.onlyRegisters) }
     let accesses = RegisterAccesses(self, isComplete: model == "safe")
     if let read = accesses.unwritten, model != "safe" {
       let historyIndex = Int(accesses.historyIndices[Int(read)])

@@ -9,18 +9,29 @@ extension ObjectHistory {
   func explanation(_ part: ObjectPart, end: Int64, isStopped: () -> Bool) -> Violation {
     let last = part.intervals.firstIndex { $0.end == end }.map { Int(part.historyIndices[$0]) }
     let conflict = quickConflict(part) ?? []
+    let unknown = conflict.isEmpty ? 0 : unknownTakes(part, besides: conflict)
     let part = conflict.isEmpty ? part : part.filter(Set(conflict).contains)
     let least = core(of: part, isStopped: isStopped)
     let historyIndices = Set(least.core + sources(of: least.core, in: part)).map { Int(part.historyIndices[$0]) }
       .sorted()
     var summary = "no order within their times explains what they returned"
     if let last { summary += "; all that was over before \(label(last)) ended can be explained" }
+    if unknown > 0 { summary += "; older values account for \(counted(unknown, "dequeue")) with unknown outcome" }
     if !least.isLeast { summary += "; fewer may be enough, which there was no time to try" }
     var violation = Violation(core: historyIndices, summary: summary)
     violation.breaksAt = last
     violation.orders = orders(
       of: part.filter { historyIndices.contains(Int(part.historyIndices[$0])) }, isStopped: isStopped)
     return violation
+  }
+
+  /// How many dequeues with unknown outcome a reader might miss in a conflict that has a value without a dequeue.
+  private func unknownTakes(_ part: ObjectPart, besides conflict: [Int]) -> Int {
+    let effects = conflict.map { part.effects[$0] }
+    guard effects.count(where: { $0.kind == .put }) > effects.count(where: { $0.kind == .take && $0.value >= 0 }) else {
+      return 0
+    }
+    return part.effects.indices.count { part.effects[$0].value == Names.unknown && !conflict.contains($0) }
   }
 
   /// The longest orders of operations that cannot all be ordered.
@@ -71,7 +82,7 @@ extension ObjectHistory {
       let effect = part.effects[index]
       guard
         [.read, .compareAndSet, .take, .remove].contains(effect.kind) || effect.kind == .contains && effect.other == 1,
-        effect.value >= 0, type != .counter, type != .kv
+        effect.value >= 0, type != .counter, type != .kv, type != .set || effect.kind != .read, history.object == nil
       else { return nil }
       return part.historyIndices.indices.last { other in
         let source = part.effects[other]

@@ -2,7 +2,7 @@ extension ObjectHistory {
   /// Whether the operations can be ordered, each at a moment within its time, so that all results are right.
   ///
   /// Herlihy and Wing 1990. Where values are written once, registers take O(n log n) (``ValueZones``) and so do queues
-  /// (``QueueOrder``); all else is searched (``LinearizationSearch``).
+  /// (``QueueOrder``). Sets have ``SetOrder``. All else is searched (``LinearizationSearch``).
   func linearizable(isStopped: () -> Bool) -> Verdict {
     var first: (part: ObjectPart, end: Int64)?
     for part in parts() {
@@ -36,8 +36,8 @@ extension ObjectHistory {
     case .stopped: return .stopped
     case .impossible(let blocked, _):
       let end = part.intervals[blocked].end
-      guard type == .kv else { return .violated(end) }
-      // Texts that no read begins with are given up before the history breaks.
+      guard type == .kv || hasWholeSets else { return .violated(end) }
+      // These searches look ahead, and give up before the history breaks.
       return .violated(
         firstEnd(of: part, from: end) { part in
           if case .impossible = search(part, isStopped: isStopped) { true } else { false }
@@ -61,7 +61,7 @@ extension ObjectHistory {
   /// Some operations that cannot be ordered, where that is decided without a search: none if all can.
   func quickConflict(_ part: ObjectPart) -> [Int]? {
     switch type {
-    case .register: ValueZones(part).map { $0.conflict() ?? [] }
+    case .register where history.object == nil: ValueZones(part).map { $0.conflict() ?? [] }
     case .queue: QueueOrder(part).map { $0.conflict() ?? [] }
     default: nil
     }
@@ -87,14 +87,23 @@ extension ObjectHistory {
       case .impossible(let blocked, let orders): .impossible(blocked: blocked, orders: orders)
       }
     }
+    if let object = history.object { return run(UserObject(effects: effects, object)) }
     switch type {
     case .kv: return run(TextObject(effects: effects, names: history.names))
-    case .set where hasWholeSets: return run(SetObject(effects: effects, lists: history.lists))
+    case .set where hasWholeSets:
+      guard !keepsOrders, var order = SetOrder(part, lists: history.lists) else {
+        return run(SetObject(effects: effects, lists: history.lists))
+      }
+      return switch order.run(most: most, isStopped: isStopped) {
+      case .possible: .possible
+      case .stopped: .stopped
+      case .impossible(let blocked): .impossible(blocked: blocked, orders: [])
+      }
     case .set: return run(ElementObject(effects: effects))
     case .queue: return run(QueueObject(effects: effects))
     case .stack: return run(StackObject(effects: effects))
     case .mutex: return run(MutexObject(effects: effects))
-    case .counter: return run(CounterObject(effects: effects, names: history.names))
+    case .counter: return run(CounterObject(effects: effects, history))
     default: return run(RegisterObject(effects: effects))
     }
   }

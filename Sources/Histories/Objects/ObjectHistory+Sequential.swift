@@ -2,7 +2,7 @@
 extension ObjectHistory {
   /// Sequential consistency: one order of all operations for all processes. Lamport 1979. NP-complete.
   func sequential(isStopped: () -> Bool) -> SerialAnswer {
-    if type == .register {
+    if hasRegisters {
       let accesses = RegisterAccesses(self)
       if accesses.unwritten != nil { return .impossible }
       if accesses.isUnique, accesses.count * accesses.processCount <= CausalOrder.mostNumbers {
@@ -85,20 +85,21 @@ extension ObjectHistory {
       var search = SerialSearch(object, effects: effects, processes: processes, keys: keyNumbers.count)
       return answer(search.run(most: most, isStopped: isStopped))
     }
+    if let object = history.object { return run(UserObject(effects: effects, object)) }
     switch type {
     case .kv: return run(TextObject(effects: effects, names: history.names))
     case .set: return run(SetObject(effects: effects, lists: history.lists))
     case .queue: return run(QueueObject(effects: effects))
     case .stack: return run(StackObject(effects: effects))
     case .mutex: return run(MutexObject(effects: effects))
-    case .counter: return run(CounterObject(effects: effects, names: history.names))
+    case .counter: return run(CounterObject(effects: effects, history))
     default: return run(RegisterObject(effects: effects))
     }
   }
 
   /// Few operations that have no such order. As for linearizability: on the others one does not insist.
   func sequentialCore(isStopped: () -> Bool) -> Violation {
-    if type == .register {
+    if hasRegisters {
       let accesses = RegisterAccesses(self)
       if let read = accesses.unwritten {
         let historyIndex = Int(accesses.historyIndices[Int(read)])

@@ -18,7 +18,8 @@ extension ObjectHistory {
   private func initialRead(_ accesses: RegisterAccesses, after isKnowing: (Int32) -> Bool) -> [Int]? {
     var last = [Int32](repeating: -1, count: accesses.keyCount)
     for process in accesses.byProcess {
-      for index in process {
+      // A read with several candidates may be from a write of the initial value.
+      for index in process where accesses.values[Int(index)] != Names.none || accesses.candidates[index] == nil {
         let key = Int(accesses.keys[Int(index)])
         if isKnowing(index) { last[key] = index }
         if !accesses.isWrite[Int(index)], accesses.values[Int(index)] == Names.none, last[key] >= 0 {

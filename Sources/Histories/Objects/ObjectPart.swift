@@ -31,6 +31,9 @@ struct ObjectHistory {
   /// Whether it has sets that are read as a whole; else each of their elements is an object.
   let hasWholeSets: Bool
 
+  /// Whether the objects are registers that are read and written, for which most models are defined.
+  var hasRegisters: Bool { type == .register && history.workload == nil }
+
   /// Nothing where the history has transactions.
   init?(_ history: RecordedHistory) {
     guard case .operations(let operations) = history.content else { return nil }
@@ -81,7 +84,8 @@ struct ObjectHistory {
 
   /// Leaves out what has an unknown outcome and puts values there that no other operation needs.
   private func withoutUnnoticed(_ part: ObjectPart) -> ObjectPart {
-    guard [.register, .casRegister, .queue, .stack].contains(type), part.intervals.contains(where: { !$0.isRequired })
+    guard [.register, .casRegister, .queue, .stack].contains(type), history.object == nil,
+      part.intervals.contains(where: { !$0.isRequired })
     else { return part }
     var part = part
     while true {

@@ -99,7 +99,7 @@ struct ElementObject: SequentialSpecification {
     let effect = effects[operation]
     switch effect.kind {
     case .add: return 1
-    case .remove: return state == 1 ? 0 : impossible
+    case .remove: return 0
     default: return Int(effect.other) == state ? state : impossible
     }
   }
@@ -120,11 +120,11 @@ struct CounterObject: SequentialSpecification {
   let effects: [Effect]
   /// What each operation that reads returned.
   let counts: [Int]
-  let initial = 0
+  let initial: Int
 
-  init(effects: [Effect], names: Names) {
-    self.effects = effects
-    counts = effects.map { $0.kind == .read && $0.value >= 0 ? Int(names[$0.value]) ?? impossible + 1 : 0 }
+  init(effects: [Effect], _ history: RecordedHistory) {
+    (self.effects, initial) = (effects, history.initialCount)
+    counts = effects.map { $0.kind == .read && $0.value >= 0 ? Int(history.names[$0.value]) ?? impossible + 1 : 0 }
   }
 
   func state(after operation: Int, in state: Int) -> Int {

@@ -82,7 +82,7 @@ struct SerialSearch<Object: SequentialSpecification> {
       var tried: (begin: Int32, isSkipped: Bool) = (-1, true)
       if !seen.insert(configuration) {
         tried = (.max, true)
-      } else if seen.count & 255 == 0, seen.count >= most || isStopped() {
+      } else if seen.count & 63 == 0, seen.count >= most || isStopped() {
         return .stopped
       }
       while !tryNext(after: tried) {

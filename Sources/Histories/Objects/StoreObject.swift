@@ -37,7 +37,6 @@ extension RecordedHistory {
   /// Exponential in the number of transactions at the same time, and linear in all others. Registers and banks only.
   func strictSerializability(isStopped: () -> Bool) -> Verdict {
     guard case .registerTransactions(let transactions) = content else { return .unknown("these are no registers") }
-    if let violation = differentTotals() { return .violated(violation) }
     let historyIndices = transactions.indices.filter { historyIndex in
       let transaction = transactions[historyIndex]
       return transaction.span.outcome == .ok || transaction.span.outcome == .unknown && writes(transaction)
@@ -67,15 +66,11 @@ extension RecordedHistory {
     }
   }
 
-  private func writes(_ transaction: Transaction) -> Bool { part(transaction).contains { $0.kind != .read } }
-
-  private func part(_ transaction: Transaction) -> ArraySlice<Access> {
-    accesses[Int(transaction.accesses.lowerBound)..<Int(transaction.accesses.upperBound)]
-  }
+  private func writes(_ transaction: Transaction) -> Bool { accesses(of: transaction).contains { $0.kind != .read } }
 
   private func hasWriters(_ historyIndices: [Int], _ transactions: [Transaction]) -> Bool {
     func code(_ access: Access) -> Int64 { Int64(access.key) << 32 | Int64(UInt32(bitPattern: access.value)) }
-    let parts = historyIndices.map { part(transactions[$0]) }
+    let parts = historyIndices.map { accesses(of: transactions[$0]) }
     let written = Set(parts.joined().lazy.filter { $0.kind == .write }.map(code))
     return parts.joined().allSatisfy { $0.kind == .write || $0.value < 0 || written.contains(code($0)) }
   }
@@ -83,7 +78,7 @@ extension RecordedHistory {
   private func search(
     _ historyIndices: [Int], _ transactions: [Transaction], isStopped: () -> Bool
   ) -> Answer {
-    let parts = historyIndices.map { part(transactions[$0]) }
+    let parts = historyIndices.map { accesses(of: transactions[$0]) }
     // Those that do the same are interchangeable.
     var classes: [[Int32]: Int32] = [:]
     let effects = historyIndices.indices.map { index in

@@ -27,6 +27,12 @@ struct EDNText {
     }
     if parser.offset < bytes.count { throw parser.failure("a closing bracket has no opening one") }
   }
+
+  /// Where the first value of a text ends; nil if the text begins with none.
+  static func lengthOfFirstValue(in bytes: UnsafeRawBufferPointer) -> Int? {
+    var (parser, tokens) = (EDNParser(bytes: bytes), [Token]())
+    return (try? parser.value(&tokens, level: 0)) == true ? parser.offset : nil
+  }
 }
 
 private struct EDNParser {

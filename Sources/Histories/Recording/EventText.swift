@@ -1,3 +1,4 @@
+import DistCheckJSON
 import DistCheckLogs
 
 /// One event of a history as it stands in the file: a value in JSON or EDN, and where it begins.
@@ -68,25 +69,96 @@ struct EventText {
     return (first, second)
   }
 
-  func triple(_ list: Value) -> (Value, Value, Value)? {
-    var all = elements(list)
-    guard let first = all.next(), let second = all.next(), let third = all.next(), all.next() == nil else { return nil }
-    return (first, second, third)
+  /// The names and values of a map; nothing for another value.
+  func members(_ map: Value) -> Members {
+    Members(event: self, current: map + 1, end: kind(map) == .object ? next(map) : map + 1)
   }
 
-  /// The value for display: without quotes, and with single spaces in lists.
+  struct Members: Sequence, IteratorProtocol {
+    let event: EventText
+    var current: Value
+    let end: Value
+
+    mutating func next() -> (name: Value, value: Value)? {
+      guard current < end else { return nil }
+      let member = (name: current, value: event.next(current))
+      current = event.next(member.value)
+      return member
+    }
+  }
+
+  func member(_ name: StaticString, of map: Value) -> Value? { members(map).first { isText($0.name, name) }?.value }
+
+  func isComposite(_ value: Value) -> Bool { kind(value) == .array || kind(value) == .object }
+
+  /// Whether it is a set of EDN, whose elements have no order.
+  func isSet(_ value: Value) -> Bool { kind(value) == .array && bytes[Int(tokens[value].start)] == UInt8(ascii: "{") }
+
+  func isFalse(_ value: Value) -> Bool { kind(value) == .boolean && isEqual(text(value), "false") }
+
+  /// The value for display and for comparison. Two lists, sets or maps have the same text exactly if they are equal.
   func shown(_ value: Value) -> String {
     switch kind(value) {
-    case .array: return "[" + elements(value).map(shown).joined(separator: " ") + "]"
+    case .array where isSet(value): return "#{" + Set(elements(value).map(nested)).sorted().joined(separator: " ") + "}"
+    case .array: return "[" + elements(value).map(nested).joined(separator: " ") + "]"
     case .object:
-      var (child, parts) = (value + 1, [String]())
-      while child < next(value) {
-        parts.append(shown(child))
-        child = next(child)
-      }
-      return "{" + parts.joined(separator: " ") + "}"
+      return "{" + members(value).map { "\(nested($0)) \(nested($1))" }.sorted().joined(separator: ", ") + "}"
     case .null: return "nil"
+    case .number:
+      // Languages differ in whether they write 1.0 or 1.
+      var digits = string(value)
+      guard digits.contains("."), !digits.contains(where: \.isLetter) else { return digits }
+      while digits.last == "0" { digits.removeLast() }
+      return digits.last == "." ? String(digits.dropLast()) : digits
     default: return string(value)
+    }
+  }
+
+  /// The same within a list or a map, where a text needs quotes unless it is a plain word.
+  private func nested(_ value: Value) -> String {
+    let text = shown(value)
+    guard isText(value) else { return text }
+    let isWord =
+      text.first?.isLetter == true && text.allSatisfy { $0.isLetter || $0.isNumber || $0 == "-" || $0 == "_" }
+    return isWord && !["nil", "true", "false"].contains(text) ? text : JSON.string(text).description
+  }
+
+  /// The value in JSON, whose maps have only texts as names.
+  func json(_ value: Value) -> String {
+    switch kind(value) {
+    case .array: "[" + elements(value).map(json).joined(separator: ",") + "]"
+    case .object: "{" + members(value).map { "\(JSON.string(shown($0))):\(json($1))" }.joined(separator: ",") + "}"
+    case .null: "null"
+    case .boolean, .integer: string(value)
+    case .number where Double(string(value))?.isFinite == true: shown(value)
+    default: JSON.string(string(value)).description
+    }
+  }
+}
+
+/// A copy of an event, for when only later lines tell what it means.
+struct SavedEvent {
+  private let bytes: [UInt8]
+  private let tokens: [JSONText.Token]
+  private let line: Int
+
+  init(_ event: EventText) { (bytes, tokens, line) = (Array(event.bytes), Array(event.tokens), event.line) }
+
+  /// A single value in JSON or EDN; nil if the text is neither.
+  init?(parsing text: [UInt8]) {
+    var (json, edn) = (JSONText(), EDNText())
+    let tokens = text.withUnsafeBytes { bytes in
+      (try? json.parse(bytes)) != nil ? json.tokens : (try? edn.parse(bytes)) != nil ? edn.tokens : []
+    }
+    guard !tokens.isEmpty else { return nil }
+    (bytes, self.tokens, line) = (text, tokens, 0)
+  }
+
+  func withText<Result>(_ body: (EventText) throws(LogError) -> Result) throws(LogError) -> Result {
+    try tokens.withUnsafeBufferPointer { tokens throws(LogError) in
+      try bytes.withUnsafeBufferPointer { bytes throws(LogError) in
+        try body(EventText(bytes: UnsafeRawBufferPointer(bytes), tokens: tokens, line: line))
+      }
     }
   }
 }

@@ -2,19 +2,22 @@ import DistCheckLogs
 
 /// Jepsen's bank: `{:f :transfer, :value {:from 0, :to 1, :amount 5}}`, and reads that return `{0 95, 1 105}`.
 ///
-/// Only a later line may reveal that a file is a bank's history. Until the end, each operation therefore refers to a
-/// list of its arguments.
+/// Until the end of the file, each operation refers to a list of its accounts and amounts.
 extension HistoryBuilder {
-  /// The accounts and their balances, one after the other.
+  static let noBalances = "what this read of a bank returned is no map of balances"
+
+  /// The accounts and their balances, one after the other. A list has the accounts from 0 on; a balance of nil is left out.
   mutating func balances(_ event: Event, _ value: Value) throws(LogError) -> Int32 {
-    var (list, child) = ([Int32](), value + 1)
-    while child < event.next(value) {
-      let balance = event.next(child)
-      guard event.integer(balance) != nil else {
+    guard event.isComposite(value) else { throw error(Self.noBalances, event.line) }
+    let accounts =
+      event.members(value).map { (number(ofKey: $0, event), $1) }
+      + event.elements(value).enumerated().map { (keys.number(of: String($0)), $1) }
+    var list: [Int32] = []
+    for (account, balance) in accounts where event.kind(balance) != .null {
+      guard let amount = Int(event.shown(balance)) else {
         throw error("the balance \(event.shown(balance)) is not an integer", event.line)
       }
-      list += [number(ofKey: child, event), names.number(of: event.text(balance))]
-      child = event.next(balance)
+      list += [account, names.number(of: String(amount))]
     }
     lists.append(list)
     return Int32(lists.count - 1)
@@ -22,18 +25,9 @@ extension HistoryBuilder {
 
   /// The source account and its change, then the target account and its change.
   mutating func transfer(_ event: Event, _ value: Value?) throws(LogError) -> Int32 {
-    var (from, to, amount): (Value?, Value?, Int64?)
-    if let value, event.kind(value) == .object {
-      var child = value + 1
-      while child < event.next(value) {
-        let part = event.next(child)
-        if event.isText(child, "from") { from = part }
-        if event.isText(child, "to") { to = part }
-        if event.isText(child, "amount") { amount = event.integer(part) }
-        child = event.next(part)
-      }
-    }
-    guard let from, let to, let amount, amount != .min else {
+    guard let value, let from = event.member("from", of: value), let to = event.member("to", of: value),
+      let amount = event.member("amount", of: value).flatMap(event.integer), amount != .min
+    else {
       throw error("the value of a transfer is to have from, to and amount", event.line)
     }
     lists.append([

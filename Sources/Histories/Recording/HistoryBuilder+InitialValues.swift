@@ -1,40 +1,116 @@
-/// Stores whose registers do not begin with nil.
+import DistCheckLogs
+
+/// Stores that do not begin empty.
 extension HistoryBuilder {
-  /// Some files do not state that all registers begin with 0. If 0 is the only value that is read before it is written,
-  /// this adds a first transaction that writes it.
-  ///
-  /// - Returns: A remark for the report; nil if nothing was added.
-  mutating func addInitialValues() -> String? {
-    let zero = names.number(of: "0")
-    /// When the first write of a value to a key began.
-    var written: [UInt64: Int32] = [:]
-    func code(_ access: Access) -> UInt64 { UInt64(access.key) << 32 | UInt64(UInt32(bitPattern: access.value)) }
-    for transaction in transactions {
-      for access in accesses[Int(transaction.accesses.lowerBound)..<Int(transaction.accesses.upperBound)]
-      where access.kind == .write {
-        written[code(access)] = min(written[code(access)] ?? .max, transaction.span.begin)
+  /// Applies the initial value that the user has given or that the file implies, and notes it for the report.
+  func setInitialValue(of history: inout RecordedHistory) throws(LogError) {
+    guard let text = options.initial else { return inferInitialValue(of: &history) }
+    let unfit = LogError("--initial \(text): is not how a \(history.typeName) can begin", file: file)
+    // A shell removes the quotes of a text.
+    let saved = SavedEvent(parsing: Array(text.utf8))
+    let (shown, isNil) = try saved?.withText { ($0.shown(0), $0.kind(0) == .null) } ?? (text, false)
+    history.reading.initial = shown
+    guard workload == nil else { throw unfit }
+    switch history.type {
+    case .register, .casRegister, .rwRegister:
+      if !isNil { history.begin(with: shown) }
+    case .counter:
+      guard let count = Int(shown) else { throw unfit }
+      history.initialCount = count
+    case .bank:
+      let given = try saved?.withText { event in event.members(0).map { (event.shown($0), Int(event.shown($1))) } }
+      let byAccount = Dictionary(given ?? []) { first, _ in first }
+      let balances = (0..<Int32(keys.count)).compactMap { byAccount[keys[$0]] ?? Int(shown) }
+      guard balances.count == keys.count else {
+        throw LogError("--initial \(text): write one balance for all accounts, or a map with each account", file: file)
+      }
+      history.initialBalances = balances
+    default: throw unfit
+    }
+  }
+
+  private func inferInitialValue(of history: inout RecordedHistory) {
+    guard workload == nil else { return }
+    switch history.type {
+    case .register, .casRegister, .rwRegister: history.reading.initial = "nil"
+    case .counter: return history.reading.initial = "0"
+    case .bank: return history.reading.initial = "as first read"
+    case .mutex: return history.reading.initial = "free"
+    default: return history.reading.initial = "empty"
+    }
+    guard hasEvents, let value = history.onlyValueReadBeforeItsWrite().map({ names[$0] }) else { return }
+    // Jepsen's tests of several registers begin with 0, and their histories do not say so.
+    if value == "0", history.type == .rwRegister, !isStrict {
+      history.begin(with: value)
+      history.reading.initial = "0 (inferred)"
+      history.remarks.append("0 was read before anybody wrote it, and nil never: see --initial.")
+    } else {
+      history.remarks.append(
+        "\(value) was read before anybody wrote it. If the store begins with it, say --initial \(value).")
+    }
+  }
+}
+
+extension RecordedHistory {
+  /// Makes a value the initial one. The checks know the initial value as `Names.none`, so nil becomes an ordinary value.
+  mutating func begin(with text: String) {
+    // The space keeps it apart from the text "nil".
+    let (initial, null) = (names.number(of: text), names.number(of: "nil "))
+    names.initialText = text
+    func swapped(_ value: Int32) -> Int32 { value == initial ? Names.none : value == Names.none ? null : value }
+    for index in accesses.indices { accesses[index].value = swapped(accesses[index].value) }
+    guard case .operations(var operations) = content else { return }
+    for index in operations.indices {
+      switch operations[index].call {
+      case .write(let value): operations[index].call = .write(swapped(value))
+      case .compareAndSet(let old, let new):
+        operations[index].call = .compareAndSet(expected: swapped(old), new: swapped(new))
+      default: operations[index].result = swapped(operations[index].result)
       }
     }
-    var isNeeded = false
-    for transaction in transactions where transaction.span.outcome == .ok {
-      for access in accesses[Int(transaction.accesses.lowerBound)..<Int(transaction.accesses.upperBound)]
-      where access.kind == .read {
-        if access.value == Names.none { return nil }
-        guard written[code(access)] ?? .max > transaction.span.end else { continue }
-        guard access.value == zero else { return nil }
-        isNeeded = true
+    content = .operations(operations)
+  }
+
+  /// The value that was read before a write of it began, if there is exactly one, and nil was never read.
+  fileprivate func onlyValueReadBeforeItsWrite() -> Int32? {
+    var readsNil = false
+    forEachAccess { access, span in
+      readsNil = readsNil || access.kind == .read && span.outcome == .ok && access.value == Names.none
+    }
+    guard !readsNil else { return nil }
+    var firstWrites = VersionTable(values: names.count)
+    forEachAccess { access, span in
+      guard access.kind == .write, access.value >= 0 else { return }
+      firstWrites[access.key, access.value] = min(firstWrites[access.key, access.value], span.begin)
+    }
+    var early: Set<Int32> = []
+    forEachAccess { access, span in
+      guard access.kind == .read, span.outcome == .ok, firstWrites[access.key, access.value] > span.end else { return }
+      early.insert(access.value)
+    }
+    return early.count == 1 ? early.first : nil
+  }
+
+  /// The reads and writes of registers, whether they are in transactions or not.
+  private func forEachAccess(_ body: (Access, Span) -> Void) {
+    switch content {
+    case .registerTransactions(let transactions), .listTransactions(let transactions):
+      for transaction in transactions {
+        for access in accesses(of: transaction) { body(access, transaction.span) }
+      }
+    case .operations(let operations):
+      for operation in operations {
+        func visit(_ kind: Access.Kind, _ value: Int32) {
+          body(Access(kind: kind, key: operation.key, value: value), operation.span)
+        }
+        switch operation.call {
+        case .write(let value): visit(.write, value)
+        case .compareAndSet(let expected, let new):
+          visit(.read, expected)
+          visit(.write, new)
+        default: visit(.read, operation.result)
+        }
       }
     }
-    guard isNeeded else { return nil }
-    let first = Int32(accesses.count)
-    for key in 0..<keys.count { accesses.append(Access(kind: .write, key: Int32(key), value: zero)) }
-    for index in transactions.indices {
-      transactions[index].span.begin += 2
-      if transactions[index].span.end != .max { transactions[index].span.end += 2 }
-    }
-    let span = RecordedHistory.Span(process: number(process: "initial"), begin: 0, end: 1, outcome: .ok, line: 1)
-    transactions.insert(
-      RecordedHistory.Transaction(span: span, accesses: first..<Int32(accesses.count)), at: 0)
-    return "0 was read before anybody wrote it, so it is taken for the initial value: transaction T1 stands for it."
   }
 }

@@ -4,52 +4,86 @@ import DistCheckLogs
 extension HistoryBuilder {
   typealias Access = RecordedHistory.Access
 
-  /// Appends the accesses of a transaction, and returns their range.
-  mutating func appendAccesses(_ event: Event, _ value: Value, isOver: Bool) throws(LogError) -> Range<Int32> {
-    guard event.kind(value) == .array else { throw error("the value of a transaction is to be a list", event.line) }
-    let first = accesses.count
-    for part in event.elements(value) { accesses.append(try access(event, part, isOver: isOver)) }
-    guard accesses.count < Int(Int32.max) else { throw error("there are too many reads and writes", event.line) }
-    return Int32(first)..<Int32(accesses.count)
+  /// Whether a value is a list such as `[[:r 1 nil] [:w 2 5]]`.
+  func isTransaction(_ event: Event, _ value: Value?) -> Bool {
+    guard let value, event.kind(value) == .array, event.next(value) > value + 1 else { return false }
+    return event.elements(value).allSatisfy { Self.parts(event, $0) != nil }
   }
 
-  /// Overwrites the planned accesses of a transaction with the completed ones.
-  mutating func complete(_ range: Range<Int32>, _ event: Event, _ value: Value) throws(LogError) -> Range<Int32> {
-    var slot = Int(range.lowerBound)
+  private static func parts(_ event: Event, _ part: Value) -> (kind: Access.Kind, key: Value, value: Value?)? {
+    var all = event.elements(part)
+    guard let name = all.next(), event.isText(name), let key = all.next() else { return nil }
+    let (function, value) = (event.text(name), all.next())
+    guard all.next() == nil else { return nil }
+    if isEqual(function, "r") || isEqual(function, "read") { return (.read, key, value) }
+    guard value != nil else { return nil }
+    if isEqual(function, "w") || isEqual(function, "write") { return (.write, key, value) }
+    return isEqual(function, "append") ? (.append, key, value) : nil
+  }
+
+  /// An invocation may leave it to the completion to say what the transaction does.
+  mutating func beginTransaction(_ span: RecordedHistory.Span, _ event: Event, _ fields: EventFields) throws(LogError) {
+    let range = try appendAccesses(event, fields.value)
+    transactions.append(RecordedHistory.Transaction(span: span, accesses: range))
+  }
+
+  mutating func endTransaction(_ index: Int, _ event: Event, _ fields: EventFields) throws(LogError) {
+    if transactions[index].accesses.isEmpty, fields.value.map(event.kind) == .array {
+      transactions[index].accesses = try appendAccesses(event, fields.value)
+    }
+    guard transactions[index].span.outcome == .ok else { return }
+    guard let value = fields.value, event.kind(value) == .array else {
+      throw error("the transaction has no value; if its field has another name, say --field value=NAME", event.line)
+    }
+    var slots = transactions[index].accesses.makeIterator()
+    let changed = "the transaction ends with other reads and writes than it began with"
     for part in event.elements(value) {
-      guard slot < range.upperBound else { break }
-      accesses[slot] = try access(event, part, isOver: true)
-      slot += 1
+      guard let (kind, key, value) = Self.parts(event, part) else { throw noAccess(part, event) }
+      guard let slot = slots.next().map(Int.init), accesses[slot].kind == kind,
+        accesses[slot].key == number(ofKey: key, event)
+      else { throw error(changed, event.line) }
+      if kind == .read { accesses[slot].value = try result(event, value, accesses[slot].key) }
     }
-    guard slot == range.upperBound, event.elements(value).reduce(0, { count, _ in count + 1 }) == range.count else {
-      throw error("the transaction ends with other reads and writes than it began with", event.line)
-    }
-    return range
+    guard slots.next() == nil else { throw error(changed, event.line) }
   }
 
-  private mutating func access(_ event: Event, _ part: Value, isOver: Bool) throws(LogError) -> Access {
-    guard let (name, keyValue, value) = event.triple(part), event.isText(name) else {
-      throw error("\(event.shown(part)) is no part of a transaction, such as [r x nil] or [w x 1]", event.line)
-    }
-    let function = event.text(name)
-    let key = number(ofKey: keyValue, event)
-    if isEqual(function, "r") || isEqual(function, "read") {
-      guard isOver else { return Access(kind: .read, key: key, value: Names.unknown) }
-      if event.kind(value) == .array, types.contains(.listAppend) {
-        if types.count > 1 { try narrow(to: [.listAppend], "a list that is read", event.line) }
-        return Access(kind: .read, key: key, value: try list(event, value, key))
+  /// Appends the accesses of a transaction, without what it read, and returns their range.
+  private mutating func appendAccesses(_ event: Event, _ value: Value?) throws(LogError) -> Range<Int32> {
+    let first = Int32(accesses.count)
+    guard let value, event.kind(value) != .null else { return first..<first }
+    guard event.kind(value) == .array else { throw error("the value of a transaction is to be a list", event.line) }
+    for part in event.elements(value) {
+      guard let (kind, name, value) = Self.parts(event, part) else { throw noAccess(part, event) }
+      let key = number(ofKey: name, event)
+      guard kind != .read, let value else {
+        accesses.append(Access(kind: .read, key: key, value: Names.unknown))
+        continue
       }
-      return Access(kind: .read, key: key, value: try number(event, value, key))
+      guard kind == .write || event.kind(value) != .null else {
+        throw error("\(event.shown(part)) has no value", event.line)
+      }
+      try require(kind == .write ? .rwRegister : .listAppend, kind == .write ? "a write" : "an append", event)
+      accesses.append(Access(kind: kind, key: key, value: try number(event, value, key)))
     }
-    guard event.kind(value) != .null else { throw error("\(event.shown(part)) has no value", event.line) }
-    if isEqual(function, "w") || isEqual(function, "write") {
-      if types.count > 1 || types.contains(.listAppend) { try narrow(to: [.rwRegister], "a write", event.line) }
-      return Access(kind: .write, key: key, value: try number(event, value, key))
+    guard accesses.count < Int(Int32.max) else { throw error("there are too many reads and writes", event.line) }
+    return first..<Int32(accesses.count)
+  }
+
+  private mutating func result(_ event: Event, _ value: Value?, _ key: Int32) throws(LogError) -> Int32 {
+    guard let value, event.kind(value) != .null else { return Names.none }
+    if event.kind(value) == .array, types.contains(.listAppend) {
+      try require(.listAppend, "a list that is read", event)
+      return try list(event, value, key)
     }
-    guard isEqual(function, "append") else {
-      throw error("\(event.shown(part)) is neither r, w nor append", event.line)
-    }
-    if types.count > 1 || types.contains(.rwRegister) { try narrow(to: [.listAppend], "an append", event.line) }
-    return Access(kind: .append, key: key, value: try number(event, value, key))
+    try require(.rwRegister, "a read that returns no list", event)
+    return try number(event, value, key)
+  }
+
+  private mutating func require(_ type: ObjectType, _ what: StaticString, _ event: Event) throws(LogError) {
+    if types.count > 1 || types.first != type { try narrow(to: [type], "\(what)", event.line) }
+  }
+
+  private func noAccess(_ part: Value, _ event: Event) -> LogError {
+    error("\(event.shown(part).prefix(60)) is no part of a transaction, such as [r x nil] or [w x 1]", event.line)
   }
 }

@@ -21,6 +21,8 @@ struct ItemSplitter {
   private var carried: [UInt8] = []
   private var firstLine = 0
   private var isInItem = false
+  /// Whether the file is JSON lines, in which no event spans several lines.
+  private var hasWholeLines = false
 
   static let longestEvent = 64 << 20
 
@@ -35,7 +37,8 @@ struct ItemSplitter {
     var (offset, start) = (0, 0)
     if isInItem {
       carried.append(10)
-    } else if line.first == UInt8(ascii: "#"), isComment(line) {
+      if notation == .unknown { recogniseNotation(line, after: 0, &events) }
+    } else if line.first == UInt8(ascii: "#"), notation == .json || Self.isComment(line) {
       return
     }
     while true {
@@ -71,8 +74,8 @@ struct ItemSplitter {
             isClosing ? "a closing bracket has no opening one" : "\"\(word(line, offset - 1))\" is no event", number)
         }
         if notation == .unknown {
-          notation = first(line, after: offset) == UInt8(ascii: "\"") ? .json : .edn
-          events.builder.isStrict = notation == .json && wrapper == nil
+          recogniseNotation(line, after: offset, &events)
+          hasWholeLines = notation == .json && wrapper == nil
         }
         (isInItem, firstLine, start) = (true, number, offset - 1)
       }
@@ -97,8 +100,8 @@ struct ItemSplitter {
     }
     guard isInItem else { return }
     carried.append(contentsOf: line[start...])
-    // A line of JSON is whole, unless a list is around it: what is wrong with it is said at once.
-    if notation == .json, wrapper == nil { try passCarried(&events) }
+    // So what is wrong with a line is said at once.
+    if hasWholeLines { try passCarried(&events) }
     if carried.count > Self.longestEvent {
       throw error("the event that begins here is longer than \(Self.longestEvent >> 20) MB: is it closed?", firstLine)
     }
@@ -127,14 +130,20 @@ struct ItemSplitter {
     }
   }
 
-  private func first(_ line: UnsafeRawBufferPointer, after offset: Int) -> UInt8? {
-    line[offset...].first { $0 > 0x20 && $0 != UInt8(ascii: ",") }
+  /// The first name of the first event tells the notation. In indented JSON it stands in a later line than the brace.
+  private mutating func recogniseNotation(
+    _ line: UnsafeRawBufferPointer, after offset: Int, _ events: inout EventParser
+  ) {
+    guard let first = line[offset...].first(where: { $0 > 0x20 && $0 != UInt8(ascii: ",") }) else { return }
+    notation = first == UInt8(ascii: "\"") ? .json : .edn
+    events.builder.isStrict = notation == .json && wrapper == nil
   }
 
-  /// Lines of notes between events begin with `#`, as in logs. In EDN that also begins `#tag{…}`.
-  private func isComment(_ line: UnsafeRawBufferPointer) -> Bool {
+  /// Lines of notes between events begin with `#`, as in logs. In EDN that also begins `#tag{…}` and `#tag {…}`.
+  static func isComment(_ line: UnsafeRawBufferPointer) -> Bool {
     let tag = line.prefix { $0 > 0x20 && $0 != UInt8(ascii: "{") }
-    return notation == .json || tag.count == line.count || line[tag.count] != UInt8(ascii: "{")
+    let next = tag.count > 1 ? line[tag.count...].first { $0 > 0x20 } : line.dropFirst().first
+    return next != UInt8(ascii: "{")
   }
 
   private func word(_ line: UnsafeRawBufferPointer, _ offset: Int) -> String {

@@ -1,6 +1,7 @@
-/// Lines of `jepsen.log`, in which operations stand between other messages:
+/// Lines of `jepsen.log`, in which operations stand between other messages, and of `history.txt`, which has only them:
 ///
 ///     INFO  jepsen.util - 4	:invoke	:write	3
+///     4	:invoke	:write	3
 enum JepsenLog {
   /// Whether the line may come from `jepsen.log`, with or without an operation.
   static func isLine(_ line: UnsafeRawBufferPointer) -> Bool {
@@ -9,47 +10,41 @@ enum JepsenLog {
   }
 
   /// The operation of a line as a map in EDN; nil where it has none.
-  static func event(_ line: UnsafeRawBufferPointer) -> [UInt8]? {
-    // The operation follows the name of the logger: `jepsen.util - ` or `jepsen.util: `.
-    guard
-      let type = offset(of: ":invoke", line) ?? offset(of: ":ok", line) ?? offset(of: ":fail", line)
-        ?? offset(of: ":info", line)
-    else { return nil }
-    var start = type
-    while start > 0, isSpace(line[start - 1]) { start -= 1 }
-    let end = start
-    while start > 0, !isSpace(line[start - 1]) { start -= 1 }
-    guard start > 0, start < end, line[start..<end].allSatisfy({ $0 &- 48 < 10 }) else { return nil }
-    var event = Array("{:process ".utf8)
-    event += line[start..<end]
-    var offset = type
-    for name in [" :type ", " :f ", " :value "] {
-      while offset < line.count, isSpace(line[offset]) { offset += 1 }
-      guard offset < line.count else { return nil }
-      let first = offset
-      let isLast = name == " :value "
-      // The value may have spaces in it; an error may follow, behind a tab.
-      while offset < line.count, isLast ? line[offset] != 9 : !isSpace(line[offset]) { offset += 1 }
-      event += Array(name.utf8)
-      event += line[first..<offset]
+  ///
+  /// - Parameter isTable: Whether the process begins the line. Otherwise it follows the name of a logger.
+  static func event(_ line: UnsafeRawBufferPointer, isTable: Bool) -> [UInt8]? {
+    var rest = line[...]
+    var process = word(&rest)
+    while true {
+      let type = word(&rest)
+      guard !type.isEmpty else { return nil }
+      if isType(type), isTable || process.allSatisfy({ $0 &- 48 < 10 }) {
+        let function = word(&rest)
+        let head = [("{:process ", process), (" :type ", type), (" :f ", function)].flatMap { $0.utf8 + Array($1) }
+        // The value of a fault need not be EDN, and is not needed.
+        let isFault = process.elementsEqual(":nemesis".utf8)
+        return head + (isFault ? [] : " :value ".utf8 + value(in: rest)) + [UInt8(ascii: "}")]
+      }
+      guard !isTable, !isType(type) else { return nil }
+      process = type
     }
-    return event + [UInt8(ascii: "}")]
   }
 
-  private static func isSpace(_ byte: UInt8) -> Bool { byte == 0x20 || byte == 9 }
+  private static func isType(_ word: Slice<UnsafeRawBufferPointer>) -> Bool {
+    let text = UnsafeRawBufferPointer(rebasing: word)
+    return isEqual(text, ":invoke") || isEqual(text, ":ok") || isEqual(text, ":fail") || isEqual(text, ":info")
+  }
 
-  /// The offset of a keyword that has white space around it.
-  private static func offset(of keyword: StaticString, _ line: UnsafeRawBufferPointer) -> Int? {
-    let length = keyword.utf8CodeUnitCount
-    var offset = 1
-    while offset + length < line.count {
-      if line[offset] == UInt8(ascii: ":"), isSpace(line[offset - 1]), isSpace(line[offset + length]),
-        isEqual(UnsafeRawBufferPointer(rebasing: line[offset..<offset + length]), keyword)
-      {
-        return offset
-      }
-      offset += 1
-    }
-    return nil
+  /// Takes the next word from a line; empty at its end.
+  private static func word(_ rest: inout Slice<UnsafeRawBufferPointer>) -> Slice<UnsafeRawBufferPointer> {
+    let word = rest.drop { $0 <= 0x20 }.prefix { $0 > 0x20 }
+    rest = rest[word.endIndex...]
+    return word
+  }
+
+  /// The value that begins a text. An error may follow it, which need not be EDN.
+  private static func value(in text: Slice<UnsafeRawBufferPointer>) -> [UInt8] {
+    guard text.contains(where: { $0 > 0x20 }) else { return Array("nil".utf8) }
+    return Array(text.prefix(EDNText.lengthOfFirstValue(in: UnsafeRawBufferPointer(rebasing: text)) ?? text.count))
   }
 }

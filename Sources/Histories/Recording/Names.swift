@@ -18,6 +18,9 @@ public struct Names: Sendable {
   private var used = 0
   private var integers = IntegerTable()
 
+  /// How ``none`` is shown. It stands for the initial value, whatever that is.
+  var initialText = "nil"
+
   public init() {}
 
   public var count: Int { ends.count }
@@ -56,7 +59,8 @@ public struct Names: Sendable {
   }
 
   public subscript(number: Int32) -> String {
-    number == Self.none ? "nil" : number == Self.unknown ? "?" : String(decoding: bytes[range(number)], as: UTF8.self)
+    if number < 0 { return number == Self.none ? initialText : "?" }
+    return String(decoding: bytes[range(number)], as: UTF8.self)
   }
 
   private func range(_ number: Int32) -> Range<Int> {

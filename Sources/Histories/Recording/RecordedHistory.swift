@@ -48,7 +48,7 @@ public struct RecordedHistory: Sendable {
     /// Appends to a text, as in Porcupine's store.
     case append(Int32)
     case add(Int32)
-    /// Removes an element that was present.
+    /// Removes an element, if it is present.
     case remove(Int32)
     case contains(Int32)
     case enqueue(Int32)
@@ -125,5 +125,32 @@ public struct RecordedHistory: Sendable {
   /// Remarks on how the file was interpreted, one sentence each.
   public var remarks: [String] = []
 
+  public internal(set) var reading = Reading()
+  public internal(set) var workload: Workload?
+
+  /// Whether the file says when operations began. If not, each is taken to begin just before it ends.
+  var hasBeginnings = true
+  /// What a counter begins with.
+  var initialCount = 0
+  /// What the accounts of a bank begin with, by their keys; nil if only reads tell.
+  var initialBalances: [Int]?
+  var allowsNegativeBalances = false
+  /// Workloads only: each operation as the file has it.
+  var calls: [WrittenCall] = []
+  /// Kafka only: what each operation did.
+  var kafkaSteps: [[KafkaStep]] = []
+  var object: (any ExternalObject)?
+  var rivals: [Rival] = []
+
+  /// The type as `--type` and the report name it.
+  public var typeName: String { workload?.rawValue ?? type.rawValue }
+
   public init(_ type: ObjectType, _ content: Content) { (self.type, self.content) = (type, content) }
+
+  func accesses(of transaction: Transaction) -> ArraySlice<Access> {
+    accesses[Int(transaction.accesses.lowerBound)..<Int(transaction.accesses.upperBound)]
+  }
+
+  /// The elements of a list or a set that was read.
+  func elements(_ list: Int32) -> [Int32] { list < 0 ? [] : lists[Int(list)] }
 }

@@ -1,6 +1,6 @@
 import DistCheckLogs
 
-/// The plain text of Plume and AWDIT: `r KEY VALUE` and `w KEY VALUE`, with lines of `-` between transactions and lines
+/// The plain text of AWDIT's tests: `r KEY VALUE` and `w KEY VALUE`, with lines of `-` between transactions and lines
 /// of `=` between sessions. All transactions committed, and the text does not say when they ran.
 struct SessionText {
   private var session = 0

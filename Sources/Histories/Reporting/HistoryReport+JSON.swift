@@ -6,18 +6,23 @@ extension HistoryReport {
     JSON.object([
       "schema": 1,
       "history": .string(file),
-      "type": .string(history.type.rawValue),
+      "type": .string(history.typeName),
       "verdict": .string(summary.rawValue),
       "operations": .integer(history.count),
       "processes": .integer(history.processes.count),
       "keys": .integer(history.keys.count),
       "seconds": .number(seconds),
+      "reading": .object([
+        "keys": JSON(history.reading.keys), "initial": JSON(history.reading.initial),
+        "processField": JSON(history.reading.processField), "finalReads": .integer(history.finalReads),
+      ]),
       "remarks": strings(history.remarks),
       "notes": strings(notes),
       "strongest": strings(findings.strongest(in: lattice).map(\.model.name)),
       "weakestViolated": strings(findings.weakestViolated(in: lattice).map(\.model.name)),
       "models": .array(findings.map(json(finding:))),
-      "violations": .array(boundaries.map(json(boundary:))),
+      "violations": .array(boundaries.map { json(violation: $0.violation, of: $0.models) }),
+      "anomalies": .array(anomalies.map(json(anomaly:))),
     ]).description
   }
 
@@ -37,11 +42,17 @@ extension HistoryReport {
     return .object(members)
   }
 
-  private func json(boundary: Boundary) -> JSON {
-    let violation = boundary.violation
+  private func json(anomaly: Anomaly) -> JSON {
+    .object([
+      "name": .string(anomaly.name), "count": .integer(anomaly.count), "witnesses": strings(anomaly.witnesses),
+      "example": json(violation: anomaly.example, of: anomaly.forbiddenBy),
+    ])
+  }
+
+  private func json(violation: Violation, of models: [ConsistencyModel]) -> JSON {
     let orders = violation.orders.map { order in JSON.array(order.map { JSON.integer($0 + 1) }) }
     return .object([
-      "models": strings(boundary.models.map(\.name)),
+      "models": strings(models.map(\.name)),
       "anomaly": JSON(violation.anomaly),
       "summary": .string(violation.summary),
       "core": .array(violation.core.map(json(operation:))),

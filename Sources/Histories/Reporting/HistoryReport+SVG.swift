@@ -14,7 +14,7 @@ extension HistoryReport {
     for boundary in boundaries.prefix(6) {
       let anomaly = boundary.violation.anomaly.map { " (\($0))" } ?? ""
       picture.title("Violates \(enumerated(boundary.models.map(title)))\(anomaly)")
-      picture.paragraph(sentence(boundary.summary))
+      picture.paragraph(sentence(boundary.violation.summaryBesideEdges))
       if let orders = orders(of: boundary.violation) { picture.paragraph(orders) }
       picture.draw(
         TimeLine(history, core: boundary.violation.core), history, edges: boundary.violation.edges, label: label)
@@ -71,68 +71,48 @@ private struct Picture {
     let names = timeLine.lanes.map { "process \(history.processes[$0])" }
     let left = Self.margin + Double(names.map(\.count).max() ?? 0) * TimeLine.characterWidth + 12
     let isNamed = history.hasTransactions
-    // A lane is as high as its highest bar; above the first one there is room for arrows.
-    var tops: [Double] = []
-    var top = y + (edges.isEmpty ? 8 : 38)
-    for lane in timeLine.lanes.indices {
-      tops.append(top)
-      let most =
-        timeLine.bars.filter { $0.lane == lane }.map { $0.text.count + (isNamed && $0.isInCore ? 1 : 0) }.max() ?? 1
-      top += Double(most) * Self.lineHeight + (edges.isEmpty ? 26 : 44)
+    func rows(_ bar: TimeLine.Bar) -> Int { bar.text.count + (isNamed && bar.isInCore ? 1 : 0) }
+    var boxes = timeLine.bars.map { bar in
+      Box(
+        lane: bar.lane, x: left + bar.left, width: bar.right - bar.left, height: Double(rows(bar)) * Self.lineHeight + 8
+      )
     }
+    let barIndices = Dictionary(uniqueKeysWithValues: timeLine.bars.enumerated().map { ($1.operation, $0) })
+    let arrows = edges.enumerated().filter { barIndices[$1.from] != nil && barIndices[$1.to] != nil }
+    let routes = ArrowRoutes(boxes, ends: arrows.map { (barIndices[$1.from]!, barIndices[$1.to]!) })
+    // A lane is as high as its highest bar, and has room for arrows above it.
+    var (tops, gutterTops, top) = ([Double](), [Double](), y - 5)
+    for lane in timeLine.lanes.indices {
+      gutterTops.append(top + 10)
+      tops.append(top + 20 + routes.height(ofGutter: lane))
+      top = tops[lane] + (boxes.filter { $0.lane == lane }.map(\.height).max() ?? 0)
+    }
+    for index in boxes.indices { boxes[index].y = tops[boxes[index].lane] }
     let right = left + timeLine.width
     for (lane, name) in names.enumerated() {
       write(name, Self.margin, tops[lane] + 16, "f")
-      let line = (lane + 1 < tops.count ? tops[lane + 1] : top) - (edges.isEmpty ? 13 : 22)
+      let line = lane + 1 < tops.count ? gutterTops[lane + 1] - 2 : top + 8
       body +=
         "<line x1=\"\(rounded(Self.margin))\" y1=\"\(rounded(line))\" x2=\"\(rounded(right))\" y2=\"\(rounded(line))\" class=\"l\"/>\n"
     }
     for gap in timeLine.gaps {
       let x = left + gap.x
       body +=
-        "<line x1=\"\(rounded(x))\" y1=\"\(rounded(tops[0] - 4))\" x2=\"\(rounded(x))\" y2=\"\(rounded(top - 14))\" class=\"g\">"
+        "<line x1=\"\(rounded(x))\" y1=\"\(rounded(tops[0] - 4))\" x2=\"\(rounded(x))\" y2=\"\(rounded(top + 4))\" class=\"g\">"
       body += "<title>\(gap.count) left out</title></line>\n"
     }
-    let boxes = timeLine.bars.map { bar in
-      Box(
-        x: left + bar.left, y: tops[bar.lane], width: bar.right - bar.left,
-        height: Double(bar.text.count + (isNamed && bar.isInCore ? 1 : 0)) * Self.lineHeight + 8)
-    }
-    // Arrows run behind the bars, and their numbers stand between them.
-    let arrows = arrows(edges, timeLine, boxes)
-    for arrow in arrows { body += "<path d=\"\(arrow.text)\" class=\"e\"/><path d=\"\(arrow.head)\" class=\"a\"/>\n" }
     for (bar, box) in zip(timeLine.bars, boxes) {
       let name = isNamed && bar.isInCore ? [label(bar.operation)] : []
       draw(bar, box, name + bar.text, line: Int(history.span(bar.operation).line))
     }
-    var taken: [(x: Double, y: Double)] = []
-    for arrow in arrows {
-      let point = arrow.freePoint { x, y in
-        boxes.contains { $0.contains(x, y, margin: 7) }
-          || taken.contains { abs($0.x - x) < 18 && abs($0.y - y) < 18 }
-      }
-      taken.append(point)
-      body += "<circle cx=\"\(rounded(point.x))\" cy=\"\(rounded(point.y))\" r=\"8\" class=\"n\"/>"
-      write("\(arrow.number)", point.x, point.y + 4, "d")
-    }
-    y = top
+    let paths = routes.routes(boxes, gutterTops: gutterTops)
+    for corners in paths { draw(arrow: corners) }
+    for (arrow, corners) in zip(arrows, paths) { draw(number: arrow.offset + 1, on: corners) }
+    y = top + 18
     explain(edges, label)
     let unit = history.hasTransactions ? "transaction" : "operation"
     if timeLine.omitted > 0 { paragraph("\(counted(timeLine.omitted, unit)) not shown.") }
     width = max(width, right + Self.margin)
-  }
-
-  private struct Box {
-    var (x, y, width, height) = (0.0, 0.0, 0.0, 0.0)
-    var middle: Double { x + min(width / 2, 60) }
-
-    func contains(_ x: Double, _ y: Double, margin: Double) -> Bool {
-      x > self.x - margin && x < self.x + width + margin && y > self.y - margin && y < self.y + height + margin
-    }
-
-    init(x: Double, y: Double, width: Double, height: Double) {
-      (self.x, self.y, self.width, self.height) = (x, y, width, height)
-    }
   }
 
   private mutating func draw(_ bar: TimeLine.Bar, _ box: Box, _ text: [String], line: Int) {
@@ -147,16 +127,21 @@ private struct Picture {
     body += "</g>\n"
   }
 
-  private func arrows(_ edges: [Violation.Edge], _ timeLine: TimeLine, _ boxes: [Box]) -> [Arrow] {
-    var barIndices: [Int: Int] = [:]
-    for (index, bar) in timeLine.bars.enumerated() { barIndices[bar.operation] = index }
-    return edges.enumerated().compactMap { index, edge in
-      guard let from = barIndices[edge.from].map({ boxes[$0] }), let to = barIndices[edge.to].map({ boxes[$0] }) else {
-        return nil
-      }
-      return Arrow(
-        from: (from.middle, from.y, from.y + from.height), to: (to.middle, to.y, to.y + to.height), number: index + 1)
-    }
+  private mutating func draw(arrow corners: [ArrowRoutes.Point]) {
+    let points = corners.map { "\(rounded($0.x)) \(rounded($0.y))" }
+    let isDownwards = corners[corners.count - 2].y < corners[corners.count - 1].y
+    body += "<path d=\"M\(points.joined(separator: "L"))\" class=\"e\"/>"
+    body += "<path d=\"M\(points[points.count - 1])l-4 \(isDownwards ? -8 : 8)h8z\" class=\"a\"/>\n"
+    width = max(width, corners.map(\.x).max()! + Self.margin)
+  }
+
+  /// The number stands in the middle of the longer of the arrow's two tracks.
+  private mutating func draw(number: Int, on corners: [ArrowRoutes.Point]) {
+    let tracks = [(corners[1], corners[2]), (corners[corners.count - 3], corners[corners.count - 2])]
+    let (start, end) = tracks.max { abs($0.0.x - $0.1.x) < abs($1.0.x - $1.1.x) }!
+    let x = (start.x + end.x) / 2
+    body += "<circle cx=\"\(rounded(x))\" cy=\"\(rounded(start.y))\" r=\"8\" class=\"n\"/>"
+    write("\(number)", x, start.y + 4, "d")
   }
 
   /// Below the picture: what each arrow stands for.
@@ -177,55 +162,6 @@ private struct Picture {
       \(body)</svg>
 
       """
-  }
-}
-
-/// An arrow from one bar to another: a cubic curve.
-private struct Arrow {
-  let number: Int
-  private let points: [(x: Double, y: Double)]
-
-  typealias End = (x: Double, top: Double, bottom: Double)
-
-  init(from: End, to: End, number: Int) {
-    self.number = number
-    // Arrows begin and end side by side, and cross at different heights.
-    let shift = Double(number % 5) * 14 - 28
-    let (x0, x3) = (from.x + shift, to.x + shift)
-    let part = [0.5, 0.25, 0.75, 0.35, 0.65][number % 5]
-    if from.bottom < to.top || to.bottom < from.top {
-      let (y0, y3) = from.bottom < to.top ? (from.bottom, to.top) : (from.top, to.bottom)
-      let middle = y0 + (y3 - y0) * part
-      points = [(x0, y0), (x0, middle), (x3, middle), (x3, y3)]
-    } else {  // in one lane: over the bars
-      points = [(x0, from.top), (x0, from.top - 30), (x3, to.top - 30), (x3, to.top)]
-    }
-  }
-
-  var text: String {
-    let rest = points.dropFirst().map { "\(rounded($0.x)) \(rounded($0.y))" }.joined(separator: " ")
-    return "M\(rounded(points[0].x)) \(rounded(points[0].y))C\(rest)"
-  }
-
-  var head: String {
-    "M\(rounded(points[3].x)) \(rounded(points[3].y))l-4 \(points[2].y < points[3].y ? -8 : 8)h8z"
-  }
-
-  /// A point on the curve near its middle where nothing else is; the middle, if there is none.
-  func freePoint(isTaken: (Double, Double) -> Bool) -> (x: Double, y: Double) {
-    for fraction in [0.5, 0.4, 0.6, 0.3, 0.7, 0.2, 0.8, 0.15, 0.85, 0.1, 0.9] {
-      let point = point(fraction)
-      if !isTaken(point.x, point.y) { return point }
-    }
-    return point(0.5)
-  }
-
-  private func point(_ t: Double) -> (x: Double, y: Double) {
-    let u = 1 - t
-    let weights = [u * u * u, 3 * u * u * t, 3 * u * t * t, t * t * t]
-    return (
-      zip(weights, points).reduce(0) { $0 + $1.0 * $1.1.x }, zip(weights, points).reduce(0) { $0 + $1.0 * $1.1.y }
-    )
   }
 }
 

@@ -1,25 +1,56 @@
+import DistCheckRuntime
+
 extension HistoryReport {
   /// The role of a part of the text, which selects its colour.
   public enum Emphasis: Sendable { case name, good, bad, doubtful, faint }
 
   static let mostLines = 40
 
-  /// The report as text, in at most forty lines.
-  public func text(_ style: (Emphasis, String) -> String = { $1 }) -> [String] {
+  /// The report as text. Before its list of anomalies it has at most forty lines.
+  public func text(_ style: (Emphasis, String) -> String = { $1 }) -> [String] { text(style, after: nil) }
+
+  /// - Parameter early: The report of the first violation, if that has been printed. Its explanation is not repeated.
+  public func text(_ style: (Emphasis, String) -> String, after early: HistoryReport?) -> [String] {
     var lines = ["\(style(.name, file)): \(headline(style))"]
-    lines.append("  " + counts)
+    lines.append("  " + reading)
     for remark in history.remarks { lines.append("  " + style(.faint, remark)) }
-    guard history.count > 0 else { return lines }
+    guard summary != .empty else { return lines }
     // For a single model, the first line says everything.
     if findings.count > 1 || !findings.undecided.isEmpty { lines += overview(style) }
-    if !notes.isEmpty { lines += [""] + notes.map { "  " + $0 } }
-    let boundaries = boundaries
+    if !notes.isEmpty { lines += [""] + notes.flatMap { wrapped($0) }.map { "  " + $0 } }
+    let printed = early?.boundaries.map(\.violation) ?? []
+    let boundaries = boundaries.filter { boundary in !printed.contains { $0.isSame(as: boundary.violation) } }
     var left = Self.mostLines - lines.count
     for (index, boundary) in boundaries.enumerated() {
       let room = left / (boundaries.count - index)
       let explanation = explain(boundary, style, room: room)
       lines += explanation
       left -= explanation.count
+    }
+    if isEarly {
+      return lines + ["", "  " + style(.faint, "The other models are still open. Ctrl-C stops their checks."), ""]
+    }
+    return lines + list(style, explained: printed + boundaries.map(\.violation))
+  }
+
+  /// Each kind of anomaly with its number, its witnesses and its example.
+  private func list(_ style: (Emphasis, String) -> String, explained: [Violation]) -> [String] {
+    guard !anomalies.isEmpty else { return [] }
+    var lines = ["", "  Anomalies:"]
+    let width = anomalies.map(\.name.count).max() ?? 0
+    for anomaly in anomalies {
+      let example = anomaly.example
+      let names = anomaly.witnesses.prefix(10).joined(separator: ", ") + (anomaly.witnesses.count > 10 ? ", …" : "")
+      let head = style(.bad, anomaly.name) + String(repeating: " ", count: width - anomaly.name.count)
+      lines.append("    \(head)  \(groupedDigits(anomaly.count))" + (names.isEmpty ? "" : ": \(names)"))
+      if explained.contains(where: example.isSame) { continue }
+      let special = example.anomaly.flatMap { $0.replacing(" ", with: "-") == anomaly.name ? nil : "\($0): " } ?? ""
+      let places = Set(example.core.map { history.span($0).line }).sorted().prefix(8).map(String.init)
+      let sentence =
+        "\(special)\(example.summaryBesideEdges) (line\(places.count == 1 ? "" : "s") \(places.joined(separator: ", ")))"
+      var edges = example.edges.prefix(8).map { "\(label($0.from)) → \(label($0.to)): \($0.reason)" }
+      if example.edges.count > 8 { edges.append("… and \(example.edges.count - 8) more; --json has all") }
+      lines += (wrapped(sentence) + edges).map { "      " + $0 }
     }
     return lines
   }
@@ -44,10 +75,15 @@ extension HistoryReport {
     return findings.undecided.isEmpty ? "satisfies none of the models" : "violates \(enumerated(broken))"
   }
 
-  private var counts: String {
-    let unit = history.hasTransactions ? "transaction" : "operation"
-    var parts = [history.type.rawValue, counted(history.count, unit), counted(history.processes.count, "process")]
-    if history.keys.count > 1 { parts.append(counted(history.keys.count, "key")) }
+  /// How the file was read, and how long the checks took.
+  private var reading: String {
+    let (unit, reading) = (history.hasTransactions ? "transaction" : "operation", history.reading)
+    var parts = [history.object?.name ?? history.typeName, counted(history.count, unit)]
+    parts.append(counted(history.processes.count, "process") + (reading.processField.map { " (field \($0))" } ?? ""))
+    let hasKeys = reading.keys != nil || history.hasTransactions || history.workload == .kafka
+    parts.append(hasKeys ? counted(history.keys.count, "key") + (reading.keys.map { " (\($0))" } ?? "") : "no keys")
+    if let initial = reading.initial { parts.append("initial value \(initial)") }
+    parts.append(counted(history.finalReads, "final read"))
     let hundredths = Int((seconds * 100).rounded())
     let digits = hundredths % 100 < 10 ? "0\(hundredths % 100)" : "\(hundredths % 100)"
     parts.append(
@@ -58,7 +94,7 @@ extension HistoryReport {
   /// Which models hold, which do not, and which are open.
   private func overview(_ style: (Emphasis, String) -> String) -> [String] {
     var groups: [(String, Emphasis, [String])] = [
-      ("holds", .good, []), ("violated", .bad, []), ("no answer", .doubtful, []),
+      ("holds", .good, []), ("violated", .bad, []), ("open", .doubtful, []),
     ]
     var reasons: [String] = []
     for finding in findings {
@@ -77,8 +113,14 @@ extension HistoryReport {
         lines.append("  " + (index == 0 ? style(emphasis, head) : String(repeating: " ", count: 11)) + row)
       }
     }
-    for reason in reasons.prefix(3) { lines.append("             " + style(.faint, reason)) }
+    for row in reasons.prefix(3).flatMap({ wrapped("no answer: \($0)") }) {
+      lines.append("             " + style(.faint, row))
+    }
     return lines
+  }
+
+  private func wrapped(_ text: String, first: Int = 0) -> [String] {
+    wrapped(text.split(separator: " ").map(String.init), separator: "", first: first)
   }
 
   /// Wraps words at about 105 characters, with a separator between them.
@@ -107,10 +149,7 @@ extension HistoryReport {
     var lines = [""]
     // Colours have no width.
     let head = "Violates \(enumerated(boundary.models.map(title)))\(anomaly): "
-    for (index, row) in wrapped(
-      boundary.summary.split(separator: " ").map(String.init), separator: "", first: head.count
-    )
-    .enumerated() {
+    for (index, row) in wrapped(violation.summaryBesideEdges, first: head.count).enumerated() {
       lines.append(index == 0 ? "  \(names)\(anomaly): \(row)" : "    " + row)
     }
     // What edges lead to is more important than the rest, which they refer to.

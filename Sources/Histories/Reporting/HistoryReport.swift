@@ -1,3 +1,5 @@
+import DistCheckRuntime
+
 /// The result of checking one file: which consistency models hold, which do not, and why.
 public struct HistoryReport: Sendable {
   /// The file, as the user named it.
@@ -11,6 +13,12 @@ public struct HistoryReport: Sendable {
   public var seconds: Double
   /// Further remarks, one sentence each.
   public var notes: [String] = []
+  /// Each kind of anomaly that was found. If the user named isolation levels, only those that they forbid.
+  public var anomalies: [Anomaly] = []
+  /// If a verdict depends on something that the file leaves open: what that is, and the option that settles it.
+  public var refusal: String?
+  /// Whether it has only the first violation, and other models are still being checked.
+  var isEarly = false
 
   public init(
     file: String, history: RecordedHistory, lattice: Lattice, findings: [HistoryCheck.Finding],
@@ -31,8 +39,9 @@ public struct HistoryReport: Sendable {
   }
 
   public var summary: Summary {
+    if history.reading.stoppedAtLine != nil { return .inconclusive }
     if history.count == 0 { return .empty }
-    if findings.contains(where: { if case .violated = $0.verdict { true } else { false } }) { return .violated }
+    if findings.contains(where: { $0.verdict.violation != nil }) { return .violated }
     return findings.undecided.isEmpty ? .holds : .inconclusive
   }
 
@@ -43,12 +52,6 @@ public struct HistoryReport: Sendable {
   struct Boundary {
     var models: [ConsistencyModel]
     var violation: Violation
-
-    /// The summary without the reasons of the edges, where these are listed beside it.
-    var summary: String {
-      let reasons = violation.edges.map(\.reason).joined(separator: "; ")
-      return reasons.isEmpty ? violation.summary : violation.summary.replacing(": \(reasons)", with: "")
-    }
   }
 
   var boundaries: [Boundary] {
@@ -56,9 +59,7 @@ public struct HistoryReport: Sendable {
     let shown = isSelective ? findings : findings.weakestViolated(in: lattice)
     for finding in shown {
       guard case .violated(let violation) = finding.verdict else { continue }
-      if let same = boundaries.firstIndex(where: {
-        $0.violation.core == violation.core && $0.violation.summary == violation.summary
-      }) {
+      if let same = boundaries.firstIndex(where: { $0.violation.isSame(as: violation) }) {
         boundaries[same].models.append(finding.model)
       } else {
         boundaries.append(Boundary(models: [finding.model], violation: violation))
@@ -84,14 +85,19 @@ public struct HistoryReport: Sendable {
   func label(_ index: Int) -> String { history.label(index) }
 }
 
+extension Violation {
+  func isSame(as other: Violation) -> Bool { core == other.core && summary == other.summary }
+
+  /// The summary without the reasons of the edges, where these are listed beside it.
+  var summaryBesideEdges: String {
+    let reasons = edges.map(\.reason).joined(separator: "; ")
+    return reasons.isEmpty ? summary : summary.replacing(": \(reasons)", with: "")
+  }
+}
+
 /// `1,204 operations`, `1 operation`.
 func counted(_ count: Int, _ noun: String) -> String {
-  var (digits, text) = (String(count), "")
-  while digits.count > 3 {
-    text = "," + digits.suffix(3) + text
-    digits.removeLast(3)
-  }
-  return "\(digits)\(text) \(noun)\(count == 1 ? "" : noun.hasSuffix("s") ? "es" : "s")"
+  "\(groupedDigits(count)) \(noun)\(count == 1 ? "" : noun.hasSuffix("s") ? "es" : "s")"
 }
 
 /// `a`, `a and b`, `a, b and c`.

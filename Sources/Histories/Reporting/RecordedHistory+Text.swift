@@ -26,16 +26,17 @@ extension RecordedHistory {
 
   /// The call and its result, in parts that a picture can stack.
   ///
-  /// - Parameter keys: The relevant keys, if they are known. Accesses to other keys are only counted.
+  /// - Parameter keys: What ``sharedKeys(_:)`` has found relevant. Other accesses or elements are only counted.
   func parts(_ index: Int, keys: Set<Int32> = []) -> [String] {
     let transaction: Transaction
     let read: (Int32) -> String
     switch content {
-    case .operations(let operations): return [text(operations[index])]
+    case .operations where workload != nil: return [text(calls[index], span(index).outcome)]
+    case .operations(let operations): return [text(operations[index], elements: keys)]
     case .registerTransactions(let transactions): (transaction, read) = (transactions[index], { names[$0] })
     case .listTransactions(let transactions): (transaction, read) = (transactions[index], { list($0) })
     }
-    let all = accesses[Int(transaction.accesses.lowerBound)..<Int(transaction.accesses.upperBound)]
+    let all = accesses(of: transaction)
     let some = all.count > 4 ? all.filter { keys.contains($0.key) } : []
     let shown = some.isEmpty ? Array(all) : some
     var parts = shown.isEmpty ? ["nothing"] : shown.map { text($0, read) }
@@ -48,8 +49,12 @@ extension RecordedHistory {
     return parts
   }
 
-  /// The keys that several of these transactions have in common, if one of them writes it.
+  /// The keys that several of these transactions have in common, if one of them writes it. For a set, the elements that
+  /// these operations are about.
   func sharedKeys(_ indices: [Int]) -> Set<Int32> {
+    if type == .set, case .operations(let operations) = content {
+      return disputedElements(indices.map { operations[$0] })
+    }
     guard hasTransactions, indices.count > 1 else { return [] }
     var users: [Int32: (last: Int, count: Int, isWritten: Bool)] = [:]
     for index in indices {
@@ -66,6 +71,13 @@ extension RecordedHistory {
       }
     }
     return Set(users.filter { $0.value.count > 1 && $0.value.isWritten }.keys)
+  }
+
+  private func disputedElements(_ operations: [Operation]) -> Set<Int32> {
+    let named = operations.filter { $0.call != .read }.map { Effect($0).value }
+    guard named.isEmpty else { return Set(named) }
+    let reads = operations.prefix(4).map { Set(elements($0.result)) }
+    return Set(reads.flatMap { one in reads.compactMap { one.subtracting($0).min() } })
   }
 
   /// The parts in one line: at most as many as have room in it.
@@ -89,14 +101,28 @@ extension RecordedHistory {
 
   private func list(_ number: Int32) -> String {
     if number == Names.unknown { return "?" }
-    let values = number < 0 ? [] : lists[Int(number)]
+    let values = elements(number)
     let shown = values.suffix(8).map { names[$0] }.joined(separator: " ")
     return values.count > 8 ? "[… \(shown)]" : "[\(shown)]"
   }
 
-  private func set(_ number: Int32) -> String {
-    let list = list(number)
-    return list == "?" ? list : "{\(list.dropFirst().dropLast().split(separator: " ").joined(separator: ", "))}"
+  private func set(_ number: Int32, elements relevant: Set<Int32>) -> String {
+    if number == Names.unknown { return "?" }
+    let all = elements(number)
+    guard all.count > 8 else { return "{\(all.map { names[$0] }.joined(separator: ", "))}" }
+    let some = relevant.filter { $0 >= 0 }.sorted().prefix(4).map {
+      "\(all.contains($0) ? "with" : "without") \(names[$0])"
+    }
+    return "{\(([counted(all.count, "element")] + some).joined(separator: ", "))}"
+  }
+
+  private func text(_ call: WrittenCall, _ outcome: Outcome) -> String {
+    func short(_ json: String) -> String { json.count <= 120 ? json : json.prefix(119) + "…" }
+    let isRepeated = call.result == call.argument
+    let hidesArgument = workload == .kafka && call.result != nil && !isRepeated
+    let words = [call.function] + [call.key, hidesArgument ? "null" : call.argument].filter { $0 != "null" }.map(short)
+    let result = call.result.map { isRepeated && $0 != "null" ? "ok" : short($0) }
+    return "\(words.joined(separator: " ")) → \(result ?? (outcome == .failed ? "failed" : "?"))"
   }
 
   private func text(_ access: Access, _ read: (Int32) -> String) -> String {
@@ -109,7 +135,7 @@ extension RecordedHistory {
     }
   }
 
-  private func text(_ operation: Operation) -> String {
+  private func text(_ operation: Operation, elements: Set<Int32>) -> String {
     let name = keys[operation.key]
     let key = name.isEmpty ? "" : " \(name)"
     func at(_ word: String) -> String { name.isEmpty ? "" : " \(word) \(name)" }
@@ -117,7 +143,7 @@ extension RecordedHistory {
 
     let (call, result): (String, String?) =
       switch operation.call {
-      case .read: ("read\(key)", type == .set ? set(operation.result) : value(operation.result))
+      case .read: ("read\(key)", type == .set ? set(operation.result, elements: elements) : value(operation.result))
       case .write(let value): ("write\(assign(self.value(value)))", nil)
       case .compareAndSet(let expected, let new): ("cas\(key) from \(names[expected]) to \(names[new])", nil)
       case .append(let value): ("append \(self.value(value))\(at("to"))", nil)

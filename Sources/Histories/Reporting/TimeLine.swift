@@ -58,6 +58,12 @@ struct TimeLine {
         text = text.prefix(Self.mostParts - 1) + ["…"]
       }
       let span = history.span(operation)
+      // The dequeues of a drain share a span, and so a bar.
+      if let last = bars.indices.last, history.span(bars[last].operation).begin == span.begin {
+        if core.contains(operation) || bars[last].text.count < Self.mostParts { bars[last].text += text }
+        bars[last].isInCore = bars[last].isInCore || core.contains(operation)
+        continue
+      }
       bars.append(
         Bar(
           operation: operation, lane: numbers[span.process]!, text: text, isOpen: span.end == .max,

@@ -62,7 +62,9 @@ extension CommitOrderSearch {
       }
     }
     // The other conditions are about paths, and cost more. They are checked when the simple ones hold.
-    guard clauses.isEmpty, isStale, !isSnapshot, level.rule != .serializable else { return clauses }
+    guard clauses.isEmpty, isStale, !isSnapshot, level.rule != .serializable, level.rule != .cursorStability else {
+      return clauses
+    }
     return pathClauses(&solver, isStopped: isStopped)
   }
 

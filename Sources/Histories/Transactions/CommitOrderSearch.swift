@@ -108,7 +108,7 @@ struct CommitOrderSearch {
 
   /// Who must be before the next version of what it read: what the search would find out, for the versions known to be next.
   private func addOverwritten(to graph: inout CommitGraph) {
-    guard level.rule == .serializable || level.rule == .updateSerializable || level.rule == .nonMonotonicSnapshot else {
+    guard [.serializable, .updateSerializable, .nonMonotonicSnapshot, .cursorStability].contains(level.rule) else {
       return
     }
     var next = committed.nextVersions
@@ -141,7 +141,7 @@ struct CommitOrderSearch {
   func mustBeLast(_ read: Int, of reader: Int) -> Bool {
     switch level.rule {
     case .serializable, .updateSerializable: true
-    case .nonMonotonicSnapshot: committed.version(of: committed.readKeys[read], by: reader) >= 0
+    case .nonMonotonicSnapshot, .cursorStability: committed.version(of: committed.readKeys[read], by: reader) >= 0
     default: false
     }
   }

@@ -1,6 +1,6 @@
 /// What leads from one transaction to another: the edges of Adya's graph, and the orders that a level counts.
 struct Dependency {
-  enum Kind {
+  enum Kind: UInt8 {
     /// The second read what the first wrote.
     case writeRead
     /// The second overwrote what the first wrote.
@@ -39,28 +39,4 @@ extension IsolationLevel {
     default: false
     }
   }
-}
-
-/// The name of a cycle in the literature: Adya 1999, Berenson et al. 1995, Bailis et al. 2014, Sovran et al. 2011, and for the
-/// rest Elle, which adds `-process` and `-realtime` where a cycle needs those orders.
-func anomaly(of cycle: [Dependency]) -> String {
-  let kinds = cycle.map(\.kind)
-  let antiDependencies = cycle.filter { $0.kind == .readWrite }
-  let neighbours = zip(kinds, kinds.dropFirst() + kinds.prefix(1)).contains { $0 == .readWrite && $1 == .readWrite }
-  let suffix = kinds.contains(.realTime) ? "-realtime" : kinds.contains(.session) ? "-process" : ""
-  if suffix.isEmpty {
-    let keys = Set(cycle.map(\.key))
-    if cycle.count == 2, antiDependencies.count == 2 { return keys.count == 1 ? "lost update" : "write skew" }
-    if cycle.count == 2, antiDependencies.count == 1, kinds.contains(.writeWrite), keys.count == 1 {
-      return "lost update"
-    }
-    if cycle.count == 2, antiDependencies.count == 1, kinds.contains(.writeRead) { return "fractured read" }
-    if cycle.count == 4, antiDependencies.count == 2, !neighbours, kinds.filter({ $0 == .writeRead }).count == 2 {
-      return "long fork"
-    }
-  }
-  if antiDependencies.isEmpty {
-    return (kinds.contains(.writeRead) ? "G1c" : kinds.contains(.writeWrite) ? "G0" : "G1c") + suffix
-  }
-  return (antiDependencies.count == 1 ? "G-single" : neighbours ? "G2-item" : "G-nonadjacent") + suffix
 }

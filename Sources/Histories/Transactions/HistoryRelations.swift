@@ -10,9 +10,13 @@ struct HistoryRelations {
   private(set) var problems: [ReadProblem?] = Array(repeating: nil, count: ReadProblem.Kind.allCases.count)
   /// Two accesses of a transaction that read different values of a key, which it did not write between them.
   private(set) var unrepeatable: (transaction: Int, first: RecordedHistory.Access, second: RecordedHistory.Access)?
+  private(set) var unrepeatableReaders: [Int] = []
 
   /// Lists only: which transactions appended one after the other, by their indices in the history.
   var appends = CommitGraph(count: 0)
+
+  /// Lists only: for each key what committed transactions appended, in the order of each transaction.
+  private(set) var certainAppends: [[(value: Int32, writer: Int32)]] = []
 
   private var table: VersionTable
   /// Keys to which the initial value was written.
@@ -45,6 +49,7 @@ struct HistoryRelations {
     keys = [KeyState](repeating: KeyState(), count: Int(keyCount))
     committed.keyCount = Int(keyCount)
     committed.isLists = isLists
+    if isLists { certainAppends = Array(repeating: [], count: Int(keyCount)) }
     readWrites()
     if isStopped() { return nil }
     wasRead = [Bool](repeating: false, count: committed.count)
@@ -55,7 +60,7 @@ struct HistoryRelations {
       readRegisters()
     }
     if isStopped() { return nil }
-    table = VersionTable(values: 0)
+    (table, certainAppends) = (VersionTable(values: 0), [])
     let (wasRead, outcomes) = (wasRead, transactions.map(\.span.outcome))
     let historyIndices = committed.historyIndices
     if outcomes.contains(.unknown) {
@@ -100,6 +105,9 @@ struct HistoryRelations {
           var version = Int(committed.versionStarts[Int(node)])
           while committed.versionKeys[version] != access.key { version += 1 }
           add(Int32(version), access.key, access.value, historyIndex)
+          if transaction.span.outcome == .ok {
+            certainAppends[Int(access.key)].append((access.value, Int32(historyIndex)))
+          }
         }
       }
       committed.versionStarts.append(Int32(committed.versionKeys.count))
@@ -133,8 +141,8 @@ struct HistoryRelations {
           } else if state.written == Int32(historyIndex) {
             if state.value != access.value { note(.ownWriteMissing, historyIndex, access) }
           } else {
-            if state.read == Int32(historyIndex), state.found != access.value, unrepeatable == nil {
-              unrepeatable = (historyIndex, .init(kind: .read, key: access.key, value: state.found), access)
+            if state.read == Int32(historyIndex), state.found != access.value {
+              noteUnrepeatable(historyIndex, .init(kind: .read, key: access.key, value: state.found), access)
             }
             keys[Int(access.key)].read = Int32(historyIndex)
             keys[Int(access.key)].found = access.value
@@ -188,12 +196,18 @@ struct HistoryRelations {
     if problems[kind.rawValue] == nil {
       problems[kind.rawValue] = ReadProblem(
         kind: kind, reader: reader, other: other, access: access, isElement: isElement)
+    } else if problems[kind.rawValue]?.lastReader != reader {
+      problems[kind.rawValue]?.count += 1
     }
+    problems[kind.rawValue]?.lastReader = reader
   }
 
   mutating func noteUnrepeatable(
     _ transaction: Int, _ first: RecordedHistory.Access, _ second: RecordedHistory.Access
-  ) { if unrepeatable == nil { unrepeatable = (transaction, first, second) } }
+  ) {
+    if unrepeatable == nil { unrepeatable = (transaction, first, second) }
+    if unrepeatableReaders.last != transaction { unrepeatableReaders.append(transaction) }
+  }
 
   mutating func setVersionOrder(next: [Int32], shown: [Bool], first: [Int32]) {
     committed.nextVersions = next

@@ -2,7 +2,7 @@
 ///
 /// The levels are those of Biswas and Enea 2019: there is a commit order such that, if T3 reads x from T1 and must see another
 /// T2 that writes x, then T2 commits before T1. They differ in what T3 must see.
-struct IsolationLevel: Equatable {
+struct IsolationLevel: Hashable {
   enum Rule {
     /// PL-1 of Adya 1999.
     case readUncommitted
@@ -10,6 +10,8 @@ struct IsolationLevel: Equatable {
     case itemCut
     /// Nothing, but reads are of committed versions.
     case readCommitted
+    /// If it overwrites x, all that committed before it and wrote x.
+    case cursorStability
     /// From what it has read before.
     case monotonicAtomicView
     /// From what it reads.
@@ -41,7 +43,7 @@ struct IsolationLevel: Equatable {
     let sessions: Order = order == .none ? .none : .sessions
     switch rule {
     case .readUncommitted, .itemCut, .readCommitted: return []
-    case .monotonicAtomicView, .readAtomic: return [.init(rule: .readCommitted, order: sessions)]
+    case .cursorStability, .monotonicAtomicView, .readAtomic: return [.init(rule: .readCommitted, order: sessions)]
     default:
       let weak: [Rule] = [.readCommitted, .readAtomic] + (order == .none || rule == .causal ? [] : [.causal])
       return weak.map { .init(rule: $0, order: sessions) }
@@ -52,6 +54,7 @@ struct IsolationLevel: Equatable {
     ("read-uncommitted", .init(rule: .readUncommitted, order: .none)),
     ("item-cut-isolation", .init(rule: .itemCut, order: .none)),
     ("read-committed", .init(rule: .readCommitted, order: .none)),
+    ("cursor-stability", .init(rule: .cursorStability, order: .none)),
     ("monotonic-atomic-view", .init(rule: .monotonicAtomicView, order: .none)),
     ("read-atomic", .init(rule: .readAtomic, order: .none)),
     ("non-monotonic-snapshot-isolation", .init(rule: .nonMonotonicSnapshot, order: .none)),
@@ -59,6 +62,7 @@ struct IsolationLevel: Equatable {
     ("prefix", .init(rule: .prefix, order: .none)),
     ("snapshot-isolation", .init(rule: .snapshot, order: .none)),
     ("update-serializable", .init(rule: .updateSerializable, order: .none)),
+    ("repeatable-read", .init(rule: .serializable, order: .none)),
     ("serializable", .init(rule: .serializable, order: .none)),
     ("strong-session-read-committed", .init(rule: .readCommitted, order: .sessions)),
     ("strong-session-monotonic-atomic-view", .init(rule: .monotonicAtomicView, order: .sessions)),
@@ -71,4 +75,11 @@ struct IsolationLevel: Equatable {
     ("strong-snapshot-isolation", .init(rule: .snapshot, order: .realTime)),
     ("strict-serializable", .init(rule: .serializable, order: .realTime)),
   ]
+}
+
+extension IsolationLevel {
+  init?(named name: String) {
+    guard let level = Self.named.first(where: { $0.name == name })?.level else { return nil }
+    self = level
+  }
 }

@@ -1,11 +1,13 @@
 /// The order of appends, as the lists that were read show it: Kingsbury and Alvaro 2020 (Elle), section 4.
 ///
-/// All lists read of a key must be beginnings of the longest one, and end where a transaction's appends end.
+/// All lists read of a key must be beginnings of the longest one, including what the reader has appended itself. Without
+/// these own appends, they must end where a transaction's appends end.
 enum ListOrders {
   /// A read of a list, without what the reader had appended itself.
   struct Found {
     var access: RecordedHistory.Access
     var length: Int32
+    var reader: Int
   }
 
   static func read(into relations: inout HistoryRelations) {
@@ -29,20 +31,24 @@ enum ListOrders {
             break
           }
           found.append(read)
-          if read.length > longest[Int(read.access.key)]?.length ?? -1 { longest[Int(read.access.key)] = read }
+          let whole = relations.whole(read)
+          if whole.length > longest[Int(read.access.key)]?.length ?? -1 { longest[Int(read.access.key)] = whole }
         }
       }
       starts.append(Int32(found.count))
     }
     let boundaries = chains(&relations, longest)
-    for read in longest { if let read { relations.addAppends(of: read, reader: nil) } }
+    for read in longest { if let read { relations.addAppends(of: read) } }
     for node in 0..<relations.committed.count {
       let historyIndex = Int(relations.committed.historyIndices[node])
       for read in found[Int(starts[node])..<Int(starts[node + 1])] {
         let key = Int(read.access.key)
-        if read.length == 0 {
+        if let all = longest[key], !relations.isBeginning(relations.whole(read), of: all) {
+          relations.noteWrong(read, node: node, otherwise: .incompatibleOrder, other: all.reader)
+          relations.addAppends(of: relations.whole(read))
+        } else if read.length == 0 {
           relations.addRead(read.access.key, -1)
-        } else if let all = longest[key], relations.isBeginning(read, of: all) {
+        } else {
           let own = relations.committed.version(of: read.access.key, by: node)
           if own >= 0, boundaries.ends[own] <= read.length {
             relations.note(.ownFuture, historyIndex, read.access, other: historyIndex)
@@ -51,10 +57,8 @@ enum ListOrders {
           if version >= 0 {
             relations.addRead(read.access.key, version)
           } else {
-            relations.noteWrong(read, in: historyIndex, node: node, otherwise: .intermediate)
+            relations.noteWrong(read, node: node, otherwise: .intermediate, other: nil)
           }
-        } else {
-          relations.noteWrong(read, in: historyIndex, node: node, otherwise: .incompatibleOrder)
         }
       }
       relations.endReads()
@@ -78,7 +82,7 @@ enum ListOrders {
         end -= 1
         isRight = isRight && end >= 0 && relations.element(access, end) == own.value
       }
-      result.append((access, isRight ? Found(access: access, length: Int32(end)) : nil))
+      result.append((access, isRight ? Found(access: access, length: Int32(end), reader: historyIndex) : nil))
     }
     return result
   }
@@ -106,6 +110,8 @@ enum ListOrders {
           if last < 0 { first[key] = version } else { next[Int(last)] = version }
           shown[Int(version)] = true
           last = version
+          // The list ends within these appends, as it does when a transaction reads between two of its own.
+          if offset + length > read.length { break }
           versions.append(contentsOf: repeatElement(-1, count: length - 1))
           versions.append(version)
           offset += length
@@ -127,6 +133,11 @@ extension HistoryRelations {
 
   func element(_ access: RecordedHistory.Access, _ offset: Int) -> Int32 { history.lists[Int(access.value)][offset] }
 
+  /// The read with the reader's own appends.
+  func whole(_ read: ListOrders.Found) -> ListOrders.Found {
+    ListOrders.Found(access: read.access, length: Int32(length(read.access)), reader: read.reader)
+  }
+
   func isBeginning(_ one: ListOrders.Found, of other: ListOrders.Found) -> Bool {
     if one.length > other.length { return false }
     if one.length == 0 || one.access.value == other.access.value { return true }
@@ -137,42 +148,54 @@ extension HistoryRelations {
 
   func entry(_ read: ListOrders.Found, _ offset: Int) -> Int32 { table(read.access.key, element(read.access, offset)) }
 
-  /// How many elements a transaction appended to a key, if all of them are in the list from this offset on.
+  /// How many elements a transaction appended to a key, if the list has them from this offset on, as far as it goes.
   func appended(by version: Int, in read: ListOrders.Found, at offset: Int) -> Int? {
     var length = 0
     for number in accesses(of: Int(committed.historyIndices[Int(committed.versionOwners[version])])) {
       let access = history.accesses[number]
       if access.kind == .read || access.key != read.access.key { continue }
-      if offset + length >= read.length || element(read.access, offset + length) != access.value { return nil }
+      if offset + length < read.length, element(read.access, offset + length) != access.value { return nil }
       length += 1
     }
     return length
   }
 
   /// Notes what is wrong with a list: its elements that are wrong by themselves, else the given kind.
-  mutating func noteWrong(_ read: ListOrders.Found, in historyIndex: Int, node: Int, otherwise: ReadProblem.Kind) {
+  mutating func noteWrong(_ read: ListOrders.Found, node: Int, otherwise: ReadProblem.Kind, other: Int?) {
     var isExplained = false
-    for number in 0..<Int(read.length) {
-      let one = RecordedHistory.Access(kind: .read, key: read.access.key, value: element(read.access, number))
-      isExplained = source(of: one, in: historyIndex, node: node) == nil || isExplained
-    }
-    if !isExplained { note(otherwise, historyIndex, read.access) }
-    addAppends(of: read, reader: historyIndex)
-  }
-
-  /// The order in which a list shows the appends of transactions that committed for certain.
-  mutating func addAppends(of read: ListOrders.Found, reader: Int?) {
-    var last = -1
     var seen: Set<Int32> = []
     for number in 0..<Int(read.length) {
-      let entry = entry(read, number)
+      let one = RecordedHistory.Access(kind: .read, key: read.access.key, value: element(read.access, number))
       // An element that was appended more than once can be there more than once.
-      if let reader, entry != .min, !seen.insert(element(read.access, number)).inserted { appends.add(reader, reader) }
-      if entry < 0 || entry == VersionTable.missing { continue }
-      let writer = Int(committed.historyIndices[Int(committed.versionOwners[Int(entry)])])
-      if transactions[writer].span.outcome != .ok || writer == last { continue }
-      if last >= 0 { appends.add(last, writer) }
+      if !seen.insert(one.value).inserted, entry(read, number) != .min {
+        note(.duplicate, read.reader, one, isElement: true)
+        isExplained = true
+      }
+      isExplained = source(of: one, in: read.reader, node: node) == nil || isExplained
+    }
+    if !isExplained { note(otherwise, read.reader, read.access, other: other) }
+  }
+
+  /// The order in which a list shows the appends of transactions that committed for certain. Those that it lacks came later.
+  mutating func addAppends(of read: ListOrders.Found) {
+    let key = read.access.key
+    let certain = certainAppends[Int(key)].filter { table(key, $0.value) != .min }
+    var places: [Int32: Int] = [:]
+    for (place, append) in certain.enumerated() { places[append.value] = place }
+    var isSeen = [Bool](repeating: false, count: certain.count)
+    var last = -1
+    for number in 0..<Int(read.length) {
+      guard let place = places[element(read.access, number)] else { continue }
+      let writer = Int(certain[place].writer)
+      if place > 0, certain[place - 1].writer == writer, !isSeen[place - 1] {
+        note(.reversed, read.reader, read.access, other: writer)
+      }
+      isSeen[place] = true
+      if last >= 0, last != writer { appends.add(last, writer) }
       last = writer
+    }
+    for (append, isSeen) in zip(certain, isSeen) where !isSeen && last >= 0 && append.writer != last {
+      appends.add(last, Int(append.writer))
     }
   }
 }

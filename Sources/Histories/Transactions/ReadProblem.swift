@@ -7,6 +7,10 @@ struct ReadProblem {
     case ownFuture
     /// A value that nobody wrote.
     case unwritten
+    /// A list has an element twice that was appended once.
+    case duplicate
+    /// A list has the appends of one transaction in another order than that transaction made them.
+    case reversed
     /// A value of a transaction that failed.
     case aborted
     /// A value that its transaction overwrote itself.
@@ -17,7 +21,21 @@ struct ReadProblem {
     case ambiguous
 
     /// Read uncommitted forbids only what cannot be read at all.
-    var breaksReadUncommitted: Bool { rawValue <= Kind.unwritten.rawValue }
+    var breaksReadUncommitted: Bool { rawValue <= Kind.reversed.rawValue }
+
+    var anomaly: String {
+      switch self {
+      case .ownWriteMissing: "internal"
+      case .ownFuture: "future-read"
+      case .unwritten: "unwritten"
+      case .duplicate: "duplicate-elements"
+      case .reversed: "reversed-appends"
+      case .aborted: "G1a"
+      case .intermediate: "G1b"
+      case .incompatibleOrder: "incompatible-order"
+      case .ambiguous: ""
+      }
+    }
   }
 
   var kind: Kind
@@ -27,4 +45,7 @@ struct ReadProblem {
   var access: RecordedHistory.Access
   /// Whether it is about one element of a list that was read.
   var isElement = false
+  /// How many transactions have a problem of this kind, and the last of them.
+  var count = 1
+  var lastReader = -1
 }

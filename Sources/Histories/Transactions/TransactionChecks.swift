@@ -5,7 +5,7 @@ public struct TransactionChecks {
   public func verdict(
     of history: RecordedHistory, for model: ConsistencyModel, isStopped: () -> Bool = { false }
   ) -> Verdict {
-    guard let level = IsolationLevel.named.first(where: { $0.name == model.name })?.level else {
+    guard let level = IsolationLevel(named: model.name) else {
       return .unknown("\(model.name) is no model of transactions")
     }
     guard let relations = HistoryRelations(history, isStopped: isStopped) else { return .unknown("stopped") }
@@ -19,7 +19,7 @@ public struct TransactionChecks {
     return IsolationLevel.named.map { (ConsistencyModel($0.name), verdict(relations, $0.level, isStopped)) }
   }
 
-  private func verdict(_ relations: HistoryRelations, _ level: IsolationLevel, _ isStopped: () -> Bool) -> Verdict {
+  func verdict(_ relations: HistoryRelations, _ level: IsolationLevel, _ isStopped: () -> Bool) -> Verdict {
     if level.order == .realTime, !relations.history.hasRealTime {
       return .unknown("the history does not say when transactions began and ended")
     }

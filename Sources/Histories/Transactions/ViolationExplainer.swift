@@ -13,19 +13,41 @@ struct ViolationExplainer {
       return Violation(
         core: historyIndices, summary: "no order of \(historyIndices.count) transactions explains what they read")
     }
-    var violation = Violation(core: historyIndices, summary: "")
-    violation.edges = found.cycle.map { one in
-      Violation.Edge(from: historyIndices[one.source], to: historyIndices[one.target], reason: reason(one, few))
-    }
-    violation.anomaly = anomaly(of: found.cycle)
-    let names = found.cycle.map { Self.name(historyIndices[$0.source]) }
-    violation.summary =
-      "\(Self.list(names)) cannot be ordered: " + violation.edges.map(\.reason).joined(separator: "; ")
+    var violation = violation(cycle: found.cycle, in: few)
+    violation.core = historyIndices
+    violation.anomaly = certainName(of: found.cycle, in: few, isStopped)
     if !found.otherwise.isEmpty {
       violation.summary +=
         ". Another order of writes does not help: " + found.otherwise.map { reason($0, few) }.joined(separator: "; ")
     }
     return violation
+  }
+
+  func violation(cycle: [Dependency], in some: CommittedTransactions) -> Violation {
+    let edges = cycle.map { one in
+      Violation.Edge(
+        from: Int(some.historyIndices[one.source]), to: Int(some.historyIndices[one.target]), reason: reason(one, some))
+    }
+    let names = Self.list(edges.map { Self.name($0.from) })
+    var violation = Violation(
+      core: edges.map(\.from), summary: "\(names) cannot be ordered: " + edges.map(\.reason).joined(separator: "; "))
+    (violation.edges, violation.anomaly) = (edges, anomaly(of: cycle))
+    return violation
+  }
+
+  /// A cycle may rest on an order of writes that nobody saw. It keeps its name only if no other order avoids that anomaly.
+  private func certainName(of cycle: [Dependency], in few: CommittedTransactions, _ isStopped: () -> Bool) -> String? {
+    var name = anomaly(of: cycle)
+    if name.hasPrefix("G0") {
+      if name == "G0", !relations.appends.cycle(isStopped: isStopped).isEmpty { return name }
+      if name == "G0" || !relations.isLists { name = "G1c" + name.dropFirst(2) }
+    }
+    let isCertain = modelsThatForbid(name).allSatisfy { model in
+      guard let level = IsolationLevel(named: model), level != self.level else { return true }
+      if case .broken = LevelDecision(committed: few, level: level).answer(isStopped: isStopped) { return true }
+      return false
+    }
+    return isCertain ? name : nil
   }
 
   /// Transactions are counted from 1 in what is read by people.
@@ -75,8 +97,8 @@ struct ViolationExplainer {
   }
 
   private func reason(_ one: Dependency, _ few: CommittedTransactions) -> String {
-    let historyIndices = few.historyIndices.map(Int.init)
-    let (source, target) = (Self.name(historyIndices[one.source]), Self.name(historyIndices[one.target]))
+    func index(_ transaction: Int) -> Int { Int(few.historyIndices[transaction]) }
+    let (source, target) = (Self.name(index(one.source)), Self.name(index(one.target)))
     switch one.kind {
     case .session:
       return
@@ -86,7 +108,7 @@ struct ViolationExplainer {
     }
     let key = few.originalKeys.isEmpty ? one.key : few.originalKeys[Int(one.key)]
     let name = history.keys[key]
-    let value = one.writer < 0 ? (relations.isLists ? "[]" : "nil") : written(key, by: historyIndices[one.writer])
+    let value = one.writer < 0 ? history.names[Names.none] : written(key, by: index(one.writer))
     switch (one.kind, relations.isLists) {
     case (.writeRead, false): return "\(target) read \(name) = \(value), which \(source) wrote"
     case (.writeRead, true): return "\(target) read \(name) with \(value), which \(source) appended"
@@ -94,7 +116,7 @@ struct ViolationExplainer {
     case (.writeWrite, true): return "\(target) appended to \(name) after \(source) had appended \(value)"
     case (_, false): return "\(target) overwrote \(name) = \(value), which \(source) read"
     default:
-      return "\(source) read \(name) without \(written(key, by: historyIndices[one.target])), which \(target) appended"
+      return "\(source) read \(name) without \(written(key, by: index(one.target))), which \(target) appended"
     }
   }
 
@@ -111,21 +133,23 @@ struct ViolationExplainer {
     let other = problem.other.map(Self.name) ?? ""
     let read =
       "\(reader) read \(history.keys[problem.access.key]) \(problem.isElement ? "with" : "=") \(text(problem.access, isElement: problem.isElement))"
-    let (anomaly, rest): (String, String) =
+    let rest =
       switch problem.kind {
-      case .ownWriteMissing: ("internal", ", which is not what it had written itself")
-      case .ownFuture: ("G1c", ", which it wrote itself, but later")
-      case .unwritten: ("unwritten", ", which nobody wrote")
-      case .aborted: ("G1a", " of \(other), which failed")
+      case .ownWriteMissing: ", which is not what it had written itself"
+      case .ownFuture: ", which it wrote itself, but later"
+      case .unwritten: ", which nobody wrote"
+      case .duplicate: " twice, though it was appended once"
+      case .reversed: ", which is not the order in which \(other) appended"
+      case .aborted: " of \(other), which failed"
       case .intermediate:
-        ("G1b", other.isEmpty ? ", which is part of what one transaction wrote" : ", which \(other) overwrote itself")
-      case .incompatibleOrder: ("incompatible-order", ", and another read has the elements in another order")
-      case .ambiguous: ("", "")
+        other.isEmpty ? ", which is part of what one transaction wrote" : ", which \(other) overwrote itself"
+      case .incompatibleOrder: ", and \(other) read a list that does not begin so"
+      case .ambiguous: ""
       }
     var violation = Violation(core: [problem.reader], summary: read + rest)
     if let other = problem.other, other != problem.reader { violation.core.append(other) }
     violation.core.sort()
-    violation.anomaly = anomaly
+    violation.anomaly = problem.kind.anomaly
     return violation
   }
 
@@ -166,7 +190,7 @@ struct ViolationExplainer {
   private func text(_ access: RecordedHistory.Access, isElement: Bool = false) -> String {
     if !relations.isLists || isElement { return history.names[access.value] }
     let list = access.value < 0 ? [] : history.lists[Int(access.value)]
-    return "[" + list.prefix(8).map { history.names[$0] }.joined(separator: ", ") + (list.count > 8 ? ", …]" : "]")
+    return (list.count > 8 ? "[…, " : "[") + list.suffix(8).map { history.names[$0] }.joined(separator: ", ") + "]"
   }
 }
 

@@ -92,14 +92,27 @@ public struct History<Client: Finite, let clients: Int, let capacity: Int, Objec
     _ client: Client, with response: Object.Response, after outcome: Outcome, untried: Clients, _ others: Clients
   ) {
     for next in Client.allValues where next == client || untried[next] {
-      guard let outcome = effect(of: next, after: outcome) else { continue }
-      if next == client {
-        keep(outcome, if: client, returns: response, others)
-      } else {
-        var rest = untried
-        rest[next] = false
-        complete(client, with: response, after: outcome, untried: rest, others)
+      guard let usual = effect(of: next, after: outcome), let operation = pending[next] else { continue }
+      var rest = untried
+      rest[next] = false
+      proceed(client, with: response, after: usual, of: next, untried: rest, others)
+      for (object, result) in outcome.object.otherOutcomes(of: operation) {
+        var other = usual
+        (other.object, other.responses[next]) = (object, result)
+        proceed(client, with: response, after: other, of: next, untried: rest, others)
       }
+    }
+  }
+
+  @inlinable @inline(__always)
+  mutating func proceed(
+    _ client: Client, with response: Object.Response, after outcome: Outcome, of last: Client, untried: Clients,
+    _ others: Clients
+  ) {
+    if last == client {
+      keep(outcome, if: client, returns: response, others)
+    } else {
+      complete(client, with: response, after: outcome, untried: untried, others)
     }
   }
 
@@ -125,7 +138,7 @@ public struct History<Client: Finite, let clients: Int, let capacity: Int, Objec
     return outcome
   }
 
-  /// Whether one outcome becomes the other when more operations take effect.
+  /// Whether one outcome becomes the other when more operations take effect, each in its usual way.
   @inlinable
   func leads(_ outcome: Outcome, to other: Outcome, untried: Clients) -> Bool {
     if outcome == other { return true }

@@ -1,4 +1,5 @@
 import ArgumentParser
+import DistCheckCore
 import DistCheckDriver
 import DistCheckHistories
 import DistCheckLogs
@@ -11,23 +12,23 @@ struct HistoryCommand: AsyncParsableCommand, TimeLimited {
     commandName: "history",
     abstract: "Say which consistency models the recorded history of a store satisfies, and why not others.",
     discussion: """
-      Reads histories of Jepsen, Knossos, Elle, Porcupine and AWDIT, and JSON lines (Documentation/Histories.md); the \
+      Reads histories of Jepsen, Knossos, Elle, Porcupine, Plume and AWDIT, JSON and CSV (Documentation/Histories.md); the \
       content tells the format. Exit code 0: the models that you named hold, or you named none; 12: one of them is violated; \
-      20: there was no answer in time, or the history is empty; 65: it cannot be read.
+      20: there was no answer in time, or the history is empty; 65: it cannot be read, or leaves open how to read it; 75: the \
+      type of --object failed.
       """)
 
-  @Argument(help: "Files; those that end in .gz are unpacked. Standard input for \"-\".")
+  @Argument(help: "Files, which may be compressed. Standard input for \"-\".")
   var paths: [String]
 
   @Option(
-    help: ArgumentHelp(
-      "The type of the store's objects, if the operations do not tell it: \(Self.types).", valueName: "type"))
-  var type: String?
-
-  @Option(
     name: .customLong("model"), parsing: .singleValue,
-    help: ArgumentHelp("Check only this model; can be given several times. (default: all)", valueName: "name"))
+    help: ArgumentHelp(
+      "Check only this model, or that this anomaly is absent; can be given several times. (default: all models)",
+      valueName: "name"))
   var models: [String] = []
+
+  @OptionGroup(title: "How to read the file") var reading: HistoryReadingOptions
 
   @OptionGroup var json: JSONFlag
 
@@ -37,30 +38,29 @@ struct HistoryCommand: AsyncParsableCommand, TimeLimited {
   var picture: String?
 
   @OptionGroup var timeout: TimeoutOption<Self>
-  static let timeoutHelp = "Give up on a file after this time: 90, 90s, 5m, 2h. (default: 10s)"
-  var limit: TimeLimit { timeout.limit ?? TimeLimit(seconds: 10, "10s") }
+  static let timeoutHelp = "Give up on a file after this time: 90, 90s, 5m, 2h. (default: 10s after it is read)"
+  private static let defaultLimit = Duration.seconds(10)
 
-  private static let types = RecordedHistory.ObjectType.allCases.map(\.rawValue).joined(separator: ", ")
+  @OptionGroup var memory: MemoryOption
 
   func validate() throws {
-    if let type, RecordedHistory.ObjectType(rawValue: type) == nil {
-      throw ValidationError("--type \(type): is not one of \(Self.types)")
-    }
-    for model in models where Lattice.objects[ConsistencyModel(model)] == nil {
-      guard Lattice.transactions[ConsistencyModel(model)] == nil else { continue }
-      let all = (Lattice.objects.entries + Lattice.transactions.entries).map(\.model.name)
-      throw ValidationError("--model \(model): is not one of \(all.joined(separator: ", "))")
+    if let unknown = models.first(where: { ConsistencyModel(resolving: $0) == nil }) {
+      let all = [Lattice.objects, .transactions, .workloads].flatMap(\.entries).map(\.model.name)
+      throw ValidationError(
+        "--model \(unknown): is not one of \(all.joined(separator: ", ")), nor one of Elle's models or anomalies")
     }
     if picture != nil && paths.count > 1 { throw ValidationError("--svg: draws one history; give one file") }
     if paths.count(where: { $0 == "-" }) > 1 { throw ValidationError("-: standard input can be read once") }
   }
 
   func run() async throws {
+    var library: ObjectLibrary?
+    if let path = reading.object { library = try await ObjectLibrary.load(path) }
     var statuses: [Status] = []
     for path in paths {
       if Interrupts.count > 0 { break }
       do throws(CommandError) {
-        statuses.append(try check(path))
+        statuses.append(try check(path, against: library))
       } catch {
         Terminal.complain(error.message)
         statuses.append(error.status)
@@ -71,29 +71,52 @@ struct HistoryCommand: AsyncParsableCommand, TimeLimited {
     if status != .success { throw ExitCode(status) }
   }
 
-  private func check(_ path: String) throws(CommandError) -> Status {
-    let history = try read(path)
-    let lattice = Lattice.models(for: history.type)
-    let models = models.map { ConsistencyModel($0) }
-    if history.count > 0, let other = models.first(where: { lattice[$0] == nil }) {
-      let known = lattice.entries.map(\.model.name).joined(separator: ", ")
-      throw CommandError(
-        .usage,
-        "--model \(other.name): \(path) is a history of type \(history.type.rawValue); it can be checked for \(known)")
+  private func check(_ path: String, against library: ObjectLibrary?) throws(CommandError) -> Status {
+    let name = path == "-" ? "standard input" : path
+    let deadline = timeout.limit.map { ContinuousClock.now + $0.duration }
+    var history = try read(path, name: name, until: deadline)
+    let limit = deadline.map { max($0 - .now, .zero) } ?? Self.defaultLimit
+    defer { library?.endHistory() }
+    if let library, history.reading.stoppedAtLine == nil {
+      library.beginHistory(name, limit: limit)
+      do { try history.use(library) } catch { throw CommandError(.notASpecification, error.description) }
     }
+    var early: HistoryReport?
     let report = HistoryReport(
-      checking: history, file: path == "-" ? "standard input" : path, models: models,
-      limit: limit.duration, isStopped: { Interrupts.count > 0 })
+      checking: history, file: name, models: try models(for: history, path), limit: limit,
+      memory: Bounds(memory: memory.size?.bytes).memory, isStopped: { Interrupts.count > 0 }
+    ) { first in
+      guard !json.isSet else { return }
+      for line in first.text(Self.color) { Terminal.print(line) }
+      early = first
+    }
+    if let refusal = report.refusal { throw CommandError(.notASpecification, "\(name): \(refusal)") }
     if json.isSet {
       Terminal.print(JSON(parsing: report.json) ?? .null)
     } else {
-      for line in report.text(Self.color) { Terminal.print(line) }
+      for line in report.text(Self.color, after: early) { Terminal.print(line) }
     }
     if let picture { try write(report.svg, to: picture) }
     return Self.status(of: report)
   }
 
-  private func read(_ path: String) throws(CommandError) -> RecordedHistory {
+  private func models(for history: RecordedHistory, _ path: String) throws(CommandError) -> [ConsistencyModel] {
+    // Knossos calls strictly serializable transactions linearizable.
+    let models = models.compactMap { ConsistencyModel(resolving: $0) }.map {
+      $0.name == "linearizable" && history.hasTransactions ? ConsistencyModel("strict-serializable") : $0
+    }
+    let lattice = Lattice.models(of: history, named: models)
+    guard history.count > 0, history.reading.stoppedAtLine == nil,
+      let other = models.first(where: { lattice[$0] == nil })
+    else { return models }
+    let known = Lattice.models(of: history).entries.map(\.model.name).joined(separator: ", ")
+    throw CommandError(
+      .usage, "--model \(other.name): \(path) is a history of type \(history.typeName); it can be checked for \(known)")
+  }
+
+  private func read(_ path: String, name: String, until deadline: ContinuousClock.Instant?) throws(CommandError)
+    -> RecordedHistory
+  {
     let isInput = path == "-"
     var isFolder: ObjCBool = false
     guard isInput || FileManager.default.fileExists(atPath: path, isDirectory: &isFolder) else {
@@ -101,9 +124,9 @@ struct HistoryCommand: AsyncParsableCommand, TimeLimited {
     }
     if isFolder.boolValue { throw CommandError(.usage, "\(path): is a folder") }
     do {
-      return try RecordedHistory(
-        reading: isInput ? "/dev/stdin" : path, name: isInput ? "standard input" : path,
-        type: type.flatMap { RecordedHistory.ObjectType(rawValue: $0) }, isStopped: { Interrupts.count > 0 })
+      return try RecordedHistory(reading: isInput ? "/dev/stdin" : path, name: name, options: reading.options) {
+        Interrupts.count > 0 || deadline.map { ContinuousClock.now >= $0 } ?? false
+      }
     } catch {
       throw CommandError(.notASpecification, error.description)
     }
@@ -118,13 +141,11 @@ struct HistoryCommand: AsyncParsableCommand, TimeLimited {
   }
 
   static func status(of report: HistoryReport) -> Status {
-    if report.summary == .empty || report.isStopped { return .inconclusive }
-    guard report.isSelective else { return .success }
-    return switch report.summary {
-    case .holds: .success
-    case .violated: .safety
-    case .inconclusive, .empty: .inconclusive
+    if report.isSelective, report.summary == .violated { return .safety }
+    if report.summary == .empty || report.isStopped || report.history.reading.stoppedAtLine != nil {
+      return .inconclusive
     }
+    return report.isSelective && report.summary != .holds ? .inconclusive : .success
   }
 
   private static func color(_ emphasis: HistoryReport.Emphasis, _ text: String) -> String {

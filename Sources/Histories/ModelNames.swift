@@ -1,0 +1,148 @@
+extension ConsistencyModel {
+  /// The model of one of our names, of one of Elle's, or of the name of an anomaly that is to be absent.
+  ///
+  /// Case does not matter, and a keyword may keep its colon.
+  public init?(resolving text: String) {
+    let name = (text.hasPrefix(":") ? String(text.dropFirst()) : text).lowercased()
+    let known =
+      (Lattice.objects.entries + Lattice.transactions.entries + Lattice.workloads.entries).map(\.model.name)
+      + DerivedModel.all.map(\.name)
+    guard let found = Self.aliases[name] ?? known.first(where: { $0.lowercased() == name }) else { return nil }
+    self.init(found)
+  }
+
+  private static let aliases = [
+    "strong-serializable": "strict-serializable", "pl-ss": "strict-serializable", "strict-1sr": "strict-serializable",
+    "session-serializable": "strong-session-serializable", "pl-3": "serializable", "1sr": "serializable",
+    "conflict-serializable": "serializable", "view-serializable": "serializable", "pl-3u": "update-serializable",
+    "pl-si": "snapshot-isolation", "pl-2.99": "repeatable-read", "pl-2+": "parallel-snapshot-isolation",
+    "consistent-view": "parallel-snapshot-isolation", "pl-cs": "cursor-stability", "pl-2": "read-committed",
+    "pl-1": "read-uncommitted", "strong-session-pl-2": "strong-session-read-committed",
+    "strong-session-pl-1": "strong-session-read-uncommitted", "strong-pl-2": "strong-read-committed",
+    "strong-pl-1": "strong-read-uncommitted", "pl-fcv": "forward-consistent-view", "pl-msr": "monotonic-snapshot-read",
+    "pl-2l": "monotonic-view", "rola": "update-atomic", "g-cursor": "lost-update", "gsi": "G-SI", "gsia": "G-SIa",
+    "gsib": "G-SIb", "counter": "counter-bounds",
+  ]
+}
+
+/// A model of transactions that is not in the lattice. Its verdict follows from those that are, and from the anomalies.
+struct DerivedModel {
+  var name: String
+  var title: String
+  /// It is violated if one of these models is, or if one of these anomalies is there.
+  var needs: [String] = []
+  var forbids: [String] = []
+  /// It holds if this model does.
+  var impliedBy: String
+  /// It also holds if its needs are met and none of these anomalies is there; nil if that is not enough.
+  var clearOf: [String]?
+
+  static let all = levels + reads + cycles + unlisted
+
+  private static let levels = [
+    Self(
+      name: "forward-consistent-view", title: "forward consistent view", needs: ["parallel-snapshot-isolation"],
+      impliedBy: "snapshot-isolation"),
+    Self(
+      name: "monotonic-snapshot-read", title: "monotonic snapshot reads", needs: ["read-committed"],
+      impliedBy: "snapshot-isolation"),
+    Self(
+      name: "monotonic-view", title: "monotonic view", needs: ["read-committed"],
+      impliedBy: "parallel-snapshot-isolation"),
+    Self(
+      name: "causal-cerone", title: "causal consistency of Cerone et al.", needs: ["read-atomic"],
+      impliedBy: "non-monotonic-snapshot-isolation"),
+    Self(
+      name: "update-atomic", title: "update atomic", needs: ["read-atomic", "cursor-stability"],
+      impliedBy: "non-monotonic-snapshot-isolation"),
+    ordered("strong-session-read-uncommitted", "read-uncommitted", ["G0-process"]),
+    ordered("strong-read-uncommitted", "read-uncommitted", ["G0-process", "G0-realtime"]),
+    ordered("strong-read-committed", "strong-session-read-committed", ["G0-realtime", "G1c-realtime"]),
+  ]
+
+  private static func ordered(_ name: String, _ base: String, _ cycles: [String]) -> Self {
+    Self(
+      name: name, title: name.replacing("-", with: " "), needs: [base], forbids: cycles,
+      impliedBy: modelsThatForbid(cycles[cycles.count - 1])[0], clearOf: cycles)
+  }
+
+  private static func absence(_ name: String, of kinds: [String], clearOf: [String]?) -> Self {
+    Self(
+      name: name, title: "absence of \(name)", forbids: kinds, impliedBy: modelsThatForbid(kinds[kinds.count - 1])[0],
+      clearOf: clearOf)
+  }
+
+  private static let reads =
+    ([
+      "internal", "future-read", "unwritten", "duplicate-elements", "reversed-appends", "G1b", "incompatible-order",
+      "non-repeatable-read", "lost-update", "long-fork",
+    ].map { absence($0, of: [$0], clearOf: [$0]) })
+    + [
+      absence("G1a", of: ["incompatible-order", "G1a"], clearOf: []),
+      absence("dirty-update", of: ["G1a"], clearOf: []),
+      absence("write-skew", of: ["write-skew"], clearOf: ["G2-item"]),
+      absence("fractured-read", of: ["fractured-read"], clearOf: ["G-single"]),
+    ]
+
+  /// As in Elle, the name of a cycle includes its special cases, and `-realtime` includes `-process`.
+  private static let cycles: [Self] = {
+    let single = ["lost-update", "G-single"]
+    let classes = [
+      ("G0", ["G0"]), ("G1c", ["future-read", "G0", "G1c"]),
+      ("G1", ["future-read", "incompatible-order", "G1a", "G1b", "G0", "G1c"]), ("G-single", single),
+      ("G-single-item", single), ("G-nonadjacent", single + ["G-nonadjacent"]),
+      ("G-nonadjacent-item", single + ["G-nonadjacent"]), ("G2", single + ["G-nonadjacent", "G2-item"]),
+      ("G2-item", single + ["G-nonadjacent", "G2-item"]),
+    ]
+    let suffixes = ["", "-process", "-realtime"]
+    return classes.flatMap { name, kinds in
+      suffixes.indices.map { level in
+        absence(
+          name + suffixes[level], of: suffixes[...level].flatMap { suffix in kinds.map { $0 + suffix } }, clearOf: [])
+      }
+    }
+  }()
+
+  /// Anomalies for which there is no search. Only a level that forbids them can decide.
+  private static let unlisted = [
+    ("G-SI", "snapshot-isolation"), ("G-SIa", "snapshot-isolation"), ("G-SIb", "snapshot-isolation"),
+    ("G-MSR", "snapshot-isolation"), ("G-monotonic", "parallel-snapshot-isolation"),
+    ("G-update", "update-serializable"), ("cyclic-versions", "read-committed"),
+  ].map { Self(name: $0, title: "absence of \($0)", impliedBy: $1) }
+
+  var entry: Lattice.Entry { Lattice.Entry(name, title, "Elle", implies: [], needsRealTime: needsRealTime, "") }
+
+  private var needsRealTime: Bool { forbids.contains { $0.hasSuffix("-realtime") } }
+
+  /// - Parameter hasLists: Whether reads show the order of versions. Otherwise anti-dependencies may be unknown.
+  func verdict(_ anomalies: AnomalyList, hasLists: Bool, of model: (String) -> Verdict) -> Verdict {
+    func first(of names: [String]) -> Anomaly? {
+      anomalies.all.first {
+        names.contains($0.name) || names.contains($0.example.anomaly?.replacing(" ", with: "-") ?? "")
+      }
+    }
+    if let found = first(of: forbids) { return .violated(found.example) }
+    let needed = needs.map(model)
+    if let broken = needed.first(where: { $0.violation != nil }) { return broken }
+    let hasAntiDependencies = (forbids + (clearOf ?? [])).contains {
+      $0.hasPrefix("G-") || $0.hasPrefix("G2") || $0 == "long-fork"
+    }
+    if let clearOf, first(of: clearOf) == nil, anomalies.gap == nil, hasLists || !hasAntiDependencies,
+      needed.allSatisfy(\.isHolding)
+    {
+      return .holds
+    }
+    if model(impliedBy).isHolding { return .holds }
+    return .unknown(
+      anomalies.gap ?? "\(name) would follow from \(impliedBy), which is not shown, and nothing refutes it")
+  }
+}
+
+extension Lattice {
+  /// The models of a history that the user has named. A name that the history cannot be checked for is left out.
+  public static func models(of history: RecordedHistory, named models: [ConsistencyModel]) -> Lattice {
+    let isDerivable = history.hasTransactions && history.type != .bank
+    let derived = DerivedModel.all.filter { isDerivable && models.contains(ConsistencyModel($0.name)) }
+    return Lattice(Lattice.models(of: history).only { models.contains($0.model) }.entries + derived.map(\.entry))
+  }
+}

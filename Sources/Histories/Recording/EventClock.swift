@@ -1,0 +1,41 @@
+import DistCheckLogs
+
+/// The times of the events of a file. The order of the events decides verdicts; times only say how old something was.
+struct EventClock {
+  private var all: [Int64] = []
+  /// The line in which the clock ran backwards, after which times do not count.
+  private var stepBack: Int?
+
+  /// Nanoseconds for each event; empty if the file has no times that say something.
+  var times: [Int64] { all.last == all.first ? [] : all }
+
+  var remark: String? {
+    stepBack.map {
+      "In line \($0) the clock runs backwards. What counts is the order of the events, and their times do not."
+    }
+  }
+
+  /// - Returns: What is wrong with the time, if anything is.
+  mutating func take(_ value: EventText.Value?, _ event: EventText, index: Int, isStrict: Bool) -> String? {
+    guard stepBack == nil else { return nil }
+    guard let value else { return all.isEmpty ? nil : "the event has no time, and earlier ones have" }
+    guard let time = event.integer(value) ?? Self.nanoseconds(value, event) else {
+      return "the time is neither a number nor a date; --field time=none leaves it out"
+    }
+    guard all.count == index else { return "the event has a time, and earlier ones have not" }
+    if let last = all.last, time < last {
+      if isStrict { return "the clock runs backwards: \(time) comes after \(last)" }
+      (stepBack, all) = (event.line, [])
+      return nil
+    }
+    all.append(time)
+    return nil
+  }
+
+  /// Reads seconds with a fraction, or a date.
+  private static func nanoseconds(_ value: EventText.Value, _ event: EventText) -> Int64? {
+    let record = LogRecord()
+    try? record.read(Array(event.json(value).utf8), file: "", line: 0)
+    return (try? record.root.time(in: .seconds)).flatMap { Int64(exactly: ($0 * 1e9).rounded()) }
+  }
+}

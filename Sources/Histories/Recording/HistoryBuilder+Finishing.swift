@@ -1,0 +1,69 @@
+import DistCheckLogs
+
+extension HistoryBuilder {
+  /// The history. O(operations).
+  mutating func finish() throws(LogError) -> RecordedHistory {
+    let type = try workload == nil ? inferredType() : .register
+    let content: RecordedHistory.Content
+    switch type {
+    case .listAppend: content = .listTransactions(transactions)
+    case .rwRegister: content = .registerTransactions(transactions)
+    default:
+      if workload == nil { try settle(type) } else { try settleKeys() }
+      content = type == .bank ? .registerTransactions(transactions) : .operations(operations)
+    }
+    var history = RecordedHistory(type, content)
+    (history.accesses, history.lists, history.names, history.keys) = (accesses, lists, names, keys)
+    (history.processes, history.times, history.remarks) = (processes, clock.times, allRemarks)
+    (history.workload, history.calls, history.kafkaSteps) = (workload, calls, kafkaSteps)
+    (history.hasRealTime, history.hasBeginnings) = (hasEvents, firstCompletion == nil)
+    history.allowsNegativeBalances = options.allowsNegativeBalances
+    history.reading.keys = hasKeyField ? "field \(options.fields[.key] ?? "key")" : arePairs == true ? "pairs" : nil
+    history.reading.processField = namesProcesses == true ? options.fields[.process] ?? "process" : nil
+    if history.count > 0 { try setInitialValue(of: &history) }
+    if namesProcesses == false, options.fields[.process] != ReadingOptions.absent, history.count > 1 {
+      history.rivals.append(
+        RecordedHistory.Rival(
+          history: history.inOneProcess,
+          question:
+            "the events name no process; \(processAdvice), or --field process=none if each operation has its own",
+          isEssential: !otherFields.isEmpty))
+    }
+    return history
+  }
+
+  private var allRemarks: [String] {
+    var all = remarks + [clock.remark].compactMap { $0 }
+    if arePairs == true { all.append("Values are pairs of a key and a value, as jepsen.independent writes them.") }
+    if !transactionNames.isEmpty {
+      all.append("The values of \(enumerated(transactionNames)) are read as transactions.")
+    }
+    if firstCompletion != nil { all.append("The file has only completions, so it does not say when operations began.") }
+    if namesProcesses == false { all.append("The events name no process, so each operation has one of its own.") }
+    if !options.ignored.isEmpty {
+      all.append(
+        "Left out: \(counted(ignoredCount, "event")) of \(enumerated(options.ignored.sorted())), or of faults.")
+    }
+    return all
+  }
+}
+
+extension RecordedHistory {
+  /// The same operations by a single client, which takes a new number only after an unknown outcome.
+  fileprivate var inOneProcess: RecordedHistory {
+    var (history, process) = (self, Int32(0))
+    func assign(_ span: inout Span) {
+      span.process = min(process, Int32(processes.count - 1))
+      if span.outcome == .unknown { process += 1 }
+    }
+    switch content {
+    case .operations(var operations):
+      for index in operations.indices { assign(&operations[index].span) }
+      history.content = .operations(operations)
+    case .registerTransactions(var transactions), .listTransactions(var transactions):
+      for index in transactions.indices { assign(&transactions[index].span) }
+      history.content = type == .listAppend ? .listTransactions(transactions) : .registerTransactions(transactions)
+    }
+    return history
+  }
+}

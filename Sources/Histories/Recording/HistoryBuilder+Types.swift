@@ -1,0 +1,103 @@
+import DistCheckLogs
+
+/// Which function an event has, and what that says about the type of object.
+extension HistoryBuilder {
+  mutating func function(_ event: Event, _ fields: EventFields) throws(LogError) -> Function {
+    // Only the user's type knows its functions.
+    if workload == .object {
+      guard fields.f != nil else { throw error(Self.noFunction, event.line) }
+      return .read
+    }
+    let function = try declaredFunction(event, fields)
+    if seen.isEmpty, workload == nil, options.type == nil {
+      workload = function == .txn && isKafkaTransaction(event, fields.value) ? .kafka : function.workload
+    }
+    guard seen.insert(function).inserted else { return function }
+    if let workload {
+      guard function.workload == workload || function == .txn && workload == .kafka else {
+        throw error(
+          "the operation \(function.name) does not belong to \(workload.rawValue); \(Self.ignore(function))", event.line
+        )
+      }
+    } else {
+      try narrow(to: function.types, "the operation \(function.name)", event.line)
+    }
+    return function
+  }
+
+  private static let noFunction = "the event has no f; if its field has another name, say --field f=NAME"
+
+  private static func ignore(_ function: Function) -> String { "--ignore \(function.name) leaves it out" }
+
+  private mutating func declaredFunction(_ event: Event, _ fields: EventFields) throws(LogError) -> Function {
+    guard let name = fields.f else {
+      // Some examples for Elle have nothing but transactions, and leave it out.
+      guard let value = fields.value, event.kind(value) == .array else { throw error(Self.noFunction, event.line) }
+      return .txn
+    }
+    if let function = renamed(name, event) { return function }
+    let function = event.isText(name) ? Function(event.text(name)) : nil
+    if function == .txn { return .txn }
+    if workload == nil, isTransaction(event, fields.value) {
+      let name = event.shown(name)
+      guard operations.isEmpty, types.contains(.rwRegister) || types.contains(.listAppend) else {
+        throw error(
+          "the value of this \(name) looks like a transaction, and other operations are none; "
+            + "say --function \(name)=txn, or --function \(name)=\(function.map { "\($0.name)" } ?? "write")",
+          event.line)
+      }
+      if !transactionNames.contains(name) { transactionNames.append(name) }
+      return .txn
+    }
+    let shown = function == nil || !transactions.isEmpty ? event.shown(name) : ""
+    if !transactions.isEmpty {
+      throw error(
+        "this \(shown) is no transaction, and earlier operations are; say --function \(shown)=txn, or --ignore \(shown)",
+        event.line)
+    }
+    guard let function else {
+      throw error(
+        "there is no operation \"\(shown)\"; say what it does, as in --function \(shown)=write, or --ignore \(shown)",
+        event.line)
+    }
+    return function
+  }
+
+  private func renamed(_ name: Value, _ event: Event) -> Function? {
+    options.functions.isEmpty ? nil : options.functions[event.shown(name)].flatMap { Function(named: $0) }
+  }
+
+  /// A completion need not repeat its function, but it must not name another one.
+  func requireSame(_ begun: Function, _ index: Int, _ event: Event, _ fields: EventFields) throws(LogError) {
+    guard let name = fields.f, begun != .txn, workload != .object else { return }
+    let function = renamed(name, event) ?? (event.isText(name) ? Function(event.text(name)) : nil)
+    guard let function, function.isSame(as: begun) || begun.isSame(as: function) else {
+      throw error("\"\(event.shown(name))\" ends what began in line \(line(of: index)) as \(begun.name)", event.line)
+    }
+  }
+
+  mutating func narrow(to possible: Set<ObjectType>, _ what: String, _ line: Int) throws(LogError) {
+    let left = types.intersection(possible)
+    if left.isEmpty {
+      let known = ObjectType.allCases.filter(types.contains).map(\.rawValue)
+      let other = known.dropLast().joined(separator: ", ") + (known.count > 1 ? " or " : "") + known[known.count - 1]
+      let source = options.type != nil ? "--type says" : "earlier lines have; see --type, --function and --ignore"
+      throw error("\(what) does not belong to a \(other), which \(source)", line)
+    }
+    types = left
+  }
+
+  /// The type, once all operations are known.
+  func inferredType() throws(LogError) -> ObjectType {
+    if types.count == 1, let type = types.first { return type }
+    if types.contains(.kv), seen.contains(.get) || seen.contains(.put), options.initial == nil { return .kv }
+    if types.contains(.counter), seen.contains(.add) {
+      return earlyReads.isEmpty && earlySimpleRead != nil ? .counter : .set
+    }
+    if types.contains(.bank), let (_, saved, value) = earlyReads.first {
+      let shape: ObjectType? = try saved.withText { $0.kind(value) == .object ? .bank : $0.isSet(value) ? .set : nil }
+      if let shape { return shape }
+    }
+    return ObjectType.allCases.first(where: types.contains) ?? .register
+  }
+}

@@ -1,0 +1,71 @@
+import DistCheckLogs
+
+/// Keys and values get numbers. Equal ones have equal numbers.
+extension HistoryBuilder {
+  mutating func number(ofKey key: Value, _ event: Event) -> Int32 { keys.number(of: key, in: event) }
+
+  mutating func number(_ event: Event, _ value: Value, _ key: Int32) throws(LogError) -> Int32 {
+    let kind = event.kind(value)
+    if kind == .null { return Names.none }
+    if let other = valueKinds.note(kind, key) {
+      let name = key == Self.openKey ? "the object" : keys[key]
+      throw error(
+        "\(event.shown(value).prefix(60)) is \(ValueKinds.name(kind)), and \(name) had \(other) before", event.line)
+    }
+    return names.number(of: value, in: event)
+  }
+
+  mutating func numbers(_ event: Event, _ list: Value, _ key: Int32) throws(LogError) -> [Int32] {
+    var numbers: [Int32] = []
+    for element in event.elements(list) {
+      guard event.kind(element) != .null else { throw error("an element of the list is nil", event.line) }
+      numbers.append(try number(event, element, key))
+    }
+    return numbers
+  }
+
+  /// The number of a list of values.
+  mutating func list(_ event: Event, _ value: Value, _ key: Int32) throws(LogError) -> Int32 {
+    let list = try numbers(event, value, key)
+    guard !list.isEmpty else { return Names.none }
+    lists.append(list)
+    return Int32(lists.count - 1)
+  }
+}
+
+extension Names {
+  mutating func number(of value: EventText.Value, in event: EventText) -> Int32 {
+    switch event.kind(value) {
+    case .array, .object, .escapedString, .number, .null: number(of: event.shown(value))
+    default: number(of: event.text(value))
+    }
+  }
+}
+
+/// The kind of value of each key. Two kinds for one key are a mistake in the file, since no store answers that way.
+struct ValueKinds {
+  private var kinds: [JSONText.Kind?] = []
+
+  /// - Returns: The name of the key's earlier kind, if that differs.
+  mutating func note(_ kind: JSONText.Kind, _ key: Int32) -> String? {
+    let kind: JSONText.Kind = kind == .escapedString ? .string : kind == .integer ? .number : kind
+    let slot = Int(key - HistoryBuilder.openKey)
+    while kinds.count <= slot { kinds.append(nil) }
+    guard let known = kinds[slot] else {
+      kinds[slot] = kind
+      return nil
+    }
+    return known == kind ? nil : Self.name(known)
+  }
+
+  static func name(_ kind: JSONText.Kind) -> String {
+    switch kind {
+    case .null: "nil"
+    case .boolean: "a truth value"
+    case .integer, .number: "a number"
+    case .string, .escapedString: "a text"
+    case .array: "a list"
+    case .object: "a map"
+    }
+  }
+}

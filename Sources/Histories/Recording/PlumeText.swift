@@ -1,0 +1,64 @@
+import DistCheckLogs
+
+/// The text of Plume and PolySI, which AWDIT reads too: `r(KEY,VALUE,SESSION,TRANSACTION)` and the same with `w`.
+///
+/// The lines of a transaction need not be adjacent. Transaction -1 stands for all that aborted. Every key begins with 0.
+/// The text does not say when transactions ran.
+struct PlumeText {
+  static let initial = "0"
+
+  private var transactions: [(session: Int, line: Int, accesses: [RecordedHistory.Access])] = []
+  private var indices: [Int: Int] = [:]
+  private var abortedWrites: [(session: Int, line: Int, access: RecordedHistory.Access)] = []
+  private var initialWrites = 0
+
+  mutating func take(_ line: UnsafeRawBufferPointer, _ number: Int, _ builder: inout HistoryBuilder) throws(LogError) {
+    let text = Self.trimmed(line[...])
+    guard let letter = text.first, letter != UInt8(ascii: "#") else { return }
+    let parts = text.dropFirst(2).dropLast().split(separator: UInt8(ascii: ",")).map(Self.trimmed)
+    guard "rw".utf8.contains(letter), parts.count == 4, text[text.startIndex + 1] == UInt8(ascii: "("),
+      text.last == UInt8(ascii: ")"), let session = Int(String(decoding: parts[2], as: UTF8.self)),
+      let transaction = Int(String(decoding: parts[3], as: UTF8.self))
+    else { throw builder.error("this is neither r(KEY,VALUE,SESSION,TRANSACTION) nor the same with w", number) }
+    let isRead = letter == UInt8(ascii: "r")
+    // Some files spell out how the keys begin.
+    if !isRead, builder.options.initial == nil, parts[1].elementsEqual(Self.initial.utf8) { return initialWrites += 1 }
+    let access = RecordedHistory.Access(
+      kind: isRead ? .read : .write, key: builder.keys.number(of: UnsafeRawBufferPointer(rebasing: parts[0])),
+      value: builder.names.number(of: UnsafeRawBufferPointer(rebasing: parts[1])))
+    guard transaction != -1 else {
+      if !isRead { abortedWrites.append((session, number, access)) }
+      return
+    }
+    let index = indices[transaction, default: transactions.count]
+    if index == transactions.count {
+      indices[transaction] = index
+      transactions.append((session, number, []))
+    }
+    guard transactions[index].session == session else {
+      throw builder.error(
+        "transaction \(transaction) is in session \(transactions[index].session) in line \(transactions[index].line)",
+        number)
+    }
+    transactions[index].accesses.append(access)
+  }
+
+  func finish(_ builder: inout HistoryBuilder) throws(LogError) {
+    for (session, line, accesses) in transactions {
+      try builder.add(transaction: accesses, process: String(session), line: line)
+    }
+    for (session, line, access) in abortedWrites {
+      try builder.add(transaction: [access], process: String(session), line: line, outcome: .failed)
+    }
+    if initialWrites > 0 {
+      builder.remarks.append(
+        "Left out: \(counted(initialWrites, "write")) of 0, which is the initial value. With --initial nil they count.")
+    }
+  }
+
+  private static func trimmed(_ text: Slice<UnsafeRawBufferPointer>) -> Slice<UnsafeRawBufferPointer> {
+    var text = text.drop { $0 <= 0x20 }
+    while let last = text.last, last <= 0x20 { text = text.dropLast() }
+    return text
+  }
+}

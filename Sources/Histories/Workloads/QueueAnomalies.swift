@@ -1,0 +1,112 @@
+/// Lost, stale, duplicated and unexpected elements of a queue, whatever their order, as in Jepsen's `total-queue`.
+///
+/// An element is lost if it was never dequeued, although the history ends with a dequeue that found the queue empty.
+/// O(n log n).
+struct QueueAnomalies {
+  private struct Element {
+    /// The enqueues that did not fail, and the dequeues that returned it.
+    var puts: [Int] = []
+    var takes: [Int] = []
+  }
+
+  private struct Queue {
+    /// The dequeues that found nothing, in the order in which they began.
+    var empty: [Int] = []
+    var lastTake: Int32 = -1
+    var unknownTakes = 0
+    /// For each element that was not dequeued, an enqueue that succeeded.
+    var left: [(element: KeyedValue, put: Int)] = []
+  }
+
+  private let history: RecordedHistory
+  private let operations: [RecordedHistory.Operation]
+  private var queues: [Queue]
+  private var latencies: Latencies
+  private(set) var list = AnomalyList()
+
+  init(_ objects: ObjectHistory) {
+    (history, operations, latencies) = (objects.history, objects.operations, Latencies(objects.history))
+    queues = Array(repeating: Queue(), count: history.keys.count)
+    var (elements, order) = ([KeyedValue: Element](), [KeyedValue]())
+    for (index, operation) in operations.enumerated() where operation.span.outcome != .failed {
+      let (effect, key) = (Effect(operation), Int(operation.key))
+      if effect.value == Names.unknown { queues[key].unknownTakes += 1 }
+      if effect.value == Names.none { queues[key].empty.append(index) }
+      guard effect.value >= 0 else { continue }
+      let element = KeyedValue(operation.key, effect.value)
+      if elements[element] == nil { order.append(element) }
+      if effect.kind == .put {
+        elements[element, default: Element()].puts.append(index)
+      } else {
+        elements[element, default: Element()].takes.append(index)
+        queues[key].lastTake = operation.span.begin
+      }
+    }
+    for element in order { judge(element, elements[element]!) }
+    for queue in queues where !queue.left.isEmpty { findLost(queue) }
+    list.notes += latencies.note("no dequeue missed an element")
+  }
+
+  private mutating func judge(_ element: KeyedValue, _ state: Element) {
+    let (history, operations) = (history, operations)
+    var name: String { history.name(of: element) }
+    if state.puts.isEmpty {
+      return list.add("unexpected", witness: name, forbiddenBy: ["total-queue", "sequential"]) {
+        Violation(
+          core: [state.takes[0]],
+          summary: "\(history.label(state.takes[0])) returned \(name), which nobody had enqueued")
+      }
+    }
+    if state.takes.count > state.puts.count {
+      return list.add("duplicated", witness: name, forbiddenBy: ["sequential"]) {
+        Violation(
+          core: state.puts + state.takes.prefix(state.puts.count + 1),
+          summary: "\(name) was dequeued \(state.takes.count) times, and enqueued \(counted(state.puts.count, "time"))")
+      }
+    }
+    let certain = state.puts.filter { operations[$0].span.outcome == .ok }
+    queues[Int(element.key)].left += certain.dropFirst(state.takes.count).map { (element, $0) }
+    guard state.puts.count == 1, let put = certain.first, let take = state.takes.first else { return }
+    let empty = queues[Int(element.key)].empty
+    let earlier = empty.prefix(empty.partitionIndex { operations[$0].span.begin >= operations[take].span.begin })
+    guard let missing = earlier.last(where: { operations[$0].span.end < operations[take].span.begin }),
+      operations[missing].span.begin > operations[put].span.end
+    else { return latencies.add(from: 0, to: 0) }
+    latencies.add(from: operations[put].span.end, to: operations[missing].span.begin)
+    list.add("stale", witness: name, forbiddenBy: ["linearizable"]) {
+      Violation(
+        core: [put, missing, take],
+        summary:
+          "\(history.label(missing)) found the queue empty, though \(name) was in it until \(history.label(take))")
+    }
+  }
+
+  private mutating func findLost(_ queue: Queue) {
+    let (history, operations) = (history, operations)
+    // A dequeue that overlaps the last empty one may have come before it.
+    guard let last = queue.empty.last, queue.lastTake < operations[last].span.end else {
+      return list.gap = "the queue still has \(counted(queue.left.count, "element")): end the history with a drain"
+    }
+    let missed = queue.left.filter { operations[$0.put].span.end < operations[last].span.begin }
+    if missed.count < queue.left.count {
+      list.notes.append("No drain began after the enqueue of \(counted(queue.left.count - missed.count, "element")).")
+    }
+    let unknown = "\(counted(queue.unknownTakes, "dequeue")) with unknown outcome"
+    guard missed.count > queue.unknownTakes else {
+      if !missed.isEmpty {
+        list.notes.append("\(unknown) may have taken \(counted(missed.count, "element")) that nobody returned.")
+      }
+      return
+    }
+    for (position, (element, put)) in missed.enumerated() {
+      let name = history.name(of: element)
+      list.add("lost", witness: name, count: position < queue.unknownTakes ? 0 : 1, forbiddenBy: ["total-queue"]) {
+        let others = "; nobody returned \(counted(missed.count, "element")), and \(unknown) cannot have taken them all"
+        return Violation(
+          core: [put, last],
+          summary: "\(history.label(last)) found the queue empty, though nobody dequeued \(name)"
+            + (queue.unknownTakes > 0 ? others : ""))
+      }
+    }
+  }
+}

@@ -1,0 +1,154 @@
+/// Lost, stale, duplicated and unexpected elements of a set, as Jepsen's `set-full` defines them. Linear in what was read.
+struct SetAnomalies {
+  private struct Element {
+    var isAdded = false
+    var isRemoved = false
+    /// The first operation that ended and showed it: its add, or an observation that has it.
+    var known: Int?
+    var add: Int?
+    /// Of the observations that have it and of those that lack it, the last to begin.
+    var lastPresent: Int?
+    var lastAbsent: Int?
+    /// How many reads have it, counted back from the last one to the first that lacks it.
+    var streak = 0
+    var lastRead = -1
+    var isDuplicated = false
+  }
+
+  private let history: RecordedHistory
+  private let operations: [RecordedHistory.Operation]
+  private var elements: [(name: KeyedValue, state: Element)] = []
+  private var numbers: [KeyedValue: Int] = [:]
+  private(set) var list = AnomalyList()
+
+  init(_ objects: ObjectHistory) {
+    (history, operations) = (objects.history, objects.operations)
+    var reads: [Int32: [Int]] = [:]
+    for (index, operation) in operations.enumerated() where operation.span.outcome != .failed {
+      let isKnown = operation.span.outcome == .ok
+      switch operation.call {
+      case .add(let value):
+        let number = number(operation.key, value)
+        elements[number].state.isAdded = true
+        if isKnown { show(number, by: index) }
+        elements[number].state.add = elements[number].state.add ?? index
+      case .remove(let value): elements[number(operation.key, value)].state.isRemoved = true
+      case .contains(let value) where isKnown:
+        let number = number(operation.key, value)
+        if operation.result == 1 { observe(number, by: index) } else { elements[number].state.lastAbsent = index }
+      case .read where isKnown: reads[operation.key, default: []].append(index)
+      default: break
+      }
+    }
+    for (key, some) in reads.sorted(by: { $0.key < $1.key }) { take(reads: some, of: key) }
+    judge(reads)
+    if !operations.contains(where: { $0.span.outcome == .ok && Effect($0).isQuery }) {
+      list.gap = "the set was never read"
+    }
+  }
+
+  private mutating func number(_ key: Int32, _ value: Int32) -> Int {
+    let name = KeyedValue(key, value)
+    if let known = numbers[name] { return known }
+    numbers[name] = elements.count
+    elements.append((name, Element()))
+    return elements.count - 1
+  }
+
+  private func span(_ index: Int) -> RecordedHistory.Span { operations[index].span }
+
+  private mutating func show(_ number: Int, by index: Int) {
+    if span(index).end < elements[number].state.known.map({ span($0).end }) ?? .max {
+      elements[number].state.known = index
+    }
+  }
+
+  private mutating func observe(_ number: Int, by index: Int) {
+    show(number, by: index)
+    elements[number].state.lastPresent = max(elements[number].state.lastPresent ?? index, index)
+  }
+
+  private mutating func take(reads: [Int], of key: Int32) {
+    for (distance, read) in reads.reversed().enumerated() {
+      for value in history.elements(operations[read].result) {
+        let number = number(key, value)
+        if elements[number].state.lastRead == read, !elements[number].state.isDuplicated {
+          elements[number].state.isDuplicated = true
+          let name = history.name(of: elements[number].name)
+          list.add("duplicated", witness: name, forbiddenBy: ["set-full", "sequential"]) { [history] in
+            Violation(core: [read], summary: "\(history.label(read)) returned \(name) more than once")
+          }
+        }
+        elements[number].state.lastRead = read
+        if elements[number].state.streak == distance { elements[number].state.streak += 1 }
+        observe(number, by: read)
+      }
+    }
+  }
+
+  private mutating func judge(_ reads: [Int32: [Int]]) {
+    var latencies = Latencies(history)
+    let (history, operations) = (history, operations)
+    var unread = 0
+    for (element, state) in elements {
+      guard let known = state.known else { continue }
+      var name: String { history.name(of: element) }
+      guard state.isAdded else {
+        list.add("unexpected", witness: name, forbiddenBy: ["set-full", "sequential"]) {
+          Violation(core: [known], summary: "\(history.label(known)) returned \(name), which nobody had added")
+        }
+        continue
+      }
+      // An absence says nothing if somebody may have removed the element.
+      if state.isRemoved { continue }
+      let lastLacking = (reads[element.key] ?? []).dropLast(state.streak).last
+      guard let absent = [lastLacking, state.lastAbsent].compactMap({ $0 }).max(), span(absent).begin > span(known).end
+      else {
+        if state.lastPresent == nil { unread += 1 } else { latencies.add(from: 0, to: 0) }
+        continue
+      }
+      let isLost = absent > state.lastPresent ?? -1
+      if !isLost { latencies.add(from: span(known).end, to: span(absent).begin) }
+      list.add(isLost ? "lost" : "stale", witness: name, forbiddenBy: [isLost ? "set-full" : "linearizable"]) {
+        let shown = history.label(known) + (operations[known].call == .add(element.value) ? " had added" : " had read")
+        return Violation(
+          core: [state.add ?? known, known, absent],
+          summary: "\(history.label(absent)) lacks \(name), though \(shown) it before"
+            + (isLost ? ", and no later read has it" : "; later reads have it"))
+      }
+    }
+    list.notes += latencies.note("an element was in every read")
+    if unread > 0, !reads.isEmpty { list.notes.append("No read began after the add of \(counted(unread, "element")).") }
+  }
+}
+
+/// How long elements took to become stable.
+struct Latencies {
+  private let times: [Int64]
+  private var all: [Int] = []
+
+  init(_ history: RecordedHistory) { times = history.times }
+
+  /// - Parameters:
+  ///   - start: The event after which the element was known.
+  ///   - end: The beginning of the last operation that missed it.
+  mutating func add(from start: Int32, to end: Int32) {
+    all.append(times.isEmpty ? Int(end - start) : Int(clamping: Int128(times[Int(end)]) - Int128(times[Int(start)])))
+  }
+
+  /// A sentence, unless no element was ever missed.
+  func note(_ goal: String) -> [String] {
+    let sorted = all.sorted()
+    guard let longest = sorted.last, longest > 0 else { return [] }
+    func shown(_ value: Int) -> String { times.isEmpty ? counted(value, "event") : formatted(nanoseconds: value) }
+    let quantiles = [50, 95, 99].map { "\($0) % within \(shown(sorted[(sorted.count * $0 + 99) / 100 - 1]))" }
+    return ["Latency until \(goal): \(quantiles.joined(separator: ", ")), all within \(shown(longest))."]
+  }
+}
+
+extension RecordedHistory {
+  /// `5`, or `5 of x` where there are several objects.
+  func name(of element: KeyedValue) -> String {
+    names[element.value] + (keys[element.key].isEmpty ? "" : " of \(keys[element.key])")
+  }
+}
