@@ -389,8 +389,8 @@ public final class LogTracker {
         firstBroken = (Int(workerState.pointee.broken), lineCount)
       }
       var node = workerState.pointee.parent
-      for choice in matcher.trail {
-        node = history.add(parent: node, choice, line: lineCount, isHidden: workerState.pointee.isHidden)
+      for step in 0..<matcher.trail.count {
+        node = history.add(parent: node, matcher.trail[step], line: lineCount, isHidden: workerState.pointee.isHidden)
       }
       target.setNode(node, of: index)
     }

@@ -39,9 +39,23 @@ public struct JSONText {
 
   /// Replaces the tokens by those of a text.
   public mutating func parse(_ bytes: UnsafeRawBufferPointer) throws(Failure) {
+    if scanFlatObject(bytes) { return }
     tokens.removeAll(keepingCapacity: true)
     var parser = JSONParser<StrictGrammar>(bytes: bytes)
     try parser.parse(into: &tokens)
+  }
+
+  private mutating func scanFlatObject(_ bytes: UnsafeRawBufferPointer) -> Bool {
+    guard var scanner = FlatObjectScanner(bytes) else { return false }
+    return withUnsafeTemporaryAllocation(of: Token.self, capacity: FlatObjectScanner.mostTokens) { found in
+      guard let count = scanner.scan(into: found.baseAddress.unsafelyUnwrapped) else { return false }
+      if count == tokens.count {
+        tokens.withUnsafeMutableBufferPointer { for index in 0..<count { $0[index] = found[index] } }
+      } else {
+        tokens.replaceSubrange(0..., with: found[..<count])
+      }
+      return true
+    }
   }
 
   /// The same, but an object may have a key twice, and a number may be `NaN` or `Infinity`, as loggers write them.

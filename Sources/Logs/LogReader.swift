@@ -60,7 +60,7 @@ public final class LogReader {
   package init(
     path: String, name: String, format: LogFormat, spool: Spool?, isStopped: @escaping () -> Bool
   ) throws(LogError) {
-    self.format = format
+    (self.format, self.name) = (format, name)
     if case .pattern(let text) = format { pattern = try LinePattern(text, needsNames: true) } else { pattern = nil }
     lines = ProgramOutput(try LogInput(path: path, name: name, spool: spool, isStopped: isStopped))
   }
@@ -82,7 +82,7 @@ public final class LogReader {
   }
 
   /// As the user named it.
-  public var name: String { lines.input.name }
+  public let name: String
   /// The number of the line that was read last, from 1.
   public var line: Int { lines.input.line }
 

@@ -8,7 +8,13 @@ public struct LogValue {
   let token: Int?
   let generation: Int
   /// Of a missing field: the token that lacks it, and the name of the field or `[index]`.
-  private var missing: (owner: Int, step: String)?
+  private var missing: Missing?
+
+  /// Not a tuple, which other modules would copy through the runtime.
+  private struct Missing {
+    var owner: Int
+    var step: String
+  }
 
   init(record: LogRecord, token: Int) {
     self.record = record
@@ -20,12 +26,14 @@ public struct LogValue {
 
   private init(_ other: LogValue, missing step: String) {
     (record, token, generation) = (other.record, nil, other.generation)
-    missing = (other.token ?? 0, step)
+    missing = Missing(owner: other.token ?? 0, step: step)
   }
 
   /// Where it is in its line: `msg.entries[2]`.
   var path: String {
-    guard let (owner, step) = missing else { return token.map { record.path(of: $0) } ?? "" }
+    guard let (owner, step) = missing.map({ ($0.owner, $0.step) }) else {
+      return token.map { record.path(of: $0) } ?? ""
+    }
     let path = record.path(of: owner)
     return path.isEmpty || step.hasPrefix("[") ? path + step : "\(path).\(step)"
   }

@@ -81,7 +81,7 @@ import Testing
         var most = 1
         struct State: BitwiseCopyable { var crashes: Bounded<0, 3> = 0 }
         var initial: Initial<State> { State() }
-        var actions: Actions<State> { Action("Crash") { s in s.crashes < 3 } then: { s in s.crashes += 1 }.fault(.crash) }
+        var actions: Actions<State> { Action("Crash", fault: .crash) { s in s.crashes < 3 } then: { s in s.crashes += 1 } }
         var properties: Properties<State> { Always("few") { s in s.crashes <= most } }
         func mayStop(_ s: State) -> Bool { true }
         static var models: Models { Model("m", Sweep()) }

@@ -51,6 +51,14 @@ import Testing
     }
   }
 
+  /// The first key has 40 pushes with unknown outcome before a wrong pop, which no search gets through.
+  @Test func aHardKeyHidesNoViolation() throws {
+    let pushes = (1...40).map { "\($0) push [:x \($0)] ?" } + (1...40).map { "\(40 + $0) pop [:x nil] ?" }
+    let later = (1...40).map { "0 pop [:x nil] -> [:x \($0)]" }
+    let script = pushes + ["0 pop [:x nil] -> [:x 0]"] + later + ["0 pop [:y nil] -> [:y 1]"]
+    #expect(try Script.history(script.joined(separator: ";")).answer("linearizable") == "violated")
+  }
+
   /// The smallest core of a stale read: the write that it returned, the one after that, and the read.
   @Test func staleRead() throws {
     let lines: [[String: Any]] = [("write", 1), ("write", 2), ("write", 3), ("read", 3), ("read", 2), ("read", 3)]

@@ -71,6 +71,35 @@ import Testing
     return nil
   }
 
+  /// A flat object takes a short cut, unless a space stands before it. Both ways must give the same tokens, or both fail.
+  @Test func flatObjects() {
+    let names = [#""a""#, #""b""#, #""ab""#, #""ac""#, #""""#, #""\u0061""#, "a"]
+    let values = [
+      "0", "-12", "01", "1.50", "1.", "1e3", "-", "true", "tru", "false", "null", #""x }""#, #""é""#, #""\"""#, "[]",
+      "",
+    ]
+    func tokens(_ text: [UInt8], shift: Int32) -> [[Int32]]? {
+      var json = JSONText()
+      guard text.withUnsafeBytes({ (try? json.parse($0)) != nil }) else { return nil }
+      return json.tokens.map { [Int32($0.kind.rawValue), $0.start - shift, $0.end - shift, $0.next] }
+    }
+    var (generator, accepted) = (SplitMix64(seed: 1), 0)
+    for _ in 0..<20_000 {
+      func any(_ texts: [String]) -> String { texts.randomElement(using: &generator)! }
+      let members = (0..<Int(any(["1", "2", "3"]))!).map { _ in
+        any(names) + any([":", ": ", " :"]) + any(values) + any(["", " "])
+      }
+      var text = Array("{\(members.joined(separator: any([",", ", "])))}".utf8)
+      if any(["damaged", "", ""]) != "" {
+        text[text.indices.randomElement(using: &generator)!] = any(["\"", "}", ",", "\t", "5"]).utf8.first!
+      }
+      let found = tokens(text, shift: 0)
+      #expect(found == tokens([0x20] + text, shift: 1), "\(String(decoding: text, as: UTF8.self))")
+      if found != nil { accepted += 1 }
+    }
+    #expect(accepted > 2000)
+  }
+
   /// Parses random texts, most of them slightly damaged. The parser must accept each valid text, reject each text that
   /// Foundation rejects, and agree with Foundation on the values. Foundation is laxer: it overlooks trailing commas,
   /// trailing zero bytes and duplicate keys.

@@ -247,7 +247,8 @@ struct RawEvent {
   mutating func removeAll() {
     observation.removeAll()
     isSkipped = false
-    (process, clock, time) = (nil, nil, nil)
+    time = nil
+    if process != nil || clock != nil { (process, clock) = (nil, nil) }
     sent.empty()
     received.empty()
   }

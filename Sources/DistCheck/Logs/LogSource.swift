@@ -27,7 +27,7 @@ final class LogSource {
   private let pattern: String?
   private let isStopped: () -> Bool
   @exclusivity(unchecked) private var reader: LogReader?
-  @exclusivity(unchecked) private var index = -1
+  @exclusivity(unchecked) private(set) var index = -1
   /// If set, reading gives up at this moment rather than wait for a pipe.
   var patience: ContinuousClock.Instant?
   private var wasStopped = false

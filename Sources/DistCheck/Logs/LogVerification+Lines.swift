@@ -29,8 +29,9 @@ private final class LineVerification {
   @exclusivity(unchecked) private var isPending = true
   @exclusivity(unchecked) private var locations = LineLocations()
   @exclusivity(unchecked) private var unused = UnusedOrder()
-  /// What the line before said.
-  @exclusivity(unchecked) private var previous: Observation?
+  /// What the line before said, once a line has been followed.
+  @exclusivity(unchecked) private var previous = Observation()
+  @exclusivity(unchecked) private var hasPrevious = false
 
   private static let mostFollowing = 20
 
@@ -42,17 +43,19 @@ private final class LineVerification {
   func run() throws -> VerificationReport {
     if pass.request.strategy == .depth { return try goDepthFirst([]) }
     let triesDepth = pass.request.strategy == .automatic && !pass.request.explains
-    let thresholds = pass.thresholds
+    // Local copies need not be retained for each line.
+    let (thresholds, tracker, source, record, event) = (pass.thresholds, tracker, source, record, event)
     if triesDepth { tracker.lineWorkLimit = thresholds.mostLineWork }
     while try next() {
       let work = tracker.work
-      locations.note(tracker.lineCount + 1, file: record.file, line: record.line)
+      locations.note(tracker.lineCount + 1, part: source.index, file: record.file, line: record.line)
       let outcome = tracker.advance(event.pointee.observation)
       guard case .fits = outcome else {
         if outcome == .tooMany && triesDepth && !tracker.isStopped { return try goDepthFirst([line]) }
         return conclude(outcome, line, following: following)
       }
-      previous = event.pointee.observation
+      swap(&previous, &event.pointee.observation)
+      hasPrevious = true
       guard tracker.work - work > thresholds.lineWork else { continue }
       if tracker.isStopped { return concluding { pass.stopped() } }
       if triesDepth && tracker.work > thresholds.totalWork { return try goDepthFirst([]) }
@@ -144,7 +147,7 @@ private final class LineVerification {
         noteUnchecked(lines[(index + 1)...])
         return conclude(outcome, line) { lines[(index + 1)...].prefix(Self.mostFollowing).map(\.observation) }
       }
-      previous = line.observation
+      (previous, hasPrevious) = (line.observation, true)
     }
     return concluding { pass.report(.accepted) }
   }
@@ -182,7 +185,7 @@ private final class LineVerification {
       )
     }
     guard outcome == .rejected else { return report }
-    let hints = tracker.hints(line.observation, before: previous, following: following())
+    let hints = tracker.hints(line.observation, before: hasPrevious ? previous : nil, following: following())
     report.rejection = pass.rejection(of: line.observation, at: line.place, hints: hints) { locations.location(of: $0) }
     return report
   }
@@ -214,10 +217,19 @@ private final class LineVerification {
 private struct LineLocations {
   private var runs: [(first: Int, file: String, line: Int)] = []
 
+  /// The part of a rotated log that the last line was in, and by how much its line in the file was ahead of its number.
+  private var last = (part: -1, lead: 0)
+
+  /// Does not look at the name as long as the run goes on.
+  @inline(__always)
+  mutating func note(_ number: Int, part: Int, file: @autoclosure () -> String, line: Int) {
+    if last == (part, line - number) { return }
+    last = (part, line - number)
+    note(number, file: file(), line: line)
+  }
+
   mutating func note(_ number: Int, file: String, line: Int) {
-    if let last = runs.indices.last, line - runs[last].line == number - runs[last].first, runs[last].file == file {
-      return
-    }
+    if let last = runs.last, line - last.line == number - last.first, last.file == file { return }
     // Of a log that leaves out many lines, the last locations are enough.
     if runs.count > 100_000 { runs.removeFirst(50_000) }
     runs.append((number, file, line))

@@ -8,6 +8,7 @@ struct BankObject: SequentialSpecification {
   private var states: [[Int]]
   private var numbers: [[Int]: Int]
   private static let unread = Int.min
+  static let learnsFromReads = true
 
   init(_ transactions: [ArraySlice<RecordedHistory.Access>], _ history: RecordedHistory) {
     self.transactions = transactions.map { transaction in

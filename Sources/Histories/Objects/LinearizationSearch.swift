@@ -143,6 +143,7 @@ struct LinearizationSearch<Object: SequentialSpecification> {
     // The last event at which an ordered operation began: what had to be over by then can no longer happen.
     var latest: Int32 = -1
     var furthest: Int32 = -1
+    let settlesAllReads = !hasDeadlines && !Object.learnsFromReads
     while true {
       let limit = settle(state, &latest)
       if left == 0 { return .possible }
@@ -173,7 +174,7 @@ struct LinearizationSearch<Object: SequentialSpecification> {
           continue
         }
         let operation = Int(events[Int(event)])
-        if isRequired[operation] || ends[operation] > latest {
+        if isRequired[operation] ? !isReadOnly[operation] || !settlesAllReads : ends[operation] > latest {
           let after = object.state(after: operation, in: state)
           if after != impossible, after != state || isRequired[operation],
             readOnlyLeft == 0 || keepsOrders || !object.isLost(after), !hasBetter(operation, before: end, latest)

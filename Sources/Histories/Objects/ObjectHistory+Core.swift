@@ -6,7 +6,8 @@ extension ObjectHistory {
   /// - Parameters:
   ///   - part: Operations that cannot be ordered.
   ///   - end: The moment from which on they cannot.
-  func explanation(_ part: ObjectPart, end: Int64, isStopped: () -> Bool) -> Violation {
+  ///   - isFirst: Whether it is known that no other part breaks earlier.
+  func explanation(_ part: ObjectPart, end: Int64, isFirst: Bool, isStopped: () -> Bool) -> Violation {
     let last = part.intervals.firstIndex { $0.end == end }.map { Int(part.historyIndices[$0]) }
     let conflict = quickConflict(part) ?? []
     let unknown = conflict.isEmpty ? 0 : unknownTakes(part, besides: conflict)
@@ -15,11 +16,11 @@ extension ObjectHistory {
     let historyIndices = Set(least.core + sources(of: least.core, in: part)).map { Int(part.historyIndices[$0]) }
       .sorted()
     var summary = "no order within their times explains what they returned"
-    if let last { summary += "; all that was over before \(label(last)) ended can be explained" }
+    if let last, isFirst { summary += "; all that was over before \(label(last)) ended can be explained" }
     if unknown > 0 { summary += "; older values account for \(counted(unknown, "dequeue")) with unknown outcome" }
     if !least.isLeast { summary += "; fewer may be enough, which there was no time to try" }
     var violation = Violation(core: historyIndices, summary: summary)
-    violation.breaksAt = last
+    violation.breaksAt = isFirst ? last : nil
     violation.orders = orders(
       of: part.filter { historyIndices.contains(Int(part.historyIndices[$0])) }, isStopped: isStopped)
     return violation

@@ -5,21 +5,34 @@ extension ObjectHistory {
   /// (``QueueOrder``). Sets have ``SetOrder``. All else is searched (``LinearizationSearch``).
   func linearizable(isStopped: () -> Bool) -> Verdict {
     var first: (part: ObjectPart, end: Int64)?
-    for part in parts() {
-      // Only what breaks earlier than what is known is of interest.
-      let part = first.map { part.beginning(until: $0.end - 1) } ?? part
-      switch breaking(part, isStopped: isStopped) {
-      case .holds: continue
-      case .stopped:
-        if first == nil {
-          return .unknown("there was not enough time to find an order of the operations, or that there is none")
+    // One hard key must not hide a violation in another. So the keys take turns, with a budget that grows.
+    var (open, effort) = (parts(), 1)
+    while !open.isEmpty, first == nil, effort == 1 || !isStopped() {
+      let isAlone = open.count == 1
+      open = open.filter { part in
+        // Only what breaks earlier than what is known is of interest.
+        let part = first.map { part.beginning(until: $0.end - 1) } ?? part
+        let most = isAlone ? .max : effort * (Self.firstBudget + 5 * part.effects.count)
+        switch breaking(part, most: most, isStopped: isStopped) {
+        case .holds: return false
+        case .stopped: return true
+        case .violated(let end):
+          first = (part, end)
+          return false
         }
-      case .violated(let end): first = (part, end)
       }
+      effort *= 16
     }
-    guard let first else { return .holds }
-    return .violated(explanation(first.part.beginning(until: first.end), end: first.end, isStopped: isStopped))
+    guard let first else {
+      return open.isEmpty
+        ? .holds : .unknown("there was not enough time to find an order of the operations, or that there is none")
+    }
+    return .violated(
+      explanation(first.part.beginning(until: first.end), end: first.end, isFirst: open.isEmpty, isStopped: isStopped))
   }
+
+  /// How many configurations of one key are visited before the other keys get their turn.
+  private static let firstBudget = 1000
 
   enum Linearizability {
     case holds, stopped
@@ -27,11 +40,11 @@ extension ObjectHistory {
     case violated(Int64)
   }
 
-  private func breaking(_ part: ObjectPart, isStopped: () -> Bool) -> Linearizability {
+  private func breaking(_ part: ObjectPart, most: Int, isStopped: () -> Bool) -> Linearizability {
     if let conflict = quickConflict(part) {
       return conflict.isEmpty ? .holds : .violated(firstEnd(of: part) { quickConflict($0)?.isEmpty == false })
     }
-    switch search(part, isStopped: isStopped) {
+    switch search(part, most: most, isStopped: isStopped) {
     case .possible: return .holds
     case .stopped: return .stopped
     case .impossible(let blocked, _):

@@ -9,10 +9,14 @@ protocol SequentialSpecification {
 
   /// Whether no read-only operation can happen in this state or in any later one.
   func isLost(_ state: Int) -> Bool
+
+  /// Whether a read can change the state, by telling what was not known of it.
+  static var learnsFromReads: Bool { get }
 }
 
 extension SequentialSpecification {
   func isLost(_ state: Int) -> Bool { false }
+  static var learnsFromReads: Bool { false }
 }
 
 /// No state: the operation cannot have happened there.
