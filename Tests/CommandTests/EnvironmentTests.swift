@@ -88,7 +88,7 @@ import Testing
       }
       """)
     let output = try await workspace.shell("\"$distcheck\" sweep.swift -D most=0...1 --fewest-faults 1").output
-    #expect(output.contains("holds with at most one fault") && output.contains("with 1 crash"), "\(output)")
+    #expect(output.contains("holds with at most one fault") && output.contains("with one crash"), "\(output)")
   }
 
   @Test func fewest() async throws {

@@ -18,9 +18,18 @@ import DistCheckLogs
 /// ```
 /// Its state can have arrays, sets, dictionaries and strings. If its state is finite, the type can also be a
 /// ``SequentialObject``, and so serve `Linearizable` in a specification.
-public protocol RecordedObject: SequentialBehavior, Hashable {
+public protocol RecordedObject: Hashable {
+  associatedtype Operation
+  associatedtype Response: Equatable
+
   /// The initial state.
   init()
+
+  /// Carries out an operation, and returns the response. Every operation must be possible at any time.
+  mutating func apply(_ operation: Operation) -> Response
+
+  /// What else the operation may do in this state, if the object is not deterministic. By default, nothing.
+  func otherOutcomes(of operation: Operation) -> [(object: Self, response: Response)]
 
   /// The operation that a call of the history stands for.
   static func operation(of call: RecordedCall) throws -> Operation
@@ -36,7 +45,13 @@ public protocol RecordedObject: SequentialBehavior, Hashable {
   static func isReadOnly(_ operation: Operation) -> Bool
 }
 
+// Without this, a type that conforms to both protocols would have two defaults.
+extension RecordedObject where Self: SequentialObject {
+  @inlinable public func otherOutcomes(of operation: Operation) -> [(object: Self, response: Response)] { [] }
+}
+
 extension RecordedObject {
+  @inlinable public func otherOutcomes(of operation: Operation) -> [(object: Self, response: Response)] { [] }
   @inlinable public static func key(of operation: Operation) -> String { "" }
   @inlinable public static func isReadOnly(_ operation: Operation) -> Bool { false }
 }

@@ -1,22 +1,5 @@
 import DistCheckCore
 
-/// What ``SequentialObject`` and ``RecordedObject`` have in common, so that one type can be both.
-public protocol SequentialBehavior {
-  associatedtype Operation
-  associatedtype Response: Equatable
-
-  /// Carries out an operation, and returns the response. Every operation must be possible at any time.
-  mutating func apply(_ operation: Operation) -> Response
-
-  /// What else the operation may do in this state, if the object is not deterministic. By default, nothing.
-  func otherOutcomes(of operation: Operation) -> [(object: Self, response: Response)]
-}
-
-extension SequentialBehavior {
-  @inlinable @inline(__always)
-  public func otherOutcomes(of operation: Operation) -> [(object: Self, response: Response)] { [] }
-}
-
 /// An object as it behaves while nobody shares it: one operation after the other.
 ///
 /// ```swift
@@ -29,12 +12,20 @@ extension SequentialBehavior {
 ///   }
 /// }
 /// ```
-public protocol SequentialObject: SequentialBehavior, BitwiseCopyable, Equatable {
-  override associatedtype Operation: BitwiseCopyable
-  override associatedtype Response: BitwiseCopyable, Equatable
+public protocol SequentialObject: BitwiseCopyable, Equatable {
+  associatedtype Operation: BitwiseCopyable
+  associatedtype Response: BitwiseCopyable, Equatable
 
   /// Carries out an operation, and returns the response. Every operation must be possible at any time.
   mutating func apply(_ operation: Operation) -> Response
+
+  /// What else the operation may do in this state, if the object is not deterministic. By default, nothing.
+  func otherOutcomes(of operation: Operation) -> [(object: Self, response: Response)]
+}
+
+extension SequentialObject {
+  @inlinable @inline(__always)
+  public func otherOutcomes(of operation: Operation) -> [(object: Self, response: Response)] { [] }
 }
 
 /// A register: a read returns what was written last.
