@@ -52,7 +52,12 @@ final class HistoryChecker {
       return ranks.max().flatMap(ranks.firstIndex).map { .violated(found[$0].example) }
     }
     var verdict = (isSearchFirst ? nil : refutation()) ?? search(for: model, isStopped)
-    if isSearchFirst, case .unknown = verdict { verdict = refutation() ?? verdict }
+    // A cycle of a weaker level can be long where one that needs the time is short.
+    if isSearchFirst, case let size = verdict.violation?.core.count, verdict.isOpen || size ?? 0 > 40,
+      let short = refutation(), short.violation!.core.count < size ?? .max
+    {
+      verdict = short
+    }
     // Earlier beginnings could only make a history easier to explain.
     if verdict.violation != nil, lattice[model]?.needsRealTime == true, !history.hasBeginnings {
       let weaker = lattice.only { !$0.needsRealTime && lattice.implies(model, $0.model) }.entries.first
@@ -71,6 +76,9 @@ final class HistoryChecker {
     }
     if history.hasTransactions { return isolation(model, isStopped) }
     let verdict = ObjectChecks().verdict(of: history, for: model, isStopped: isStopped)
+    if history.hasUnorderedDrains, verdict.violation != nil {
+      return .unknown("a drain returned a set, which does not say in which order it dequeued; record a list")
+    }
     guard model.name == "eventual", verdict.isHolding, history.finalReads == 0,
       !ownVerdict(for: ConsistencyModel("regular"), isStopped).isHolding
     else { return verdict }

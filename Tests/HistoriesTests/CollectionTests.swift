@@ -23,12 +23,16 @@ import Testing
   @Test(arguments: [["enqueue", "dequeue"], ["enqueue", "enqueue", "enqueue", "dequeue", "drain"]])
   func queues(functions: [String]) throws { try compare(functions) }
 
-  private func compare(_ functions: [String]) throws {
+  /// These take the general search, but the cheap checks must agree with it.
+  @Test(arguments: [["add", "add", "remove", "contains", "read"], ["enqueue", "dequeue"]])
+  func repeatedValues(functions: [String]) throws { try compare(functions, mostValues: 2) }
+
+  private func compare(_ functions: [String], mostValues: Int = .max) throws {
     var counts = [true: 0, false: 0]
     let seeds = Scale.first(400, of: 0..<100_000)
     for seed in seeds {
       var generator = SplitMix64(seed: seed)
-      let (operations, script) = Self.random(functions, &generator)
+      let (operations, script) = Self.random(functions, mostValues, &generator)
       let history = try Script.history(script, ReadingOptions(type: functions[0] == "add" ? .set : .queue))
       var truth: [String: Bool] = [:]
       for model in ["linearizable", "sequential"] {
@@ -42,8 +46,10 @@ import Testing
     #expect(counts.values.allSatisfy { $0 > seeds.count / 10 }, "\(counts)")
   }
 
-  /// A store that is right most of the time. Each value is put once, and removed at most once.
-  private static func random(_ functions: [String], _ generator: inout SplitMix64) -> ([Operation], String) {
+  /// A store that is right most of the time. Each value is removed at most once.
+  private static func random(_ functions: [String], _ mostValues: Int, _ generator: inout SplitMix64) -> (
+    [Operation], String
+  ) {
     func chance(_ percent: Int) -> Bool { Int.random(in: 0..<100, using: &generator) < percent }
     var (operations, steps, state) = ([Operation](), [String](), [Int]())
     var (running, free) = ([Int](), Array(0..<Int.random(in: 1...4, using: &generator)))
@@ -58,7 +64,7 @@ import Testing
           process: free.removeFirst(), f: functions.randomElement(using: &generator)!, begin: steps.count)
         if operation.f == "remove", removable.isEmpty { operation.f = "read" }
         switch operation.f {
-        case "add", "enqueue": (values, operation.argument) = (values + 1, values + 1)
+        case "add", "enqueue": (values, operation.argument) = (values + 1, values % mostValues + 1)
         case "remove": operation.argument = removable.removeLast()
         case "contains": operation.argument = Int.random(in: 1...3, using: &generator)
         default: break
@@ -100,7 +106,7 @@ import Testing
   private static func step(_ operation: Operation, _ state: inout [Int]) -> [Int] {
     let before = state
     switch operation.f {
-    case "add", "enqueue": state.append(operation.argument)
+    case "add" where !state.contains(operation.argument), "enqueue": state.append(operation.argument)
     case "remove": state.removeAll { $0 == operation.argument }
     case "dequeue": state = Array(state.dropFirst())
     case "drain": state = []

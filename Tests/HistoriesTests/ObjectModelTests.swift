@@ -59,6 +59,19 @@ import Testing
     #expect(try Script.history(script.joined(separator: ";")).answer("linearizable") == "violated")
   }
 
+  /// Values repeat, so the search runs, and the history is far longer than what a search for a core may visit.
+  @Test func aLongHistoryHasAShortExplanation() throws {
+    let steps = (0..<Scale.size(1000, nightly: 30_000)).map { "0 write \($0 % 3); 1 read nil -> \($0 % 3)" }
+    let history = try Script.history(
+      (steps + ["0 cas [nil 7] !", "0 write 1", "0 write 2", "1 read nil -> 1"]).joined(separator: ";"))
+    guard case .violated(let violation) = ObjectChecks().verdict(of: history, for: ConsistencyModel("linearizable"))
+    else {
+      Issue.record("linearizable")
+      return
+    }
+    #expect(violation.core == Array(history.count - 3..<history.count))
+  }
+
   /// The smallest core of a stale read: the write that it returned, the one after that, and the read.
   @Test func staleRead() throws {
     let lines: [[String: Any]] = [("write", 1), ("write", 2), ("write", 3), ("read", 3), ("read", 2), ("read", 3)]

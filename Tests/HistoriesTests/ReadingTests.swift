@@ -146,6 +146,15 @@ import Testing
       try RecordedHistory(parsing: text.replacing(" ", with: "\n")).answer("strong-session-read-atomic") == expected)
   }
 
+  @Test func unusedFieldsAreNamed() throws {
+    let text = """
+      {:index 5, :process 0, :type :invoke, :f :write, :k :x, :value 1}
+      {:index 2, :process 0.0, :type :ok, :f :write, :value 1, :error #"a\\d+", :result 3}
+      """
+    let remarks = try RecordedHistory(parsing: text).remarks
+    #expect(remarks.count == 2 && remarks[0].contains("not used: k, result.") && remarks[1].contains("line 2"))
+  }
+
   @Test func secondLine() throws {
     let text = Script.edn("0 write [:x 1]; 0 write [:y 2]; 1 read [:x nil] -> [:x 1]").dropLast() + ", :final? true}"
     var report = try RecordedHistory(parsing: String(text)).report()

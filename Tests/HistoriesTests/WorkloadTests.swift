@@ -18,6 +18,12 @@ import Testing
     ("0 enqueue 1; 0 enqueue 2; 1 dequeue nil -> 2", "total-queue", "inconclusive", []),
     ("0 enqueue 1; 1 dequeue nil; 1 drain nil -> [1]", "total-queue", "holds", ["stale 1: 1"]),
     ("0 enqueue 1; 1 drain nil -> [1 1]", "total-queue", "holds", ["duplicated 1: 1"]),
+    ("0 enqueue 1; 1 drain nil -> []; 0 enqueue 2; 1 dequeue nil -> 2", "total-queue", "violated", ["lost 1: 1"]),
+    (
+      "0 enqueue 3 (; 1 enqueue 3; 1 dequeue nil -> 3; 1 dequeue nil (; 0 enqueue 3 ); 1 dequeue nil )", "linearizable",
+      "holds", []
+    ),
+    ("0 enqueue 1; 0 enqueue 2; 1 drain nil -> #{2 1}", "linearizable", "holds", []),
     ("0 enqueue 1 !; 1 drain nil -> [1]", "total-queue", "violated", ["unexpected 1: 1"]),
     ("0 add 2; 2 add 3 ?; 3 add -1 ?; 1 read nil -> 1; 1 read nil -> 5", "counter", "holds", []),
     ("0 add 2; 2 add 3 ?; 1 read nil -> 1; 1 read nil -> 6", "counter", "violated", ["out-of-bounds 2: #3, #4"]),

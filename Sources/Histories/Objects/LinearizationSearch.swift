@@ -143,6 +143,7 @@ struct LinearizationSearch<Object: SequentialSpecification> {
     // The last event at which an ordered operation began: what had to be over by then can no longer happen.
     var latest: Int32 = -1
     var furthest: Int32 = -1
+    var tries = 0
     let settlesAllReads = !hasDeadlines && !Object.learnsFromReads
     while true {
       let limit = settle(state, &latest)
@@ -173,6 +174,9 @@ struct LinearizationSearch<Object: SequentialSpecification> {
           event = next[Int(begins[Int(step.operation)])]
           continue
         }
+        // With thousands of unknown outcomes, even one configuration takes long.
+        tries += 1
+        if tries & 1023 == 0, isStopped() { return .stopped }
         let operation = Int(events[Int(event)])
         if isRequired[operation] ? !isReadOnly[operation] || !settlesAllReads : ends[operation] > latest {
           let after = object.state(after: operation, in: state)

@@ -65,13 +65,13 @@ extension ObjectHistory {
     case "linearizable": return linearizable(isStopped: isStopped)
     case "sequential":
       // Of queues and stacks, say, it is far easier to see that they are linearizable, as most histories are.
-      var patience = 32_000
+      var patience = 50_000
       let isLate = {
         patience -= 1
         return patience < 0 || isStopped()
       }
       if type == .set, let verdict = growingSetOrder(isStopped: isStopped) { return verdict }
-      if !hasRegisters, case .holds = linearizable(isStopped: isLate) { return .holds }
+      if !hasRegisters, case .holds = linearizable(explains: false, isStopped: isLate) { return .holds }
       switch sequential(isStopped: isStopped) {
       case .possible: return .holds
       case .stopped: return .unknown(Self.noTime)
@@ -161,7 +161,7 @@ extension ObjectHistory {
   /// The same where a value was written twice: then which write a read is from is not known.
   private func repeated(_ model: String, _ accesses: RegisterAccesses, isStopped: () -> Bool) -> Finding {
     // What is linearizable satisfies all models, and that is found out quickly.
-    if case .holds = linearizable(isStopped: isStopped) { return .holds }
+    if case .holds = linearizable(explains: false, isStopped: isStopped) { return .holds }
     let answer: SerialAnswer
     switch model {
     case "pram": answer = searchMemory(accesses, isStopped: isStopped)

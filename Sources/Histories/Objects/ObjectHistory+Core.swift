@@ -11,7 +11,7 @@ extension ObjectHistory {
     let last = part.intervals.firstIndex { $0.end == end }.map { Int(part.historyIndices[$0]) }
     let conflict = quickConflict(part) ?? []
     let unknown = conflict.isEmpty ? 0 : unknownTakes(part, besides: conflict)
-    let part = conflict.isEmpty ? part : part.filter(Set(conflict).contains)
+    let part = conflict.isEmpty ? shortestEnding(of: part, isStopped: isStopped) : part.filter(Set(conflict).contains)
     let least = core(of: part, isStopped: isStopped)
     let historyIndices = Set(least.core + sources(of: least.core, in: part)).map { Int(part.historyIndices[$0]) }
       .sorted()
@@ -21,9 +21,39 @@ extension ObjectHistory {
     if !least.isLeast { summary += "; fewer may be enough, which there was no time to try" }
     var violation = Violation(core: historyIndices, summary: summary)
     violation.breaksAt = isFirst ? last : nil
-    violation.orders = orders(
-      of: part.filter { historyIndices.contains(Int(part.historyIndices[$0])) }, isStopped: isStopped)
+    let shown = Set(historyIndices)
+    violation.orders = orders(of: part.filter { shown.contains(Int(part.historyIndices[$0])) }, isStopped: isStopped)
     return violation
+  }
+
+  /// The last operations of a long history of a register, if they have no order whatever value the register had before.
+  private func shortestEnding(of part: ObjectPart, isStopped: () -> Bool) -> ObjectPart {
+    guard type == .register || type == .casRegister, history.object == nil else { return part }
+    for length in sequence(first: 64, next: { 4 * $0 }).prefix(while: { 4 * $0 < part.effects.count }) {
+      let start = part.intervals[part.effects.count - length].begin
+      var (ending, lastWrites) = (ObjectPart(), [Int32: Int]())
+      for (index, (effect, interval)) in zip(part.effects, part.intervals).enumerated() {
+        if interval.begin >= start {
+          ending.append(part.historyIndices[index], effect, interval)
+        } else if effect.isReadOnly {
+          continue
+        } else if interval.end > start {
+          ending.append(
+            part.historyIndices[index], effect, Interval(begin: interval.begin, end: interval.end, isRequired: false))
+        } else {
+          lastWrites[effect.kind == .write ? effect.value : effect.other] = index
+        }
+      }
+      // Each earlier value that somebody needs may still be there.
+      let needed = Set(ending.effects.filter { $0.kind != .write }.map(\.value))
+      for (value, index) in lastWrites.sorted(by: { $0.value < $1.value }) where needed.contains(value) {
+        var write = part.effects[index]
+        (write.kind, write.value, write.other) = (.write, value, 0)
+        ending.append(part.historyIndices[index], write, Interval(begin: start - 1, end: start - 1, isRequired: false))
+      }
+      if case .impossible = search(ending, most: Self.mostConfigurations, isStopped: isStopped) { return ending }
+    }
+    return part
   }
 
   /// How many dequeues with unknown outcome a reader might miss in a conflict that has a value without a dequeue.
@@ -79,7 +109,7 @@ extension ObjectHistory {
 
   /// Where the values come from that these operations found: of several writes the last that can have been it.
   private func sources(of core: [Int], in part: ObjectPart) -> [Int] {
-    core.compactMap { index in
+    core.suffix(100).compactMap { index in
       let effect = part.effects[index]
       guard
         [.read, .compareAndSet, .take, .remove].contains(effect.kind) || effect.kind == .contains && effect.other == 1,

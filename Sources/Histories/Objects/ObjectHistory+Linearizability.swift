@@ -3,7 +3,9 @@ extension ObjectHistory {
   ///
   /// Herlihy and Wing 1990. Where values are written once, registers take O(n log n) (``ValueZones``) and so do queues
   /// (``QueueOrder``). Sets have ``SetOrder``. All else is searched (``LinearizationSearch``).
-  func linearizable(isStopped: () -> Bool) -> Verdict {
+  ///
+  /// - Parameter explains: Whether a violation needs its core.
+  func linearizable(explains: Bool = true, isStopped: () -> Bool) -> Verdict {
     var first: (part: ObjectPart, end: Int64)?
     // One hard key must not hide a violation in another. So the keys take turns, with a budget that grows.
     var (open, effort) = (parts(), 1)
@@ -27,6 +29,7 @@ extension ObjectHistory {
       return open.isEmpty
         ? .holds : .unknown("there was not enough time to find an order of the operations, or that there is none")
     }
+    guard explains else { return .violated(Violation(core: [], summary: "")) }
     return .violated(
       explanation(first.part.beginning(until: first.end), end: first.end, isFirst: open.isEmpty, isStopped: isStopped))
   }

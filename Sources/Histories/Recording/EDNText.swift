@@ -105,6 +105,15 @@ private struct EDNParser {
     case UInt8(ascii: "{"):
       try collection(.array, UInt8(ascii: "}"), &tokens, level)
       return true
+    case UInt8(ascii: "\""):  // Clojure's regular expression, whose escapes are its own
+      let start = offset + 1
+      repeat {
+        offset += byte(offset) == UInt8(ascii: "\\") ? 2 : 1
+      } while offset < bytes.count && bytes[offset] != UInt8(ascii: "\"")
+      guard offset < bytes.count else { throw failure("a string is not closed") }
+      append(.string, start..<offset, &tokens)
+      offset += 1
+      return true
     case UInt8(ascii: "_"):
       offset += 1
       let count = tokens.count

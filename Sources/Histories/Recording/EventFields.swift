@@ -9,6 +9,8 @@ struct EventFields {
   var value: Value?
   var time: Value?
   var isFinal = false
+  /// Jepsen's number of the event.
+  var index: Value?
 
   /// - Parameter renamed: The fields that the file calls by other names.
   init(_ event: EventText, renamed: [(field: ReadingOptions.Field, name: [UInt8])]) {
@@ -16,6 +18,8 @@ struct EventFields {
       let name = event.text(name)
       if let field = Self.standardField(name), !renamed.contains(where: { $0.field == field }) {
         set(field, value, event)
+      } else if isEqual(name, "index") {
+        index = value
       }
       for (field, own) in renamed where own.elementsEqual(name) { set(field, value, event) }
     }
@@ -45,5 +49,34 @@ struct EventFields {
     case .time: time = present
     case .final: isFinal = ["true", "True", "TRUE", "1"].contains(event.string(value))
     }
+  }
+}
+
+/// What the events say that no check uses. It may be what the author meant for a key, a result or a time.
+struct UnusedFields {
+  /// Only the first events are looked at, since all have about the same fields.
+  private static let sampledEvents = 100
+
+  private(set) var names: [String] = []
+  private var eventCount = 0
+  private var lastIndex = Int64.min
+  private var stepBack: Int?
+
+  mutating func note(_ event: EventText, _ fields: EventFields, _ options: ReadingOptions) {
+    if let index = fields.index.flatMap(event.integer) {
+      if index < lastIndex, stepBack == nil { stepBack = event.line }
+      lastIndex = index
+    }
+    eventCount += 1
+    guard eventCount <= Self.sampledEvents else { return }
+    for (name, _) in event.members(0) where EventFields.standardField(event.text(name)) == nil && names.count < 10 {
+      let name = event.shown(name)
+      if !(names + ["index", "error"] + options.fields.values).contains(name) { names.append(name) }
+    }
+  }
+
+  var remarks: [String] {
+    (names.isEmpty ? [] : ["Fields that are not used: \(names.joined(separator: ", ")). See --field."])
+      + (stepBack.map { ["In line \($0) the index decreases. What counts is the order of the lines."] } ?? [])
   }
 }

@@ -17,6 +17,7 @@ extension HistoryBuilder {
     (history.processes, history.times, history.remarks) = (processes, clock.times, allRemarks)
     (history.workload, history.calls, history.kafkaSteps) = (workload, calls, kafkaSteps)
     (history.hasRealTime, history.hasBeginnings) = (hasEvents, firstCompletion == nil)
+    history.hasUnorderedDrains = hasUnorderedDrains
     history.allowsNegativeBalances = options.allowsNegativeBalances
     history.reading.keys = hasKeyField ? "field \(options.fields[.key] ?? "key")" : arePairs == true ? "pairs" : nil
     history.reading.processField = namesProcesses == true ? options.fields[.process] ?? "process" : nil
@@ -27,13 +28,13 @@ extension HistoryBuilder {
           history: history.inOneProcess,
           question:
             "the events name no process; \(processAdvice), or --field process=none if each operation has its own",
-          isEssential: !otherFields.isEmpty))
+          isEssential: !unused.names.isEmpty))
     }
     return history
   }
 
   private var allRemarks: [String] {
-    var all = remarks + [clock.remark].compactMap { $0 }
+    var all = remarks + unused.remarks + [clock.remark].compactMap { $0 }
     if arePairs == true { all.append("Values are pairs of a key and a value, as jepsen.independent writes them.") }
     if !transactionNames.isEmpty {
       all.append("The values of \(enumerated(transactionNames)) are read as transactions.")

@@ -119,6 +119,8 @@ extension HistoryBuilder {
     if function == .drain {
       guard event.kind(value) == .array else { throw error("what this drain returned is no list", event.line) }
       drains[index] = try numbers(event, value, key)
+      // Values get their numbers as they are enqueued, which is the likeliest order.
+      if event.isSet(value) { (hasUnorderedDrains, drains[index]) = (true, drains[index]?.sorted()) }
       return Names.none
     }
     guard operations[index].call == .read else { return try number(event, value, key) }
@@ -211,7 +213,7 @@ extension HistoryBuilder {
       if arePairs == true, !isSilent, workload == nil {
         throw error("the operation has no key, and others have; see --keys", Int(operation.span.line))
       }
-      single = single ?? (arePairs == true && keys.count > 0 ? 0 : keys.number(of: ""))
+      single = single ?? ((arePairs == true || workload == .kafka) && keys.count > 0 ? 0 : keys.number(of: ""))
       operations[index].key = single!
     }
   }
@@ -244,12 +246,14 @@ extension HistoryBuilder {
       guard let values = drains[index], operation.span.outcome != .failed else { return [operation] }
       // One with unknown outcome may have taken all that nobody else has.
       if operation.span.outcome == .unknown { return Array(repeating: operation, count: max(1, left)) }
+      var empty = operation
+      empty.span.isFinal = true
       return values.map {
         RecordedHistory.Operation(span: operation.span, key: operation.key, call: .dequeue, result: $0)
       }
-        + [operation]
+        + [empty]
     }
-    remarks.append("A drain counts as one dequeue for each element, and one that finds the queue empty.")
+    remarks.append("A drain counts as one dequeue for each element, and a final one that finds the queue empty.")
   }
 }
 

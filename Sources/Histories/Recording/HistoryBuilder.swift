@@ -37,6 +37,7 @@ struct HistoryBuilder {
   var earlySimpleRead: Int?
   /// The dequeues that stand for a drain, with the values that it returned.
   var drains: [Int: [Int32]] = [:]
+  var hasUnorderedDrains = false
 
   /// Whether values are pairs of a key and a value; nil until the file has a value.
   var arePairs: Bool?
@@ -48,8 +49,7 @@ struct HistoryBuilder {
   private var running: [Running] = []
   /// Whether events name their process; nil before the first one.
   private(set) var namesProcesses: Bool?
-  /// Where they do not: the fields of the first event that the reader does not know.
-  private(set) var otherFields: [String] = []
+  private(set) var unused = UnusedFields()
   /// If the file begins with a completion, the error that this is once an invocation follows.
   private(set) var firstCompletion: LogError?
   private(set) var ignoredCount = 0
@@ -97,6 +97,7 @@ struct HistoryBuilder {
     guard eventIndex < Int32.max - 2 else {
       throw error("the history is longer than two thousand million events", event.line)
     }
+    unused.note(event, fields, options)
     let kind = event.text(type)
     if isEqual(kind, "invoke") {
       if let firstCompletion { throw firstCompletion }
@@ -208,18 +209,16 @@ struct HistoryBuilder {
         throw error("the event has no field \(name), which --field names", event.line)
       }
       namesProcesses = fields.process != nil
-      otherFields = event.members(0).filter { EventFields.standardField(event.text($0.name)) == nil }
-        .map { event.shown($0.name) }.filter { $0 != "index" && !options.fields.values.contains($0) }
     }
     guard namesProcesses == (fields.process != nil) else {
       throw error("some events name their process, and others do not", event.line)
     }
     let process: Int32
     if let value = fields.process {
-      guard event.isText(value) || event.kind(value) == .integer else {
+      guard event.isText(value) || event.kind(value) == .integer || event.kind(value) == .number else {
         throw error("the process \(event.shown(value)) is neither a number nor a name", event.line)
       }
-      process = processes.number(of: event.text(value))
+      process = processes.number(of: value, in: event)
     } else {
       // Each operation gets a process of its own. Only while none overlap is it clear which one a completion ends.
       if begins, case .busy? = running.last {
@@ -232,7 +231,8 @@ struct HistoryBuilder {
   }
 
   var processAdvice: String {
-    "say which field does: --field process=\(otherFields.count == 1 ? otherFields[0] : "NAME")"
-      + (otherFields.count > 1 ? " (they have \(otherFields.prefix(8).joined(separator: ", ")))" : "")
+    let names = unused.names
+    return "say which field does: --field process=\(names.count == 1 ? names[0] : "NAME")"
+      + (names.count > 1 ? " (they have \(names.joined(separator: ", ")))" : "")
   }
 }

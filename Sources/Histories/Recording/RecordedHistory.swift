@@ -135,6 +135,8 @@ public struct RecordedHistory: Sendable {
   /// What the accounts of a bank begin with, by their keys; nil if only reads tell.
   var initialBalances: [Int]?
   var allowsNegativeBalances = false
+  /// Whether a drain returned a set, so that the order of its dequeues is made up.
+  var hasUnorderedDrains = false
   /// Workloads only: each operation as the file has it.
   var calls: [WrittenCall] = []
   /// Kafka only: what each operation did.

@@ -152,9 +152,10 @@ extension HistoryReport {
     for (index, row) in wrapped(violation.summaryBesideEdges, first: head.count).enumerated() {
       lines.append(index == 0 ? "  \(names)\(anomaly): \(row)" : "    " + row)
     }
-    // What edges lead to is more important than the rest, which they refer to.
+    // What edges lead to is more important than the rest. Of the rest, the last operations are nearest to the break.
     let inCycle = Set(violation.edges.flatMap { [$0.from, $0.to] })
-    let operations = violation.core.filter(inCycle.contains) + violation.core.filter { !inCycle.contains($0) }
+    let operations =
+      violation.core.filter(inCycle.contains) + violation.core.reversed().filter { !inCycle.contains($0) }
     let keys = history.sharedKeys(violation.core)
     var rows = operations.map { operation in
       (operation, "\(label(operation)) \(history.process(operation)): \(history.line(operation, keys: keys))")

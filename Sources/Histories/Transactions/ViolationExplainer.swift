@@ -11,7 +11,9 @@ struct ViolationExplainer {
     let historyIndices = few.historyIndices.map(Int.init)
     guard few.count <= 40, let found = CycleFinder(few, level).find(isStopped: isStopped) else {
       return Violation(
-        core: historyIndices, summary: "no order of \(historyIndices.count) transactions explains what they read")
+        core: historyIndices,
+        summary: "no order of \(historyIndices.count) transactions explains what they read"
+          + (few.count > 40 ? "; fewer may be enough" : ""))
     }
     var violation = violation(cycle: found.cycle, in: few)
     violation.core = historyIndices

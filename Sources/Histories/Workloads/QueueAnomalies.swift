@@ -1,6 +1,6 @@
 /// Lost, stale, duplicated and unexpected elements of a queue, whatever their order, as in Jepsen's `total-queue`.
 ///
-/// An element is lost if it was never dequeued, although the history ends with a dequeue that found the queue empty.
+/// An element is lost if it was never dequeued, although a later drain, or the last dequeue, found the queue empty.
 /// O(n log n).
 struct QueueAnomalies {
   private struct Element {
@@ -64,7 +64,9 @@ struct QueueAnomalies {
           summary: "\(name) was dequeued \(state.takes.count) times, and enqueued \(counted(state.puts.count, "time"))")
       }
     }
+    // Of equal values, the dequeues may have taken those whose enqueues ended first.
     let certain = state.puts.filter { operations[$0].span.outcome == .ok }
+      .sorted { operations[$0].span.end < operations[$1].span.end }
     queues[Int(element.key)].left += certain.dropFirst(state.takes.count).map { (element, $0) }
     guard state.puts.count == 1, let put = certain.first, let take = state.takes.first else { return }
     let empty = queues[Int(element.key)].empty
@@ -84,7 +86,9 @@ struct QueueAnomalies {
   private mutating func findLost(_ queue: Queue) {
     let (history, operations) = (history, operations)
     // A dequeue that overlaps the last empty one may have come before it.
-    guard let last = queue.empty.last, queue.lastTake < operations[last].span.end else {
+    guard
+      let last = queue.empty.last(where: { operations[$0].span.isFinal || queue.lastTake < operations[$0].span.end })
+    else {
       return list.gap = "the queue still has \(counted(queue.left.count, "element")): end the history with a drain"
     }
     let missed = queue.left.filter { operations[$0.put].span.end < operations[last].span.begin }
@@ -104,7 +108,8 @@ struct QueueAnomalies {
         let others = "; nobody returned \(counted(missed.count, "element")), and \(unknown) cannot have taken them all"
         return Violation(
           core: [put, last],
-          summary: "\(history.label(last)) found the queue empty, though nobody dequeued \(name)"
+          summary:
+            "\(history.label(last)) found the queue empty, though nobody dequeued the \(name) of \(history.label(put))"
             + (queue.unknownTakes > 0 ? others : ""))
       }
     }

@@ -111,7 +111,9 @@ struct HistoryCommand: AsyncParsableCommand, TimeLimited {
     else { return models }
     let known = Lattice.models(of: history).entries.map(\.model.name).joined(separator: ", ")
     throw CommandError(
-      .usage, "--model \(other.name): \(path) is a history of type \(history.typeName); it can be checked for \(known)")
+      .usage,
+      "--model \(other.name): \(path) is a history of type \(history.typeName); it can be checked for \(known) (see --type)"
+    )
   }
 
   private func read(_ path: String, name: String, until deadline: ContinuousClock.Instant?) throws(CommandError)
