@@ -44,14 +44,19 @@ extension ObjectHistory {
           lastWrites[effect.kind == .write ? effect.value : effect.other] = index
         }
       }
+      ending = withoutUnnoticed(ending)
       // Each earlier value that somebody needs may still be there.
       let needed = Set(ending.effects.filter { $0.kind != .write }.map(\.value))
+      var window = ObjectPart()
       for (value, index) in lastWrites.sorted(by: { $0.value < $1.value }) where needed.contains(value) {
         var write = part.effects[index]
         (write.kind, write.value, write.other) = (.write, value, 0)
-        ending.append(part.historyIndices[index], write, Interval(begin: start - 1, end: start - 1, isRequired: false))
+        window.append(part.historyIndices[index], write, Interval(begin: start - 1, end: start - 1, isRequired: false))
       }
-      if case .impossible = search(ending, most: Self.mostConfigurations, isStopped: isStopped) { return ending }
+      for index in ending.effects.indices {
+        window.append(ending.historyIndices[index], ending.effects[index], ending.intervals[index])
+      }
+      if case .impossible = search(window, most: Self.mostConfigurations, isStopped: isStopped) { return window }
     }
     return part
   }

@@ -83,7 +83,7 @@ struct ObjectHistory {
   }
 
   /// Leaves out what has an unknown outcome and puts values there that no other operation needs.
-  private func withoutUnnoticed(_ part: ObjectPart) -> ObjectPart {
+  func withoutUnnoticed(_ part: ObjectPart) -> ObjectPart {
     guard [.register, .casRegister, .queue, .stack].contains(type), history.object == nil,
       part.intervals.contains(where: { !$0.isRequired })
     else { return part }

@@ -68,13 +68,3 @@ extension RecordedHistory {
 
   fileprivate var hasDrains: Bool { (0..<count).dropFirst().contains { span($0).begin == span($0 - 1).begin } }
 }
-
-/// `500 ns`, `1.5 ms`.
-func formatted(nanoseconds: Int) -> String {
-  var (unit, name) = (1, "ns")
-  for (next, text) in [(1000, "µs"), (1_000_000, "ms"), (1_000_000_000, "s")] where nanoseconds >= next {
-    (unit, name) = (next, text)
-  }
-  let tenths = unit == 1 ? 0 : nanoseconds / (unit / 10) % 10
-  return "\(nanoseconds / unit)\(tenths == 0 ? "" : ".\(tenths)") \(name)"
-}

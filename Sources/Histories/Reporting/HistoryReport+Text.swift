@@ -167,7 +167,7 @@ extension HistoryReport {
     let shownRows =
       rows.count + edges.count <= most ? rows.count : max(1, min(rows.count, most - min(edges.count, most / 2) - 1))
     let omitted = rows.count - shownRows
-    rows = rows.prefix(shownRows).sorted { history.span($0.0).begin < history.span($1.0).begin }
+    rows = rows.prefix(shownRows).sorted { (history.span($0.0).begin, $0.0) < (history.span($1.0).begin, $1.0) }
     let leftForEdges = max(0, most - rows.count - (omitted > 0 ? 1 : 0))
     if edges.count > leftForEdges { edges = Array(edges.prefix(leftForEdges)) }
     let width = min(rows.map { $0.1.count }.max() ?? 0, 100)

@@ -1,5 +1,3 @@
-import DistCheckRuntime
-
 /// The result of checking one file: which consistency models hold, which do not, and why.
 public struct HistoryReport: Sendable {
   /// The file, as the user named it.
@@ -93,15 +91,4 @@ extension Violation {
     let reasons = edges.map(\.reason).joined(separator: "; ")
     return reasons.isEmpty ? summary : summary.replacing(": \(reasons)", with: "")
   }
-}
-
-/// `1,204 operations`, `1 operation`.
-func counted(_ count: Int, _ noun: String) -> String {
-  "\(groupedDigits(count)) \(noun)\(count == 1 ? "" : noun.hasSuffix("s") ? "es" : "s")"
-}
-
-/// `a`, `a and b`, `a, b and c`.
-func enumerated(_ words: [String]) -> String {
-  guard words.count > 1 else { return words.first ?? "" }
-  return words.dropLast().joined(separator: ", ") + " and " + words.last!
 }

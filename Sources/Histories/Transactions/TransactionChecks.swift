@@ -50,7 +50,10 @@ public struct TransactionChecks {
       case .holds: continue
       case .stopped: return .unknown("stopped before the search was over")
       case .broken(let core):
-        return .violated(ViolationExplainer(relations: relations, level: weaker).violation(core, isStopped: isStopped))
+        // A weaker level gives a simpler explanation, unless it needs a long chain that the level itself does not.
+        let explained = core.count > 40 ? level : weaker
+        return .violated(
+          ViolationExplainer(relations: relations, level: explained).violation(core, isStopped: isStopped))
       }
     }
     return ambiguity.map { .unknown($0) } ?? .holds
