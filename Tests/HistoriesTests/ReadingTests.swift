@@ -119,7 +119,7 @@ import Testing
   /// The same stale read in each format.
   @Test(arguments: [
     "0\t:invoke\t:write\t1\n0\t:ok\t:write\t1\n:nemesis\t:info\t:kill\t#<a thing>\n1  :invoke :read nil\n1  :ok :read nil  all (well",
-    "Process,Type,F,Value\n0,invoke,write,1\n0,ok,write,1\n1,invoke,read,\n1,ok,read,",
+    "Process,Type,F,Value,ERROR\n0,invoke,write,1\n0,ok,write,1\n1,invoke,read,\n1,ok,read,",
     "client;type;f;value;time;process\nx;invoke;write;\"[1, 2, 3]\";0.5;0\nx;ok;write;OK;0.75;0\nx;invoke;read;;1.0;1\nx;ok;read;null;1.5;1",
     "# a note\n" + Script.edn("0 write 1; 1 read nil").replacing("{", with: "#jepsen.history.Op {"),
     [

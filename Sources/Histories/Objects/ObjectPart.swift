@@ -34,6 +34,8 @@ struct ObjectHistory {
   /// Whether the objects are registers that are read and written, for which most models are defined.
   var hasRegisters: Bool { type == .register && history.workload == nil }
 
+  var keyCount: Int { Int(operations.lazy.map(\.key).max() ?? -1) + 1 }
+
   /// Nothing where the history has transactions.
   init?(_ history: RecordedHistory) {
     guard case .operations(let operations) = history.content else { return nil }

@@ -18,6 +18,8 @@ struct CSVEvents {
     names = table.names.map { ReadingOptions.Field(rawValue: $0.lowercased())?.rawValue ?? $0 }
   }
 
+  var hasTypeColumn: Bool { names.contains("type") }
+
   mutating func take(_ line: UnsafeRawBufferPointer, _ number: Int, _ events: inout EventParser) throws(LogError) {
     let (row, first) = open.take().map { ($0.text + [10] + line, $0.line) } ?? (Array(line), number)
     guard let cells = table.cells(of: row) else {

@@ -135,8 +135,8 @@ struct HistoryReader {
     default: break
     }
     if JepsenLog.event(line, isTable: true) != nil { return .jepsenTable }
-    if JepsenLog.isLine(line) { return .jepsenLog }
     table = CSVEvents(header: line)
+    if table?.hasTypeColumn != true, JepsenLog.isLine(line) { return .jepsenLog }
     guard table != nil else {
       throw events.builder.error("this is no history in JSON, EDN, CSV, or the text of Jepsen, Plume or AWDIT", number)
     }

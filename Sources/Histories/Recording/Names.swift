@@ -60,7 +60,8 @@ public struct Names: Sendable {
 
   public subscript(number: Int32) -> String {
     if number < 0 { return number == Self.none ? initialText : "?" }
-    return String(decoding: bytes[range(number)], as: UTF8.self)
+    // A program that builds a history by itself need not name its values.
+    return number < count ? String(decoding: bytes[range(number)], as: UTF8.self) : String(number)
   }
 
   private func range(_ number: Int32) -> Range<Int> {

@@ -26,7 +26,7 @@ struct QueueAnomalies {
 
   init(_ objects: ObjectHistory) {
     (history, operations, latencies) = (objects.history, objects.operations, Latencies(objects.history))
-    queues = Array(repeating: Queue(), count: history.keys.count)
+    queues = Array(repeating: Queue(), count: objects.keyCount)
     var (elements, order) = ([KeyedValue: Element](), [KeyedValue]())
     for (index, operation) in operations.enumerated() where operation.span.outcome != .failed {
       let (effect, key) = (Effect(operation), Int(operation.key))

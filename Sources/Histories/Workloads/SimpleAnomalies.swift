@@ -11,7 +11,7 @@ extension ObjectHistory {
       events.append((operation.span.begin, index, false))
       if operation.span.outcome == .ok { events.append((operation.span.end, index, true)) }
     }
-    var sums = [Sums](repeating: Sums(), count: history.keys.count)
+    var sums = [Sums](repeating: Sums(), count: keyCount)
     var atBeginning: [Int: Sums] = [:]
     var (list, hasReads) = (AnomalyList(), false)
     for (_, index, isEnd) in events.sorted(by: { $0.moment < $1.moment }) {
