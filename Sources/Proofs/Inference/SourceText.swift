@@ -48,7 +48,7 @@ struct SourceText {
     }
   }
 
-  /// Without an alias, the name has the sizes of this model in it.
+  /// A type that the source never spells has the sizes of this model in its name.
   func name(of type: String) -> String {
     // Swift would read `<-` as an operator.
     aliases.reduce(type) { $0.replacing($1.type, with: $1.name) }.replacing("<-", with: "< -")
