@@ -29,7 +29,7 @@ import Testing
             s.n += 1
             if trouble == .effect && s.n == 4 && twice && isOther { s.holder = true }
             if trouble == .endless && s.n == 6 { while s.holder == nil {} }
-            if trouble == .fails && s.n == 5 { assert(twice) }
+            if trouble == .fails && s.n == 5 && isOther { precondition(twice) }
           }
           Action("Down") { s in s.n == 7 && (trouble != .guards || isOther) } then: { s in s.n = 2 }
         }
