@@ -29,6 +29,7 @@ extension ModelRun {
       var exhibit = Exhibit(
         title: isViolated ? Self.violation(property.kind, property.name) : "reaches \"\(property.name)\"",
         specification: specification, model: report.model, trace: trace, remarks: trace.reasons)
+      if isViolated { exhibit.outcome = Exhibit.outcome(violating: property.name, property.kind.rawValue) }
       guard isViolated && report.fault == nil && property.name == shown else { return exhibit }
       exhibit.remarks += report.exclusions(.plain) + report.refusal(.plain)
       exhibit.replayCommand = replayCommand
@@ -81,7 +82,8 @@ extension ModelRun {
       exhibits.append(
         Exhibit(
           title: violation, specification: specification, model: report.model, trace: trace,
-          remarks: (report.shortening().map { [$0] } ?? []) + trace.reasons, replayCommand: replayCommand))
+          remarks: (report.shortening().map { [$0] } ?? []) + trace.reasons, replayCommand: replayCommand,
+          outcome: Exhibit.outcome(violating: property.name, property.kind.rawValue)))
       if status == .passed { continue }
       findings.append(
         Finding(
@@ -123,7 +125,12 @@ extension ModelRun {
     exhibits = [
       Exhibit(
         title: verdict.isEmpty ? "an execution" : verdict, specification: specification, model: replay.model,
-        trace: replay.trace, remarks: replay.trace.reasons)
+        trace: replay.trace, remarks: replay.trace.reasons,
+        outcome: replay.fault != nil
+          ? ".fails"
+          : replay.violated.first.flatMap {
+            Exhibit.outcome(violating: $0, replay.trace.loop != nil ? "temporal" : $0 == "deadlock" ? $0 : "always")
+          })
     ]
   }
 
@@ -158,7 +165,8 @@ extension ModelRun {
       exhibits.insert(
         Exhibit(
           title: "fails", specification: specification, model: model ?? "", trace: trace,
-          remarks: [(fault.line.map { "\(specification):\($0): " } ?? "") + message], replayCommand: replayCommand),
+          remarks: [(fault.line.map { "\(specification):\($0): " } ?? "") + message], replayCommand: replayCommand,
+          outcome: ".fails"),
         at: 0)
     }
     if status == .passed { return }

@@ -95,4 +95,6 @@ public struct Exhibit {
   public var remarks: [String] = []
   /// The command that replays the execution.
   public var replayCommand: String?
+  /// What a scenario with these steps has to expect, as Swift source: `.deadlocks`.
+  var outcome: String?
 }

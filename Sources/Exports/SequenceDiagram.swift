@@ -28,15 +28,18 @@ public struct SequenceDiagram: Equatable {
     processes = Self.sorted(
       interactions.flatMap { interaction in
         [interaction.process].compactMap { $0 }
-          + (interaction.received + interaction.sent).flatMap { [$0.sender, $0.receiver].compactMap { $0 } }
+          + (interaction.received + interaction.dropped + interaction.sent).flatMap { [$0.sender, $0.receiver].compactMap { $0 } }
       })
     let processIndices = Dictionary(uniqueKeysWithValues: processes.enumerated().map { ($1, $0) })
     owners = interactions.map { $0.process.flatMap { processIndices[$0] } }
     /// A message that does not say where it goes has no receiver before it is read.
     var sent: [(message: Interaction.Message, sender: Int?, step: Int, wasRead: Bool)] = []
     for (step, interaction) in interactions.enumerated() {
-      for message in interaction.received {
-        let candidates = sent.indices.filter { sent[$0].message == message }
+      for (position, message) in (interaction.received + interaction.dropped).enumerated() {
+        // A message that stays on its network can have another receiver each time.
+        let alike = sent.indices.filter { sent[$0].message.text == message.text && sent[$0].message.sender == message.sender }
+        let exact = alike.filter { sent[$0].message.receiver == message.receiver }
+        let candidates = exact.isEmpty ? alike : exact
         guard let index = candidates.first(where: { !sent[$0].wasRead }) ?? candidates.last else { continue }
         sent[index].wasRead = true
         guard let sender = sent[index].sender,
@@ -45,7 +48,7 @@ public struct SequenceDiagram: Equatable {
         messages.append(
           Message(
             text: message.text, sender: sender, receiver: receiver, sentAt: sent[index].step, receivedAt: step,
-            isLost: ["loss", "overflow"].contains(trace.steps[step].fault)))
+            isLost: position >= interaction.received.count || ["loss", "overflow"].contains(trace.steps[step].fault)))
       }
       for message in interaction.sent {
         sent.append((message, message.sender.flatMap { processIndices[$0] } ?? owners[step], step, false))

@@ -52,6 +52,8 @@ public enum Event: Codable, Sendable {
     public var isSymmetric: Bool
     /// Whether it is checked only where it is asked for.
     public var isNightly: Bool
+    /// Whether it is a scenario, which needs no search.
+    package var isScenario: Bool?
     /// Why its constants are not known.
     public var failure: Failure?
 

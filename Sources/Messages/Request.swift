@@ -221,6 +221,8 @@ public struct Request: Codable, Sendable {
     public var isChanged: Bool
     /// The active mutant among those that `distcheck mutate` has written into the specification; 0 for none.
     public var mutant = 0
+    /// The scenario or the token at whose end the model is to begin.
+    package var start: String?
 
     public init(
       model: Int, name: String, constants: [Constant] = [], faults: String? = nil, shownValues: [String]? = nil,
@@ -280,6 +282,8 @@ public struct Request: Codable, Sendable {
     public var witnesses: [String] = []
     /// Whether only the ends of long traces are wanted, as text shows them.
     package var abridgesTraces: Bool?
+    /// Whether to look into what makes the state space large, even if the search is not stopped.
+    package var analyzesSize: Bool?
 
     public init() {}
   }

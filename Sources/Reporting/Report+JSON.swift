@@ -30,6 +30,9 @@ extension Report {
       "strategy": .string(strategy.rawValue),
       "reductions": .array(reductions.map { .string($0) }), "unvalidated": .array(unvalidatedParts.map { .string($0) }),
       "lossy": loss?.json ?? .null,
+      "ghosts": .array(ghosts.map { .object(["name": .string($0.name), "stored": .boolean($0.isStored)]) }),
+      "view": JSON(view), "from": JSON(start), "size": size?.json ?? .null,
+      "scenario": scenario.map { .object(["steps": .integer($0.steps), "trace": $0.trace?.json ?? .null]) } ?? .null,
       "properties": .array(properties.map(\.json)),
       "actions": .array(actions.map { $0.json(knowsDepths: spilledBytes == 0) }),
       "error": fault?.json ?? .null,
@@ -81,6 +84,12 @@ extension Report {
     reductions = json["reductions"].array.compactMap(\.string)
     unvalidatedParts = json["unvalidated"].array.compactMap(\.string)
     loss = Loss(json["lossy"])
+    ghosts = json["ghosts"].array.map { GhostField(name: $0["name"].string ?? "", isStored: $0["stored"].boolean ?? true) }
+    (view, start) = (json["view"].string, json["from"].string)
+    size = json["size"].isNull ? nil : SizeAnalysis(json["size"])
+    scenario = json["scenario"]["steps"].integer.map {
+      Scenario(steps: $0, trace: json["scenario"]["trace"].isNull ? nil : Trace(json["scenario"]["trace"]))
+    }
     strategy = json["strategy"].named() ?? .breadthFirst
     sums = json["sums"].array.map { $0.array.compactMap(\.string) }
     actions = json["actions"].array.map { Action($0) }
@@ -255,7 +264,7 @@ extension Report.Trace {
     }
     var json = JSON.object([
       "token": .string(token), "loop": JSON(loop), "steps": .array(steps),
-      "reasons": .array(reasons.map { .string($0) }),
+      "reasons": .array(reasons.map { .string($0) }), "declaration": JSON(declaration),
     ])
     if omittedSteps > 0 { json = json.with("omittedSteps", .integer(omittedSteps)) }
     return simplicity.map { json.with("simplicity", $0.json) } ?? json
@@ -264,7 +273,7 @@ extension Report.Trace {
   public init(_ json: JSON) {
     token = json["token"].string ?? ""
     reasons = json["reasons"].array.compactMap(\.string)
-    loop = json["loop"].integer
+    (loop, declaration) = (json["loop"].integer, json["declaration"].string)
     omittedSteps = json["omittedSteps"].integer ?? 0
     simplicity = json["simplicity"].isNull ? nil : Simplicity(json["simplicity"])
     steps = json["steps"].array.map { Report.Step($0) }
@@ -294,7 +303,8 @@ extension Report.Step {
       "action": JSON(action), "arguments": .array(arguments), "title": .string(title),
       "fault": JSON(fault), "changes": .array(changes.map(\.json)), "fairness": .array(fairness.map { .string($0) }),
       "process": JSON(interaction.process), "sent": .array(interaction.sent.map(\.json)),
-      "received": .array(interaction.received.map(\.json)), "state": state,
+      "received": .array(interaction.received.map(\.json)), "dropped": .array(interaction.dropped.map(\.json)),
+      "tick": .boolean(isTick), "state": state,
     ])
     return lines.isEmpty
       ? json : json.with("lines", .array(lines.map(\.json)))
@@ -310,6 +320,8 @@ extension Report.Step {
     interaction.process = json["process"].string
     interaction.sent = json["sent"].array.map { Interaction.Message($0) }
     interaction.received = json["received"].array.map { Interaction.Message($0) }
+    interaction.dropped = json["dropped"].array.map { Interaction.Message($0) }
+    isTick = json["tick"].boolean ?? false
     state = json["state"]
     lines = json["lines"].array.map { Report.Line($0) }
   }

@@ -7,8 +7,9 @@ extension Report {
     let lossy = loss == nil ? "" : " in a lossy search"
     let found =
       switch verdict {
-      case .holds: "holds" + inEnvironment + leftOut
-      case .violated: violation + lossy + inEnvironment
+      case .holds where scenario != nil: "happens as written"
+      case .holds: "holds" + fromStart + inEnvironment + leftOut + (view.map { ", if the view \"\($0)\" is right" } ?? "")
+      case .violated: violation + lossy + fromStart + inEnvironment
       case .specificationError:
         // Without a trace, nothing else says where.
         "fails\(lossy): \(fault.map(failure) ?? "")"
@@ -30,6 +31,8 @@ extension Report {
   private func failure(_ fault: Fault) -> String {
     fault.trace == nil || fault.message.hasPrefix("it ") ? "\(fault.place): \(fault.message)" : fault.message
   }
+
+  private var fromStart: String { start.map { " from \"\($0)\" on" } ?? "" }
 
   /// The number of faults under which the verdict applies.
   var inEnvironment: String {
@@ -60,6 +63,11 @@ extension Report {
 
   private var violation: String {
     let name = violatedProperty?.name ?? ""
+    if let scenario, scenario.trace == nil {
+      let step = "step \(scenario.steps + 1), "
+      let isStep = name.hasPrefix(step) && name.hasSuffix(", is enabled")
+      return "does not happen as written: " + (isStep ? "\(name.dropLast("enabled".count))not enabled" : "\"\(name)\" is false")
+    }
     return switch violatedProperty?.kind {
     case .deadlock: "deadlock"
     case .sometimes: "never reached: \"\(name)\""
@@ -88,6 +96,7 @@ extension Report {
 
   /// How much was explored, in one line.
   public func counts() -> String {
+    if let steps = scenario?.steps { return "a scenario, \(grouped(steps)) \(steps == 1 ? "step" : "steps") taken" }
     var parts = [
       "\(grouped(distinctStates)) \(reductions.contains("symmetry") ? "orbits" : "distinct")"
         + (reductions.contains("partial-order") ? " in a reduced search" : ""),
@@ -101,6 +110,7 @@ extension Report {
 
   /// Further remarks: unmet expectations, actions that are never enabled, states that were left out.
   public func remarks(_ style: Style) -> [String] {
+    if let scenario, scenario.trace == nil, expectation.outcome == "holds" { return [] }
     var remarks = expectation.mismatches.filter { _ in verdict != .inconclusive }.map { style.red($0) }
     for count in faults?.fewest?.dropFirst() ?? [] { remarks.append("or with \(count)") }
     for property in properties where property.kind == .sometimes && property.verdict == .violated {
@@ -111,7 +121,12 @@ extension Report {
       guard expectation.outcome == "violates \"\(property.name)\"", verdict == .holds else { continue }
       remarks.append(style.dim("expected \(expectation.outcome), which was left out"))
     }
+    if scenario != nil { return remarks }
     remarks += temporalRemarks(style)
+    for (isStored, note) in [(false, "left out of the search"), (true, "stored with each state")] {
+      let names = ghosts.filter { $0.isStored == isStored }.map(\.name)
+      if !names.isEmpty { remarks.append(style.dim("ghost fields \(note): \(names.joined(separator: ", "))")) }
+    }
     if isComplete && verdict == .inconclusive && properties.contains(where: { $0.verdict == .holds }) {
       remarks.append(style.dim("every other property holds"))
     }
@@ -284,13 +299,16 @@ extension Report.Trace {
     let width = "\(length)".count
     let left = Self.shownAtEachEnd..<max(Self.shownAtEachEnd, length - Self.shownAtEachEnd)
     var lines: [String] = []
-    for index in 0..<length {
+    let runs = isFull || !left.isEmpty ? [:] : runsOfTicks
+    let firsts = Dictionary(uniqueKeysWithValues: runs.map { ($1, $0) })
+    let folded = Set(runs.flatMap { $0..<$1 })
+    for index in 0..<length where !folded.contains(index) {
       if (!isFull || omittedSteps > 0) && left.contains(index) {
         if index == left.lowerBound { lines.append(style.dim("… \(grouped(left.count)) steps; shown by --full")) }
         if index == loop { lines.append(style.bold("from state \(index + 1) on, again and again:")) }
         continue
       }
-      let step = steps[index < left.lowerBound ? index : index - omittedSteps]
+      let step = firsts[index].map { folding($0...index) } ?? steps[index < left.lowerBound ? index : index - omittedSteps]
       let number = "\(index + 1)"
       let padding = String(repeating: " ", count: width - number.count)
       lines.append(

@@ -50,6 +50,22 @@ public struct Report: Equatable, Sendable {
   /// The actions and properties that allocate on the heap each time they are evaluated.
   public var allocations: [Allocation]
   public var expectation: Expectation
+  package var ghosts: [GhostField] = []
+  /// The view on which the verdict rests.
+  package var view: String?
+  /// The scenario or the token at whose end the search began.
+  package var start: String?
+  /// Which fields make the state space large, if that was looked into.
+  package var size: SizeAnalysis?
+  /// Nil for a search.
+  package var scenario: Scenario?
+
+  package struct Scenario: Equatable, Sendable {
+    /// How many of its steps were taken.
+    package var steps: Int
+    /// Nil where it has not come to its end.
+    package var trace: Trace?
+  }
 
   public struct Property: Equatable, Sendable {
     public var name: String
@@ -117,6 +133,8 @@ public struct Report: Equatable, Sendable {
     public var simplicity: Simplicity?
     /// How many steps are missing in the middle of `steps`. Only a trace that is to become text lacks any.
     var omittedSteps = 0
+    /// The specification with its constants as Swift source: `Raft<3>(maxTerm: 2)`.
+    package var declaration: String?
 
     /// How many steps text shows at each end of a long trace.
     static let shownAtEachEnd = 100
@@ -135,6 +153,8 @@ public struct Report: Equatable, Sendable {
     public var fairness: [String]
     /// The process that takes the step, and the messages that it sends and receives.
     public var interaction = Interaction()
+    /// Whether it only lets time pass.
+    package var isTick = false
     public var state: JSON
     /// The whole state as lines of path and text.
     public var lines: [Line]
@@ -223,6 +243,8 @@ extension Report {
         trace: $0.trace.map { Trace($0, isAbridged: abridgesTraces) })
     }
     faults = result.faults
+    (ghosts, view, start, size) = (result.ghosts, result.view, result.start, result.size)
+    scenario = result.scenarioSteps.map { Scenario(steps: $0, trace: result.scenarioTrace.map { Trace($0) }) }
     self.allocations = allocations.map { Allocation(place: $0.place, line: nil, frames: $0.frames) }
   }
 
@@ -268,7 +290,7 @@ extension Report.Trace {
   init(_ trace: DistCheckCore.Trace, isAbridged: Bool) {
     token = trace.token.description
     loop = trace.loop
-    reasons = trace.reasons
+    (reasons, declaration) = (trace.reasons, trace.system?.declaration)
     simplicity = trace.simplicity
     omittedSteps = isAbridged ? max(0, trace.steps.count - 2 * Self.shownAtEachEnd) : 0
     let kept =
@@ -282,7 +304,7 @@ extension Report.Trace {
       return Report.Step(
         action: step.action, arguments: step.arguments.map { JSON($0) }, title: step.title,
         fault: step.fault?.name, changes: step.changes.map { Report.Change($0) }, fairness: step.fairness,
-        interaction: interaction, state: state, lines: step.state.map { Report.Line.all(of: $0) } ?? [])
+        interaction: interaction, isTick: step.isTick, state: state, lines: step.state.map { Report.Line.all(of: $0) } ?? [])
     }
   }
 }

@@ -30,14 +30,19 @@ extension Checker {
       case .fault(let fault) where !fault.isEndless:
         for index in properties { result.properties[index].verdict = .inconclusive }
         // A counterexample that was found stays the verdict.
-        if result.counterexample == nil { report(fault, in: &result) }
+        if result.counterexample == nil { report(fault, at: "a state that the search had left out", in: &result) }
         return
       case .fault, .stopped: return leaveOut(ce_interrupted() ? .interrupt : .timeout)
       }
     }
     for index in properties {
       guard case .possible(let holds) = system.properties[index].predicate else { continue }
-      var goals = graph.holding(holds)
+      var goals: [Bool]
+      do {
+        goals = try resultCatchingFaults { () throws(Never) in graph.holding(holds) }.get()
+      } catch {
+        return report(error, at: "property \"\(system.properties[index].name)\"", in: &result)
+      }
       for node in graph.outside { goals[node] = true }
       guard let lost = graph.reaching(goals).firstIndex(of: false) else { continue }
       result.properties[index].verdict = .violated
@@ -48,7 +53,7 @@ extension Checker {
 
   /// Reports an evaluation error in a state that the search has left out. A reduced search can pass by a full
   /// container, so a search without reduction looks for the trace.
-  private func report(_ fault: SpecificationFault, in result: inout CheckResult) {
+  private func report(_ fault: SpecificationFault, at place: String, in result: inout CheckResult) {
     if system.relation != nil {
       var checker = self
       checker.system.relation = nil
@@ -58,7 +63,7 @@ extension Checker {
       result.fault = unreduced.fault
       result.elapsed += unreduced.elapsed
     }
-    result.fault = result.fault ?? CheckResult.Fault(fault: fault, place: "a state that the search had left out")
+    result.fault = result.fault ?? CheckResult.Fault(fault: fault, place: place)
     (result.verdict, result.isComplete) = (.specificationError, false)
     for index in result.properties.indices where result.properties[index].verdict != .leftOut {
       (result.properties[index].verdict, result.properties[index].trace) = (.inconclusive, nil)

@@ -35,20 +35,23 @@ public struct Checker {
 
   /// - Parameter checkpoints: Of a folder that is taken already.
   private func check(taking checkpoints: CheckpointSchedule?) -> CheckResult {
-    withFaultFindings {
-      var result = explore(taking: checkpoints)
-      checkPossibilities(&result)
-      minimizeWithoutSymmetry(&result)
-      addReasons(&result)
-      return result
-    }
+    withFaultFindings { abstractly { checker, _ in checker.completed(checker.explore(taking: checkpoints)) } }
   }
 
-  /// A result, with what became of the budget for faults.
+  /// A result of a search, with what needs a search of its own.
+  private func completed(_ result: CheckResult) -> CheckResult {
+    var result = result
+    checkPossibilities(&result)
+    minimizeWithoutSymmetry(&result)
+    return result
+  }
+
+  /// A result, with the reasons for its violations and what became of the budget for faults.
   private func withFaultFindings<Failure: Error>(
     _ search: () throws(Failure) -> CheckResult
   ) throws(Failure) -> CheckResult {
     var result = try search()
+    addReasons(&result)
     result.faults = system.faultLimits.map { limits in
       FaultFindings(budget: limits.budget, isLimited: !limits.refusedKinds.isEmpty || result.isReduced)
     }
@@ -87,6 +90,7 @@ public struct Checker {
     do throws(FileError) {
       if let checkpoint = options.checkpoint {
         checkpoints = if let taken { taken } else { try CheckpointSchedule(checkpoint, resumes: false) }
+        checkpoints?.notes = checkpoint.notes
       }
       if let folder = options.spillFolder { spill = try Spill(folder: folder, isNameless: options.checkpoint == nil) }
       spill?.frontierShare = options.thresholds.itemShare
@@ -111,36 +115,42 @@ public struct Checker {
   ///
   /// - Throws: `FileError` when the checkpoint is torn, or does not belong to this system.
   public func resume(from folder: String) throws(FileError) -> CheckResult {
-    let packing = system.packing
     guard CheckpointFile.isOurs(CheckpointFile.path(in: folder)) != nil else {
       throw FileError(folder, reason: "there is no checkpoint here")
     }
     // From before it is read on, nobody else is to go on from it.
     let checkpoints = try CheckpointSchedule(
       options.checkpoint ?? CheckpointOptions(folder: folder), resumes: true)
+    defer { withExtendedLifetime(checkpoints) {} }
     var reader = try CheckpointReader(folder: folder)
-    for _ in 0..<(try reader.readCount("the number of notes")) { _ = try reader.readText() }
+    var notes: [String] = []
+    for _ in 0..<(try reader.readCount("the number of notes")) { notes.append(try reader.readText()) }
     if reader.isOfFirstFormat {
       try reader.removeSpillOfFirstFormat(in: options.spillFolder)
       return check(taking: checkpoints)
     }
+    restoreErasure(from: notes)
+    return try withFaultFindings { () throws(FileError) in
+      try abstractly { checker, isFirst throws(FileError) in
+        // Once more is kept of a state, the stored ones are of no use.
+        checker.completed(isFirst ? try checker.goOn(&reader, checkpoints) : checker.explore(taking: checkpoints))
+      }
+    }
+  }
+
+  private func goOn(_ reader: inout CheckpointReader, _ checkpoints: CheckpointSchedule) throws(FileError) -> CheckResult {
+    let packing = system.packing
     guard try reader.readWords() == CheckpointIdentity(system, packing).words else {
       throw FileError(reader.path, reason: "the checkpoint belongs to another specification, or to other constants")
     }
     let spill = try reader.openSpill()
     spill?.frontierShare = options.thresholds.itemShare
     guard let (store, arena) = compactStore(packing, isReviewed: false) else { return CheckResult(noMemoryFor: system) }
-    defer { withExtendedLifetime(checkpoints) {} }
+    checkpoints.notes = options.checkpoint?.notes ?? []
     let disk = Disk(store: store, spill: spill, checkpoints: options.checkpoint == nil ? nil : checkpoints)
-    return try withFaultFindings { () throws(FileError) in
-      var result = try search(packing, store, arena, disk) { search throws(FileError) in
-        try search.readCheckpoint(&reader)
-        search.goOn()
-      }
-      checkPossibilities(&result)
-      minimizeWithoutSymmetry(&result)
-      addReasons(&result)
-      return result
+    return try search(packing, store, arena, disk) { search throws(FileError) in
+      try search.readCheckpoint(&reader)
+      search.goOn()
     }
   }
 
@@ -238,6 +248,12 @@ public struct Checker {
   /// - Throws: `ReplayFailure` when the token does not fit the system.
   public func replay(_ token: ReplayToken) throws(ReplayFailure) -> Replay {
     guard system.accepts(token) else { throw .otherSystem }
+    guard system.erasure != nil || system.abstractView != nil else { return try replayExactly(token) }
+    if token.loop == nil, let replay = try? replayExactly(token) { return replay }
+    return try replayAbstractly(token)
+  }
+
+  func replayExactly(_ token: ReplayToken) throws(ReplayFailure) -> Replay {
     if let loop = token.loop { return try replay(Lasso(path: token.path, loop: loop)) }
     var path = token.path
     var outcome: Result<Trace, ReplayFailure>?

@@ -26,17 +26,13 @@ extension TransitionSystem {
       kind: .hidden(
         Layout.Field(name: "faults", offset: offset, layout: counts),
         behind: Layout.Field(name: "state", offset: 0, layout: layout)))
-    var system = TransitionSystem(
-      constants: constants, layout: whole,
-      initialStates: initialStates.map { $0 + [UInt64](repeating: 0, count: whole.words - layout.words) },
-      actions: actions.map { action in
-        var action = action
-        action.expand = limits.limiting(action, kinds, offset: offset)
-        return action
-      },
-      properties: properties, isWithinConstraint: isWithinConstraint, mayStop: mayStop,
-      interchangeable: interchangeable, isSymmetric: isSymmetric)
-    system.flawOfSymmetry = flawOfSymmetry
+    var system = self
+    system.setLayout(
+      whole, initialStates: initialStates.map { $0 + [UInt64](repeating: 0, count: whole.words - layout.words) })
+    for (index, action) in actions.enumerated() {
+      system.actions[index].expand = limits.limiting(action, kinds, offset: offset)
+    }
+    system.relation = nil
     system.ownLayout = ownLayout ?? layout
     system.faultLimits = limits
     return system

@@ -58,18 +58,24 @@ extension Layout {
     }
   }
 
+  /// The kinds of identities that can be in a value, or index a part of it.
+  package var identityKinds: [IdentityKind] {
+    let parts: [Layout] =
+      switch kind {
+      case .integer, .ordinal, .subset: []
+      case .enumeration(let enumeration): enumeration.cases.compactMap(\.payload)
+      case .record(let fields): fields.map(\.layout)
+      case .map(_, let value): [value]
+      case .list(let list): [list.element]
+      case .packet(let from, let to, let body): [from, to, body].map(\.layout)
+      case .hidden(let hidden, let shown): [hidden, shown].map(\.layout)
+      }
+    let all = [identity].compactMap { $0 } + ([domain?.layout].compactMap { $0 } + parts).flatMap(\.identityKinds)
+    return all.reduce(into: []) { if !$0.contains($1) { $0.append($1) } }
+  }
+
   /// Whether identities of some of the kinds can be in a value, or index a part of it.
   package func contains(anyOf kinds: [IdentityKind]) -> Bool {
-    if let identity { return kinds.contains(identity) }
-    if let domain, domain.layout.contains(anyOf: kinds) { return true }
-    return switch kind {
-    case .integer, .ordinal, .subset: false
-    case .enumeration(let enumeration): enumeration.cases.contains { $0.payload?.contains(anyOf: kinds) ?? false }
-    case .record(let fields): fields.contains { $0.layout.contains(anyOf: kinds) }
-    case .map(_, let value): value.contains(anyOf: kinds)
-    case .list(let list): list.element.contains(anyOf: kinds)
-    case .packet(let from, let to, let body): [from, to, body].contains { $0.layout.contains(anyOf: kinds) }
-    case .hidden(let hidden, let shown): [hidden, shown].contains { $0.layout.contains(anyOf: kinds) }
-    }
+    identityKinds.contains(where: kinds.contains)
   }
 }

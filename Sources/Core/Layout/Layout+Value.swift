@@ -27,6 +27,19 @@ extension Layout {
     }
   }
 
+  /// The element of a list that begins at an offset in a value. The list is a field, or a field of a field.
+  package func element(at offset: Int, in address: UnsafeRawPointer) -> Value? {
+    let fields: [Field]
+    switch kind {
+    case .list(let list): return list.element.value(at: address + offset)
+    case .record(let all): fields = all
+    case .hidden(_, let shown): fields = [shown]
+    default: return nil
+    }
+    let field = fields.first { ($0.offset..<$0.offset + $0.layout.size).contains(offset) }
+    return field.flatMap { $0.layout.element(at: offset - $0.offset, in: address + $0.offset) }
+  }
+
   /// How many changes `Value.changes` sees between two values without padding.
   package func changeCount(from before: UnsafeRawPointer, to after: UnsafeRawPointer) -> Int {
     switch kind {

@@ -14,6 +14,7 @@ public struct Layout {
   public var domain: Domain?
   /// What it means that a value has no elements, where that says little by itself: `nothing explains the answers`.
   public var emptyMeans: String?
+  package var feature: Feature?
 
   public indirect enum Kind {
     case integer(isSigned: Bool)

@@ -150,6 +150,17 @@ public struct CheckResult {
   public var faults: FaultFindings?
   /// What was still running when the search was stopped, and was given up: `action Up`, `property "calm"`.
   public var unfinished: String?
+  package var ghosts: [GhostField] = []
+  /// The view on which the verdict rests.
+  package var view: String?
+  /// The scenario or the token at whose end the search began.
+  package var start: String?
+  /// For a scenario, which is no search: how many of its steps were taken.
+  package var scenarioSteps: Int?
+  /// For a scenario that has come to its end: its execution.
+  package var scenarioTrace: Trace?
+  /// What makes the state space large, if that was looked into.
+  package var size: SizeAnalysis?
   /// Whether the search was given up, as if it had been killed.
   package var isAbandoned = false
   /// Whether `fault` is one of distcheck, not of the specification.
@@ -193,6 +204,7 @@ extension CheckResult {
     isSymmetric = system.isSymmetric
     isReduced = system.relation != nil
     sums = []
+    start = system.start
     constants = system.constants
     properties =
       system.properties.map { Property(name: $0.name, location: $0.location, kind: $0.kind, verdict: .inconclusive) }

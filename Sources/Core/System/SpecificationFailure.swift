@@ -55,6 +55,21 @@ public func catchingFaults(_ body: @escaping () -> Void) throws(SpecificationFau
   if fault.kind != CE_OK { throw SpecificationFault(fault) }
 }
 
+/// Runs code of the specification that may also throw.
+package func resultCatchingFaults<Success, Failure: Error>(
+  _ body: @escaping () throws(Failure) -> Success
+) throws(SpecificationFault) -> Result<Success, Failure> {
+  var result: Result<Success, Failure>?
+  try catchingFaults {
+    do throws(Failure) {
+      result = .success(try body())
+    } catch {
+      result = .failure(error)
+    }
+  }
+  return result!
+}
+
 /// The same for a trial, of which nobody asks why it has failed.
 public func ignoringFaults(_ body: @escaping () -> Void) { _ = guarded(body, wantsFrames: false) }
 

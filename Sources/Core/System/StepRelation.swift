@@ -76,6 +76,8 @@ public struct StepRelation: Sendable {
   public var guards: [[Int]]
   /// The steps that are several instances.
   public var groups: Steps
+  /// What the formulas say is read. Without it, a reduced search erases nothing.
+  package var accesses: StateAccesses?
 
   public init(actions: [Action], count: Int) {
     self.actions = actions

@@ -7,7 +7,7 @@ public struct TransitionSystem {
   /// How a state's bytes are to be read.
   public var layout: Layout
   /// How states are stored.
-  @usableFromInline package let packing: Packing
+  @usableFromInline package private(set) var packing: Packing
   /// The initial states, each `layout.words` words.
   public var initialStates: [[UInt64]]
   public var actions: [ActionTable]
@@ -31,7 +31,19 @@ public struct TransitionSystem {
   /// What the budget for faults allows, where there is one.
   public internal(set) var faultLimits: FaultLimits?
   /// How the specification's own state is to be read, where something else lies behind it.
-  var ownLayout: Layout?
+  package var ownLayout: Layout?
+  /// What a search can leave out of its states; nil where the specification has neither ghost fields nor roles.
+  package var erasure: (any Erasure)?
+  /// The view that a search is to apply.
+  package var abstractView: AbstractView?
+  /// Of a system to which a view was applied: tests the view near a state.
+  package var flawOfView: (([UInt64]) -> Flaw?)?
+  /// Where counters are renumbered: the states of an execution with numbers that grow. Nil where they grow too large.
+  package var growth: ((_ initial: [UInt64], [Path.Choice]) -> [[UInt64]]?)?
+  /// The scenario or the token at whose end the system begins, instead of in the specification's initial states.
+  package var start: String?
+  /// The specification with its constants, as Swift source.
+  package var declaration: String?
 
   public init(
     constants: [(name: String, value: Value)], layout: Layout, initialStates: [[UInt64]], actions: [ActionTable],
@@ -51,6 +63,13 @@ public struct TransitionSystem {
     self.interchangeable = interchangeable
     self.isSymmetric = isSymmetric
   }
+
+  /// Reads and stores states in another way.
+  package mutating func setLayout(_ layout: Layout, initialStates: [[UInt64]]) {
+    self.layout = layout
+    packing = Packing(layout)
+    self.initialStates = initialStates.map { packing.canonical($0) }
+  }
 }
 
 /// A value that is calculated from a state, for people.
@@ -65,6 +84,9 @@ public struct StateView {
 }
 
 extension TransitionSystem {
+  /// The states of a path with the numbers that traces show for counters; nil where those are the numbers that are stored.
+  func growingStates(_ path: Path) -> [[UInt64]]? { growth?(initialStates[path.initial], path.choices) }
+
   /// A state as traces show it: what is stored, and then the views.
   package func shownValue(of state: [UInt64]) -> Value {
     let value = layout.value(at: state)
@@ -125,6 +147,13 @@ public struct ActionTable {
   public var flaw: () -> String?
   /// The types of its parameters: those of one type are known by the same bytes, whichever action they belong to.
   public var parameterTypes: [Any.Type]
+  /// Who takes an instance, where the specification says so.
+  package var actor: ((_ state: UnsafeRawPointer, _ ordinal: Int, _ arguments: [Value]) -> String)?
+  /// Of a step of a program or a service: the offset in the state of the message that an instance takes, if it takes one.
+  /// It drops all other messages that it removes.
+  package var messageOffset: ((_ state: UnsafeRawPointer, _ ordinal: Int) -> Int?)?
+  /// Whether it only lets time pass.
+  package var isTick = false
 
   public init(
     name: String, location: SourceLocation, isOptional: Bool = false, expand: @escaping Expand,

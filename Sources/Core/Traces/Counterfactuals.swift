@@ -164,12 +164,17 @@ final class Counterfactuals {
   /// With which values an action would happen, `phase[rm0] were working`: those of as few parts as possible, and nil if it takes
   /// more than two.
   ///
-  /// - Parameter action: One that is not enabled, by its number.
-  func condition(for action: Int) -> String? {
+  /// - Parameters:
+  ///   - action: One that is not enabled, by its number.
+  ///   - counts: Which of its instances are meant.
+  func condition(
+    for action: Int, where counts: @escaping (Path.Choice, UnsafePointer<UInt64>) -> Bool = { _, _ in true }
+  ) -> String? {
     let scan = SuccessorScan(system)
     defer { scan.deallocate() }
     let isEnabled: (UnsafeRawPointer) -> Bool = { state in
-      !scan.forEachSuccessor(of: state.assumingMemoryBound(to: UInt64.self), action: action) { _, _ in false }
+      let state = state.assumingMemoryBound(to: UInt64.self)
+      return !scan.forEachSuccessor(of: state, action: action) { choice, _ in !counts(choice, state) }
     }
     guard var found = enabling(isEnabled) else { return nil }
     for index in found.indices { found = smallest(index, of: found, isEnabled) }

@@ -67,13 +67,15 @@ public struct GuidedExecution {
   ///
   /// - Parameter limit: No more than these.
   public func steps(atMost limit: Int) -> [Step] {
-    let value = system.shownValue(of: state)
+    let shown = shownState
+    let value = system.shownValue(of: shown)
     return successors(atMost: limit).map { choice, next, failure in
       let action = system.actions[choice.action]
+      let after = next.map { system.shownValue(of: GuidedExecution(self, choice, $0).shownState) }
       return Step(
-        action: action.name, arguments: action.arguments(state, choice.ordinal),
+        action: action.name, arguments: action.arguments(shown, choice.ordinal),
         fault: action.fault(of: choice.ordinal, in: state),
-        changes: next.map { Value.changes(from: value, to: system.shownValue(of: $0)) } ?? [], failure: failure,
+        changes: after.map { Value.changes(from: value, to: $0) } ?? [], failure: failure,
         isWithinConstraint: next.map { isWithinConstraint($0) } ?? true,
         token: next == nil
           ? token(of: path, failing: choice) : token(of: Path(initial: path.initial, choices: path.choices + [choice])))
@@ -92,7 +94,19 @@ public struct GuidedExecution {
     return conditions
   }
 
-  private typealias Successor = (choice: Path.Choice, state: [UInt64]?, failure: String?)
+  /// The state with the numbers that a trace shows for its counters.
+  private var shownState: [UInt64] { system.growingStates(path)?.last ?? state }
+
+  typealias Successor = (choice: Path.Choice, state: [UInt64]?, failure: String?)
+
+  func successors(matching pattern: StepPattern) -> [Successor] {
+    let shown = shownState
+    let actions = system.actions.map { pattern.concerns($0.name) }
+    return successors(atMost: 1_000_000).filter { choice, _, _ in
+      actions[choice.action]
+        && pattern.matches(system.actions[choice.action].name, title: system.title(of: choice, in: shown))
+    }
+  }
 
   private func successors(atMost limit: Int) -> [Successor] {
     let found = SuccessorList()
@@ -148,18 +162,13 @@ public struct GuidedExecution {
   public func following(_ titles: some Sequence<String>) -> GuidedExecution {
     var execution = self
     for title in titles {
-      let next = execution.successors(atMost: 10_000).first { choice, state, _ in
-        let action = system.actions[choice.action]
-        return state != nil
-          && TransitionSystem.title(action.name, action.arguments(execution.state, choice.ordinal)) == title
-      }
-      guard let next else { break }
+      guard let next = execution.successors(matching: StepPattern(title)).first(where: { $0.state != nil }) else { break }
       execution = GuidedExecution(execution, next.choice, next.state!)
     }
     return execution
   }
 
-  private init(_ execution: GuidedExecution, _ choice: Path.Choice, _ state: [UInt64]) {
+  init(_ execution: GuidedExecution, _ choice: Path.Choice, _ state: [UInt64]) {
     system = execution.system
     path = Path(initial: execution.path.initial, choices: execution.path.choices + [choice])
     self.state = state

@@ -1,11 +1,11 @@
 /// Who takes a step, and which messages come and go with it: what a sequence diagram shows.
 ///
-/// Both follow from the types of the specification. Processes are identities that have entries in maps, or that messages go
-/// to: a step is taken by the one among its arguments, or by the one whose entry alone it changes. Messages are what lies in a
-/// `Network`.
+/// Programs, services and `by` say who takes a step. For other actions it follows from the types of the specification: a step
+/// is taken by the process among its arguments, or by the one whose entry in a map alone it changes. Messages are what lies in
+/// a `Network`.
 public struct Interaction: Equatable, Sendable {
   public struct Message: Equatable, Sendable {
-    /// Nil where the message does not say.
+    /// Nil where neither the message nor the trace says.
     public var sender: String?
     public var receiver: String?
     public var text: String
@@ -22,161 +22,123 @@ public struct Interaction: Equatable, Sendable {
   public var sent: [Message] = []
   /// Those that the step takes off a network, or reads there.
   public var received: [Message] = []
+  /// Replies that nobody will read, because the step has ended their call.
+  package var dropped: [Message] = []
 
   public init() {}
+
+  /// The name of the one who answers messages where the specification gives it no identity.
+  static let server = "server"
+  /// The address of a service that any process of a role can answer.
+  package static let anyServer = "any"
 }
 
 extension Trace {
-  /// One for each step. Linear in the length of the trace and the size of a state.
+  /// One for each step. Linear in the length of the trace, the size of a state, and the number of messages on their way.
   public var interactions: [Interaction] {
     guard let system else { return steps.map { _ in Interaction() } }
-    let finder = InteractionFinder(system)
-    return steps.indices.map { index in
-      guard index > 0, let before = steps[index - 1].state else { return Interaction() }
-      return finder.interaction(of: steps[index], from: before)
-    }
+    var conversation = Conversation(InteractionFinder(system))
+    for (index, step) in steps.enumerated() { conversation.add(step, from: index > 0 ? steps[index - 1].state : nil) }
+    return conversation.finished()
   }
 }
 
-package struct InteractionFinder {
-  private typealias Part = (layout: Layout, before: Value, after: Value)
-
-  private let system: TransitionSystem
-  /// The Swift types of identities, by name: of all, and of those that are processes.
-  private var identities: Set<String> = []
-  private var processes: Set<String> = []
-  /// What the parameters of an action say of who takes it.
-  private struct Roles {
-    /// How its message lies on the network, if it takes one.
-    var message: Layout?
-    /// The first parameter that is a process.
-    var process: Int?
-  }
-  private var roles: [String: Roles] = [:]
-
-  package init(_ system: TransitionSystem) {
-    self.system = system
-    collect(system.layout)
-    if processes.isEmpty { processes = identities }
-    for action in system.actions {
-      roles[action.name] = Roles(
-        message: action.takesMessage == nil
-          ? nil : messageLayout(in: system.layout, named: action.parameterTypes.first),
-        process: action.parameterTypes.firstIndex { processes.contains("\($0)") })
-    }
+/// Follows messages through a trace, and gives those without addresses the processes that send and receive them.
+private struct Conversation {
+  private struct Flight {
+    var letter: InteractionFinder.Letter
+    /// Where it stands among the interactions.
+    var sentAt: (step: Int, position: Int)
+    var removedAt: (step: Int, position: Int, isDropped: Bool)?
   }
 
-  private mutating func collect(_ layout: Layout) {
-    if layout.identity != nil { identities.insert(layout.typeName) }
-    if let domain = layout.domain { collect(domain.layout) }
-    switch layout.kind {
-    case .integer, .ordinal, .subset: break
-    case .enumeration(let enumeration): for case let payload? in enumeration.cases.map(\.payload) { collect(payload) }
-    case .record(let fields): for field in fields { collect(field.layout) }
-    case .map(_, let value):
-      if let key = layout.domain?.layout { noteProcess(key) }
-      collect(value)
-    case .list(let list): collect(list.element)
-    case .packet(let from, let to, let body):
-      for end in [from, to] { noteProcess(end.layout) }
-      collect(body.layout)
-    case .hidden(_, let shown): collect(shown.layout)
-    }
-  }
+  private let finder: InteractionFinder
+  private var interactions: [Interaction] = []
+  private var underWay: [Flight] = []
+  /// Those whose receiver is unknown, because they were lost.
+  private var lost: [Flight] = []
+  /// By case of a message, who has received such messages.
+  private var receivers: [String: Set<String>] = [:]
 
-  private mutating func noteProcess(_ layout: Layout) {
-    if layout.identity != nil { processes.insert(layout.typeName) }
-  }
+  init(_ finder: InteractionFinder) { self.finder = finder }
 
-  func interaction(of step: Trace.Step, from before: Value) -> Interaction {
+  mutating func add(_ step: Trace.Step, from before: Value?) {
+    guard let before else { return interactions.append(Interaction()) }
+    let exchange = finder.exchange(of: step, from: before)
     var interaction = Interaction()
-    guard let action = system.actions.first(where: { $0.name == step.action }) else { return interaction }
-    var owners: [String] = []
-    if let after = step.state {
-      compare((system.layout, before, after), &interaction, &owners)
+    let isLoss = step.fault == .loss || step.fault == .overflow
+    interaction.process = isLoss && !exchange.isNamed ? nil : process(of: exchange, isFault: step.fault != nil)
+    let number = interactions.count
+    for (position, letter) in exchange.received.enumerated() {
+      let receiver = isLoss ? nil : interaction.process
+      interaction.received.append(remove(letter, by: receiver, at: (number, position, false)))
     }
-    if let found = message(action, step.arguments), !interaction.received.contains(found) {
-      interaction.received.insert(found, at: 0)
+    for (position, letter) in exchange.dropped.enumerated() {
+      interaction.dropped.append(remove(letter, by: nil, at: (number, position, true)))
     }
-    interaction.process = process(action, step.arguments) ?? (owners.count == 1 ? owners[0] : nil)
-    return interaction
+    for (position, letter) in exchange.sent.enumerated() {
+      interaction.sent.append(letter.message)
+      interaction.sent[position].sender = letter.message.sender ?? interaction.process
+      underWay.append(Flight(letter: letter, sentAt: (number, position)))
+    }
+    interactions.append(interaction)
   }
 
-  /// Who takes a step from one state to another.
-  package func process(of choice: Path.Choice, from before: [UInt64], to after: [UInt64]) -> String? {
-    let action = system.actions[choice.action]
-    let arguments = action.arguments(before, choice.ordinal)
-    if let process = process(action, arguments) { return process }
-    let step = Trace.Step(action: action.name, arguments: arguments, state: system.layout.value(at: after), changes: [])
-    return interaction(of: step, from: system.layout.value(at: before)).process
+  /// Who takes a step. One that changes only the entry of the client whose request it takes is the server's.
+  private func process(of exchange: InteractionFinder.Exchange, isFault: Bool) -> String? {
+    if exchange.isNamed { return exchange.process }
+    guard let letter = exchange.received.first, letter.isUnaddressed else {
+      return exchange.process ?? (!isFault && exchange.sent.contains(where: \.isUnaddressed) ? Interaction.server : nil)
+    }
+    let sender = flight(of: letter).flatMap { message(underWay[$0]).sender }
+    guard let process = exchange.process else {
+      return sender == Interaction.server ? finder.processes(in: letter.value).first : Interaction.server
+    }
+    return process == sender ? Interaction.server : process
   }
 
-  /// Who takes it, as far as its arguments tell.
-  private func process(_ action: ActionTable, _ arguments: [Value]) -> String? {
-    if let receiver = message(action, arguments)?.receiver { return receiver }
-    // A message that is only read; to lose one is nobody's step.
-    if action.fault == nil, case .packet(_, let receiver, _)? = arguments.first { return "\(receiver)" }
-    guard let index = roles[action.name]?.process, index < arguments.count else { return nil }
-    return "\(arguments[index])"
+  /// The oldest copy that is on its way.
+  private func flight(of letter: InteractionFinder.Letter) -> Int? {
+    underWay.firstIndex { $0.letter.value == letter.value }
   }
 
-  private func message(_ action: ActionTable, _ arguments: [Value]) -> Interaction.Message? {
-    guard let layout = roles[action.name]?.message, let message = arguments.first else { return nil }
-    return Self.message(message, layout)
+  private func message(_ flight: Flight) -> Interaction.Message {
+    interactions[flight.sentAt.step].sent[flight.sentAt.position]
   }
 
-  /// Notes messages that came and went, and the identities whose entries have changed.
-  private func compare(_ part: Part, _ interaction: inout Interaction, _ owners: inout [String]) {
-    guard part.before != part.after else { return }
-    switch (part.layout.kind, part.before, part.after) {
-    case (.hidden(_, let shown), _, _):
-      compare((shown.layout, part.before, part.after), &interaction, &owners)
-    case (.record(let fields), .record(let old), .record(let new)):
-      for ((field, old), new) in zip(zip(fields, old), new) {
-        compare((field.layout, old.value, new.value), &interaction, &owners)
+  private mutating func remove(
+    _ letter: InteractionFinder.Letter, by receiver: String?, at place: (step: Int, position: Int, isDropped: Bool)
+  ) -> Interaction.Message {
+    var found = letter.message
+    found.receiver = found.receiver ?? receiver
+    if let receiver { receivers[letter.kind, default: []].insert(receiver) }
+    guard let index = flight(of: letter) else { return found }
+    var flight = letter.stays ? underWay[index] : underWay.remove(at: index)
+    (found.sender, found.text) = (message(flight).sender, message(flight).text)
+    if message(flight).receiver == nil {
+      interactions[flight.sentAt.step].sent[flight.sentAt.position].receiver = found.receiver
+    }
+    flight.removedAt = place
+    if found.receiver == nil { lost.append(flight) }
+    return found
+  }
+
+  /// The interactions, in which messages that nobody has received go where they evidently would have gone.
+  mutating func finished() -> [Interaction] {
+    for flight in lost + underWay where flight.letter.canBeReceived && message(flight).receiver == nil {
+      guard let sender = message(flight).sender else { continue }
+      let mentioned = finder.processes(in: flight.letter.value).filter { $0 != sender }
+      let known = receivers[flight.letter.kind] ?? [Interaction.server]
+      let receiver = Set(mentioned).count == 1 ? mentioned[0] : known.count == 1 ? known.first : nil
+      guard receiver != sender else { continue }
+      interactions[flight.sentAt.step].sent[flight.sentAt.position].receiver = receiver
+      guard let (step, position, isDropped) = flight.removedAt else { continue }
+      if isDropped {
+        interactions[step].dropped[position].receiver = receiver
+      } else {
+        interactions[step].received[position].receiver = receiver
       }
-    case (.map(_, let layout), .map(let old), .map(let new)):
-      let isOwned = part.layout.domain?.layout.identity != nil
-      var inner: [String] = []
-      for (old, new) in zip(old, new) where old != new {
-        compare((layout, old.value, new.value), &interaction, &inner)
-        if isOwned { inner = ["\(old.key)"] }  // what one process notes of others is its own
-        owners += inner.filter { !owners.contains($0) }
-      }
-    case (.list(let list), _, _) where list.links != nil:
-      let (old, new) = (part.before.elements, part.after.elements)
-      interaction.sent += Value.difference(new, old).map { Self.message($0, list.element) }
-      interaction.received += Value.difference(old, new).map { Self.message($0, list.element) }
-    default: break
     }
-  }
-
-  /// The layout of a network's messages of this type.
-  private func messageLayout(in layout: Layout, named type: Any.Type?) -> Layout? {
-    guard let type else { return nil }
-    switch layout.kind {
-    case .record(let fields):
-      return fields.lazy.compactMap { messageLayout(in: $0.layout, named: type) }.first
-    case .map(_, let value): return messageLayout(in: value, named: type)
-    case .hidden(_, let shown): return messageLayout(in: shown.layout, named: type)
-    case .list(let list): return list.links != nil && list.element.typeName == "\(type)" ? list.element : nil
-    case .integer, .ordinal, .subset, .enumeration, .packet: return nil
-    }
-  }
-
-  // MARK: Values
-
-  private static func message(_ value: Value, _ layout: Layout) -> Interaction.Message {
-    if case .packet(let from, let to, let body) = value {
-      return Interaction.Message(sender: "\(from)", receiver: "\(to)", text: "\(body)")
-    }
-    // Messages with addresses of their own.
-    func end(_ name: String) -> String? {
-      guard case .record(let fields) = layout.kind, case .record(let values) = value,
-        let index = fields.firstIndex(where: { $0.name == name }), fields[index].layout.identity != nil
-      else { return nil }
-      return "\(values[index].value)"
-    }
-    return Interaction.Message(sender: end("from"), receiver: end("to"), text: "\(value)")
+    return interactions
   }
 }

@@ -50,6 +50,11 @@ public struct ReplayToken: Equatable, CustomStringConvertible {
     description = String(decoding: text, as: UTF8.self)
   }
 
+  /// The same choices in another system.
+  package func forSystem(_ system: TransitionSystem) -> ReplayToken {
+    ReplayToken(path, failing: nil, loop: loop, fingerprint: system.fingerprint)
+  }
+
   /// Reads a token; nil when the text is none.
   public init?(_ text: String) {
     var bytes: [UInt8] = []

@@ -20,7 +20,7 @@ extension Trace {
   private func reasons(against name: String, of system: TransitionSystem) -> [String] {
     let property = system.properties.first { $0.name == name }
     guard loop == nil, property?.refinement == nil, steps.last?.state != nil,
-      let states = try? path.states(in: system), let last = states.last
+      let states = system.growingStates(path) ?? (try? path.states(in: system)), let last = states.last
     else {
       return []
     }

@@ -12,6 +12,10 @@ public struct Trace {
     public var changes: [Change]
     /// On the loop of a lasso: the fairness assumptions that are satisfied here, where they had not been before.
     public var fairness: [String] = []
+    /// What ``ActionTable`` says of the instance.
+    package var actor: String?
+    package var receivedMessage: Value?
+    package var isTick = false
 
     package init(
       action: String? = nil, arguments: [Value], fault: FaultKind? = nil, state: Value? = nil, changes: [Change],
@@ -73,31 +77,50 @@ extension Trace {
     control: UnsafeMutablePointer<SearchControl>? = nil
   ) throws(ReplayFailure) {
     let states = try path.states(in: system, control: control)
-    var value = system.shownValue(of: states[0])
+    let shown = system.growingStates(path) ?? states
+    var value = system.shownValue(of: shown[0])
     steps = [Step(action: nil, arguments: [], state: value, changes: [])]
     self.path = path
     self.system = system
     token = ReplayToken(path, failing: failing, fingerprint: system.fingerprint)
     for (number, choice) in path.choices.enumerated() {
       if control?.pointee.isLeft ?? false { throw .stopped }
-      let after = system.shownValue(of: states[number + 1]).sharing(with: value)
-      steps.append(
-        Step(
-          action: system.actions[choice.action].name,
-          arguments: system.actions[choice.action].arguments(states[number], choice.ordinal),
-          fault: system.actions[choice.action].fault(of: choice.ordinal, in: states[number]), state: after,
-          changes: Value.changes(from: value, to: after)))
+      let after = system.shownValue(of: shown[number + 1]).sharing(with: value)
+      var step = Step(choice, in: shown[number], of: system)
+      (step.state, step.changes) = (after, Value.changes(from: value, to: after))
+      steps.append(step)
       value = after
     }
-    let state = states.last!
-    if let failing {
-      steps.append(
-        Step(
-          action: system.actions[failing.action].name,
-          arguments: system.actions[failing.action].arguments(state, failing.ordinal),
-          fault: system.actions[failing.action].fault(of: failing.ordinal, in: state), state: nil, changes: []))
-    }
-    lastState = state
+    if let failing { steps.append(Step(failing, in: shown.last!, of: system)) }
+    lastState = states.last!
+  }
+
+  /// The same execution with the states of another system, which has more in them.
+  ///
+  /// - Parameter other: The path there.
+  /// - Returns: nil where the other system cannot take the path.
+  package func shown(in system: TransitionSystem, as other: Path) -> Trace? {
+    let failing = steps.last?.state == nil ? token.path.choices.last : nil
+    var found: Trace?
+    ignoringFaults { found = try? Trace(other, of: system, failing: failing) }
+    guard var trace = found else { return nil }
+    for index in steps.indices { trace.steps[index].fairness = steps[index].fairness }
+    (trace.loop, trace.simplicity) = (loop, simplicity)
+    // A loop closes only among the states that were searched.
+    if token.loop != nil { trace.token = token.forSystem(system) }
+    return trace
+  }
+}
+
+extension Trace.Step {
+  /// An instance of an action, without the state that it leads to.
+  init(_ choice: Path.Choice, in state: [UInt64], of system: TransitionSystem) {
+    let (action, ordinal) = (system.actions[choice.action], choice.ordinal)
+    self.init(
+      action: action.name, arguments: action.arguments(state, ordinal), fault: action.fault(of: ordinal, in: state),
+      changes: [])
+    (actor, isTick) = (action.actor?(state, ordinal, arguments), action.isTick)
+    receivedMessage = action.messageOffset?(state, ordinal).flatMap { system.layout.element(at: $0, in: state) }
   }
 }
 

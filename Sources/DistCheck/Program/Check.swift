@@ -25,7 +25,8 @@ public func check<S: Specification>(
   Checker(try specification.lowered(), bounds: bounds).check()
 }
 
-/// Checks a model of a specification, and ignores what the model expects.
+/// Checks a model of a specification, or follows a scenario, and ignores what it expects.
 public func check(_ model: Model, bounds: Bounds = Bounds()) throws(SpecificationError) -> CheckResult {
-  Checker(try model.lowered(), bounds: bounds).check()
+  let system = try model.lowered()
+  return model.script.map { ScriptRun($0, in: system).result } ?? Checker(system, bounds: bounds).check()
 }

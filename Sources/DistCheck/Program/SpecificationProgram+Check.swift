@@ -23,7 +23,7 @@ extension Program {
       options: options)
     checker.wantedWitnesses = Set(request.witnesses)
     checker.onProgress = { [channel] in channel.send(.searched(Event.SearchProgress($0))) }
-    let result: CheckResult
+    var result: CheckResult
     if let folder = request.resumeFolder {
       do { result = try checker.resume(from: folder) } catch {
         throw Event.Failure(status: .usage, message: "\(error)")
@@ -38,6 +38,14 @@ extension Program {
     }
     if result.isEngineFault, let message = result.fault?.fault.message {
       throw .specification(.internalFault, message, model: model)
+    }
+    if request.analyzesSize ?? false, result.fault == nil {
+      result.size = checker.analyzeSize(states: min(result.distinctStates, 2_000_000), within: .seconds(60))
+    } else if [.maxStates, .maxDepth, .timeout, .interrupt, .memory].contains(result.stopReason),
+      result.verdict == .inconclusive, !result.isComplete, result.unfinished == nil, result.distinctStates >= 1_000
+    {
+      // Whoever has stopped the search is waiting.
+      result.size = checker.analyzeSize(states: min(result.distinctStates, 20_000), within: .milliseconds(200))
     }
     let keepsCounts =
       !isChanged && request.fewestFaults == nil && (!request.usesSymmetry || model.isSymmetric)

@@ -19,7 +19,7 @@ extension Program {
   }
 
   private func look(_ system: TransitionSystem, _ model: Model, _ options: Request.Exploring) throws(Event.Failure) {
-    var replay = try replay(options, system)
+    var replay = try replay(options, system, model)
     var execution = GuidedExecution(of: system, replay.trace)
     if !options.titles.isEmpty || options.randomSteps > 0 {
       var generator = SystemRandomNumberGenerator()
@@ -58,8 +58,9 @@ extension Program {
           properties: system.properties.filter { !$0.isTemporal }.map(\.name), search: outcome)))
   }
 
-  private func replay(_ options: Request.Exploring, _ system: TransitionSystem) throws(Event.Failure) -> Replay {
+  private func replay(_ options: Request.Exploring, _ system: TransitionSystem, _ model: Model) throws(Event.Failure) -> Replay {
     guard let text = options.token else {
+      if let execution = try start(in: system, of: model) { return try replay(execution.token, system) }
       guard let execution = try? GuidedExecution(of: system, initial: options.initial) else {
         throw Event.Failure(
           status: .usage,

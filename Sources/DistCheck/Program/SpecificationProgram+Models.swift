@@ -55,13 +55,13 @@ extension Program {
         } catch { failure = .fault(error, in: "its constants cannot be shown", model: model) }
       }
       let sizes = zip(entry.sizeNames, model.sizes).map { JSON.Member(key: $0, value: .integer($1)) }
-      channel.send(
-        .model(
-          Event.ModelDescription(
+      var description = Event.ModelDescription(
             index: index, name: model.name, specification: entry.name, sizes: .object(sizes),
             constants: .object(constants.map { JSON.Member(key: $0.name, value: JSON($0.value)) }),
             expectation: model.expectation.outcome.description, isSymmetric: model.isSymmetric,
-            isNightly: model.isNightly, failure: failure)))
+            isNightly: model.isNightly, failure: failure)
+      description.isScenario = model.script != nil
+      channel.send(.model(description))
     }
   }
 
@@ -93,11 +93,15 @@ extension Program {
   func lower(_ model: Model, of entry: SpecificationProgram.Entry) throws(Event.Failure) -> TransitionSystem {
     channel.send(.began(.start))
     var system: TransitionSystem
+    var declaration: String?
     do { system = try model.lowered() } catch { throw failure(error, of: model) }
+    ignoringFaults { [constants = system.constants] in declaration = model.declaration(with: constants) }
+    system.declaration = declaration
     system.constants =
       zip(entry.sizeNames, model.sizes).map { (name: $0, value: .integer($1)) } + system.constants
     try chooseViews(of: &system, entry)
-    return system
+    if case .explore = request.task { return system }
+    return try started(system, of: model)
   }
 
   /// Leaves out what traces are not to show.

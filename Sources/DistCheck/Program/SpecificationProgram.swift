@@ -85,10 +85,13 @@ struct Program {
       let (entry, model) = try find(subject, in: all)
       let system = try lower(model, of: entry)
       try validateExpectation(of: model, subject, system)
+      if let script = model.script, subject.start == nil { return follow(script, model, system) }
       let chosen = options.usesSymmetry ? try symmetric(system, model, of: entry) : system
       try check(model, try reduced(chosen, model, of: entry, options), options, isChanged: subject.isChanged)
     case .replay(let subject, let token):
       let (entry, model) = try find(subject, in: all)
+      // The model may be one to which the start does not belong.
+      if subject.start != nil, (try? lower(model, of: entry)) == nil { return channel.send(.replayed(Event.Replay(trace: nil))) }
       let system = try lower(model, of: entry)
       try replay(
         token, system, withoutBudget: system.faultLimits == nil ? nil : try lower(model.faults(.unlimited), of: entry))
@@ -108,7 +111,10 @@ struct Program {
     case .explain(let subject, let options):
       let (entry, model) = try find(subject, in: all)
       // A budget lies around the actions, whose own code is what is asked.
-      try explain(try lower(model.faults(.unlimited), of: entry), model, options)
+      var system = try lower(model.faults(.unlimited), of: entry)
+      // So are whole states.
+      (system.erasure, system.abstractView) = (nil, nil)
+      try explain(system, model, options)
     case .explore(let subject, let options):
       let (entry, model) = try find(subject, in: all)
       try explore(try lower(model, of: entry), model, options)

@@ -13,14 +13,18 @@ package struct ModelRunner: Sendable {
   /// The only ones that traces show of the values that are declared with `Show`; empty for all.
   private let shownValues: [String]
 
+  /// The scenario or the token at whose end the models begin.
+  private let start: String?
+
   package typealias Model = Event.ModelDescription
 
   package init(
-    _ file: SpecificationFile, optimization: Optimization, faults: String? = nil, shownValues: [String] = []
+    _ file: SpecificationFile, optimization: Optimization, faults: String? = nil, shownValues: [String] = [],
+    start: String? = nil
   ) throws(CommandError) {
     builds = try Builds(of: file)
     kind = optimization == .never ? .unoptimized : .optimized
-    self.faults = faults
+    (self.faults, self.start) = (faults, start)
     self.shownValues = shownValues
   }
 
@@ -65,9 +69,11 @@ package struct ModelRunner: Sendable {
   // MARK: Running
 
   package func subject(_ model: Model, isChanged: Bool = false) -> Request.Subject {
-    Request.Subject(
+    var subject = Request.Subject(
       model: model.index, name: model.name, faults: faults, shownValues: shownValues.isEmpty ? nil : shownValues,
-      isChanged: isChanged || faults != nil)
+      isChanged: isChanged || faults != nil || start != nil)
+    subject.start = start
+    return subject
   }
 
   /// The program and the subject of a request that give a model other constants.
@@ -150,7 +156,7 @@ package struct ModelRunner: Sendable {
   package func replayCommand(_ constants: [String], _ companions: [String], _ token: String) -> String {
     (["distcheck", Self.quoted(file.path)] + companions.map { "--with \(Self.quoted($0))" }
       + constants.map { "-D \($0)" }
-      + ["--replay", token]).joined(separator: " ")
+      + (start.map { ["--from", Self.quoted($0)] } ?? []) + ["--replay", token]).joined(separator: " ")
   }
 
   package static func quoted(_ path: String) -> String {

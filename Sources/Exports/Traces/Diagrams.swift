@@ -34,11 +34,11 @@ extension Report.Trace {
     var lines = head + names.enumerated().map { participant($0, $1) }
     let everybody = names.count == 1 ? [0] : [0, names.count - 1]
     let isLoop = loop.map { $0 < steps.count - 1 } ?? false
-    for (index, step) in steps.enumerated() {
+    for (index, step, isRun) in foldedSteps {
       for part in diagram.messages where part.receivedAt == index {
         lines.append(message(part.sender, part.receiver, part.isLost ? .lost : .received, part.text))
       }
-      if index > 0 { lines.append(note(diagram.owners[index].map { [$0] } ?? everybody, step.title)) }
+      if index > 0 { lines.append(note((isRun ? nil : diagram.owners[index]).map { [$0] } ?? everybody, step.title)) }
       for part in diagram.messages where part.sentAt == index && part.receivedAt == nil {
         lines.append(message(part.sender, part.receiver, .open, part.text))
       }

@@ -10,8 +10,8 @@ extension Report.Trace {
     let gap = min(32, (width - margin) / max(1, diagram.processes.count))
     // There are too many processes for arrows, so each step gets a line with the name of its process.
     if gap < 6 || diagram.processes.isEmpty {
-      return steps.enumerated().map { index, step in
-        let owner = diagram.owners[index].map { "\(diagram.processes[$0]): " } ?? ""
+      return foldedSteps.map { index, step, isRun in
+        let owner = (isRun ? nil : diagram.owners[index]).map { "\(diagram.processes[$0]): " } ?? ""
         return "\(Self.number(index, margin))\(owner)\(step.title)".visible().clipped(to: width)
       } + endings
     }
@@ -26,7 +26,7 @@ extension Report.Trace {
       header.put(name.visible().clipped(to: gap - 1), at: column)
     }
     var lines = [header.text]
-    for (index, step) in steps.enumerated() {
+    for (index, step, isRun) in foldedSteps {
       for message in diagram.messages where message.receivedAt == index && message.sender != message.receiver {
         var arrow = row()
         arrow.draw(message, from: columns[message.sender], to: columns[message.receiver])
@@ -34,7 +34,7 @@ extension Report.Trace {
       }
       var line = row()
       line.put(Self.number(index, margin), at: 0)
-      line.put(step.title.visible(), of: diagram.owners[index].map { columns[$0] }, from: margin)
+      line.put(step.title.visible(), of: (isRun ? nil : diagram.owners[index]).map { columns[$0] }, from: margin)
       lines.append(line.text)
       if index == loop && index < steps.count - 1 { lines.append("then, again and again:") }
     }

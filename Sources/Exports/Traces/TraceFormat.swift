@@ -2,7 +2,7 @@ import DistCheckReporting
 
 /// A form in which one execution can be written.
 public enum TraceFormat: String, CaseIterable, Sendable {
-  case text, json, itf, mermaid, plantuml, shiviz, dot, markdown
+  case text, json, itf, mermaid, plantuml, shiviz, dot, markdown, scenario
 
   /// The execution as text that ends with a line feed.
   public func text(_ exhibit: Exhibit) -> String {
@@ -16,6 +16,7 @@ public enum TraceFormat: String, CaseIterable, Sendable {
       case .shiviz: exhibit.trace.shiViz
       case .dot: exhibit.trace.dot
       case .markdown: exhibit.trace.markdown
+      case .scenario: exhibit.scenario
       }
     return lines.joined(separator: "\n") + "\n"
   }

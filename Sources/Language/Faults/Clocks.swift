@@ -55,6 +55,7 @@ extension Action {
       name, for: ID<Kind, size>.self, on: Part(path), fairness: fairness, fault: nil, file: file, line: line,
       when: { clocks, node in clocks[node] < end && clocks[node] + 1 - clocks.times.min <= drift },
       then: { clocks, node in clocks[node] += 1 })
+    self = tick()
   }
 
   /// A clock ticks, however far it is ahead: it drifts more than the protocol assumes.

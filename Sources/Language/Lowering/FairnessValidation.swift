@@ -16,6 +16,11 @@ extension TransitionSystem {
           throw .noSuchParameter(action.name, missing)
         }
         try validateInstanceCount(action)
+        if action.chosenTypes?.contains(where: { (try? Layout.of($0))?.has(\.isCounter) ?? false }) ?? false {
+          throw .action(
+            action.name, action.location,
+            reason: "its fairness tells instances apart by a Counter, whose number changes from state to state")
+        }
       }
       guard let group = action.fairness.group else { continue }
       if let first = groups[group] {
@@ -60,7 +65,7 @@ extension ActionTable {
   }
 
   /// The types of the parameters that tell instances apart; nil where the action is fair as a whole.
-  private var chosenTypes: [Any.Type]? {
+  fileprivate var chosenTypes: [Any.Type]? {
     guard case .each(let parameters) = fairness.scope else { return nil }
     return parameters.isEmpty ? parameterTypes : parameters.map { parameterTypes[$0] }
   }

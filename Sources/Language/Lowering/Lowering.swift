@@ -100,7 +100,7 @@ extension Specification {
       properties: { properties(specification) },
       isWithinConstraint: { specification.constraint($0.assumingMemoryBound(to: State.self).pointee) },
       mayStop: { specification.mayStop($0.assumingMemoryBound(to: State.self).pointee) },
-      interchangeable: { specification.interchangeable })
+      interchangeable: { specification.interchangeable }, normalizing: Normalizer.wrap)
   }
 }
 
@@ -119,12 +119,12 @@ extension TransitionSystem {
     initial: @escaping () -> [State], actions: @escaping () -> Actions<State>,
     properties: @escaping () -> Properties<State>,
     isWithinConstraint: @escaping (UnsafeRawPointer) -> Bool, mayStop: @escaping (UnsafeRawPointer) -> Bool,
-    interchangeable: @escaping () -> Interchangeable
+    interchangeable: @escaping () -> Interchangeable, normalizing wrap: Normalizer.Wrapping
   ) throws(SpecificationError) {
-    let layout = try Layout.ofState(State.self)
+    let declaredLayout = try Layout.ofState(State.self)
     var known: [ConstantValue] = []
     var states: [[UInt64]] = []
-    var actionTables: [ActionTable] = []
+    var entries: Actions<State> = []
     var declared: Properties<State> = []
     var kinds: [Layout.IdentityKind] = []
     var assumed: Assumptions = []
@@ -135,20 +135,24 @@ extension TransitionSystem {
         assumed = assumptions()
         broken = assumed.first { !$0.holds() }
         guard broken == nil else { return }
-        states = initial().map { layout.words(of: $0) }
-        actionTables = actions().map(\.table)
+        states = initial().map { declaredLayout.words(of: $0) }
+        entries = actions()
         declared = properties()
         for kind in interchangeable().kinds where !kinds.contains(kind) { kinds.append(kind) }
       }
     } catch { throw .fault(error) }
     if let broken { throw .assumption(broken.name, broken.location) }
-    for action in actionTables { try action.validateParameters() }
+    for entry in entries { try entry.table.validateParameters() }
     if states.isEmpty { throw .noInitialState }
-    if actionTables.isEmpty { throw .noActions }
+    if entries.isEmpty { throw .noActions }
+    let programs = try ProgramLowering(entries.map { ($0.table, $0.declaration) }, declaredLayout, states, mayStop: mayStop)
+    let normalization = try Normalization(programs)
+    let (layout, actionTables) = (normalization.layout, normalization.actions(wrappedBy: wrap))
+    states = normalization.initialStates
     var propertyTables: [PropertyTable] = []
     let views = declared.compactMap(\.view)
-    for property in declared where property.view == nil {
-      propertyTables.append(try property.lowered(actionTables, layout, initialStates: states))
+    for property in declared where property.view == nil && property.abstractView == nil {
+      propertyTables.append(try normalization.adapted(try property.lowered(actionTables, layout, initialStates: states)))
     }
     for named in [actionTables.map { ($0.name, $0.location) }, propertyTables.map { ($0.name, $0.location) }] {
       var seen: Set<String> = []
@@ -157,9 +161,12 @@ extension TransitionSystem {
     self.init(
       constants: known.map { ($0.name, $0.value) }, layout: layout, initialStates: states, actions: actionTables,
       properties: propertyTables,
-      isWithinConstraint: isWithinConstraint, mayStop: mayStop, interchangeable: kinds)
+      isWithinConstraint: isWithinConstraint, mayStop: programs.mayStop, interchangeable: kinds)
     self.assumptions = assumed.map(\.name)
     self.views = views
+    growth = normalization.growingStates
+    erasure = StateErasure(of: self, programs, normalization.normalizer)
+    try setView(declared.compactMap(\.abstractView))
     let (constants, interchangeable) = (known, kinds)
     flawOfSymmetry = { Self.flawOfSymmetry(interchangeable, layout, constants) }
     try validateFairness()
@@ -171,6 +178,18 @@ extension TransitionSystem {
 }
 
 extension TransitionSystem {
+  /// Applies all views, one after the other.
+  private mutating func setView(_ views: [AbstractView]) throws(SpecificationError) {
+    guard !views.isEmpty else { return }
+    for property in properties {
+      guard case .temporal(let temporal) = property.predicate, temporal.hasSteps else { continue }
+      throw .formula(property.name, property.location, reason: "a formula about steps cannot be checked under a view")
+    }
+    abstractView = AbstractView(name: views.map(\.name).joined(separator: "\" and \"")) { state in
+      for view in views { view.represent(state) }
+    }
+  }
+
   /// Why the states cannot be explored up to an exchange of identities of these kinds; nil when nothing is known against it.
   private static func flawOfSymmetry(
     _ kinds: [Layout.IdentityKind], _ layout: Layout, _ constants: [ConstantValue]

@@ -53,7 +53,10 @@ extension Layout {
     for field in fields {
       do {
         let name = field.name.hasPrefix(".") ? "" : field.name  // elements of a tuple without labels: .0, .1
-        described.append(Field(name: name, offset: field.offset, layout: try of(field.type)))
+        let layout = try of(field.type)
+        // Swift stores a wrapped property under its name with an underscore.
+        let isWrapped = layout.feature == .ghost && name.hasPrefix("_")
+        described.append(Field(name: isWrapped ? String(name.dropFirst()) : name, offset: field.offset, layout: layout))
       } catch { throw error.inside(field.name.hasPrefix(".") ? String(field.name.dropFirst()) : field.name) }
     }
     let size = TypeSize(of: type)
@@ -88,7 +91,7 @@ extension Layout {
 }
 
 /// Size and stride of a type that is known only at run time.
-private struct TypeSize {
+struct TypeSize {
   var size: Int
   var stride: Int
 

@@ -107,18 +107,3 @@ extension StoredProperty {
     } catch { throw ConstantError(name, error.reason) }
   }
 }
-
-/// Runs code of the specification that may also throw.
-package func resultCatchingFaults<Success, Failure: Error>(
-  _ body: @escaping () throws(Failure) -> Success
-) throws(SpecificationFault) -> Result<Success, Failure> {
-  var result: Result<Success, Failure>?
-  try catchingFaults {
-    do throws(Failure) {
-      result = .success(try body())
-    } catch {
-      result = .failure(error)
-    }
-  }
-  return result!
-}

@@ -10,10 +10,10 @@ import DistCheckCore
 
 extension Action {
   /// An action without parameters whose guard finds out what the effect needs.
-  @inlinable @inline(__always)
+  @inlinable @inline(__always) @_disfavoredOverload
   public init<Content>(
     _ name: String,
-    finding: Content.Type, fairness: Fairness = .none, fault: FaultKind? = nil, file: String = #fileID,
+    finding: Content.Type = Content.self, fairness: Fairness = .none, fault: FaultKind? = nil, file: String = #fileID,
     line: Int = #line,
     when content: @escaping (borrowing State) -> Content?,
     then effect: @escaping (inout State, Content) -> Void
@@ -28,10 +28,10 @@ extension Action {
   }
 
   /// An action with a parameter that ranges over a finite type, whose guard finds out what the effect needs.
-  @inlinable @inline(__always)
+  @inlinable @inline(__always) @_disfavoredOverload
   public init<A: Finite, Content>(
     _ name: String, for a: A.Type,
-    finding: Content.Type, fairness: Fairness = .none, fault: FaultKind? = nil, file: String = #fileID,
+    finding: Content.Type = Content.self, fairness: Fairness = .none, fault: FaultKind? = nil, file: String = #fileID,
     line: Int = #line,
     when content: @escaping (borrowing State, A) -> Content?,
     then effect: @escaping (inout State, A, Content) -> Void
@@ -46,10 +46,10 @@ extension Action {
   }
 
   /// An action with two parameters that range over finite types, whose guard finds out what the effect needs.
-  @inlinable @inline(__always)
+  @inlinable @inline(__always) @_disfavoredOverload
   public init<A: Finite, B: Finite, Content>(
     _ name: String, for a: A.Type, _ b: B.Type,
-    finding: Content.Type, fairness: Fairness = .none, fault: FaultKind? = nil, file: String = #fileID,
+    finding: Content.Type = Content.self, fairness: Fairness = .none, fault: FaultKind? = nil, file: String = #fileID,
     line: Int = #line,
     when content: @escaping (borrowing State, A, B) -> Content?,
     then effect: @escaping (inout State, A, B, Content) -> Void
@@ -64,10 +64,10 @@ extension Action {
   }
 
   /// An action with three parameters that range over finite types, whose guard finds out what the effect needs.
-  @inlinable @inline(__always)
+  @inlinable @inline(__always) @_disfavoredOverload
   public init<A: Finite, B: Finite, C: Finite, Content>(
     _ name: String, for a: A.Type, _ b: B.Type, _ c: C.Type,
-    finding: Content.Type, fairness: Fairness = .none, fault: FaultKind? = nil, file: String = #fileID,
+    finding: Content.Type = Content.self, fairness: Fairness = .none, fault: FaultKind? = nil, file: String = #fileID,
     line: Int = #line,
     when content: @escaping (borrowing State, A, B, C) -> Content?,
     then effect: @escaping (inout State, A, B, C, Content) -> Void
@@ -82,10 +82,10 @@ extension Action {
   }
 
   /// An action with four parameters that range over finite types, whose guard finds out what the effect needs.
-  @inlinable @inline(__always)
+  @inlinable @inline(__always) @_disfavoredOverload
   public init<A: Finite, B: Finite, C: Finite, D: Finite, Content>(
     _ name: String, for a: A.Type, _ b: B.Type, _ c: C.Type, _ d: D.Type,
-    finding: Content.Type, fairness: Fairness = .none, fault: FaultKind? = nil, file: String = #fileID,
+    finding: Content.Type = Content.self, fairness: Fairness = .none, fault: FaultKind? = nil, file: String = #fileID,
     line: Int = #line,
     when content: @escaping (borrowing State, A, B, C, D) -> Content?,
     then effect: @escaping (inout State, A, B, C, D, Content) -> Void
@@ -100,10 +100,10 @@ extension Action {
   }
 
   /// An action with five parameters that range over finite types, whose guard finds out what the effect needs.
-  @inlinable @inline(__always)
+  @inlinable @inline(__always) @_disfavoredOverload
   public init<A: Finite, B: Finite, C: Finite, D: Finite, E: Finite, Content>(
     _ name: String, for a: A.Type, _ b: B.Type, _ c: C.Type, _ d: D.Type, _ e: E.Type,
-    finding: Content.Type, fairness: Fairness = .none, fault: FaultKind? = nil, file: String = #fileID,
+    finding: Content.Type = Content.self, fairness: Fairness = .none, fault: FaultKind? = nil, file: String = #fileID,
     line: Int = #line,
     when content: @escaping (borrowing State, A, B, C, D, E) -> Content?,
     then effect: @escaping (inout State, A, B, C, D, E, Content) -> Void
@@ -118,10 +118,10 @@ extension Action {
   }
 
   /// An action with six parameters that range over finite types, whose guard finds out what the effect needs.
-  @inlinable @inline(__always)
+  @inlinable @inline(__always) @_disfavoredOverload
   public init<A: Finite, B: Finite, C: Finite, D: Finite, E: Finite, F: Finite, Content>(
     _ name: String, for a: A.Type, _ b: B.Type, _ c: C.Type, _ d: D.Type, _ e: E.Type, _ f: F.Type,
-    finding: Content.Type, fairness: Fairness = .none, fault: FaultKind? = nil, file: String = #fileID,
+    finding: Content.Type = Content.self, fairness: Fairness = .none, fault: FaultKind? = nil, file: String = #fileID,
     line: Int = #line,
     when content: @escaping (borrowing State, A, B, C, D, E, F) -> Content?,
     then effect: @escaping (inout State, A, B, C, D, E, F, Content) -> Void
@@ -137,10 +137,10 @@ extension Action {
   }
 
   /// An action with seven parameters that range over finite types, whose guard finds out what the effect needs.
-  @inlinable @inline(__always)
+  @inlinable @inline(__always) @_disfavoredOverload
   public init<A: Finite, B: Finite, C: Finite, D: Finite, E: Finite, F: Finite, G: Finite, Content>(
     _ name: String, for a: A.Type, _ b: B.Type, _ c: C.Type, _ d: D.Type, _ e: E.Type, _ f: F.Type, _ g: G.Type,
-    finding: Content.Type, fairness: Fairness = .none, fault: FaultKind? = nil, file: String = #fileID,
+    finding: Content.Type = Content.self, fairness: Fairness = .none, fault: FaultKind? = nil, file: String = #fileID,
     line: Int = #line,
     when content: @escaping (borrowing State, A, B, C, D, E, F, G) -> Content?,
     then effect: @escaping (inout State, A, B, C, D, E, F, G, Content) -> Void
@@ -156,11 +156,11 @@ extension Action {
   }
 
   /// An action with eight parameters that range over finite types, whose guard finds out what the effect needs.
-  @inlinable @inline(__always)
+  @inlinable @inline(__always) @_disfavoredOverload
   public init<A: Finite, B: Finite, C: Finite, D: Finite, E: Finite, F: Finite, G: Finite, H: Finite, Content>(
     _ name: String, for a: A.Type, _ b: B.Type, _ c: C.Type, _ d: D.Type, _ e: E.Type, _ f: F.Type, _ g: G.Type,
     _ h: H.Type,
-    finding: Content.Type, fairness: Fairness = .none, fault: FaultKind? = nil, file: String = #fileID,
+    finding: Content.Type = Content.self, fairness: Fairness = .none, fault: FaultKind? = nil, file: String = #fileID,
     line: Int = #line,
     when content: @escaping (borrowing State, A, B, C, D, E, F, G, H) -> Content?,
     then effect: @escaping (inout State, A, B, C, D, E, F, G, H, Content) -> Void
@@ -178,9 +178,9 @@ extension Action {
 
   /// An action with a parameter that ranges over the elements of a part of the state, whose guard finds out what the effect
   /// needs.
-  @inlinable @inline(__always)
+  @inlinable @inline(__always) @_disfavoredOverload
   public init<Elements: Choosable & BitwiseCopyable, Content>(
-    _ name: String, each path: KeyPath<State, Elements>, finding: Content.Type, fairness: Fairness = .none,
+    _ name: String, each path: KeyPath<State, Elements>, finding: Content.Type = Content.self, fairness: Fairness = .none,
     fault: FaultKind? = nil,
     file: String = #fileID,
     line: Int = #line, when content: @escaping (borrowing State, Elements.Choice) -> Content?,
@@ -197,10 +197,10 @@ extension Action {
 
   /// An action with a parameter over a finite type, and one over the elements of a part of the state that belongs to it,
   /// whose guard finds out what the effect needs.
-  @inlinable @inline(__always)
+  @inlinable @inline(__always) @_disfavoredOverload
   public init<A: Finite, Elements: Choosable, Content>(
     _ name: String, for a: A.Type, each elements: @escaping (borrowing State, A) -> Elements,
-    finding: Content.Type, fairness: Fairness = .none, fault: FaultKind? = nil, file: String = #fileID,
+    finding: Content.Type = Content.self, fairness: Fairness = .none, fault: FaultKind? = nil, file: String = #fileID,
     line: Int = #line,
     when content: @escaping (borrowing State, A, Elements.Choice) -> Content?,
     then effect: @escaping (inout State, A, Elements.Choice, Content) -> Void
@@ -213,10 +213,4 @@ extension Action {
         effect(&s, a, choice, found)
       })
   }
-
-  @available(*, unavailable, message: "an action has a guard and an effect: Action(\"…\") { s in … } then: { s in … }")
-  public init(
-    _ name: String, fairness: Fairness = .none, fault: FaultKind? = nil, file: String = #fileID, line: Int = #line,
-    when isEnabled: @escaping (borrowing State) -> Bool
-  ) { fatalError() }
 }

@@ -67,12 +67,12 @@ extension Action {
       return "fair(for:) says that a parameter is of type \(difference.0), which is of type \(difference.1)"
     }
     table.isFair = { state, k in (earlier?(state, k) ?? true) && holds(state, k) }
-    return Action(table: table)
+    return Action(table: table, declaration: declaration)
   }
 }
 
 /// The values of the parameters of instances, from what tells these apart.
-private struct InstanceArguments {
+struct InstanceArguments {
   private let identity: InstanceIdentity
 
   init(_ identity: InstanceIdentity) { self.identity = identity }

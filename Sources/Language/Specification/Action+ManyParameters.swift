@@ -10,7 +10,7 @@ extension Action {
   public init<A: Finite, B: Finite, C: Finite, D: Finite, E: Finite>(
     _ name: String, for a: A.Type, _ b: B.Type, _ c: C.Type, _ d: D.Type, _ e: E.Type,
     fairness: Fairness = .none, fault: FaultKind? = nil, file: String = #fileID, line: Int = #line,
-    when isEnabled: @escaping (borrowing State, A, B, C, D, E) -> Bool,
+    when isEnabled: @escaping (borrowing State, A, B, C, D, E) -> Bool = { _, _, _, _, _, _ in true },
     then effect: @escaping (inout State, A, B, C, D, E) -> Void
   ) {
     table = ActionTable(name, file, line, fairness, fault, .finite(A.self, B.self, C.self, D.self, E.self)) {
@@ -38,7 +38,7 @@ extension Action {
   public init<A: Finite, B: Finite, C: Finite, D: Finite, E: Finite, F: Finite>(
     _ name: String, for a: A.Type, _ b: B.Type, _ c: C.Type, _ d: D.Type, _ e: E.Type, _ f: F.Type,
     fairness: Fairness = .none, fault: FaultKind? = nil, file: String = #fileID, line: Int = #line,
-    when isEnabled: @escaping (borrowing State, A, B, C, D, E, F) -> Bool,
+    when isEnabled: @escaping (borrowing State, A, B, C, D, E, F) -> Bool = { _, _, _, _, _, _, _ in true },
     then effect: @escaping (inout State, A, B, C, D, E, F) -> Void
   ) {
     table = ActionTable(name, file, line, fairness, fault, .finite(A.self, B.self, C.self, D.self, E.self, F.self)) {
@@ -66,7 +66,7 @@ extension Action {
   public init<A: Finite, B: Finite, C: Finite, D: Finite, E: Finite, F: Finite, G: Finite>(
     _ name: String, for a: A.Type, _ b: B.Type, _ c: C.Type, _ d: D.Type, _ e: E.Type, _ f: F.Type, _ g: G.Type,
     fairness: Fairness = .none, fault: FaultKind? = nil, file: String = #fileID, line: Int = #line,
-    when isEnabled: @escaping (borrowing State, A, B, C, D, E, F, G) -> Bool,
+    when isEnabled: @escaping (borrowing State, A, B, C, D, E, F, G) -> Bool = { _, _, _, _, _, _, _, _ in true },
     then effect: @escaping (inout State, A, B, C, D, E, F, G) -> Void
   ) {
     table = ActionTable(
@@ -97,7 +97,7 @@ extension Action {
     _ name: String, for a: A.Type, _ b: B.Type, _ c: C.Type, _ d: D.Type, _ e: E.Type, _ f: F.Type, _ g: G.Type,
     _ h: H.Type,
     fairness: Fairness = .none, fault: FaultKind? = nil, file: String = #fileID, line: Int = #line,
-    when isEnabled: @escaping (borrowing State, A, B, C, D, E, F, G, H) -> Bool,
+    when isEnabled: @escaping (borrowing State, A, B, C, D, E, F, G, H) -> Bool = { _, _, _, _, _, _, _, _, _ in true },
     then effect: @escaping (inout State, A, B, C, D, E, F, G, H) -> Void
   ) {
     table = ActionTable(

@@ -13,7 +13,7 @@ extension Network {
   }
 
   /// Whether a receipt is one of a message that can be received once more, though it was sent once.
-  @usableFromInline
+  @inlinable @inline(__always)
   func isDuplication(_ ordinal: Int) -> Bool { transport.duplicates && ordinal & 1 == 1 }
 
   /// The message of a receipt, taken off the network unless it stays.
@@ -47,7 +47,7 @@ extension Action {
   public init<let capacity: Int, Message: NetworkMessage>(
     _ name: String, receiving path: WritableKeyPath<State, Network<capacity, Message>>,
     fairness: Fairness = .none, fault: FaultKind? = nil, file: String = #fileID, line: Int = #line,
-    when isEnabled: @escaping (borrowing State, Message) -> Bool,
+    when isEnabled: @escaping (borrowing State, Message) -> Bool = { _, _ in true },
     then effect: @escaping (inout State, Message) -> Void
   ) {
     let (network, messages) = (Part(path), ValueIdentity<Message>())

@@ -13,7 +13,7 @@ extension Action {
   @inlinable @inline(__always)
   public init(
     _ name: String, fairness: Fairness = .none, fault: FaultKind? = nil, file: String = #fileID,
-    line: Int = #line, when isEnabled: @escaping (borrowing State) -> Bool, then effect: @escaping (inout State) -> Void
+    line: Int = #line, when isEnabled: @escaping (borrowing State) -> Bool = { _ in true }, then effect: @escaping (inout State) -> Void
   ) {
     table = ActionTable(name, file, line, fairness, fault, .finite()) { source, buffer, first, limit in
       Self.explore(
@@ -26,7 +26,7 @@ extension Action {
   @inlinable @inline(__always)
   public init<A: Finite>(
     _ name: String, for a: A.Type, fairness: Fairness = .none, fault: FaultKind? = nil, file: String = #fileID,
-    line: Int = #line, when isEnabled: @escaping (borrowing State, A) -> Bool,
+    line: Int = #line, when isEnabled: @escaping (borrowing State, A) -> Bool = { _, _ in true },
     then effect: @escaping (inout State, A) -> Void
   ) {
     table = ActionTable(name, file, line, fairness, fault, .finite(A.self)) { source, buffer, first, limit in
@@ -42,7 +42,7 @@ extension Action {
   public init<A: Finite, B: Finite>(
     _ name: String, for a: A.Type, _ b: B.Type, fairness: Fairness = .none, fault: FaultKind? = nil,
     file: String = #fileID,
-    line: Int = #line, when isEnabled: @escaping (borrowing State, A, B) -> Bool,
+    line: Int = #line, when isEnabled: @escaping (borrowing State, A, B) -> Bool = { _, _, _ in true },
     then effect: @escaping (inout State, A, B) -> Void
   ) {
     table = ActionTable(name, file, line, fairness, fault, .finite(A.self, B.self)) { source, buffer, first, limit in
@@ -58,7 +58,7 @@ extension Action {
   public init<A: Finite, B: Finite, C: Finite>(
     _ name: String, for a: A.Type, _ b: B.Type, _ c: C.Type, fairness: Fairness = .none, fault: FaultKind? = nil,
     file: String = #fileID,
-    line: Int = #line, when isEnabled: @escaping (borrowing State, A, B, C) -> Bool,
+    line: Int = #line, when isEnabled: @escaping (borrowing State, A, B, C) -> Bool = { _, _, _, _ in true },
     then effect: @escaping (inout State, A, B, C) -> Void
   ) {
     table = ActionTable(name, file, line, fairness, fault, .finite(A.self, B.self, C.self)) {
@@ -84,7 +84,7 @@ extension Action {
     _ name: String, for a: A.Type, _ b: B.Type, _ c: C.Type, _ d: D.Type, fairness: Fairness = .none,
     fault: FaultKind? = nil,
     file: String = #fileID,
-    line: Int = #line, when isEnabled: @escaping (borrowing State, A, B, C, D) -> Bool,
+    line: Int = #line, when isEnabled: @escaping (borrowing State, A, B, C, D) -> Bool = { _, _, _, _, _ in true },
     then effect: @escaping (inout State, A, B, C, D) -> Void
   ) {
     table = ActionTable(name, file, line, fairness, fault, .finite(A.self, B.self, C.self, D.self)) {
@@ -182,7 +182,7 @@ extension Action {
   public init<Elements: Choosable & BitwiseCopyable>(
     _ name: String, each path: KeyPath<State, Elements>, fairness: Fairness = .none, fault: FaultKind? = nil,
     file: String = #fileID,
-    line: Int = #line, when isEnabled: @escaping (borrowing State, Elements.Choice) -> Bool,
+    line: Int = #line, when isEnabled: @escaping (borrowing State, Elements.Choice) -> Bool = { _, _ in true },
     then effect: @escaping (inout State, Elements.Choice) -> Void
   ) where Elements.Choice: BitwiseCopyable {
     let (part, choices) = (Part(path), ValueIdentity<Elements.Choice>())
@@ -210,7 +210,7 @@ extension Action {
   public init<A: Finite, Elements: Choosable>(
     _ name: String, for a: A.Type, each elements: @escaping (borrowing State, A) -> Elements,
     fairness: Fairness = .none, fault: FaultKind? = nil, file: String = #fileID, line: Int = #line,
-    when isEnabled: @escaping (borrowing State, A, Elements.Choice) -> Bool,
+    when isEnabled: @escaping (borrowing State, A, Elements.Choice) -> Bool = { _, _, _ in true },
     then effect: @escaping (inout State, A, Elements.Choice) -> Void
   ) where Elements.Choice: BitwiseCopyable {
     let choices = ValueIdentity<Elements.Choice>()

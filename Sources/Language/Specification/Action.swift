@@ -9,6 +9,8 @@ import DistCheckCore
 ///   s.phase[rm] = .prepared
 /// }
 /// ```
+/// An action without a guard is always enabled: `Action("Reset") { s in s.count = 0 }`.
+///
 /// Whatever can be chosen is a parameter: the action has an instance for each combination of their values. Parameters
 /// range over finite types (`for:`), over the elements of a container in the state (`each:`), or over the messages that
 /// can be received (`receiving:`).
@@ -23,10 +25,18 @@ import DistCheckCore
 /// An enabled instance whose effect changes nothing is still a step, and counts as a generated state, as in TLC.
 @frozen
 public struct Action<State: BitwiseCopyable> {
-  @usableFromInline let table: ActionTable
+  @usableFromInline var table: ActionTable
+  @usableFromInline var declaration: ActionDeclaration?
 
   @inlinable @inline(__always)
-  init(table: ActionTable) { self.table = table }
+  init(table: ActionTable, declaration: ActionDeclaration? = nil) { (self.table, self.declaration) = (table, declaration) }
+}
+
+/// What an entry among the actions is, if it is more than its table. Lowering makes the actions that it stands for.
+@usableFromInline
+enum ActionDeclaration {
+  case role(RoleDeclaration)
+  case server(ServiceDeclaration)
 }
 
 /// The actions of a specification, in the order of their declaration.
@@ -125,7 +135,7 @@ extension Parameters {
 }
 
 extension Finite {
-  fileprivate static func value(_ ordinal: Int) -> Value { Value(describing: Self(uncheckedOrdinal: ordinal)) }
+  static func value(_ ordinal: Int) -> Value { Value(describing: Self(uncheckedOrdinal: ordinal)) }
 }
 
 extension ActionTable {

@@ -26,6 +26,8 @@ public struct Model {
   private var hasStrengthenings = false
   /// Whether it may stop in any state: deadlocks are not looked for.
   private(set) var mayStop = false
+  /// Of a scenario, the steps and checks that take the place of a search.
+  package internal(set) var script: Script?
   /// Of a model of other sizes, the one that has given the constants their values; empty of all others.
   var origin: [Model] = []
   /// The type of the specification, of which the constants are stored properties.
@@ -33,7 +35,7 @@ public struct Model {
   /// Shows the constants as the model gives them.
   package let given: (_ body: (UnsafeRawPointer) -> Void) -> Void
   /// Shows the constants as they are where nothing gives them a value.
-  let defaults: (_ body: (UnsafeRawPointer) -> Void) -> Void
+  package let defaults: (_ body: (UnsafeRawPointer) -> Void) -> Void
   /// Erases the types, after a change to the constants in place.
   @usableFromInline let lower: (ConstantChange) throws(SpecificationError) -> TransitionSystem
 
@@ -166,6 +168,8 @@ public struct Model {
     model.mayStop = other.mayStop
     model.faultBudget = other.faultBudget
     model.checked = other.checked
+    // Its checks are compiled for the states of its own sizes.
+    model.script = type == other.type ? other.script : other.script?.withoutChecks
     return model
   }
 

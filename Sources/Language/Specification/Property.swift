@@ -13,6 +13,8 @@ public struct Property<State: BitwiseCopyable> {
     case refinement(RefinementClaim)
     /// Nothing is claimed: a value that traces show.
     case view((UnsafeRawPointer) -> Value)
+    /// The claim that some states behave alike, which a search relies on.
+    case representative((UnsafeMutableRawPointer) -> Void)
   }
 
   @usableFromInline
@@ -41,6 +43,16 @@ public struct Property<State: BitwiseCopyable> {
     isStrengthening = false
   }
 
+  @usableFromInline @inline(never)
+  init(_ name: String, _ file: String, _ line: Int, representing state: @escaping (UnsafeMutableRawPointer) -> Void) {
+    (self.name, location, claim) = (name, SourceLocation(file: file, line: line), .representative(state))
+    isStrengthening = false
+  }
+
+  var abstractView: AbstractView? {
+    if case .representative(let represent) = claim { AbstractView(name: name, represent: represent) } else { nil }
+  }
+
   /// What it adds to the state in traces, if it is that.
   var view: StateView? {
     if case .view(let value) = claim { StateView(name: name, value: value) } else { nil }
@@ -58,7 +70,7 @@ public struct Property<State: BitwiseCopyable> {
     case .refinement(let claim):
       let lowered = try claim.lowered(of: name, at: location)
       (predicate, refinement) = (lowered.predicate(from: initialStates, layout), lowered)
-    case .view: preconditionFailure("\(name) claims nothing")
+    case .view, .representative: preconditionFailure("\(name) claims nothing")
     }
     return PropertyTable(
       name: name, location: location, predicate: predicate, isStrengthening: isStrengthening, refinement: refinement)

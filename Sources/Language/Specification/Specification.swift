@@ -63,6 +63,12 @@ extension Specification {
   public static var models: Models { [] }
 }
 
+extension Specification where State: Variables {
+  /// The state in which every field has its default.
+  @inlinable @inline(__always)
+  public var initial: Initial<State> { [State()] }
+}
+
 /// The initial states of a specification. If there are several, write one a line, or use a loop.
 public typealias Initial<State> = [State]
 

@@ -65,6 +65,15 @@ public struct Bounded<let lower: Int, let upper: Int>: Finite, Hashable, Compara
   public var previous: Self { Self(uncheckedOrdinal: ordinal == 0 ? Self.count - 1 : ordinal - 1) }
 }
 
+/// Ranges of bounded integers can be looped over: `for i in 1...s.length`.
+extension Bounded: Strideable {
+  @inlinable @inline(__always)
+  public func distance(to other: Self) -> Int { other.value - value }
+
+  @inlinable @inline(__always)
+  public func advanced(by distance: Int) -> Self { Self(value + distance) }
+}
+
 extension Bounded: ExpressibleByIntegerLiteral {
   @inlinable @inline(__always)
   public init(integerLiteral value: Int) { self.init(value) }

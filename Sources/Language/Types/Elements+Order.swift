@@ -29,6 +29,21 @@ extension Elements {
     return (index, false)
   }
 
+  /// Restores the order after some elements have become greater. Its loops have fixed indices, which proofs translate best.
+  @inlinable @inline(__always)
+  mutating func sort(droppingCopies: Bool) {
+    for round in 1..<Swift.max(1, count) {
+      for index in 0..<capacity &- round where index &+ 1 < count {
+        let (left, right) = (storage[index], storage[index &+ 1])
+        guard (UnusedBytes.includePadding ? UnusedBytes.compare(left, right) : compareBytes(left, right)) > 0 else { continue }
+        put(right, at: index)
+        put(left, at: index &+ 1)
+      }
+    }
+    guard droppingCopies else { return }
+    for index in (1..<Swift.max(1, count)).reversed() where areSame(index &- 1, index) { remove(at: index) }
+  }
+
   /// Where an element is first, in whatever order; nil when it is not there.
   @inlinable @inline(__always)
   func firstIndex(of element: Element) -> Int? {

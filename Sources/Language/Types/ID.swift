@@ -7,6 +7,8 @@ import DistCheckCore
 /// enum Acceptors {}
 /// typealias Acceptor = ID<Acceptors, 3>
 /// ```
+/// The library has the usual kinds, such as `Nodes`, `Servers`, `Clients` and `Values`, so their identities take one line.
+///
 /// Takes one byte. Identities are 0, 1, … `size - 1`, at most 64 of a kind. Traces call them `a0`, `a1`, …, after the
 /// capital letters in the name of their kind, or as the kind itself says (``NamedKind``). Identities can only be
 /// compared for equality. If a protocol orders its nodes, compare their `index`.
@@ -96,9 +98,11 @@ extension ID: LayoutDescribing {
     guard (1...64).contains(size) else {
       throw LayoutError("there can be 1 to 64 identities of a kind, not \(size)")
     }
-    return Layout(
+    var layout = Layout(
       typeName: "\(Self.self)", size: 1, stride: 1, kind: .ordinal((0..<size).map { .identity(name, $0) }),
       identity: kind)
+    if Kind.self is any DataKind.Type || ["Values", "Keys"].contains("\(Kind.self)") { layout.feature = .data }
+    return layout
   }
 
   /// The kind, as a symmetry knows it.

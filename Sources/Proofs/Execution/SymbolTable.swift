@@ -16,6 +16,7 @@ struct SymbolTable: SymbolFinding {
     }
     guard file.starts(with: [0x7F, 0x45, 0x4C, 0x46, 2, 1]) else { return nil }
     let (sections, size, count) = (number(0x28, 8), number(0x3A, 2), number(0x3C, 2))
+    let distance = headers &- UInt64(number(0x20, 8))
     for index in 0..<count {
       let section = sections + index * size
       guard number(section + 4, 4) == 2 else { continue }  // a table of symbols
@@ -24,13 +25,10 @@ struct SymbolTable: SymbolFinding {
       for entry in stride(from: start, to: start + bytes, by: 24) {
         let (name, address) = (strings + number(entry, 4), number(entry + 8, 8))
         guard address > 0, name < file.count, let end = file[name...].firstIndex(of: 0), end > name else { continue }
-        addresses[String(decoding: file[name..<end], as: UTF8.self)] = UInt64(address)
+        // Code that is compiled with the specification can have a copy of the same name in the library.
+        let text = String(decoding: file[name..<end], as: UTF8.self)
+        (addresses[text], names[UInt64(address) &+ distance]) = (UInt64(address) &+ distance, text)
       }
-    }
-    let distance = headers &- UInt64(number(0x20, 8))
-    for (name, address) in addresses {
-      addresses[name] = address &+ distance
-      names[address &+ distance] = name
     }
   }
 

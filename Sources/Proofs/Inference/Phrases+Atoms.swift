@@ -24,6 +24,8 @@ extension Phrases {
   // MARK: One phrase
 
   private func tests(of phrase: Phrase) -> [Atom] {
+    if case .line(let names)? = phrase.layout.feature { return lineTests(phrase, names) }
+    if phrase.isCounter { return [equality(phrase, ".init()", 0)] }
     switch phrase.layout.kind {
     case .ordinal(let values): return constants(phrase, values)
     case .integer: return [equality(phrase, "0", 0)]
@@ -62,6 +64,14 @@ extension Phrases {
     return atom
   }
 
+  private func lineTests(_ phrase: Phrase, _ names: [String: UInt64]) -> [Atom] {
+    names.sorted { ($0.value, $0.key) < ($1.value, $1.key) }.map { name, lines in
+      test(phrase, { _ in ".isAt(\(name.debugDescription))" }) { [terms] _, bytes in
+        terms.any((0..<64).filter { lines >> $0 & 1 == 1 }.map { terms.equal(bytes[0], terms.constant($0, 8)) })
+      }
+    }
+  }
+
   private func constants(_ phrase: Phrase, _ values: [Value]) -> [Atom] {
     if case .boolean? = values.first, !phrase.isOptional {
       return [test(phrase, { _ in "" }) { [terms] in terms.equal($1[0], terms.constant(1, 8)) }]
@@ -81,7 +91,7 @@ extension Phrases {
 
   /// Comparisons with the numbers that the specification itself has. A few values are told apart by equality.
   private func thresholds(of phrase: Phrase) -> [Atom] {
-    guard phrase.isNumber, !phrase.isOptional, !phrase.isStatic else { return [] }
+    guard phrase.isNumber, !phrase.isCounter, !phrase.isOptional, !phrase.isStatic else { return [] }
     var range = 0...(phrase.layout.size == 1 ? 127 : phrase.layout.size == 2 ? 32_767 : Int(Int32.max))
     if case .ordinal(let values) = phrase.layout.kind, case .integer(let lowest)? = values.first {
       guard values.count > 4 else { return [] }
@@ -187,6 +197,7 @@ extension Phrases {
 
   private func comparisons(_ first: Phrase, _ second: Phrase) -> [Atom] {
     let isSameType = first.layout.typeName == second.layout.typeName
+    if first.isCounter || second.isCounter, first.layout.feature != second.layout.feature { return [] }
     if first.isNumber && second.isNumber { return numberComparisons(first, second, isSameType: isSameType) }
     guard isSameType, Self.cases(of: first.layout).map({ $0.count > 2 }) ?? true else { return [] }
     let isCase = Self.cases(of: first.layout) != nil
@@ -259,6 +270,7 @@ extension Phrases {
     }
     for (a, b) in [(first, second), (second, first)] {
       atoms.append(compare(a, b, ("<", ">="), terms.lessSigned))
+      if a.isCounter { continue }
       atoms.append(
         relation(
           a, b, cost: 2, { ("\(asInt(a, $0)) + 1 == \(asInt(b, $1))", "\(asInt(a, $0)) + 1 != \(asInt(b, $1))") }
@@ -285,7 +297,12 @@ extension Phrases {
 }
 
 extension Phrase {
-  fileprivate var isScalar: Bool { if case .ordinal = layout.kind { true } else { isNumber } }
+  fileprivate var isScalar: Bool {
+    if case .line? = layout.feature { return false }
+    return if case .ordinal = layout.kind { true } else { isNumber }
+  }
+
+  fileprivate var isCounter: Bool { layout.feature?.isCounter ?? false }
 
   /// Whether all its values are values of `Int`.
   fileprivate var isNumber: Bool {

@@ -76,10 +76,16 @@ struct Phrases {
     case .record(let fields) where layout.typeName.hasPrefix("Links<") && fields.map(\.name) == ["cut"]:
       if let domain = fields[0].layout.domain, let sort = addSort(domain) { add(connections(of: phrase, sort)) }
     case .record(let fields):
+      let owner = layout.feature == .processes ? phrase.part(".process", layout, at: 0) : phrase
       for (index, field) in fields.enumerated() where !source.privateNames.contains(field.name[...]) {
+        if case .line? = field.layout.feature {
+          all.append(owner.part("", field.layout, at: field.offset))
+          continue
+        }
         // The elements of a tuple need not have names.
-        add(phrase.part(".\(field.name.isEmpty ? "\(index)" : field.name)", field.layout, at: field.offset))
+        add(owner.part(".\(field.name.isEmpty ? "\(index)" : field.name)", field.layout, at: field.offset))
       }
+    case .hidden(_, let value) where layout.feature == .ghost: add(phrase.part("", value.layout, at: value.offset))
     case .map(_, let element):
       guard let domain = layout.domain else { return }
       if let cases = Self.cases(of: domain.layout) {

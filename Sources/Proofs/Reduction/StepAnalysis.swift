@@ -25,6 +25,8 @@ public struct StepAnalysis {
   private var steps: [StepUses] = []
   /// Some of the states that a search begins with.
   private var sample: [[UInt64]] = []
+  /// Only where the search can erase something.
+  private var accesses: StateAccesses?
   private var relation = StepRelation(actions: [], count: 0)
   private lazy var queries = StepQueries(formulas, isStopped: isStopped)
   /// By the term of a condition, its number; nil for those that are no table.
@@ -46,6 +48,8 @@ public struct StepAnalysis {
     try analysis.compare()
     for (number, property) in system.properties.enumerated() { analysis.add(property, number) }
     analysis.addConstraint()
+    for predicate in analysis.translation.predicates { analysis.observe(analysis.bits(of: predicate.part)) }
+    analysis.relation.accesses = analysis.accesses
     let steps = analysis.steps.indices.map { analysis.steps[$0].isGroup ? nil : analysis.step($0) }
     let flaw = analysis.probe.flaw(of: analysis.relation, steps, in: analysis.sample, isStopped: isStopped)
     if isStopped() { throw .stopped }
@@ -61,6 +65,7 @@ public struct StepAnalysis {
     translation = Translation(system, program, mostInstances: Self.mostSteps, isStopped: isStopped)
     finder = UseFinder(translation.formulas)
     probe = StepProbe(system, finder.parts, [])
+    accesses = system.erasure == nil ? nil : StateAccesses()
   }
 
   private var stepSet: StepRelation.Steps { StepRelation.Steps(of: steps.count) }
@@ -92,7 +97,9 @@ public struct StepAnalysis {
       do throws(Untranslatable) {
         let first = steps.count
         for instance in translation.instances where instance.action == number {
-          steps.append(try finder.uses(of: instance.step, number, instance.ordinal))
+          let uses = try finder.uses(of: instance.step, number, instance.ordinal)
+          steps.append(uses)
+          if accesses != nil { note(uses) }
         }
         if case .bytes = action.identity, steps.count > first {
           // Which instance is which depends on the state.
@@ -109,6 +116,19 @@ public struct StepAnalysis {
     probe = StepProbe(system, finder.parts, steps.flatMap { [$0.reads, $0.writes] })
     probe.findValues(steps, isStopped: isStopped)
     if isStopped() { throw .stopped }
+  }
+
+  private mutating func note(_ uses: StepUses) {
+    var kept = uses.writes
+    for part in kept.bits.indices { kept.bits[part] = finder.parts.bits(of: part) & ~kept.bits[part] }
+    let step = StateAccesses.Step(
+      action: uses.action, ordinal: uses.ordinal, read: offsets(of: [uses.reads]), kept: offsets(of: [kept]))
+    accesses?.steps.append(step)
+  }
+
+  private mutating func observe(_ bits: PartBits) {
+    let offsets = offsets(of: [bits])
+    accesses?.observed.formUnion(offsets)
   }
 
   // MARK: Two steps
@@ -307,6 +327,7 @@ public struct StepAnalysis {
     if let term = try? formulas.holds(holds, from: formulas.state.bytes, to: next.bytes) {
       bits = finder.bits(of: [term]).union(finder.bits(of: [term], first: next.variables.lowerBound))
     }
+    observe(bits)
     var (violating, changing) = (stepSet, stepSet)
     for (number, step) in steps.enumerated() {
       if step.writes.intersects(bits) { changing.insert(number) }

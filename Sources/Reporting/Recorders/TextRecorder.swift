@@ -99,7 +99,11 @@ public final class TextRecorder: Recorder {
     write([report.counts()] + report.remarks(style), indent: 4)
     if let command = context.resumeCommand { write("    continue with: \(command)") }
     if options.showsCoverage { write(report.coverageTable() + report.conditionList(style), indent: 4) }
+    write(report.size?.text(style) ?? [], indent: 4)
     showWitnesses(report)
+    if context.isChosen, report.verdict == .holds, let trace = report.scenario?.trace {
+      show(trace, nil, of: report.specification, context)
+    }
     guard let trace = report.counterexample else { return }
     if report.expectation.isMet && !context.isChosen {
       let states = "\(trace.length) \(trace.length == 1 ? "state" : "states")"

@@ -3,7 +3,7 @@ import DistCheckRuntime
 
 /// Checkpoints a search periodically, and when it is stopped.
 final class CheckpointSchedule {
-  private let options: CheckpointOptions
+  private var options: CheckpointOptions
   private let lock: FolderLock
   private var next: ContinuousClock.Instant
   /// Why the last one could not be written; the one before it is still there.
@@ -24,6 +24,11 @@ final class CheckpointSchedule {
       throw FileError(options.folder, reason: "contains a checkpoint already", isRefusal: true)
     }
     next = ContinuousClock.now + options.interval
+  }
+
+  var notes: [String] {
+    get { options.notes }
+    set { options.notes = newValue }
   }
 
   var isDue: Bool { ContinuousClock.now >= next }

@@ -26,7 +26,8 @@ extension Expander {
   }
 
   func checkInitialSymmetry() {
-    if let asymmetry = symmetryCheck?.asymmetryOfInitialStates() {
+    // What can follow one state is as symmetric as what can follow its images.
+    if system.start == nil, let asymmetry = symmetryCheck?.asymmetryOfInitialStates() {
       workerState.pointee.findings.flaw = (asymmetry, .state(packing.pack(system.initialStates[0]), depth: 1, nil))
     }
   }

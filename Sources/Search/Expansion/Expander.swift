@@ -618,7 +618,7 @@ final class Expander<Store: StateStore> {
     workerState.pointee.canonicalSamples += 1
     let words = packing.stateWords
     let state = Array(UnsafeBufferPointer(start: block.successors + k * words, count: words))
-    if let flaw = system.layout.flaw(of: state, packing) {
+    if let flaw = system.layout.flaw(of: state, packing) ?? system.flawOfView?(state) {
       workerState.pointee.findings.note(flaw, at: position(ofSuccessor: k))
     }
   }

@@ -16,6 +16,8 @@ struct ExploreCommand: AsyncParsableCommand {
   @Option(help: ArgumentHelp("Begin at the end of the execution that a token stands for.", valueName: "token"))
   var replay: String?
 
+  @OptionGroup var start: StartOption
+
   @Flag(help: "Explore in the terminal.")
   var terminal = false
 
@@ -25,8 +27,18 @@ struct ExploreCommand: AsyncParsableCommand {
   @Flag(help: "Print the address of the page, and open no browser.")
   var noBrowser = false
 
+  func validate() throws {
+    if replay != nil && start.name != nil { throw ValidationError("--replay and --from exclude each other") }
+  }
+
   func run() async throws {
-    var model = model
+    var (model, replay) = (model, replay)
+    if start.name != nil {
+      let names = try await start.models(model.model.map { [$0] } ?? [], of: model.path, model.constants, model.compilation)
+      model.model = names.first
+      let begun = try await Exploration(model, faults: environment.faults, start: start.name)
+      replay = try await begun.look(Request.Exploring()).trace.token
+    }
     if let replay, model.model == nil {
       model.model = try await ChosenModel(model, command: "explore", faults: environment.faults).model(of: replay)
     }
@@ -38,7 +50,7 @@ struct ExploreCommand: AsyncParsableCommand {
     }
     // What is wrong with the token or the model is told here, not in the browser.
     _ = try await exploration.look(Request.Exploring(token: replay))
-    try await ExplorerServer(choice).run(port: port) { address in
+    try await ExplorerServer(choice).run(port: port) { [replay] address in
       let page = address + (replay.map { "#\($0)" } ?? "")
       Terminal.print(page)
       if !noBrowser { Self.open(page) }

@@ -11,9 +11,9 @@ struct Exploration: Sendable {
   /// How long a single question may take, beside a search that was asked for.
   private static let patience = Duration.seconds(10)
 
-  init(_ choice: ModelChoice, faults: String?) async throws {
+  init(_ choice: ModelChoice, faults: String?, start: String? = nil) async throws {
     self.choice = choice
-    chosen = try await ChosenModel(choice, command: "explore", faults: faults)
+    chosen = try await ChosenModel(choice, command: "explore", faults: faults, start: start)
   }
 
   /// The model that an execution belongs to.

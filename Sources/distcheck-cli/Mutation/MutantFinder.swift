@@ -74,12 +74,15 @@ struct MutantFinder {
     let outer = uninitialized
     defer { uninitialized = outer }
     if node.kind == "brace_stmt" { uninitialized.formUnion(declaredWithoutValue(in: node)) }
-    if node.kind == "closure_expr" { isCode = true }
+    // The body of a role, a branch or a loop only lists statements.
+    let listsStatements = node["type"].string?.contains("17DistCheckLanguage9StatementV") ?? false
+    if node.kind == "closure_expr", !listsStatements { isCode = true }
     if node.kind == "call_expr", !isCode, let name = node.arguments.first?["value"].string { scope = name }
     if let name = node["decl"]["decl_usr"].string, let function = functions[name], visited.insert(name).inserted {
       visit(function, in: isCode ? self.name(function) : scope, isCode: isCode)
     }
-    if node.kind == "argument", node["label"].string == "when" { addGuard(node["expr"].written, scope) }
+    // The conditions of branches and loops are changed as guards are.
+    if node.kind == "argument", node["label"].string == "when" || !isCode { addGuard(node["expr"].written, scope) }
     if isCode { addChanges(to: node, scope) }
     for part in node.parts { visit(part, in: scope, isCode: isCode) }
   }

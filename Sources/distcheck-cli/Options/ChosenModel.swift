@@ -32,28 +32,21 @@ struct ChosenModel {
   ///   - optimization: Overrides the command line.
   init(
     _ choice: ModelChoice, command: String, faults: String? = nil, prefersHolding: Bool = false,
-    optimization: Optimization? = nil
+    optimization: Optimization? = nil, start: String? = nil
   ) async throws {
     let file = try SpecificationFile.file(at: choice.path, with: choice.compilation.companions, command: command)
     values = try ConstantSetting.values(choice.constants.settings, command: command)
-    runner = try ModelRunner(file, optimization: optimization ?? choice.compilation.optimization.value, faults: faults)
+    runner = try ModelRunner(file, optimization: optimization ?? choice.compilation.optimization.value, faults: faults, start: start)
     let all = try await runner.models()
     models = all
-    let named = choice.model ?? (prefersHolding ? all.first { $0.expectation == "holds" }?.name : nil)
+    let named = choice.model ?? (prefersHolding ? all.first { $0.expectation == "holds" && $0.isScenario != true }?.name : nil)
     model = try runner.choose(from: all, named: named.map { [$0] } ?? [], setsConstants: true)[0]
     (program, subject) = try await runner.configure(model, values)
   }
 
   /// The name of the model that an execution belongs to, with the same constants; nil if there is none.
   func model(of token: String) async throws -> String? {
-    for model in models {
-      // A model that does not have these constants is not the one.
-      guard let (program, subject) = try? await runner.configure(model, values),
-        let events = try? await runner.ask(program, .replay(subject, token: token), about: model)
-      else { continue }
-      if case .replayed(let replay)? = events.last, replay.trace != nil { return model.name }
-    }
-    return nil
+    await runner.model(of: token, among: models, values)
   }
 
   /// The optimised program, and the LLVM IR that it is made of.
@@ -62,5 +55,19 @@ struct ChosenModel {
       try await runner.configure(model, values, .ir).program,
       try await runner.configure(model, values, .optimized).program
     )
+  }
+}
+
+extension ModelRunner {
+  /// The name of the first model that an execution belongs to; nil if there is none.
+  func model(of token: String, among models: [Model], _ values: [(name: String, value: String)]) async -> String? {
+    for model in models {
+      // A model that does not have these constants is not the one.
+      guard let (program, subject) = try? await configure(model, values),
+        let events = try? await ask(program, .replay(subject, token: token), about: model)
+      else { continue }
+      if case .replayed(let replay)? = events.last, replay.trace != nil { return model.name }
+    }
+    return nil
   }
 }

@@ -45,6 +45,7 @@ extension CheckCommand {
     request.minimizes = minimize
     request.fewestFaults = fewestFaults
     request.witnesses = witness
+    request.analyzesSize = whyLarge
     request.abridgesTraces = !json.isSet && !full.isSet && !exports.readsTraces
     return request
   }

@@ -33,7 +33,7 @@ extension CheckCommand {
       ("--checkpoint", checkpoint != nil), ("--lossy", lossy != nil), ("--self-check", selfCheck),
       ("--no-self-check", noSelfCheck), ("--coverage", coverage.isSet), ("--explain", explain), ("--safety", safety),
       ("--witness", !witness.isEmpty), ("--fewest-faults", fewestFaults != nil), ("--reduce", reduce),
-      ("--minimize", minimize),
+      ("--minimize", minimize), ("--why-large", whyLarge),
     ]
     try refuse("--list", list, with: [("--replay", replay != nil)] + search + [("-D", !constants.settings.isEmpty)])
     try refuse("--self-check", selfCheck, with: [("--no-self-check", noSelfCheck)])
@@ -64,7 +64,8 @@ extension CheckCommand {
         ("--checkpoint", checkpoint != nil), ("--spill", spill != nil),
         ("--self-check", selfCheck), ("--witness", !witness.isEmpty), ("--lossy", lossy != nil),
       ], because: "it takes many searches")
-    try refuse("--list", list, with: [("--faults", environment.faults != nil)])
+    try refuse("--list", list, with: [("--faults", environment.faults != nil), ("--from", start.name != nil)])
+    if start.name != nil && paths.count > 1 { throw ValidationError("--from needs a single specification") }
     try refuse(
       "--reduce", reduce, with: [("--spill", spill != nil), ("--checkpoint", checkpoint != nil)],
       because: "all states have to be in memory")

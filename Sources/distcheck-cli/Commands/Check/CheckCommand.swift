@@ -93,6 +93,11 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited {
 
   @OptionGroup var environment: EnvironmentOptions
 
+  @OptionGroup var start: StartOption
+
+  @Flag(help: "List the fields by their number of values, and say how to make the state space smaller.")
+  var whyLarge = false
+
   @Option(
     help: ArgumentHelp(
       "Find the smallest number of faults that breaks a property, up to this many.", valueName: "count"))
@@ -143,7 +148,11 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited {
 
   func run() async throws {
     let start = ContinuousClock.now
-    let status = try await check().status
+    var command = self
+    if replay == nil, let path = paths.first {
+      command.models.names = try await self.start.models(models.names, of: path, constants, compilation)
+    }
+    let status = try await command.check().status
     if !Product.isOptimized && Terminal.showsProgress && ContinuousClock.now - start > .seconds(20) {
       Terminal.complain("was built without optimisation; ./install builds it to search several times as fast")
     }

@@ -47,7 +47,7 @@ struct Checkpoint {
   /// Options that have a value; `-D` is followed by one.
   private static let options = [
     "--model", "--with", "--witness", "--max-depth", "--max-states", "--storage", "--spill", "--memory",
-    "--checkpoint-every", "--faults", "--show",
+    "--checkpoint-every", "--faults", "--show", "--from",
   ]
   private static let flags = ["--symmetry", "--safety", "--explain", "--minimize"]
 
@@ -58,6 +58,7 @@ struct Checkpoint {
         ("--max-states", options.maxStates.count.map(String.init)), ("--storage", options.storage),
         ("--spill", options.spill.map { absolute($0) }), ("--memory", options.memory.size?.text),
         ("--checkpoint-every", options.checkpointEvery?.text), ("--faults", options.environment.faults),
+        ("--from", options.start.name),
       ] + options.compilation.companions.map { ("--with", absolute($0)) } + options.witness.map { ("--witness", $0) }
       + options.show.names.map { ("--show", $0) }
     let flags = zip(Self.flags, [options.symmetry, options.safety, options.explain, options.minimize]).filter { $1 }.map
@@ -78,7 +79,7 @@ struct Checkpoint {
         arguments += ["-D", String(note.dropFirst(2))]
       } else if flags.contains(note) || options.contains(where: { note.hasPrefix("\($0)=") }) {
         arguments.append(note)
-      } else {
+      } else if !note.hasPrefix("erasure=") {  // that one is the search's own
         return nil
       }
     }

@@ -9,7 +9,7 @@ extension FileCheck {
     if let folder = options.checkpoint, report.checkpoint?.isWritten ?? false, report.verdict == .inconclusive {
       context.resumeCommand = "distcheck resume \(ModelRunner.quoted(folder))"
     }
-    context.replayCommand = report.counterexample.map {
+    context.replayCommand = (report.counterexample ?? report.scenario?.trace).map {
       runner.replayCommand(options.constants.settings, options.compilation.companions, $0.token)
     }
     tally.record(.checked(report, context))

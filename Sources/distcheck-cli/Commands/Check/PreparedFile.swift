@@ -21,7 +21,8 @@ struct PreparedFile {
   ) throws(CommandError) {
     let settings = try ConstantSetting.all(options.constants.settings)
     let runner = try ModelRunner(
-      file, optimization: optimization, faults: options.environment.faults, shownValues: options.show.names)
+      file, optimization: optimization, faults: options.environment.faults, shownValues: options.show.names,
+      start: options.start.name)
     (self.runner, self.settings) = (runner, settings)
     let manner: Builds.Manner = isAhead ? .background : .quiet
     // A search that writes files must not be begun twice, and a lossy one is meant for large models.

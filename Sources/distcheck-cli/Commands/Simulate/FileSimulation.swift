@@ -14,7 +14,8 @@ struct FileSimulation {
   func run() async throws {
     let values = try ConstantSetting.values(options.constants.settings, command: "simulate")
     let all = try await runner.models(limit: limit?.duration)
-    for model in try runner.choose(from: all, named: options.models.names, setsConstants: !values.isEmpty) {
+    let chosen = try runner.choose(from: all, named: options.models.names, setsConstants: !values.isEmpty)
+    for model in chosen where model.isScenario != true || !options.models.names.isEmpty {
       if Interrupts.count > 0 {
         tally.noteInterruption(before: model, values)
         continue

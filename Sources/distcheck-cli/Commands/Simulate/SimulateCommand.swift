@@ -25,6 +25,7 @@ struct SimulateCommand: AsyncParsableCommand, TimeLimited {
 
   @OptionGroup var compilation: CompilationOptions
   @OptionGroup var environment: EnvironmentOptions
+  @OptionGroup var start: StartOption
 
   @OptionGroup var seed: SeedOption
 
@@ -87,9 +88,12 @@ struct SimulateCommand: AsyncParsableCommand, TimeLimited {
     do {
       let runner = try ModelRunner(
         SpecificationFile.file(at: path, with: compilation.companions, command: "simulate"),
-        optimization: compilation.optimization.value, faults: environment.faults, shownValues: show.names)
+        optimization: compilation.optimization.value, faults: environment.faults, shownValues: show.names,
+        start: start.name)
+      var options = self
+      options.models.names = try await start.models(models.names, of: path, constants, compilation)
       let simulation = FileSimulation(
-        runner: runner, options: self,
+        runner: runner, options: options,
         seed: seed.choose(),
         limit: timeout.limit ?? (walks == nil ? TimeLimit(seconds: 10, "10s") : nil), tally: tally)
       try await simulation.run()

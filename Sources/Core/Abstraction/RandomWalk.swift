@@ -1,0 +1,86 @@
+import DistCheckRuntime
+
+/// One short walk through a system, in which everything is evaluated that a search would evaluate. A class, because an
+/// evaluation error leaves it by a jump.
+final class RandomWalk {
+  private let system: TransitionSystem
+  private let scan: SuccessorScan
+  private var random: RandomSource
+  private var path: Path
+  private(set) var state: [UInt64]
+  /// The action whose guards and effects are being evaluated.
+  var action: Int?
+
+  init(_ system: TransitionSystem, seed: Int, from start: [UInt64]? = nil) {
+    self.system = system
+    scan = SuccessorScan(system)
+    random = RandomSource(seed: 0, walk: seed)
+    path = Path(initial: random.below(system.initialStates.count), choices: [])
+    state = start ?? system.initialStates[path.initial]
+  }
+
+  deinit { scan.deallocate() }
+
+  func take(steps: Int, evaluating evaluatesProperties: Bool, checksLiveness: Bool) {
+    for _ in 0..<steps {
+      let before = state
+      if evaluatesProperties { evaluateProperties(checksLiveness) { $0.value(before) } }
+      guard step() else { return }
+      guard evaluatesProperties else { continue }
+      evaluateProperties(checksLiveness) { if case .step(let holds) = $0 { holds(before, state) } else { nil } }
+    }
+  }
+
+  /// - Returns: Whether there was a step to take.
+  func step() -> Bool {
+    guard evaluating({ system.isWithinConstraint(state) }) else { return false }
+    var (chosen, count): ((Path.Choice, [UInt64])?, _) = (nil, 0)
+    for number in system.actions.indices {
+      action = number
+      // A fault often ends a walk, so it is taken less often.
+      let weight = system.actions[number].isAlwaysFault ? 1 : 8
+      scan.forEachSuccessor(of: state, action: number) { choice, successor in
+        count += weight
+        if random.below(count) < weight {
+          chosen = (choice, Array(UnsafeBufferPointer(start: successor, count: state.count)))
+        }
+        return count < 10_000
+      }
+    }
+    action = nil
+    guard let chosen else {
+      _ = evaluating { system.mayStop(state) }
+      return false
+    }
+    path.choices.append(chosen.0)
+    state = chosen.1
+    return true
+  }
+
+  private func evaluateProperties(_ checksLiveness: Bool, _ value: (TemporalProperty.Atom) -> Bool?) {
+    for property in system.properties where checksLiveness || !property.isTemporal {
+      for atom in property.predicate.atoms { _ = evaluating { value(atom) } }
+    }
+  }
+
+  /// The failure that has ended the walk in an action, with the steps before it as they are in another system.
+  func failure(_ fault: SpecificationFault, saying message: String, in shown: TransitionSystem) -> CheckResult.Fault {
+    var fault = fault
+    fault.message = message
+    var trace: Trace?
+    ignoringFaults { [path] in trace = try? Trace(path, of: shown) }
+    let place = action.map { SpecificationPart.action($0).name(in: system) } ?? ""
+    return CheckResult.Fault(fault: fault, place: place, trace: trace, action: action)
+  }
+}
+
+extension PropertyTable.Predicate {
+  /// The conditions on states and on steps that it consists of.
+  package var atoms: [TemporalProperty.Atom] {
+    switch self {
+    case .always(let holds), .sometimes(let holds), .possible(let holds): [.state(holds)]
+    case .step(let holds): [.step(holds)]
+    case .temporal(let property): property.atoms
+    }
+  }
+}

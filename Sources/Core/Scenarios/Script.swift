@@ -1,0 +1,44 @@
+/// The steps and checks of a scenario, with their types erased.
+package struct Script {
+  package enum Item {
+    /// A step as a trace names it. `*` stands for any text, and the name of an action alone for any of its instances.
+    case step(String)
+    case check(String, (UnsafeRawPointer) -> Bool)
+  }
+
+  package var items: [(item: Item, location: SourceLocation)]
+
+  package init(_ items: [(item: Item, location: SourceLocation)]) { self.items = items }
+
+  /// The script for a system whose states are of another type.
+  package var withoutChecks: Script { Script(items.filter { if case .step = $0.item { true } else { false } }) }
+}
+
+/// What a step of a scenario asks for.
+struct StepPattern {
+  private let pieces: [Substring]
+  private let text: String
+
+  init(_ text: String) {
+    self.text = text.filter { !$0.isWhitespace }
+    pieces = self.text.split(separator: "*", omittingEmptySubsequences: false)
+  }
+
+  /// Whether it can be about an action of this name.
+  func concerns(_ action: String) -> Bool {
+    let name = action.filter { !$0.isWhitespace }
+    return text == name || text.hasPrefix(name + "(") || pieces.count > 1 && name.hasPrefix(pieces[0])
+  }
+
+  func matches(_ action: String, title: String) -> Bool {
+    var rest = title.filter { !$0.isWhitespace }[...]
+    if text == rest || text == action.filter({ !$0.isWhitespace }) { return true }
+    guard pieces.count > 1, rest.hasPrefix(pieces[0]) else { return false }
+    rest.removeFirst(pieces[0].count)
+    for piece in pieces.dropFirst().dropLast() {
+      while !rest.hasPrefix(piece) { guard rest.popFirst() != nil else { return false } }
+      rest.removeFirst(piece.count)
+    }
+    return rest.hasSuffix(pieces[pieces.count - 1])
+  }
+}

@@ -1,0 +1,35 @@
+import DistCheckCore
+import DistCheckLanguage
+
+extension Model {
+  /// The specification as Swift source, with the constants that differ from their defaults: `Raft<3>(maxTerm: 2)`.
+  func declaration(with constants: [(name: String, value: Value)]) -> String {
+    let changed = zip(constants, defaultConstants).filter { $0.value != $1.value }.map { "\($0.0.name): \($0.0.value.swiftSource)" }
+    return "\(type)(\(changed.joined(separator: ", ")))"
+  }
+
+  private var defaultConstants: [(name: String, value: Value)] {
+    var constants: [(name: String, value: Value)] = []
+    defaults { given in constants = Constant.all(of: type).map { ($0.name, $0.value(in: given)) } }
+    return constants
+  }
+}
+
+extension Value {
+  fileprivate var swiftSource: String {
+    func list(_ fields: [Field]) -> String {
+      fields.map { ($0.isLabeled ? "\($0.name): " : "") + $0.value.swiftSource }.joined(separator: ", ")
+    }
+    return switch self {
+    case .integer(let number), .identity(_, let number): "\(number)"
+    case .boolean, .name("nil"): description
+    case .name(let name): ".\(name)"
+    case .variant(let name, .record(let fields)): ".\(name)(\(list(fields)))"
+    case .variant(let name, let payload): ".\(name)(\(payload.swiftSource))"
+    case .record(let fields): ".init(\(list(fields)))"
+    case .set(let elements), .sequence(let elements): "[\(elements.map(\.swiftSource).joined(separator: ", "))]"
+    case .map(let entries): ".init { [\(entries.map(\.value.swiftSource).joined(separator: ", "))][$0.ordinal] }"
+    case .links, .packet: "<#\(description)#>"
+    }
+  }
+}

@@ -1,0 +1,57 @@
+import DistCheckCore
+
+/// A counter without a bound, such as a revision, a fencing token or an epoch.
+///
+/// ```swift
+/// var revision = Counter()
+/// …
+/// s.revision = s.revision.next
+/// if m.revision < s.revision { … }
+/// ```
+/// Counters can only be compared, copied, and made larger than all others. So only their order matters, and after each step
+/// they are renumbered by rank, wherever they lie in the state. That is exact, and makes the states finitely many. Traces
+/// show numbers that grow. Takes one byte.
+public typealias Counter = CounterOf<Void>
+
+/// A ``Counter`` that is compared only with those of the same kind. Separate kinds make fewer states.
+@frozen
+public struct CounterOf<Kind>: BitwiseCopyable, Comparable {
+  @usableFromInline let raw: UInt8
+
+  /// A number from this one on was made in the step that is being taken.
+  @inlinable @inline(__always)
+  static var firstFresh: Int { 192 }
+
+  /// The smallest counter, which traces show as 0.
+  @inlinable @inline(__always)
+  public init() { raw = 0 }
+
+  @inlinable @inline(__always)
+  init(raw: UInt8) { self.raw = raw }
+
+  /// A counter that is larger than this one, and than every counter that the state had before the step. It is not this one
+  /// plus 1: it skips the others.
+  @inlinable @inline(__always)
+  public var next: Self {
+    if raw == .max { specificationFailure("one step makes more than 64 counters, each larger than the one before") }
+    return Self(raw: Int(raw) < Self.firstFresh ? UInt8(truncatingIfNeeded: Self.firstFresh) : raw &+ 1)
+  }
+
+  /// Makes the counter its ``next``.
+  @inlinable @inline(__always)
+  public mutating func advance() { self = next }
+
+  @inlinable @inline(__always)
+  public static func == (left: Self, right: Self) -> Bool { left.raw == right.raw }
+
+  @inlinable @inline(__always)
+  public static func < (left: Self, right: Self) -> Bool { left.raw < right.raw }
+}
+
+extension CounterOf: LayoutDescribing {
+  public static func layout() throws(LayoutError) -> Layout {
+    var layout = Layout(typeName: "Counter", size: 1, stride: 1, kind: .ordinal((0...255).map { .integer($0) }))
+    layout.feature = .counter(ObjectIdentifier(Self.self))
+    return layout
+  }
+}

@@ -1,0 +1,152 @@
+import DistCheckCore
+import DistCheckRuntime
+import DistCheckStateSpace
+
+// Searches among smaller states: without what is erased (`Erasure`), and by the representatives of a view.
+extension Checker {
+  /// What a checkpoint's note about the erasure begins with.
+  private static let erasureNote = "erasure="
+
+  /// A reduced search applies no view: its relation is that of the steps as they are written.
+  private var view: AbstractView? { system.relation == nil ? system.abstractView : nil }
+
+  /// Searches until nothing erased is read, and shows what was found with whole states.
+  ///
+  /// - Parameter search: Gets the checker of the smaller system, and whether this is the first attempt.
+  func abstractly<Failure>(
+    _ search: (Checker, _ isFirst: Bool) throws(Failure) -> CheckResult
+  ) throws(Failure) -> CheckResult {
+    guard system.erasure != nil || view != nil else { return try search(self, true) }
+    if let relation = system.relation {
+      if let accesses = relation.accesses { system.erasure?.keep(accesses) } else { _ = system.erasure?.keepEverything() }
+    }
+    let start = ContinuousClock.now
+    if let fault = system.erasure?.learnFromWalks(of: system, checksLiveness: options.checksLiveness) {
+      return CheckResult(system, failing: fault)
+    }
+    var isFirst = true
+    while true {
+      let erased = system.erasure?.erasing(system) ?? system
+      var checker = self
+      checker.system = view?.applied(to: erased) ?? erased
+      checker.bounds.timeout = bounds.timeout.map { max(.milliseconds(1), $0 - (.now - start)) }
+      if let knowledge = system.erasure?.knowledge {
+        checker.options.checkpoint?.notes.append(Self.erasureNote + knowledge.map { "\($0)" }.joined(separator: ","))
+      }
+      var result = try search(checker, isFirst)
+      isFirst = false
+      if show(&result, of: checker.system, erased) {
+        (result.ghosts, result.view) = (system.erasure?.ghosts ?? [], view?.name)
+        return result
+      }
+    }
+  }
+
+  /// Lets the erasure go on with what it knew when a checkpoint was written.
+  func restoreErasure(from notes: [String]) {
+    guard let note = notes.last(where: { $0.hasPrefix(Self.erasureNote) }) else { return }
+    system.erasure?.knowledge = note.dropFirst(Self.erasureNote.count).split(separator: ",").compactMap { UInt64($0) }
+  }
+
+  /// Gives the traces of a result their whole states.
+  ///
+  /// - Returns: False where the result counts for nothing, and the erasure now keeps more.
+  private func show(_ result: inout CheckResult, of searched: TransitionSystem, _ erased: TransitionSystem) -> Bool {
+    if let fault = result.fault, let erasure = system.erasure {
+      switch erasure.learn(from: fault.fault, isOfAction: fault.action != nil) {
+      case .learned: return false
+      case .misuse(let message): result.fault?.fault.message = message
+      case .unrelated:
+        guard isInDoubt(fault, erased), erasure.keepEverything() else { break }
+        return false
+      }
+    }
+    for index in result.properties.indices {
+      guard let trace = result.properties[index].trace else { continue }
+      guard let whole = whole(trace, of: searched, erased) else {
+        result = CheckResult(system, failing: noExecution)
+        return true
+      }
+      result.properties[index].trace = whole
+    }
+    if let trace = result.fault?.trace { result.fault?.trace = whole(trace, of: searched, erased) }
+    return true
+  }
+
+  /// Whether the erasure may be what has caused a failure: an erased ghost has a value that no effect expects, and the
+  /// value to which a local is reset can single out an identity.
+  private func isInDoubt(_ fault: CheckResult.Fault, _ erased: TransitionSystem) -> Bool {
+    guard let trace = fault.trace, trace.steps.last?.state == nil else {
+      return system.isSymmetric && fault.fault.frames.isEmpty
+    }
+    do {
+      try catchingFaults { [system] in _ = try? trace.token.path.states(in: system) }
+      return true
+    } catch { return false }
+  }
+
+  private var noExecution: CheckResult.Fault {
+    let flaw = view?.flaw("what the search has found is no execution of the specification")
+    return CheckResult.Fault(
+      fault: SpecificationFault(message: flaw?.message ?? "", frames: [], isTrap: false), place: flaw?.place ?? "")
+  }
+
+  /// The trace with whole states, or with erased ones where a ghost field overflows on the way. Nil where a view has made
+  /// it up.
+  private func whole(_ trace: Trace, of searched: TransitionSystem, _ erased: TransitionSystem) -> Trace? {
+    var path: Path? = trace.path
+    if let view {
+      path = nil
+      ignoringFaults { path = view.execution(of: trace.path, searched, in: erased) }
+    }
+    guard let path else { return nil }
+    if let whole = trace.shown(in: system, as: path) { return whole }
+    var partial = trace.shown(in: erased, as: path) ?? trace
+    partial.token = partial.token.forSystem(system)
+    return partial
+  }
+
+  /// Replays what was found among smaller states, and is no execution of the whole ones: a lasso, or a path on which a ghost
+  /// field overflows.
+  func replayAbstractly(_ token: ReplayToken) throws(ReplayFailure) -> Replay {
+    while true {
+      let erased = system.erasure?.erasing(system) ?? system
+      let searched = view?.applied(to: erased) ?? erased
+      do {
+        try catchingFaults { Checker.evaluateAll(along: token.path, in: searched) }
+      } catch {
+        if case .learned? = system.erasure?.learn(from: error, isOfAction: false) { continue }
+      }
+      var replay = try Checker(searched).replayExactly(token.forSystem(searched))
+      replay.trace = whole(replay.trace, of: searched, erased) ?? replay.trace
+      replay.trace.addReasons(against: replay.violated, of: system)
+      return replay
+    }
+  }
+
+  private static func evaluateAll(along path: Path, in system: TransitionSystem) {
+    let scan = SuccessorScan(system)
+    defer { scan.deallocate() }
+    for state in (try? path.states(in: system)) ?? [] {
+      let atoms = system.properties.flatMap(\.predicate.atoms)
+      for atom in atoms { _ = atom.value(state) }
+      scan.forEachSuccessor(of: state) { _, successor in
+        for case .step(let holds) in atoms { _ = holds(state, successor) }
+        return true
+      }
+    }
+  }
+
+  /// Which fields make the state space large, among its first states.
+  package func analyzeSize(states limit: Int, within time: Duration) -> SizeAnalysis {
+    let erased = system.erasure?.erasing(system) ?? system
+    return SizeSurvey(view?.applied(to: erased) ?? erased, limit: limit, deadline: .now + time).analysis
+  }
+}
+
+extension CheckResult {
+  fileprivate init(_ system: TransitionSystem, failing fault: Fault) {
+    self.init(system, system.actions.map { _ in ActionCoverage() })
+    (verdict, self.fault) = (.specificationError, fault)
+  }
+}

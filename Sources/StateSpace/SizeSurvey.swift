@@ -1,0 +1,187 @@
+internal import CDistCheckEngine
+import DistCheckCore
+import DistCheckRuntime
+
+/// Finds out which fields make a state space large, from a breadth-first search of its own.
+///
+/// The entries of a map count as one field. Where they are structs, each of their fields counts as one.
+package final class SizeSurvey {
+  private struct Field {
+    var name: String
+    var layout: Layout
+    var offsets: [Int]
+    /// The bytes of a state that belong to it.
+    var mask: [UInt64] = []
+  }
+
+  private let system: TransitionSystem
+  private let states: StateSet
+  private let scan: SuccessorScan
+  /// Where each level ends.
+  private var levelEnds: [Int] = []
+  private var fields: [Field] = []
+
+  /// - Parameter deadline: When to stop the search, and to go on with the states that it has found.
+  package init(_ system: TransitionSystem, limit: Int, deadline: ContinuousClock.Instant) {
+    self.system = system
+    states = StateSet(words: system.layout.words)
+    scan = SuccessorScan(system)
+    collect(system.ownLayout ?? system.layout, named: "", at: [0])
+    for index in fields.indices { fields[index].mask = mask(of: fields[index]) }
+    leavingEndlessEvaluations(after: deadline - .now + .seconds(1)) {
+      ignoringFaults { [self] in explore(limit: min(limit, (1 << 26) / states.words), deadline) }
+    }
+    if levelEnds.last != states.count { levelEnds.append(states.count) }
+  }
+
+  deinit { scan.deallocate() }
+
+  private func collect(_ layout: Layout, named name: String, at offsets: [Int]) {
+    switch layout.kind {
+    case .record(let parts):
+      for (index, part) in parts.enumerated() {
+        collect(part.layout, named: Value.path(name, part.name, index), at: offsets.map { $0 + part.offset })
+      }
+    case .map(let keys, let value):
+      collect(value, named: name, at: offsets.flatMap { offset in keys.indices.map { offset + $0 * value.stride } })
+    case .hidden(_, let shown): collect(shown.layout, named: name, at: offsets.map { $0 + shown.offset })
+    default: if layout.size > 0 { fields.append(Field(name: name, layout: layout, offsets: offsets)) }
+    }
+  }
+
+  private func mask(of field: Field) -> [UInt64] {
+    var mask = [UInt64](repeating: 0, count: states.words)
+    mask.withUnsafeMutableBytes { bytes in
+      for offset in field.offsets { for byte in offset..<offset + field.layout.size { bytes[byte] = 0xFF } }
+    }
+    return mask
+  }
+
+  private func explore(limit: Int, _ deadline: ContinuousClock.Instant) {
+    for state in system.initialStates { _ = states.insert(state, broken: -1) }
+    let wasInterrupted = ce_interrupted()
+    var next = 0
+    while next < states.count && states.count < limit {
+      if next == levelEnds.last ?? 0 { levelEnds.append(states.count) }
+      if next & 63 == 0 && (.now > deadline || ce_interrupted() != wasInterrupted) { return }
+      scan.forEachSuccessor(of: state(next)) { _, successor in
+        system.packing.clearPadding(UnsafeMutablePointer(mutating: successor))
+        if system.isWithinConstraint(successor) { _ = states.insert(successor, broken: -1) }
+        return states.count < limit
+      }
+      next += 1
+    }
+  }
+
+  private func state(_ index: Int) -> [UInt64] { Array(UnsafeBufferPointer(start: states[index], count: states.words)) }
+
+  /// A hash of what a state has in a field, or of all else.
+  private func hash(_ state: UnsafePointer<UInt64>, _ field: Field, isInside: Bool) -> UInt64 {
+    var hash: UInt64 = 0x9E37_79B9_7F4A_7C15
+    for word in 0..<states.words { hash = mix(hash, state[word] & (isInside ? field.mask[word] : ~field.mask[word])) }
+    return hash
+  }
+
+  // MARK: Findings
+
+  package var analysis: SizeAnalysis {
+    var found: [(field: SizeAnalysis.Field, advice: String?)] = []
+    for field in fields {
+      var values: Set<UInt64> = []
+      // By what they have beside the field, the first state; and some pairs of states that differ in it alone.
+      var rests: [UInt64: Int] = [:]
+      var twins: [(Int, Int)] = []
+      for index in 0..<states.count {
+        values.insert(hash(states[index], field, isInside: true))
+        if let first = rests.updateValue(index, forKey: hash(states[index], field, isInside: false)) {
+          twins.append((first, index))
+        }
+      }
+      guard values.count > 1 else { continue }
+      let summary = SizeAnalysis.Field(
+        name: field.name, values: values.count, factor: (Double(states.count * 10) / Double(rests.count)).rounded() / 10,
+        isGrowing: isGrowing(field))
+      found.append((summary, advice(on: summary, field, twins)))
+    }
+    found.sort { $0.field.values > $1.field.values }
+    return SizeAnalysis(
+      states: states.count, fields: found.map(\.field), advice: found.compactMap(\.advice) + symmetryAdvice)
+  }
+
+  /// Whether its greatest number or length has risen in each third of the levels, and can go on rising.
+  private func isGrowing(_ field: Field) -> Bool {
+    func magnitude(_ address: UnsafeRawPointer) -> UInt {
+      switch field.layout.kind {
+      case .integer(let isSigned): field.layout.integer(at: address, isSigned: isSigned).magnitude
+      case .list(let list): UInt(list.count(at: address))
+      default: UInt(field.layout.integer(at: address, isSigned: false))
+      }
+    }
+    let most: UInt
+    switch field.layout.kind {
+    case .integer: most = .max
+    case .list(let list): most = UInt(list.capacity)
+    case .ordinal(let values):
+      guard case .integer? = values.first, field.layout.feature == nil else { return false }
+      most = UInt(values.count - 1)
+    default: return false
+    }
+    guard levelEnds.count >= 6 else { return false }
+    let ends = [1] + (1...3).map { levelEnds[levelEnds.count * $0 / 3 - 1] }
+    let greatest = ends.map { end in
+      (0..<end).reduce(UInt(0)) { found, index in
+        field.offsets.reduce(found) { max($0, magnitude(UnsafeRawPointer(states[index]) + $1)) }
+      }
+    }
+    return zip(greatest, greatest.dropFirst()).allSatisfy(<) && greatest[3] < most
+  }
+
+  private func advice(on summary: SizeAnalysis.Field, _ field: Field, _ twins: [(Int, Int)]) -> String? {
+    let ghost = "it seems only to record history; if so, mark it with @Ghost"
+    let isGhost = summary.factor >= 2 && !isMarkedAsGhost(field) && behaveAlike(twins, beside: field)
+    guard summary.isGrowing else { return isGhost ? "\(field.name) multiplies the states, and \(ghost)" : nil }
+    let bound = "bound it with a guard or a state constraint"
+    if case .list = field.layout.kind {
+      return "\(field.name) keeps growing: \(bound)\(isGhost ? "; \(ghost)" : "")"
+    }
+    return "\(field.name) keeps growing: \(bound), or make it a Counter if it is only compared, copied and increased"
+      + (isGhost ? "; \(ghost)" : "")
+  }
+
+  private func isMarkedAsGhost(_ field: Field) -> Bool {
+    system.erasure?.ghosts.contains { field.name == $0.name || field.name.hasPrefix("\($0.name).") } ?? false
+  }
+
+  /// Whether, in a sample of the pairs, both states have the same successors but for the field.
+  private func behaveAlike(_ twins: [(Int, Int)], beside field: Field) -> Bool {
+    func successors(_ index: Int) -> Set<UInt64> {
+      var found: Set<UInt64> = []
+      scan.forEachSuccessor(of: state(index)) { choice, successor in
+        system.packing.clearPadding(UnsafeMutablePointer(mutating: successor))
+        found.insert(mix(hash(successor, field, isInside: false), UInt64(choice.action)))
+        return true
+      }
+      return found
+    }
+    var areAlike = false
+    ignoringFaults {
+      areAlike = stride(from: 0, to: twins.count, by: twins.count / 200 + 1).allSatisfy {
+        successors(twins[$0].0) == successors(twins[$0].1)
+      }
+    }
+    return areAlike
+  }
+
+  private var symmetryAdvice: [String] {
+    guard !system.isSymmetric else { return [] }
+    let kinds = system.layout.identityKinds.filter { $0.count > 1 }
+    func gain(_ kinds: [Layout.IdentityKind]) -> String {
+      let factor = kinds.flatMap { 1...$0.count }.reduce(1) { min($0 * $1, 1_000_000_000) }
+      return "up to \(groupedDigits(factor)) times fewer states"
+    }
+    if !system.interchangeable.isEmpty { return ["--symmetry can give \(gain(system.interchangeable))"] }
+    guard !kinds.isEmpty else { return [] }
+    let names = kinds.map(\.name).joined(separator: " and ")
+    return ["if all \(names) behave alike, declare them interchangeable: symmetry can give \(gain(kinds))"]
+  }
+}
