@@ -86,7 +86,7 @@ let package = Package(
       ]) + [
         .product(name: "ArgumentParser", package: "swift-argument-parser"),
         .product(name: "FlyingFox", package: "FlyingFox"),
-      ]),
+      ], resources: [.embedInCode("Resources/language.md")]),
 
     // The specifications as a module, so that editors complete them and tests import them.
     .target(

@@ -19,7 +19,7 @@ struct TableCommit<let writers: Int>: Specification {
     var pointer: Writer?
     var history = Writer.Set(), files = Writer.Set()
     var writer = Writer.Processes<Locals>()
-    var catalog = Service<Writer, 6, Writer?, Bool>(.unordered.losing)
+    var catalog = Service<Writer, 4, Writer?, Bool>(.unordered.losing)
   }
 
   var actions: Actions<State> {

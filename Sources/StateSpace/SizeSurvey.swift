@@ -85,7 +85,7 @@ package final class SizeSurvey {
   // MARK: Findings
 
   package var analysis: SizeAnalysis {
-    var found: [(field: SizeAnalysis.Field, advice: String?)] = []
+    var found: [(field: SizeAnalysis.Field, advice: [String])] = []
     for field in fields {
       var values: Set<UInt64> = []
       // By what they have beside the field, the first state; and some pairs of states that differ in it alone.
@@ -105,7 +105,7 @@ package final class SizeSurvey {
     }
     found.sort { $0.field.values > $1.field.values }
     return SizeAnalysis(
-      states: states.count, fields: found.map(\.field), advice: found.compactMap(\.advice) + symmetryAdvice)
+      states: states.count, fields: found.map(\.field), advice: found.flatMap(\.advice) + symmetryAdvice)
   }
 
   /// Whether its greatest number or length has risen in each third of the levels, and can go on rising.
@@ -136,16 +136,16 @@ package final class SizeSurvey {
     return zip(greatest, greatest.dropFirst()).allSatisfy(<) && greatest[3] < most
   }
 
-  private func advice(on summary: SizeAnalysis.Field, _ field: Field, _ twins: [(Int, Int)]) -> String? {
-    let ghost = "it seems only to record history; if so, mark it with @Ghost"
-    let isGhost = summary.factor >= 2 && !isMarkedAsGhost(field) && behaveAlike(twins, beside: field)
-    guard summary.isGrowing else { return isGhost ? "\(field.name) multiplies the states, and \(ghost)" : nil }
-    let bound = "bound it with a guard or a state constraint"
-    if case .list = field.layout.kind {
-      return "\(field.name) keeps growing: \(bound)\(isGhost ? "; \(ghost)" : "")"
+  private func advice(on summary: SizeAnalysis.Field, _ field: Field, _ twins: [(Int, Int)]) -> [String] {
+    var advice: [String] = []
+    if summary.isGrowing {
+      let counter = if case .list = field.layout.kind { "" } else { ", or make it a Counter if only its order matters" }
+      advice.append("\(field.name) keeps growing: bound it with a guard or a state constraint\(counter)")
     }
-    return "\(field.name) keeps growing: \(bound), or make it a Counter if it is only compared, copied and increased"
-      + (isGhost ? "; \(ghost)" : "")
+    if summary.factor >= 2 && !isMarkedAsGhost(field) && behaveAlike(twins, beside: field) {
+      advice.append("\(field.name) seems only to record history: if so, mark it with @Ghost")
+    }
+    return advice
   }
 
   private func isMarkedAsGhost(_ field: Field) -> Bool {
@@ -165,9 +165,9 @@ package final class SizeSurvey {
     }
     var areAlike = false
     ignoringFaults {
-      areAlike = stride(from: 0, to: twins.count, by: twins.count / 200 + 1).allSatisfy {
-        successors(twins[$0].0) == successors(twins[$0].1)
-      }
+      var random = RandomSource(seed: 0, walk: 0)
+      let sample = twins.count <= 200 ? twins : (0..<200).map { _ in twins[random.below(twins.count)] }
+      areAlike = sample.allSatisfy { successors($0) == successors($1) }
     }
     return areAlike
   }

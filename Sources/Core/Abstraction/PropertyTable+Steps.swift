@@ -9,6 +9,7 @@ extension PropertyTable {
     guard case .step(let holds) = predicate else { return self }
     let words = packing.stateWords
     var property = self
+    property.writtenPredicate = writtenPredicate ?? predicate
     property.predicate = .step { before, after in
       withUnsafeTemporaryAllocation(of: UInt64.self, capacity: 3 * words + 1) { memory in
         memory.initialize(repeating: 0)

@@ -235,6 +235,8 @@ public struct PropertyTable {
   public var isTemporal: Bool { if case .temporal = predicate { true } else { false } }
   /// What lies behind the predicate, where that is that another specification allows whatever happens.
   public var refinement: Refinement?
+  /// Of a step property that has to take steps again: what the specification has written.
+  package var writtenPredicate: Predicate?
 
   public init(
     name: String, location: SourceLocation, predicate: Predicate, isStrengthening: Bool = false,

@@ -24,7 +24,7 @@ extension Trace {
     else {
       return []
     }
-    switch property?.predicate {
+    switch property?.writtenPredicate ?? property?.predicate {
     case .always(let holds):
       let trial = Counterfactuals(system, of: last, among: states)
       defer { trial.end() }

@@ -12,16 +12,56 @@ enum CompilerAdvice {
   private static var rules: [Rule] {
     [
       Rule(
-        message: /missing argument for parameter 'then' in call/,
+        message: /missing argument for parameter 'then' in call|this guard has no effect behind it/,
         advice: "an action has a guard and an effect: Action(…) { s in … } then: { s in … }"),
       Rule(
         message: /pack expansion requires that ''/,
         advice: "the parameters of the closures have no types: name them after the action, for: Client.self"),
       Rule(
+        message: /contextual closure type '\(Me<.*-> Bool' expects 1 argument/,
+        advice:
+          "a condition without a name sees only the locals, { me in … }; to read the shared state is a step, and needs a "
+          + "name: If(\"check\", { s, me in … })"),
+      Rule(
+        message: /contextual closure type '\(.*\bMe<.*' expects \d+ arguments?, but/,
+        advice:
+          "a closure of a program has the state and the process, { s, me in … }, and then what the line chooses or receives"),
+      Rule(
+        message: /cannot find '(?:s|me)' in scope/,
+        advice:
+          "s and me exist only in the closures of statements: put the code into Line(\"…\") { s, me in … }, and branch with "
+          + "If({ me in … }) { … }"),
+      Rule(
+        message: /explicit 'return' statement in the body of result builder 'ProgramBuilder/,
+        advice: "the statements of a program are Return(), Break() and Continue()"),
+      Rule(
+        message: /has no dynamic member '\w+' using key path/,
+        advice: "me has id and the fields of the locals; the shared state is s, and methods are those of me.locals"),
+      Rule(
+        message: /through dynamic lookup property: subscript is get-only/,
+        advice: "only its own program changes the locals of a process, through me; what others change goes into the state"),
+      Rule(
+        message: /does not conform to protocol 'Variables'/,
+        advice: "write struct Locals: Variables, and give each field a default"),
+      Rule(
+        message: /does not conform to protocol 'Specification'/,
+        advice:
+          "a specification has State, actions and initial; write struct State: Variables if the defaults of the fields are the "
+          + "initial state, and give each constant a default"),
+      Rule(
+        message: /to expected argument type 'WritableKeyPath<.*Processes</,
+        advice: "a role names the field of the state that holds its processes: Role(\\.writer) { … }"),
+      Rule(
+        message: /operator function '[!=]=' on '\w+' requires that|binary operator '[!=]=' cannot be applied to two '|'[!=]=' cannot be synthesized|requires that '.*' conform to 'Equatable'/,
+        advice: "to compare your own struct or enum, declare it Equatable: struct Record: Equatable { … }"),
+      Rule(
+        message: /overlapping accesses to 's'/,
+        advice: "this closure runs while a part of s is being changed; save what it needs of s in a let before it"),
+      Rule(
         message: /contextual closure type '\((?:borrowing|inout) .*'\)? expects \d+ arguments?, but \d+ w/,
         advice:
           "guard and effect have the state, then a parameter for each type after for: and for what each: or receiving: "
-          + "chooses; the effect has one more for what the guard finds, with finding:"),
+          + "chooses; the effect has one more for what the guard finds, if that returns an optional"),
       Rule(
         message: /cannot convert value of type '\(\)' to closure result type 'Bool'/,
         advice: "guards and properties say what is true: == compares, = assigns"),
@@ -51,7 +91,7 @@ enum CompilerAdvice {
           + "there is for: Server.self, each: { s, i in s.inbox[i] }"),
       Rule(
         message: /declared closure result '.*' is incompatible with contextual type 'Bool'/,
-        advice: "a guard that finds something out for the effect needs finding: with the type of what it finds"),
+        advice: "a guard that finds something out returns an optional, and the effect has a parameter for what it finds"),
       Rule(
         message: /cannot conform to 'BinaryInteger'/,
         advice:

@@ -8,22 +8,22 @@ enum Diagnostics {
   static func filter(_ text: String, sources: [(path: String, compiled: String)], generated: String) -> String {
     if text.isEmpty { return "" }
     let all = text.split(separator: "\n", omittingEmptySubsequences: false)
-    // Next to a name that does not exist, the type of `.case` is unknown.
-    let follows = "cannot infer contextual base"
-    func location(_ line: Substring, follows isFollowing: Bool) -> Substring? {
-      guard let head = line.firstMatch(of: /^(\S.*?:\d+):\d+: error: (.*)/) else { return nil }
-      return head.output.2.hasPrefix(follows) == isFollowing ? head.output.1 : nil
+    let errors = all.compactMap { $0.firstMatch(of: /^(\S.*?:\d+):\d+: error: (.*)/)?.output }
+    let hasCause = errors.contains { !isConsequence($0.2) && !$0.1.hasPrefix(generated) }
+    var reported: Set<Substring> = []
+    /// Whether it is the first error of its line, and no mere consequence of another.
+    func isWorthShowing(_ line: Substring) -> Bool {
+      guard let (_, location, message) = line.firstMatch(of: /^(\S.*?:\d+):\d+: error: (.*)/)?.output else { return true }
+      return !(hasCause && isConsequence(message)) && reported.insert(location).inserted
     }
-    let wrong = Set(all.compactMap { location($0, follows: false) })
     var keeps = true
     var lines: [Substring] = []
     for line in all {
       let source = sources.first { line.hasPrefix("\($0.compiled):") }
       if let head = line.firstMatch(of: /^\S.*?:\d+:\d+: (error|warning|note|remark):/) {
         // A note on a declaration of this library helps nobody who does not know its source.
-        let isExplained = location(line, follows: true).map(wrong.contains) ?? false
         keeps =
-          !line.hasPrefix(generated) && !isExplained
+          !line.hasPrefix(generated) && isWorthShowing(line)
           && (source != nil || head.output.1 != "note" || !line.hasPrefix("/"))
       }
       guard keeps else { continue }
@@ -31,5 +31,12 @@ enum Diagnostics {
     }
     while lines.last?.isEmpty == true { lines.removeLast() }
     return lines.joined(separator: "\n")
+  }
+
+  /// Whether an error only says that a type is unknown, as the compiler says of everything around a mistake.
+  private static func isConsequence(_ message: Substring) -> Bool {
+    message.hasPrefix("cannot infer ") || message.hasSuffix(" could not be inferred")
+      || message.contains("'KeyPath<Root, Value>'") || message.contains("type '[Action<State>]'")
+      || message.hasSuffix(" requires a contextual type")
   }
 }

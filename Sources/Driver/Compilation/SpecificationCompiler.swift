@@ -139,10 +139,12 @@ struct SpecificationCompiler: Sendable {
     if let failure = CompilerFailure(output, result.status) {
       throw CommandError(.internalFault, "\(file.path): \(failure.message(keptIn: cache, for: file))")
     }
-    diagnostics = Diagnostics.filter(output, sources: sources, generated: generated)
-    guard result.isSuccess else {
+    let texts = Dictionary(zip(sources.map(\.compiled), file.sources.map(\.source))) { $1 }
+    let checked = ForgottenEffects.promote(in: output, sources: texts)
+    diagnostics = Diagnostics.filter(checked, sources: sources, generated: generated)
+    guard result.isSuccess, checked == output else {
       // The compiler has said why, or it is not the specification that is wrong.
-      guard output.contains(/:\d+:\d+: error:/) else {
+      guard checked.contains(/:\d+:\d+: error:/) else {
         throw CommandError(.internalFault, "\(file.path): \(toolchain.compiler.path) failed (\(result.status))")
       }
       let reason =

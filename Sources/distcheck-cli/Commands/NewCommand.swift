@@ -11,11 +11,17 @@ struct NewCommand: ParsableCommand {
   @Argument(help: "The name of the specification, or the path of its file: leader-lease, Specs/leader-lease.swift.")
   var name: String
 
-  /// Names that the template uses, or that what is compiled with it does: a struct of that name would take their place.
+  enum Style: String, ExpressibleByArgument, CaseIterable { case actions, program }
+
+  @Option(help: "Guarded actions, as papers describe protocols, or sequential programs that call a server.")
+  var style = Style.actions
+
+  /// Names that the templates use, or that what is compiled with it does: a struct of that name would take their place.
   private static let taken: Set<String> = [
     "Action", "Actions", "Always", "Any", "BitwiseCopyable", "Bool", "CheckedSpecificationMain", "Client", "DistCheck",
     "ID", "Initial", "Int", "Kind", "Message", "Model", "Models", "Network", "NetworkMessage", "Optional", "Properties",
     "Protocol", "Self", "Set", "Sometimes", "Specification", "SpecificationProgram", "State", "String", "Swift", "Type",
+    "Call", "Clients", "Line", "Locals", "Loop", "On", "Request", "Role", "Serve", "Service", "Variables", "Void",
   ]
 
   func validate() throws {
@@ -41,91 +47,10 @@ struct NewCommand: ParsableCommand {
       throw CommandError(.usage, "\(path): exists already; nothing was changed")
     }
     do {
-      try Data(Self.template(type: type, path: path).utf8).write(to: url, options: .withoutOverwriting)
+      try Data(style.template(type: type).utf8).write(to: url, options: .withoutOverwriting)
     } catch {
       throw CommandError(.internalFault, "\(path): cannot be written: \(systemReason(error))")
     }
     Terminal.print("\(path) is written; check it with: distcheck \(ModelRunner.quoted(path))")
-  }
-
-  static func template(type: String, path: String) -> String {
-    """
-    import DistCheck
-
-    /// A lock server: at most one client holds the lock.
-    ///
-    /// Clients ask by message, the server grants by message, the network loses nothing but keeps no order.
-    /// The second model shows what happens when the server forgets whom it has granted the lock to.
-    struct \(type)<let clients: Int>: Specification {
-      enum Clients {}
-      typealias Client = ID<Clients, clients>
-
-      enum Message: NetworkMessage {
-        case request(Client)
-        case grant(Client)
-        case release(Client)
-      }
-
-      /// Whether the server waits for the lock to be released before it grants it again.
-      var waitsForRelease = true
-
-      struct State: BitwiseCopyable {
-        var waiting = Client.Set()
-        var holding = Client.Set()
-        /// What the server believes.
-        var granted: Client? = nil
-        var network = Network<8, Message>(.unordered)
-      }
-
-      var initial: Initial<State> { State() }
-
-      var actions: Actions<State> {
-        Action("Request", for: Client.self) { s, c in
-          !s.waiting.contains(c) && !s.holding.contains(c)
-        } then: { s, c in
-          s.waiting.insert(c)
-          s.network.send(.request(c))
-        }
-
-        Action("Grant", receiving: \\.network) { s, m -> Client? in
-          if case .request(let c) = m, s.granted == nil || !waitsForRelease { c } else { nil }
-        } then: { s, m, c in
-          s.granted = c
-          s.network.send(.grant(c))
-        }
-
-        Action("Acquire", receiving: \\.network) { s, m -> Client? in
-          if case .grant(let c) = m { c } else { nil }
-        } then: { s, m, c in
-          s.waiting.remove(c)
-          s.holding.insert(c)
-        }
-
-        Action("Release", for: Client.self) { s, c in
-          s.holding.contains(c)
-        } then: { s, c in
-          s.holding.remove(c)
-          s.network.send(.release(c))
-        }
-
-        Action("Free", receiving: \\.network) { s, m -> Client? in
-          if case .release(let c) = m { c } else { nil }
-        } then: { s, m, c in
-          if s.granted == c { s.granted = nil }
-        }
-      }
-
-      var properties: Properties<State> {
-        Always("mutual exclusion") { s in s.holding.count <= 1 }
-        Sometimes("a client holds the lock") { s in !s.holding.isEmpty }
-      }
-
-      static var models: Models {
-        Model("three clients", \(type)<3>())
-        Model("forgetful server", \(type)<2>(waitsForRelease: false)).expects(.violates("mutual exclusion"))
-      }
-    }
-
-    """
   }
 }

@@ -1,0 +1,40 @@
+/// Finds actions and lines whose only closure is a guard. An action needs no guard, so Swift takes that closure for the effect,
+/// and only warns that its result is unused. The action would then always be enabled, and do nothing.
+enum ForgottenEffects {
+  static let message = "this guard has no effect behind it"
+
+  /// The compiler's output, with each such warning as an error.
+  ///
+  /// - Parameter sources: The texts of the files, by the paths that the compiler got.
+  static func promote(in output: String, sources: [String: String]) -> String {
+    guard output[...].has(" unused") else { return output }
+    let unused =
+      /^(\S.*?):(\d+):(\d+): warning: (?:result of operator '[^']*'|expression of type 'Bool'|boolean literal|result of call to '(?:contains|allSatisfy|is[A-Z]|has[A-Z])[^']*') is unused.*/
+    return output.split(separator: "\n", omittingEmptySubsequences: false).map { line in
+      guard let (_, path, row, column) = line.wholeMatch(of: unused)?.output, let source = sources[String(path)],
+        isOnlyClosure(in: Array(source.utf8), row: Int(row) ?? 1, column: Int(column) ?? 1)
+      else { return line }
+      return "\(path):\(row):\(column): error: \(message)"
+    }.joined(separator: "\n")
+  }
+
+  /// Whether a position lies directly in the first trailing closure of a call that makes an action, and no `then:` follows.
+  private static func isOnlyClosure(in text: [UInt8], row: Int, column: Int) -> Bool {
+    let starts = [0] + text.indices.filter { text[$0] == UInt8(ascii: "\n") }.map { $0 + 1 }
+    guard starts.indices.contains(row - 1) else { return false }
+    /// The bracket before a position that is not closed before it.
+    func opening(_ open: Unicode.Scalar, _ close: Unicode.Scalar, before position: Int) -> Int? {
+      var depth = 0
+      return text[..<min(position, text.count)].lastIndex { byte in
+        depth += byte == UInt8(ascii: close) ? 1 : byte == UInt8(ascii: open) ? -1 : 0
+        return depth < 0
+      }
+    }
+    guard let brace = opening("{", "}", before: starts[row - 1] + column - 1),
+      let end = text[..<brace].lastIndex(where: { $0 > UInt8(ascii: " ") }), text[end] == UInt8(ascii: ")"),
+      let start = opening("(", ")", before: end)
+    else { return false }
+    let name = String(decoding: text[..<start].suffix(8), as: UTF8.self)
+    return name.contains(/\b(Action|Line|On|Receive)$/)
+  }
+}
