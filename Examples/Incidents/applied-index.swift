@@ -63,7 +63,7 @@ struct AppliedIndex: Specification {
     }
     Always("no entry is applied twice") { s in
       let data = s.etcd.process.memory.data
-      return Set(data).count == data.count
+      return Subset(data).count == data.count
     }
     Sometimes("all entries are stored") { s in s.stored.data.count == entries }
   }

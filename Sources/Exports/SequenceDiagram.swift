@@ -13,6 +13,9 @@ public struct SequenceDiagram: Equatable {
     public var receivedAt: Int?
     /// Whether the step that removes the message from the network loses it.
     public var isLost = false
+
+    /// For a diagram that draws it where it arrives: when it was sent, if other steps lie in between.
+    var departure: String? { receivedAt.flatMap { $0 > sentAt + 1 ? "sent at \(sentAt + 1)" : nil } }
   }
 
   /// The processes: everything that takes a step, or sends or receives a message.

@@ -58,6 +58,7 @@ import Testing
         Mistake(
           .action, "Action(\"Grant\", for: Client.self) { s, c in s.holder == nil }", "18: an action has a guard and an"
         ),
+        Mistake(.helper, "func same(_ a: Request, _ b: Request) -> Bool { a != b }", "24: to compare your own struct"),
         Mistake(
           .action, "Action(\"Grant\", receiving: \\.network) { s, m in true }", "18: an action has a guard and an"),
         Mistake(
@@ -103,10 +104,6 @@ import Testing
         Mistake(
           .action, "Action(\"Grant\", each: { s in s.network }) { s, m in true } then: { s, m in }",
           "18: each: and receiving: name a stored property"),
-        Mistake(
-          .action,
-          "Action(\"Grant\", for: Client.self) { s, c -> Client? in s.holder } then: { s, c, h in s.holder = h }",
-          "18: guard and effect have the state, then"),
         Mistake(.field, "var large = Network<clients + 2, Request>(.unordered)", "13: what stands in angle brackets"),
         Mistake(
           .property, "Temporal(\"u\", now { s in s.tries == 0 } until now { s in s.tries == 1 })",
@@ -128,6 +125,10 @@ import Testing
     arguments: Scale.first(
       1,
       of: [
+        Mistake(
+          .action,
+          "Action(\"Grant\", for: Client.self) { s, c -> Client? in s.holder } then: { s, c, h in s.holder = h }", ""),
+        Mistake(.action, "Action(\"Free\") { s in s.holder = nil }", ""),
         Mistake(.helper, "func waiting(_ s: State) -> Int { Client.all.count { s.waits[$0] } }", ""),
         Mistake(.field, "func waiting() -> Int { Client.all.count { waits[$0] } }", ""),
         Mistake(.action, "Action(\"Set\") { s in s.tries < 1 } then: { s in s.tries = Bounded(limit) }", ""),

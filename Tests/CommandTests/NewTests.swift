@@ -22,6 +22,14 @@ import Testing
     #expect(!checked.output.contains("never enabled"))
   }
 
+  @Test func writesAProgram() async throws {
+    #expect(try await workspace.run("new", "lock", "--style", "program").code == 0)
+    #expect(try workspace.contents(of: "lock.swift").contains("Role(\\.client"))
+    let checked = try await workspace.run("lock.swift")
+    #expect(checked.output.contains("  careless server: violates \"mutual exclusion\" (as expected)\n"))
+    #expect(checked.code == 0 && !checked.output.contains("never enabled"))
+  }
+
   @Test func overwritesNothing() async throws {
     try workspace.write("lease.swift", "mine\n")
     let outcome = try await workspace.run("new", "lease.swift")

@@ -15,7 +15,7 @@ struct ReferencePage {
   }
 
   private static let sections = [
-    ("Specification", "What a specification is made of"), ("Types", "Types of states"),
+    ("Specification", "What a specification is made of"), ("Programs", "Programs"), ("Types", "Types of states"),
     ("Faults", "Faults"), ("Histories", "Histories of shared objects"), ("Logs", "Logs of real systems"),
     ("Program", "Checking in a test"), ("Lowering", "What can be wrong before a search"),
   ]

@@ -26,16 +26,20 @@ extension Report.Trace {
       header.put(name.visible().clipped(to: gap - 1), at: column)
     }
     var lines = [header.text]
-    for (index, step, isRun) in foldedSteps {
-      for message in diagram.messages where message.receivedAt == index && message.sender != message.receiver {
+    func draw(_ isHere: (SequenceDiagram.Message) -> Bool) {
+      for message in diagram.messages where isHere(message) && message.sender != message.receiver {
         var arrow = row()
-        arrow.draw(message, from: columns[message.sender], to: columns[message.receiver])
+        arrow.draw(message, from: columns[message.sender], to: columns[message.receiver], margin: margin)
         lines.append(arrow.text)
       }
+    }
+    for (index, step, isRun) in foldedSteps {
+      draw { $0.receivedAt == index }
       var line = row()
       line.put(Self.number(index, margin), at: 0)
       line.put(step.title.visible(), of: (isRun ? nil : diagram.owners[index]).map { columns[$0] }, from: margin)
       lines.append(line.text)
+      draw { $0.sentAt == index && $0.receivedAt == nil }
       if index == loop && index < steps.count - 1 { lines.append("then, again and again:") }
     }
     return lines + endings
@@ -83,14 +87,26 @@ private struct TextRow {
     }
   }
 
-  mutating func draw(_ message: SequenceDiagram.Message, from sender: Int, to receiver: Int) {
+  /// Draws an arrow, dashed if the message is still on its way when the trace ends. What has no room on the arrow stands
+  /// beside it.
+  mutating func draw(_ message: SequenceDiagram.Message, from sender: Int, to receiver: Int, margin: Int) {
     let (left, right) = (min(sender, receiver) + 1, max(sender, receiver) - 1)
-    put(String(repeating: "─", count: right - left + 1), at: left)
-    let head = message.isLost ? "✗" : sender < receiver ? "▶" : "◀"
-    put(head, at: sender < receiver ? right : left)
-    let shaft = right - left
-    guard shaft >= 7 else { return }
-    let text = " \(message.text.visible().clipped(to: shaft - 4)) "
+    let isOpen = message.receivedAt == nil
+    put(String(repeating: isOpen ? "┄" : "─", count: right - left + 1), at: left)
+    let heads = isOpen ? ["▷", "◁"] : message.isLost ? ["✗", "✗"] : ["▶", "◀"]
+    put(heads[sender < receiver ? 0 : 1], at: sender < receiver ? right : left)
+    let (shaft, label) = (right - left, message.text.visible())
+    let (before, after) = (left - margin - 3, cells.count - right - 3)
+    let isBeside = label.columns > shaft - 4 && max(before, after) > shaft - 4
+    let note = [isBeside ? label : nil, message.departure].compactMap { $0 }.joined(separator: ", ")
+    if note.columns > after && before > after {
+      let text = note.clipped(to: before)
+      put(" \(text) ", at: left - text.columns - 3)
+    } else if !note.isEmpty {
+      put("\(note.clipped(to: after)) ", at: right + 3)
+    }
+    guard shaft >= 7, !isBeside else { return }
+    let text = " \(label.clipped(to: shaft - 4)) "
     put(text, at: left + (shaft - text.columns) / 2 + (sender < receiver ? 0 : 1))
   }
 

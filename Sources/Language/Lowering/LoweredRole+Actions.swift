@@ -4,7 +4,7 @@ extension LoweredRole {
   /// What traces call a thread of a role with one instance.
   func title(ofThread index: Int) -> String { [name, threads[index].name].compactMap { $0 }.joined(separator: ".") }
 
-  /// Where an action of the role can be taken, and where it can lead. Both are indices into `RoleTable.live`.
+  /// Where an action of the role can be taken, and where it can lead. Both are indices into `RoleTable.deadLocals`.
   struct Flow {
     var sources: [Int]
     var targets: [Int]
@@ -83,7 +83,7 @@ extension Fairness {
 
 extension Jump {
   /// All lines that it can lead to.
-  fileprivate var lines: [Int] {
+  var lines: [Int] {
     ([target] + decisions.flatMap { [$0.ifTrue, $0.ifFalse] }).filter { $0 < RoleTable.mostLines }
   }
 }

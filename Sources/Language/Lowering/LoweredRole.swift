@@ -30,6 +30,9 @@ struct LoweredRole {
   private(set) var program: UInt8 = 0
   private(set) var lineTable: UnsafePointer<LineTable>?
 
+  /// The locals that can be reset, each as the bit of its offset.
+  var resettable: UInt64 { declaration.locals.reduce(0) { $0 | 1 << UInt64($1.offset) } }
+
   var table: UnsafeMutablePointer<RoleTable> { declaration.table }
 
   init(_ declaration: RoleDeclaration, named name: String, number: Int) throws(SpecificationError) {
@@ -67,16 +70,20 @@ struct LoweredRole {
 
   private mutating func numberLines() throws(SpecificationError) {
     var firsts: [Int] = []
-    for thread in threads { firsts.append(try thread.graph.jump(from: thread.graph.entry) { $0 }.target) }
+    for thread in threads {
+      guard thread.graph.lines.count <= RoleTable.mostLines else { throw tooLong(thread) }
+      firsts.append(try thread.graph.jump(from: thread.graph.entry) { $0 }.target)
+    }
     beginsWithDecision = firsts.contains { $0 >= RoleTable.mostLines }
     for index in threads.indices {
       if declaration.crashes == .anywhere { threads[index].crashed = threads[index].graph.addLine("crashed", names: []) }
       threads[index].first = beginsWithDecision ? threads[index].graph.addLine("start", names: []) : firsts[index]
-      guard threads[index].graph.lines.count <= RoleTable.mostLines else {
-        throw refusal(
-          "a thread has \(threads[index].graph.lines.count) places to be at; there can be \(RoleTable.mostLines)")
-      }
+      guard threads[index].graph.lines.count <= RoleTable.mostLines else { throw tooLong(threads[index]) }
     }
+  }
+
+  private func tooLong(_ thread: Thread) -> SpecificationError {
+    refusal("a thread has \(thread.graph.lines.count) places to be at; there can be \(RoleTable.mostLines)")
   }
 
   private func fillTables(of thread: Thread, _ index: Int) throws(SpecificationError) {
@@ -99,10 +106,7 @@ struct LoweredRole {
 
   private func describeLocals() throws(SpecificationError) {
     table.pointee.threads = threads.count
-    for (offset, size) in declaration.locals where offset < 64 {
-      table.pointee.resettable |= 1 << UInt64(offset)
-      table.pointee.sizes[offset] = size
-    }
+    for (offset, size) in declaration.locals where offset < 64 { table.pointee.sizes[offset] = size }
     for local in declaration.durable {
       guard let local, local.size == 0 || declaration.locals.contains(where: { $0 == local }) else {
         throw refusal("durable: names whole stored properties of the locals")

@@ -48,8 +48,8 @@ struct ProgramGraph {
   private(set) var steps: [PlacedStep] = []
   private(set) var cleanups: [Cleanup] = []
   let entry = Point()
-  /// The index of the line at which the thread has ended.
-  private(set) var done = 0
+  /// The index of the line at which the thread has ended; nil if it never ends, which can save a bit in each process.
+  private(set) var done: Int?
   private var gotos: [(from: Point, name: String, scopes: [Int], location: SourceLocation)] = []
   private var scopeCount = 0
 
@@ -57,9 +57,12 @@ struct ProgramGraph {
     self.role = role
     let end = Point()
     try add(program, from: entry, to: end, Context(exits: [.procedure: end]))
-    done = lines.count
-    end.kind = .line(addLine("done", names: []))
+    end.kind = .line(lines.count)
     for goto in gotos { try resolve(goto) }
+    for point in [entry] + steps.flatMap({ [$0.next, $0.other].compactMap { $0 } }) where done == nil {
+      let last = lines.count
+      if try jump(from: point, { $0 == last ? 1 : 0 }).lines.contains(1) { done = addLine("done", names: []) }
+    }
   }
 
   @discardableResult

@@ -47,11 +47,14 @@ final class StateErasure: Erasure {
   private let normalizer: UnsafePointer<Normalizer>?
   /// By role, the locals that are never reset.
   private var watched: [UInt64]
+  /// By role, and then by thread and program counter, the locals that are known to be read before they are written.
+  private var live: [[UInt64]]
 
   /// Nil where there is nothing to erase.
   init?(of system: TransitionSystem, _ programs: ProgramLowering, _ normalizer: UnsafePointer<Normalizer>?) {
     (roles, flows, self.normalizer) = (programs.roles, programs.flows, normalizer)
     watched = roles.map { _ in 0 }
+    live = roles.map { Array(repeating: 0, count: $0.threads.count * RoleTable.mostLines) }
     for site in system.layout.sites(where: { $0 == .ghost }) {
       if !ghosts.contains(where: { $0.name == site.field }) {
         ghosts.append(GhostField(name: site.field, isStored: false))
@@ -70,11 +73,24 @@ final class StateErasure: Erasure {
 
   private func table(_ role: Int) -> UnsafeMutablePointer<RoleTable> { roles[role].declaration.table }
 
-  private func resets(_ role: Int) -> Bool { table(role).pointee.resettable & ~watched[role] != 0 }
+  private func dead(_ role: Int, at index: Int) -> UInt64 {
+    roles[role].resettable & ~watched[role] & ~(index < live[role].count ? live[role][index] : 0)
+  }
+
+  /// Whether some local is dead somewhere.
+  private func resets(_ role: Int) -> Bool {
+    let anywhere = roles[role].threads.enumerated().map { number, thread in
+      thread.graph.lines.indices.reduce(0) { $0 | dead(role, at: number * RoleTable.mostLines + $1) }
+    }
+    return anywhere.reduce(.max, &) != 0
+  }
 
   // MARK: Erasing
 
   func erasing(_ system: TransitionSystem) -> TransitionSystem {
+    for role in roles.indices {
+      for index in 0..<Self.liveCount { table(role).pointee.deadLocals[index] = dead(role, at: index) }
+    }
     var erased = system
     let states = system.initialStates.map { state in
       var state = ghosts.indices.filter { !ghosts[$0].isStored }.reduce(state) { erasing(ghost: $1, in: $0) }
@@ -108,7 +124,7 @@ final class StateErasure: Erasure {
     for process in 0..<declaration.count {
       let entry = state + declaration.offset + process * declaration.entryStride
       let lines = (entry + declaration.localBytes).assumingMemoryBound(to: UInt8.self)
-      table.pointee.reset(table.pointee.dead(at: lines, header), at: entry)
+      RoleTable.reset(table.pointee.dead(at: lines), at: entry, table)
     }
   }
 
@@ -149,7 +165,7 @@ final class StateErasure: Erasure {
       }
       ghosts[number - 1].isStored = true
     case .locals(let locals, let place)? where roles.indices.contains(place / Self.liveCount):
-      table(place / Self.liveCount).pointee.live[place % Self.liveCount] |= locals
+      live[place / Self.liveCount][place % Self.liveCount] |= locals
     case .watched(let locals, let lineTable)?:
       // Roles of one type with the same lines cannot be told apart.
       for role in roles.indices where Int(bitPattern: roles[role].lineTable) == lineTable {
@@ -167,7 +183,7 @@ final class StateErasure: Erasure {
       if !accesses.observed.isDisjoint(with: bytes) { ghosts[index].isStored = true }
     }
     for role in roles.indices {
-      let (declaration, live) = (roles[role].declaration, table(role).pointee.live)
+      let declaration = roles[role].declaration
       func locals(_ bytes: Set<Int>, of process: Int) -> UInt64 {
         let entry = declaration.offset + process * declaration.entryStride
         return declaration.locals.filter { !bytes.isDisjoint(with: entry + $0.offset..<entry + $0.offset + $0.size) }
@@ -190,8 +206,8 @@ final class StateErasure: Erasure {
       repeat {
         before = knowledge
         for (flow, read, kept) in edges {
-          let needed = read | kept & flow.targets.reduce(0) { $0 | live[$1] }
-          for source in flow.sources { live[source] |= needed }
+          let needed = read | kept & flow.targets.reduce(0) { $0 | live[role][$1] }
+          for source in flow.sources { live[role][source] |= needed }
         }
       } while knowledge != before
     }
@@ -205,20 +221,13 @@ final class StateErasure: Erasure {
   }
 
   var knowledge: [UInt64] {
-    get {
-      ghosts.map { $0.isStored ? 1 : 0 } + watched
-        + roles.indices.flatMap { UnsafeBufferPointer(start: table($0).pointee.live, count: liveCount(of: $0)) }
-    }
+    get { ghosts.map { $0.isStored ? 1 : 0 } + watched + live.joined() }
     set {
       guard newValue.count == knowledge.count else { return }
       var words = newValue[...]
       for index in ghosts.indices { ghosts[index].isStored = words.removeFirst() != 0 }
-      for role in roles.indices { watched[role] = words.removeFirst() }
-      for role in roles.indices {
-        for index in 0..<liveCount(of: role) { table(role).pointee.live[index] = words.removeFirst() }
-      }
+      watched = watched.map { _ in words.removeFirst() }
+      live = live.map { $0.map { _ in words.removeFirst() } }
     }
   }
-
-  private func liveCount(of role: Int) -> Int { roles[role].threads.count * RoleTable.mostLines }
 }

@@ -14,6 +14,7 @@ struct LineSet: Equatable {
 
   @inlinable @inline(__always)
   func contains(any lines: ProgramCounters) -> Bool {
+    guard second | third | fourth != 0 else { return first &>> UInt64(lines.0) & 1 != 0 }
     let lower: UInt64 = first &>> UInt64(lines.0) | second &>> UInt64(lines.1)
     let upper: UInt64 = third &>> UInt64(lines.2) | fourth &>> UInt64(lines.3)
     return (lower | upper) & 1 != 0

@@ -81,7 +81,7 @@ extension Me {
     let lines = (entry + MemoryLayout<Locals>.size).assumingMemoryBound(to: UInt8.self)
     id = Identity(uncheckedOrdinal: process)
     storage = entry.assumingMemoryBound(to: Locals.self).pointee
-    unset = role.pointee.dead(at: lines, role.pointee.header(in: state))
+    unset = role.pointee.header(in: state).pointee.isErased ? role.pointee.dead(at: lines) : 0
     place = (role.pointee.number &* RoleTable.mostThreads &+ thread) &* RoleTable.mostLines &+ Int(lines[thread])
   }
 
@@ -93,6 +93,12 @@ extension Me {
   /// The line that a jump leads to.
   @inlinable @inline(__always)
   func line(after jump: Jump) -> UInt8 {
+    // A line is less than `RoleTable.mostLines`.
+    UInt8(truncatingIfNeeded: jump.target < RoleTable.mostLines ? jump.target : decide(jump))
+  }
+
+  @inlinable @inline(never)
+  func decide(_ jump: Jump) -> Int {
     var (target, index) = (jump.target, 0)
     while index < jump.decisions.count {
       let decision = jump.decisions.baseAddress.unsafelyUnwrapped + index
@@ -102,7 +108,7 @@ extension Me {
       }
       index &+= 1
     }
-    return UInt8(truncatingIfNeeded: target)  // less than `RoleTable.mostLines`
+    return target
   }
 
   /// Ends a step: stores the locals and the thread's next line in the successor.
@@ -124,11 +130,12 @@ extension Me {
     let header = role.pointee.header(in: source)
     guard header.pointee.isErased else { return }
     // The effect may have replaced the whole state.
-    UnsafeMutablePointer(mutating: role.pointee.header(in: successor)).pointee = header.pointee
-    let dead = role.pointee.dead(at: (entry + MemoryLayout<Locals>.size).assumingMemoryBound(to: UInt8.self), header)
+    let copy = UnsafeMutablePointer(mutating: role.pointee.header(in: successor))
+    if !copy.pointee.isErased { copy.pointee = header.pointee }
+    let dead = role.pointee.dead(at: (entry + MemoryLayout<Locals>.size).assumingMemoryBound(to: UInt8.self))
     // What is alive there, and was not written, was alive here.
     check(~dead)
-    role.pointee.reset(dead & ~unset, at: entry)
+    if dead & ~unset != 0 { RoleTable.reset(dead & ~unset, at: entry, role) }
   }
 
   /// Sends all threads somewhere at once.

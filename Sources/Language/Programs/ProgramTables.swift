@@ -16,10 +16,8 @@ struct RoleTable {
   /// Its index among the roles of the system.
   @usableFromInline var number = 0
   @usableFromInline var threads = 1
-  /// The locals that can be reset, each as the bit of its offset.
-  @usableFromInline var resettable: UInt64 = 0
-  /// By thread and program counter, the locals that are known to be read before they are written.
-  @usableFromInline let live = Self.zeros(UInt64.self, count: mostThreads * mostLines)
+  /// By thread and program counter, the locals that the search resets as far as that thread is concerned. Each is the bit of its offset.
+  @usableFromInline let deadLocals = Self.zeros(UInt64.self, count: mostThreads * mostLines)
   /// By offset of a local, its size.
   @usableFromInline let sizes = Self.zeros(Int.self, count: 64)
   /// The bytes of the locals with their defaults, and for each byte whether a crash leaves it alone.
@@ -56,30 +54,23 @@ struct RoleTable {
     (state + header).assumingMemoryBound(to: ProcessHeader.self)
   }
 
-  /// The locals that are reset while the threads of a process are at these lines.
+  /// The locals that a search resets while the threads of a process are at these lines.
   @inlinable @inline(__always)
-  func dead(at lines: UnsafePointer<UInt8>, _ header: UnsafePointer<ProcessHeader>) -> UInt64 {
-    guard header.pointee.isErased else { return 0 }
-    var (kept, thread) = (header.pointee.watched | live[Int(lines[0])], 1)
-    while thread < threads {
-      kept |= live[thread &* Self.mostLines &+ Int(lines[thread])]
-      thread &+= 1
-    }
-    return resettable & ~kept
+  func dead(at lines: UnsafePointer<UInt8>) -> UInt64 {
+    let (first, count) = (deadLocals[Int(lines[0])], Self.mostLines)
+    guard threads > 1 else { return first }
+    let others: UInt64 = deadLocals[count &+ Int(lines[1])] & deadLocals[2 &* count &+ Int(lines[2])]
+    return first & others & deadLocals[3 &* count &+ Int(lines[3])]
   }
 
   /// Gives some locals their defaults.
-  @inlinable @inline(__always)
-  func reset(_ locals: UInt64, at address: UnsafeMutableRawPointer) {
+  @inlinable @inline(never)
+  static func reset(_ locals: UInt64, at address: UnsafeMutableRawPointer, _ role: UnsafePointer<RoleTable>) {
     var rest = locals
     while rest != 0 {
       let offset = rest.trailingZeroBitCount
       rest &= rest &- 1
-      var byte = offset
-      repeat {
-        address.storeBytes(of: defaults[byte], toByteOffset: byte, as: UInt8.self)
-        byte &+= 1
-      } while byte < offset &+ sizes[offset]
+      (address + offset).copyMemory(from: role.pointee.defaults + offset, byteCount: role.pointee.sizes[offset])
     }
   }
 }

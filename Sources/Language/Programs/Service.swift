@@ -19,6 +19,14 @@ public struct Service<Caller: Finite, let capacity: Int, Request: BitwiseCopyabl
   @inlinable @inline(__always)
   public var count: Int { requests.count &+ replies.count }
 
+  /// Whether a reply is on its way to a caller, or waits to be read.
+  @inlinable @inline(__always)
+  public func hasReply(for caller: Caller) -> Bool { replies.contains { $0.caller == caller } }
+
+  /// Whether a request of a caller is on its way, even one that is too late.
+  @inlinable @inline(__always)
+  public func hasRequest(from caller: Caller) -> Bool { requests.contains { $0.caller == caller } }
+
   /// Closes the connections of a caller. Its requests can still arrive, but it gets no reply to them.
   @inlinable @inline(__always)
   public mutating func disconnect(_ caller: Caller) { abandon { sender, _ in sender == caller } }

@@ -1,0 +1,154 @@
+import DistCheck
+import DistCheckCore
+import DistCheckEngine
+import TestSupport
+import Testing
+
+/// Dead locals and ghost fields, where the first random walks cannot know what is read.
+@Suite(.timed) struct ErasureTests {
+  /// A process notes a coin, waits until a clock has run out, and only then looks at its note.
+  struct LateReader: Specification {
+    enum Reader { case nobody, line, property, ghostProperty, liveness, possibility }
+    var reader = Reader.nobody
+    static var end: Int { 150 }
+
+    struct Locals: Variables { var note = false }
+    struct State: Variables {
+      var clock = 0
+      var result = false
+      var worker = Single.Processes<Locals>()
+      @Ghost var coin = false
+    }
+
+    var actions: Actions<State> {
+      Action("Count", fairness: .weak) { s in s.clock < Self.end } then: { s in s.clock += 1 }
+      Role(\.worker, fairness: .weak) {
+        Line("toss", for: Bool.self) { s, me, coin in (me.note, s.coin) = (coin, coin) }
+        Await("wait") { s, me in s.clock == Self.end }
+        Line("look") { s, me in if reader == .line { s.result = me.note } }
+      }
+    }
+
+    var properties: Properties<State> {
+      Always("tails") { s in
+        guard s.worker.process.isDone else { return true }
+        return !(reader == .property ? s.worker.process.note : reader == .ghostProperty ? s.coin : s.result)
+      }
+      if reader == .liveness { Eventually("heads") { s in s.worker.process.isDone && s.coin } }
+      if reader == .possibility { AlwaysPossible("heads") { s in s.worker.process.isDone && s.coin } }
+    }
+  }
+
+  @Test func whatNobodyReadsMakesNoStates() throws {
+    let result = try check(LateReader())
+    #expect(result.holds)
+    // At "toss" or "wait" at each time, and then at "look" and done.
+    #expect(result.distinctStates == 2 * (LateReader.end + 1) + 2)
+    #expect(result.ghosts == [GhostField(name: "coin", isStored: false)])
+  }
+
+  @Test(arguments: [LateReader.Reader.line, .property, .ghostProperty])
+  func whatIsReadLateIsKept(_ reader: LateReader.Reader) throws {
+    let result = try check(LateReader(reader: reader))
+    #expect(result.violated.map(\.name) == ["tails"])
+    #expect(result.counterexample?.steps.count == LateReader.end + 4)
+    #expect(result.ghosts.map(\.isStored) == [reader == .ghostProperty])
+  }
+
+  @Test(arguments: [LateReader.Reader.liveness, .possibility])
+  func aGhostIsKeptForQuestionsAboutTheGraph(_ reader: LateReader.Reader) throws {
+    let system = try LateReader(reader: reader).lowered()
+    let result = Checker(system).check()
+    #expect(result.violated.map(\.name) == ["heads"])
+    let trace = try #require(result.counterexample)
+    #expect(trace.steps.contains { $0.title == "toss(false)" })
+    // A new process knows nothing of what this search has learned.
+    let replay = try Checker(try LateReader(reader: reader).lowered()).replay(trace.token)
+    #expect(replay.trace.steps.map(\.state) == trace.steps.map(\.state))
+    #expect(replay.violated == (reader == .liveness ? ["heads"] : []))
+  }
+
+  /// Stopped before the late read is known, and after it.
+  @Test(arguments: [100, 400])
+  func aCheckpointKeepsWhatWasLearned(states: Int) throws {
+    let workspace = try Workspace()
+    let folder = workspace.folder.appending(path: "saved").path
+    let options = SearchOptions(threads: 1, checkpoint: CheckpointOptions(folder: folder))
+    let stopped = Checker(try LateReader(reader: .line).lowered(), bounds: Bounds(maxStates: states), options: options)
+    #expect(stopped.check().stopReason == .maxStates)
+    let resumed = try Checker(try LateReader(reader: .line).lowered(), options: options).resume(from: folder)
+    #expect(resumed.violated.map(\.name) == ["tails"])
+    #expect(resumed.distinctStates == (try check(LateReader(reader: .line))).distinctStates)
+  }
+
+  /// The default of a local singles out one identity, though no initial state does.
+  struct Pairing: Specification {
+    typealias Node = ID<Nodes, 3>
+    struct Locals: Variables { var peer: Node = 0 }
+    struct State: Variables {
+      var node = Node.Processes { Locals(peer: $0) }
+      var chosen = Node.Set()
+    }
+    var actions: Actions<State> {
+      Role(\.node) {
+        Line("pick", for: Node.self) { s, me, peer in me.peer = peer }
+        Line("tell") { s, me in s.chosen.insert(me.peer) }
+      }
+    }
+    var interchangeable: Interchangeable { Node.self }
+  }
+
+  @Test func resettingDoesNotSpoilSymmetry() throws {
+    #expect(try check(Model("", Pairing()).symmetric()).holds)
+  }
+
+  /// A plain action replaces the whole state, with the marks of the erasure in it.
+  struct Wiping: Specification {
+    var beginsWithTest = false
+    struct Locals: Variables { var value = false }
+    struct State: Variables {
+      var worker = ID<Workers, 2>.Processes<Locals>()
+      var seen = false
+      @Ghost var steps = 0
+    }
+    var actions: Actions<State> {
+      Role(\.worker) {
+        if beginsWithTest { If({ me in me.id == 1 }) { Return() } }
+        Line("set") { s, me in (me.value, s.steps) = (true, 1) }
+        Line("show") { s, me in s.seen = me.value }
+      }
+      Action("Wipe") { s in s = State() }
+    }
+    var properties: Properties<State> {
+      Always("shown") { s in !s.worker[0].isDone || s.seen }
+      Always("only the first") { s in !beginsWithTest || !s.worker[1].isAt("show") }
+    }
+  }
+
+  @Test(arguments: [false, true])
+  func aStateCanBeReplacedAsAWhole(beginsWithTest: Bool) throws {
+    let result = try check(Wiping(beginsWithTest: beginsWithTest))
+    #expect(result.holds, "\(result)")
+    #expect(result.ghosts.map(\.isStored) == [false])
+  }
+
+  struct Overflowing: Specification {
+    struct State: Variables {
+      var count = 0
+      @Ghost var log = Log<2, Bool>()
+    }
+    var actions: Actions<State> {
+      Action("Count") { s in
+        s.count += 1
+        s.log.append(true)
+      }
+    }
+    var properties: Properties<State> { Always("few") { s in s.count < 5 } }
+  }
+
+  @Test func aGhostThatOverflowsHidesNoCounterexample() throws {
+    let trace = try #require(try check(Overflowing()).violated.first?.trace)
+    #expect(trace.steps.last?.state?.description == "(count: 5, log: …)")
+    #expect(try Checker(try Overflowing().lowered()).replay(trace.token).violated == ["few"])
+  }
+}
