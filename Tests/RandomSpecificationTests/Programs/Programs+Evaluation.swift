@@ -1,0 +1,158 @@
+extension Programs {
+  /// A variable that is read from outside its process, so that the search has to store it.
+  enum Observed: Hashable {
+    case ghost
+    case local(role: Int, index: Int)
+  }
+
+  /// One step or property while it runs, and what it has read and written.
+  struct Evaluation {
+    let design: Design
+    let before: State
+    var state: State
+    var role = 0
+    var identity = 0
+    var arguments: [Int] = []
+    /// The locals that were read before they were written.
+    var read: Set<Int> = []
+    var written: Set<Int> = []
+    var observed: Set<Observed> = []
+
+    init(_ design: Design, _ state: State) { (self.design, before, self.state) = (design, state, state) }
+
+    var process: Process {
+      get { state.processes[role][identity] }
+      set { state.processes[role][identity] = newValue }
+    }
+
+    private mutating func resolved(_ cell: Cell) -> Cell {
+      guard case .entry(let key) = cell else { return cell }
+      return .shared(Shared.entries[design.mapKey.fit(value(key))])
+    }
+
+    /// What a variable holds. An optional counter that is nil reads as `Counter()`.
+    mutating func value(_ cell: Cell) -> Int {
+      switch cell {
+      case .argument(let index): return arguments[index]
+      case .entry: return value(resolved(cell))
+      case .shared(let index):
+        if index == Shared.ghost { observed.insert(.ghost) }
+        return index == Shared.time ? state.shared[index] % 2 : max(0, state.shared[index])
+      case .local(let index):
+        if !written.contains(index) { read.insert(index) }
+        return process.locals[index]
+      }
+    }
+
+    mutating func store(_ value: Int, in cell: Cell) {
+      switch resolved(cell) {
+      case .shared(let index): state.shared[index] = design.shared[index].sort.fit(value)
+      case .local(let index):
+        written.insert(index)
+        process.locals[index] = design.roles[role].locals[index].sort.fit(value)
+      case .argument, .entry: preconditionFailure("no variable")
+      }
+    }
+
+    mutating func value(_ term: Term) -> Int {
+      switch term {
+      case .constant(let value): return value
+      case .cell(let cell): return value(cell)
+      case .sum(let a, let b): return (value(a) + value(b)) % 3
+      case .ordinal: return identity
+      case .spread: return state.clocks[..<design.clients].max()! - state.clocks[..<design.clients].min()!
+      case .census(let role, let question, _):
+        if case .has(let local, _) = question { observed.insert(.local(role: role, index: local)) }
+        return min(2, before.processes[role].count { $0.answers(question) })
+      }
+    }
+
+    mutating func holds(_ condition: Condition?) -> Bool {
+      switch condition {
+      case nil, .always: true
+      case .equal(let a, let b): value(a) == value(b)
+      case .less(let a, let b): value(a) < value(b)
+      case .older(let a, let b): value(a) < value(b)
+      case .not(let a): !holds(a)
+      case .and(let a, let b): holds(a) && holds(b)
+      case .or(let a, let b): holds(a) || holds(b)
+      case .owns: state.owner == identity
+      }
+    }
+
+    private var newCounter: Int { design.counters(in: before).last! + 1 }
+
+    mutating func run(_ effects: [Effect]) {
+      for effect in effects { run(effect) }
+    }
+
+    private mutating func run(_ effect: Effect) {
+      switch effect {
+      case .assign(let cell, let term): store(value(term), in: cell)
+      case .turn(.shared(Shared.time)): state.shared[Shared.time] += 1
+      case .turn(.shared(Shared.ghost)): state.shared[Shared.ghost] = (state.shared[Shared.ghost] + 1) % 3
+      case .turn(let cell):
+        let old = value(cell)
+        store(design.sort(of: cell, role: role).isCounter ? newCounter : (old + 1) % 3, in: cell)
+      case .copy(let cell, let source, let isNext):
+        let old = value(source)
+        store(isNext ? newCounter : old, in: cell)
+      case .clearCounter: state.shared[Shared.optionalCounter] = -1
+      case .when(let condition, let yes, let no): run(holds(condition) ? yes : no)
+      case .fill(let end, let isClosed, let number):
+        for key in 0..<value(end) + (isClosed ? 1 : 0) { state.shared[Shared.entries[key]] = number }
+      case .send(let payloads, let term, let counter):
+        guard let channel = design.network, state.network.count < channel.capacity else { return }
+        var values = payloads > 0 ? [value(term)] : []
+        if payloads > 1 { values.append(values[0] % 2) }
+        if payloads > 2 { values.append(counter.map { value($0) } ?? 0) }
+        state.network = channel.transport.arranged(state.network + [Message(values: values)])
+      case .post(let term, let toAll):
+        let receivers = toAll ? (0..<design.clients).filter { $0 != identity } : [state.owner ?? identity]
+        guard let channel = design.packets, state.packets.count + receivers.count <= channel.capacity else { return }
+        let body = value(term)
+        let packets = receivers.map { Message(link: [identity, $0], values: [body]) }
+        state.packets = channel.transport.arranged(state.packets + packets)
+      case .claim: state.owner = identity
+      case .release: state.owner = nil
+      case .disconnect: closeConnections { [identity] in $0[1] == identity }
+      }
+    }
+
+    /// Lets no request that was sent on some links get its reply.
+    mutating func closeConnections(where isClosed: ([Int]) -> Bool) {
+      state.replies.removeAll { isClosed($0.link) }
+      for index in state.requests.indices where isClosed(state.requests[index].link) {
+        state.requests[index].number = 0
+      }
+    }
+  }
+}
+
+extension Programs.Design {
+  func sort(of cell: Programs.Cell, role: Int?) -> Programs.Sort {
+    switch cell {
+    case .shared(let index): shared[index].sort
+    case .local(let index): roles[role!].locals[index].sort
+    case .entry: .bounded
+    case .argument: .integer
+    }
+  }
+}
+
+extension Programs.Process {
+  func answers(_ question: Programs.Question) -> Bool {
+    switch question {
+    case .isDone: isDone
+    case .hasCrashed: hasCrashed
+    case .has(let local, let value): locals[local] == value
+    case .isAt(let name):
+      threads.contains { thread in
+        thread.stack.offers.contains { offer in
+          offer.step.name == name
+            || offer.rest.contains { if case .end(let end) = $0 { end.isProcedure && end.name == name } else { false } }
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,81 @@
+import Foundation
+
+extension Programs {
+  /// All reachable states of a design, whole, in breadth-first order.
+  struct Graph {
+    typealias Edge = (step: Step, target: Int)
+
+    /// The most requests and replies that may be on their way together.
+    private static let mostInService = 4
+
+    let interpreter: Interpreter
+    private(set) var states: [State]
+    /// The number of states on a shortest path to each state.
+    private(set) var lengths = [1]
+    private(set) var edges: [[Edge]] = []
+
+    var design: Design { interpreter.design }
+
+    /// Fails if there are more states than the limit, or if the service fills up.
+    init?(_ design: Design, limit: Int) {
+      interpreter = Interpreter(design)
+      states = [interpreter.initial]
+      var numbers = [states[0]: 0]
+      while edges.count < states.count {
+        var row: [Edge] = []
+        for step in interpreter.steps(from: states[edges.count]) {
+          let state = design.canonical(step.state)
+          let target = numbers[state] ?? states.count
+          if target == states.count {
+            guard target < limit, state.requests.count + state.replies.count <= Self.mostInService else { return nil }
+            numbers[state] = target
+            states.append(state)
+            lengths.append(lengths[edges.count] + 1)
+          }
+          row.append((step, target))
+        }
+        edges.append(row)
+      }
+    }
+
+    func holds(_ condition: Condition, at node: Int) -> Bool {
+      var evaluation = Evaluation(design, states[node])
+      return evaluation.holds(condition)
+    }
+
+    func isDeadlock(_ node: Int) -> Bool { edges[node].isEmpty && !interpreter.mayStop(states[node]) }
+
+    /// Whether a step makes a counter smaller than another one was.
+    func lowers(_ cell: Cell, below other: Cell, from node: Int, by step: Step) -> Bool {
+      var (before, after) = (Evaluation(design, states[node]), Evaluation(design, step.state))
+      return after.value(cell) < before.value(other)
+    }
+
+    /// The edges from a state that a title stands for, or that stand for it.
+    func edges(from node: Int, titled title: String) -> [Edge] {
+      edges[node].filter { $0.step.title == title || fnmatch($0.step.title, title, 0) == 0 }
+    }
+
+    /// What the steps and some conditions read from outside a process, in any state.
+    func observed(by conditions: [Condition]) -> Set<Observed> {
+      states.reduce(into: interpreter.usage.observed) { observed, state in
+        var evaluation = Evaluation(design, state)
+        for condition in conditions { _ = evaluation.holds(condition) }
+        observed.formUnion(evaluation.observed)
+      }
+    }
+
+    /// How many states or orbits a search stores.
+    func count(observed: Set<Observed>, resets: Bool, isSymmetric: Bool) -> Int {
+      let alive = resets ? interpreter.usage.alive() : nil
+      var rest = Set(states.map { design.stored($0, observed: observed, alive: alive) })
+      guard isSymmetric else { return rest.count }
+      var count = 0
+      while let state = rest.first {
+        rest.subtract(design.orbit(of: state) + [state])
+        count += 1
+      }
+      return count
+    }
+  }
+}

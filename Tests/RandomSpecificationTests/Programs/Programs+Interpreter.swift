@@ -1,0 +1,193 @@
+extension Programs {
+  struct Step {
+    /// As a trace shows it, with `*` for the value of a counter.
+    var title: String
+    var fault: Fault?
+    /// Whose fairness it belongs to.
+    var agent: Agent?
+    /// The state after the step, before its counters are renumbered.
+    var state: State
+  }
+
+  enum Agent: Hashable {
+    case thread(role: Int, identity: Int, index: Int)
+    case action(Int)
+  }
+
+  /// Computes the steps of states, and notes what they read.
+  final class Interpreter {
+    /// A message that is being received, and the evaluation in which it has left its network or stays there.
+    struct Delivery {
+      var message: Message
+      var evaluation: Evaluation
+      var fault: Fault?
+
+      var remark: [String] { fault == nil ? [] : ["and it stays"] }
+    }
+
+    let design: Design
+    var usage = Usage()
+    private var found: [Step] = []
+
+    init(_ design: Design) { self.design = design }
+
+    var initial: State {
+      var evaluation = Evaluation(design, State(shared: design.shared.map(\.initial)))
+      if design.features.contains(.clocks) {
+        evaluation.state.clocks = Array(repeating: 0, count: design.clients + design.servers)
+      }
+      for (index, role) in design.roles.enumerated() {
+        let process = Process(locals: role.locals.map(\.initial), threads: role.routines.map { _ in Thread() })
+        evaluation.state.processes.append(Array(repeating: process, count: design.size(of: role.family)))
+        for identity in 0..<design.size(of: role.family) {
+          (evaluation.role, evaluation.identity) = (index, identity)
+          start(&evaluation)
+        }
+      }
+      return evaluation.state
+    }
+
+    func steps(from state: State) -> [Step] {
+      found = []
+      for (role, processes) in state.processes.enumerated() {
+        for (identity, process) in processes.enumerated() where !process.hasCrashed && !process.isDone {
+          var evaluation = Evaluation(design, state)
+          (evaluation.role, evaluation.identity) = (role, identity)
+          for thread in process.threads.indices { addSteps(of: thread, evaluation) }
+          if design.roles[role].crashes != .never { addCrash(evaluation) }
+        }
+      }
+      for index in design.actions.indices { addAction(index, Evaluation(design, state)) }
+      addLosses(state)
+      for (index, clock) in state.clocks.enumerated() where clock < 2 && clock < state.clocks.min()! + design.drift {
+        var next = state
+        next.clocks[index] += 1
+        let isClient = index < design.clients
+        add(isClient ? "Tick near" : "Tick far", [isClient ? "c\(index)" : "s\(index - design.clients)"], next)
+      }
+      return found
+    }
+
+    /// Whether the system may stop in a state that has no step.
+    func mayStop(_ state: State) -> Bool {
+      zip(design.roles, state.processes).allSatisfy { role, processes in
+        processes.allSatisfy { zip(role.routines, $0.threads).allSatisfy { $0.isDaemon || $1.stack.isEmpty } }
+      }
+    }
+
+    /// Adds a step, if the budget allows it.
+    func add(_ name: String, _ arguments: [String], _ state: State, fault: Fault? = nil, agent: Agent? = nil) {
+      var state = state
+      if let fault, !spend(fault, in: &state) { return }
+      let title = arguments.isEmpty ? name : "\(name)(\(arguments.joined(separator: ", ")))"
+      found.append(Step(title: title, fault: fault, agent: agent, state: state))
+    }
+
+    private func spend(_ fault: Fault, in state: inout State) -> Bool {
+      let (key, limit): (Fault?, Int) =
+        switch design.budget {
+        case .unlimited: (nil, .max)
+        case .total(let limit): (nil, limit)
+        case .kinds(let limits): (fault, limits[fault] ?? 0)
+        }
+      if limit != .max { state.faults[key, default: 0] += 1 }
+      return state.faults[key, default: 0] <= limit
+    }
+
+    func deliveries(_ list: WritableKeyPath<State, [Message]>, _ channel: Channel?, _ start: Evaluation) -> [Delivery] {
+      guard let transport = channel?.transport else { return [] }
+      return transport.deliverable(start.state[keyPath: list]).flatMap { index in
+        let message = start.state[keyPath: list][index]
+        var taken = start
+        if !transport.isGrowing { taken.state[keyPath: list].remove(at: index) }
+        let staying = transport.duplicates ? [Delivery(message: message, evaluation: start, fault: .duplication)] : []
+        return [Delivery(message: message, evaluation: taken)] + staying
+      }
+    }
+
+    /// Puts all threads of a process at the beginning of their programs.
+    private func start(_ evaluation: inout Evaluation) {
+      for (index, routine) in design.roles[evaluation.role].routines.enumerated() {
+        var stack = [Frame]().pushing(routine.program)
+        stack.settle(in: routine.program) { evaluation.holds($0) }
+        evaluation.process.threads[index] = Thread(stack: stack)
+      }
+    }
+
+    private func addCrash(_ start: Evaluation) {
+      var evaluation = start
+      let role = design.roles[start.role]
+      evaluation.run(role.onCrash)
+      for (index, local) in role.locals.enumerated() where !role.durable.contains(index) {
+        evaluation.store(local.initial, in: .local(index))
+      }
+      evaluation.closeConnections { $0[0] == start.role && $0[1] == start.identity }
+      if role.crashes == .restarting {
+        self.start(&evaluation)
+      } else {
+        evaluation.process.threads = role.routines.map { _ in Thread() }
+        evaluation.process.hasCrashed = true
+      }
+      for thread in role.routines.indices { usage.note(evaluation, thread: thread, isTaken: true) }
+      let name = design.roles.count { $0.crashes != .never } > 1 ? "\(role.name).crash" : "crash"
+      add(name, design.label(start.identity, of: role.family), evaluation.state, fault: .crash)
+    }
+
+    private func addAction(_ index: Int, _ start: Evaluation) {
+      let action = design.actions[index]
+      func attempt(_ start: Evaluation, _ arguments: [Int], _ texts: [String], _ delivery: Delivery? = nil) {
+        var evaluation = start
+        evaluation.arguments = arguments
+        defer { usage.observed.formUnion(evaluation.observed) }
+        guard evaluation.holds(action.body.condition) else { return }
+        if case .finding(let term) = action.kind { evaluation.arguments = [evaluation.value(term)] }
+        evaluation.run(action.body.effects)
+        if case .serve(let term) = action.kind { reply(term, to: delivery!.message, &evaluation) }
+        add(
+          action.name, texts + (delivery?.remark ?? []), evaluation.state, fault: delivery?.fault, agent: .action(index)
+        )
+      }
+      switch action.kind {
+      case .plain, .finding: attempt(start, [], [])
+      case .choosing: for value in 0...2 { attempt(start, [value], ["\(value)"]) }
+      case .on(let payloads):
+        for delivery in deliveries(\.network, design.network, start) where delivery.message.values.count == payloads {
+          attempt(delivery.evaluation, delivery.message.values, [text(of: delivery.message)], delivery)
+        }
+      case .serve:
+        for delivery in deliveries(\.requests, design.service, start) {
+          attempt(delivery.evaluation, delivery.message.values, texts(ofRequest: delivery.message), delivery)
+        }
+      }
+    }
+
+    private func addLosses(_ state: State) {
+      func lose(
+        _ name: String, _ list: WritableKeyPath<State, [Message]>, _ channel: Channel?, _ show: (Message) -> String
+      ) {
+        guard let transport = channel?.transport, transport.loses else { return }
+        for index in transport.deliverable(state[keyPath: list]) {
+          var next = state
+          let message = next[keyPath: list].remove(at: index)
+          add(name, [show(message)], next, fault: .loss)
+        }
+      }
+      func caller(_ message: Message) -> String {
+        design.label(message.link[1], of: design.roles[0].family).first ?? ""
+      }
+      lose("lose", \.network, design.network, text)
+      lose("drop", \.packets, design.packets, text)
+      // The documentation does not say how a trace names the server and the thread.
+      lose("bank: loss", \.requests, design.service) { "\(caller($0))*→* \($0.values[0])*" }
+      lose("bank: loss", \.replies, design.service) { "*→\(caller($0))* \($0.values[0])*" }
+    }
+
+    /// A plain message or a packet as a trace shows it.
+    func text(of message: Message) -> String {
+      let values = message.values
+      if !message.link.isEmpty { return "c\(message.link[0])→c\(message.link[1]) \(values[0])" }
+      let payloads = values.indices.map { $0 == 0 ? "\(values[0])" : $0 == 1 ? "\(values[1] == 1)" : "*" }
+      return values.isEmpty ? "m0" : "m\(values.count)(\(payloads.joined(separator: ", ")))"
+    }
+  }
+}

@@ -1,0 +1,60 @@
+extension Programs {
+  /// Looks for fair behaviours, with the algorithm of Emerson and Lei ("Modalities for Model Checking", 1987).
+  struct FairBehaviours {
+    private let graph: Graph
+    /// For each state, the first state that differs from it in nothing but a ghost that is left out.
+    private let representatives: [Int]
+    /// For each state, the successors of each fair agent. A step that changes nothing and a fault do not count.
+    private let moves: [[Agent: Set<Int>]]
+
+    init(_ graph: Graph, observed: Set<Observed>) {
+      var firsts: [State: Int] = [:]
+      let representatives = graph.states.enumerated().map { node, state in
+        let stored = graph.design.stored(state, observed: observed, alive: nil)
+        firsts[stored] = firsts[stored] ?? node
+        return firsts[stored]!
+      }
+      moves = graph.edges.enumerated().map { node, edges in
+        edges.reduce(into: [:]) { moves, edge in
+          let target = representatives[edge.target]
+          guard let agent = edge.step.agent, graph.design.fairness(of: agent) != .none else { return }
+          if edge.step.fault == nil && target != representatives[node] { moves[agent, default: []].insert(target) }
+        }
+      }
+      (self.graph, self.representatives) = (graph, representatives)
+    }
+
+    private func successors(_ node: Int) -> [Int] { graph.edges[node].map { representatives[$0.target] } }
+
+    /// Whether a fair behaviour can go on from one of some states without ever reaching a goal.
+    func avoid(_ goal: Condition, from starts: [Int]) -> Bool {
+      var reached: Set<Int> = []
+      var pending = starts.map { representatives[$0] }
+      while let node = pending.popLast() {
+        if !graph.holds(goal, at: node) && reached.insert(node).inserted { pending += successors(node) }
+      }
+      return reached.contains { moves[$0].isEmpty } || hasFairCycle(in: reached)
+    }
+
+    private func hasFairCycle(in nodes: Set<Int>) -> Bool {
+      Components(nodes, successors).cyclic.contains { component in
+        let members = Set(component)
+        let neglected = Set(component.flatMap { moves[$0].keys }).filter { agent in
+          component.allSatisfy { members.isDisjoint(with: moves[$0][agent] ?? []) }
+        }
+        if neglected.contains(where: { agent in component.allSatisfy { moves[$0][agent] != nil } }) { return false }
+        let strong = neglected.filter { graph.design.fairness(of: $0) == .strong }
+        return strong.isEmpty || hasFairCycle(in: members.filter { strong.isDisjoint(with: moves[$0].keys) })
+      }
+    }
+  }
+}
+
+extension Programs.Design {
+  func fairness(of agent: Programs.Agent) -> Programs.Fairness {
+    switch agent {
+    case .thread(let role, _, _): roles[role].fairness
+    case .action(let index): actions[index].fairness
+    }
+  }
+}

@@ -1,0 +1,193 @@
+extension Programs {
+  /// Writes a trial as a specification.
+  struct Renderer {
+    let trial: Trial
+
+    private var design: Design { trial.design }
+    private var code: Code { Code(design: design) }
+
+    static func file(of trials: [Trial]) -> String {
+      Code.preamble + trials.flatMap { [""] + Renderer(trial: $0).lines }.joined(separator: "\n") + "\n"
+    }
+
+    private func braced(_ head: String, _ lines: [String]) -> [String] { ["\(head) {"] + indented(lines) + ["}"] }
+    private func indented(_ lines: [String]) -> [String] { lines.map { "  " + $0 } }
+
+    private var lines: [String] {
+      var lines = [
+        "typealias Client = ID<Clients, \(design.clients)>", "typealias Server = ID<Servers, \(design.servers)>",
+      ]
+      for role in design.roles { lines += braced("struct Locals\(role.name): Variables", role.locals.map(declaration)) }
+      lines += braced("struct State: Variables", fields)
+      lines += design.roles.indices.flatMap(procedures)
+      lines += braced("var actions: Actions<State>", design.roles.indices.flatMap(role) + actions)
+      lines += braced("var properties: Properties<State>", properties)
+      if trial.models.contains(where: \.isSymmetric) {
+        lines += ["var interchangeable: Interchangeable { Client.self }"]
+      }
+      lines += braced("static var models: Models", trial.models.map(model) + trial.scenarios.flatMap(scenario))
+      return braced("struct Design\(design.seed): Specification", lines)
+    }
+
+    private func declaration(_ field: Field) -> String {
+      "var \(field.name): \(field.sort.type) = \(field.sort.value("\(field.initial)"))"
+    }
+
+    private var fields: [String] {
+      var lines = Shared.plain.map { declaration(design.shared[$0]) } + ["var owner: Client?"]
+      let optional: [(Feature, String)] = [
+        (.ghost, "@Ghost var ghost: Small = 0"), (.view, "var time = 0"),
+        (.map, "var map = \(design.mapKey.type).Map<Small>(0)"),
+        (.counters, "var issued = Counter(), seen = Bool.Map<Counter>(Counter()), held: Counter?"),
+        (.clocks, "var near = Client.Clocks<2>(), far = Server.Clocks<2>()"),
+      ]
+      lines += optional.filter { design.features.contains($0.0) }.map(\.1)
+      lines += design.roles.map { "var \($0.name) = \($0.family.rawValue).Processes<Locals\($0.name)>()" }
+      let channels = [
+        design.network.map { "var network = Network<\($0.capacity), Note>(\($0.transport.source))" },
+        design.packets.map { "var packets = Network<\($0.capacity), Packet<Client, Small>>(\($0.transport.source))" },
+        design.service.map {
+          "var bank = Service<\(design.roles[0].family.rawValue), \($0.capacity), Small, Small>(\($0.transport.source))"
+        },
+      ]
+      return lines + channels.compactMap(\.self)
+    }
+
+    private func procedures(_ index: Int) -> [String] {
+      let role = design.roles[index]
+      var known: Set<String?> = []
+      let all = role.routines.flatMap(\.program).flatMap(\.all)
+      return all.filter { $0.isProcedure && known.insert($0.name).inserted }.flatMap { procedure in
+        braced(
+          "func \(procedure.name!)() -> Statement<State, \(role.family.rawValue), Locals\(role.name)>",
+          braced("Procedure(\"\(procedure.name!)\")", block(procedure.blocks[0], index)))
+      }
+    }
+
+    private func role(_ index: Int) -> [String] {
+      let role = design.roles[index]
+      var head = "Role(\\.\(role.name)"
+      if role.crashes != .never { head += ", crashes: .\(role.crashes)" }
+      let durable = role.durable.map { "\\.\(role.locals[$0].name)" }
+      if !durable.isEmpty { head += ", durable: [\(durable.joined(separator: ", "))]" }
+      if role.fairness != .none { head += ", fairness: .\(role.fairness)" }
+      func daemon(_ routine: Routine) -> String { routine.isDaemon ? ", daemon: true)" : ")" }
+      let crash = "OnCrash { s, me in \(Code(design: design, role: index).text(role.onCrash)) }"
+      let onCrash = role.onCrash.isEmpty ? [] : [crash]
+      if role.routines.count == 1 {
+        return braced(head + daemon(role.routines[0]), block(role.routines[0].program, index) + onCrash)
+      }
+      let routines = role.routines.enumerated().flatMap { number, routine in
+        braced("Routine(\"t\(number)\"" + daemon(routine), block(routine.program, index))
+      }
+      return braced(head + ")", routines + onCrash)
+    }
+
+    private func block(_ block: [Instruction], _ role: Int) -> [String] { block.flatMap { statement($0, role) } }
+
+    private func statement(_ statement: Instruction, _ role: Int) -> [String] {
+      let code = Code(design: design, role: role)
+      let name = "\"\(statement.name ?? "")\""
+      func test(_ condition: Condition) -> String {
+        statement.name == nil
+          ? "({ me in \(code.text(condition)) })" : "(\(name), { s, me in \(code.text(condition)) })"
+      }
+      func compound(_ head: String, separator: String = "") -> [String] {
+        statement.blocks.enumerated().flatMap { number, inner in
+          [number == 0 ? "\(head) {" : "} \(separator): {"] + indented(block(inner, role))
+        } + ["}"]
+      }
+      switch statement.kind {
+      case .line(let body, chooses: false): return ["Line(\(name)) " + code.closures("s, me", body)]
+      case .line(let body, chooses: true):
+        return ["Line(\(name), for: Small.self) " + code.with("k.value").closures("s, me, k", body)]
+      case .wait(let condition): return ["Await(\(name)) { s, me in \(code.text(condition)) }"]
+      case .receive(let body, let isPacket):
+        let closures = code.with(isPacket ? "m.body.value" : "content(m)").closures("s, me, m", body)
+        return ["Receive(\(name), from: \\.\(isPacket ? "packets" : "network")) " + closures]
+      case .answer(let body, let term):
+        return ["Answer(\(name), \\.bank) " + code.with("r.value").closures("s, me, c, r", body, result: term)]
+      case .call(let call):
+        let attempts = call.attempts.map { ", attempts: \($0 == .max ? ".max" : "\($0)")" } ?? ""
+        let accepting = call.accepting == .toLastAttempt ? "" : ", accepting: .\(call.accepting)"
+        return [
+          "Call(\(name), to: \\.bank\(attempts)\(accepting)) { s, me in Small(\(code.text(call.request))) }",
+          "  reply: { s, me, r in \(code.with("r.value").text(call.reply)) }",
+        ] + (call.givesUp ? ["  timeout: { s, me in \(code.text(call.timeout)) }"] : [])
+      case .branch(let condition): return compound("If" + test(condition), separator: "else")
+      case .loop(let condition): return compound(condition.map { "While" + test($0) } ?? "Loop")
+      case .either: return compound("Either", separator: "or")
+      case .procedure: return ["\(statement.name!)()"]
+      case .goto(let target): return ["Goto(\"\(target)\")"]
+      case .leaveLoop: return ["Break()"]
+      case .nextRound: return ["Continue()"]
+      case .leaveProcedure: return ["Return()"]
+      }
+    }
+
+    private var actions: [String] {
+      var lines = design.actions.map(action)
+      if design.network != nil { lines.append("Action(\"lose\", losing: \\.network)") }
+      if design.packets != nil { lines.append("Action(\"drop\", losing: \\.packets)") }
+      if design.features.contains(.clocks) { lines.append("Ticks(\\.near, \\.far, drift: \(design.drift))") }
+      return lines
+    }
+
+    private func action(_ action: Action) -> String {
+      let (name, body, one) = ("\"\(action.name)\"", action.body, code.with("k.value"))
+      switch action.kind {
+      case .plain: return "Action(\(name)) " + code.closures("s", body)
+      case .choosing: return "Action(\(name), for: Small.self) " + one.closures("s, k", body)
+      case .finding(let term):
+        return "Action(\(name)) { s -> Small? in \(code.text(body.condition!)) ? Small(\(code.text(term))) : nil }"
+          + " then: { s, k in \(one.text(body.effects)) }"
+      case .on(let payloads):
+        let parameters = ["s", "k", "b", "c"].prefix(payloads + 1).joined(separator: ", ")
+        return "On(\(name), \\.network, Note.m\(payloads)) "
+          + code.with("k.value", "bit(b)", "c").closures(parameters, body)
+      case .serve(let term):
+        let fairness = action.fairness == .none ? "" : ", fairness: .\(action.fairness)"
+        return "Serve(\(name), \\.bank\(fairness)) " + one.closures("s, c, k", body, result: term)
+      }
+    }
+
+    private var properties: [String] {
+      let view = design.features.contains(.view) ? ["View(\"parity\") { s in s.time %= 2 }"] : []
+      return design.properties.map { property in
+        let name = "(\"\(property.name)\")"
+        switch property.claim {
+        case .always(let condition): return "Always\(name) { s in \(code.text(condition)) }"
+        case .eventually(let goal): return "Eventually\(name) { s in \(code.text(goal)) }"
+        case .leadsTo(let trigger, let goal):
+          return "LeadsTo\(name) { s in \(code.text(trigger)) } then: { s in \(code.text(goal)) }"
+        case .step(let cell, let other):
+          let after = Code(design: design, state: "after")
+          return "Step\(name) { s, after in \(code.text(other)) <= \(after.text(cell)) }"
+        }
+      } + view
+    }
+
+    private var budget: String {
+      switch design.budget {
+      case .unlimited: return ""
+      case .total(let limit): return ".faults(\(limit == 0 ? ".none" : ".atMost(\(limit))"))"
+      case .kinds(let limits):
+        let pairs = limits.map { ".\($0): \($1 == .max ? ".max" : "\($1)")" }.sorted()
+        return ".faults(\(pairs.isEmpty ? ".none" : "[\(pairs.joined(separator: ", "))]"))"
+      }
+    }
+
+    private func model(_ model: Model) -> String {
+      "Model(\"\(model.name)\", Design\(design.seed)()).checking(\"\(model.property.name)\")" + budget
+        + (model.checksDeadlock ? "" : ".mayStopAnywhere()") + (model.isSymmetric ? ".symmetric()" : "")
+    }
+
+    private func scenario(_ scenario: Scenario) -> [String] {
+      let steps =
+        scenario.titles.map { "\"\($0)\"" } + ["Check(\"values\") { s in \(code.text(scenario.check)) }"]
+        + (scenario.impossible.map { ["\"\($0)\""] } ?? [])
+      return braced("Scenario(\"\(scenario.name)\", Design\(design.seed)())", steps)
+        + [".checking(\"nothing\").mayStopAnywhere()" + budget]
+    }
+  }
+}
