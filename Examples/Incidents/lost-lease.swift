@@ -31,7 +31,7 @@ struct LostLease<let clients: Int>: Specification {
   var actions: Actions<State> {
     Role(\.client) {
       Line("create key") { s, me in
-        s.revision.advance()
+        s.revision.makeLargest()
         (me.token, s.keys[me.id]) = (s.revision, s.revision)
       }
       Call("lock", to: \.etcd) { s, me in } reply: { s, me, reply in me.isLocked = reply == .locked }

@@ -19,7 +19,13 @@ struct StaleRead: Specification {
   enum Policy { case anyVersion, notOlder, currentFirst }
   var policy = Policy.currentFirst
 
-  struct Pod: Equatable { var node: Node?, version = Counter() }
+  struct Pod: Equatable {
+    var node: Node?, version = Counter()
+    mutating func move(to target: Node?) {
+      node = target
+      version.makeLargest()
+    }
+  }
   enum List { case anyVersion, atLeast(Counter), current }
   enum Reply { case pod(Node?, Counter) }
   struct Kubelet: Variables { var seen: Counter?, isMine = false }
@@ -35,10 +41,8 @@ struct StaleRead: Specification {
 
   var actions: Actions<State> {
     Role(\.controller) {
-      Line("delete pod") { s, me in s.pod = Pod(node: nil, version: s.pod.version.next) }
-      Line("create pod on n1") { s, me in s.running.isEmpty } then: { s, me in
-        s.pod = Pod(node: 1, version: s.pod.version.next)
-      }
+      Line("delete pod") { s, me in s.pod.move(to: nil) }
+      Line("create pod on n1") { s, me in s.running.isEmpty } then: { s, me in s.pod.move(to: 1) }
     }
     Role(\.kubelet, crashes: .restarting, daemon: true) {
       Loop {

@@ -134,7 +134,7 @@ __attribute__((target("bmi2"))) static void pack_bmi2(const ce_field *fields, co
   if (width == 1 && which == NULL) {
     switch (stride) {
 #define CASE(STRIDE) case STRIDE: return pack_small(fields, states, STRIDE, packed, count);
-      CASE(1) CASE(2) CASE(3) CASE(4) CASE(5) CASE(6) CASE(7) CASE(8)
+      CASE(1) CASE(2) CASE(3) CASE(4) CASE(5) CASE(6) CASE(7) CASE(8) CASE(9) CASE(10) CASE(11) CASE(12)
 #undef CASE
     }
   }

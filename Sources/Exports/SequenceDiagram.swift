@@ -31,7 +31,9 @@ public struct SequenceDiagram: Equatable {
     processes = Self.sorted(
       interactions.flatMap { interaction in
         [interaction.process].compactMap { $0 }
-          + (interaction.received + interaction.dropped + interaction.sent).flatMap { [$0.sender, $0.receiver].compactMap { $0 } }
+          + (interaction.received + interaction.dropped + interaction.sent).flatMap {
+            [$0.sender, $0.receiver].compactMap { $0 }
+          }
       })
     let processIndices = Dictionary(uniqueKeysWithValues: processes.enumerated().map { ($1, $0) })
     owners = interactions.map { $0.process.flatMap { processIndices[$0] } }
@@ -40,7 +42,9 @@ public struct SequenceDiagram: Equatable {
     for (step, interaction) in interactions.enumerated() {
       for (position, message) in (interaction.received + interaction.dropped).enumerated() {
         // A message that stays on its network can have another receiver each time.
-        let alike = sent.indices.filter { sent[$0].message.text == message.text && sent[$0].message.sender == message.sender }
+        let alike = sent.indices.filter {
+          sent[$0].message.text == message.text && sent[$0].message.sender == message.sender
+        }
         let exact = alike.filter { sent[$0].message.receiver == message.receiver }
         let candidates = exact.isEmpty ? alike : exact
         guard let index = candidates.first(where: { !sent[$0].wasRead }) ?? candidates.last else { continue }

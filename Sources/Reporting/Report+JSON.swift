@@ -84,7 +84,9 @@ extension Report {
     reductions = json["reductions"].array.compactMap(\.string)
     unvalidatedParts = json["unvalidated"].array.compactMap(\.string)
     loss = Loss(json["lossy"])
-    ghosts = json["ghosts"].array.map { GhostField(name: $0["name"].string ?? "", isStored: $0["stored"].boolean ?? true) }
+    ghosts = json["ghosts"].array.map {
+      GhostField(name: $0["name"].string ?? "", isStored: $0["stored"].boolean ?? true)
+    }
     (view, start) = (json["view"].string, json["from"].string)
     size = json["size"].isNull ? nil : SizeAnalysis(json["size"])
     scenario = json["scenario"]["steps"].integer.map {
@@ -266,6 +268,9 @@ extension Report.Trace {
       "token": .string(token), "loop": JSON(loop), "steps": .array(steps),
       "reasons": .array(reasons.map { .string($0) }), "declaration": JSON(declaration),
     ])
+    for (key, texts) in [("modifiers", modifiers), ("earlierSteps", earlierSteps)] where !texts.isEmpty {
+      json = json.with(key, .array(texts.map { .string($0) }))
+    }
     if omittedSteps > 0 { json = json.with("omittedSteps", .integer(omittedSteps)) }
     return simplicity.map { json.with("simplicity", $0.json) } ?? json
   }
@@ -274,6 +279,9 @@ extension Report.Trace {
     token = json["token"].string ?? ""
     reasons = json["reasons"].array.compactMap(\.string)
     (loop, declaration) = (json["loop"].integer, json["declaration"].string)
+    (modifiers, earlierSteps) = (
+      json["modifiers"].array.compactMap(\.string), json["earlierSteps"].array.compactMap(\.string)
+    )
     omittedSteps = json["omittedSteps"].integer ?? 0
     simplicity = json["simplicity"].isNull ? nil : Simplicity(json["simplicity"])
     steps = json["steps"].array.map { Report.Step($0) }

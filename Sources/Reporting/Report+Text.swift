@@ -8,7 +8,8 @@ extension Report {
     let found =
       switch verdict {
       case .holds where scenario != nil: "happens as written"
-      case .holds: "holds" + fromStart + inEnvironment + leftOut + (view.map { ", if the view \"\($0)\" is right" } ?? "")
+      case .holds:
+        "holds" + fromStart + inEnvironment + leftOut + (view.map { ", if the view \"\($0)\" is right" } ?? "")
       case .violated: violation + lossy + fromStart + inEnvironment
       case .specificationError:
         // Without a trace, nothing else says where.
@@ -66,7 +67,8 @@ extension Report {
     if let scenario, scenario.trace == nil {
       let step = "step \(scenario.steps + 1), "
       let isStep = name.hasPrefix(step) && name.hasSuffix(", is enabled")
-      return "does not happen as written: " + (isStep ? "\(name.dropLast("enabled".count))not enabled" : "\"\(name)\" is false")
+      return "does not happen as written: "
+        + (isStep ? "\(name.dropLast("enabled".count))not enabled" : "\"\(name)\" is false")
     }
     return switch violatedProperty?.kind {
     case .deadlock: "deadlock"
@@ -289,131 +291,6 @@ extension Loss {
   }
 }
 
-extension Report.Trace {
-  /// Numbered steps: the action with its arguments, and what changed.
-  ///
-  /// - Parameters:
-  ///   - isFull: The whole state at each step instead of what changed.
-  ///   - columns: What a line should have room in, where there is a choice.
-  public func text(_ style: Style, isFull: Bool = false, columns: Int = 100) -> [String] {
-    let width = "\(length)".count
-    let left = Self.shownAtEachEnd..<max(Self.shownAtEachEnd, length - Self.shownAtEachEnd)
-    var lines: [String] = []
-    let runs = isFull || !left.isEmpty ? [:] : runsOfTicks
-    let firsts = Dictionary(uniqueKeysWithValues: runs.map { ($1, $0) })
-    let folded = Set(runs.flatMap { $0..<$1 })
-    for index in 0..<length where !folded.contains(index) {
-      if (!isFull || omittedSteps > 0) && left.contains(index) {
-        if index == left.lowerBound { lines.append(style.dim("… \(grouped(left.count)) steps; shown by --full")) }
-        if index == loop { lines.append(style.bold("from state \(index + 1) on, again and again:")) }
-        continue
-      }
-      let step = firsts[index].map { folding($0...index) } ?? steps[index < left.lowerBound ? index : index - omittedSteps]
-      let number = "\(index + 1)"
-      let padding = String(repeating: " ", count: width - number.count)
-      lines.append(
-        "\(padding)\(style.dim(number + ".")) \(style.bold(step.title))"
-          + (step.fault.map { style.dim(" (fault: \($0))") } ?? ""))
-      let indent = String(repeating: " ", count: width + 4)
-      if step.state.isNull {
-        lines.append(indent + style.red("the specification fails here"))
-      } else if isFull || index == 0 {
-        lines += Report.Line.text(of: step.lines, width: columns - indent.count).map { indent + $0 }
-      } else if step.changes.isEmpty {
-        lines.append(indent + style.dim("nothing changes"))
-      } else {
-        for change in step.changes {
-          lines += change.lines(style, width: columns - indent.count).map { indent + $0 }
-        }
-      }
-      for fairness in step.fairness { lines.append(indent + style.green("✓ ") + style.dim(fairness)) }
-      if index == loop {
-        lines.append(style.bold(index == length - 1 ? "stops here for ever" : "then, again and again:"))
-      }
-    }
-    if let loop, loop < length - 1 { lines.append(style.bold("back to state \(loop + 1)")) }
-    return lines
-  }
-}
-
-extension Simplicity {
-  /// `simplest of this length: 2 processes, 3 switches, 9 changes`
-  var text: String {
-    let counts = [
-      (processes, "process", "processes"), (switches, "switch", "switches"), (faults, "fault", "faults"),
-      (changes, "change", "changes"),
-    ]
-    let texts = counts.filter { $0.0 > 0 }.map { "\(grouped($0)) \($0 == 1 ? $1 : $2)" }
-    return "simplest of this length\(isExact ? "" : " that was found"): \(texts.joined(separator: ", "))"
-  }
-}
-
-extension Report.Change {
-  public func text(_ style: Style) -> String {
-    if let before, let after { return "\(path): \(style.dim(before)) → \(style.cyan(after))" }
-    return "\(path): \(parts(style).joined(separator: ", "))"
-  }
-
-  /// The change as text, with a line for each added or removed element if one line is too short.
-  func lines(_ style: Style, width: Int) -> [String] {
-    let parts = parts(style)
-    return parts.count < 2 || text(.plain).count <= width ? [text(style)] : ["\(path):"] + parts.map { "  \($0)" }
-  }
-
-  private func parts(_ style: Style) -> [String] {
-    removed.map { style.dim("− \($0)") } + added.map { style.cyan("+ \($0)") }
-  }
-}
-
-// MARK: Numbers
-
-/// 1,745,408.
-public func grouped(_ number: Int) -> String { groupedDigits(number) }
-
-/// Two significant digits: 0.00031, 2.4, 1,300.
-public func significant(_ number: Double) -> String {
-  guard number.isFinite, number > 0 else { return number == 0 ? "0" : "\(number)" }
-  if number >= 1e15 { return "more than 1,000,000,000,000,000" }
-  var (scaled, exponent) = (number, 0)
-  while scaled < 9.95 { (scaled, exponent) = (scaled * 10, exponent - 1) }
-  while scaled >= 99.5 { (scaled, exponent) = (scaled / 10, exponent + 1) }
-  let rounded = Double("\(Int(scaled.rounded()))e\(exponent)") ?? number
-  return rounded == rounded.rounded() ? grouped(Int(rounded)) : "\(rounded)"
-}
-
-/// A duration: 0.04 s, 12.3 s, 3 min 20 s.
-public func formatted(seconds: Double) -> String {
-  if seconds >= 60 { return "\(Int(seconds) / 60) min \(Int(seconds) % 60) s" }
-  return "\(fixed(seconds, digits: seconds < 10 ? 2 : 1)) s"
-}
-
-/// An amount of memory: 812 kB, 46.3 MB, 1.2 GB.
-public func formatted(bytes: Int) -> String {
-  switch bytes {
-  case ..<1_000_000: "\(bytes / 1000) kB"
-  case ..<1_000_000_000: "\(fixed(Double(bytes) / 1e6, digits: 1)) MB"
-  default: "\(fixed(Double(bytes) / 1e9, digits: 1)) GB"
-  }
-}
-
-private func fixed(_ number: Double, digits: Int) -> String {
-  let factor = digits == 2 ? 100 : 10
-  let scaled = Int((number * Double(factor)).rounded())
-  let fraction = String(scaled % factor)
-  return "\(scaled / factor).\(String(repeating: "0", count: digits - fraction.count))\(fraction)"
-}
-
-/// Columns, the first flush left and the others flush right.
-public func table(_ rows: [[String]]) -> [String] {
-  let widths = (rows.first ?? []).indices.map { column in rows.map { $0[column].count }.max() ?? 0 }
-  return rows.map { row in
-    row.indices.map { column in
-      let padding = String(repeating: " ", count: widths[column] - row[column].count)
-      return column == 0 ? row[column] + padding : padding + row[column]
-    }.joined(separator: "  ")
-  }
-}
-
 extension CheckResult: CustomStringConvertible {
   /// The verdict, and the counterexample step by step: what a test prints when it fails.
   public var description: String {
@@ -422,12 +299,5 @@ extension CheckResult: CustomStringConvertible {
       expectation: Report.Expectation(outcome: "", mismatches: []), abridgesTraces: true)
     return ([report.headline(.plain), report.counts()] + (report.counterexample?.text(.plain) ?? []))
       .joined(separator: "\n")
-  }
-}
-
-extension Report.Trace {
-  func replayLine(_ command: String) -> String {
-    // The most bytes that Linux passes to a program in one argument.
-    "replay: \(token.utf8.count <= 131_071 ? command : "the token is too long for a command line; --json has it")"
   }
 }

@@ -135,6 +135,10 @@ public struct Report: Equatable, Sendable {
     var omittedSteps = 0
     /// The specification with its constants as Swift source: `Raft<3>(maxTerm: 2)`.
     package var declaration: String?
+    /// What the model says beside that: `.checking("one leader")`.
+    package var modifiers: [String] = []
+    /// With `--from`, the titles of the steps before the first state.
+    package var earlierSteps: [String] = []
 
     /// How many steps text shows at each end of a long trace.
     static let shownAtEachEnd = 100
@@ -291,6 +295,7 @@ extension Report.Trace {
     token = trace.token.description
     loop = trace.loop
     (reasons, declaration) = (trace.reasons, trace.system?.declaration)
+    (modifiers, earlierSteps) = (trace.system?.modifiers ?? [], trace.system?.earlierSteps ?? [])
     simplicity = trace.simplicity
     omittedSteps = isAbridged ? max(0, trace.steps.count - 2 * Self.shownAtEachEnd) : 0
     let kept =
@@ -304,7 +309,8 @@ extension Report.Trace {
       return Report.Step(
         action: step.action, arguments: step.arguments.map { JSON($0) }, title: step.title,
         fault: step.fault?.name, changes: step.changes.map { Report.Change($0) }, fairness: step.fairness,
-        interaction: interaction, isTick: step.isTick, state: state, lines: step.state.map { Report.Line.all(of: $0) } ?? [])
+        interaction: interaction, isTick: step.isTick, state: state,
+        lines: step.state.map { Report.Line.all(of: $0) } ?? [])
     }
   }
 }

@@ -11,7 +11,9 @@ extension SizeAnalysis {
     }
     let rest = fields.count - rows.count
     return ["why it is large, as seen in \(grouped(states)) states:"]
-      + (table([["field", "values", "multiplies by"]] + rows) + (rest > 0 ? ["and \(rest) more"] : [])).map { "  \($0)" }
+      + (table([["field", "values", "multiplies by"]] + rows) + (rest > 0 ? ["and \(rest) more"] : [])).map {
+        "  \($0)"
+      }
       + advice.map { style.yellow($0) }
   }
 

@@ -10,6 +10,17 @@ extension Checker {
   /// A reduced search applies no view: its relation is that of the steps as they are written.
   private var view: AbstractView? { system.relation == nil ? system.abstractView : nil }
 
+  private var dependsOnFairness: Bool {
+    system.relation == nil && system.properties.contains(where: \.isTemporal)
+      && system.actions.contains { $0.fairness.strength != nil }
+  }
+
+  /// The system in which lassos are looked for.
+  private func forLassos(_ viewed: TransitionSystem, _ erased: TransitionSystem) -> TransitionSystem {
+    let hidesChanges = view != nil || system.actions.contains { $0.unnumbered != nil }
+    return dependsOnFairness && hidesChanges ? viewed.withPulse(erased.actions) : viewed
+  }
+
   /// Searches until nothing erased is read, and shows what was found with whole states.
   ///
   /// - Parameter search: Gets the checker of the smaller system, and whether this is the first attempt.
@@ -18,8 +29,13 @@ extension Checker {
   ) throws(Failure) -> CheckResult {
     guard system.erasure != nil || view != nil else { return try search(self, true) }
     if let relation = system.relation {
-      if let accesses = relation.accesses { system.erasure?.keep(accesses) } else { _ = system.erasure?.keepEverything() }
+      if let accesses = relation.accesses {
+        system.erasure?.keep(accesses)
+      } else {
+        _ = system.erasure?.keepEverything()
+      }
     }
+    if options.checksLiveness && dependsOnFairness { system.erasure?.keepForFairness(of: system.actions) }
     let start = ContinuousClock.now
     if let fault = system.erasure?.learnFromWalks(of: system, checksLiveness: options.checksLiveness) {
       return CheckResult(system, failing: fault)
@@ -28,14 +44,15 @@ extension Checker {
     while true {
       let erased = system.erasure?.erasing(system) ?? system
       var checker = self
-      checker.system = view?.applied(to: erased) ?? erased
+      let viewed = view?.applied(to: erased) ?? erased
+      checker.system = options.checksLiveness ? forLassos(viewed, erased) : viewed
       checker.bounds.timeout = bounds.timeout.map { max(.milliseconds(1), $0 - (.now - start)) }
       if let knowledge = system.erasure?.knowledge {
         checker.options.checkpoint?.notes.append(Self.erasureNote + knowledge.map { "\($0)" }.joined(separator: ","))
       }
       var result = try search(checker, isFirst)
       isFirst = false
-      if show(&result, of: checker.system, erased) {
+      if show(&result, of: viewed, erased) {
         (result.ghosts, result.view) = (system.erasure?.ghosts ?? [], view?.name)
         return result
       }
@@ -109,6 +126,7 @@ extension Checker {
   /// Replays what was found among smaller states, and is no execution of the whole ones: a lasso, or a path on which a ghost
   /// field overflows.
   func replayAbstractly(_ token: ReplayToken) throws(ReplayFailure) -> Replay {
+    if dependsOnFairness { system.erasure?.keepForFairness(of: system.actions) }
     while true {
       let erased = system.erasure?.erasing(system) ?? system
       let searched = view?.applied(to: erased) ?? erased
@@ -117,7 +135,8 @@ extension Checker {
       } catch {
         if case .learned? = system.erasure?.learn(from: error, isOfAction: false) { continue }
       }
-      var replay = try Checker(searched).replayExactly(token.forSystem(searched))
+      let replayed = forLassos(searched, erased)
+      var replay = try Checker(replayed).replayExactly(token.forSystem(replayed))
       replay.trace = whole(replay.trace, of: searched, erased) ?? replay.trace
       replay.trace.addReasons(against: replay.violated, of: system)
       return replay

@@ -138,7 +138,9 @@ public struct Checker {
     }
   }
 
-  private func goOn(_ reader: inout CheckpointReader, _ checkpoints: CheckpointSchedule) throws(FileError) -> CheckResult {
+  private func goOn(_ reader: inout CheckpointReader, _ checkpoints: CheckpointSchedule) throws(FileError)
+    -> CheckResult
+  {
     let packing = system.packing
     guard try reader.readWords() == CheckpointIdentity(system, packing).words else {
       throw FileError(reader.path, reason: "the checkpoint belongs to another specification, or to other constants")

@@ -99,7 +99,8 @@ package final class SizeSurvey {
       }
       guard values.count > 1 else { continue }
       let summary = SizeAnalysis.Field(
-        name: field.name, values: values.count, factor: (Double(states.count * 10) / Double(rests.count)).rounded() / 10,
+        name: field.name, values: values.count,
+        factor: (Double(states.count * 10) / Double(rests.count)).rounded() / 10,
         isGrowing: isGrowing(field))
       found.append((summary, advice(on: summary, field, twins)))
     }

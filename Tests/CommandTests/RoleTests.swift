@@ -24,7 +24,7 @@ import Testing
           If({ me in me.coin }) {
             Line("lock") { s, me in !s.isLocked || !waits } then: { s, me in
               s.isLocked = true
-              s.epoch.advance()
+              s.epoch.makeLargest()
               me.token = s.epoch
               s.entries &+= 1
             }
@@ -39,7 +39,7 @@ import Testing
       }
       static var models: Models {
         Model("careful", Lock<2>())
-        Model("hasty", Lock<2>(waits: false)).expects(.violates("alone"))
+        Model("hasty", Lock<2>(waits: false)).refutes("alone")
         Scenario("inside", Lock<2>()) {
           "toss(w0, true)"
           "lock(w0)"
@@ -53,7 +53,8 @@ import Testing
   init() throws { try workspace.write("lock.swift", Self.lock) }
 
   @Test func aCounterexampleCanBePastedAsAScenario() async throws {
-    let printed = try await workspace.run("lock.swift", "--model", "careful", "-D", "waits=false", "--trace-format", "scenario")
+    let printed = try await workspace.run(
+      "lock.swift", "--model", "careful", "-D", "waits=false", "--trace-format", "scenario")
     #expect(printed.output.hasPrefix("Scenario(\"careful, step by step\", Lock<2>(waits: false)) {\n"))
     try workspace.write("lock.swift", Self.lock.replacing("// pasted", with: printed.output))
     let checked = try await workspace.run("lock.swift")
@@ -65,14 +66,20 @@ import Testing
     let search = try await workspace.run("lock.swift", "--model", "hasty", "--from", "inside")
     #expect(search.output.contains("hasty: violates \"alone\" from \"inside\" on"))
     #expect(search.output.contains("2. toss(w1, true)") && !search.output.contains("4. "), "\(search.output)")
-    let replayed = try await workspace.run("lock.swift", "--from", "inside", "--replay", try #require(search.token))
+    #expect(search.output.contains("replay: distcheck lock.swift --from inside --model hasty --replay "))
+    let replayed = try await workspace.run(
+      "lock.swift", "--from", "inside", "--model", "hasty", "--replay", try #require(search.token))
     #expect(replayed.output.contains("violates \"alone\""), "\(replayed.errors)")
+    let printed = try await workspace.run(
+      "lock.swift", "--model", "hasty", "--from", "inside", "--trace-format", "scenario")
+    #expect(printed.output.contains("\"lock(w0)\"\n  \"toss(w1, true)\"\n  \"lock(w1)\"\n}\n.checking(\"alone\")\n"))
 
     let token = try #require(try await workspace.run("lock.swift", "--model", "inside").token)
     let fromToken = try await workspace.run("lock.swift", "--from", token)
     #expect(fromToken.output.contains("careful: holds from \"\(token)\" on"), "\(fromToken.output)")
 
-    let walks = try await workspace.run("simulate", "lock.swift", "--model", "hasty", "--from", "inside", "--walks", "50")
+    let walks = try await workspace.run(
+      "simulate", "lock.swift", "--model", "hasty", "--from", "inside", "--walks", "50")
     #expect(walks.output.contains("worker.at: [w0: unlock, w1: toss]"), "\(walks.output)")
     let explored = try await workspace.shell("echo q | \"$distcheck\" explore lock.swift --terminal --from inside")
     #expect(explored.output.contains("unlock(w0)"), "\(explored.output)\(explored.errors)")
@@ -83,7 +90,8 @@ import Testing
 
   @Test func runsOfTicksAreFolded() async throws {
     let arguments = "lock.swift --model careful --witness late"
-    #expect(try await workspace.shell("\"$distcheck\" \(arguments)").output.contains("4. Tick × 3\n           time: 0 → 3\n"))
+    #expect(
+      try await workspace.shell("\"$distcheck\" \(arguments)").output.contains("4. Tick × 3\n           time: 0 → 3\n"))
     #expect(try await workspace.shell("\"$distcheck\" \(arguments) --lanes").output.contains("4. Tick × 3\n"))
     #expect(try await workspace.shell("\"$distcheck\" \(arguments) --full").output.contains("3. Tick\n"))
   }
@@ -109,7 +117,8 @@ import Testing
 
   @Test(.needs(.slow)) func mutantsAreNamedAfterTheirLines() async throws {
     let outcome = try await workspace.run("mutate", "lock.swift", "--json")
-    #expect(outcome.output.contains("\"lock\"") && outcome.output.contains("!me.coin"), "\(outcome.output)\(outcome.errors)")
+    #expect(
+      outcome.output.contains("\"lock\"") && outcome.output.contains("!me.coin"), "\(outcome.output)\(outcome.errors)")
   }
 
   @Test func theLanguageIsPrintedAsItIsWritten() async throws {
@@ -121,7 +130,9 @@ import Testing
   func anIncidentIsFoundAndMended(_ name: String) async throws {
     let outcome = try await workspace.run(Self.root.appending(path: "Examples/Incidents/\(name).swift").path)
     #expect(outcome.code == 0, "\(outcome.output)\(outcome.errors)")
-    for verdict in ["bug: violates", "half a fix: violates", "fix: holds"] { #expect(outcome.output.contains("  \(verdict)")) }
+    for verdict in ["bug: violates", "half a fix: violates", "fix: holds"] {
+      #expect(outcome.output.contains("  \(verdict)"))
+    }
   }
 
   @Test(
@@ -130,11 +141,17 @@ import Testing
       of: [
         ("{ me in me.coin }", "{ s, me in me.coin }", "14: a condition without a name sees only the locals"),
         ("struct Locals: Variables", "struct Locals", "8: write struct Locals: Variables"),
-        ("{ s, me in s.isLocked = false }", "{ s in s.isLocked = false }", "21: a closure of a program has the state and"),
+        (
+          "{ s, me in s.isLocked = false }", "{ s in s.isLocked = false }",
+          "21: a closure of a program has the state and"
+        ),
         ("me.coin = coin", "me.con = coin", "13: me has id and the fields of the locals"),
         ("If({ me in me.coin })", "if me.coin", "14: s and me exist only in the closures"),
         ("me.coin = coin", "s.worker[me.id].coin = coin", "13: only its own program changes the locals"),
-        ("struct State: Variables", "struct State: BitwiseCopyable", "2: a specification has State, actions and initial"),
+        (
+          "struct State: Variables", "struct State: BitwiseCopyable",
+          "2: a specification has State, actions and initial"
+        ),
       ]))
   func aMistakeGetsItsAdviceAndNoOtherErrors(right: String, wrong: String, advice: String) async throws {
     try workspace.write("lock.swift", Self.lock.replacing(right, with: wrong))

@@ -37,7 +37,8 @@ import Testing
 
   @Test func spareBits() {
     let pairs = Bool.allValues.flatMap { flag in Color?.allValues.map { (flag, $0) } }
-    let all: [Spare] = [.flag(true), .flag(false), .stop, .go] + Color.allCases.map(Spare.color) + pairs.map(Spare.pair)
+    let all: [Spare] =
+      [.flag(true), .flag(false), .stop, .go] + Color.allCases.map(Spare.color) + pairs.map(Spare.pair)
     compare(Spare.flag, [true, false], among: all)
     compare(Spare.color, Color.allCases, among: all)
     compare(Spare.pair, pairs, among: all)

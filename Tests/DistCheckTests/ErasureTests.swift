@@ -21,7 +21,11 @@ import Testing
     }
 
     var actions: Actions<State> {
-      Action("Count", fairness: .weak) { s in s.clock < Self.end } then: { s in s.clock += 1 }
+      Action("Count", fairness: .weak) { s in
+        s.clock < Self.end
+      } then: { s in
+        s.clock += 1
+      }
       Role(\.worker, fairness: .weak) {
         Line("toss", for: Bool.self) { s, me, coin in (me.note, s.coin) = (coin, coin) }
         Await("wait") { s, me in s.clock == Self.end }
@@ -69,13 +73,13 @@ import Testing
   }
 
   /// Stopped before the late read is known, and after it.
-  @Test(arguments: [100, 400])
-  func aCheckpointKeepsWhatWasLearned(states: Int) throws {
+  @Test(arguments: [50, 153])
+  func aCheckpointKeepsWhatWasLearned(depth: Int) throws {
     let workspace = try Workspace()
     let folder = workspace.folder.appending(path: "saved").path
     let options = SearchOptions(threads: 1, checkpoint: CheckpointOptions(folder: folder))
-    let stopped = Checker(try LateReader(reader: .line).lowered(), bounds: Bounds(maxStates: states), options: options)
-    #expect(stopped.check().stopReason == .maxStates)
+    let stopped = Checker(try LateReader(reader: .line).lowered(), bounds: Bounds(maxDepth: depth), options: options)
+    #expect(stopped.check().stopReason == .maxDepth)
     let resumed = try Checker(try LateReader(reader: .line).lowered(), options: options).resume(from: folder)
     #expect(resumed.violated.map(\.name) == ["tails"])
     #expect(resumed.distinctStates == (try check(LateReader(reader: .line))).distinctStates)
@@ -130,6 +134,25 @@ import Testing
     let result = try check(Wiping(beginsWithTest: beginsWithTest))
     #expect(result.holds, "\(result)")
     #expect(result.ghosts.map(\.isStored) == [false])
+  }
+
+  struct Noting: Specification {
+    struct State: Variables {
+      var newest = Counter(), copy = Counter()
+      @Ghost var noted = Counter()
+    }
+    var actions: Actions<State> {
+      Action("Raise") { s in s.newest.makeLargest() }
+      Action("Copy") { s in s.copy = s.newest }
+      Action("Note") { s in s.noted = s.newest }
+    }
+  }
+
+  @Test func aGhostThatShiftsRanksInfluencesNothing() throws {
+    let result = try check(Noting())
+    #expect(result.holds, "\(result)")
+    // The copy is the smallest counter or not, and it is the newest or not.
+    #expect(result.distinctStates == 4)
   }
 
   struct Overflowing: Specification {

@@ -27,7 +27,7 @@ import Testing
         2. ● Vote(0)                   │
            │────────── vote ──────────▶│
         3. │                           ● Receive(0→1 vote)
-           │─────────── no ───────────✗│
+           │─────────── no ───────────✗│ sent at 2
         4. │ Lose(0→1 no)              │
         5. │ Rest                      │
         stops here for ever
@@ -76,12 +76,12 @@ import Testing
         sequenceDiagram
           participant p0 as Server 0
           participant p1 as Server 1
-          Note over p0: Vote(0)
+          Note over p0: 2. Vote(0)
           p0->>p1: vote
-          Note over p1: Receive(0→1 vote)
-          p0-xp1: no
-          Note over p0,p1: Lose(0→1 no)
-          Note over p0,p1: Rest
+          Note over p1: 3. Receive(0→1 vote)
+          p0-xp1: no, sent at 2
+          Note over p0,p1: 4. Lose(0→1 no)
+          Note over p0,p1: 5. Rest
           Note over p0,p1: stops here for ever
 
         """)
@@ -91,7 +91,7 @@ import Testing
     let lines = TraceFormat.plantuml.text(exhibit).split(separator: "\n")
     #expect(lines.first == "@startuml")
     #expect(lines.last == "@enduml")
-    #expect(lines.contains("p0 ->x p1 : no"))
+    #expect(lines.contains("p0 ->x p1 : no, sent at 2"))
   }
 
   @Test func shiViz() {

@@ -26,6 +26,8 @@
 // options: --model never
 // row: A call of a service that nothing answers
 // options: --model unanswered
+// row: Calls of one service by one thread, of which only some accept `.toAnyCall`
+// options: --model unlike
 // row: `isAt` with a name that the program does not have
 // options: --model misspelt
 // row: A guard or an effect that reads a ghost field
@@ -49,7 +51,8 @@ import DistCheck
 
 struct Programs: Specification {
   enum Mistake: Enumeration {
-    case twice, empty, spinning, branch, lost, stray, mixed, crowded, long, shared, partial, never, unanswered, misspelt
+    case twice, empty, spinning, branch, lost, stray, mixed, crowded, long, shared, partial, never, unanswered, unlike,
+      misspelt
   }
   var mistake = Mistake.misspelt
 
@@ -67,7 +70,11 @@ struct Programs: Specification {
       switch mistake {
       case .empty: .nothing
       case .spinning: Loop { If({ me in me.pair.first > 0 }) { step() } }
-      case .branch: Either { step() } or: {}
+      case .branch:
+        Either {
+          step()
+        } or: {
+        }
       case .lost: Goto("on")
       case .stray: Break()
       case .mixed:
@@ -80,6 +87,9 @@ struct Programs: Specification {
         once
         once
       case .never, .unanswered: Call("ask", to: \.store, attempts: mistake == .never ? 0 : 1) { s, me in true }
+      case .unlike:
+        Call("ask", to: \.store) { s, me in true }
+        Call("ask again", to: \.store, accepting: .toAnyCall) { s, me in true }
       case .twice, .partial, .misspelt: step()
       }
     }
@@ -117,9 +127,18 @@ struct Abstractions: Specification {
 
   var actions: Actions<State> {
     Action("Switch") { s in (s.isOn, s.history) = (true, true) }
-    Action("Use") { s in s.isOn } then: { s in s.epoch.advance() }
+    Action("Use") { s in
+      s.isOn
+    } then: { s in
+      s.epoch.makeLargest()
+    }
     switch mistake {
-    case .reading: Action("Look") { s in s.history } then: { s in s.isOn = false }
+    case .reading:
+      Action("Look") { s in
+        s.history
+      } then: { s in
+        s.isOn = false
+      }
     case .leaking:
       Action("Swap") { s in
         var copy = false

@@ -112,7 +112,9 @@ package struct AbstractView {
       let hash = next.reduce(1, mix)
       successors[choice.action].insert(hash)
       for (index, property) in system.properties.enumerated() {
-        if case .step(let holds) = property.predicate { values[index].insert(mix(hash, holds(state, successor) ? 2 : 1)) }
+        if case .step(let holds) = property.predicate {
+          values[index].insert(mix(hash, holds(state, successor) ? 2 : 1))
+        }
       }
       return true
     }

@@ -13,6 +13,9 @@ package protocol Erasure: AnyObject {
   /// Keeps all that can be read. A reduced search needs that, since it leaves out states in which a value would be read.
   func keep(_ accesses: StateAccesses)
 
+  /// Keeps the locals at each fair line that can lead to itself. Fairness has to know whether such a step changes something.
+  func keepForFairness(of actions: [ActionTable])
+
   /// Erases nothing from now on.
   ///
   /// - Returns: Whether it has erased something until now.
@@ -104,7 +107,8 @@ extension Erasure {
         for (ghost, field) in ghosts.enumerated() {
           for action in system.actions.indices {
             guard let whole = successors(of: walk.state, action, without: ghost),
-              let erased = successors(of: erasing(ghost: ghost, in: walk.state), action, without: ghost), whole != erased
+              let erased = successors(of: erasing(ghost: ghost, in: walk.state), action, without: ghost),
+              whole != erased
             else { continue }
             walk.action = action
             let message = "it lets the ghost field \(field.name) influence another field"

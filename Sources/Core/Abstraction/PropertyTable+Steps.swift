@@ -4,7 +4,8 @@ extension PropertyTable {
   ///
   /// - Parameter actions: Without the change.
   package func judgingSteps(
-    of actions: [ActionTable.Expand], _ packing: Packing, normalizedBy normalize: @escaping (UnsafeMutableRawPointer) -> Void
+    of actions: [ActionTable.Expand], _ packing: Packing,
+    normalizedBy normalize: @escaping (UnsafeMutableRawPointer) -> Void
   ) -> PropertyTable {
     guard case .step(let holds) = predicate else { return self }
     let words = packing.stateWords

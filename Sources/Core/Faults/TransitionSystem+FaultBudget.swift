@@ -105,38 +105,33 @@ public final class FaultLimits: @unchecked Sendable {
     }
     let isFaulty = action.isFaulty
     return { [self] state, buffer, first, limit in
-      let isAllowed = allows(kind, state + offset)
-      if !isAllowed && isFaulty == nil {
+      func taking(_ first: Int, _ limit: Int) -> Int {
+        let before = buffer.pointee
+        let next = expand(state, buffer, first, limit)
+        for k in 0..<before.room &- buffer.pointee.room {
+          let counts = before.next + (k &* before.stride &+ offset)
+          counts.copyMemory(from: state + offset, byteCount: count)
+          if isFaulty?(state, Int(before.ordinals[k])) ?? true { take(kind, counts) }
+        }
+        return next
+      }
+      if allows(kind, state + offset) { return taking(first, limit) }
+      // The effect of a fault that cannot happen is not evaluated, since it may fail.
+      guard let isFaulty else {
         // Whether there is one at all is asked until the first was seen.
-        if !isRefused(kind) && hasInstance(expand, state, buffer, first, limit) { refuse(kind) }
+        if !isRefused(kind) && action.firstEnabled(in: state, from: first, limit) >= 0 { refuse(kind) }
         return -1
       }
-      var next = first
-      repeat {
-        let (start, room) = (buffer.pointee.next, buffer.pointee.room)
-        let ordinals = buffer.pointee.ordinals
-        next = expand(state, buffer, next, limit)
-        var kept = 0
-        for k in 0..<room &- buffer.pointee.room {
-          let isFault = isFaulty?(state, Int(ordinals[k])) ?? true
-          if isFault && !isAllowed {
-            refuse(kind)
-            continue
-          }
-          let target = start + kept &* buffer.pointee.stride
-          if kept < k {
-            target.copyMemory(from: start + k &* buffer.pointee.stride, byteCount: offset)
-            ordinals[kept] = ordinals[k]
-          }
-          (target + offset).copyMemory(from: state + offset, byteCount: count)
-          if isFault { take(kind, target + offset) }
-          kept &+= 1
+      var ordinal = action.firstEnabled(in: state, from: first, limit)
+      while ordinal >= 0 {
+        if isFaulty(state, ordinal) {
+          refuse(kind)
+        } else if taking(ordinal, ordinal &+ 1) >= 0 {
+          return ordinal
         }
-        buffer.pointee.next = start + kept &* buffer.pointee.stride
-        buffer.pointee.ordinals = ordinals + kept
-        buffer.pointee.room = room &- kept
-      } while next >= 0 && buffer.pointee.room > 0
-      return next
+        ordinal = action.firstEnabled(in: state, from: ordinal &+ 1, limit)
+      }
+      return -1
     }
   }
 
@@ -158,15 +153,4 @@ public final class FaultLimits: @unchecked Sendable {
   private func isRefused(_ kind: Int) -> Bool { ce_load(refusals) >> UInt64(kind) & 1 == 1 }
 
   private func refuse(_ kind: Int) { if !isRefused(kind) { _ = ce_or(refusals, 1 << UInt64(kind)) } }
-
-  /// Whether an instance is enabled. What is written into the buffer is written over again.
-  private func hasInstance(
-    _ expand: ActionTable.Expand, _ state: UnsafeRawPointer, _ buffer: UnsafeMutablePointer<SuccessorBuffer>,
-    _ first: Int, _ limit: Int
-  ) -> Bool {
-    let before = buffer.pointee
-    _ = expand(state, buffer, first, limit)
-    defer { buffer.pointee = before }
-    return buffer.pointee.room < before.room
-  }
 }

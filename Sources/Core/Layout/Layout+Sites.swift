@@ -134,7 +134,9 @@ extension Layout.Enumeration {
     let conditions = CaseConditions(self, size: size)
     func test(_ tag: Int, isEqual: Bool) -> Layout.ByteTest? {
       conditions.bytes.lazy.compactMap { byte in
-        byte.values[tag].map { Layout.ByteTest(offset: offset + byte.byte, mask: byte.mask, value: $0, isEqual: isEqual) }
+        byte.values[tag].map {
+          Layout.ByteTest(offset: offset + byte.byte, mask: byte.mask, value: $0, isEqual: isEqual)
+        }
       }.first
     }
     if let own = test(tag, isEqual: true) { return [own] }

@@ -98,13 +98,14 @@ package struct SuccessorScan {
     }
   }
 
-  /// Whether nothing can happen in a state in which the system may not stop.
+  /// Whether nothing but the crash of a role can happen in a state in which the system may not stop.
   package func isDeadlock(_ state: [UInt64]) -> Bool {
     let found = Found()
     do {
       try catchingFaults {
         found.isDeadlock = !evaluating { system.mayStop(state) }
-        forEachSuccessor(of: state) { _, _ in
+        forEachSuccessor(of: state) { choice, _ in
+          if system.actions[choice.action].isCrash { return true }
           found.isDeadlock = false
           return false
         }

@@ -4,16 +4,7 @@ extension ActionTable {
   ///
   /// - Parameter arguments: Ordinals of the first parameters, which are of finite types; the other parameters may have any.
   public func enabledAtom(_ arguments: [Int] = []) -> TemporalProperty.Atom {
-    .state { state in
-      contains(arguments, in: state) { first, limit in
-        // What has no room for a successor says where it is: at an instance that is enabled.
-        withUnsafeTemporaryAllocation(of: UInt32.self, capacity: 1) { ordinals in
-          var buffer = SuccessorBuffer(
-            next: UnsafeMutableRawPointer(mutating: state), room: 0, stride: 0, ordinals: ordinals.baseAddress!)
-          return expand(state, &buffer, first, limit) >= 0
-        }
-      }
-    }
+    .state { state in contains(arguments, in: state) { firstEnabled(in: state, from: $0, $1) >= 0 } }
   }
 
   /// Whether a step takes it: the step changes the state, and some instance leads from the one to the other, whatever else

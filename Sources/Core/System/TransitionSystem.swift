@@ -42,8 +42,11 @@ public struct TransitionSystem {
   package var growth: ((_ initial: [UInt64], [Path.Choice]) -> [[UInt64]]?)?
   /// The scenario or the token at whose end the system begins, instead of in the specification's initial states.
   package var start: String?
-  /// The specification with its constants, as Swift source.
+  /// The titles of the steps that lead there.
+  package var earlierSteps: [String] = []
+  /// The specification with its constants, and what the model says beside that, as Swift source.
   package var declaration: String?
+  package var modifiers: [String] = []
 
   public init(
     constants: [(name: String, value: Value)], layout: Layout, initialStates: [[UInt64]], actions: [ActionTable],
@@ -154,6 +157,10 @@ public struct ActionTable {
   package var messageOffset: ((_ state: UnsafeRawPointer, _ ordinal: Int) -> Int?)?
   /// Whether it only lets time pass.
   package var isTick = false
+  /// Whether it is the crash of a role. Nobody has to crash, so a state in which nothing else can happen is a deadlock.
+  package var isCrash = false
+  /// Where counters are renumbered after each step: `expand` without that.
+  package var unnumbered: Expand?
 
   public init(
     name: String, location: SourceLocation, isOptional: Bool = false, expand: @escaping Expand,
@@ -183,6 +190,16 @@ public struct ActionTable {
 extension ActionTable {
   /// Whether each of its instances is a fault.
   public var isAlwaysFault: Bool { fault != nil && isFaulty == nil }
+
+  /// The first enabled instance among some, or -1. Evaluates no effect.
+  func firstEnabled(in state: UnsafeRawPointer, from first: Int, _ limit: Int) -> Int {
+    // What has no room for a successor says where it is: at an instance that is enabled.
+    withUnsafeTemporaryAllocation(of: UInt32.self, capacity: 1) { ordinals in
+      var buffer = SuccessorBuffer(
+        next: UnsafeMutableRawPointer(mutating: state), room: 0, stride: 0, ordinals: ordinals.baseAddress!)
+      return expand(state, &buffer, first, limit)
+    }
+  }
 
   /// What goes wrong in one instance; nil for a step of the protocol.
   package func fault(of ordinal: Int, in state: UnsafeRawPointer) -> FaultKind? {

@@ -66,7 +66,8 @@ final class Counterfactuals {
       for (index, field) in fields.enumerated() {
         visit(field.layout, Value.path(path, field.name, index), at: offset + field.offset, &groups)
       }
-    case .hidden(_, let value) where layout.feature == .ghost: visit(value.layout, path, at: offset + value.offset, &groups)
+    case .hidden(_, let value) where layout.feature == .ghost:
+      visit(value.layout, path, at: offset + value.offset, &groups)
     case .map(let keys, let value):
       let first = groups
       for (index, key) in keys.enumerated() {

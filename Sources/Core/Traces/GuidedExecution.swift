@@ -162,7 +162,9 @@ public struct GuidedExecution {
   public func following(_ titles: some Sequence<String>) -> GuidedExecution {
     var execution = self
     for title in titles {
-      guard let next = execution.successors(matching: StepPattern(title)).first(where: { $0.state != nil }) else { break }
+      guard let next = execution.successors(matching: StepPattern(title)).first(where: { $0.state != nil }) else {
+        break
+      }
       execution = GuidedExecution(execution, next.choice, next.state!)
     }
     return execution

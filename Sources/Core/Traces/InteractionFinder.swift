@@ -85,7 +85,9 @@ package struct InteractionFinder {
   func processes(in value: Value) -> [String] {
     switch value {
     case .identity:
-      let isProcess = processes.contains { if case .ordinal(let all)? = identities[$0]?.kind { all.contains(value) } else { false } }
+      let isProcess = processes.contains {
+        if case .ordinal(let all)? = identities[$0]?.kind { all.contains(value) } else { false }
+      }
       return isProcess ? ["\(value)"] : []
     case .variant(_, let inner), .packet(_, _, let inner): return processes(in: inner)
     case .record(let fields): return fields.flatMap { processes(in: $0.value) }

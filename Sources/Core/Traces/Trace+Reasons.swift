@@ -19,11 +19,11 @@ extension Trace {
 
   private func reasons(against name: String, of system: TransitionSystem) -> [String] {
     let property = system.properties.first { $0.name == name }
-    guard loop == nil, property?.refinement == nil, steps.last?.state != nil,
-      let states = system.growingStates(path) ?? (try? path.states(in: system)), let last = states.last
-    else {
-      return []
-    }
+    guard loop == nil, property?.refinement == nil, steps.last?.state != nil else { return [] }
+    var states: [[UInt64]] = []
+    // A ghost field that the search has left out can overflow on the way.
+    ignoringFaults { states = system.growingStates(path) ?? (try? path.states(in: system)) ?? [] }
+    guard let last = states.last else { return [] }
     switch property?.writtenPredicate ?? property?.predicate {
     case .always(let holds):
       let trial = Counterfactuals(system, of: last, among: states)

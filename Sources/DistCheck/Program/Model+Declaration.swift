@@ -4,8 +4,22 @@ import DistCheckLanguage
 extension Model {
   /// The specification as Swift source, with the constants that differ from their defaults: `Raft<3>(maxTerm: 2)`.
   func declaration(with constants: [(name: String, value: Value)]) -> String {
-    let changed = zip(constants, defaultConstants).filter { $0.value != $1.value }.map { "\($0.0.name): \($0.0.value.swiftSource)" }
+    let changed = zip(constants, defaultConstants).filter { $0.value != $1.value }.map {
+      "\($0.0.name): \($0.0.value.swiftSource)"
+    }
     return "\(type)(\(changed.joined(separator: ", ")))"
+  }
+
+  /// What decides how an execution of it is judged, as Swift source: `.checking("one leader")`.
+  var modifiers: [String] {
+    func number(_ count: Int) -> String { count == .max ? ".max" : "\(count)" }
+    let limits = faultBudget.limits.map { "FaultKind(\($0.key.name.debugDescription)): \(number($0.value))" }.sorted()
+    let listed = "[\(limits.isEmpty ? ":" : limits.joined(separator: ", "))]"
+    let (others, total) = (number(faultBudget.others), number(faultBudget.total))
+    let budget =
+      (others, total) == ("0", ".max") ? listed : "FaultBudget(limits: \(listed), others: \(others), total: \(total))"
+    return (checked.isEmpty ? [] : [".checking(\(checked.map(\.debugDescription).joined(separator: ", ")))"])
+      + (faultBudget == .unlimited ? [] : [".faults(\(budget))"]) + (mayStop ? [".mayStopAnywhere()"] : [])
   }
 
   private var defaultConstants: [(name: String, value: Value)] {

@@ -44,8 +44,11 @@ extension Program {
     } else if [.maxStates, .maxDepth, .timeout, .interrupt, .memory].contains(result.stopReason),
       result.verdict == .inconclusive, !result.isComplete, result.unfinished == nil, result.distinctStates >= 1_000
     {
-      // Whoever has stopped the search is waiting.
-      result.size = checker.analyzeSize(states: min(result.distinctStates, 20_000), within: .milliseconds(200))
+      // Whoever has stopped the search is waiting. After a bound on states or depth, every run is to say the same.
+      let isWaitedFor = [.timeout, .interrupt].contains(result.stopReason)
+      result.size = checker.analyzeSize(
+        states: min(result.distinctStates, isWaitedFor ? 20_000 : 5_000),
+        within: .milliseconds(isWaitedFor ? 200 : 5_000))
     }
     let keepsCounts =
       !isChanged && request.fewestFaults == nil && (!request.usesSymmetry || model.isSymmetric)

@@ -58,7 +58,9 @@ extension Program {
           properties: system.properties.filter { !$0.isTemporal }.map(\.name), search: outcome)))
   }
 
-  private func replay(_ options: Request.Exploring, _ system: TransitionSystem, _ model: Model) throws(Event.Failure) -> Replay {
+  private func replay(_ options: Request.Exploring, _ system: TransitionSystem, _ model: Model) throws(Event.Failure)
+    -> Replay
+  {
     guard let text = options.token else {
       if let execution = try start(in: system, of: model) { return try replay(execution.token, system) }
       guard let execution = try? GuidedExecution(of: system, initial: options.initial) else {

@@ -56,10 +56,10 @@ extension Program {
       }
       let sizes = zip(entry.sizeNames, model.sizes).map { JSON.Member(key: $0, value: .integer($1)) }
       var description = Event.ModelDescription(
-            index: index, name: model.name, specification: entry.name, sizes: .object(sizes),
-            constants: .object(constants.map { JSON.Member(key: $0.name, value: JSON($0.value)) }),
-            expectation: model.expectation.outcome.description, isSymmetric: model.isSymmetric,
-            isNightly: model.isNightly, failure: failure)
+        index: index, name: model.name, specification: entry.name, sizes: .object(sizes),
+        constants: .object(constants.map { JSON.Member(key: $0.name, value: JSON($0.value)) }),
+        expectation: model.expectation.outcome.description, isSymmetric: model.isSymmetric,
+        isNightly: model.isNightly, failure: failure)
       description.isScenario = model.script != nil
       channel.send(.model(description))
     }
@@ -96,7 +96,7 @@ extension Program {
     var declaration: String?
     do { system = try model.lowered() } catch { throw failure(error, of: model) }
     ignoringFaults { [constants = system.constants] in declaration = model.declaration(with: constants) }
-    system.declaration = declaration
+    (system.declaration, system.modifiers) = (declaration, model.modifiers)
     system.constants =
       zip(entry.sizeNames, model.sizes).map { (name: $0, value: .integer($1)) } + system.constants
     try chooseViews(of: &system, entry)

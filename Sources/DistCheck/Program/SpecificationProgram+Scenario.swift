@@ -9,9 +9,13 @@ extension Program {
     channel.beginSearch(timeoutMilliseconds: nil)
     let result = leavingEndlessEvaluations(after: .seconds(60)) { ScriptRun(script, in: system).result }
     let expectation = model.expectation.withoutCounts
+    var mismatches = expectation.mismatches(result)
+    if case .violates = expectation.outcome, mismatches.isEmpty, result.holds {
+      mismatches = ["a scenario checks only invariants and step properties"]
+    }
     let report = Report(
       result, specification: request.path, model: model.name,
-      expectation: Report.Expectation(outcome: expectation.outcome.description, mismatches: expectation.mismatches(result)))
+      expectation: Report.Expectation(outcome: expectation.outcome.description, mismatches: mismatches))
     channel.send(.report(report))
   }
 
@@ -21,6 +25,9 @@ extension Program {
     guard let execution = try start(in: system, of: model) else { return system }
     var started = system
     (started.initialStates, started.start) = ([system.canonical(execution.state)], request.task.subject?.start)
+    ignoringFaults {
+      started.earlierSteps = (try? Trace(execution.path, of: system))?.steps.dropFirst().map(\.title) ?? []
+    }
     let witnesses = if case .check(_, let options) = request.task { options.witnesses } else { [String]() }
     started.properties.removeAll { $0.kind == .sometimes && !witnesses.contains($0.name) }
     return started

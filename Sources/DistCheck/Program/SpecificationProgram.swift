@@ -91,7 +91,9 @@ struct Program {
     case .replay(let subject, let token):
       let (entry, model) = try find(subject, in: all)
       // The model may be one to which the start does not belong.
-      if subject.start != nil, (try? lower(model, of: entry)) == nil { return channel.send(.replayed(Event.Replay(trace: nil))) }
+      if subject.start != nil, (try? lower(model, of: entry)) == nil {
+        return channel.send(.replayed(Event.Replay(trace: nil)))
+      }
       let system = try lower(model, of: entry)
       try replay(
         token, system, withoutBudget: system.faultLimits == nil ? nil : try lower(model.faults(.unlimited), of: entry))

@@ -25,7 +25,8 @@ enum CompilerAdvice {
       Rule(
         message: /contextual closure type '\(.*\bMe<.*' expects \d+ arguments?, but/,
         advice:
-          "a closure of a program has the state and the process, { s, me in … }, and then what the line chooses or receives"),
+          "a closure of a program has the state and the process, { s, me in … }, and then what the line chooses or receives"
+      ),
       Rule(
         message: /cannot find '(?:s|me)' in scope/,
         advice:
@@ -39,7 +40,8 @@ enum CompilerAdvice {
         advice: "me has id and the fields of the locals; the shared state is s, and methods are those of me.locals"),
       Rule(
         message: /through dynamic lookup property: subscript is get-only/,
-        advice: "only its own program changes the locals of a process, through me; what others change goes into the state"),
+        advice:
+          "only its own program changes the locals of a process, through me; what others change goes into the state"),
       Rule(
         message: /does not conform to protocol 'Variables'/,
         advice: "write struct Locals: Variables, and give each field a default"),
@@ -52,7 +54,8 @@ enum CompilerAdvice {
         message: /to expected argument type 'WritableKeyPath<.*Processes</,
         advice: "a role names the field of the state that holds its processes: Role(\\.writer) { … }"),
       Rule(
-        message: /operator function '[!=]=' on '\w+' requires that|binary operator '[!=]=' cannot be applied to two '|'[!=]=' cannot be synthesized|requires that '.*' conform to 'Equatable'/,
+        message:
+          /operator function '[!=]=' on '\w+' requires that|binary operator '[!=]=' cannot be applied to two '|'[!=]=' cannot be synthesized|requires that '.*' conform to 'Equatable'/,
         advice: "to compare your own struct or enum, declare it Equatable: struct Record: Equatable { … }"),
       Rule(
         message: /overlapping accesses to 's'/,
@@ -91,7 +94,8 @@ enum CompilerAdvice {
           + "there is for: Server.self, each: { s, i in s.inbox[i] }"),
       Rule(
         message: /declared closure result '.*' is incompatible with contextual type 'Bool'/,
-        advice: "a guard that finds something out returns an optional, and the effect has a parameter for what it finds"),
+        advice: "a guard that finds something out returns an optional, and the effect has a parameter for what it finds"
+      ),
       Rule(
         message: /cannot conform to 'BinaryInteger'/,
         advice:

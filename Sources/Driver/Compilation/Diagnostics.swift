@@ -13,7 +13,9 @@ enum Diagnostics {
     var reported: Set<Substring> = []
     /// Whether it is the first error of its line, and no mere consequence of another.
     func isWorthShowing(_ line: Substring) -> Bool {
-      guard let (_, location, message) = line.firstMatch(of: /^(\S.*?:\d+):\d+: error: (.*)/)?.output else { return true }
+      guard let (_, location, message) = line.firstMatch(of: /^(\S.*?:\d+):\d+: error: (.*)/)?.output else {
+        return true
+      }
       return !(hasCause && isConsequence(message)) && reported.insert(location).inserted
     }
     var keeps = true

@@ -153,10 +153,16 @@ package struct ModelRunner: Sendable {
   // MARK: Text
 
   /// The command that shows an execution again.
-  package func replayCommand(_ constants: [String], _ companions: [String], _ token: String) -> String {
+  ///
+  /// - Parameter model: Named after `--from`, which can take a scenario's steps in any model.
+  package func replayCommand(_ constants: [String], _ companions: [String], _ token: String, model: String? = nil)
+    -> String
+  {
     (["distcheck", Self.quoted(file.path)] + companions.map { "--with \(Self.quoted($0))" }
       + constants.map { "-D \($0)" }
-      + (start.map { ["--from", Self.quoted($0)] } ?? []) + ["--replay", token]).joined(separator: " ")
+      + (start.map { ["--from", Self.quoted($0)] + (model.map { ["--model", Self.quoted($0)] } ?? []) } ?? []) + [
+        "--replay", token,
+      ]).joined(separator: " ")
   }
 
   package static func quoted(_ path: String) -> String {

@@ -39,7 +39,10 @@ extension Report.Trace {
         let text = [part.text, part.departure].compactMap { $0 }.joined(separator: ", ")
         lines.append(message(part.sender, part.receiver, part.isLost ? .lost : .received, text))
       }
-      if index > 0 { lines.append(note((isRun ? nil : diagram.owners[index]).map { [$0] } ?? everybody, "\(index + 1). \(step.title)")) }
+      if index > 0 {
+        lines.append(
+          note((isRun ? nil : diagram.owners[index]).map { [$0] } ?? everybody, "\(index + 1). \(step.title)"))
+      }
       for part in diagram.messages where part.sentAt == index && part.receivedAt == nil {
         lines.append(message(part.sender, part.receiver, .open, part.text))
       }

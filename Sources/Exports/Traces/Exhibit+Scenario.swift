@@ -4,24 +4,30 @@ extension Exhibit {
   /// The execution as Swift source to paste among the models.
   var scenario: [String] {
     var lines = ["Scenario(\("\(model), step by step".swiftLiteral), \(trace.declaration ?? "<#specification#>")) {"]
+    lines += trace.earlierSteps.map { "  \($0.swiftLiteral)" }
     for (index, step) in trace.steps.enumerated() {
       if index > 0 { lines.append("  \(step.title.swiftLiteral)") }
       if index == trace.loop {
-        lines.append("  // \(index == trace.steps.count - 1 ? "It stops here for ever." : "The rest repeats for ever.")")
+        lines.append(
+          "  // \(index == trace.steps.count - 1 ? "It stops here for ever." : "The rest repeats for ever.")")
       }
     }
-    return lines + ["}"] + (outcome.map { [".expects(\($0))"] } ?? [])
+    return lines + ["}"] + trace.modifiers + (outcome.map { [".expects(\($0))"] } ?? [])
   }
 
   /// What a scenario has to expect that ends as a counterexample does. It checks no temporal property.
   static func outcome(violating name: String, _ kind: String) -> String? {
-    kind == "deadlock" ? ".deadlocks" : ["always", "step", "refinement"].contains(kind) ? ".violates(\(name.swiftLiteral))" : nil
+    kind == "deadlock"
+      ? ".deadlocks" : ["always", "step", "refinement"].contains(kind) ? ".violates(\(name.swiftLiteral))" : nil
   }
 }
 
 extension String {
   fileprivate var swiftLiteral: String {
-    let text = unicodeScalars.map { $0.properties.generalCategory == .control || $0.isASCII && "\"\\".unicodeScalars.contains($0) ? $0.escaped(asASCII: true) : String($0) }
+    let text = unicodeScalars.map {
+      $0.properties.generalCategory == .control || $0.isASCII && "\"\\".unicodeScalars.contains($0)
+        ? $0.escaped(asASCII: true) : String($0)
+    }
     return "\"\(text.joined())\""
   }
 }

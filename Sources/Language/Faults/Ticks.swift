@@ -50,7 +50,8 @@ struct ClockGroup {
     _ clocks: Part<State, Clocks<Kind, size, end>>, _ fairness: Fairness, _ file: String, _ line: Int
   ) -> Action<State> {
     let name = "Tick \(Self.field(at: clocks.offset, of: State.self))"
-    let table = ActionTable(name, file, line, fairness, nil, .process(ID<Kind, size>.self)) { source, buffer, first, limit in
+    let table = ActionTable(name, file, line, fairness, nil, .process(ID<Kind, size>.self)) {
+      source, buffer, first, limit in
       Action<State>.explore(
         source, buffer, first, limit, count: size,
         isEnabled: { s, k in
@@ -68,6 +69,7 @@ struct ClockGroup {
   static func field(at offset: Int, of state: Any.Type) -> String {
     let fields = StoredProperty.all(of: state).filter { TypeSize(of: $0.type).size > 0 }
     guard let field = fields.last(where: { $0.offset <= offset }) else { return "" }
-    return "\(field.type)".hasPrefix("Clocks<") ? field.name : "\(field.name).\(Self.field(at: offset - field.offset, of: field.type))"
+    return "\(field.type)".hasPrefix("Clocks<")
+      ? field.name : "\(field.name).\(Self.field(at: offset - field.offset, of: field.type))"
   }
 }

@@ -42,7 +42,8 @@ extension LoweredRole {
       let lane = declaration.isSingle ? name : nil
       action.actor = { _, _, arguments in lane ?? "\(arguments[0])" }
       if !action.isAlwaysFault, declaration.fairness.strength != nil {
-        action.fairness = (declaration.isSingle ? declaration.fairness.whole : declaration.fairness.each(0)).together(owner)
+        action.fairness = (declaration.isSingle ? declaration.fairness.whole : declaration.fairness.each(0)).together(
+          owner)
       }
       actions.append((action, flow))
     }
@@ -63,7 +64,7 @@ extension LoweredRole {
       let own = action.name
       (action.name, action.isOptional, action.messageOffset) = ("", true, { _, _ in nil })
       var flow = flow(to: jumps)
-      if own == "start" { flow.sources = [0] }
+      if own == "start" { flow.sources = [0] } else { action.isCrash = true }
       add(action, named: own, by: nil, flow)
     }
     return actions

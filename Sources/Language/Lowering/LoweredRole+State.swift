@@ -41,7 +41,8 @@ extension LoweredRole {
     var fields = [field(\.program, 1, .ordinal(numbers(Int(program) + 1)))]
     if let watched {
       fields += [
-        field(\.watched, 8, .subset(numbers(64 - watched.leadingZeroBitCount))), field(\.isErased, 1, .ordinal(numbers(2))),
+        field(\.watched, 8, .subset(numbers(64 - watched.leadingZeroBitCount))),
+        field(\.isErased, 1, .ordinal(numbers(2))),
       ]
     }
     let (offset, size) = (table.pointee.header - declaration.offset, MemoryLayout<ProcessHeader>.size)
@@ -49,7 +50,8 @@ extension LoweredRole {
     (entries.size, entries.stride, entries.feature) = (offset, offset, nil)
     let header = Layout(typeName: "header", size: size, stride: size, kind: .record(fields))
     layout.kind = .hidden(
-      Layout.Field(name: "header", offset: offset, layout: header), behind: Layout.Field(name: "", offset: 0, layout: entries))
+      Layout.Field(name: "header", offset: offset, layout: header),
+      behind: Layout.Field(name: "", offset: 0, layout: entries))
     layout.domain = nil
   }
 

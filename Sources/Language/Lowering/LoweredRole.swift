@@ -76,7 +76,9 @@ struct LoweredRole {
     }
     beginsWithDecision = firsts.contains { $0 >= RoleTable.mostLines }
     for index in threads.indices {
-      if declaration.crashes == .anywhere { threads[index].crashed = threads[index].graph.addLine("crashed", names: []) }
+      if declaration.crashes == .anywhere {
+        threads[index].crashed = threads[index].graph.addLine("crashed", names: [])
+      }
       threads[index].first = beginsWithDecision ? threads[index].graph.addLine("start", names: []) : firsts[index]
       guard threads[index].graph.lines.count <= RoleTable.mostLines else { throw tooLong(threads[index]) }
     }

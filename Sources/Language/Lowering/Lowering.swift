@@ -145,14 +145,16 @@ extension TransitionSystem {
     for entry in entries { try entry.table.validateParameters() }
     if states.isEmpty { throw .noInitialState }
     if entries.isEmpty { throw .noActions }
-    let programs = try ProgramLowering(entries.map { ($0.table, $0.declaration) }, declaredLayout, states, mayStop: mayStop)
+    let programs = try ProgramLowering(
+      entries.map { ($0.table, $0.declaration) }, declaredLayout, states, mayStop: mayStop)
     let normalization = try Normalization(programs)
     let (layout, actionTables) = (normalization.layout, normalization.actions(wrappedBy: wrap))
     states = normalization.initialStates
     var propertyTables: [PropertyTable] = []
     let views = declared.compactMap(\.view)
     for property in declared where property.view == nil && property.abstractView == nil {
-      propertyTables.append(try normalization.adapted(try property.lowered(actionTables, layout, initialStates: states)))
+      propertyTables.append(
+        try normalization.adapted(try property.lowered(actionTables, layout, initialStates: states)))
     }
     for named in [actionTables.map { ($0.name, $0.location) }, propertyTables.map { ($0.name, $0.location) }] {
       var seen: Set<String> = []

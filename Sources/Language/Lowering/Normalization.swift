@@ -27,7 +27,9 @@ struct Normalization {
       constants: UnsafeBufferPointer(lasting: constants), ghosts: UnsafeBufferPointer(lasting: ghosts),
       counters: UnsafeBufferPointer(lasting: counters.map { UnsafeBufferPointer(lasting: $0) }))
     normalizer = UnsafeBufferPointer(lasting: [made]).baseAddress
-    for index in initialStates.indices { initialStates[index].withUnsafeMutableBytes { made.renumber($0.baseAddress!) } }
+    for index in initialStates.indices {
+      initialStates[index].withUnsafeMutableBytes { made.renumber($0.baseAddress!) }
+    }
   }
 
   private static func refusal(_ reason: String, at site: Layout.Site) -> SpecificationError {
@@ -50,7 +52,9 @@ struct Normalization {
     var types: [Layout.Feature?] = []
     var counters: [[Normalizer.CounterSite]] = []
     for site in layout.sites(where: \.isCounter) {
-      guard let tests = site.tests else { throw refusal("a Counter cannot lie in so deeply nested optionals", at: site) }
+      guard let tests = site.tests else {
+        throw refusal("a Counter cannot lie in so deeply nested optionals", at: site)
+      }
       if !types.contains(site.layout.feature) { (types, counters) = (types + [site.layout.feature], counters + [[]]) }
       let index = types.firstIndex(of: site.layout.feature) ?? 0
       counters[index].append(Normalizer.CounterSite(offset: site.offset, tests: UnsafeBufferPointer(lasting: tests)))
@@ -66,8 +70,23 @@ struct Normalization {
     guard let normalizer else { return rawActions }
     return rawActions.map { action in
       var action = action
+      if hasCounters { action.unnumbered = Self.unnumbered(action.expand, normalizer) }
       action.expand = wrap(action.expand, normalizer)
       return action
+    }
+  }
+
+  /// Steps that erase ghosts, and leave counters as the effect has left them.
+  private static func unnumbered(
+    _ expand: @escaping ActionTable.Expand, _ normalizer: UnsafePointer<Normalizer>
+  ) -> ActionTable.Expand {
+    { state, buffer, first, limit in
+      let (successor, room) = (buffer.pointee.next, buffer.pointee.room)
+      let next = expand(state, buffer, first, limit)
+      for index in 0..<room - buffer.pointee.room {
+        normalizer.pointee.inherit(successor + index * buffer.pointee.stride, from: state)
+      }
+      return next
     }
   }
 
@@ -81,17 +100,7 @@ struct Normalization {
     if case .temporal(let temporal) = property.predicate, temporal.hasSteps {
       throw refusal("a formula about steps cannot be checked where counters are renumbered after each step")
     }
-    // The ranks are those of the successor with its ghosts erased.
-    let actions = rawActions.map(\.expand).map { expand -> ActionTable.Expand in
-      { state, buffer, first, limit in
-        let (successor, room) = (buffer.pointee.next, buffer.pointee.room)
-        let next = expand(state, buffer, first, limit)
-        for index in 0..<room - buffer.pointee.room {
-          normalizer.pointee.inherit(successor + index * buffer.pointee.stride, from: state)
-        }
-        return next
-      }
-    }
+    let actions = rawActions.map { Self.unnumbered($0.expand, normalizer) }
     return property.judgingSteps(of: actions, Packing(layout)) { normalizer.pointee.renumber($0) }
   }
 

@@ -41,7 +41,9 @@ struct Normalizer {
   @usableFromInline let counters: UnsafeBufferPointer<UnsafeBufferPointer<CounterSite>>
 
   @_alwaysEmitIntoClient @inline(never)
-  static func wrap(_ expand: @escaping ActionTable.Expand, _ normalizer: UnsafePointer<Normalizer>) -> ActionTable.Expand {
+  static func wrap(_ expand: @escaping ActionTable.Expand, _ normalizer: UnsafePointer<Normalizer>)
+    -> ActionTable.Expand
+  {
     { state, buffer, first, limit in
       let (start, room) = (buffer.pointee.next, buffer.pointee.room)
       let next = expand(state, buffer, first, limit)
@@ -76,7 +78,10 @@ struct Normalizer {
       for site in sites { values.insert(site.value(in: state)) }
       for site in sites {
         let value = site.value(in: state)
-        if value != 0 { state.storeBytes(of: UInt8(truncatingIfNeeded: values.rank(of: value)), toByteOffset: site.offset, as: UInt8.self) }
+        if value != 0 {
+          state.storeBytes(
+            of: UInt8(truncatingIfNeeded: values.rank(of: value)), toByteOffset: site.offset, as: UInt8.self)
+        }
       }
     }
   }

@@ -75,7 +75,9 @@ struct ProgramGraph {
     .program(of: role, location, reason)
   }
 
-  private mutating func add(_ node: ProgramNode, from start: Point, to end: Point, _ context: Context) throws(SpecificationError) {
+  private mutating func add(_ node: ProgramNode, from start: Point, to end: Point, _ context: Context)
+    throws(SpecificationError)
+  {
     var inner = context
     inner.choice = nil
     func refuseAsBranch() throws(SpecificationError) {
@@ -124,13 +126,16 @@ struct ProgramGraph {
         choice: context.choice)
       try add(body, from: start, to: end, scoped)
     case .routine(let name, _, _, let location):
-      throw refusal("the Routine \"\(name)\" has to stand directly in its Role, beside other routines only", at: location)
+      throw refusal(
+        "the Routine \"\(name)\" has to stand directly in its Role, beside other routines only", at: location)
     case .goto(let name, let location):
       try refuseAsBranch()
       gotos.append((start, name, context.scopes, location))
     case .leave(let exit, let location):
       try refuseAsBranch()
-      guard let target = context.exits[exit] else { throw refusal("\(exit.rawValue)() stands in no loop", at: location) }
+      guard let target = context.exits[exit] else {
+        throw refusal("\(exit.rawValue)() stands in no loop", at: location)
+      }
       start.kind = .same(target, location)
     }
   }
@@ -139,7 +144,8 @@ struct ProgramGraph {
     _ test: ProgramTest, at point: Point, _ ifTrue: Point, _ ifFalse: Point, _ context: Context
   ) throws(SpecificationError) {
     switch test {
-    case .local(let condition, let location): point.kind = .decision(condition, ifTrue: ifTrue, ifFalse: ifFalse, location)
+    case .local(let condition, let location):
+      point.kind = .decision(condition, ifTrue: ifTrue, ifFalse: ifFalse, location)
     case .step(let step): try place(step, at: point, next: ifTrue, other: ifFalse, context)
     }
   }
@@ -148,7 +154,8 @@ struct ProgramGraph {
     _ step: ProgramStep, at point: Point, next: Point, other: Point?, _ context: Context
   ) throws(SpecificationError) {
     guard !step.isPlaced else {
-      throw refusal("\"\(step.name)\" is used twice; get it from a function, and call that for each use", at: step.location)
+      throw refusal(
+        "\"\(step.name)\" is used twice; get it from a function, and call that for each use", at: step.location)
     }
     step.isPlaced = true
     let qualified = (context.procedures + [step.name]).joined(separator: ".")
@@ -175,11 +182,15 @@ struct ProgramGraph {
   }
 
   /// Looks for the line in the innermost procedure first.
-  private func resolve(_ goto: (from: Point, name: String, scopes: [Int], location: SourceLocation)) throws(SpecificationError) {
+  private func resolve(_ goto: (from: Point, name: String, scopes: [Int], location: SourceLocation))
+    throws(SpecificationError)
+  {
     for depth in (0...goto.scopes.count).reversed() {
       let found = steps.filter { $0.step.name == goto.name && $0.scopes[...] == goto.scopes[..<depth] }
       guard let target = found.first else { continue }
-      guard found.count == 1 else { throw refusal("Goto: several lines are called \"\(goto.name)\"", at: goto.location) }
+      guard found.count == 1 else {
+        throw refusal("Goto: several lines are called \"\(goto.name)\"", at: goto.location)
+      }
       guard !target.isAlternative else {
         throw refusal("Goto: \"\(goto.name)\" begins a branch of Either; put the Either into a Loop", at: goto.location)
       }

@@ -51,7 +51,8 @@ struct ProgramLowering {
     for declaration in declarations {
       let name = sites.first { $0.offset == declaration.offset }?.field ?? ""
       guard !roles.contains(where: { $0.name == name }) else {
-        throw .program(of: name, declaration.location, "these processes have a Role already; threads are Routines in one Role")
+        throw .program(
+          of: name, declaration.location, "these processes have a Role already; threads are Routines in one Role")
       }
       let role = try LoweredRole(declaration, named: name, number: roles.count)
       roles.append(role)
@@ -82,12 +83,14 @@ struct ProgramLowering {
         for thread in role.threads {
           let own = thread.graph.steps.map(\.step).filter { $0.call?.service == offset }
           for call in own { call.table.pointee.port = UInt8(truncatingIfNeeded: callers.count) }
+          if let other = own.first(where: { $0.call?.acceptsAnyReply != own[0].call?.acceptsAnyReply }) {
+            throw .action(
+              other.name, other.location, reason: "of a thread's calls of \(name), all or none accept .toAnyCall")
+          }
           if !own.isEmpty { callers.append(role.name) }
           calls += own
         }
       }
-      let leavesReplies = calls.contains { $0.call?.acceptsAnyReply == true }
-      for call in calls { call.table.pointee.clearsFirst = leavesReplies && call.call?.acceptsAnyReply == false }
       guard var loss = servers.first(where: { $0.offset == offset })?.loss else {
         guard let call = calls.first else { continue }
         throw .action(call.name, call.location, reason: "nothing answers \(name); add a Serve, or an Answer in a Role")
@@ -102,7 +105,8 @@ struct ProgramLowering {
       loss.name = "\(name): loss"
       let message = service.offsetOfMessage
       loss.messageOffset = { offset + message($0 + offset, $1) }
-      loss.arguments = { [service] in [service.element(at: message($0 + offset, $1), in: $0 + offset)].compactMap { $0 } }
+      loss.arguments = { [service] in [service.element(at: message($0 + offset, $1), in: $0 + offset)].compactMap { $0 }
+      }
       actions.append(loss)
     }
   }
@@ -139,7 +143,8 @@ extension Layout {
   fileprivate mutating func address(to server: String, from callers: [String]) {
     guard case .record(var fields) = kind else { return }
     for index in fields.indices {
-      guard case .hidden(let transport, var messages) = fields[index].layout.kind, case .list(var list) = messages.layout.kind,
+      guard case .hidden(let transport, var messages) = fields[index].layout.kind,
+        case .list(var list) = messages.layout.kind,
         case .record(let envelope) = list.element.kind
       else { continue }
       let isRequest = index == 0
@@ -160,8 +165,10 @@ extension Layout {
           typeName: shown.layout.typeName, size: size, stride: size,
           kind: .hidden(Field(name: "connection", offset: restStart, layout: hidden), behind: shown)))
       let address = Field(
-        name: "server", offset: 0, layout: Layout(typeName: "server", size: 0, stride: 1, kind: .ordinal([.name(server)])))
-      list.element.kind = .packet(from: isRequest ? caller : address, to: isRequest ? address : caller, body: envelope[0])
+        name: "server", offset: 0,
+        layout: Layout(typeName: "server", size: 0, stride: 1, kind: .ordinal([.name(server)])))
+      list.element.kind = .packet(
+        from: isRequest ? caller : address, to: isRequest ? address : caller, body: envelope[0])
       messages.layout.kind = .list(list)
       fields[index].layout.kind = .hidden(transport, behind: messages)
     }

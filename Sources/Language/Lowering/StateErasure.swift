@@ -23,7 +23,9 @@ enum ErasedRead {
 
   init?(_ fault: SpecificationFault) {
     let words = fault.message.split(separator: " ")
-    guard words.count == 4, words[0] == "erased:", let first = Int(words[2]), let second = Int(words[3]) else { return nil }
+    guard words.count == 4, words[0] == "erased:", let first = Int(words[2]), let second = Int(words[3]) else {
+      return nil
+    }
     let locals = UInt64(truncatingIfNeeded: second)
     self =
       switch words[1] {
@@ -113,6 +115,8 @@ final class StateErasure: Erasure {
         for byte in site.offset..<site.offset + site.layout.size { bytes[byte] = 0 }
         bytes[site.offset + site.layout.size - 1] = UInt8(ghost + 1)
       }
+      // The ranks of the counters that are left can have gaps now.
+      normalizer?.pointee.renumber(bytes.baseAddress!)
     }
     return state
   }
@@ -135,7 +139,8 @@ final class StateErasure: Erasure {
       case .ghost? where ghosts.contains { !$0.isStored }:
         // A stored ghost gets the mark of an erased one that is copied into it.
         guard case .hidden(var mark, var value) = part.kind else { return }
-        mark.layout = Layout(typeName: "mark", size: 1, stride: 1, kind: .ordinal((0...ghosts.count).map { .integer($0) }))
+        mark.layout = Layout(
+          typeName: "mark", size: 1, stride: 1, kind: .ordinal((0...ghosts.count).map { .integer($0) }))
         if ghosts.contains(GhostField(name: field, isStored: false)) {
           value.layout = Layout(typeName: value.layout.typeName, size: 0, stride: 1, kind: .ordinal([.name("…")]))
         }
@@ -210,6 +215,13 @@ final class StateErasure: Erasure {
           for source in flow.sources { live[role][source] |= needed }
         }
       } while knowledge != before
+    }
+  }
+
+  func keepForFairness(of actions: [ActionTable]) {
+    // A time-out that stays at its line only sends again.
+    for (index, (role, flow)) in flows where actions[index].fairness.strength != nil && actions[index].fault != .delay {
+      for line in flow.sources where flow.targets.contains(line) { live[role][line] = .max }
     }
   }
 

@@ -41,13 +41,13 @@ public func Call<State, Identity, Locals, let capacity: Int, Request, Reply>(
       source, buffer, first, limit, count: Identity.count, isEnabled: { s, k in Process.isAt(step, k, in: s) },
       effect: { s, old, k in
         let (me, port) = (Process(k, in: old, step), step.pointee.port)
-        if step.pointee.clearsFirst { service.of(s).pointee.abandon { $0 == me.id && $1 == port } }
         service.of(s).pointee.requests.send(Envelope(request(old.pointee, me), caller: me.id, port: port))
         me.go(Jump(to: step.pointee.other.target), in: s, from: old, step)
       })
   }
   let hear = ActionTable(
-    ": reply", file, line, .none, nil, Receipts(repliesOf: Service<Identity, capacity, Request, Reply>.self, at: service.offset),
+    ": reply", file, line, .none, nil,
+    Receipts(repliesOf: Service<Identity, capacity, Request, Reply>.self, at: service.offset),
     instanceCount: { service.of($0).pointee.replies.receiptCount },
     expand: { source, buffer, first, limit in
       Action<State>.explore(
@@ -68,7 +68,8 @@ public func Call<State, Identity, Locals, let capacity: Int, Request, Reply>(
           me.go(step.pointee.next, in: s, from: old, step)
         })
     })
-  var timeOut = ActionTable(": timeout", file, line, .none, .delay, .process(Identity.self)) { source, buffer, first, limit in
+  var timeOut = ActionTable(": timeout", file, line, .none, .delay, .process(Identity.self)) {
+    source, buffer, first, limit in
     Action<State>.explore(
       source, buffer, first, limit, count: Identity.count,
       isEnabled: { s, k in

@@ -89,17 +89,23 @@ public func Goto<State, Identity, Locals>(
 }
 
 /// Leaves the innermost loop.
-public func Break<State, Identity, Locals>(file: String = #fileID, line: Int = #line) -> Statement<State, Identity, Locals> {
+public func Break<State, Identity, Locals>(file: String = #fileID, line: Int = #line) -> Statement<
+  State, Identity, Locals
+> {
   Statement(.leave(.loop, SourceLocation(file: file, line: line)))
 }
 
 /// Begins the next round of the innermost loop.
-public func Continue<State, Identity, Locals>(file: String = #fileID, line: Int = #line) -> Statement<State, Identity, Locals> {
+public func Continue<State, Identity, Locals>(file: String = #fileID, line: Int = #line) -> Statement<
+  State, Identity, Locals
+> {
   Statement(.leave(.round, SourceLocation(file: file, line: line)))
 }
 
 /// Leaves the innermost procedure. Outside a procedure it ends the thread.
-public func Return<State, Identity, Locals>(file: String = #fileID, line: Int = #line) -> Statement<State, Identity, Locals> {
+public func Return<State, Identity, Locals>(file: String = #fileID, line: Int = #line) -> Statement<
+  State, Identity, Locals
+> {
   Statement(.leave(.procedure, SourceLocation(file: file, line: line)))
 }
 
@@ -139,7 +145,8 @@ public func OnCrash<State, Identity, Locals>(
     .cleanup(
       Cleanup {
         effect(
-          &$0.assumingMemoryBound(to: State.self).pointee, &$1.assumingMemoryBound(to: Me<Identity, Locals>.self).pointee)
+          &$0.assumingMemoryBound(to: State.self).pointee,
+          &$1.assumingMemoryBound(to: Me<Identity, Locals>.self).pointee)
       }))
 }
 
@@ -147,3 +154,25 @@ extension Statement {
   /// No statement at all.
   public static var nothing: Statement { Statement(.sequence([])) }
 }
+
+// Inside the closure of a line, the compiler would only say that it cannot infer a type.
+
+@available(
+  *, unavailable, message: "it is a statement between lines; set a local here, and follow with If({ me in … }) { … }"
+)
+public func Break() {}
+
+@available(
+  *, unavailable, message: "it is a statement between lines; set a local here, and follow with If({ me in … }) { … }"
+)
+public func Continue() {}
+
+@available(
+  *, unavailable, message: "it is a statement between lines; set a local here, and follow with If({ me in … }) { … }"
+)
+public func Return() {}
+
+@available(
+  *, unavailable, message: "it is a statement between lines; set a local here, and follow with If({ me in … }) { … }"
+)
+public func Goto(_ name: String) {}

@@ -49,7 +49,8 @@ public func Line<State, Identity, Locals, Choice: Finite>(
       source, buffer, first, limit, count: Identity.count &* Choice.count,
       isEnabled: { s, k in
         Process.isAt(step, k % Identity.count, in: s)
-          && isEnabled(s.pointee, Process(k % Identity.count, in: s, step), Choice(uncheckedOrdinal: k / Identity.count))
+          && isEnabled(
+            s.pointee, Process(k % Identity.count, in: s, step), Choice(uncheckedOrdinal: k / Identity.count))
       },
       effect: { s, old, k in
         var me = Process(k % Identity.count, in: old, step)
@@ -96,7 +97,9 @@ public func Receive<State, Identity, Locals, let capacity: Int, Message>(
           let process = k % Identity.count
           guard Process.isAt(step, process, in: s),
             let message = network.of(s).pointee.choice(at: network.of(s).pointee.receipt(k / Identity.count).index),
-            receiver < 0 || withMemory(of: message, { Int(UnsafeRawPointer($0).load(fromByteOffset: receiver, as: UInt8.self)) }) == process
+            receiver < 0
+              || withMemory(of: message, { Int(UnsafeRawPointer($0).load(fromByteOffset: receiver, as: UInt8.self)) })
+                == process
           else { return false }
           return isEnabled(s.pointee, Process(process, in: s, step), message)
         },

@@ -72,7 +72,8 @@ extension Me {
 
   @inlinable @inline(__always)
   static func lines(of process: Int, in state: UnsafeRawPointer, _ role: UnsafePointer<RoleTable>) -> ProgramCounters {
-    (state + (role.pointee.entries &+ process &* stride)).assumingMemoryBound(to: ProcessEntry<Locals>.self).pointee.lines
+    (state + (role.pointee.entries &+ process &* stride)).assumingMemoryBound(to: ProcessEntry<Locals>.self).pointee
+      .lines
   }
 
   @inlinable @inline(__always)
@@ -103,7 +104,9 @@ extension Me {
     while index < jump.decisions.count {
       let decision = jump.decisions.baseAddress.unsafelyUnwrapped + index
       if target == decision.pointee.number {
-        let holds = withUnsafePointer(to: self) { me in decision.pointee.condition._withUnsafeGuaranteedRef { $0.holds(me) } }
+        let holds = withUnsafePointer(to: self) { me in
+          decision.pointee.condition._withUnsafeGuaranteedRef { $0.holds(me) }
+        }
         target = holds ? decision.pointee.ifTrue : decision.pointee.ifFalse
       }
       index &+= 1

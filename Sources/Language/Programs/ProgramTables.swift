@@ -38,7 +38,8 @@ struct RoleTable {
   static func allocate(localBytes: Int) -> UnsafeMutablePointer<RoleTable> {
     let table = UnsafeMutablePointer<RoleTable>.allocate(capacity: 1)
     table.initialize(
-      to: RoleTable(defaults: zeros(UInt8.self, count: localBytes + 1), isDurable: zeros(UInt8.self, count: localBytes + 1)))
+      to: RoleTable(
+        defaults: zeros(UInt8.self, count: localBytes + 1), isDurable: zeros(UInt8.self, count: localBytes + 1)))
     return table
   }
 
@@ -88,8 +89,6 @@ struct StepTable {
   @usableFromInline var other = Jump(to: 0)
   /// Of a call, the number of this thread among those that call the service.
   @usableFromInline var port: UInt8 = 0
-  /// Of a call, whether an earlier one may have left replies on the way that this one must not accept.
-  @usableFromInline var clearsFirst = false
 
   @usableFromInline
   static func allocate() -> UnsafeMutablePointer<StepTable> {

@@ -37,7 +37,8 @@ struct Receipts {
 
   @usableFromInline
   init<Caller, let capacity: Int, Request, Reply>(
-    requestsOf service: Service<Caller, capacity, Request, Reply>.Type, at offset: Int, takenBy takers: (any Finite.Type)?
+    requestsOf service: Service<Caller, capacity, Request, Reply>.Type, at offset: Int,
+    takenBy takers: (any Finite.Type)?
   ) {
     self = Self(of: Network<capacity, Envelope<Caller, Request>>.self, at: offset, takenBy: takers)
       .with(partsOf: Envelope<Caller, Request>.self)
@@ -78,7 +79,9 @@ struct Receipts {
   }
 
   private func receipt(_ ordinal: Int, in state: UnsafeRawPointer) -> (message: UnsafeRawPointer, isDuplication: Bool) {
-    let (number, duplicates) = (ordinal / takerCount, state.load(fromByteOffset: transport, as: Transport.self).duplicates)
+    let (number, duplicates) = (
+      ordinal / takerCount, state.load(fromByteOffset: transport, as: Transport.self).duplicates
+    )
     return (state + messages + (duplicates ? number >> 1 : number) * size.stride, duplicates && number & 1 == 1)
   }
 

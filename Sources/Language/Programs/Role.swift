@@ -38,7 +38,8 @@ public func Role<State: BitwiseCopyable, Kind, let size: Int, Locals>(
   let start = ActionTable("start", file, line, .none, nil, parameters) { source, buffer, first, limit in
     Action<State>.explore(
       source, buffer, first, limit, count: size, isEnabled: { s, k in Process.lines(of: k, in: s, role).0 == 0 },
-      effect: { s, old, k in Process(k, in: old, role, thread: 0).go(all: role.pointee.starts, in: s, from: old, role) })
+      effect: { s, old, k in Process(k, in: old, role, thread: 0).go(all: role.pointee.starts, in: s, from: old, role) }
+    )
   }
   let crash = ActionTable("crash", file, line, .none, .crash, parameters) { source, buffer, first, limit in
     Action<State>.explore(

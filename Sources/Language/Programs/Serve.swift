@@ -79,7 +79,8 @@ public func Answer<State, Identity, Locals, Caller, let capacity: Int, Request, 
           me.go(step.pointee.next, in: s, from: old, step)
         })
     })
-  return Statement(.step(ProgramStep(name, file, line, step, [action], answering: ServiceDeclaration(service, file, line))))
+  return Statement(
+    .step(ProgramStep(name, file, line, step, [action], answering: ServiceDeclaration(service, file, line))))
 }
 
 /// A service that something answers, with the action that loses its messages.

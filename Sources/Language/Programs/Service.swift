@@ -8,7 +8,9 @@ import DistCheckCore
 /// The ``Transport`` applies to both directions. Each thread of each caller has a connection of its own. More than `capacity`
 /// requests, or replies, at once are an error of the specification.
 @frozen
-public struct Service<Caller: Finite, let capacity: Int, Request: BitwiseCopyable, Reply: BitwiseCopyable>: BitwiseCopyable {
+public struct Service<Caller: Finite, let capacity: Int, Request: BitwiseCopyable, Reply: BitwiseCopyable>:
+  BitwiseCopyable
+{
   @usableFromInline var requests: Network<capacity, Envelope<Caller, Request>>
   @usableFromInline var replies: Network<capacity, Envelope<Caller, Reply>>
 
@@ -84,7 +86,8 @@ extension Service: LayoutDescribing {
       typeName: "\(Self.self)", size: MemoryLayout<Self>.size, stride: MemoryLayout<Self>.stride,
       kind: .record([
         Layout.Field(name: "requests", offset: 0, layout: try Network<capacity, Envelope<Caller, Request>>.layout()),
-        Layout.Field(name: "replies", offset: repliesOffset, layout: try Network<capacity, Envelope<Caller, Reply>>.layout()),
+        Layout.Field(
+          name: "replies", offset: repliesOffset, layout: try Network<capacity, Envelope<Caller, Reply>>.layout()),
       ]))
     layout.feature = .service
     return layout

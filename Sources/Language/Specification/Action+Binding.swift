@@ -180,7 +180,8 @@ extension Action {
   /// needs.
   @inlinable @inline(__always) @_disfavoredOverload
   public init<Elements: Choosable & BitwiseCopyable, Content>(
-    _ name: String, each path: KeyPath<State, Elements>, finding: Content.Type = Content.self, fairness: Fairness = .none,
+    _ name: String, each path: KeyPath<State, Elements>, finding: Content.Type = Content.self,
+    fairness: Fairness = .none,
     fault: FaultKind? = nil,
     file: String = #fileID,
     line: Int = #line, when content: @escaping (borrowing State, Elements.Choice) -> Content?,

@@ -25,8 +25,10 @@ public func On<State: BitwiseCopyable, let capacity: Int, Message, A: BitwiseCop
       let p = matcher.payload(of: m)
       return isEnabled(s, p)
     },
-    then: { s, m in let p = matcher.payload(of: m)
-      effect(&s, p) })
+    then: { s, m in
+      let p = matcher.payload(of: m)
+      effect(&s, p)
+    })
 }
 
 /// An action that receives a message of a case without payload: `On("Stop", \.network, .stop) { s in … }`.
@@ -63,13 +65,17 @@ public func On<State: BitwiseCopyable, let capacity: Int, Message, A: BitwiseCop
       let p = matcher.payload(of: m)
       return isEnabled(s, p.0, p.1)
     },
-    then: { s, m in let p = matcher.payload(of: m)
-      effect(&s, p.0, p.1) })
+    then: { s, m in
+      let p = matcher.payload(of: m)
+      effect(&s, p.0, p.1)
+    })
 }
 
 /// The same for a case with three values.
 @inlinable @inline(__always)
-public func On<State: BitwiseCopyable, let capacity: Int, Message, A: BitwiseCopyable, B: BitwiseCopyable, C: BitwiseCopyable>(
+public func On<
+  State: BitwiseCopyable, let capacity: Int, Message, A: BitwiseCopyable, B: BitwiseCopyable, C: BitwiseCopyable
+>(
   _ name: String, _ path: WritableKeyPath<State, Network<capacity, Message>>, _ kind: (A, B, C) -> Message,
   fairness: Fairness = .none, fault: FaultKind? = nil, file: String = #fileID, line: Int = #line,
   when isEnabled: @escaping (borrowing State, A, B, C) -> Bool = { _, _, _, _ in true },
@@ -83,8 +89,10 @@ public func On<State: BitwiseCopyable, let capacity: Int, Message, A: BitwiseCop
       let p = matcher.payload(of: m)
       return isEnabled(s, p.0, p.1, p.2)
     },
-    then: { s, m in let p = matcher.payload(of: m)
-      effect(&s, p.0, p.1, p.2) })
+    then: { s, m in
+      let p = matcher.payload(of: m)
+      effect(&s, p.0, p.1, p.2)
+    })
 }
 
 /// An action that receives packets whose body is of one case. Its closures get the packet, and then the payload.
@@ -107,8 +115,10 @@ public func On<State: BitwiseCopyable, let capacity: Int, Node, Body, A: Bitwise
       let p = matcher.payload(of: m.body)
       return isEnabled(s, m, p)
     },
-    then: { s, m in let p = matcher.payload(of: m.body)
-      effect(&s, m, p) })
+    then: { s, m in
+      let p = matcher.payload(of: m.body)
+      effect(&s, m, p)
+    })
 }
 
 /// An action that receives packets whose body is of a case without payload.
@@ -145,13 +155,17 @@ public func On<State: BitwiseCopyable, let capacity: Int, Node, Body, A: Bitwise
       let p = matcher.payload(of: m.body)
       return isEnabled(s, m, p.0, p.1)
     },
-    then: { s, m in let p = matcher.payload(of: m.body)
-      effect(&s, m, p.0, p.1) })
+    then: { s, m in
+      let p = matcher.payload(of: m.body)
+      effect(&s, m, p.0, p.1)
+    })
 }
 
 /// The same for a case with three values.
 @inlinable @inline(__always)
-public func On<State: BitwiseCopyable, let capacity: Int, Node, Body, A: BitwiseCopyable, B: BitwiseCopyable, C: BitwiseCopyable>(
+public func On<
+  State: BitwiseCopyable, let capacity: Int, Node, Body, A: BitwiseCopyable, B: BitwiseCopyable, C: BitwiseCopyable
+>(
   _ name: String, _ path: WritableKeyPath<State, Network<capacity, Packet<Node, Body>>>, _ kind: (A, B, C) -> Body,
   fairness: Fairness = .none, fault: FaultKind? = nil, file: String = #fileID, line: Int = #line,
   when isEnabled: @escaping (borrowing State, Packet<Node, Body>, A, B, C) -> Bool = { _, _, _, _, _ in true },
@@ -165,6 +179,8 @@ public func On<State: BitwiseCopyable, let capacity: Int, Node, Body, A: Bitwise
       let p = matcher.payload(of: m.body)
       return isEnabled(s, m, p.0, p.1, p.2)
     },
-    then: { s, m in let p = matcher.payload(of: m.body)
-      effect(&s, m, p.0, p.1, p.2) })
+    then: { s, m in
+      let p = matcher.payload(of: m.body)
+      effect(&s, m, p.0, p.1, p.2)
+    })
 }

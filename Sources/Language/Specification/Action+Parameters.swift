@@ -13,7 +13,8 @@ extension Action {
   @inlinable @inline(__always)
   public init(
     _ name: String, fairness: Fairness = .none, fault: FaultKind? = nil, file: String = #fileID,
-    line: Int = #line, when isEnabled: @escaping (borrowing State) -> Bool = { _ in true }, then effect: @escaping (inout State) -> Void
+    line: Int = #line, when isEnabled: @escaping (borrowing State) -> Bool = { _ in true },
+    then effect: @escaping (inout State) -> Void
   ) {
     table = ActionTable(name, file, line, fairness, fault, .finite()) { source, buffer, first, limit in
       Self.explore(

@@ -29,7 +29,9 @@ public struct Action<State: BitwiseCopyable> {
   @usableFromInline var declaration: ActionDeclaration?
 
   @inlinable @inline(__always)
-  init(table: ActionTable, declaration: ActionDeclaration? = nil) { (self.table, self.declaration) = (table, declaration) }
+  init(table: ActionTable, declaration: ActionDeclaration? = nil) {
+    (self.table, self.declaration) = (table, declaration)
+  }
 }
 
 /// What an entry among the actions is, if it is more than its table. Lowering makes the actions that it stands for.

@@ -40,7 +40,9 @@ struct CaseMatcher<Value: BitwiseCopyable, Payload: BitwiseCopyable> {
     /// The case of the value that the constructor makes of some bytes; nil if these are not its payload.
     func tag(of bytes: [UInt8]) -> Int? {
       withMemory(of: constructor(bytes.withUnsafeBytes { $0.loadUnaligned(as: Payload.self) })) { value in
-        let found = (0..<payloadLayout.size).map { UnsafeRawPointer(value).load(fromByteOffset: $0, as: UInt8.self) & bits[$0] }
+        let found = (0..<payloadLayout.size).map {
+          UnsafeRawPointer(value).load(fromByteOffset: $0, as: UInt8.self) & bits[$0]
+        }
         let isSame = [found + [0], bytes].map { $0.withUnsafeBytes { payloadLayout.value(at: $0.baseAddress!) } }
         return isSame[0] == isSame[1] ? enumeration.tag(value) : nil
       }

@@ -21,11 +21,11 @@ public struct Model {
   /// How often faults may happen.
   package private(set) var faultBudget = FaultBudget.unlimited
   /// The properties that are checked; all where there are none.
-  private(set) var checked: [String] = []
+  package private(set) var checked: [String] = []
   /// Whether what only supports a proof is there as well.
   private var hasStrengthenings = false
   /// Whether it may stop in any state: deadlocks are not looked for.
-  private(set) var mayStop = false
+  package private(set) var mayStop = false
   /// Of a scenario, the steps and checks that take the place of a search.
   package internal(set) var script: Script?
   /// Of a model of other sizes, the one that has given the constants their values; empty of all others.

@@ -5,7 +5,7 @@ import DistCheckCore
 /// ```swift
 /// var revision = Counter()
 /// …
-/// s.revision = s.revision.next
+/// s.revision.makeLargest()
 /// if m.revision < s.revision { … }
 /// ```
 /// Counters can only be compared, copied, and made larger than all others. So only their order matters, and after each step
@@ -29,17 +29,30 @@ public struct CounterOf<Kind>: BitwiseCopyable, Comparable {
   @inlinable @inline(__always)
   init(raw: UInt8) { self.raw = raw }
 
-  /// A counter that is larger than this one, and than every counter that the state had before the step. It is not this one
-  /// plus 1: it skips the others.
+  /// Makes the counter larger than it is, and than every counter that the state had before the step.
+  ///
+  /// Different counters that one step makes largest once each are equal.
   @inlinable @inline(__always)
-  public var next: Self {
+  public mutating func makeLargest() {
     if raw == .max { specificationFailure("one step makes more than 64 counters, each larger than the one before") }
-    return Self(raw: Int(raw) < Self.firstFresh ? UInt8(truncatingIfNeeded: Self.firstFresh) : raw &+ 1)
+    self = Self(raw: Int(raw) < Self.firstFresh ? UInt8(truncatingIfNeeded: Self.firstFresh) : raw &+ 1)
   }
 
-  /// Makes the counter its ``next``.
-  @inlinable @inline(__always)
-  public mutating func advance() { self = next }
+  // There is no "plus 1", also not as a name for `makeLargest`: it would hide every race for the same number.
+  @available(
+    *, unavailable, message: "a Counter has no plus 1; use makeLargest(), or a Bounded if two can get one number"
+  )
+  public var next: Self { fatalError() }
+
+  @available(
+    *, unavailable, message: "a Counter has no plus 1; use makeLargest(), or a Bounded if two can get one number"
+  )
+  public static func + (counter: Self, number: Int) -> Self { fatalError() }
+
+  @available(
+    *, unavailable, message: "a Counter has no plus 1; use makeLargest(), or a Bounded if two can get one number"
+  )
+  public static func += (counter: inout Self, number: Int) { fatalError() }
 
   @inlinable @inline(__always)
   public static func == (left: Self, right: Self) -> Bool { left.raw == right.raw }

@@ -35,7 +35,9 @@ extension Elements {
     for round in 1..<Swift.max(1, count) {
       for index in 0..<capacity &- round where index &+ 1 < count {
         let (left, right) = (storage[index], storage[index &+ 1])
-        guard (UnusedBytes.includePadding ? UnusedBytes.compare(left, right) : compareBytes(left, right)) > 0 else { continue }
+        guard (UnusedBytes.includePadding ? UnusedBytes.compare(left, right) : compareBytes(left, right)) > 0 else {
+          continue
+        }
         put(right, at: index)
         put(left, at: index &+ 1)
       }

@@ -33,7 +33,9 @@ public struct Table<Key: Finite, let room: Int, Value: BitwiseCopyable>: Bitwise
       guard index != room else { return last = newValue }
       precondition(index >= 0 && index < room)
       // Through a pointer, for the same reason as in `Map`.
-      withUnsafeMutablePointer(to: &first) { UnsafeMutableRawPointer($0).assumingMemoryBound(to: Value.self)[index] = newValue }
+      withUnsafeMutablePointer(to: &first) {
+        UnsafeMutableRawPointer($0).assumingMemoryBound(to: Value.self)[index] = newValue
+      }
     }
   }
 

@@ -136,14 +136,21 @@ extension Expander {
 
   /// A source is done if all its steps were taken, or if those that were chosen are enough.
   private func settle(_ selection: StepSelection, _ source: Int) {
-    let isDone = selection.states[source] == .all || selection.states[source] == .some && block.reachesNextLevel[source]
+    var weight = 0
+    for action in 0..<selection.actionCount {
+      weight &+= selection.taken[source &* selection.actionCount &+ action] &* workerState.pointee.weights[action]
+    }
+    // Crashes alone are not enough: they could pass a deadlock by.
+    let isDone =
+      selection.states[source] == .all
+      || selection.states[source] == .some && block.reachesNextLevel[source] && weight > 0
     block.isSettled[source] = isDone
     if !isDone { return }
+    block.successorCounts[source] &+= weight
     if selection.states[source] == .some { workerState.pointee.reducedStates &+= 1 }
     for action in 0..<selection.actionCount {
       let taken = selection.taken[source &* selection.actionCount &+ action]
       if taken == 0 { continue }
-      block.successorCounts[source] &+= taken
       workerState.pointee.coverage[action].enabled &+= 1
       workerState.pointee.coverage[action].taken &+= taken
       workerState.pointee.generatedStates &+= taken

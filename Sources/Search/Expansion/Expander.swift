@@ -45,6 +45,8 @@ final class Expander<Store: StateStore> {
     var cursor: FrontierCursor
     var findings: Findings
     let coverage: UnsafeMutablePointer<ActionCoverage>
+    /// By action: 1, or 0 if a state in which only it is enabled is a deadlock.
+    let weights: UnsafeMutablePointer<Int>
     var generatedStates = 0
     var statesOutsideConstraint = 0
     /// States that this worker has inserted, and states whose successors it has generated.
@@ -129,10 +131,13 @@ final class Expander<Store: StateStore> {
       stateWords: packing.stateWords, width: packing.width, memoWidth: store.memoWidth, capacity: capacity)
     let coverage = UnsafeMutablePointer<ActionCoverage>.allocate(capacity: system.actions.count)
     coverage.initialize(repeating: ActionCoverage(), count: system.actions.count)
+    let weights = UnsafeMutablePointer<Int>.allocate(capacity: system.actions.count)
+    weights.initialize(from: system.actions.map { $0.isCrash ? 0 : 1 }, count: system.actions.count)
     workerState = .allocate(capacity: 1)
     workerState.initialize(
       to: WorkerState(
-        cursor: FrontierCursor(arena), findings: Findings(propertyCount: system.properties.count), coverage: coverage))
+        cursor: FrontierCursor(arena), findings: Findings(propertyCount: system.properties.count), coverage: coverage,
+        weights: weights))
     probe = .allocate(capacity: 1)
     probe.initialize(to: store.probe(worker: worker))
   }
@@ -171,6 +176,7 @@ final class Expander<Store: StateStore> {
 
   func deallocate() {
     workerState.pointee.coverage.deallocate()
+    workerState.pointee.weights.deallocate()
     workerState.deinitialize(count: 1)
     workerState.deallocate()
     probe.deallocate()
@@ -299,7 +305,7 @@ final class Expander<Store: StateStore> {
     let taken = workerState.pointee.taken
     if taken > 0 {
       let coverage = workerState.pointee.coverage + workerState.pointee.action
-      block.successorCounts[workerState.pointee.source] &+= taken
+      block.successorCounts[workerState.pointee.source] &+= workerState.pointee.weights[workerState.pointee.action]
       coverage.pointee.enabled &+= 1
       coverage.pointee.taken &+= taken
       workerState.pointee.generatedStates &+= taken

@@ -34,7 +34,8 @@ struct ExploreCommand: AsyncParsableCommand {
   func run() async throws {
     var (model, replay) = (model, replay)
     if start.name != nil {
-      let names = try await start.models(model.model.map { [$0] } ?? [], of: model.path, model.constants, model.compilation)
+      let names = try await start.models(
+        model.model.map { [$0] } ?? [], of: model.path, model.constants, model.compilation)
       model.model = names.first
       let begun = try await Exploration(model, faults: environment.faults, start: start.name)
       replay = try await begun.look(Request.Exploring()).trace.token

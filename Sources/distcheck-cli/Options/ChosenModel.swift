@@ -36,10 +36,12 @@ struct ChosenModel {
   ) async throws {
     let file = try SpecificationFile.file(at: choice.path, with: choice.compilation.companions, command: command)
     values = try ConstantSetting.values(choice.constants.settings, command: command)
-    runner = try ModelRunner(file, optimization: optimization ?? choice.compilation.optimization.value, faults: faults, start: start)
+    runner = try ModelRunner(
+      file, optimization: optimization ?? choice.compilation.optimization.value, faults: faults, start: start)
     let all = try await runner.models()
     models = all
-    let named = choice.model ?? (prefersHolding ? all.first { $0.expectation == "holds" && $0.isScenario != true }?.name : nil)
+    let named =
+      choice.model ?? (prefersHolding ? all.first { $0.expectation == "holds" && $0.isScenario != true }?.name : nil)
     model = try runner.choose(from: all, named: named.map { [$0] } ?? [], setsConstants: true)[0]
     (program, subject) = try await runner.configure(model, values)
   }

@@ -19,8 +19,11 @@ struct StartOption: ParsableArguments {
     let scenarios = all.filter { $0.isScenario == true }.map(\.name)
     if scenarios.contains(name) { return [name] }
     let values = ConstantSetting.combinations(try ConstantSetting.all(constants.settings))[0]
-    if let model = await runner.model(of: name, among: all.filter { $0.isScenario != true } + all, values) { return [model] }
-    let known = scenarios.isEmpty ? "it has no scenarios" : "there are \(scenarios.map { "\"\($0)\"" }.joined(separator: ", "))"
+    if let model = await runner.model(of: name, among: all.filter { $0.isScenario != true } + all, values) {
+      return [model]
+    }
+    let known =
+      scenarios.isEmpty ? "it has no scenarios" : "there are \(scenarios.map { "\"\($0)\"" }.joined(separator: ", "))"
     throw CommandError(.usage, "--from \(name): neither a scenario nor a token of \(path); \(known)")
   }
 }

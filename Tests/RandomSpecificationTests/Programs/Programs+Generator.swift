@@ -93,7 +93,7 @@ extension Programs {
       role = index
       let count = random.weighted([(12, 1), (4, 2), (1, 3)])
       for _ in 0..<count {
-        // The documentation leaves open what becomes of late replies if a thread mixes `.toAnyCall` with the others.
+        // A thread cannot mix `.toAnyCall` with the others.
         acceptings = random.chance(0.3) ? [.toAnyCall] : [.toLastAttempt, .toAnyAttempt]
         let program = program(size: random.int(count > 1 || index > 0 || design.service != nil ? 1...4 : 3...8))
         design.roles[index].routines.append(Routine(program: program, isDaemon: random.chance(0.25)))

@@ -43,7 +43,9 @@ extension Programs {
       return evaluation.holds(condition)
     }
 
-    func isDeadlock(_ node: Int) -> Bool { edges[node].isEmpty && !interpreter.mayStop(states[node]) }
+    func isDeadlock(_ node: Int) -> Bool {
+      edges[node].allSatisfy { $0.step.fault == .crash } && !interpreter.mayStop(states[node])
+    }
 
     /// Whether a step makes a counter smaller than another one was.
     func lowers(_ cell: Cell, below other: Cell, from node: Int, by step: Step) -> Bool {

@@ -69,6 +69,11 @@ extension Programs {
       let least = graph.count(observed: observed, resets: true, isSymmetric: model.isSymmetric)
       if count == least { return nil }
       let most = graph.count(observed: observed, resets: false, isSymmetric: model.isSymmetric)
+      switch model.property.claim {
+      // For fairness the tool keeps more locals, and a bit that tells a renumbered step from stuttering.
+      case .eventually, .leadsTo: if least...2 * most ~= count { return nil }
+      case .always, .step: break
+      }
       return "\(count) states, not \(least); \(most) without resets"
     }
 

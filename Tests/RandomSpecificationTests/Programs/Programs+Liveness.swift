@@ -18,7 +18,9 @@ extension Programs {
         edges.reduce(into: [:]) { moves, edge in
           let target = representatives[edge.target]
           guard let agent = edge.step.agent, graph.design.fairness(of: agent) != .none else { return }
-          if edge.step.fault == nil && target != representatives[node] { moves[agent, default: []].insert(target) }
+          // Renumbering can undo the change that a step makes.
+          let changes = target != representatives[node] || edge.target == node && edge.step.state != graph.states[node]
+          if edge.step.fault == nil && changes { moves[agent, default: []].insert(target) }
         }
       }
       (self.graph, self.representatives) = (graph, representatives)

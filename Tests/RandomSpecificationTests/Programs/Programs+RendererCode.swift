@@ -138,10 +138,12 @@ extension Programs {
         case .bounded: return "turn(&\(variable(cell)))"
         case .flag: return "\(variable(cell)).toggle()"
         case .parity: return "\(variable(cell)) += 1"
-        case .counter: return "\(variable(cell)).advance()"
+        case .counter: return "\(variable(cell)).makeLargest()"
         default: return text(.assign(cell, .sum(.cell(cell), .constant(1))))
         }
-      case .copy(let cell, let source, let isNext): return "\(variable(cell)) = \(text(source))\(isNext ? ".next" : "")"
+      case .copy(let cell, let source, let isNext):
+        let copied = isNext ? "{ var made = \(text(source)); made.makeLargest(); return made }()" : text(source)
+        return "\(variable(cell)) = \(copied)"
       case .clearCounter: return "s.held = nil"
       case .when(let condition, let yes, let no):
         return "if \(text(condition)) { \(text(yes)) }" + (no.isEmpty ? "" : " else { \(text(no)) }")

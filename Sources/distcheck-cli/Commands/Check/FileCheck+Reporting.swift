@@ -10,7 +10,7 @@ extension FileCheck {
       context.resumeCommand = "distcheck resume \(ModelRunner.quoted(folder))"
     }
     context.replayCommand = (report.counterexample ?? report.scenario?.trace).map {
-      runner.replayCommand(options.constants.settings, options.compilation.companions, $0.token)
+      runner.replayCommand(options.constants.settings, options.compilation.companions, $0.token, model: report.model)
     }
     tally.record(.checked(report, context))
   }

@@ -82,7 +82,7 @@ struct FileSimulation {
     var context = RunEvent.Context(
       values: values, isChosen: !options.models.names.isEmpty || !options.constants.settings.isEmpty)
     context.replayCommand = report.counterexample.map {
-      runner.replayCommand(options.constants.settings, options.compilation.companions, $0.token)
+      runner.replayCommand(options.constants.settings, options.compilation.companions, $0.token, model: report.model)
     }
     tally.record(.simulated(report, context))
   }

@@ -1,0 +1,101 @@
+import DistCheck
+import DistCheckEngine
+import TestSupport
+import Testing
+
+/// What makes states fewer, or lets processes crash, must hide no behaviour.
+@Suite(.timed) struct HiddenStepTests {
+  /// A fair choice between finishing and a step whose change the search does not store.
+  struct Spinning: Specification {
+    enum Change { case nothing, local, counter, viewed }
+    var change = Change.nothing
+    struct Locals: Variables { var coin = false }
+    struct State: Variables {
+      var epoch = Counter(), copy = Counter(), now = 0
+      var worker = Single.Processes<Locals>()
+    }
+    var actions: Actions<State> {
+      Role(\.worker, fairness: .weak) {
+        Loop {
+          Either {
+            Line("spin", for: Bool.self) { s, me, coin in
+              switch change {
+              case .nothing: break
+              case .local: me.coin = coin
+              case .counter:
+                s.epoch.makeLargest()
+                s.copy = s.epoch
+              case .viewed: s.now += 1
+              }
+            }
+          } or: {
+            Line("leave") { s, me in }
+            Break()
+          }
+        }
+      }
+    }
+    var properties: Properties<State> {
+      Eventually("done") { s in s.worker.process.isDone }
+      if change == .viewed { View("no time") { s in s.now = 0 } }
+    }
+  }
+
+  @Test func stutteringIsNotFair() throws { #expect(try check(Spinning()).holds) }
+
+  @Test(arguments: [Spinning.Change.local, .counter, .viewed])
+  func aStepThatChangesSomethingIsFair(_ change: Spinning.Change) throws {
+    let trace = try #require(try check(Spinning(change: change)).counterexample)
+    #expect(trace.steps.last?.action == "spin")
+    #expect(try Checker(try Spinning(change: change).lowered()).replay(trace.token).violated == ["done"])
+  }
+
+  /// Each takes its own lock, and then waits for the other one.
+  struct Embrace: Specification {
+    typealias Worker = ID<Workers, 2>
+    struct State: Variables {
+      var locked = Worker.Set()
+      var worker = Worker.Processes<NoLocals>()
+    }
+    var crashes = Crashes.anywhere
+    var actions: Actions<State> {
+      Role(\.worker, crashes: crashes) {
+        Line("lock") { s, me in s.locked.insert(me.id) }
+        Line("pass") { s, me in
+          !s.locked.contains(me.id.next)
+        } then: { s, me in
+          s.locked.remove(me.id)
+        }
+        OnCrash { s, me in s.locked.remove(me.id) }
+      }
+    }
+  }
+
+  @Test(arguments: [Crashes.anywhere, .restarting])
+  func nobodyHasToCrash(_ crashes: Crashes) throws {
+    let trace = try #require(try check(Embrace(crashes: crashes)).counterexample)
+    #expect(trace.steps.dropFirst().map(\.action) == ["lock", "lock"])
+    #expect(try Checker(try Embrace(crashes: crashes).lowered()).replay(trace.token).violated == ["deadlock"])
+  }
+
+  /// One more fault than the budget allows would overflow the number, or the service.
+  struct Tight: Specification {
+    struct State: Variables {
+      var crashes: Bounded<0, 1> = 0
+      var client = Single.Processes<NoLocals>()
+      var bank = Service<Single, 1, Bool, Bool>(.unordered)
+    }
+    var actions: Actions<State> {
+      Action("Crash", fault: .crash) { s in s.crashes += 1 }
+      Role(\.client) { Call("pay", to: \.bank, attempts: .max) { s, me in true } }
+      Serve("charge", \.bank) { s, caller, request in request }
+    }
+  }
+
+  @Test func aFaultBeyondTheBudgetHasNoEffect() throws {
+    let result = try check(Model("", Tight()).faults([.crash: 1]))
+    #expect(result.holds, "\(result)")
+    // Before the call, with its request, with its reply and after it; each with and without the crash.
+    #expect(result.distinctStates == 8)
+  }
+}
