@@ -81,7 +81,7 @@ import Testing
   /// One more fault than the budget allows would overflow the number, or the service.
   struct Tight: Specification {
     struct State: Variables {
-      var crashes: Bounded<0, 1> = 0
+      var crashes: Bounded<0, 1> = 0, epoch = Counter()
       var client = Single.Processes<NoLocals>()
       var bank = Service<Single, 1, Bool, Bool>(.unordered)
     }
@@ -90,6 +90,7 @@ import Testing
       Role(\.client) { Call("pay", to: \.bank, attempts: .max) { s, me in true } }
       Serve("charge", \.bank) { s, caller, request in request }
     }
+    var properties: Properties<State> { Step("steady") { old, new in old.epoch == new.epoch } }
   }
 
   @Test func aFaultBeyondTheBudgetHasNoEffect() throws {

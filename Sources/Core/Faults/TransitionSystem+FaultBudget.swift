@@ -31,6 +31,18 @@ extension TransitionSystem {
       whole, initialStates: initialStates.map { $0 + [UInt64](repeating: 0, count: whole.words - layout.words) })
     for (index, action) in actions.enumerated() {
       system.actions[index].expand = limits.limiting(action, kinds, offset: offset)
+      guard let expand = action.unnumbered else { continue }
+      var unnumbered = action
+      unnumbered.expand = expand
+      system.actions[index].unnumbered = limits.limiting(unnumbered, kinds, offset: offset)
+    }
+    if let renumber {
+      // A step property takes steps again, and has to keep to the budget then.
+      system.properties = properties.map { property in
+        var written = property
+        written.predicate = property.writtenPredicate ?? property.predicate
+        return written.judgingSteps(of: system.actions.compactMap(\.unnumbered), system.packing, normalizedBy: renumber)
+      }
     }
     system.relation = nil
     system.ownLayout = ownLayout ?? layout

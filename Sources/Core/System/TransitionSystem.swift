@@ -40,6 +40,8 @@ public struct TransitionSystem {
   package var flawOfView: (([UInt64]) -> Flaw?)?
   /// Where counters are renumbered: the states of an execution with numbers that grow. Nil where they grow too large.
   package var growth: ((_ initial: [UInt64], [Path.Choice]) -> [[UInt64]]?)?
+  /// What renumbers them.
+  package var renumber: ((UnsafeMutableRawPointer) -> Void)?
   /// The scenario or the token at whose end the system begins, instead of in the specification's initial states.
   package var start: String?
   /// The titles of the steps that lead there.

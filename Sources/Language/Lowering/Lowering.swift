@@ -166,7 +166,7 @@ extension TransitionSystem {
       isWithinConstraint: isWithinConstraint, mayStop: programs.mayStop, interchangeable: kinds)
     self.assumptions = assumed.map(\.name)
     self.views = views
-    growth = normalization.growingStates
+    (growth, renumber) = (normalization.growingStates, normalization.renumber)
     erasure = StateErasure(of: self, programs, normalization.normalizer)
     try setView(declared.compactMap(\.abstractView))
     let (constants, interchangeable) = (known, kinds)

@@ -9,6 +9,11 @@ struct Normalization {
 
   private var hasCounters: Bool { !(normalizer?.pointee.counters.isEmpty ?? true) }
 
+  var renumber: ((UnsafeMutableRawPointer) -> Void)? {
+    guard hasCounters, let normalizer else { return nil }
+    return { normalizer.pointee.renumber($0) }
+  }
+
   init(_ programs: ProgramLowering) throws(SpecificationError) {
     (rawActions, initialStates) = (programs.actions, programs.initialStates)
     layout = programs.layout.changingFeatures { part, _ in
@@ -96,12 +101,12 @@ struct Normalization {
     if let abstract = property.refinement?.abstract, abstract.layout.has({ $0.isCounter || $0 == .processes }) {
       throw refusal("the abstract specification cannot have counters or roles")
     }
-    guard hasCounters, let normalizer else { return property }
+    guard let renumber, let normalizer else { return property }
     if case .temporal(let temporal) = property.predicate, temporal.hasSteps {
       throw refusal("a formula about steps cannot be checked where counters are renumbered after each step")
     }
     let actions = rawActions.map { Self.unnumbered($0.expand, normalizer) }
-    return property.judgingSteps(of: actions, Packing(layout)) { normalizer.pointee.renumber($0) }
+    return property.judgingSteps(of: actions, Packing(layout), normalizedBy: renumber)
   }
 
   /// Replays a path with counters that are not renumbered: a fresh one gets the next number that was never used.

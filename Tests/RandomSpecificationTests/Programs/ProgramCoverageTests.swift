@@ -16,7 +16,8 @@ import Testing
     "Serve(", "} then: { s, c, k in", "Answer(", "disconnect(", "Small>(Transport.fifo", "Small>(Transport.growing",
     "Small>(Transport.unordered", ".losing", ".duplicating", ".atMost(", ".faults([",
     // Abstraction
-    "s.ghost = ", "$ghost.update", "s.ghost.value", ".advance()", ".next", "s.seen[", "s.held = ", "me.token = ",
+    "s.ghost = ", "$ghost.update", "s.ghost.value", ".makeLargest()", "made.makeLargest()", "s.seen[", "s.held = ",
+    "me.token = ",
     "Step(", "View(", ".symmetric()",
     // Actions, types and properties
     "Note.m0)", "Note.m1)", "Note.m2)", "Note.m3)", "-> Small? in", "Hue.Map", "Small.Map", "Bool.Map<Small>",

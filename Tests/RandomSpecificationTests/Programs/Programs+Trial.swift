@@ -27,8 +27,8 @@ extension Programs {
     init(seed: Int) {
       graph = Self.graph(seed: seed)
       design = graph.design
-      // The service is just large enough, or it has room for one more message.
-      design.service?.capacity = graph.states.reduce(1) { max($0, $1.requests.count + $1.replies.count) } + seed % 2
+      // The service is just large enough, so that a step that cannot happen would overflow it.
+      design.service?.capacity = graph.states.reduce(1) { max($0, $1.requests.count + $1.replies.count) }
       models = design.properties.map { Model(name: "\(seed) \($0.name)", property: $0) }
       models.append(Model(name: "\(seed) deadlock", property: design.properties[0], checksDeadlock: true))
       if design.clients > 1 && !design.features.contains(.asymmetry) {
