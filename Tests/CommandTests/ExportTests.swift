@@ -39,12 +39,13 @@ import Testing
         sequenceDiagram
           participant p0 as 0
           participant p1 as 1
-          Note over p1: Change(1, green)
-          Note over p0,p1: Fill
-          Note over p0,p1: Receive(vote(term: 1, granted: false))
-          p0->>p1: green
-          Note over p1: Deliver(0→1 green)
-          Note over p0,p1: End(4)
+          participant p2 as server
+          Note over p1: 2. Change(1, green)
+          Note over p2: 3. Fill
+          Note over p0,p2: 4. Receive(vote(term: 1, granted: false))
+          p0->>p1: green, sent at 3
+          Note over p1: 5. Deliver(0→1 green)
+          Note over p0,p2: 6. End(4)
 
         """)
   }
@@ -54,14 +55,14 @@ import Testing
     #expect(
       outcome.stableOutput.contains(
         """
-                 0                        1
-              1. │ Initial state          │
-              2. │                        ● Change(1, green)
-              3. │ Fill                   │
+                 0                1                server
+              1. │ Initial state  │                │
+              2. │                ● Change(1, green)
+              3. │                │                ● Fill
               4. │ Receive(vote(term: 1, granted: false))
-                 │──────── green ────────▶│
-              5. │                        ● Deliver(0→1 green)
-              6. │ End(4)                 │
+                 │──── green ────▶│ sent at 3      │
+              5. │                ● Deliver(0→1 green)
+              6. │ End(4)         │                │
             because step = 5
             replay: distcheck values.swift --replay TOKEN
 

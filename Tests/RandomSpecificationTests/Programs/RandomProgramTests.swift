@@ -35,7 +35,7 @@ import Testing
     }
   }
 
-  @Test(.needs(.slow)) func optimisedSearchAgreesWithTheInterpreter() async throws {
+  @Test(.needs(.nightly)) func optimisedSearchAgreesWithTheInterpreter() async throws {
     let seeds = Seeds(Self.seeds.prefix(Scale.factor), time: nil)
     while let batch = await seeds.next(Self.batchSize) {
       try await compare(batch.map(Programs.Trial.init), optimize: "always")
@@ -43,7 +43,7 @@ import Testing
   }
 
   /// A service takes long to translate, and a reduced search applies no view.
-  @Test(.needs(.slow, .z3)) func reducedSearchAgreesWithTheInterpreter() async throws {
+  @Test(.needs(.nightly, .z3)) func reducedSearchAgreesWithTheInterpreter() async throws {
     let fitting = Self.seeds.lazy.map(Programs.Trial.init).filter {
       $0.design.service == nil && !$0.design.features.contains(.view)
     }
