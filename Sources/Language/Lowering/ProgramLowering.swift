@@ -17,7 +17,8 @@ struct ProgramLowering {
     _ entries: [(table: ActionTable, declaration: ActionDeclaration?)], _ layout: Layout, _ initialStates: [[UInt64]],
     mayStop: @escaping (UnsafeRawPointer) -> Bool
   ) throws(SpecificationError) {
-    (self.layout, self.initialStates, self.mayStop) = (layout, initialStates, mayStop)
+    (self.layout, self.initialStates) = (layout, initialStates)
+    self.mayStop = mayStop
     for site in layout.sites(where: { $0 == .service }) { services[site.offset] = site.field }
     try lowerRoles(entries.compactMap { if case .role(let role)? = $0.declaration { role } else { nil } })
     var servers: [ServiceDeclaration] = []
@@ -61,7 +62,8 @@ struct ProgramLowering {
       }
       stopping = declaration.mayStop(mayStop, stopping)
     }
-    mayStop = stopping ?? mayStop
+    // Not `??`, which would wrap the function in a thunk that proofs cannot translate.
+    if let stopping { mayStop = stopping }
     for site in sites where !declarations.contains(where: { $0.offset == site.offset }) {
       throw .layout(type: "State", LayoutError("no Role says what these processes do", path: site.field))
     }
