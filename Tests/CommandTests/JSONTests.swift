@@ -127,9 +127,8 @@ import Testing
         "generatedStates", "depth", "unexploredStates", "statesOutsideConstraint", "seconds", "peakMemoryBytes",
         "searchMemoryBytes", "spilledBytes", "diskFailure", "checkpoint", "stateBits", "threads", "contention",
         "strategy",
-        "reductions", "unvalidated", "lossy", "properties", "actions", "error", "faults", "conditions",
-        "allocations",
-        "expectation",
+        "reductions", "unvalidated", "lossy", "ghosts", "view", "from", "size", "scenario", "properties", "actions",
+        "error", "faults", "conditions", "allocations", "expectation",
       ])
     let report = try #require(try reports(outcome).first)
     #expect(report["schema"] as? Int == 1)
@@ -187,12 +186,13 @@ import Testing
     #expect(property["kind"] as? String == "always")
     #expect(property["verdict"] as? String == "violated")
     let trace = try #require(property["trace"] as? Object)
-    #expect(trace.keys.sorted() == ["loop", "reasons", "steps", "token"])
+    #expect(trace.keys.sorted() == ["declaration", "loop", "reasons", "steps", "token"])
     let steps = try #require(trace["steps"] as? [Object])
     #expect(
       steps.allSatisfy {
         $0.keys.sorted() == [
-          "action", "arguments", "changes", "fairness", "fault", "process", "received", "sent", "state", "title",
+          "action", "arguments", "changes", "dropped", "fairness", "fault", "process", "received", "sent", "state",
+          "tick", "title",
         ]
       })
     #expect(

@@ -26,7 +26,7 @@ import Testing
     #expect(found.output.contains(trace))
     #expect(
       replayed.output
-        == #"{"schema":1,"spec":"values.swift","model":"values",\#(trace)["because step = 5"]},"violated":["unfinished"],"error":null}"#
+        == #"{"schema":1,"spec":"values.swift","model":"values",\#(trace)["because step = 5"],"declaration":"Values()"},"violated":["unfinished"],"error":null}"#
         + "\n")
   }
 

@@ -97,9 +97,9 @@ public final class TextRecorder: Recorder {
     head(report.specification)
     write("  \(report.headline(style))")
     write([report.counts()] + report.remarks(style), indent: 4)
+    write(report.size?.text(style) ?? [], indent: 4)
     if let command = context.resumeCommand { write("    continue with: \(command)") }
     if options.showsCoverage { write(report.coverageTable() + report.conditionList(style), indent: 4) }
-    write(report.size?.text(style) ?? [], indent: 4)
     showWitnesses(report)
     if context.isChosen, report.verdict == .holds, let trace = report.scenario?.trace {
       show(trace, nil, of: report.specification, context)
