@@ -118,7 +118,7 @@ import Testing
     #expect(try await workspace.run("lock.swift", "--list").code == 0)
   }
 
-  @Test(.needs(.slow)) func mutantsAreNamedAfterTheirLines() async throws {
+  @Test(.needs(.nightly)) func mutantsAreNamedAfterTheirLines() async throws {
     let outcome = try await workspace.run("mutate", "lock.swift", "--json")
     #expect(
       outcome.output.contains("\"lock\"") && outcome.output.contains("!me.coin"), "\(outcome.output)\(outcome.errors)")
