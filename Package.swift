@@ -20,11 +20,13 @@ extension Target {
 
 let package = Package(
   name: "distcheck",
+  // Integer generic parameters and `InlineArray` need the runtime of Swift 6.2.
+  platforms: [.macOS(.v26)],
   products: [
     .library(name: "DistCheck", targets: ["DistCheck"]),
-    // The library is not imported by the command, but has to be there when specifications are compiled against it. Both are
-    // compiled at the same time.
-    .executable(name: "distcheck", targets: ["distcheck-cli", "DistCheck"]),
+    // What the command links a specification with, wherever it is installed.
+    .library(name: "DistCheckArchive", type: .static, targets: ["DistCheck"]),
+    .executable(name: "distcheck", targets: ["distcheck-cli"]),
   ],
   dependencies: [
     .package(url: "https://github.com/apple/swift-argument-parser", from: "1.6.0"),
@@ -36,21 +38,22 @@ let package = Package(
   targets: [
     // The library. Documentation/Engine.md says what each module is for.
     .target(name: "CDistCheckEngine", path: "Sources/CEngine"),
-    .module("Runtime", uses: ["CEngine"]),
+    .module("System", uses: ["CEngine"]),
+    .module("Runtime", uses: ["CEngine", "System"]),
     .module("JSON"),
     .module("Graphs"),
     .module("Temporal", uses: ["Graphs"]),
-    .module("Core", uses: ["CEngine", "Runtime", "Temporal"]),
+    .module("Core", uses: ["CEngine", "Runtime", "System", "Temporal"]),
     .module("Symmetry", uses: ["Core", "Runtime"]),
     .module("StateSpace", uses: ["CEngine", "Core", "Graphs", "Runtime", "Temporal"]),
     .module("Simulation", uses: ["CEngine", "Core", "Runtime"]),
-    .module("Conformance", uses: ["CEngine", "Core", "Runtime", "StateSpace", "Symmetry"]),
-    .module("Search", uses: ["CEngine", "Core", "Runtime", "StateSpace", "Symmetry", "Temporal"]),
+    .module("Conformance", uses: ["CEngine", "Core", "Runtime", "StateSpace", "Symmetry", "System"]),
+    .module("Search", uses: ["CEngine", "Core", "Runtime", "StateSpace", "Symmetry", "System", "Temporal"]),
     .module("Engine", uses: ["Conformance", "Core", "Runtime", "Search", "Simulation", "StateSpace", "Symmetry"]),
-    .module("Proofs", uses: ["CEngine", "Core", "Runtime"]),
+    .module("Proofs", uses: ["CEngine", "Core", "Runtime", "System"]),
     .module("Symbolic", uses: ["Core", "Proofs", "Search"]),
     .module("Language", uses: ["CEngine", "Core", "Runtime", "Symmetry", "Temporal"]),
-    .module("Logs", uses: ["JSON"]),
+    .module("Logs", uses: ["JSON", "System"]),
     .module("Reporting", uses: ["Core", "JSON", "Runtime"]),
     .module("Messages", uses: ["Core", "JSON", "Reporting"]),
     // Engine is not imported here, but specifications may import it.
@@ -58,7 +61,7 @@ let package = Package(
       name: "DistCheck",
       dependencies: modules([
         "CEngine", "Conformance", "Core", "Engine", "Language", "Logs", "Messages", "Reporting", "Runtime", "Search",
-        "Simulation", "StateSpace", "Symbolic",
+        "Simulation", "StateSpace", "Symbolic", "System",
       ])),
 
     // The command.
@@ -73,10 +76,10 @@ let package = Package(
         "explorer.js", "timeline.html", "timeline.css",
       ].map { .embedInCode("HTML/Resources/\($0)") }),
     .module(
-      "Histories", uses: ["Graphs", "JSON", "Logs", "Runtime", "XML"],
+      "Histories", uses: ["Graphs", "JSON", "Logs", "Runtime", "System", "XML"],
       resources: [.embedInCode("Reporting/Resources/history.css")]),
     .module(
-      "Driver", uses: ["CCommand", "Core", "Messages", "Probability", "Reporting", "Runtime"],
+      "Driver", uses: ["CCommand", "Core", "Messages", "Probability", "Reporting", "Runtime", "System"],
       products: [
         .product(name: "SystemPackage", package: "swift-system"),
         .product(name: "Subprocess", package: "swift-subprocess"),
@@ -85,11 +88,13 @@ let package = Package(
     .executableTarget(
       name: "distcheck-cli",
       dependencies: modules([
-        "Core", "Driver", "Exports", "Histories", "Logs", "Messages", "Reporting", "Runtime", "Proofs",
+        "Core", "Driver", "Exports", "Histories", "Logs", "Messages", "Reporting", "Runtime", "Proofs", "System",
       ]) + [
+        // Not imported, but specifications are compiled against it.
+        "DistCheck",
         .product(name: "ArgumentParser", package: "swift-argument-parser"),
         .product(name: "FlyingFox", package: "FlyingFox"),
-      ], resources: [.embedInCode("Resources/language.md")]),
+      ]),
 
     // The specifications as a module, so that editors complete them and tests import them.
     .target(name: "Specs", dependencies: ["DistCheck"], path: "Specs", exclude: ["README.md"]),

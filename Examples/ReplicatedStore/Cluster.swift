@@ -52,7 +52,7 @@ struct Cluster {
 
   private mutating func kill(_ names: [String]) {
     let victims = names.compactMap { processes.removeValue(forKey: $0) }
-    for process in victims { Glibc.kill(process.processIdentifier, SIGKILL) }
+    for process in victims { Foundation.kill(process.processIdentifier, SIGKILL) }
     for process in victims { process.waitUntilExit() }
   }
 }

@@ -3,7 +3,11 @@ import Foundation
 /// Datagrams between the processes of a run, over the loopback interface. One in ten is lost; the others take up to five
 /// milliseconds, so that they overtake each other.
 final class Network {
-  private let socket = Glibc.socket(AF_INET, Int32(SOCK_DGRAM.rawValue), 0)
+  #if canImport(Glibc)
+    private let socket = Glibc.socket(AF_INET, Int32(SOCK_DGRAM.rawValue), 0)
+  #else
+    private let socket = Foundation.socket(AF_INET, SOCK_DGRAM, 0)
+  #endif
   private let run: pid_t
   private var underWay: [(due: ContinuousClock.Instant, datagram: Data, port: Int)] = []
 

@@ -7,22 +7,29 @@ default:
 
 variables:
   DISTCHECK_REPOSITORY: https://git.example.com/distcheck.git
-  DISTCHECK_VERSION: main
+  # A tag. The installed copy is cached by this name, so a branch would never be fetched again.
+  DISTCHECK_VERSION: v0.1.0
   # Specifications are compiled again only when they change.
-  DISTCHECK_CACHE: $CI_PROJECT_DIR/compiled
+  DISTCHECK_CACHE: $CI_PROJECT_DIR/.distcheck/compiled
 
 .distcheck:
-  cache: &build-cache
+  cache: &installed
     key: distcheck-$DISTCHECK_VERSION
-    paths: [distcheck/, compiled/]
+    paths: [.distcheck/]
+    when: always
   before_script:
-    - test -d distcheck || git clone --depth 1 --branch "$DISTCHECK_VERSION" "$DISTCHECK_REPOSITORY" distcheck
-    - swift build -c release --package-path distcheck --product distcheck
+    - export PATH="$CI_PROJECT_DIR/.distcheck/bin:$PATH"
+    # The doctor also fails if the image has got another compiler. Where CI is set, its warnings would be errors.
+    - |
+      if ! distcheck doctor; then
+        git clone --depth 1 --branch "$DISTCHECK_VERSION" "$DISTCHECK_REPOSITORY" /tmp/distcheck
+        env -u CI /tmp/distcheck/install .distcheck
+      fi
 
 specifications:
   extends: .distcheck
   script:
-    - distcheck/.build/release/distcheck Specs --html report.html --junit results.xml --code-quality findings.json
+    - distcheck Specs --html report.html --junit results.xml --code-quality findings.json
   artifacts:
     when: always
     expose_as: distcheck
@@ -35,22 +42,18 @@ nightly:
   extends: .distcheck
   rules:
     - if: $CI_PIPELINE_SOURCE == "schedule"
+  # GitLab ends a job after one hour by default, and its own runners allow three. The search leaves an hour for the rest.
+  timeout: 3h
   cache:
-    - *build-cache
+    - *installed
     - key: search
       paths: [search/]
       when: always
-  # There is more to explore: the next night goes on.
+  # Exit code 20 says that the next night will get further.
   allow_failure:
     exit_codes: 20
   script:
-    - |
-      distcheck=distcheck/.build/release/distcheck
-      if [ -e search/checkpoint ]; then
-        $distcheck resume search --timeout 5h --html report.html
-      else
-        $distcheck Specs/raft.swift --model "four terms" --checkpoint search --timeout 5h --html report.html
-      fi
+    - distcheck Specs/raft.swift --model "four terms" --continue --checkpoint search --spill search --timeout 2h --html report.html
   artifacts:
     when: always
     paths: [report.html]

@@ -8,6 +8,7 @@ void *__wrap_swift_allocObject(const void *metadata, size_t size, size_t alignme
 
 static _Thread_local ce_fault *noted = NULL;
 
+#if defined(__linux__)
 void *__wrap_swift_allocObject(const void *metadata, size_t size, size_t alignment) {
   ce_fault *frames = noted;
   if (frames != NULL) {
@@ -16,6 +17,7 @@ void *__wrap_swift_allocObject(const void *metadata, size_t size, size_t alignme
   }
   return __real_swift_allocObject(metadata, size, alignment);
 }
+#endif
 
 void ce_watch_allocations(ce_fault *frames) {
   if (frames != NULL) frames->frameCount = 0;

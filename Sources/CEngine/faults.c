@@ -20,7 +20,7 @@
 #include <sys/auxv.h>
 #endif
 #include <sys/mman.h>
-#include <ucontext.h>
+#include <sys/ucontext.h>
 #include <unistd.h>
 
 // Swift stops a program that overflows or indexes out of range with a trap. Guards, effects and properties are left with
@@ -81,6 +81,10 @@ static uintptr_t programCounter(void *context) {
   return (uintptr_t)((ucontext_t *)context)->uc_mcontext.gregs[REG_RIP];
 #elif defined(__linux__) && defined(__aarch64__)
   return (uintptr_t)((ucontext_t *)context)->uc_mcontext.pc;
+#elif defined(__APPLE__) && defined(__x86_64__)
+  return (uintptr_t)((ucontext_t *)context)->uc_mcontext->__ss.__rip;
+#elif defined(__APPLE__) && defined(__aarch64__)
+  return (uintptr_t)((ucontext_t *)context)->uc_mcontext->__ss.__pc;
 #else
   (void)context;
   return 0;
@@ -113,7 +117,7 @@ static void handle(int signal, siginfo_t *info, void *context) {
       char *stack = (char *)here;  // the guard lies on the stack that may have been exhausted
       char *address = (char *)info->si_addr;
       bool below = address < stack && stack - address < (64l << 20) && stack - address > (64l << 10);
-      fault->kind = signal == SIGSEGV && below ? CE_STACK : CE_MEMORY;
+      fault->kind = below ? CE_STACK : CE_MEMORY;
     }
   }
   if (here->wantsFrames && fault->kind != CE_STACK) ce_note_frames(fault, programCounter(context));
@@ -203,7 +207,7 @@ static bool catches = false;
 
 static void noteInterrupt(int number, siginfo_t *info, void *context) {
   (void)context;
-  if (info->si_code <= 0 && info->si_pid == getpid()) {  // the specification's own doing, and not a wish to stop
+  if ((info->si_code <= 0 || info->si_code == SI_USER) && info->si_pid == getpid()) {  // the specification's own doing, and not a wish to stop
     signal(number, SIG_DFL);
     raise(number);
     return;

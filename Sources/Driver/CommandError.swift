@@ -7,6 +7,8 @@ package struct CommandError: Error {
   package var message: String
   /// The message less the name of the model that it is about, the same for every model that has the same reason.
   package var reason: String
+  /// Whether a checkpoint could not be resumed.
+  package var isAboutCheckpoint = false
 
   package init(_ status: Status, _ message: String, reason: String? = nil) {
     self.status = status

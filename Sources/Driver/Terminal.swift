@@ -18,7 +18,7 @@ package enum Terminal {
   package static func print(_ line: String) { put(line.visible(keepsColors: outputStyle.isColored)) }
 
   /// A line for a machine.
-  package static func print(_ json: JSON) { put(json.description) }
+  package static func print(_ json: JSON) { put(text: "\(json)\n", isJSON: true) }
 
   /// What stands before a line that is typed; nothing where no person types it.
   package static func prompt(_ text: String) { if isatty(0) == 1 { writeAll(text, to: 1) } }
@@ -31,9 +31,9 @@ package enum Terminal {
   private static func put(_ line: String) { put(text: line + "\n") }
 
   /// Text for standard output as it is, one line or many.
-  package static func put(text: String) {
+  package static func put(text: String, isJSON: Bool = false) {
     clearProgress()
-    guard !writeAll(text, to: 1) else { return }
+    guard !writeAll(harmless(text, isJSON: isJSON), to: 1) else { return }
     let reason = errno
     // Whoever stopped reading, such as `head`, has seen enough and knows it.
     if reason != EPIPE { complain("standard output: \(String(cString: strerror(reason)))") }
@@ -44,13 +44,24 @@ package enum Terminal {
   /// One line on standard error, with the name of the tool.
   package static func complain(_ message: String) {
     clearProgress()
-    writeAll("distcheck: \(message.visible())\n", to: 2)
+    writeAll(harmless("distcheck: \(message.visible())\n"), to: 2)
   }
 
   /// Text of another tool on standard error, as it is.
   package static func passOn(_ text: String) {
     clearProgress()
-    writeAll(text.hasSuffix("\n") || text.isEmpty ? text : text + "\n", to: 2)
+    writeAll(harmless(text.hasSuffix("\n") || text.isEmpty ? text : text + "\n"), to: 2)
+  }
+
+  // MARK: GitHub Actions
+
+  package static let isInGitHubActions = ProcessInfo.processInfo.environment["GITHUB_ACTIONS"] == "true"
+
+  /// The only way to give the runner a command. It reads both outputs, and standard error is not for results.
+  package static func tellGitHub(_ command: String) { writeAll(command + "\n", to: 2) }
+
+  package static func harmless(_ text: String, isJSON: Bool = false) -> String {
+    isInGitHubActions ? text.withoutWorkflowCommands(isJSON: isJSON) : text
   }
 
   // MARK: Progress

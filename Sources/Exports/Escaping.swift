@@ -9,7 +9,7 @@ extension String {
   var markdown: String {
     var result = ""
     for scalar in visible().unicodeScalars {
-      if "\\`*_{}[]<>#+!|~&@".unicodeScalars.contains(scalar) { result += "\\" }
+      if "\\`*_{}[]<>#+!|~&@$".unicodeScalars.contains(scalar) { result += "\\" }
       result.unicodeScalars.append(scalar)
     }
     return result

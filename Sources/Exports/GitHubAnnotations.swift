@@ -17,8 +17,7 @@ extension Run {
 
   /// Escapes the characters that are special in a workflow command.
   private static func escaped(_ text: String, isProperty: Bool) -> String {
-    let text = (isProperty ? text.visible() : text).replacing("%", with: "%25").replacing("\r", with: "%0D")
-      .replacing("\n", with: "%0A")
-    return isProperty ? text.replacing(":", with: "%3A").replacing(",", with: "%2C") : text
+    let text = (isProperty ? text.visible() : text).replacingScalars(["%": "%25", "\r": "%0D", "\n": "%0A"])
+    return isProperty ? text.replacingScalars([":": "%3A", ",": "%2C"]) : text
   }
 }

@@ -3,34 +3,33 @@ import DistCheckReporting
 extension Run {
   /// A table of all models, followed by each problem with its trace: for a comment, a wiki, or the summary of a job.
   ///
-  /// - Parameter limit: The greatest size in bytes. Traces that do not fit are left out.
+  /// - Parameter limit: The greatest size in bytes. Rows and traces that do not fit are left out, passed models first.
   public func markdown(limit: Int = .max) -> String {
-    var text = "| model | result | states | time |\n|---|---|--:|--:|\n"
-    for model in models {
-      let sign =
-        switch model.status {
-        case .passed: "✅"
-        case .failed, .notChecked: "❌"
-        case .inconclusive: "⚠️"
-        }
-      let time = model.status == .notChecked ? "" : formatted(seconds: model.seconds)
-      text +=
-        "| \(model.title.markdown) | \(sign) \(model.verdict.markdown) | "
-        + "\(model.states.map { grouped($0) } ?? "") | \(time) |\n"
+    let head = "| model | result | states | time |\n|---|---|--:|--:|\n"
+    // The rest is for the last line.
+    var (room, leftOut) = (limit - head.utf8.count - 60, 0)
+    if room < 0 { return "" }
+    func fitting(_ part: String) -> String {
+      let fits = part.utf8.count <= room
+      if fits { room -= part.utf8.count } else { leftOut += 1 }
+      return fits ? part : ""
     }
-    var leftOut = 0
-    for model in failures {
-      for finding in model.findings {
-        let part = Self.details(finding, model)
-        guard text.utf8.count + part.utf8.count < limit - 200 else {
-          leftOut += 1
-          continue
-        }
-        text += part
+    var rows = models.map { $0.status == .passed ? "" : fitting(Self.row($0)) }
+    for index in models.indices where models[index].status == .passed { rows[index] = fitting(Self.row(models[index])) }
+    let details = failures.flatMap { model in model.findings.map { fitting(Self.details($0, model)) } }
+    return head + (rows + details).joined() + (leftOut > 0 ? "\n\(leftOut) more left out, for want of room.\n" : "")
+  }
+
+  private static func row(_ model: ModelRun) -> String {
+    let sign =
+      switch model.status {
+      case .passed: model.failsAsExpected ? "🔹" : "✅"
+      case .failed, .notChecked: "❌"
+      case .inconclusive: "⚠️"
       }
-    }
-    if leftOut > 0 { text += "\n\(leftOut) more left out, for want of room.\n" }
-    return text
+    let time = model.status == .notChecked ? "" : formatted(seconds: model.seconds)
+    return "| \(model.title.markdown) | \(sign) \(model.verdict.markdown) | "
+      + "\(model.states.map { grouped($0) } ?? "") | \(time) |\n"
   }
 
   private static func details(_ finding: Finding, _ model: ModelRun) -> String {

@@ -9,6 +9,7 @@ extension ModelRun {
     constants = report.constants
     status =
       report.expectation.isMet ? .passed : report.verdict == .inconclusive ? .inconclusive : .failed
+    failsAsExpected = status == .passed && [.violated, .specificationError].contains(report.verdict)
     verdict = Self.verdict(report.headline(.plain), of: report.model)
     remarks = [report.counts()] + report.quantityLines(.plain) + report.remarks(.plain)
     remarks += resumeCommand.map { ["continue with: \($0)"] } ?? []
@@ -101,6 +102,7 @@ extension ModelRun {
     status =
       report.expectation.isMet && !isInterrupted
       ? .passed : report.verdict == .inconclusive ? .inconclusive : .failed
+    failsAsExpected = status == .passed && [.violated, .specificationError].contains(report.verdict)
     verdict = Self.verdict(report.headline(.plain), of: report.model)
     remarks = report.counts() + report.quantities.text(.plain) + report.remarks(.plain)
     quantities = report.quantities

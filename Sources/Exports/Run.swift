@@ -60,6 +60,8 @@ public struct ModelRun {
   var settings: [(name: String, value: String)] = []
   var quantities: [Quantity] = []
   public var status: Status
+  /// Whether it has passed by a violation that it expects. A tick beside that would read as "holds".
+  var failsAsExpected = false
   /// `violates "consistent" (as expected)`
   public var verdict: String
   /// The statistics, and further remarks.

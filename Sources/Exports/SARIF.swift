@@ -1,43 +1,112 @@
-import DistCheckRuntime
 import DistCheckReporting
+import DistCheckRuntime
+
+/// What GitHub's code scanning takes. It refuses a whole file that has more.
+package struct SARIFLimits {
+  package var results = 25_000
+  /// It takes 10,000 and shows 1,000 of its own choice.
+  package var steps = 1_000
+  /// The limit is on the compressed file, which is never larger than this one.
+  package var bytes = 9_900_000
+  /// Unicode scalars of one message.
+  package var text = 20_000
+
+  package init() {}
+}
 
 extension Run {
   /// Findings in the Static Analysis Results Interchange Format, version 2.1.0 (OASIS 2020). A counterexample is a code flow
   /// that steps through the declarations of its actions, with the state after each step.
-  public func sarif(version: String) -> String {
-    let findings = models.flatMap { model in model.findings.map { (model, $0) } }
+  ///
+  /// The file stays within the limits of GitHub, and says what it leaves out for that.
+  public func sarif(version: String) -> String { sarif(version: version, limits: SARIFLimits()) }
+
+  package func sarif(version: String, limits: SARIFLimits) -> String {
+    let all = models.flatMap { model in model.findings.map { (model: model, finding: $0) } }
     var rules: [String] = []
-    for (_, finding) in findings where !rules.contains(finding.rule) { rules.append(finding.rule) }
+    for (_, finding) in all where !rules.contains(finding.rule) { rules.append(finding.rule) }
+    let writer = SARIFWriter(rules: rules, limits: limits)
     let driver = JSON.object([
-      "name": "distcheck", "version": .string(version),
-      "rules": .array(
-        rules.map { .object(["id": .string($0), "shortDescription": Self.message(Finding.explanation(of: $0))]) }),
+      "name": "distcheck", "version": .string(version), "rules": .array(rules.map(writer.rule)),
     ])
-    let run = JSON.object([
+    // Errors get room before warnings, and all findings before any steps.
+    var room = limits.bytes - driver.description.utf8.count - 1_000
+    var results: [Int: JSON] = [:]
+    let order = all.indices.filter { !all[$0].finding.isWarning } + all.indices.filter { all[$0].finding.isWarning }
+    for index in order.prefix(limits.results) {
+      let result = writer.result(all[index].finding, all[index].model)
+      if Self.fits(result, in: &room) { results[index] = result }
+    }
+    var abridged = 0
+    for index in order {
+      guard let result = results[index], let trace = all[index].finding.trace else { continue }
+      let flow = [true, false].lazy.map { writer.codeFlow(trace, all[index].model, withStates: $0) }.enumerated()
+        .first { Self.fits($1, in: &room) }
+      if let flow { results[index] = result.with("codeFlows", .array([flow.element])) }
+      if flow?.offset != 0 { abridged += 1 }
+    }
+    var run = JSON.object([
       "tool": .object(["driver": driver]), "columnKind": "unicodeCodePoints",
-      "results": .array(findings.map { Self.result($1, $0, ruleIndex: rules.firstIndex(of: $1.rule)!) }),
+      "results": .array(all.indices.compactMap { results[$0] }),
     ])
+    if results.count < all.count || abridged > 0 {
+      let text =
+        "For want of room, \(all.count - results.count) findings are left out, and \(abridged) lack states or steps."
+      let notice = JSON.object(["level": "warning", "message": writer.message(text)])
+      run = run.with(
+        "invocations", .array([.object(["executionSuccessful": true, "toolExecutionNotifications": .array([notice])])]))
+    }
     let log = JSON.object([
       "$schema": "https://json.schemastore.org/sarif-2.1.0.json", "version": "2.1.0", "runs": .array([run]),
     ])
     return "\(log)\n"
   }
 
-  private static func message(_ text: String) -> JSON { .object(["text": .string(text.visible())]) }
+  /// Takes the room for a value, with its key and commas, if there is that much.
+  private static func fits(_ value: JSON, in room: inout Int) -> Bool {
+    let size = value.description.utf8.count + 16
+    if size > room { return false }
+    room -= size
+    return true
+  }
+}
 
-  private static func result(_ finding: Finding, _ model: ModelRun, ruleIndex: Int) -> JSON {
-    let result = JSON.object([
-      "ruleId": .string(finding.rule), "ruleIndex": .integer(ruleIndex),
+private struct SARIFWriter {
+  let rules: [String]
+  let limits: SARIFLimits
+
+  /// In a message, braces enclose placeholders (section 3.11.5), and `[text](target)` is a link (section 3.11.6).
+  func message(_ text: String) -> JSON {
+    let scalars = text.visible().unicodeScalars
+    var result = ""
+    for scalar in scalars.prefix(limits.text) {
+      if scalar == "(" && result.unicodeScalars.last == "]" { result += "\\" }
+      result += String(repeating: String(scalar), count: scalar == "{" || scalar == "}" ? 2 : 1)
+    }
+    return .object(["text": .string(scalars.count > limits.text ? result + "…" : result)])
+  }
+
+  /// GitHub requires all three descriptions.
+  func rule(_ name: String) -> JSON {
+    let description = message(Finding.explanation(of: name))
+    return .object([
+      "id": .string(name), "shortDescription": description, "fullDescription": description,
+      "help": message(
+        "Run distcheck on the file to see the whole report. \"distcheck help limits\" says what it means."),
+    ])
+  }
+
+  func result(_ finding: Finding, _ model: ModelRun) -> JSON {
+    .object([
+      "ruleId": .string(finding.rule), "ruleIndex": JSON(rules.firstIndex(of: finding.rule)),
       "level": finding.isWarning ? "warning" : "error",
       "message": message((model.label.map { "\($0): " } ?? "") + finding.message),
       "locations": .array([location(model, finding.line)]),
       "partialFingerprints": .object(["distcheck/v1": .string(finding.fingerprint(in: model))]),
     ])
-    guard let trace = finding.trace else { return result }
-    return result.with("codeFlows", .array([codeFlow(trace, model)]))
   }
 
-  private static func location(_ model: ModelRun, _ line: Int?) -> JSON {
+  private func location(_ model: ModelRun, _ line: Int?) -> JSON {
     .object([
       "physicalLocation": .object([
         "artifactLocation": .object(["uri": .string(model.uri)]),
@@ -46,17 +115,24 @@ extension Run {
     ])
   }
 
-  private static func codeFlow(_ trace: Report.Trace, _ model: ModelRun) -> JSON {
-    let steps = trace.steps.enumerated().map { index, step -> JSON in
+  /// Of a trace that is too long, both ends.
+  func codeFlow(_ trace: Report.Trace, _ model: ModelRun, withStates: Bool) -> JSON {
+    let omitted = max(0, trace.steps.count - limits.steps)
+    let gap = limits.steps / 2..<limits.steps / 2 + omitted
+    let steps = trace.steps.indices.filter { !gap.contains($0) }.map { index -> JSON in
+      let step = trace.steps[index]
       let line = model.actions.first { $0.name == step.action }?.line
       let isLoop = index == trace.loop && index < trace.steps.count - 1
-      let text = ([step.title] + step.changes.map { $0.text(.plain) } + (isLoop ? ["then, again and again:"] : []))
-        .joined(separator: "; ")
-      return .object([
-        "executionOrder": .integer(index + 1), "location": location(model, line).with("message", message(text)),
-        // The key is the whole path, because readers keep only one of two members with the same key.
-        "state": .object(step.lines.map { JSON.Member(key: $0.path.visible(), value: message($0.text)) }),
+      let parts =
+        (omitted > 0 && index == gap.upperBound ? ["after \(grouped(omitted)) steps that are left out"] : [])
+        + [step.title] + step.changes.map { $0.text(.plain) } + (isLoop ? ["then, again and again:"] : [])
+      let json = JSON.object([
+        "executionOrder": .integer(index + 1),
+        "location": location(model, line).with("message", message(parts.joined(separator: "; "))),
       ])
+      guard withStates else { return json }
+      // The key is the whole path, because readers keep only one of two members with the same key.
+      return json.with("state", .object(step.lines.map { .init(key: $0.path.visible(), value: message($0.text)) }))
     }
     return .object(["threadFlows": .array([.object(["locations": .array(steps)])])])
   }

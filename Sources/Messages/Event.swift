@@ -210,6 +210,8 @@ public enum Event: Codable, Sendable {
     public var fault: String?
     /// Code addresses, from which the line can be found.
     public var frames: [UInt64]
+    /// Whether a checkpoint could not be resumed.
+    package var isAboutCheckpoint: Bool?
 
     public init(
       code: Int, message: String, model: String? = nil, isInSpecification: Bool = false, line: Int? = nil,

@@ -57,6 +57,25 @@ public struct ExplorationReport: Sendable {
   /// The outcome of the requested search. The trace is what it found.
   public var search: Search?
 
+  /// All properties, as they stand in the current state.
+  package var truths: [Truth] = []
+
+  package struct Truth: Sendable {
+    package enum Value: String, Sendable {
+      case holds = "true here"
+      case violated = "violated"
+      case reached = "reached here"
+      case notReached = "not reached here"
+      /// The property is about steps or behaviours, or the specification fails.
+      case open = "not decided here"
+    }
+
+    package var name: String
+    package var value: Value
+
+    package init(name: String, value: Value) { (self.name, self.value) = (name, value) }
+  }
+
   public enum Search: String, Sendable { case found, impossible, undecided }
 
   public init(
@@ -98,6 +117,7 @@ extension ExplorationReport {
       "disabled": list(disabled),
       "conditions": .object(conditions.sorted { $0.key < $1.key }.map { .init(key: $0.key, value: .string($0.value)) }),
       "properties": list(properties),
+      "truths": .array(truths.map { list([$0.name, $0.value.rawValue]) }),
       "search": JSON(search?.rawValue),
     ])
   }
@@ -115,5 +135,6 @@ extension ExplorationReport {
         json["conditions"].members.map { ($0.key, $0.value.string ?? "") }, uniquingKeysWith: { first, _ in first }),
       properties: texts("properties"),
       search: json["search"].string.flatMap { Search(rawValue: $0) })
+    truths = json["truths"].array.map { Truth(name: $0.array[0].string ?? "", value: $0.array[1].named() ?? .open) }
   }
 }

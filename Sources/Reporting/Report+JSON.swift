@@ -274,6 +274,7 @@ extension Report.Trace {
     for (key, texts) in [("modifiers", modifiers), ("earlierSteps", earlierSteps)] where !texts.isEmpty {
       json = json.with(key, .array(texts.map { .string($0) }))
     }
+    if !shape.isNull { json = json.with("shape", shape) }
     if omittedSteps > 0 { json = json.with("omittedSteps", .integer(omittedSteps)) }
     return simplicity.map { json.with("simplicity", $0.json) } ?? json
   }
@@ -285,7 +286,7 @@ extension Report.Trace {
     (modifiers, earlierSteps) = (
       json["modifiers"].array.compactMap(\.string), json["earlierSteps"].array.compactMap(\.string)
     )
-    omittedSteps = json["omittedSteps"].integer ?? 0
+    (omittedSteps, shape) = (json["omittedSteps"].integer ?? 0, json["shape"])
     simplicity = json["simplicity"].isNull ? nil : Simplicity(json["simplicity"])
     steps = json["steps"].array.map { Report.Step($0) }
   }
@@ -393,9 +394,10 @@ extension Report {
 }
 
 extension Report.Trace {
-  /// The trace without the text form of its states.
+  /// The trace without the text form and the type of its states.
   public var published: Report.Trace {
     var copy = self
+    copy.shape = .null
     for index in steps.indices { copy.steps[index].lines = [] }
     return copy
   }

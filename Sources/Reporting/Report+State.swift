@@ -15,8 +15,10 @@ extension Report.Line {
   /// The summary of a whole state, for a terminal. A map of maps that does not fit in a line becomes a table. A
   /// collection that does not fit gets a line for each element.
   public static func text(of lines: [Report.Line], width: Int) -> [String] {
-    grouped(lines, by: \.name).flatMap { _, lines in
-      matrix(lines, width: width) ?? summary(of: lines, width: width).flatMap { $0.wrapped(to: width) }
+    let ragged = raggedNames(lines)
+    return grouped(lines, by: \.name).flatMap { name, lines in
+      if ragged.contains(name) { return lines.flatMap { $0.wrapped(to: width) } }
+      return matrix(lines, width: width) ?? summary(of: lines, width: width).flatMap { $0.wrapped(to: width) }
     }
   }
 
@@ -42,8 +44,9 @@ extension Report.Line {
   /// `phase[rm0]: working` and `phase[rm1]: working` become `phase: working for all`; where they differ,
   /// `phase: [rm0: working, rm1: aborted]`, unless that is longer than `width`.
   public static func summary(of lines: [Report.Line], width: Int = 100) -> [Report.Line] {
-    grouped(lines, by: \.name).flatMap { name, lines -> [Report.Line] in
-      if lines.count == 1 { return lines }
+    let ragged = raggedNames(lines)
+    return grouped(lines, by: \.name).flatMap { name, lines -> [Report.Line] in
+      if lines.count == 1 || ragged.contains(name) { return lines }
       if let text = common(lines) { return [Report.Line(path: name, text: text)] }
       return grouped(lines, by: \.row).flatMap { row, lines -> [Report.Line] in
         if lines.count == 1 { return lines }
@@ -52,6 +55,20 @@ extension Report.Line {
         return row.count + 2 + text.count > width ? lines : [Report.Line(path: row, text: text)]
       }
     }
+  }
+
+  /// The names that only some entries of a map have, because others are nil. "For all" would be wrong of them.
+  private static func raggedNames(_ lines: [Report.Line]) -> Set<String> {
+    let absent = lines.filter { $0.text == "nil" }
+    return Set(
+      grouped(absent, by: \.name).flatMap { name, absent -> [String] in
+        let depth = absent.map(\.indexRanges.count).min() ?? 0
+        let inner = lines.filter {
+          $0.path.hasPrefix(name.prefix { $0 != "." })
+            && ($0.name.hasPrefix("\(name).") || $0.name == name && $0.indexRanges.count > depth)
+        }
+        return inner.isEmpty ? [] : [name] + inner.map(\.name)
+      })
   }
 
   private static func entries(_ lines: [Report.Line]) -> String {

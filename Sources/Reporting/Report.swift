@@ -144,6 +144,8 @@ public struct Report: Equatable, Sendable {
     package var modifiers: [String] = []
     /// With `--from`, the titles of the steps before the first state.
     package var earlierSteps: [String] = []
+    /// The type of the states, as `JSON.init(_: Shape)` writes it. Only the command uses it.
+    package var shape = JSON.null
 
     /// How many steps text shows at each end of a long trace.
     static let shownAtEachEnd = 100
@@ -306,6 +308,7 @@ extension Report.Trace {
     (reasons, declaration) = (trace.reasons, trace.system?.declaration)
     (modifiers, earlierSteps) = (trace.system?.modifiers ?? [], trace.system?.earlierSteps ?? [])
     simplicity = trace.simplicity
+    shape = isAbridged ? .null : trace.system.map { JSON($0.shownShape) } ?? .null
     omittedSteps = isAbridged ? max(0, trace.steps.count - 2 * Self.shownAtEachEnd) : 0
     let kept =
       omittedSteps == 0

@@ -6,7 +6,7 @@ extension StateDiagram {
   /// - Parameter title: The caption below the diagram.
   public func dot(title: String) -> String {
     var lines = [
-      "digraph states {", "  label=\(quoted(title)); labelloc=b; fontname=Helvetica;",
+      "digraph states {", "  label=\(quoted(title.visible())); labelloc=b; fontname=Helvetica;",
       "  node [shape=box, style=rounded, fontname=Helvetica, fontsize=11];",
       "  edge [fontname=Helvetica, fontsize=10];",
     ]
@@ -16,21 +16,28 @@ extension StateDiagram {
       let count =
         node.states == 1 && node.name.isEmpty
         ? [] : ["\(grouped(node.states)) \(node.states == 1 ? "state" : "states")"]
-      var attributes = ["label=\(quoted((text + count).map { $0.visible() }.joined(separator: "\n")))"]
+      var attributes = [
+        "label=\(quoted((text + count + Self.notes(node.violated)).map { $0.visible() }.joined(separator: "\n")))"
+      ]
       if node.isInitial { attributes.append("penwidth=2") }
-      if node.isDeadlock { attributes.append("color=red") }
+      if node.isDeadlock || !node.violated.isEmpty { attributes.append("color=red") }
+      if !node.violated.isEmpty { attributes.append("style=\"rounded,filled\", fillcolor=mistyrose") }
       lines.append("  s\(number) [\(attributes.joined(separator: ", "))];")
     }
     // Several actions between the same nodes share an arrow.
     var labels: [[Int]: [String]] = [:]
     var order: [[Int]] = []
+    var violating: Set<[Int]> = []
     for (edge, count) in edges where edge.kind == .step {
       let ends = [edge.from, edge.to]
       if labels[ends] == nil { order.append(ends) }
       labels[ends, default: []].append(edge.text.visible() + (count > 1 ? " ×\(grouped(count))" : ""))
+      labels[ends]! += Self.notes(edge.violated).map { $0.visible() }
+      if !edge.violated.isEmpty { violating.insert(ends) }
     }
     for ends in order {
-      lines.append("  s\(ends[0]) -> s\(ends[1]) [label=\(quoted(labels[ends]!.joined(separator: "\n")))];")
+      let style = violating.contains(ends) ? ", color=red, fontcolor=red" : ""
+      lines.append("  s\(ends[0]) -> s\(ends[1]) [label=\(quoted(labels[ends]!.joined(separator: "\n")))\(style)];")
     }
     for (edge, count) in edges where edge.kind != .step {
       let style = edge.kind == .enables ? "color=darkgreen" : "color=firebrick, style=dashed"
@@ -39,12 +46,19 @@ extension StateDiagram {
     return (lines + ["}", ""]).joined(separator: "\n")
   }
 
+  private static func notes(_ violated: [String]) -> [String] { violated.map { "violates \"\($0)\"" } }
+
   private func quoted(_ text: String) -> String { "\"\(text.escapedForDOT)\"" }
 }
 
 extension String {
   /// The string as the content of a quoted string of Graphviz's DOT language.
   package var escapedForDOT: String {
-    replacing("\\", with: "\\\\").replacing("\"", with: "\\\"").replacing("\n", with: "\\n")
+    // Graphviz reads entities in labels, and refuses a run of more than 16,384 bytes. A backslash continues a line.
+    let scalars = Array(unicodeScalars)
+    return stride(from: 0, to: scalars.count, by: 2_000).map {
+      String(String.UnicodeScalarView(scalars[$0...].prefix(2_000)))
+        .replacingScalars(["\\": "\\\\", "\"": "\\\"", "\n": "\\n", "&": "&amp;"])
+    }.joined(separator: "\\\n")
   }
 }

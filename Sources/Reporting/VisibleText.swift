@@ -18,6 +18,15 @@ extension String {
     }
     return result
   }
+
+  /// Replaces single Unicode scalars. `replacing` compares whole characters, and so misses a `<` with a combining mark.
+  package func replacingScalars(_ replacements: [Unicode.Scalar: String]) -> String {
+    var result = ""
+    for scalar in unicodeScalars {
+      if let replacement = replacements[scalar] { result += replacement } else { result.unicodeScalars.append(scalar) }
+    }
+    return result
+  }
 }
 
 extension Unicode.Scalar {

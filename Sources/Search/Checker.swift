@@ -1,6 +1,7 @@
 internal import CDistCheckEngine
 import DistCheckCore
 import DistCheckRuntime
+import DistCheckSystem
 
 /// Explores a transition system and says what holds.
 public struct Checker {
@@ -145,7 +146,7 @@ public struct Checker {
     guard try reader.readWords() == CheckpointIdentity(system, packing).words else {
       throw FileError(reader.path, reason: "the checkpoint belongs to another specification, or to other constants")
     }
-    let spill = try reader.openSpill()
+    let spill = try reader.openSpill(orIn: options.spillFolder)
     spill?.frontierShare = options.thresholds.itemShare
     guard let (store, arena) = compactStore(packing, isReviewed: false) else { return CheckResult(noMemoryFor: system) }
     checkpoints.notes = options.checkpoint?.notes ?? []
@@ -213,7 +214,7 @@ public struct Checker {
     return (store, arena)
   }
 
-  private var workers: Int { options.threads ?? Int(ce_processors()) }
+  private var workers: Int { options.threads ?? Machine.processors }
 
   private func isCompact(_ packing: Packing) -> Bool {
     switch options.storage {

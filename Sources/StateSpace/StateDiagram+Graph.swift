@@ -9,9 +9,12 @@ extension StateDiagram {
   public init(of system: TransitionSystem, by fields: [String], limit: Int) throws(Obstacle) {
     self.init()
     let graph = try Self.graph(system, limit)
-    let names = graph.value(of: 0).lines().map(\.path)
-    for field in fields where !names.contains(where: { Self.belongs($0, to: field) }) {
-      throw .noSuchField(field, names)
+    // A field of an optional has no line in a state in which the optional is nil.
+    for field in fields {
+      let isKnown = (0..<graph.count).contains {
+        graph.value(of: $0).lines().contains { Self.belongs($0.path, to: field) }
+      }
+      if !isKnown { throw .noSuchField(field, graph.value(of: 0).lines().map(\.path)) }
     }
     var indices: [[String]: Int] = [:]
     var nodes: [Int] = []
@@ -19,7 +22,7 @@ extension StateDiagram {
       let parts = graph.value(of: state).lines().filter { line in
         fields.isEmpty || fields.contains { Self.belongs(line.path, to: $0) }
       }
-      let text = parts.map(\.text)
+      let text = parts.flatMap { [$0.path, $0.text] }
       let index = indices[text] ?? self.nodes.count
       if index == self.nodes.count {
         indices[text] = index
@@ -33,9 +36,14 @@ extension StateDiagram {
     for state in 0..<graph.count {
       let isStuck = graph.edges(from: state).isEmpty && !graph.outside.contains(state)
       if isStuck && !evaluating({ system.mayStop(graph.states[state]) }) { self.nodes[nodes[state]].isDeadlock = true }
+      for name in try graph.violated(at: state) where !self.nodes[nodes[state]].violated.contains(name) {
+        self.nodes[nodes[state]].violated.append(name)
+      }
       for edge in graph.edges(from: state) {
-        let text = system.actions[Int(edge.action)].name
-        counts.add(Edge(from: nodes[state], to: nodes[Int(edge.target)], text: text, kind: .step))
+        let (text, target) = (system.actions[Int(edge.action)].name, Int(edge.target))
+        var drawn = Edge(from: nodes[state], to: nodes[target], text: text, kind: .step)
+        drawn.violated = try graph.violated(at: target, after: state)
+        counts.add(drawn)
       }
     }
     (states, edges) = (graph.count, counts.all)
@@ -101,6 +109,23 @@ extension StateDiagram {
 }
 
 extension StateGraph {
+  /// The invariants that a state violates; with the state before it, the properties that the step violates.
+  fileprivate func violated(at node: Int, after earlier: Int? = nil) throws(StateDiagram.Obstacle) -> [String] {
+    var names: [String] = []
+    do {
+      try catchingFaults { [self] in
+        names = system.properties.filter { property in
+          switch (property.predicate, earlier) {
+          case (.always(let holds), nil): !evaluating { holds(states[node]) }
+          case (.step(let holds), let earlier?): !evaluating { holds(states[earlier], states[node]) }
+          default: false
+          }
+        }.map(\.name)
+      }
+    } catch { throw .fault(error) }
+    return names
+  }
+
   fileprivate func value(of node: Int) -> Value {
     system.shownValue(of: Array(UnsafeBufferPointer(start: states[node], count: states.words)))
   }

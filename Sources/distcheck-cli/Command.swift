@@ -8,7 +8,8 @@ struct Command: AsyncParsableCommand {
     commandName: "distcheck",
     abstract: "Checks specifications of distributed protocols, and shows how to break them.",
     discussion: """
-      "distcheck help language" prints the language of specifications on one page.
+      "distcheck help language" prints the language of specifications on one page, and "distcheck help topics" lists the \
+      other pages of the manual.
 
       Exit codes:
         0   every expectation is met
@@ -46,12 +47,10 @@ enum Main {
   /// What the command ends with; nil where all is well.
   private static func run() async -> (any Error)? {
     do {
-      if CommandLine.arguments.dropFirst() == ["help", "language"] {
-        let page = String(decoding: PackageResources.language_md.dropLast(), as: UTF8.self)
-        for line in page.split(separator: "\n", omittingEmptySubsequences: false) { Terminal.print(String(line)) }
-        return nil
-      }
-      try Repetitions.refuse(CommandLine.arguments.dropFirst())
+      let arguments = Array(CommandLine.arguments.dropFirst())
+      if CompletedCommand.isMeant(by: arguments) { CompletedCommand.main(arguments) }
+      if try Manual.show(askedFor: arguments) { return nil }
+      try Repetitions.refuse(arguments)
       var command = try Command.parseAsRoot()
       if var command = command as? any AsyncParsableCommand {
         try await command.run()

@@ -1,10 +1,5 @@
 import DistCheckCore
-
-#if canImport(Glibc)
-  import Glibc
-#else
-  import Darwin
-#endif
+import DistCheckSystem
 
 /// Finds out by trial whether an event can be taken before all events that are concurrent with it.
 ///

@@ -51,6 +51,11 @@ package struct Question: Codable, Equatable, Sendable {
   package func heedsFairness(hasCondition: Bool) -> Bool {
     kind == .almostSurely || kind == .probability && bound == nil && !hasCondition
   }
+
+  /// The times at which a distribution is given: each step up to the bound, or 21 times in continuous time.
+  package static func times(upTo bound: Fraction, isContinuous: Bool) -> [Fraction] {
+    isContinuous ? (0...20).map { bound * Fraction($0, 20) } : (0...bound.numerator).map { Fraction($0) }
+  }
 }
 
 /// What a run earns.

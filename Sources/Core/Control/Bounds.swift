@@ -1,5 +1,6 @@
 internal import CDistCheckEngine
 import DistCheckRuntime
+import DistCheckSystem
 
 /// Limits at which a search stops, and is then inconclusive.
 public struct Bounds: Equatable, Sendable {
@@ -16,7 +17,7 @@ public struct Bounds: Equatable, Sendable {
     self.maxDepth = maxDepth
     self.maxStates = maxStates
     self.timeout = timeout
-    self.memory = memory ?? MachineMemory.available / 4 * 3
+    self.memory = memory ?? Machine.memory / 4 * 3
   }
 }
 

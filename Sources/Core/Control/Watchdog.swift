@@ -1,5 +1,6 @@
 internal import CDistCheckEngine
 import DistCheckRuntime
+import DistCheckSystem
 
 /// Hears signals and looks at the clock while a search is at work, from a thread of its own: whatever the workers do, they
 /// find out from a flag of `SearchControl`.

@@ -1,4 +1,4 @@
-// Values without single elements, for trying what depends on these.
+// Values with one element more or less, for trying what depends on these.
 extension Layout {
   /// Whether a value consists of elements that can be left out: that of a set, a bag or a network.
   var hasElements: Bool {
@@ -41,6 +41,64 @@ extension Layout {
     }
   }
 
+  /// A set or bag with each element in turn that it lacks. None for a network, or if there are too many to try.
+  func additions(to value: [UInt8]) -> [[UInt8]] {
+    switch kind {
+    case .subset(let elements):
+      let bits = value.withUnsafeBytes { $0.loadUnaligned(as: UInt64.self) }
+      return elements.indices.map { bits | 1 << UInt64($0) }.filter { $0 != bits }.map {
+        withUnsafeBytes(of: $0) { Array($0) }
+      }
+    case .list(let list) where !list.isOrdered && list.links == nil:
+      let (count, size, stride) = (elementCount(of: value), list.element.size, list.element.stride)
+      let own = (0..<count).map { Array(value[(list.elementsOffset + $0 * stride)...].prefix(size)) }
+      guard count < list.capacity else { return [] }
+      return (list.element.allValues ?? []).filter { !own.contains($0) }.map { element in
+        var larger = value
+        // The order of `compareBytes`, which takes up to eight bytes as one number.
+        let sorted = (own + [element]).sorted {
+          size > 8 ? $0.lexicographicallyPrecedes($1) : $0.reversed().lexicographicallyPrecedes($1.reversed())
+        }
+        for (index, bytes) in sorted.enumerated() {
+          larger = larger.writing(bytes, at: list.elementsOffset + index * stride)
+        }
+        return larger.writing(withUnsafeBytes(of: UInt16(count + 1)) { Array($0) }, at: list.countOffset)
+      }
+    default: return []
+    }
+  }
+
+  /// Nil if there are more than 256.
+  private var allValues: [[UInt8]]? {
+    let zero = [UInt8](repeating: 0, count: size)
+    var values: [[UInt8]] = []
+    func combine(_ fields: [Field]) -> Bool {
+      values = [zero]
+      for field in fields {
+        guard let parts = field.layout.allValues, values.count * parts.count <= 256 else { return false }
+        values = values.flatMap { value in parts.map { value.writing($0, at: field.offset) } }
+      }
+      return true
+    }
+    switch kind {
+    case .ordinal(let all) where all.count <= 256:
+      values = all.indices.map { size == 0 ? [] : zero.writing([UInt8($0)], at: 0) }
+    case .record(let fields): guard combine(fields) else { return nil }
+    case .packet(let from, let to, let body): guard combine([from, to, body]) else { return nil }
+    case .enumeration(let enumeration) where size > 0:
+      for (tag, alternative) in enumeration.cases.enumerated() {
+        guard let payloads = alternative.payload.map(\.allValues) ?? [[]] else { return nil }
+        values += payloads.map { payload in
+          var value = zero.writing(payload, at: 0)
+          value.withUnsafeMutableBytes { enumeration.inject($0.baseAddress!, tag) }
+          return value
+        }
+      }
+    default: return nil
+    }
+    return values.count <= 256 ? values : nil
+  }
+
   /// All values of a type that has few, and the whole set of one that has subsets.
   var fewValues: [[UInt8]] {
     switch kind {
@@ -50,5 +108,13 @@ extension Layout {
       [withUnsafeBytes(of: UInt64.max >> UInt64(64 - elements.count)) { Array($0) }]
     default: []
     }
+  }
+}
+
+extension [UInt8] {
+  fileprivate func writing(_ bytes: [UInt8], at offset: Int) -> [UInt8] {
+    var result = self
+    result.replaceSubrange(offset..<offset + bytes.count, with: bytes)
+    return result
   }
 }

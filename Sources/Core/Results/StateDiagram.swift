@@ -11,6 +11,8 @@ public struct StateDiagram {
     public var isInitial: Bool
     /// Whether nothing can happen in one of them, though the system may not stop there.
     public var isDeadlock: Bool
+    /// The invariants that are false in one of them.
+    package var violated: [String] = []
 
     package init(
       name: String = "", parts: [(path: String, text: String)] = [], states: Int, isInitial: Bool, isDeadlock: Bool
@@ -30,6 +32,8 @@ public struct StateDiagram {
     /// The action, of a step.
     public var text: String
     public var kind: Kind
+    /// The properties of steps that these transitions violate.
+    package var violated: [String] = []
 
     package init(from: Int, to: Int, text: String, kind: Kind) {
       self.from = from

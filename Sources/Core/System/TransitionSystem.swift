@@ -82,6 +82,8 @@ public struct TransitionSystem {
 public struct StateView {
   public var name: String
   public var value: (UnsafeRawPointer) -> Value
+  /// Nil if its type is not finite.
+  package var layout: Layout?
 
   public init(name: String, value: @escaping (UnsafeRawPointer) -> Value) {
     self.name = name

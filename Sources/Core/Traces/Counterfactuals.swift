@@ -115,11 +115,16 @@ final class Counterfactuals {
   /// The indices of the parts that could each make a predicate true alone.
   func decisiveParts(_ holds: @escaping (UnsafeRawPointer) -> Bool) -> [Int] {
     parts.indices.filter { index in
-      others(than: parts[index]).contains { isTrue([(parts[index], $0)], holds) }
+      let part = parts[index]
+      // No state of the trace may have had what a set lacks.
+      let larger = part.layout.additions(to: bytes(of: part, in: own))
+      let whole = larger.count > 1 ? part.layout.fewValues : []
+      return (others(than: part) + larger + whole).contains { isTrue([(part, $0)], holds) }
     }
   }
 
   /// `phase[rm0] = aborted`; of messages and the like only those without which it would be true: `msgs contains vote(a0), vote(a1)`.
+  /// Of a set that is too small, the few elements with any of which it would be true: `votes lacks n1`.
   func text(of index: Int, _ holds: @escaping (UnsafeRawPointer) -> Bool) -> String {
     let part = parts[index]
     let own = bytes(of: part, in: own)
@@ -127,6 +132,9 @@ final class Counterfactuals {
     if value.elements.isEmpty, let meaning = part.layout.emptyMeans { return "\(part.path) = \(value), as \(meaning)" }
     let count = part.layout.elementCount(of: own)
     let needed = (0..<count).filter { isTrue([(part, part.layout.removing($0, from: own))], holds) }
+    let lacking = (needed.isEmpty ? part.layout.additions(to: own) : []).filter { isTrue([(part, $0)], holds) }
+      .flatMap { Value.difference(self.value($0, of: part).elements, value.elements) }
+    if (1...3).contains(lacking.count) { return "\(part.path) lacks \(Self.list(lacking))" }
     if needed.isEmpty || needed.count == count { return "\(part.path) = \(value)" }
     return "\(part.path) contains \(Self.list(needed.map { value.elements[$0] }))"
   }

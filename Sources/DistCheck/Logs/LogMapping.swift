@@ -136,6 +136,8 @@ public struct LogPreview {
     try forEachLine { line in
       if let value = try field(line), value.isPresent, seen.insert(try value.name).inserted {
         names.append(try value.name)
+        // Reading on would take minutes for millions of names, and no size can hold them.
+        if names.count > 65_535 { throw value.error("has more than 65,535 different names, the greatest size") }
       }
       return true
     }

@@ -2,15 +2,8 @@ import CDistCheckEngine
 import DistCheckCore
 import DistCheckMessages
 import DistCheckReporting
+import DistCheckSystem
 import Synchronization
-
-#if canImport(Glibc)
-  import Glibc
-#elseif canImport(Musl)
-  import Musl
-#else
-  import Darwin
-#endif
 
 /// The two ends of the talk with the command: the request comes from standard input, events go to what was standard output.
 final class EventChannel: Sendable {

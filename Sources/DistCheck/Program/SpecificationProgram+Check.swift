@@ -37,7 +37,9 @@ extension Program {
       result = known
     } else if let folder = request.resumeFolder {
       do { result = try checker.resume(from: folder) } catch {
-        throw Event.Failure(status: .usage, message: "\(error)")
+        var failure = Event.Failure(status: .usage, message: "\(error)")
+        failure.isAboutCheckpoint = !error.isRefusal
+        throw failure
       }
     } else {
       let budget = self.request.task.subject?.faults.flatMap { FaultBudget($0) } ?? .unlimited

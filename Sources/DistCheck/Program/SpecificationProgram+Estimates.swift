@@ -58,7 +58,7 @@ extension Quantity {
     switch question.kind {
     case .probability, .almostSurely: value = share(within: .infinity)
     case .distribution:
-      let times = isContinuous ? (0...20).map { bound * Fraction($0, 20) } : (0...bound.numerator).map { Fraction($0) }
+      let times = Question.times(upTo: bound, isContinuous: isContinuous)
       points = times.map { Point(time: $0, probability: share(within: $0.approximate)) }
     case .quantile:
       let earliest = samples.map { $0.outcome == .missed ? .infinity : $0.value }.sorted()

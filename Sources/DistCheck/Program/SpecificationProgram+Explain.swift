@@ -17,7 +17,7 @@ extension Program {
       let explainer = Explainer(system, program, specification: request.path)
     else {
       throw Event.Failure(
-        status: .internalFault, message: "--why-not needs Linux, where a program can read its own file")
+        status: .internalFault, message: "--why-not: the compiled specification cannot read its own file")
     }
     guard let name = options.name else { return try explainGuards(system, explainer, model) }
     let last = try options.token.map { token throws(Event.Failure) in try lastState(of: token, system) }

@@ -27,13 +27,18 @@ extension Program {
       replay = try self.replay(execution.token, system)
     }
     var outcome: ExplorationReport.Search?
-    if let goal = try goal(options, system, replay.trace) {
+    if let goal = try goal(options, system) {
       guard execution.isWithinConstraint else {
         throw Event.Failure(
           status: .usage,
           message: "a search begins within the state constraint, and this state is outside: go back first")
       }
-      switch execution.search(for: goal, bounds: Bounds(timeout: .milliseconds(options.timeoutMilliseconds))) {
+      // A condition can read any field of any process, so no two states may stand for each other.
+      var searched = system
+      if options.property == nil { (searched.isSymmetric, searched.erasure, searched.abstractView) = (false, nil, nil) }
+      switch GuidedExecution(of: searched, replay.trace).search(
+        for: goal, bounds: Bounds(timeout: .milliseconds(options.timeoutMilliseconds)))
+      {
       case .found(let token):
         outcome = .found
         replay = try self.replay(token, system)
@@ -46,16 +51,31 @@ extension Program {
     let steps = replay.fault == nil ? execution.steps(atMost: Self.mostSteps) : []
     let enabled = Set(steps.map(\.action))
     let disabled = system.actions.map(\.name).filter { !enabled.contains($0) }
-    channel.send(
-      .explored(
-        ExplorationReport(
-          specification: request.path, model: model.name, trace: Report.Trace(replay.trace),
-          tokens: execution.beginnings.map(\.description), violated: replay.violated, failure: replay.fault?.message,
-          isWithinConstraint: execution.isWithinConstraint,
-          // Where the search would not go is of less interest.
-          steps: (steps.filter(\.isWithinConstraint) + steps.filter { !$0.isWithinConstraint }).map { .init($0) },
-          disabled: disabled, conditions: replay.fault == nil ? execution.conditions(of: disabled) : [:],
-          properties: system.properties.filter { !$0.isTemporal }.map(\.name), search: outcome)))
+    var report = ExplorationReport(
+      specification: request.path, model: model.name, trace: Report.Trace(replay.trace),
+      tokens: execution.beginnings.map(\.description), violated: replay.violated, failure: replay.fault?.message,
+      isWithinConstraint: execution.isWithinConstraint,
+      // Where the search would not go is of less interest.
+      steps: (steps.filter(\.isWithinConstraint) + steps.filter { !$0.isWithinConstraint }).map { .init($0) },
+      disabled: disabled, conditions: replay.fault == nil ? execution.conditions(of: disabled) : [:],
+      properties: system.properties.filter { !$0.isTemporal }.map(\.name), search: outcome)
+    report.truths = system.properties.map { truth(of: $0, in: replay) }
+    channel.send(.explored(report))
+  }
+
+  private func truth(of property: PropertyTable, in replay: Replay) -> ExplorationReport.Truth {
+    let isViolated = replay.violated.contains(property.name)
+    var value: ExplorationReport.Truth.Value
+    switch property.predicate {
+    case _ where replay.fault != nil: value = .open
+    case .always: value = isViolated ? .violated : .holds
+    case .step: value = isViolated ? .violated : replay.trace.steps.count > 1 ? .holds : .open
+    case .temporal: value = isViolated ? .violated : .open
+    case .sometimes(let holds), .possible(let holds):
+      value = .open
+      ignoringFaults { value = evaluating { holds(replay.trace.lastState) } ? .reached : .notReached }
+    }
+    return ExplorationReport.Truth(name: property.name, value: value)
   }
 
   private func replay(_ options: Request.Exploring, _ system: TransitionSystem, _ model: Model) throws(Event.Failure)
@@ -89,7 +109,7 @@ extension Program {
 
   /// What is looked for, if anything is.
   private func goal(
-    _ options: Request.Exploring, _ system: TransitionSystem, _ trace: Trace
+    _ options: Request.Exploring, _ system: TransitionSystem
   ) throws(Event.Failure) -> PropertyTable.Predicate? {
     if let name = options.property {
       guard let property = system.properties.first(where: { $0.name == name }) else {
@@ -99,9 +119,15 @@ extension Program {
     }
     guard let text = options.condition else { return nil }
     do throws(FieldCondition.Mistake) {
-      let layout = system.layout
-      let condition = try FieldCondition(text, of: layout.value(at: trace.lastState))
-      return .sometimes { condition.isTrue(of: layout.value(at: $0)) }
+      let condition = try FieldCondition(text, of: system.shownShape)
+      var shown = system
+      shown.views = system.views.map { view in
+        text.contains(view.name) ? view : StateView(name: view.name) { _ in .name("") }
+      }
+      return .sometimes { state in
+        let words = UnsafeBufferPointer(start: state.assumingMemoryBound(to: UInt64.self), count: system.layout.words)
+        return condition.isTrue(of: shown.shownValue(of: Array(words)))
+      }
     } catch { throw Event.Failure(status: .usage, message: error.reason) }
   }
 }

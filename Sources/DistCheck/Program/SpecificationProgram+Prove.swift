@@ -18,7 +18,7 @@ extension Program {
       return Double(duration.seconds) + Double(duration.attoseconds) / 1e18
     }
     guard let program = ProgramCode(path: options.code, specification: request.path) else {
-      throw Event.Failure(status: .internalFault, message: "proofs need Linux, where a program can read its own file")
+      throw Event.Failure(status: .internalFault, message: "prove: the compiled specification cannot read its own file")
     }
     if let count = options.comparedStates {
       let agreement = Agreement.compare(

@@ -16,7 +16,7 @@ extension Program {
       throw refusal("\"\(property.name)\" speaks of whole behaviours; leave such properties out with --safety")
     }
     guard let program = ProgramCode(path: path, specification: self.request.path) else {
-      throw refusal("needs Linux, where a program can read its own file")
+      throw refusal("needs a compiled specification that can read its own file")
     }
     if let problem = SolverLibrary.problem { throw Event.Failure(status: .internalFault, message: problem) }
     let start = ContinuousClock.now

@@ -2,14 +2,7 @@ import DistCheckCore
 import DistCheckLanguage
 import DistCheckMessages
 import DistCheckReporting
-
-#if canImport(Glibc)
-  import Glibc
-#elseif canImport(Musl)
-  import Musl
-#else
-  import Darwin
-#endif
+import DistCheckSystem
 
 /// What the command line compiles a specification into: a program that answers one `Request` with a stream of `Event`s.
 ///

@@ -1,4 +1,5 @@
 import DistCheckReporting
+import DistCheckSystem
 import Foundation
 
 /// Where compiled specifications are kept, and who may write there: what is found in it is run.
@@ -44,7 +45,7 @@ package enum CacheFolder {
         "\(path): belongs to user \(status.st_uid) and has mode \(mode), so others could put programs there; "
           + "DISTCHECK_CACHE names a folder of your own, of mode 700")
     }
-    if runsNothing(path) { throw Unusable(path, "it is on a file system that runs no programs") }
+    if runsNoPrograms(path) { throw Unusable(path, "it is on a file system that runs no programs") }
     guard let names = try? FileManager.default.contentsOfDirectory(atPath: path) else {
       throw Unusable(path, String(cString: strerror(EACCES)))
     }
@@ -59,15 +60,6 @@ package enum CacheFolder {
   /// How many programs it holds.
   package static func entryCount(_ path: String) -> Int {
     ((try? FileManager.default.contentsOfDirectory(atPath: path)) ?? []).count(where: CacheEntry.isName)
-  }
-
-  private static func runsNothing(_ path: String) -> Bool {
-    #if os(Linux)
-      var system = statvfs()
-      return statvfs(path, &system) == 0 && system.f_flag & 8 != 0  // ST_NOEXEC
-    #else
-      return false
-    #endif
   }
 
   /// Owned by this user; and if it is no link, nobody else may write there.

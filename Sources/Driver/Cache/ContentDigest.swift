@@ -1,3 +1,4 @@
+import DistCheckSystem
 import Foundation
 
 /// A hash of the contents of many files, whatever their folder and their times.
@@ -30,11 +31,7 @@ enum ContentDigest {
   private static func stamp(_ file: String) -> String {
     var status = stat()
     stat(file, &status)
-    #if os(Linux)
-      let time = status.st_ctim
-    #else
-      let time = status.st_ctimespec
-    #endif
+    let time = status.changeTime
     return "\(file) \(status.st_size) \(time.tv_sec).\(time.tv_nsec)"
   }
 }

@@ -1,4 +1,5 @@
 import DistCheckReporting
+import DistCheckSystem
 import Foundation
 
 /// Compiled specifications, by all that went into them: contents, sizes, flags, compiler and distcheck itself.
@@ -115,7 +116,7 @@ final class SpecificationCache: @unchecked Sendable {
     func lastUse(_ name: String) -> Int {
       var status = stat()
       let isFolder = lstat("\(path)/\(name)", &status) == 0 && status.st_mode & S_IFMT == S_IFDIR
-      return isFolder ? modificationSeconds(status) : Int.max
+      return isFolder ? status.modificationTime.tv_sec : Int.max
     }
     for name in names {
       // Left behind by a process that was killed; here, or on another machine that shares the folder.
@@ -138,12 +139,4 @@ final class SpecificationCache: @unchecked Sendable {
     for file in ["program", "manifest"] { unlink(work.appending(path: file).path) }
     rmdir(work.path)
   }
-}
-
-private func modificationSeconds(_ status: stat) -> Int {
-  #if os(Linux)
-    status.st_mtim.tv_sec
-  #else
-    status.st_mtimespec.tv_sec
-  #endif
 }

@@ -61,7 +61,7 @@ struct Answer: Sendable {
   /// The times of a distribution.
   var times: [Fraction] {
     let limit = question.bound.flatMap { Fraction(text: $0) } ?? 0
-    return loaded.isContinuous ? (0...20).map { limit * Fraction($0, 20) } : (0...steps).map { Fraction($0) }
+    return Question.times(upTo: loaded.isContinuous ? limit : Fraction(steps), isContinuous: loaded.isContinuous)
   }
 
   private mutating func solve() throws(Solver.Refusal) {

@@ -3,6 +3,7 @@ import DistCheckMessages
 import DistCheckProbability
 import DistCheckReporting
 import DistCheckRuntime
+import DistCheckSystem
 import Foundation
 import Synchronization
 
@@ -104,7 +105,7 @@ package struct QuantitySolver: Sendable {
     let next = Atomic(0)
     answers.withUnsafeMutableBufferPointer { answers in
       let answers = answers
-      WorkerPool(count: min(tasks.count, threads ?? ProcessInfo.processInfo.activeProcessorCount)).run { _ in
+      WorkerPool(count: min(tasks.count, threads ?? Machine.processors)).run { _ in
         while case let task = next.add(1, ordering: .relaxed).oldValue, task < tasks.count {
           let (index, scheduler) = tasks[task]
           answers[task] = Answer(

@@ -1,4 +1,5 @@
 import DistCheckReporting
+import DistCheckSystem
 import Foundation
 
 /// When a specification is compiled with optimisation, which takes five to ten times as long.
@@ -60,6 +61,6 @@ package struct Build: Hashable, Sendable {
       + [
         "-sil-fso-disable-arg-explosion", "-sil-disable-pass=redundant-load-elimination",
         "-sil-disable-pass=dead-store-elimination",
-      ].flatMap { ["-Xllvm", $0] } + Processor.flags
+      ].flatMap { ["-Xllvm", $0] } + Platform.nativeProcessorFlags
   }
 }

@@ -16,6 +16,11 @@ package struct SavedFiles: Equatable {
     }
   }
 
+  /// The same text for the same times. A dictionary prints its entries in any order.
+  package var version: String {
+    times.sorted { $0.key < $1.key }.map { "\($0.value.timeIntervalSince1970)" }.joined(separator: " ")
+  }
+
   private mutating func note(_ path: String) {
     let attributes = try? FileManager.default.attributesOfItem(atPath: path)
     times[path] = attributes?[.modificationDate] as? Date

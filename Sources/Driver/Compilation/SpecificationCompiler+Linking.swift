@@ -1,3 +1,4 @@
+import DistCheckSystem
 import Foundation
 
 extension SpecificationCompiler {
@@ -6,16 +7,9 @@ extension SpecificationCompiler {
   /// - Parameter library: What `sharedLibrary` has made; nil for a program with a copy of its own.
   func linkArguments(sharing library: URL? = nil) -> [String] {
     let linker = toolchain.usesLLD ? ["-use-ld=lld", "-Xlinker", "--build-id=none"] : []
-    return linker + (library.map { ["-Xlinker", $0.path] } ?? toolchain.objects + Self.watchesAllocations)
+    let flags = library.map { [$0.path] } ?? toolchain.library.linkerFlags + Platform.linkerFlagsForAllocations
+    return linker + (library == nil ? toolchain.library.objects : []) + flags.flatMap { ["-Xlinker", $0] }
   }
-
-  /// Has what the specification allocates go through a function of the engine's, which can say where that was. The linkers
-  /// of other systems have no such option.
-  #if os(Linux)
-    private static let watchesAllocations = ["-Xlinker", "--wrap=swift_allocObject"]
-  #else
-    private static let watchesAllocations: [String] = []
-  #endif
 
   /// The loader would replace `$LIB` and the like in the library's path.
   var canShareLibrary: Bool { toolchain.usesLLD && !cache.folder.path.contains("$") }

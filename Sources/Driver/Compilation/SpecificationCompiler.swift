@@ -1,4 +1,5 @@
 import DistCheckReporting
+import DistCheckSystem
 import Foundation
 
 /// Turns one specification file into programs, or finds them in the cache. It prints nothing.
@@ -72,7 +73,8 @@ struct SpecificationCompiler: Sendable {
     let generated =
       earlierOperators ? [try work.write(GeneratedSource.earlierOperators, to: GeneratedSource.mainName)] : []
     let arguments =
-      ["-frontend"] + arguments + ["-swift-version", "6", "-parse-as-library"] + moduleArguments
+      await ["-frontend"] + toolchain.frontendFlags + arguments + ["-swift-version", "6", "-parse-as-library"]
+      + moduleArguments
       + (onlyFirst ? ["-primary-file"] : []) + version.sources.map(\.url.path) + generated
     return try await run(toolchain.compiler, arguments, in: work)
   }
@@ -83,12 +85,13 @@ struct SpecificationCompiler: Sendable {
     GeneratedSource.main(for: file, sizes: build.sizes) + (earlierOperators ? GeneratedSource.earlierOperators : "")
   }
 
-  /// All that goes into a build. The folder of a source does not, unless the source asks for it.
+  /// All that goes into a build. The folder of a source does not, unless the source asks for it. The processor does: a
+  /// program that a cache brings to another machine might not run there.
   private func inputs(_ build: Build, earlierOperators: Bool) -> String {
     // A program names the shared library by its path.
     let kind = sharesLibrary(build) ? "\(build.kind) in \(cache.folder.path)" : "\(build.kind)"
     return
-      ([identity, Processor.identity, kind, main(build, earlierOperators: earlierOperators)]
+      ([identity, Machine.processorIdentity, kind, main(build, earlierOperators: earlierOperators)]
       + file.sources.flatMap { [$0.knowsItsPath ? $0.original.standardizedFileURL.path : $0.name, $0.source] })
       .joined(separator: "\n--\n")
   }
@@ -103,10 +106,8 @@ struct SpecificationCompiler: Sendable {
 
   /// What the files are compiled as, and against.
   private var moduleArguments: [String] {
-    [
-      "-module-name", "CheckedSpecification", "-I", toolchain.modules.path, "-Xcc",
-      "-fmodule-map-file=\(toolchain.moduleMap.path)",
-    ] + (cache.moduleCache.map { ["-module-cache-path", $0.path] } ?? [])
+    ["-module-name", "CheckedSpecification"] + toolchain.library.compilerFlags
+      + (cache.moduleCache.map { ["-module-cache-path", $0.path] } ?? [])
   }
 
   private func compile(_ build: Build, main: String, in work: WorkFolder, _ diagnostics: inout String) async throws {
@@ -130,6 +131,7 @@ struct SpecificationCompiler: Sendable {
     if !output.isEmpty, output.contains(/(?m)^[^\s\d].*No space left on device/) {
       throw CommandError(.internalFault, "\(cache.folder.path): No space left on device")
     }
+    if !result.isSuccess, let mismatch = await toolchain.mismatch { throw CommandError(.internalFault, mismatch) }
     var plain = self
     if toolchain.usesLLD, !result.isSuccess, output.contains("link command failed") {
       // A full disk, for one, makes lld crash. The default linker says what is wrong.

@@ -1,7 +1,14 @@
+import DistCheckSystem
 import Foundation
 import Subprocess
 import Synchronization
-import SystemPackage
+
+// Subprocess takes the system's own `FilePath` where there is one.
+#if canImport(System)
+  import System
+#else
+  import SystemPackage
+#endif
 
 /// The one way in which the command starts another program. Cancelling the task that runs it kills it.
 package struct ChildProcess: Sendable {
@@ -24,6 +31,13 @@ package struct ChildProcess: Sendable {
     package var errors: String
 
     package var isSuccess: Bool { status.isSuccess }
+    /// `signal 11`, `exit code 1`.
+    package var ending: String {
+      switch status {
+      case .signaled(let signal): "signal \(signal)"
+      case .exited(let code): "exit code \(code)"
+      }
+    }
     package var output: String { String(decoding: bytes, as: UTF8.self) }
   }
 
@@ -92,7 +106,7 @@ package struct ChildProcess: Sendable {
         error: error
       ) { execution in
         let process = execution.processIdentifier.value
-        if role == .background { Self.lowerPriority(ofGroup: process) }
+        if role == .background { setNiceness(Self.niceness, ofGroup: process) }
         supervision.begin(process)
         // A process may end before it has read all. Subprocess 1.0 traps then, unless the input is written here.
         if !input.isEmpty { _ = try? await execution.standardInputWriter.write(input) }
@@ -103,14 +117,6 @@ package struct ChildProcess: Sendable {
     }
     try Task.checkCancellation()
     return result
-  }
-
-  private static func lowerPriority(ofGroup group: pid_t) {
-    #if canImport(Glibc)
-      setpriority(__priority_which_t(PRIO_PGRP.rawValue), id_t(group), niceness)
-    #else
-      setpriority(PRIO_PGRP, id_t(group), niceness)
-    #endif
   }
 }
 

@@ -43,6 +43,12 @@ package struct ModelRunner: Sendable {
     return models
   }
 
+  /// The models, if the cache has them without any compiling.
+  package var cachedModels: [Model]? {
+    [Build.Kind.optimized, .unoptimized].lazy.compactMap { try? builds.compiler.cached(Build($0))?.program.get() }
+      .compactMap(CacheEntry.models).first
+  }
+
   /// The models that the cache holds for a program, or else those that `list` reports. The cache keeps a flawless list.
   static func models(of program: URL, list: () async throws -> [Event]) async rethrows -> [Model] {
     if let models = CacheEntry.models(of: program) { return models }
@@ -116,6 +122,10 @@ package struct ModelRunner: Sendable {
     case .interrupted(during: .models), .interrupted(during: .start):
       throw CommandError(.inconclusive, "\(subject): interrupted")
     case .outOfTime(during: .models):
+      if case .sizes = task {
+        throw CommandError(
+          .inconclusive, "\(subject): stopped while the log was read for its sizes; -D gives them at once")
+      }
       throw CommandError(.inconclusive, "\(subject): stopped while the list of models was being computed")
     case .outOfTime(during: .start):
       throw CommandError(
@@ -133,8 +143,10 @@ package struct ModelRunner: Sendable {
     let location = failure.isInSpecification ? "\(file.path)\(fault.line.map { ":\($0)" } ?? ""): " : ""
     let model = failure.model.map { "model \"\($0)\": " } ?? ""
     let reason = failure.message + fault.message
-    return CommandError(
+    var error = CommandError(
       Status(rawValue: failure.code) ?? .internalFault, location + model + reason, reason: location + reason)
+    error.isAboutCheckpoint = failure.isAboutCheckpoint ?? false
+    return error
   }
 
   /// The fault with its exact line. Where several checks of an effect were merged into one there is none, and the fault keeps
@@ -158,16 +170,13 @@ package struct ModelRunner: Sendable {
   package func replayCommand(_ constants: [String], _ companions: [String], _ token: String, model: String? = nil)
     -> String
   {
-    (["distcheck", Self.quoted(file.path)] + companions.map { "--with \(Self.quoted($0))" }
-      + constants.map { "-D \($0)" }
-      + (start.map { ["--from", Self.quoted($0)] + (model.map { ["--model", Self.quoted($0)] } ?? []) } ?? []) + [
-        "--replay", token,
-      ]).joined(separator: " ")
-  }
-
-  package static func quoted(_ path: String) -> String {
-    if path.hasPrefix("-") { return quoted("./\(path)") }
-    let isPlain = path.allSatisfy { $0.isLetter || $0.isNumber || "/._-+,:@%".contains($0) }
-    return isPlain ? path : "'\(path.replacing("'", with: "'\\''"))'"
+    let beginning = start.map { ["--from": $0, "--model": model] as KeyValuePairs } ?? [:]
+    // A value that begins with a dash has to be joined to its option.
+    let options = beginning.compactMap { name, value in
+      value.map { name + ($0.utf8.first == UInt8(ascii: "-") ? "=" : " ") + $0.shellWord }
+    }
+    return
+      (["distcheck", file.path.shellPath] + companions.map { "--with \($0.shellPath)" }
+      + constants.map { "-D \($0.shellWord)" } + options + ["--replay", token]).joined(separator: " ")
   }
 }

@@ -24,6 +24,9 @@ package final class Tally {
     if passes { passed += 1 } else { failed += 1 }
   }
 
+  /// Has something count for the exit code that is no further model.
+  package func note(_ status: Status) { statuses.append(status) }
+
   package func record(_ event: RunEvent) { recorders.record(event) }
 
   // MARK: What could not be checked

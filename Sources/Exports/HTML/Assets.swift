@@ -14,7 +14,7 @@ extension HTMLPage {
 
   /// The hash of `script`, which the content security policy allows to run. When a script changes, `HTMLTests` fails and
   /// prints the new hash.
-  static let scriptHash = "sha256-UHFLYXSzDYbFg4b6OABJB0e9xKCgdHOe2YORNIrxdNM="
+  static let scriptHash = "sha256-DjSdUGWrtiB54p+6EFjnNKCtcLHNeB09NqaSR37Uauo="
 }
 
 /// The files that `distcheck explore` serves, beside `HTMLPage.viewer`.

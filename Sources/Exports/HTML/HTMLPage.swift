@@ -51,7 +51,7 @@ public struct HTMLPage {
   private func mark(_ model: ModelRun) -> String {
     let (sign, name) =
       switch model.status {
-      case .passed: ("✓", "as expected")
+      case .passed: model.failsAsExpected ? ("◆", "fails as expected") : ("✓", "as expected")
       case .failed: ("✗", "failed")
       case .inconclusive: ("?", "inconclusive")
       case .notChecked: ("!", "not checked")
@@ -141,7 +141,9 @@ public struct HTMLPage {
 
 extension ModelRun {
   /// The CSS class of the status.
-  fileprivate var kind: String { status == .notChecked ? "not-checked" : status.rawValue }
+  fileprivate var kind: String {
+    status == .notChecked ? "not-checked" : status.rawValue + (failsAsExpected ? " expected" : "")
+  }
 }
 
 extension Report.Trace {

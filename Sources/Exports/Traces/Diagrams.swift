@@ -15,7 +15,13 @@ extension Report.Trace {
   }
 
   var plantUML: [String] {
-    func escaped(_ text: String) -> String { Self.encoded(text, allowing: " ,.:()=") { "&#\($0);" } }
+    // PlantUML also has `&#36;`, but some versions then take a dollar or a backslash for a part of a pattern.
+    func escaped(_ text: String) -> String {
+      Self.encoded(text, allowing: " ,.:()=") { code in
+        let digits = String(code, radix: 16, uppercase: true)
+        return "<U+\(String(repeating: "0", count: max(0, 4 - digits.count)))\(digits)>"
+      }
+    }
     return draw(
       head: ["@startuml"], participant: { "participant \"\(escaped($1))\" as p\($0)" },
       note: { "note over \($0.map { "p\($0)" }.joined(separator: ", ")) : \(escaped($1))" },
@@ -52,11 +58,12 @@ extension Report.Trace {
     return lines + endings.map { note(everybody, $0) }
   }
 
-  /// Keeps letters, digits and the allowed characters, and encodes every other character by its code point.
+  /// Keeps letters, digits and the allowed characters, and encodes every other character by its code point. At the
+  /// beginning of a text, the allowed characters can be markup too.
   private static func encoded(_ text: String, allowing allowed: String, _ code: (UInt32) -> String) -> String {
-    text.visible().unicodeScalars.map { scalar in
-      scalar.properties.isAlphabetic || scalar.properties.numericType != nil || allowed.unicodeScalars.contains(scalar)
-        ? String(scalar) : code(scalar.value)
+    text.visible().unicodeScalars.enumerated().map { index, scalar in
+      scalar.properties.isAlphabetic || scalar.properties.numericType != nil
+        || index > 0 && allowed.unicodeScalars.contains(scalar) ? String(scalar) : code(scalar.value)
     }.joined()
   }
 

@@ -25,7 +25,8 @@ extension Exhibit {
 extension String {
   fileprivate var swiftLiteral: String {
     let text = unicodeScalars.map {
-      $0.properties.generalCategory == .control || $0.isASCII && "\"\\".unicodeScalars.contains($0)
+      [.control, .lineSeparator, .paragraphSeparator].contains($0.properties.generalCategory)
+        || $0.properties.isBidiControl || $0.isASCII && "\"\\".unicodeScalars.contains($0)
         ? $0.escaped(asASCII: true) : String($0)
     }
     return "\"\(text.joined())\""

@@ -1,71 +1,89 @@
 import DistCheckReporting
 
-extension Exhibit {
-  /// The Informal Trace Format of Apalache and Quint (Apalache's ADR 15).
-  ///
-  /// Each part of the state is a variable, and so is the action, by the name that Quint gives it. Values inside messages and
-  /// elements are records and lists, whatever they are in the specification.
-  var itf: JSON {
-    let names = trace.steps.first?.state.members.map(\.key) ?? []
-    let states = trace.steps.filter { !$0.state.isNull }.enumerated().map { index, step -> JSON in
-      var lines = step.lines[...]
-      let meta = JSON.object(["index": .integer(index), "step": .string(step.title)])
-      let variables = step.state.members.map { member in
-        JSON.Member(key: member.key, value: Self.typed(member.value, at: member.key, &lines))
-      }
-      return .object(
-        [.init(key: "#meta", value: meta), .init(key: Self.action, value: .string(step.action ?? "init"))] + variables)
-    }
-    let meta = JSON.object([
-      "format": "ITF", "format-description": "https://apalache-mc.org/docs/adr/015adr-trace.html",
-      "source": .string(specification), "description": .string("distcheck: \(model): \(title)"),
-    ])
-    let document = JSON.object([
-      "#meta": meta, "vars": .array([.string(Self.action)] + names.map { .string($0) }), "states": .array(states),
-    ])
-    return trace.loop.map { document.with("loop", .integer($0)) } ?? document
-  }
+/// The Informal Trace Format of Apalache and Quint (Apalache's ADR 15).
+///
+/// Each part of the state is a variable, and so is the action, by the name that Quint gives it. The form of a value follows
+/// from its type, so a variable has one form in all states.
+struct InformalTrace {
+  /// Whether the fields of records get names that Python allows. The reader itf-py makes named tuples of records.
+  var usesPythonNames = false
 
   private static let action = "mbt::actionTaken"
 
-  /// - Parameter lines: The state as text from this part on; those of the part are taken away. They tell sets from lists, and
-  ///   maps from records.
-  private static func typed(_ value: JSON, at path: String, _ lines: inout ArraySlice<Report.Line>) -> JSON {
-    guard case .object(let members) = value, let line = lines.first, line.path != path else {
-      return typed(value, isSet: lines.popFirst()?.text.hasPrefix("{") ?? false)
+  func json(of exhibit: Exhibit) -> JSON {
+    let trace = exhibit.trace
+    let states = trace.steps.filter { !$0.state.isNull }.enumerated().map { index, step -> JSON in
+      let meta = JSON.object(["index": .integer(index), "step": .string(step.title)])
+      return .object(
+        [.init(key: "#meta", value: meta), .init(key: Self.action, value: .string(step.action ?? "init"))]
+          + members(step.state.members, trace.shape["record"], naming: Self.unreserved))
     }
-    guard line.path.dropFirst(path.count).first == "[" else {
-      return .object(members.map { .init(key: $0.key, value: typed($0.value, at: "\(path).\($0.key)", &lines)) })
-    }
-    let pairs = members.map { member -> JSON in
-      let key: JSON = Int(member.key).map { .object(["#bigint": .string("\($0)")]) } ?? .string(member.key)
-      return .array([key, typed(member.value, at: entry(of: path, in: lines), &lines)])
-    }
-    return .object(["#map": .array(pairs)])
+    let meta = JSON.object([
+      "format": "ITF", "format-description": "https://apalache-mc.org/docs/adr/015adr-trace.html",
+      "source": .string(exhibit.specification), "description": .string("distcheck: \(exhibit.model): \(exhibit.title)"),
+    ])
+    let names = [Self.action] + (trace.steps.first?.state.members ?? []).map { Self.unreserved($0.key) }
+    let document = JSON.object(["#meta": meta, "vars": .array(names.map { .string($0) }), "states": .array(states)])
+    return trace.loop.map { document.with("loop", .integer($0)) } ?? document
   }
 
-  /// The path of the entry that comes next: `phase[rm1]` of `phase`.
-  private static func entry(of path: String, in lines: ArraySlice<Report.Line>) -> String {
-    var (entry, depth) = (path, 0)
-    for character in (lines.first?.path ?? "").dropFirst(path.count) {
-      entry.append(character)
-      depth += character == "[" ? 1 : character == "]" ? -1 : 0
-      if depth == 0 { break }
+  /// - Parameter shape: See `Report.Trace.shape`. Without one, objects become records and arrays become lists.
+  private func typed(_ value: JSON, _ shape: JSON) -> JSON {
+    if case let wrapped = shape["optional"], !wrapped.isNull {
+      return value.isNull ? .object(["case": "none"]) : .object(["case": "some", "value": typed(value, wrapped)])
     }
-    return entry
-  }
-
-  /// A value whose text is a single line.
-  private static func typed(_ value: JSON, isSet: Bool = false) -> JSON {
+    if !shape["cases"].isNull {
+      guard let name = value["case"].string else { return .object(["case": value]) }
+      let payload = shape["cases"][name]
+      return record(
+        value, payload["record"].isNull || isPacket(value) ? .object(["value": payload]) : payload["record"])
+    }
     switch value {
-    case .integer(let integer): return .object(["#bigint": .string("\(integer)")])
+    case .integer(let integer): return shape == "text" ? .string("\(integer)") : Self.bigint("\(integer)")
+    // An unsigned integer of 64 bits can be too large for the JSON of a state.
+    case .string(let text) where shape == "integer" && UInt64(text) != nil: return Self.bigint(text)
+    // A shown value whose code has failed.
+    case .string(let text) where ![.null, "plain", "text"].contains(shape):
+      return .object(["#unserializable": .string(text)])
     case .null: return "nil"
-    case .array(let elements):
-      let values = elements.map { typed($0) }
-      let isBag = values.indices.contains { values[..<$0].contains(values[$0]) }
-      return isSet && !isBag ? .object(["#set": .array(values)]) : .array(values)
-    case .object(let members): return .object(members.map { .init(key: $0.key, value: typed($0.value)) })
+    case .array(let elements) where shape["set"].isNull: return .array(elements.map { typed($0, shape["list"]) })
+    case .array(let elements): return .object(["#set": .array(elements.map { typed($0, shape["set"]) })])
+    case .object where shape["map"].isNull: return record(value, shape["record"])
+    case .object(let entries):
+      let pairs = zip(shape["keys"].array, entries).map {
+        JSON.array([typed($0, shape["key"]), typed($1.value, shape["map"])])
+      }
+      return .object(["#map": .array(pairs)])
     case .boolean, .number, .string: return value
     }
   }
+
+  /// The fields of a payload stand beside `case`, but a packet is one value.
+  private func isPacket(_ variant: JSON) -> Bool { variant["value"].members.map(\.key) == ["from", "to", "body"] }
+
+  private static func bigint(_ digits: String) -> JSON { .object(["#bigint": .string(digits)]) }
+
+  private func record(_ value: JSON, _ fields: JSON) -> JSON {
+    .object(members(value.members, fields, naming: usesPythonNames ? Self.pythonName : Self.unreserved))
+  }
+
+  private func members(_ members: [JSON.Member], _ fields: JSON, naming name: (String) -> String) -> [JSON.Member] {
+    members.map { JSON.Member(key: name($0.key), value: typed($0.value, fields[$0.key])) }
+  }
+
+  /// The format keeps names that begin with `#` to itself.
+  private static func unreserved(_ name: String) -> String { name.utf8.first == UInt8(ascii: "#") ? "_\(name)" : name }
+
+  private static func pythonName(_ name: String) -> String {
+    let word = String(name.unicodeScalars.map { $0.properties.isXIDContinue ? Character($0) : "_" })
+    // itf-py takes a record of `tag` and `value` for a variant.
+    if pythonKeywords.contains(word[...]) || word == "tag" { return word + "_" }
+    return word.unicodeScalars.first?.properties.isXIDStart ?? false ? word : "field" + word
+  }
+
+  private static let pythonKeywords = Set(
+    """
+    False None True and as assert async await break class continue def del elif else except finally for from global if \
+    import in is lambda nonlocal not or pass raise return try while with yield
+    """.split(separator: " "))
 }

@@ -26,6 +26,7 @@ extension Report.Trace {
 
   /// A name without spaces.
   private static func host(_ name: String) -> String {
-    String(name.visible().map { $0.isWhitespace ? "_" : $0 })
+    // The `\s` of JavaScript also matches U+FEFF.
+    name.visible().unicodeScalars.map { $0.properties.isWhitespace || $0 == "\u{FEFF}" ? "_" : String($0) }.joined()
   }
 }

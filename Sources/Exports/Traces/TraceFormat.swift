@@ -3,6 +3,9 @@ import DistCheckReporting
 /// A form in which one execution can be written.
 public enum TraceFormat: String, CaseIterable, Sendable {
   case text, json, itf, mermaid, plantuml, shiviz, dot, markdown, scenario
+  case itfForPython = "itf-py"
+
+  package var isJSON: Bool { [.json, .itf, .itfForPython].contains(self) }
 
   /// The execution as text that ends with a line feed.
   public func text(_ exhibit: Exhibit) -> String {
@@ -10,7 +13,7 @@ public enum TraceFormat: String, CaseIterable, Sendable {
       switch self {
       case .text: exhibit.trace.text(.plain).map { $0.visible() }
       case .json: [exhibit.trace.published.json.description]
-      case .itf: [exhibit.itf.description]
+      case .itf, .itfForPython: [InformalTrace(usesPythonNames: self == .itfForPython).json(of: exhibit).description]
       case .mermaid: exhibit.trace.mermaid
       case .plantuml: exhibit.trace.plantUML
       case .shiviz: exhibit.trace.shiViz

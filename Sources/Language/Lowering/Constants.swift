@@ -1,4 +1,3 @@
-@_spi(Reflection) import Swift
 import DistCheckCore
 
 /// A stored property of a specification: a constant that a model, or `-D`, gives a value.
@@ -9,14 +8,9 @@ package struct Constant {
 
   /// The constants of a type, in the order of their declaration. Properties whose type is not finite are left out.
   package static func all(of type: Any.Type) -> [Constant] {
-    var constants: [Constant] = []
-    _ = _forEachField(of: type, options: []) { name, offset, type, _ in
-      if let layout = try? Layout.of(type) {
-        constants.append(Constant(name: String(cString: name), offset: offset, layout: layout))
-      }
-      return true
+    StoredProperty.all(of: type).compactMap { property in
+      (try? Layout.of(property.type)).map { Constant(name: property.name, offset: property.offset, layout: $0) }
     }
-    return constants
   }
 
   package func value(in specification: UnsafeRawPointer) -> Value { layout.value(at: specification + offset) }

@@ -1,4 +1,3 @@
-@_spi(Reflection) import Swift
 import DistCheckCore
 
 extension Layout {
@@ -43,14 +42,8 @@ extension Layout {
   }
 
   private static func record(_ type: Any.Type) throws(LayoutError) -> Layout {
-    var fields: [(name: String, offset: Int, type: Any.Type)] = []
-    let isComplete = _forEachField(of: type, options: []) { name, offset, type, _ in
-      fields.append((String(cString: name), offset, type))
-      return true
-    }
-    guard isComplete else { throw LayoutError("\(type) has a field whose type Swift does not tell") }
     var described: [Field] = []
-    for field in fields {
+    for field in StoredProperty.all(of: type) {
       do {
         let name = field.name.hasPrefix(".") ? "" : field.name  // elements of a tuple without labels: .0, .1
         let layout = try of(field.type)

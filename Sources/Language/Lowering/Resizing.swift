@@ -1,22 +1,4 @@
-@_spi(Reflection) import Swift
 import DistCheckCore
-
-/// A stored property of a specification, whatever its type.
-package struct StoredProperty {
-  package var name: String
-  var offset: Int
-  var type: Any.Type
-
-  /// Those of a struct or a tuple, in the order of their declaration.
-  package static func all(of type: Any.Type) -> [StoredProperty] {
-    var properties: [StoredProperty] = []
-    _ = _forEachField(of: type, options: []) { name, offset, type, _ in
-      properties.append(StoredProperty(name: String(cString: name), offset: offset, type: type))
-      return true
-    }
-    return properties
-  }
-}
 
 /// What is given to constants beyond what the model itself gives them.
 @usableFromInline

@@ -9,7 +9,9 @@ import DistCheckCore
 public func Show<State: BitwiseCopyable, Shown: BitwiseCopyable>(
   _ name: String, file: String = #fileID, line: Int = #line, value: @escaping (borrowing State) -> Shown
 ) -> Property<State> {
-  Property(name, file, line, showing: { Value(shown: value($0.assumingMemoryBound(to: State.self).pointee)) })
+  Property(name, file, line, showing: Shown.self) {
+    Value(shown: value($0.assumingMemoryBound(to: State.self).pointee))
+  }
 }
 
 /// The same as a text.
@@ -17,7 +19,7 @@ public func Show<State: BitwiseCopyable, Shown: BitwiseCopyable>(
 public func Show<State: BitwiseCopyable>(
   _ name: String, file: String = #fileID, line: Int = #line, text: @escaping (borrowing State) -> String
 ) -> Property<State> {
-  Property(name, file, line, showing: { .name(text($0.assumingMemoryBound(to: State.self).pointee)) })
+  Property(name, file, line, showing: String.self) { .name(text($0.assumingMemoryBound(to: State.self).pointee)) }
 }
 
 extension Value {

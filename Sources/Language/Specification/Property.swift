@@ -12,7 +12,7 @@ public struct Property<State: BitwiseCopyable> {
     case formula(Formula<State>)
     case refinement(RefinementClaim)
     /// Nothing is claimed: a value that traces show.
-    case view((UnsafeRawPointer) -> Value)
+    case view((UnsafeRawPointer) -> Value, Any.Type)
     /// The claim that some states behave alike, which a search relies on.
     case representative((UnsafeMutableRawPointer) -> Void)
     case quantity(QuantityTable)
@@ -41,8 +41,10 @@ public struct Property<State: BitwiseCopyable> {
   }
 
   @usableFromInline @inline(never)
-  init(_ name: String, _ file: String, _ line: Int, showing value: @escaping (UnsafeRawPointer) -> Value) {
-    (self.name, location, claim) = (name, SourceLocation(file: file, line: line), .view(value))
+  init(
+    _ name: String, _ file: String, _ line: Int, showing type: Any.Type, _ value: @escaping (UnsafeRawPointer) -> Value
+  ) {
+    (self.name, location, claim) = (name, SourceLocation(file: file, line: line), .view(value, type))
     isStrengthening = false
   }
 
@@ -73,7 +75,10 @@ public struct Property<State: BitwiseCopyable> {
 
   /// What it adds to the state in traces, if it is that.
   var view: StateView? {
-    if case .view(let value) = claim { StateView(name: name, value: value) } else { nil }
+    guard case .view(let value, let type) = claim else { return nil }
+    var view = StateView(name: name, value: value)
+    ignoringFaults { view.layout = try? Layout.of(type) }
+    return view
   }
 
   /// The property with its type erased.

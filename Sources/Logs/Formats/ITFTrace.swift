@@ -59,8 +59,13 @@ struct ITFTrace {
       switch fields[0].name {
       case "#bigint":
         let digits = try fields[0].value.string
-        guard let integer = Int(digits) else { throw fields[0].value.error("\(digits) is not an integer of 64 bits") }
-        return writer.literal("\(integer)")
+        let magnitude = digits.utf8.dropFirst(digits.hasPrefix("-") ? 1 : 0)
+        guard !magnitude.isEmpty, magnitude.allSatisfy({ (0x30...0x39).contains($0) }) else {
+          throw fields[0].value.error("\(digits) is not an integer")
+        }
+        // JSON has integers of any size, but no leading zeros.
+        return writer.literal(
+          Int(digits).map { "\($0)" } ?? String(digits.prefix { $0 == "-" } + digits.drop { $0 == "-" || $0 == "0" }))
       case "#tup", "#set": return try writeArray(try fields[0].value.elements, to: &writer)
       case "#map": return try writeMap(fields[0].value, to: &writer)
       case "#unserializable": throw fields[0].value.error("the trace does not hold this value")

@@ -1,10 +1,4 @@
-#if canImport(Glibc)
-  import Glibc
-#elseif canImport(Musl)
-  import Musl
-#else
-  import Darwin
-#endif
+import DistCheckSystem
 
 /// Bytes as they come: from a file, or from another source that is decompressed or decoded.
 protocol ByteSource: AnyObject {

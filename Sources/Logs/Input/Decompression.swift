@@ -1,10 +1,4 @@
-#if canImport(Glibc)
-  import Glibc
-#elseif canImport(Musl)
-  import Musl
-#else
-  import Darwin
-#endif
+import DistCheckSystem
 
 /// A compressed source, as the system's `gzip`, `zstd`, `xz` or `bzip2` decompresses it.
 final class Decompression: ByteSource {
@@ -35,11 +29,7 @@ final class Decompression: ByteSource {
     let (inputs, outputs) = (try Self.makePipe(), try Self.makePipe())
     (input, inputEnd, output) = (inputs.write, inputs.read, outputs.read)
     for end in [inputs.write, outputs.read] { _ = fcntl(end.number, F_SETFL, O_NONBLOCK) }
-    #if canImport(Darwin)
-      var actions: posix_spawn_file_actions_t?
-    #else
-      var actions = posix_spawn_file_actions_t()
-    #endif
+    var actions = uninitializedSpawnActions()
     posix_spawn_file_actions_init(&actions)
     defer { posix_spawn_file_actions_destroy(&actions) }
     posix_spawn_file_actions_adddup2(&actions, inputs.read.number, 0)

@@ -1,8 +1,4 @@
-#if canImport(Glibc)
-  import Glibc
-#else
-  import Darwin
-#endif
+import DistCheckSystem
 
 enum Demangling {
   private typealias Demangle =
@@ -11,7 +7,7 @@ enum Demangling {
 
   /// The name of a function as its source has it, without its parameters.
   static func name(of symbol: String) -> String {
-    guard let function = dlsym(nil, "swift_demangle"),
+    guard let function = loadedSymbol("swift_demangle"),
       let text = unsafeBitCast(function, to: Demangle.self)(symbol, symbol.utf8.count, nil, nil, 0)
     else { return symbol }
     defer { free(text) }

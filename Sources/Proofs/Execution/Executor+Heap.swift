@@ -35,7 +35,7 @@ extension Executor {
     // Fewer than 64 elements are sorted in one run.
     case "$ss22_minimumMergeRunLengthyS2iF" where terms.value(try term(0)) == nil:
       return isExcluded(terms.less(terms.constant(63, 64), try term(0))) ? call.arguments[0] : nil
-    case "malloc_usable_size":
+    case "malloc_usable_size", "malloc_size":
       let sizes = try targets(of: try term(0), size: 0, memory, location).map { target in
         (target.isChosen, terms.constant(UInt64(room(at: target.address, memory) ?? 0), 64))
       }

@@ -1,8 +1,4 @@
-#if canImport(Glibc)
-  import Glibc
-#else
-  import Darwin
-#endif
+import DistCheckSystem
 
 /// What a register holds: a number, or several.
 indirect enum SymbolicValue: Equatable {

@@ -1,10 +1,4 @@
-#if canImport(Glibc)
-  import Glibc
-#elseif canImport(Musl)
-  import Musl
-#else
-  import Darwin
-#endif
+import DistCheckSystem
 
 /// The library of Z3, if there is one on this machine.
 ///
@@ -74,6 +68,7 @@ public enum SolverLibrary {
     ]
     return chosen.flatMap { libraries(among: files(in: $0)) } + libraries(among: cachedFiles)
       + system.flatMap { libraries(among: files(in: $0)) } + ["libz3.so.4", "libz3.so", "libz3.dylib"]
+      + ["/opt/homebrew", "/usr/local", "/opt/local"].map { "\($0)/lib/libz3.dylib" }
   }
 
   /// The paths that are named as Z3's library is, the highest version first.

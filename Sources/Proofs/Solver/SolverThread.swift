@@ -1,5 +1,6 @@
 import DistCheckCore
 import DistCheckRuntime
+import DistCheckSystem
 import Synchronization
 
 /// The solver's own thread: Z3 reads and simplifies for seconds without checking whether it was interrupted, and is left behind then.

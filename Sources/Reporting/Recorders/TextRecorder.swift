@@ -110,7 +110,7 @@ public final class TextRecorder: Recorder {
     guard let trace = report.counterexample else { return }
     if report.expectation.isMet && !context.isChosen {
       let states = "\(trace.length) \(trace.length == 1 ? "state" : "states")"
-      return write("    in \(states); shown by --model \"\(report.model)\"")
+      return write("    in \(states); shown by --model \(report.model.shellName)")
     }
     show(
       trace, report.fault, of: report.specification, context, remarks: report.exclusions(style) + report.refusal(style))
@@ -167,7 +167,7 @@ public final class TextRecorder: Recorder {
     if options.showsCoverage { write(report.statistics(), indent: 4) }
     guard let shortening = report.shortening(), let trace = report.counterexample else { return }
     if report.expectation.isMet && !context.isChosen {
-      return write("    \(shortening); shown by --model \"\(report.model)\"")
+      return write("    \(shortening); shown by --model \(report.model.shellName)")
     }
     write("    \(shortening)")
     show(trace, report.fault, of: report.specification, context)

@@ -1,10 +1,4 @@
-#if canImport(Glibc)
-  import Glibc
-#elseif canImport(Musl)
-  import Musl
-#else
-  import Darwin
-#endif
+import DistCheckSystem
 
 /// A file of arrays, each behind its length, as they lie in memory. Only the build that wrote it can read it.
 package final class ArrayFile {

@@ -1,10 +1,4 @@
-#if canImport(Glibc)
-  import Glibc
-#elseif canImport(Musl)
-  import Musl
-#else
-  import Darwin
-#endif
+import DistCheckSystem
 
 /// A file of 64-bit words, written at its end and read anywhere.
 ///
@@ -46,7 +40,8 @@ package final class WordFile {
   package init(creating path: String, header: Header? = nil, isNameless: Bool = false) throws(FileError) {
     self.path = path
     headerBytes = header == nil ? 0 : Header.words * 8
-    if header != nil { Self.removeUseless(path) }
+    // A search that was killed before it had a checkpoint has left nothing of use.
+    if header != nil { Self.remove(path) { _, isClaimed in !isClaimed } }
     descriptor = openFile(path, O_RDWR | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, 0o644)
     guard descriptor >= 0 else {
       throw errno == EEXIST
@@ -62,15 +57,17 @@ package final class WordFile {
   /// From now on a checkpoint knows of the file.
   package func claim() throws(FileError) { try write([1], at: Header.claimOffset) }
 
-  /// Removes what a search has left behind that was killed before it had a checkpoint, be it before the first word.
-  private static func removeUseless(_ path: String) {
+  /// Removes a file of ours that has a header and meets a condition, or that was left before its first word.
+  static func remove(_ path: String, if condition: (Header, _ isClaimed: Bool) -> Bool) {
     let descriptor = openFile(path, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC, 0)
     guard descriptor >= 0 else { return }
     defer { close(descriptor) }
     var status = stat()
     var words: (UInt64, UInt64, UInt64) = (0, 0, 0)
     guard fstat(descriptor, &status) == 0, status.st_mode & S_IFMT == S_IFREG, status.st_uid == geteuid(),
-      status.st_size == 0 || pread(descriptor, &words, 24, 0) == 24 && words.0 == Header.magic && words.2 == 0
+      status.st_size == 0
+        || pread(descriptor, &words, 24, 0) == 24 && words.0 == Header.magic
+          && condition(Header(search: words.1), words.2 != 0)
     else { return }
     unlink(path)
   }

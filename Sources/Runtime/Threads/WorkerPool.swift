@@ -1,4 +1,5 @@
 internal import CDistCheckEngine
+import DistCheckSystem
 
 /// Threads that work on the same thing: all begin it together, and it is done when the last one is.
 ///

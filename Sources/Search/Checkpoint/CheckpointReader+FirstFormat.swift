@@ -1,12 +1,5 @@
 import DistCheckRuntime
-
-#if canImport(Glibc)
-  import Glibc
-#elseif canImport(Musl)
-  import Musl
-#else
-  import Darwin
-#endif
+import DistCheckSystem
 
 extension CheckpointReader {
   /// Makes room for a new search in the spill folder of a checkpoint of format 1, whose notes have been read.

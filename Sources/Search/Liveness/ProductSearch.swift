@@ -1,15 +1,8 @@
 internal import CDistCheckEngine
 import DistCheckCore
 import DistCheckRuntime
+import DistCheckSystem
 import DistCheckTemporal
-
-#if canImport(Glibc)
-  import Glibc
-#elseif canImport(Musl)
-  import Musl
-#else
-  import Darwin
-#endif
 
 /// Looks for behaviours that are fair and violate a property: cycles of the product of the stored states with the
 /// automaton of the violation, and states in which one may stop.

@@ -1,10 +1,4 @@
-#if canImport(Glibc)
-  import Glibc
-#elseif canImport(Musl)
-  import Musl
-#else
-  import Darwin
-#endif
+import DistCheckSystem
 
 /// An array that grows without being copied, and that a fault of the specification can leave by a jump.
 struct Column<Element: BitwiseCopyable> {

@@ -2,6 +2,7 @@ internal import CDistCheckEngine
 import DistCheckCore
 import DistCheckRuntime
 import DistCheckSymmetry
+import DistCheckSystem
 
 /// Explores a system for its quantities, and keeps every transition, which the store of a search does not.
 ///
@@ -19,9 +20,11 @@ package final class MarkovSearch {
   private let onProgress: ((Progress) -> Void)?
   private let deadline: ContinuousClock.Instant?
 
-  /// - Parameter statesAtOnce: The most states that a thread expands between two rendezvous.
+  /// The most states that a thread expands between two rendezvous.
+  private static let statesAtOnce = 2048
+
   package init(
-    _ given: TransitionSystem, bounds: Bounds, threads: Int?, statesAtOnce: Int = 2048,
+    _ given: TransitionSystem, bounds: Bounds, threads: Int?,
     onProgress: ((Progress) -> Void)? = nil
   ) {
     var system = given
@@ -32,10 +35,10 @@ package final class MarkovSearch {
       if system.actions.contains(where: { $0.fairness.scope != .action }) { system.isSymmetric = false }
     }
     (whole, self.bounds, deadline) = (system, bounds, bounds.timeout.map { .now + $0 })
-    (self.threads, self.onProgress) = (threads ?? Int(ce_processors()), onProgress)
+    (self.threads, self.onProgress) = (threads ?? Machine.processors, onProgress)
     let pool = WorkerPool(count: self.threads)
     graph = Self.emptyGraph(of: system)
-    while let failure = explore(pool, statesAtOnce) {
+    while let failure = explore(pool) {
       switch whole.erasure?.learn(from: failure.fault, isOfAction: failure.action != nil) {
       case .learned?: graph = Self.emptyGraph(of: whole)
       default:
@@ -68,7 +71,7 @@ package final class MarkovSearch {
   }
 
   /// - Returns: What has failed.
-  private func explore(_ pool: WorkerPool, _ statesAtOnce: Int) -> CheckResult.Fault? {
+  private func explore(_ pool: WorkerPool) -> CheckResult.Fault? {
     let (graph, states) = (graph, graph.states)
     let recorders = (0..<pool.count).map { _ in ChoiceRecorder(graph.system, graph.parts) }
     let faults = UnsafeMutableBufferPointer<SpecificationFault?>.allocate(capacity: pool.count)
@@ -116,7 +119,10 @@ package final class MarkovSearch {
         if let (rated, plain) = graph.append(recorder) { return mixture(rated, plain) }
       }
       share = max(
-        1, min(statesAtOnce, 2 * share, 8 * statesAtOnce * recorders[0].rows.count / (recorders[0].weights.count + 1)))
+        1,
+        min(
+          Self.statesAtOnce, 2 * share,
+          8 * Self.statesAtOnce * recorders[0].rows.count / (recorders[0].weights.count + 1)))
       while whole.isSymmetric && nextSample < graph.exploredCount {
         if let fault = asymmetry(near: nextSample, recorders[0]) { return fault }
         nextSample += 1 + nextSample / 16

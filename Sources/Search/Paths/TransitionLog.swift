@@ -1,14 +1,7 @@
 import DistCheckCore
 import DistCheckRuntime
 import DistCheckSymmetry
-
-#if canImport(Glibc)
-  import Glibc
-#elseif canImport(Musl)
-  import Musl
-#else
-  import Darwin
-#endif
+import DistCheckSystem
 
 /// How each state of a lossy search was reached: 16 bytes a state on disk, as the states themselves are gone.
 ///

@@ -1,13 +1,6 @@
 import DistCheckCore
 import DistCheckRuntime
-
-#if canImport(Glibc)
-  import Glibc
-#elseif canImport(Musl)
-  import Musl
-#else
-  import Darwin
-#endif
+import DistCheckSystem
 
 /// The first states of a system in a fixed order, with hashes of all that is said of them: what two builds of a
 /// specification have to agree on.
@@ -134,19 +127,9 @@ enum Stopwatch {
     }
     hasExpired = false
     isRunning = true
-    set(seconds)
+    setProcessorAlarm(seconds: seconds)
     body()
     isRunning = false
-    set(0)
-  }
-
-  private static func set(_ seconds: Int) {
-    var timer = itimerval()
-    timer.it_value.tv_sec = seconds
-    #if canImport(Glibc)
-      setitimer(__itimer_which_t(ITIMER_VIRTUAL.rawValue), &timer, nil)
-    #else
-      setitimer(ITIMER_VIRTUAL, &timer, nil)
-    #endif
+    setProcessorAlarm(seconds: 0)
   }
 }

@@ -1,13 +1,6 @@
 import DistCheckCore
 import DistCheckRuntime
-
-#if canImport(Glibc)
-  import Glibc
-#elseif canImport(Musl)
-  import Musl
-#else
-  import Darwin
-#endif
+import DistCheckSystem
 
 /// Whether what a specification says of a state depends on the state alone: states are evaluated again, in every search a
 /// sample, in the self-check all.

@@ -1,13 +1,6 @@
 import DistCheckCore
 import DistCheckRuntime
-
-#if canImport(Glibc)
-  import Glibc
-#elseif canImport(Musl)
-  import Musl
-#else
-  import Darwin
-#endif
+import DistCheckSystem
 
 /// What does not fit in memory, on disk.
 ///

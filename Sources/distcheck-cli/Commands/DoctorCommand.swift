@@ -3,6 +3,7 @@ import DistCheckCore
 import DistCheckDriver
 import DistCheckReporting
 import DistCheckProofs
+import DistCheckSystem
 import Foundation
 
 /// `distcheck doctor`: what this machine has of what distcheck needs, or can use.
@@ -46,14 +47,13 @@ struct DoctorCommand: AsyncParsableCommand {
 
   private var compiler: Finding {
     get async {
-      guard let toolchain = try? Toolchain.shared.get() else {
+      guard let compiler = Toolchain.find("swiftc") else {
         return Finding(name: "compiler", text: "swiftc is not on PATH: specifications need it", isMissing: true)
       }
-      let result = try? await ChildProcess(toolchain.compiler.path, ["--version"]).run()
-      let version = result?.output.split(separator: "\n").first
-      return Finding(
-        name: "compiler",
-        text: "\(version ?? "of unknown version"), \(toolchain.compiler.path): compiles specifications")
+      guard let toolchain = try? Toolchain.shared.get() else { return Finding(name: "compiler", text: compiler.path) }
+      if let mismatch = await toolchain.mismatch { return Finding(name: "compiler", text: mismatch, isMissing: true) }
+      let version = await toolchain.version ?? "of unknown version"
+      return Finding(name: "compiler", text: "\(version), \(toolchain.compiler.path): compiles specifications")
     }
   }
 
@@ -76,16 +76,12 @@ struct DoctorCommand: AsyncParsableCommand {
   }
 
   private var processors: Finding {
-    Finding(name: "processors", text: "\(ProcessInfo.processInfo.activeProcessorCount): threads of a search")
+    Finding(name: "processors", text: "\(Machine.processors): threads of a search")
   }
 
   private var optimizer: Finding {
     guard let toolchain = try? Toolchain.shared.get(), let tool = toolchain.optimizer else {
-      #if os(Linux)
-        let reason = "clang is not beside swiftc"
-      #else
-        let reason = "used on Linux only"
-      #endif
+      let reason = Platform.hasMatchingLLVM ? "clang is not beside swiftc" : "used on Linux only"
       return Finding(
         name: "optimizer", text: "\(reason): searches can take twice as long", isMissing: true, isNeeded: false)
     }
@@ -106,7 +102,7 @@ struct DoctorCommand: AsyncParsableCommand {
       let result = try? await ChildProcess("dot", ["-V"]).run()
       guard let result, result.isSuccess else {
         return Finding(
-          name: "Graphviz", text: "not found: distcheck graph -o FILE.svg needs it; apt-get install graphviz",
+          name: "Graphviz", text: "not found: distcheck graph -o FILE.svg needs it; \(Platform.installGraphviz)",
           isMissing: true, isNeeded: false)
       }
       let version = result.errors.firstMatch(of: /\d+(\.\d+)+/).map { "\($0.0)" } ?? "of unknown version"
@@ -119,7 +115,7 @@ struct DoctorCommand: AsyncParsableCommand {
       return Finding(
         name: "Z3",
         text: SolverLibrary.problem
-          ?? "not found: distcheck prove needs it, --reduce leaves out more with it; apt-get install libz3-4",
+          ?? "not found: distcheck prove needs it, --reduce leaves out more with it; \(Platform.installZ3)",
         isMissing: true, isNeeded: false)
     }
     return Finding(name: "Z3", text: "\(version): for distcheck prove and --reduce")

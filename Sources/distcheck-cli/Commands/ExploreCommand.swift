@@ -2,6 +2,7 @@ import ArgumentParser
 import DistCheckDriver
 import DistCheckMessages
 import DistCheckReporting
+import DistCheckSystem
 import Foundation
 
 /// `distcheck explore`: a model, step by step, by hand.
@@ -54,19 +55,8 @@ struct ExploreCommand: AsyncParsableCommand {
     try await ExplorerServer(choice).run(port: port) { [replay] address in
       let page = address + (replay.map { "#\($0)" } ?? "")
       Terminal.print(page)
-      if !noBrowser { Self.open(page) }
+      // Where there is no browser, the printed address is enough.
+      if !noBrowser, let opener = Platform.opener { ChildProcess(opener, [page]).start() }
     }
-  }
-
-  /// Where there is no browser, the printed address is enough.
-  private static func open(_ page: String) {
-    #if os(macOS)
-      let (tool, arguments) = ("/usr/bin/open", [page])
-    #else
-      let (tool, arguments) = ("/usr/bin/xdg-open", [page])
-      let environment = ProcessInfo.processInfo.environment
-      guard environment["DISPLAY"] != nil || environment["WAYLAND_DISPLAY"] != nil else { return }
-    #endif
-    ChildProcess(tool, arguments).start()
   }
 }

@@ -14,7 +14,7 @@ struct FallaciesCommand: AsyncParsableCommand, TimeLimited {
     discussion: """
       Each fallacy stands for some kinds of faults. These are the actions that the specification marks as such faults and, if the \
       transport is a constant, a network that loses, duplicates and reorders messages. The report also names the fallacies that \
-      the specification does not model (Documentation/Faults.md). Without --model, the first model that is expected to hold is \
+      the specification does not model (distcheck help faults). Without --model, the first model that is expected to hold is \
       checked. The exit code is 12 if something breaks.
       """)
 

@@ -25,7 +25,8 @@ struct GraphCommand: AsyncParsableCommand {
   @Flag(help: "Draw the actions instead: which others each one enables and disables.")
   var actions = false
 
-  @Option(name: [.customShort("o"), .long], help: ArgumentHelp("Write to this file.", valueName: "file"))
+  @Option(
+    name: [.customShort("o"), .long], help: ArgumentHelp("Write to this file.", valueName: "file"), completion: .file())
   var output: String?
 
   private static let formats = ["dot", "svg", "png", "pdf"]
@@ -57,12 +58,23 @@ struct GraphCommand: AsyncParsableCommand {
 
   private func contents(_ text: String) async throws -> Data {
     if format == "dot" { return Data(text.utf8) }
-    let result = try? await ChildProcess("dot", ["-T\(format)"]).run(input: Array(text.utf8))
-    guard let result, result.isSuccess else {
+    let other = "write a .dot file: distcheck graph -o FILE.dot"
+    guard Toolchain.find("dot") != nil else {
+      throw CommandError(.internalFault, "the program dot is not on PATH; install graphviz, or \(other)")
+    }
+    let result: ChildProcess.Result
+    do { result = try await ChildProcess("dot", ["-T\(format)"], role: .disposable).run(input: Array(text.utf8)) } catch
+    {
+      throw CommandError(.internalFault, "the program dot cannot be run: \(error)")
+    }
+    if Interrupts.count > 0 { throw CommandError(.inconclusive, "interrupted while dot was drawing") }
+    let said = result.errors.split(whereSeparator: \.isNewline).first
+    guard result.isSuccess, !result.bytes.isEmpty else {
       throw CommandError(
         .internalFault,
-        "the program dot has not drawn it; install graphviz, or write a .dot file: distcheck graph -o FILE.dot")
+        "the program dot has failed (\(result.ending))\(said.map { ": \($0)" } ?? ""); instead, \(other)")
     }
+    if let said { Terminal.complain("dot says: \(said)") }
     return Data(result.bytes)
   }
 }

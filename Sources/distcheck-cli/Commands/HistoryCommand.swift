@@ -12,13 +12,13 @@ struct HistoryCommand: AsyncParsableCommand, TimeLimited {
     commandName: "history",
     abstract: "Say which consistency models the recorded history of a store satisfies, and why not others.",
     discussion: """
-      Reads histories of Jepsen, Knossos, Elle, Porcupine, Plume and AWDIT, JSON and CSV (Documentation/Histories.md); the \
+      Reads histories of Jepsen, Knossos, Elle, Porcupine, Plume and AWDIT, JSON and CSV (distcheck help histories); the \
       content tells the format. Exit code 0: the models that you named hold, or you named none; 12: one of them is violated; \
       20: there was no answer in time, or the history is empty; 65: it cannot be read, or leaves open how to read it; 75: the \
       type of --object failed.
       """)
 
-  @Argument(help: "Files, which may be compressed. Standard input for \"-\".")
+  @Argument(help: "Files, which may be compressed. Standard input for \"-\".", completion: .file())
   var paths: [String]
 
   @Option(
@@ -34,7 +34,8 @@ struct HistoryCommand: AsyncParsableCommand, TimeLimited {
 
   @Option(
     name: .customLong("svg"),
-    help: ArgumentHelp("Draw each violation, or the history if there is none, into this file.", valueName: "file"))
+    help: ArgumentHelp("Draw each violation, or the history if there is none, into this file.", valueName: "file"),
+    completion: .file())
   var picture: String?
 
   @OptionGroup var timeout: TimeoutOption<Self>

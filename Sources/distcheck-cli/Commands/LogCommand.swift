@@ -44,7 +44,7 @@ struct LogCommand: AsyncParsableCommand, StateLimited {
       seed: seed.choose(), length: length, mutates: mutate,
       tourLimit: tour ? maxStates.count ?? 10_000 : nil)
     _ = try await chosen.runner.ask(chosen.program, .write(chosen.subject, request), about: chosen.model) { event in
-      if case .line(let line) = event { print(line) }
+      if case .line(let line) = event { print(Terminal.harmless(line, isJSON: true)) }
       return ""
     }
   }

@@ -9,11 +9,11 @@ struct MutateCommand: AsyncParsableCommand, TimeLimited {
     abstract: "Change a specification in small ways, and list the changes that no property notices.",
     discussion: """
       Conditions are left out or negated, comparisons and integers are off by one, statements are left out \
-      (Documentation/Mutation.md). Without --model, each change is tried on the models that are expected to hold and have up to \
+      (distcheck help mutation). Without --model, each change is tried on the models that are expected to hold and have up to \
       50,000 states.
       """)
 
-  @Argument(help: "A specification file.")
+  @Argument(help: "A specification file.", completion: .swiftFile)
   var path: String
 
   @OptionGroup var models: ModelsOption

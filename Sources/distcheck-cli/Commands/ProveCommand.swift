@@ -12,8 +12,8 @@ struct ProveCommand: AsyncParsableCommand, TimeLimited {
     discussion: """
       Each action is compiled to a formula, and the solver Z3 says whether a step of it can make an Always false. If so, \
       distcheck looks for the invariants that are missing, or for a run that violates the property. You can also write \
-      invariants that help as Inductive("…") { s in … } (Documentation/Proofs.md). With a range, as in -D nodes=3...8, what \
-      was found for one size is tried at the next. Needs Linux and the library of Z3: apt-get install libz3-4.
+      invariants that help as Inductive("…") { s in … } (distcheck help proofs). With a range, as in -D nodes=3...8, what \
+      was found for one size is tried at the next. Needs the library of Z3: apt-get install libz3-4.
       """)
 
   @OptionGroup var choice: ModelChoice
@@ -29,7 +29,8 @@ struct ProveCommand: AsyncParsableCommand, TimeLimited {
 
   @Option(
     name: .customLong("smt"),
-    help: ArgumentHelp("Write the questions to this file, in SMT-LIB, to ask another solver.", valueName: "file"))
+    help: ArgumentHelp("Write the questions to this file, in SMT-LIB, to ask another solver.", valueName: "file"),
+    completion: .file())
   var queriesFile: String?
 
   @Option(

@@ -56,6 +56,24 @@ struct Exploration: Sendable {
     return report
   }
 
+  /// Checks the model from its initial states, for a minute at most.
+  ///
+  /// - Returns: The verdict, and the token of the counterexample if there is one.
+  func check() async throws -> (lines: [String], token: String?) {
+    var request = Request.Check()
+    request.timeoutMilliseconds = 60_000
+    request.abridgesTraces = true
+    let events = try await chosen.runner.ask(
+      chosen.program, .check(chosen.subject, request), about: chosen.model, deadline: .init(limit: .seconds(60)))
+    guard let report = events.report else {
+      throw CommandError(.internalFault, "the compiled specification gave no report")
+    }
+    let unsolved = report.quantities.isEmpty ? [] : ["quantities are not computed here; distcheck check computes them"]
+    return (
+      [report.headline(.plain), report.counts()] + report.remarks(.plain) + unsolved, report.counterexample?.token
+    )
+  }
+
   /// Why an action is not enabled, or a property is false, at the end of an execution.
   func explain(_ name: String, at token: String) async throws -> ExplanationReport {
     let (ir, program) = try await chosen.code()

@@ -92,7 +92,7 @@ struct ExplorerServer: Sendable {
   // MARK: Questions
 
   private func answer(_ name: String, _ question: JSON) async throws -> JSON {
-    if name == "version" { return .object(["version": .string("\(choice.savedFiles)")]) }
+    if name == "version" { return .object(["version": .string(choice.savedFiles.version)]) }
     var choice = choice
     if let model = question["model"].string, !model.isEmpty { choice.model.model = model }
     if question["constants"] != .null {
@@ -107,6 +107,9 @@ struct ExplorerServer: Sendable {
       let report = try await exploration.explain(question["name"].string ?? "", at: question["token"].string ?? "")
       let lines = report.text(.plain).dropFirst(report.reasons.isEmpty ? 0 : 1)
       return .object(["text": .string(lines.map { $0.drop { $0 == " " } }.joined(separator: "\n"))])
+    case "check":
+      let (lines, token) = try await exploration.check()
+      return .object(["text": .string(lines.map { $0.visible() }.joined(separator: "\n")), "token": JSON(token)])
     case "look":
       var request = Request.Exploring(token: question["token"].string)
       request.titles = question["titles"].array.compactMap(\.string)
@@ -122,8 +125,10 @@ struct ExplorerServer: Sendable {
   private func load(_ text: String, _ choice: Choice) async throws -> JSON {
     var choice = choice
     choice.model.model = nil
-    let token = text.firstMatch(of: /--replay[ =](\S+)/).map { String($0.1) }
-    if token != nil { choice.model.constants.settings = text.matches(of: /-D (\S+=\S+)/).map { String($0.1) } }
+    let words = text.shellWords
+    func values(of option: String) -> [String] { zip(words, words.dropFirst()).filter { $0.0 == option }.map(\.1) }
+    let token = values(of: "--replay").first ?? text.firstMatch(of: /--replay=(\S+)/).map { String($0.1) }
+    if token != nil { choice.model.constants.settings = values(of: "-D") }
     let found = token ?? text.trimmingCharacters(in: .whitespacesAndNewlines)
     let model = try await Exploration(choice.model, faults: choice.faults).model(of: found)
     return .object([

@@ -16,7 +16,9 @@ struct TerminalExplorer {
     "b          go one step back",
     "r [COUNT]  take random steps",
     "f NAME     go on to a state that violates this property, or satisfies what it seeks",
-    "f FIELD == VALUE   go on to a state in which that is so; also != < > <= >= contains, joined by &&",
+    "f CONDITION  go on to a state in which it is true, such as: phase[n0] == .busy || votes.count > 1",
+    "p          say which properties are true in this state",
+    "c          check the model, and go to the end of its counterexample",
     "w          say what would let each action happen that is not enabled",
     "w NAME     say why this action is not enabled, or this property is false",
     "s          show the whole state",
@@ -73,6 +75,18 @@ struct TerminalExplorer {
     case "w":
       let report = try await exploration.explain(argument, at: current.trace.token)
       for line in report.text(style).dropFirst(report.reasons.isEmpty ? 0 : 1) { Terminal.print(line) }
+    case "p":
+      for truth in current.truths {
+        let line = "  \(truth.name): \(truth.value.rawValue)"
+        Terminal.print(truth.value == .violated ? style.red(line) : line)
+      }
+    case "c":
+      let (lines, token) = try await exploration.check()
+      lines.forEach(Terminal.print)
+      guard let token else { return }
+      history.append(try await exploration.look(Request.Exploring(token: token)))
+      for line in history.last!.trace.text(style, isFull: false) { Terminal.print("  \(line)") }
+      showSteps()
     case "s": showState()
     case "t": for line in current.trace.text(style, isFull: false) { Terminal.print("  \(line)") }
     case "i":
@@ -88,7 +102,7 @@ struct TerminalExplorer {
   private mutating func go(_ request: Request.Exploring) async throws {
     let report = try await exploration.look(request)
     switch report.search {
-    case .impossible: return Terminal.print("no state after this one is such")
+    case .impossible: return Terminal.print("no state after this one is such, within the bounds of the model")
     case .undecided: return Terminal.print("none was found in time")
     case .found, nil: break
     }

@@ -5,10 +5,10 @@ import Foundation
 
 /// One model of one specification, as the command line names it.
 struct ModelChoice: ParsableArguments {
-  @Argument(help: "A specification file.")
+  @Argument(help: "A specification file.", completion: .swiftFile)
   var path: String
 
-  @Option(name: .customLong("model"), help: "The model with this name. (default: the first)")
+  @Option(name: .customLong("model"), help: "The model with this name. (default: the first)", completion: .models)
   var model: String?
 
   @OptionGroup var constants: ConstantsOption

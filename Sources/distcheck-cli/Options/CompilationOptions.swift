@@ -8,7 +8,7 @@ struct CompilationOptions: ParsableArguments {
     name: .customLong("with"), parsing: .singleValue,
     help: ArgumentHelp(
       "Compile this Swift file together with the specification, like a line \"// distcheck: with FILE\" in it.",
-      valueName: "file"))
+      valueName: "file"), completion: .file())
   var companions: [String] = []
 
   @OptionGroup var optimization: OptimizationOption

@@ -6,31 +6,45 @@ import Foundation
 
 /// Files that a run leaves behind for other programs and people, for every command that runs models.
 struct ExportOptions: ParsableArguments {
-  @Option(help: ArgumentHelp("Write a page with verdicts, coverage and traces to step through.", valueName: "file"))
+  @Option(
+    help: ArgumentHelp("Write a page with verdicts, coverage and traces to step through.", valueName: "file"),
+    completion: .file())
   var html: String?
 
-  @Option(help: ArgumentHelp("Draw the quantities of a sweep, and distributions, as SVG.", valueName: "file"))
+  @Option(
+    help: ArgumentHelp("Draw the quantities of a sweep, and distributions, as SVG.", valueName: "file"),
+    completion: .file())
   var plot: String?
 
-  @Option(help: ArgumentHelp("Write the results as JUnit's XML, which CI systems read.", valueName: "file"))
+  @Option(
+    help: ArgumentHelp("Write the results as JUnit's XML, which CI systems read.", valueName: "file"),
+    completion: .file())
   var junit: String?
 
-  @Option(help: ArgumentHelp("Write what is wrong as SARIF, for code scanning and editors.", valueName: "file"))
+  @Option(
+    help: ArgumentHelp("Write what is wrong as SARIF, for code scanning and editors.", valueName: "file"),
+    completion: .file())
   var sarif: String?
 
-  @Option(help: ArgumentHelp("Write a table of the results, and what is wrong, in Markdown.", valueName: "file"))
+  @Option(
+    help: ArgumentHelp("Write a table of the results, and what is wrong, in Markdown.", valueName: "file"),
+    completion: .file())
   var markdown: String?
 
-  @Option(help: ArgumentHelp("Write what is wrong as GitLab's report on code quality.", valueName: "file"))
+  @Option(
+    help: ArgumentHelp("Write what is wrong as GitLab's report on code quality.", valueName: "file"),
+    completion: .file())
   var codeQuality: String?
 
   @Option(
     help: ArgumentHelp(
-      "Write the counterexample as text, json, itf, mermaid, plantuml, shiviz, dot or markdown: alone on standard output, or to the file of --trace-to.",
+      "Write the counterexample as text, json, itf, itf-py, mermaid, plantuml, shiviz, dot, markdown or scenario: alone on standard output, or to the file of --trace-to.",
       valueName: "format"))
   var traceFormat: TraceFormat?
 
-  @Option(help: ArgumentHelp("Write the counterexample to this file, as text unless --trace-format says otherwise."))
+  @Option(
+    help: ArgumentHelp("Write the counterexample to this file, as text unless --trace-format says otherwise."),
+    completion: .file())
   var traceTo: String?
 
   @Flag(help: "Show traces as sequence diagrams: what each process does, and messages as arrows.")
@@ -81,9 +95,7 @@ struct ExportOptions: ParsableArguments {
   var takesOutput: Bool { traceFormat != nil && traceTo == nil }
 
   /// Whether anything but the usual text is made of traces.
-  var readsTraces: Bool { !arguments.isEmpty || Self.isInGitHubActions }
-
-  private static var isInGitHubActions: Bool { ProcessInfo.processInfo.environment["GITHUB_ACTIONS"] == "true" }
+  var readsTraces: Bool { !arguments.isEmpty || Terminal.isInGitHubActions }
 
   /// How traces are drawn on the terminal; nil where that is as usual.
   var drawing: ((Report.Trace, _ indent: Int) -> [String])? {
@@ -110,7 +122,11 @@ struct ExportOptions: ParsableArguments {
     if traceFormat != nil || traceTo != nil {
       if let trace = run.trace {
         let text = (traceFormat ?? .text).text(trace)
-        if takesOutput { Terminal.put(text: text) } else { contents.append(("--trace-to", traceTo, { text })) }
+        if takesOutput {
+          Terminal.put(text: text, isJSON: traceFormat?.isJSON ?? false)
+        } else {
+          contents.append(("--trace-to", traceTo, { text }))
+        }
       } else {
         Terminal.complain("there is no counterexample to write")
       }
@@ -140,9 +156,8 @@ struct ExportOptions: ParsableArguments {
 
   private func tellGitHub(_ run: Run) {
     let environment = ProcessInfo.processInfo.environment
-    guard Self.isInGitHubActions, !run.models.isEmpty else { return }
-    // Commands are read from both outputs; this one is not for results.
-    for line in run.annotations { Terminal.passOn(line) }
+    guard Terminal.isInGitHubActions, !run.models.isEmpty else { return }
+    run.annotations.forEach(Terminal.tellGitHub)
     guard let path = environment["GITHUB_STEP_SUMMARY"], let file = FileHandle(forWritingAtPath: path) else { return }
     // A step has 1 MiB, and what goes beyond is refused as a whole.
     let used = (try? file.seekToEnd()) ?? 0

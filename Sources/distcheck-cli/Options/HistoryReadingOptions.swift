@@ -9,7 +9,8 @@ struct HistoryReadingOptions: ParsableArguments {
       valueName: "type"))
   var type: String?
 
-  @Option(help: ArgumentHelp("Check against the RecordedObject in this Swift file.", valueName: "file"))
+  @Option(
+    help: ArgumentHelp("Check against the RecordedObject in this Swift file.", valueName: "file"), completion: .file())
   var object: String?
 
   @Option(

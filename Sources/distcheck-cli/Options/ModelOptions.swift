@@ -5,7 +5,7 @@ struct ModelsOption: ParsableArguments {
     name: .customLong("model"), parsing: .singleValue,
     help: ArgumentHelp(
       "Only the model with this name; its counterexample is shown even if it is expected. Repeatable.",
-      valueName: "model"))
+      valueName: "model"), completion: .models)
   var names: [String] = []
 }
 

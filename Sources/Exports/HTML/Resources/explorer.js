@@ -30,7 +30,7 @@ async function during(work) {
 
 const go = question => during(async () => {
   const next = await ask("look", question);
-  if (next.search === "impossible") throw new Error("No state after this one is such.");
+  if (next.search === "impossible") throw new Error("No state after this one is such, within the bounds of the model.");
   if (next.search === "undecided") throw new Error("None was found in time.");
   show(next);
 });
@@ -50,6 +50,8 @@ function show(next) {
   // In a deadlock, each disabled action shows its own reason.
   const reasons = next.violated.includes("deadlock") ? [] : next.reasons;
   find("verdict").textContent = [notes.join("; "), ...reasons].join(" ");
+  find("truths").replaceChildren(...next.truths.map(([name, truth]) =>
+    make("li", { className: truth === "violated" ? "violated" : "" }, short(name, 200) + " ", make("small", { textContent: truth }))));
   find("count").textContent = next.steps.length === 0 ? "Nothing can happen next" : "What can happen next";
   find("steps").replaceChildren(...next.steps.map((step, index) => make("li", {}, make("button", { type: "button",
     className: ["step", step.fault && "fault", step.error && "fails", !step.withinConstraint && "outside"]
@@ -130,8 +132,14 @@ function showConstants(given = []) {
   }));
 }
 
-function restart() {
+// Forgets what was found out about another model, other constants or another version.
+function forget() {
   visited.clear();
+  find("result").textContent = "";
+}
+
+function restart() {
+  forget();
   return go({});
 }
 
@@ -140,6 +148,12 @@ find("back").onclick = back;
 find("random").onclick = () => go({ token, random: 1 });
 find("walk").onclick = () => go({ token, random: 10 });
 find("begin").onclick = () => go({});
+find("check").onclick = () => during(async () => {
+  find("result").textContent = "checking …";
+  let result = { text: "" };
+  try { result = await ask("check"); } finally { find("result").textContent = result.text; }
+  if (result.token) show(await ask("look", { token: result.token }));
+});
 find("search").onsubmit = event => {
   event.preventDefault();
   const goal = find("goal").value.trim();
@@ -154,7 +168,7 @@ find("load").onsubmit = event => {
     found = await ask("load", { text });
     find("model").value = found.model;
     showConstants(found.constants);
-    visited.clear();
+    forget();
   }).then(() => found && go({ token: found.token }));
 };
 find("mark").onclick = () => {
@@ -186,10 +200,10 @@ async function watch() {
     if (version !== null && now !== version && !busy) {
       version = now;
       await loadModels();
-      visited.clear();
+      forget();
       await go({ titles: report.trace.steps.slice(1).map(step => step.title) });
     }
-    version = now;
+    version ??= now;
   } catch { find("message").textContent = "distcheck has ended: start it again."; }
   setTimeout(watch, 1000);
 }

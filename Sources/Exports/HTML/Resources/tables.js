@@ -17,16 +17,14 @@ function keysOf(path) {
 }
 
 // Maps with the same keys share a table, and a map of maps has one of its own. Every other part gets a row, and so
-// does each entry of a map that is too wide for columns.
-function tablesOf({ paths, steps }) {
-  const longest = paths.map(() => 0), names = new Map(), tables = new Map();
-  for (const { changes } of steps) {
-    for (const [path, text] of changes) longest[path] = Math.max(longest[path], text.length);
+// does each entry of a map that is too wide for columns. A part without a value is not in this state.
+function tablesOf({ paths, order }, values, longest) {
+  const names = new Map(), tables = new Map();
+  for (const value of order.filter(value => typeof values[value] === "string")) {
+    const path = paths[value], { name, keys } = keysOf(path);
+    if (!names.has(name)) names.set(name, []);
+    names.get(name).push({ path, value, keys });
   }
-  paths.forEach((path, value) => {
-    const { name, keys } = keysOf(path);
-    names.set(name, [...(names.get(name) ?? []), { path, value, keys }]);
-  });
   const add = (table, columns, corner, label, values) => {
     if (!tables.has(table)) tables.set(table, { columns, corner, rows: [] });
     tables.get(table).rows.push({ label, values });
@@ -34,14 +32,17 @@ function tablesOf({ paths, steps }) {
   for (const [name, parts] of names) {
     const depth = parts[0].keys.length, columns = [...new Set(parts.map(part => part.keys.at(-1)))];
     const width = columns.length * Math.max(3, ...parts.map(part => longest[part.value]));
-    if (depth < 1 || depth > 2 || columns.length < 2 || parts.length % columns.length || width > 42) {
+    // Optional entries can leave holes.
+    const isGrid = parts.length % columns.length === 0 && parts.every(({ keys }, k) => keys.length === depth
+      && keys.at(-1) === columns[k % columns.length] && (depth < 2 || keys[0] === parts[k - k % columns.length].keys[0]));
+    if (depth < 1 || depth > 2 || columns.length < 2 || !isGrid || width > 42) {
       for (const { path, value } of parts) add("", null, "", path, [value]);
       continue;
     }
     for (let k = 0; k < parts.length; k += columns.length) {
-      const values = parts.slice(k, k + columns.length).map(part => part.value);
-      if (depth === 1) add(JSON.stringify(columns), columns, "", name, values);
-      else add(name, columns, name, parts[k].keys[0], values);
+      const row = parts.slice(k, k + columns.length).map(part => part.value);
+      if (depth === 1) add(JSON.stringify(columns), columns, "", name, row);
+      else add(name, columns, name, parts[k].keys[0], row);
     }
   }
   return [...tables.values()];

@@ -25,7 +25,11 @@ const short = (text, length) => [...text].length > length ? [...text].slice(0, l
 
 class Viewer {
   constructor(article, trace, prefix) {
-    Object.assign(this, { article, trace, prefix, step: -1, arrows: [], tables: tablesOf(trace) });
+    Object.assign(this, { article, trace, prefix, step: -1, arrows: [], longest: trace.paths.map(() => 0) });
+    // The layout goes by the longest value of each part, so that it stays the same from step to step.
+    for (const [path, text] of trace.steps.flatMap(step => step.changes)) {
+      this.longest[path] = Math.max(this.longest[path], text?.length ?? 0);
+    }
     this.label = make("output");
     this.buttons = [
       ["⇤", "First step", () => 0], ["←", "Step back", step => step - 1], ["→", "Next step", step => step + 1],
@@ -139,7 +143,7 @@ class Viewer {
       note(loop === step ? "↻ stops here for ever" : `↻ from here back to state ${steps[loop].n}, again and again`);
     }
     this.state.replaceChildren(make("h4", { textContent: short(`${steps[step].n}. ${steps[step].title}`, 400) }),
-      ...notes, ...this.tables.map(table => drawTable(table, values, remarks)));
+      ...notes, ...tablesOf(this.trace, values, this.longest).map(table => drawTable(table, values, remarks)));
     this.scroll();
     return step;
   }

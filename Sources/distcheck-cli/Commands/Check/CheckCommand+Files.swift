@@ -1,11 +1,12 @@
 import DistCheckDriver
 import DistCheckReporting
+import DistCheckSystem
 import Foundation
 
 // The files of a command line, one after the other. While one is searched, the next ones are compiled.
 extension CheckCommand {
   /// A compiler takes some hundred megabytes, so not every core of a large machine gets one.
-  private static var filesAhead: Int { min(8, ProcessInfo.processInfo.activeProcessorCount) }
+  private static var filesAhead: Int { min(8, Machine.processors) }
 
   func checkFiles(_ comparisons: Comparisons, _ recorders: [any Recorder]) async throws -> [Tally] {
     let files = files()

@@ -91,6 +91,7 @@ extension CheckCommand {
       try refuse(name, true, with: [("--reduce", reduce)], because: "which steps can wait is told level by level")
     }
     if checkpointEvery != nil && checkpoint == nil { throw ValidationError("--checkpoint-every needs --checkpoint") }
+    if continues && checkpoint == nil { throw ValidationError("--continue needs --checkpoint") }
     if checkpoint != nil && paths.count > 1 { throw ValidationError("--checkpoint needs a single specification") }
     if paths.count > 1
       && (!models.names.isEmpty || !constants.settings.isEmpty || replay != nil || !compilation.companions.isEmpty)

@@ -9,7 +9,7 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited {
   static let configuration = CommandConfiguration(
     commandName: "check", abstract: "Check the models of specifications (the default).")
 
-  @Argument(help: "Specification files, or folders of them.")
+  @Argument(help: "Specification files, or folders of them.", completion: .swiftFile)
   var paths: [String]
 
   @OptionGroup var models: ModelsOption
@@ -24,7 +24,7 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited {
   @Option(
     help: ArgumentHelp(
       "The order of exploration: breadth-first, depth-first (its counterexamples are long), iterative-deepening.",
-      valueName: "order"))
+      valueName: "order"), completion: .list(["breadth-first", "depth-first", "iterative-deepening"]))
   var strategy: String?
 
   @Option(
@@ -44,7 +44,7 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited {
   @Option(
     help: ArgumentHelp(
       "How states are stored: full (as a whole), compact (four or eight bytes each; parts that states share are stored once), or auto.",
-      valueName: "kind"))
+      valueName: "kind"), completion: .list(["auto", "full", "compact"]))
   var storage: String?
 
   @Option(
@@ -61,19 +61,28 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited {
 
   @OptionGroup var memory: MemoryOption
 
-  @Option(help: ArgumentHelp("When the memory is used up, move states to this folder on disk.", valueName: "folder"))
+  @Option(
+    help: ArgumentHelp("When the memory is used up, move states to this folder on disk.", valueName: "folder"),
+    completion: .directory)
   var spill: String?
 
   @Option(
     help: ArgumentHelp(
       "Save the search in this folder, from time to time and when it is stopped. \"distcheck resume\" continues it.",
-      valueName: "folder"))
+      valueName: "folder"), completion: .directory)
   var checkpoint: String?
 
   @Option(
     help: ArgumentHelp("How often to save the search: 30s, 5m. (default: 5m)", valueName: "time"),
     transform: { try TimeLimit($0, of: "--checkpoint-every", examples: "30s or 5m") })
   var checkpointEvery: TimeLimit?
+
+  @Flag(
+    name: .customLong("continue"),
+    help:
+      "Continue the search in the folder of --checkpoint if it is of this specification and these options. Otherwise remove it, and begin anew."
+  )
+  var continues = false
 
   @Flag(
     help: "Evaluate every state twice, then once more in an unoptimized build of the specification, and compare. Slow.")

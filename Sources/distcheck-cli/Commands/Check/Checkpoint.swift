@@ -33,6 +33,44 @@ struct Checkpoint {
     }
   }
 
+  enum Fit {
+    case absent
+    case same(generatedStates: Int)
+    /// With what differs.
+    case other(String)
+  }
+
+  /// Options that change neither which states a search finds nor their order. The fingerprint covers the files of `--with`.
+  private static let freeOptions = [
+    "--with", "--witness", "--max-states", "--storage", "--memory", "--checkpoint-every", "--show", "--explain",
+    "--minimize",
+    "erasure",
+  ]
+
+  /// Whether the checkpoint in a folder is of the search that has these notes. Its files may have moved.
+  ///
+  /// - Throws: `CommandError` for another user's checkpoint, which is neither to be believed nor to be removed.
+  static func fit(in folder: String, to notes: [String]) throws(CommandError) -> Fit {
+    guard CheckpointFile.isOurs(checkpointPath(in: folder)) == true else { return .absent }
+    if (try? refuseOthers(folder)) == nil {
+      throw CommandError(
+        .usage, "\(checkpointPath(in: folder)): another user owns it or may write to it; see distcheck resume --trust")
+    }
+    let head: CheckpointHead
+    do { head = try CheckpointHead(folder: folder) } catch { return .other(error.reason) }
+    guard head.notes.dropFirst().first == notes[1] else { return .other("the specification has changed") }
+    let (old, new) = (settings(in: head.notes), settings(in: notes))
+    if let option = new.subtracting(old).min() { return .other("the checkpoint was written without \(option)") }
+    if let option = old.subtracting(new).min() { return .other("the checkpoint was written with \(option)") }
+    return .same(generatedStates: head.generatedStates)
+  }
+
+  private static func settings(in notes: [String]) -> Set<String> {
+    Set(
+      notes.dropFirst(2).filter { !freeOptions.contains(String($0.prefix { $0 != "=" })) }
+        .map { $0.hasPrefix("--spill=") ? "--spill" : $0 })
+  }
+
   /// The specification that a checkpoint names is compiled and run: it has to be this user who has named it.
   private static func refuseOthers(_ folder: String) throws(FileError) {
     let path = checkpointPath(in: folder)

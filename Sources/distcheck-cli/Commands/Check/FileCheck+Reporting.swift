@@ -6,8 +6,10 @@ extension FileCheck {
   func show(_ report: Report, _ values: [(name: String, value: String)] = [], isChosen: Bool) {
     tally.count(Status(of: report), passes: report.expectation.isMet)
     var context = RunEvent.Context(values: values, isChosen: isChosen)
-    if let folder = options.checkpoint, report.checkpoint?.isWritten ?? false, report.verdict == .inconclusive {
-      context.resumeCommand = "distcheck resume \(ModelRunner.quoted(folder))"
+    if let folder = options.checkpoint, report.checkpoint?.isWritten ?? false, report.verdict == .inconclusive,
+      !options.continues
+    {
+      context.resumeCommand = "distcheck resume \(folder.shellPath)"
     }
     context.replayCommand = (report.counterexample ?? report.scenario?.trace).map {
       runner.replayCommand(options.constants.settings, options.compilation.companions, $0.token, model: report.model)

@@ -8,7 +8,7 @@ import Foundation
 /// One specification file: compiled, its models chosen, run and reported.
 struct FileCheck {
   let prepared: PreparedFile
-  let options: CheckCommand
+  var options: CheckCommand
   let comparisons: Comparisons
   let tally: Tally
 
@@ -29,6 +29,9 @@ struct FileCheck {
     if options.whyNot != nil || options.explainGuards { return try await explain(chosen) }
     if let token = options.replay {
       return try await replay(token, chosen, early == nil ? runner.kind : .unoptimized)
+    }
+    if options.continues, let folder = options.checkpoint, let model = chosen.first {
+      return try await continueSearch(of: model, in: folder)
     }
     var drafts: [(ModelRunner.Model, Report)] = []
     for model in chosen {
@@ -68,13 +71,14 @@ struct FileCheck {
     if settings.contains(where: { $0.values.count > 1 }) {
       throw CommandError(.usage, "--checkpoint and a sweep exclude each other")
     }
-    if options.resumeFrom == nil && FileManager.default.fileExists(atPath: "\(folder)/checkpoint") {
+    if options.resumeFrom == nil && !options.continues && FileManager.default.fileExists(atPath: "\(folder)/checkpoint")
+    {
       guard (try? checkpointNotes(in: folder)) != nil else {
         throw CommandError(.usage, "\(folder)/checkpoint: exists already, and is not a checkpoint of distcheck")
       }
       throw CommandError(
         .usage,
-        "\(folder): contains a checkpoint already; continue with: distcheck resume \(ModelRunner.quoted(folder))")
+        "\(folder): contains a checkpoint already; continue with: distcheck resume \(folder.shellPath)")
     }
   }
 

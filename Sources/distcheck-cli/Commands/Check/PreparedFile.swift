@@ -1,5 +1,6 @@
 import DistCheckDriver
 import DistCheckReporting
+import DistCheckSystem
 import Foundation
 
 /// A specification file whose builds are under way, and with them the searches that need no optimised build.
@@ -40,7 +41,7 @@ struct PreparedFile {
       }
       return
     }
-    let races = isAlone && searches && settings.isEmpty && ProcessInfo.processInfo.activeProcessorCount > 1
+    let races = isAlone && searches && settings.isEmpty && Machine.processors > 1
     let early = EarlyVerdicts(
       runner,
       patience: races

@@ -9,7 +9,7 @@ struct ResumeCommand: AsyncParsableCommand, TimeLimited {
       "The search keeps the model, constants and bounds with which it began. Its final counts are as if it had never stopped."
   )
 
-  @Argument(help: "The folder that was given to --checkpoint.")
+  @Argument(help: "The folder that was given to --checkpoint.", completion: .directory)
   var folder: String
 
   @OptionGroup var threads: ThreadsOption

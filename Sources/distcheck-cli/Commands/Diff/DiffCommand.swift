@@ -14,10 +14,10 @@ struct DiffCommand: AsyncParsableCommand, TimeLimited {
       states, the states are compared, too, by the fields that both versions have.
       """)
 
-  @Argument(help: "The old version.")
+  @Argument(help: "The old version.", completion: .swiftFile)
   var old: String
 
-  @Argument(help: "The new version.")
+  @Argument(help: "The new version.", completion: .swiftFile)
   var new: String
 
   @OptionGroup var models: ModelsOption

@@ -1,6 +1,7 @@
 import DistCheckDriver
 import DistCheckMessages
 import DistCheckReporting
+import DistCheckSystem
 import Foundation
 
 /// One specification file: compiled, its models chosen, walked through at random and reported.
@@ -38,7 +39,7 @@ struct FileSimulation {
       }
     var request = Request.Simulation(
       strategy: strategy, seed: seed, depth: options.depth ?? 100,
-      threads: options.threads.count ?? min(256, ProcessInfo.processInfo.activeProcessorCount), walks: options.walks,
+      threads: options.threads.count ?? min(256, Machine.processors), walks: options.walks,
       timeoutMilliseconds: limit?.milliseconds)
     request.runDepth = options.depth
     let events = try await runner.ask(

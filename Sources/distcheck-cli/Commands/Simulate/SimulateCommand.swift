@@ -16,7 +16,7 @@ struct SimulateCommand: AsyncParsableCommand, TimeLimited {
 
   enum Strategy: String, ExpressibleByArgument, CaseIterable { case swarm, uniform, pct }
 
-  @Argument(help: "A specification file.")
+  @Argument(help: "A specification file.", completion: .swiftFile)
   var path: String
 
   @OptionGroup var models: ModelsOption

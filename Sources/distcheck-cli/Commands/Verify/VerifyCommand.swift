@@ -12,34 +12,36 @@ struct VerifyCommand: AsyncParsableCommand, StateLimited, TimeLimited {
     abstract: "Verify the log of a real system against a specification.",
     discussion: """
       The mapping, a Swift file beside the specification, says what the lines of the log mean \
-      (Documentation/Logs.md). Exit code 0: the log is a behaviour of the specification, or the beginning of one; \
+      (distcheck help logs). Exit code 0: the log is a behaviour of the specification, or the beginning of one; \
       12: it is not; 65: a line cannot be read, or no line of some file was checked; 20: a limit or a signal stopped it.
       """)
 
   enum Strategy: String, ExpressibleByArgument, CaseIterable { case auto, breadth, depth }
 
-  @Argument(help: "A specification file.")
+  @Argument(help: "A specification file.", completion: .swiftFile)
   var path: String
 
   @Option(
     name: .customLong("log"),
     help: ArgumentHelp(
       "The Swift file that says what lines of the log mean. Without it, the log has to be in the form of \"distcheck log\".",
-      valueName: "file"))
+      valueName: "file"), completion: .file())
   var mapping: String?
 
   @Option(
     name: .customLong("model"),
-    help: "Without --log: the model that has written the log. (default: the first)")
+    help: "Without --log: the model that has written the log. (default: the first)", completion: .models)
   var model: String?
 
   @Argument(
-    help: "Files or pipes of the log, one for each process. Without a file, or for \"-\", standard input.")
+    help: "Files or pipes of the log, one for each process. Without a file, or for \"-\", standard input.",
+    completion: .file())
   var logs: [String] = []
 
   @Option(
     name: .customLong("config"), parsing: .singleValue,
-    help: ArgumentHelp("A file of JSON lines from which the mapping takes sizes and names.", valueName: "file"))
+    help: ArgumentHelp("A file of JSON lines from which the mapping takes sizes and names.", valueName: "file"),
+    completion: .file())
   var configurations: [String] = []
 
   @Option(
@@ -77,7 +79,7 @@ struct VerifyCommand: AsyncParsableCommand, StateLimited, TimeLimited {
   @Option(
     help: ArgumentHelp(
       "Add the numbers of --coverage up over many logs, in this file. It is created if it does not exist.",
-      valueName: "file"))
+      valueName: "file"), completion: .file())
   var coverageFile: String?
 
   @OptionGroup var json: JSONFlag
@@ -85,7 +87,9 @@ struct VerifyCommand: AsyncParsableCommand, StateLimited, TimeLimited {
   @Flag(help: "Show the longest behaviour that fits.")
   var full = false
 
-  @Option(help: ArgumentHelp("Write a page with a diagram of the last events of all processes.", valueName: "file"))
+  @Option(
+    help: ArgumentHelp("Write a page with a diagram of the last events of all processes.", valueName: "file"),
+    completion: .file())
   var html: String?
 
   func validate() throws {

@@ -1,12 +1,6 @@
-#if canImport(Glibc)
-  import Glibc
-#elseif canImport(Musl)
-  import Musl
-#else
-  import Darwin
-#endif
+import DistCheckSystem
 
-// Foundation has both of these, but to load it would double the memory that a small search takes.
+// Foundation has this too, but to load it would double the memory that a small search takes.
 
 /// A lock, under which threads can wait for what it guards to change.
 package final class ConditionVariable {
@@ -38,27 +32,4 @@ package final class ConditionVariable {
     var end = timespec(tv_sec: now.tv_sec + nanoseconds / 1_000_000_000, tv_nsec: nanoseconds % 1_000_000_000)
     return pthread_cond_timedwait(changed, mutex, &end) == 0
   }
-}
-
-/// A thread of the operating system. It has to be either joined or detached.
-package struct SystemThread {
-  private var thread = pthread_t()
-
-  private final class Body {
-    let run: () -> Void
-    init(_ run: @escaping () -> Void) { self.run = run }
-  }
-
-  package init(running body: @escaping () -> Void) {
-    let code = pthread_create(
-      &thread, nil,
-      {
-        Unmanaged<Body>.fromOpaque($0!).takeRetainedValue().run()
-        return nil
-      }, Unmanaged.passRetained(Body(body)).toOpaque())
-    precondition(code == 0, "no thread can be made (\(code))")
-  }
-
-  package func join() { pthread_join(thread, nil) }
-  package func detach() { pthread_detach(thread) }
 }

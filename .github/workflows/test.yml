@@ -1,0 +1,37 @@
+# Builds and tests distcheck itself on each system that it is written for.
+name: test
+on:
+  push:
+    branches: [main]
+  pull_request:
+
+permissions:
+  contents: read
+
+jobs:
+  test:
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { system: Linux x86-64, runner: ubuntu-24.04, container: "swift:6.3" }
+          - { system: Linux arm64, runner: ubuntu-24.04-arm, container: "swift:6.3" }
+          - { system: macOS, runner: macos-26, container: "" }
+    name: ${{ matrix.system }}
+    runs-on: ${{ matrix.runner }}
+    container: ${{ matrix.container }}
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v4
+      - if: runner.os == 'Linux'
+        run: apt-get update && apt-get install -y --no-install-recommends libz3-4 graphviz python3
+      - if: runner.os == 'macOS'
+        run: brew install z3 graphviz coreutils
+      - run: swift --version
+      # Without CI, a test whose tool is missing is shown as skipped. `.ci/run` installs all tools, on Debian.
+      - run: env -u CI swift test
+      # The installed copy, as users' workflows get it.
+      - if: ${{ !cancelled() }}
+        uses: ./.github/actions/check
+        with:
+          arguments: Specs/two-phase-commit.swift Specs/paxos.swift --optimize always

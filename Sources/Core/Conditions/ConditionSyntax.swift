@@ -1,0 +1,217 @@
+/// A condition as it was typed: an expression of Swift, in which values can also be written as traces write them.
+indirect enum ConditionSyntax: CustomStringConvertible {
+  typealias Argument = (label: String?, value: ConditionSyntax)
+
+  case integer(Int)
+  /// It can have several words, or have been in quotes.
+  case name(String)
+  /// `a.b`, or `.b` without a base.
+  case member(ConditionSyntax?, String)
+  case index(ConditionSyntax, ConditionSyntax)
+  case call(ConditionSyntax, [Argument])
+  case closure(parameter: String, ConditionSyntax)
+  case tuple([Argument])
+  /// `[a, b]` or `{a, b}`.
+  case elements([ConditionSyntax], isBraced: Bool)
+  /// `n0→n1 vote`.
+  case packet(ConditionSyntax, ConditionSyntax, ConditionSyntax)
+  case not(ConditionSyntax)
+  case binary(ConditionSyntax, String, ConditionSyntax)
+
+  /// Values come out as traces write them.
+  var description: String {
+    func list(_ arguments: [Argument]) -> String {
+      arguments.map { ($0.label.map { "\($0): " } ?? "") + "\($0.value)" }.joined(separator: ", ")
+    }
+    return switch self {
+    case .integer(let value): "\(value)"
+    case .name(let name): name
+    case .member(let base, let name): base.map { "\($0).\(name)" } ?? name
+    case .index(let base, let key): "\(base)[\(key)]"
+    case .call(let function, let arguments): "\(function)(\(list(arguments)))"
+    case .closure(_, let body): "{ \(body) }"
+    case .tuple(let arguments): "(\(list(arguments)))"
+    case .elements(let elements, let isBraced):
+      (isBraced ? "{" : "[") + elements.map(\.description).joined(separator: ", ") + (isBraced ? "}" : "]")
+    case .packet(let from, let to, let body): "\(from)→\(to) \(body)"
+    case .not(let operand): "!\(operand)"
+    case .binary(let left, let sign, let right): "\(left) \(sign) \(right)"
+    }
+  }
+}
+
+/// Reads a condition by recursive descent, with the precedences of Swift.
+struct ConditionParser {
+  typealias Mistake = FieldCondition.Mistake
+
+  private enum Token: Equatable {
+    case integer(Int)
+    case word(String)
+    case quoted(String)
+    case sign(String)
+  }
+
+  private var tokens: ArraySlice<Token> = []
+  private var depth = 0
+
+  /// Longer signs stand before their beginnings.
+  private static let signs = ["&&", "||", "==", "!=", "<=", ">=", "->"] + "<>!+-*/%.,:?()[]{}→".map(String.init)
+  private static let comparisons = ["==", "!=", "<", "<=", ">", ">=", "contains"]
+  /// The operators, from those that bind least.
+  private static let levels = [["||"], ["&&"], comparisons, ["+", "-"], ["*", "/", "%"]]
+  /// Reading and evaluating recurse, so the stack bounds both.
+  private static let (mostTokens, mostDepth) = (1_000, 32)
+
+  static func parse(_ text: String) throws(Mistake) -> ConditionSyntax {
+    var parser = ConditionParser()
+    var rest = text[...]
+    while let token = try token(&rest) { parser.tokens.append(token) }
+    guard parser.tokens.count <= mostTokens else { throw Mistake(reason: "the condition is too long") }
+    let syntax = try parser.expression()
+    guard parser.tokens.isEmpty else { throw parser.unexpected("&&, || or the end") }
+    return syntax
+  }
+
+  private static func token(_ rest: inout Substring) throws(Mistake) -> Token? {
+    rest = rest.drop(while: \.isWhitespace)
+    guard let first = rest.first else { return nil }
+    if first == "\"" || first == "`" {
+      guard let end = rest.dropFirst().firstIndex(of: first) else { throw Mistake(reason: "a \(first) is not closed") }
+      defer { rest = rest[end...].dropFirst() }
+      return .quoted(String(rest[..<end].dropFirst()))
+    }
+    if let sign = signs.first(where: rest.hasPrefix) {
+      rest = rest.dropFirst(sign.count)
+      return .sign(sign == "->" ? "→" : sign)
+    }
+    let word = rest.prefix { $0.isLetter || $0.isNumber || $0 == "_" || $0 == "$" }
+    if word.isEmpty { throw Mistake(reason: first == "=" ? "compare with ==" : "\"\(first)\" is not understood") }
+    rest = rest[word.endIndex...]
+    return first.isNumber
+      ? Int(word.filter { $0 != "_" }).map { .integer($0) } ?? .word(String(word)) : .word(String(word))
+  }
+
+  private func unexpected(_ wanted: String) -> Mistake {
+    switch tokens.first {
+    case nil: Mistake(reason: "expected \(wanted) at the end")
+    case .integer(let value): Mistake(reason: "expected \(wanted) before \(value)")
+    case .word(let text), .quoted(let text), .sign(let text): Mistake(reason: "expected \(wanted) before \"\(text)\"")
+    }
+  }
+
+  private mutating func take(_ sign: String) -> Bool {
+    guard tokens.first == .sign(sign) || tokens.first == .word(sign) else { return false }
+    tokens.removeFirst()
+    return true
+  }
+
+  private mutating func expect(_ sign: String) throws(Mistake) { if !take(sign) { throw unexpected("\"\(sign)\"") } }
+
+  private mutating func expression(_ level: Int = 0) throws(Mistake) -> ConditionSyntax {
+    guard level < Self.levels.count else { return try prefixed() }
+    var left = try expression(level + 1)
+    while let sign = Self.levels[level].first(where: { take($0) }) {
+      left = .binary(left, sign, try expression(level + 1))
+      if Self.comparisons.contains(sign) { break }
+    }
+    return left
+  }
+
+  private mutating func prefixed() throws(Mistake) -> ConditionSyntax {
+    depth += 1
+    defer { depth -= 1 }
+    guard depth <= Self.mostDepth else { throw Mistake(reason: "the condition is nested too deeply") }
+    if take("!") { return .not(try prefixed()) }
+    if take("-") {
+      let operand = try prefixed()
+      if case .integer(let value) = operand { return .integer(-value) }
+      return .binary(.integer(0), "-", operand)
+    }
+    var syntax = try primary()
+    while true {
+      if take("?") || take("!") { continue }
+      if take(".") {
+        syntax = .member(syntax, try name())
+        if tokens.first == .sign("{") { syntax = .call(syntax, [(nil, try primary())]) }
+      } else if take("[") {
+        syntax = .index(syntax, try expression())
+        try expect("]")
+      } else if take("(") {
+        syntax = .call(syntax, try arguments(until: ")"))
+      } else if take("→") {
+        return .packet(syntax, try word(), try prefixed())
+      } else {
+        return syntax
+      }
+    }
+  }
+
+  private mutating func primary() throws(Mistake) -> ConditionSyntax {
+    if take(".") { return .member(nil, try name()) }
+    if take("(") {
+      let arguments = try arguments(until: ")")
+      return arguments.count == 1 && arguments[0].label == nil ? arguments[0].value : .tuple(arguments)
+    }
+    if take("[") { return .elements(try arguments(until: "]").map(\.value), isBraced: false) }
+    if take("{") { return try braces() }
+    guard case .word(var name)? = tokens.first else { return try word() }
+    tokens.removeFirst()
+    // `request 1` is one name. Words of other languages are not to become a part of it.
+    while let next = tokens.first, !["contains", "and", "or"].contains(where: { next == .word($0) }) {
+      if case .word(let word) = next {
+        name += " \(word)"
+      } else if case .integer(let n) = next {
+        name += " \(n)"
+      } else {
+        break
+      }
+      tokens.removeFirst()
+    }
+    return .name(name)
+  }
+
+  /// A closure, or a set as traces write it.
+  private mutating func braces() throws(Mistake) -> ConditionSyntax {
+    var parameter = "$0"
+    if tokens.dropFirst().first == .word("in") {
+      parameter = try name()
+      tokens.removeFirst()
+    } else if !tokens.prefix(while: { $0 != .sign("}") }).contains(.word("$0")) {
+      return .elements(try arguments(until: "}").map(\.value), isBraced: true)
+    }
+    let body = try expression()
+    try expect("}")
+    return .closure(parameter: parameter, body)
+  }
+
+  private mutating func word() throws(Mistake) -> ConditionSyntax {
+    guard case .integer(let value)? = tokens.first else { return .name(try name()) }
+    tokens.removeFirst()
+    return .integer(value)
+  }
+
+  private mutating func name() throws(Mistake) -> String {
+    let name: String
+    switch tokens.first {
+    case .word(let text), .quoted(let text): name = text
+    case .integer(let value): name = "\(value)"
+    default: throw unexpected("a field or a value")
+    }
+    tokens.removeFirst()
+    return name
+  }
+
+  private mutating func arguments(until end: String) throws(Mistake) -> [ConditionSyntax.Argument] {
+    var arguments: [ConditionSyntax.Argument] = []
+    while !take(end) {
+      if !arguments.isEmpty, !take(",") { throw unexpected("\",\" or \"\(end)\"") }
+      var label: String?
+      if end == ")", tokens.dropFirst().first == .sign(":") {
+        label = try name()
+        tokens.removeFirst()
+      }
+      arguments.append((label, try expression()))
+    }
+    return arguments
+  }
+}

@@ -1,0 +1,50 @@
+extension String {
+  /// The string as one word of a shell's command line, on one line.
+  package var shellWord: String {
+    let isPlain = unicodeScalars.allSatisfy {
+      $0.properties.isAlphabetic || "0123456789/._-+,:@%=".unicodeScalars.contains($0)
+    }
+    if isPlain && !isEmpty { return self }
+    guard visible().utf8.count > utf8.count else { return "'\(replacingScalars(["'": "'\\''"]))'" }
+    // Only this form can spell out control characters. Shells have had it for long, but POSIX only since 2024.
+    let bytes = utf8.map { byte in
+      (0x20..<0x7F).contains(byte) && byte != UInt8(ascii: "'") && byte != UInt8(ascii: "\\")
+        ? String(UnicodeScalar(byte)) : "\\" + String((512 + Int(byte)), radix: 8).dropFirst()
+    }
+    return "$'\(bytes.joined())'"
+  }
+
+  /// The same for the name of a model: in double quotes, if those keep it as it is.
+  var shellName: String {
+    visible().unicodeScalars.contains { "\"$`\\!".unicodeScalars.contains($0) } ? shellWord : "\"\(self)\""
+  }
+
+  /// The same for a path, which must not look like an option.
+  package var shellPath: String { (utf8.first == UInt8(ascii: "-") ? "./\(self)" : self).shellWord }
+
+  /// The words of a command line that `shellWord` has quoted.
+  package var shellWords: [String] {
+    var (words, word): ([String], [UInt8]?) = ([], nil)
+    var rest = Array(utf8)[...]
+    while let byte = rest.popFirst() {
+      switch Unicode.Scalar(byte) {
+      case " ", "\t", "\r", "\n":
+        if let bytes = word.take() { words.append(String(decoding: bytes, as: UTF8.self)) }
+      case "\\": word = (word ?? []) + [rest.popFirst() ?? byte]
+      case "'", "\"":
+        let quoted = rest.prefix { $0 != byte }
+        (word, rest) = ((word ?? []) + quoted, rest.dropFirst(quoted.count + 1))
+      case "$" where rest.first == UInt8(ascii: "'"):
+        var quoted = rest.dropFirst().prefix { $0 != UInt8(ascii: "'") }
+        rest = rest.dropFirst(quoted.count + 2)
+        while let byte = quoted.popFirst() {
+          let code =
+            byte == UInt8(ascii: "\\") ? UInt8(String(decoding: quoted.prefix(3), as: UTF8.self), radix: 8) : nil
+          (word, quoted) = ((word ?? []) + [code ?? byte], quoted.dropFirst(code == nil ? 0 : 3))
+        }
+      default: word = (word ?? []) + [byte]
+      }
+    }
+    return words + (word.map { [String(decoding: $0, as: UTF8.self)] } ?? [])
+  }
+}

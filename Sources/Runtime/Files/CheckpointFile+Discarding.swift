@@ -1,0 +1,44 @@
+import DistCheckSystem
+
+/// What a checkpoint says before its states. `Checkpointer` writes it in this order.
+package struct CheckpointHead {
+  package var notes: [String] = []
+  /// Empty without spilled files.
+  fileprivate var spillFolder: String
+  fileprivate var spillHeader: WordFile.Header
+  package var generatedStates: Int
+
+  /// - Throws: `FileError` if there is no checkpoint, or if it is torn or not of today's format.
+  package init(folder: String) throws(FileError) {
+    var reader = try CheckpointReader(folder: folder)
+    if reader.isOfFirstFormat { throw FileError(reader.path, reason: "the checkpoint is of format 1") }
+    for _ in 0..<(try reader.readCount("the number of notes")) { notes.append(try reader.readText()) }
+    _ = try reader.readWords()  // the identity of the system
+    spillFolder = try reader.readText()
+    spillHeader = WordFile.Header(search: try reader.read())
+    // Lengths and checksums of two spilled files, the depth, and the numbers of stored and explored states.
+    for _ in 0..<7 { _ = try reader.read() }
+    generatedStates = try reader.readNumber("the number of generated states")
+  }
+}
+
+extension CheckpointFile {
+  /// Removes a checkpoint and its spilled files, and nothing else.
+  ///
+  /// - Parameter spillFolder: Where the files may have moved to. If the checkpoint cannot be read, the spilled files there
+  ///   are taken for its own.
+  /// - Throws: `FileError` if a search is going on in one of the folders.
+  package static func discard(in folder: String, spillFolder: String?) throws(FileError) {
+    let lock = try FolderLock(folder, for: .checkpoint)
+    defer { withExtendedLifetime(lock) {} }
+    let head = try? CheckpointHead(folder: folder)
+    for case let spill? in [head?.spillFolder, spillFolder] where access(spill, F_OK) == 0 {
+      let lock = try FolderLock(spill, for: .spill)
+      defer { withExtendedLifetime(lock) {} }
+      for name in ["states", "items"] {
+        WordFile.remove("\(spill)/\(name)") { header, _ in head == nil || header == head?.spillHeader }
+      }
+    }
+    remove(in: folder)
+  }
+}

@@ -1,0 +1,83 @@
+// Whoever imports this module has the C library, whatever its name. What differs between C libraries is here.
+#if canImport(Darwin)
+  @_exported import Darwin
+#elseif canImport(Musl)
+  @_exported import Musl
+#else
+  @_exported import Glibc
+#endif
+
+/// The address of a function or variable in any library that this process has loaded.
+package func loadedSymbol(_ name: String) -> UnsafeMutableRawPointer? {
+  // RTLD_DEFAULT is a macro that Swift does not import.
+  #if canImport(Darwin)
+    dlsym(UnsafeMutableRawPointer(bitPattern: -2), name)
+  #else
+    dlsym(nil, name)
+  #endif
+}
+
+extension stat {
+  /// When the contents of the file, or what the system knows of it, last changed. No program can set this time.
+  package var changeTime: timespec {
+    #if canImport(Darwin)
+      st_ctimespec
+    #else
+      st_ctim
+    #endif
+  }
+
+  package var modificationTime: timespec {
+    #if canImport(Darwin)
+      st_mtimespec
+    #else
+      st_mtim
+    #endif
+  }
+}
+
+/// Whether a path is on a file system that is mounted with `noexec`.
+package func runsNoPrograms(_ path: String) -> Bool {
+  #if canImport(Darwin)
+    var system = statfs()
+    return statfs(path, &system) == 0 && system.f_flags & UInt32(MNT_NOEXEC) != 0
+  #else
+    var system = statvfs()
+    return statvfs(path, &system) == 0 && system.f_flag & 8 != 0  // ST_NOEXEC
+  #endif
+}
+
+/// Has `SIGVTALRM` sent once the process has computed for that long. Zero cancels it.
+package func setProcessorAlarm(seconds: Int) {
+  var timer = itimerval()
+  timer.it_value.tv_sec = seconds
+  #if canImport(Glibc)
+    setitimer(__itimer_which_t(ITIMER_VIRTUAL.rawValue), &timer, nil)
+  #else
+    setitimer(ITIMER_VIRTUAL, &timer, nil)
+  #endif
+}
+
+package func setNiceness(_ niceness: Int32, ofGroup group: pid_t) {
+  #if canImport(Glibc)
+    setpriority(__priority_which_t(PRIO_PGRP.rawValue), id_t(group), niceness)
+  #else
+    setpriority(PRIO_PGRP, id_t(group), niceness)
+  #endif
+}
+
+/// What `posix_spawn_file_actions_init` takes: a pointer on Darwin, and a struct elsewhere.
+#if canImport(Darwin)
+  package func uninitializedSpawnActions() -> posix_spawn_file_actions_t? { nil }
+#else
+  package func uninitializedSpawnActions() -> posix_spawn_file_actions_t { posix_spawn_file_actions_t() }
+#endif
+
+/// The lines of a small text file; none if it cannot be read.
+func lines(ofFile path: String) -> [Substring] {
+  guard let file = fopen(path, "r") else { return [] }
+  defer { fclose(file) }
+  var (bytes, buffer) = ([UInt8](), [UInt8](repeating: 0, count: 4096))
+  while case let count = fread(&buffer, 1, buffer.count, file), count > 0 { bytes += buffer[..<count] }
+  return String(decoding: bytes, as: UTF8.self).split(separator: "\n", omittingEmptySubsequences: false)
+}

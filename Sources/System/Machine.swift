@@ -1,0 +1,55 @@
+internal import CDistCheckEngine
+
+/// The part of the machine that this process may use.
+package enum Machine {
+  /// Bytes of memory.
+  package static var memory: Int {
+    min(Int(sysconf(Int32(_SC_PHYS_PAGES))) * Pages.size, ControlGroup.own.memory ?? .max)
+  }
+
+  /// How many threads can work at a time, by the process's affinity and by its quota.
+  package static var processors: Int { min(Int(ce_processors()), ControlGroup.own.processors ?? .max) }
+
+  /// The name of the processor and its features; empty where the system does not tell.
+  package static let processorIdentity: String = {
+    #if canImport(Darwin)
+      var name = [UInt8](repeating: 0, count: 256)
+      var size = name.count
+      sysctlbyname("machdep.cpu.brand_string", &name, &size, nil, 0)
+      return String(decoding: name.prefix { $0 != 0 }, as: UTF8.self)
+    #else
+      let telling = ["model name", "flags", "CPU implementer", "CPU part", "CPU variant", "Features", "isa"]
+      return lines(ofFile: "/proc/cpuinfo").prefix { !$0.isEmpty }
+        .filter { line in telling.contains { line.hasPrefix($0) } }.joined(separator: "\n")
+    #endif
+  }()
+
+  /// The most memory that this process has had in use, in bytes.
+  package static var peakMemory: Int {
+    // What getrusage says on Linux includes the process that this one was forked from.
+    if let peak = status("VmHWM:") { return peak }
+    var usage = rusage()
+    getrusage(0, &usage)  // RUSAGE_SELF, whose type differs between C libraries
+    #if canImport(Darwin)
+      return usage.ru_maxrss
+    #else
+      return usage.ru_maxrss * 1024
+    #endif
+  }
+
+  /// The memory that this process has in use now, in bytes. Where the system does not tell, it is the peak.
+  package static var residentMemory: Int { status("VmRSS:") ?? peakMemory }
+
+  /// Gives the memory that this process has freed back to the system.
+  package static func trimMemory() {
+    // Only glibc has this function, and Swift does not import it.
+    guard let symbol = loadedSymbol("malloc_trim") else { return }
+    _ = unsafeBitCast(symbol, to: (@convention(c) (Int) -> CInt).self)(0)
+  }
+
+  /// An amount of memory in the status of this process, in bytes.
+  private static func status(_ name: String) -> Int? {
+    lines(ofFile: "/proc/self/status").first { $0.hasPrefix(name) }.flatMap { Int($0.filter(\.isNumber)) }
+      .map { $0 * 1024 }
+  }
+}

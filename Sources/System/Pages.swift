@@ -1,0 +1,45 @@
+/// Zeroed memory straight from the operating system.
+package enum Pages {
+  /// 4 kB on x86-64. Systems on arm64 also use 16 kB and 64 kB.
+  package static let size = Int(sysconf(Int32(_SC_PAGESIZE)))
+
+  /// Nil if the system refuses.
+  ///
+  /// - Parameter isSparse: Whether only a small part will be used, so that the system is not to set memory aside.
+  package static func map(byteCount: Int, isSparse: Bool = false) -> UnsafeMutableRawPointer? {
+    map(at: nil, byteCount, isSparse ? MAP_NORESERVE : 0)
+  }
+
+  /// Asks for pages of 2 MB, where the system has them.
+  package static func preferLarge(_ start: UnsafeMutableRawPointer, byteCount: Int) {
+    #if os(Linux)
+      if byteCount >= 2 << 20 { madvise(start, byteCount, MADV_HUGEPAGE) }
+    #endif
+  }
+
+  /// Makes whole pages zero, and gives their memory back.
+  package static func discard(_ start: UnsafeMutableRawPointer, byteCount: Int) {
+    if adviceZeroes, madvise(start, byteCount, MADV_DONTNEED) == 0 { return }
+    if map(at: start, byteCount, MAP_FIXED | MAP_NORESERVE) == nil { memset(start, 0, byteCount) }
+  }
+
+  /// Whether `MADV_DONTNEED` zeroes pages. Linux promises that, and it keeps the wish for large pages. Elsewhere it is
+  /// only a hint, and an emulator of Linux may treat it as one. A table that kept old entries would hide states.
+  private static let adviceZeroes: Bool = {
+    #if os(Linux)
+      guard let page = map(byteCount: size) else { return false }
+      defer { munmap(page, size) }
+      page.storeBytes(of: 1, as: UInt8.self)
+      return madvise(page, size, MADV_DONTNEED) == 0 && page.load(as: UInt8.self) == 0
+    #else
+      return false
+    #endif
+  }()
+
+  private static func map(at address: UnsafeMutableRawPointer?, _ byteCount: Int, _ flags: Int32)
+    -> UnsafeMutableRawPointer?
+  {
+    let memory = mmap(address, byteCount, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANON | flags, -1, 0)
+    return memory == MAP_FAILED ? nil : memory
+  }
+}

@@ -1,0 +1,61 @@
+import DistCheckDriver
+import DistCheckReporting
+import DistCheckRuntime
+
+// `--continue`: one command line for every run of a search that takes several.
+extension FileCheck {
+  /// Continues the checkpoint in a folder if it fits, and otherwise begins anew.
+  func continueSearch(of model: ModelRunner.Model, in folder: String) async throws {
+    let values = ConstantSetting.combinations(prepared.settings)[0]
+    try await tally.attempt(model, values) {
+      let reason: String
+      switch try Checkpoint.fit(in: folder, to: Checkpoint.notes(file, model, options)) {
+      case .absent: reason = "there is no checkpoint"
+      case .other(let difference):
+        reason = difference
+        try discardCheckpoint(in: folder)
+      case .same(let generatedStates):
+        var resumed = self
+        resumed.options.resumeFrom = folder
+        do {
+          Terminal.complain("\(folder): the search continues from the checkpoint")
+          return finish(try await resumed.check(model, values), values, before: generatedStates)
+        } catch let error as CommandError where error.isAboutCheckpoint {
+          reason = error.message
+          try discardCheckpoint(in: folder)
+        }
+      }
+      Terminal.complain("\(folder): the search begins anew: \(reason)")
+      finish(try await check(model, values), values, before: nil)
+    }
+  }
+
+  private func discardCheckpoint(in folder: String) throws(CommandError) {
+    do { try CheckpointFile.discard(in: folder, spillFolder: options.spill) } catch {
+      throw CommandError(error.isRefusal ? .usage : .internalFault, "\(error)")
+    }
+  }
+
+  /// Exit code 20 tells a script that the next run will get further. So a search that cannot is a failure.
+  ///
+  /// - Parameter generatedStates: Those of the checkpoint that was continued.
+  private func finish(
+    _ result: (Report, Comparisons.Entry?), _ values: [(name: String, value: String)], before generatedStates: Int?
+  ) {
+    let (report, comparison) = result
+    show(report, values, isChosen: true)
+    comparison?.shown = report
+    guard report.verdict == .inconclusive else { return }
+    let obstacle: String? =
+      switch report.stopReason {
+      case .memory: "the memory is full; give it more with --memory\(options.spill == nil ? ", or use --spill" : "")"
+      case .disk: "the disk has failed"
+      case _ where report.checkpoint?.failure != nil: "no checkpoint could be written"
+      case .timeout where report.generatedStates == generatedStates: "this one has not; give it a longer --timeout"
+      default: nil
+      }
+    guard let obstacle else { return }
+    Terminal.complain("the next run would get no further: \(obstacle)")
+    tally.note(.internalFault)
+  }
+}
