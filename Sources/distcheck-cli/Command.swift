@@ -34,6 +34,8 @@ struct Command: AsyncParsableCommand {
       ResumeCommand.self, NewCommand.self, DoctorCommand.self,
     ],
     defaultSubcommand: CheckCommand.self)
+
+  static var names: [String] { configuration.subcommands.compactMap { $0.configuration.commandName } + ["help"] }
 }
 
 @main
@@ -48,7 +50,10 @@ enum Main {
   private static func run() async -> (any Error)? {
     do {
       let arguments = Array(CommandLine.arguments.dropFirst())
-      if CompletedCommand.isMeant(by: arguments) { CompletedCommand.main(arguments) }
+      if let script = CompletionScript.text(askedFor: arguments) {
+        Terminal.put(text: script)
+        return nil
+      }
       if try Manual.show(askedFor: arguments) { return nil }
       try Repetitions.refuse(arguments)
       var command = try Command.parseAsRoot()

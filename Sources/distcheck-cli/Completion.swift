@@ -2,18 +2,60 @@ import ArgumentParser
 import DistCheckDriver
 import Foundation
 
-/// The command line as shells complete it. `check` is the default command, but the parser's scripts know of no default, so
-/// here its arguments also belong to the root.
-struct CompletedCommand: ParsableCommand {
-  static let configuration = CommandConfiguration(
-    commandName: "distcheck", version: Product.version, subcommands: Command.configuration.subcommands)
-
-  @OptionGroup var check: CheckCommand
-
-  /// Whether a command line asks for a script, or comes from one.
-  static func isMeant(by arguments: [String]) -> Bool {
-    arguments.first.map { $0 == "---completion" || $0.hasPrefix("--generate-completion-script") } ?? false
+/// The parser's scripts for shells know of no default command. These put `check` into a command line that names none.
+enum CompletionScript {
+  /// Nil for a command line that asks for no script, or names no shell that has one.
+  static func text(askedFor arguments: [String]) -> String? {
+    let words = arguments.flatMap { $0.split(separator: "=") }
+    guard words.first == "--generate-completion-script", words.count <= 2,
+      let shell = words.count == 2 ? CompletionShell(rawValue: String(words[1])) : .autodetected()
+    else { return nil }
+    let script = Command.completionScript(for: shell)
+    if shell == .fish { return "\(script)\n\(fish)\n" }
+    return script.replacing("\n_distcheck() {", with: "\n\(shell == .zsh ? zsh : bash)\n\n_distcheck_command() {")
+      + "\n"
   }
+
+  private static let commands = Command.names.joined(separator: "|")
+
+  private static let bash = #"""
+    _distcheck() {
+        ((COMP_CWORD > 1)) || _distcheck_command "$@"
+        case $COMP_CWORD:${COMP_WORDS[1]} in 1:*) ;; *) case ${COMP_WORDS[1]} in \#(commands))
+            _distcheck_command "$@"
+            return
+        esac ;; esac
+        local -a COMP_WORDS=("${COMP_WORDS[0]}" check "${COMP_WORDS[@]:1}")
+        local COMP_CWORD=$((COMP_CWORD + 1)) COMP_POINT=$((COMP_POINT + 6))
+        local COMP_LINE=${COMP_LINE/"${COMP_WORDS[0]}"/${COMP_WORDS[0]} check}
+        _distcheck_command "$@"
+    }
+    """#
+
+  private static let zsh = #"""
+    _distcheck() {
+        if ((CURRENT > 2)) && [[ ${words[2]} = (\#(commands)) ]]; then
+            _distcheck_command "$@"
+            return
+        fi
+        local -a typed=("${words[@]}")
+        local -i position=$CURRENT ret=1
+        ((CURRENT > 2)) || { _distcheck_command "$@" && ret=0; }
+        words=("${typed[1]}" check "${(@)typed[2,-1]}")
+        CURRENT=$((position + 1))
+        _distcheck_command "$@" && ret=0
+        return ret
+    }
+    """#
+
+  private static let fish = #"""
+    function __distcheck_complete_as_check
+        set -l words (commandline -opc)
+        string match -qr -- '^(\#(commands))$' "$words[2]"; and return
+        complete -C "$words[1] check $(string join ' ' -- (string escape -- $words[2..])) $(commandline -ct)"
+    end
+    complete -c distcheck -a '(__distcheck_complete_as_check)'
+    """#
 }
 
 extension CompletionKind {
@@ -23,12 +65,25 @@ extension CompletionKind {
   static var models: CompletionKind {
     .custom { words, _, _ in
       words.map { NSString(string: $0.shellWords.first ?? "").expandingTildeInPath }.filter { $0.hasSuffix(".swift") }
-        .compactMap { try? SpecificationFile(path: $0) }.flatMap(modelNames).map { $0.visible() }
+        .compactMap { try? SpecificationFile(path: $0) }.flatMap(modelNames).compactMap(escaped)
     }
   }
 
   static var catalogue: CompletionKind {
     .custom { _, _, _ in (try? Installation.names(in: "Specs", suffix: ".swift")) ?? [] }
+  }
+
+  /// The script for bash has the shell expand what it is given, and that for zsh takes a colon for a separator.
+  ///
+  /// - Returns: Nil for a name that bash would insert without quoting it.
+  private static func escaped(_ name: String) -> String? {
+    if CompletionShell.requesting == .bash, name.unicodeScalars.contains(where: { $0 == "$" || $0 == "`" }) {
+      return nil
+    }
+    let special =
+      CompletionShell.requesting == .bash ? ##"\'"*?[]{}~<>()!#"## : CompletionShell.requesting == .zsh ? #"\:"# : ""
+    return name.visible().replacingScalars(
+      Dictionary(uniqueKeysWithValues: special.unicodeScalars.map { ($0, "\\\($0)") }))
   }
 
   /// Before a file was checked, only names that stand in it as they are can be known.

@@ -9,9 +9,8 @@ enum Manual {
   ///
   /// - Returns: False for any other command line.
   static func show(askedFor arguments: [String]) throws(CommandError) -> Bool {
-    let commands = Command.configuration.subcommands.compactMap { $0.configuration.commandName } + ["help"]
     guard arguments.count == 2, arguments[0] == "help", case let topic = arguments[1], !topic.hasPrefix("-"),
-      !commands.contains(topic)
+      !Command.names.contains(topic)
     else { return false }
     let text = topic == "topics" ? try index : try page(topic)
     for line in text.trimmingCharacters(in: .newlines).components(separatedBy: "\n") { Terminal.print(line) }
