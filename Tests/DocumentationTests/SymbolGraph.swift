@@ -37,16 +37,14 @@ struct SymbolGraph: Decodable {
       .filter { FileManager.default.isExecutableFile(atPath: $0.path) }
     let tool = try #require(tools.first, "swift-symbolgraph-extract is not beside swiftc")
     let build = Executable.url.deletingLastPathComponent().path
-    let moduleMaps = try FileManager.default.contentsOfDirectory(atPath: build)
-      .filter { $0.hasPrefix("CDistCheck") && $0.hasSuffix(".build") }
-      .flatMap { ["-Xcc", "-fmodule-map-file=\(build)/\($0)/module.modulemap"] }
+    let headers = ["-I", Package.root.appending(path: "Sources/CEngine/include").path]
     let workspace = try Workspace()
     for module in modules {
       let arguments = [
         "-module-name", module, "-target", target, "-I", "\(build)/Modules", "-minimum-access-level", "public",
         "-skip-synthesized-members", "-output-dir", workspace.folder.path,
       ]
-      let outcome = try await Outcome.of(tool, arguments + moduleMaps, in: workspace.folder)
+      let outcome = try await Outcome.of(tool, arguments + headers, in: workspace.folder)
       try #require(outcome.code == 0, "\(module): \(outcome.errors)")
     }
     let symbols = try workspace.names().flatMap { name in

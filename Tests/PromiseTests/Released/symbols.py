@@ -78,6 +78,7 @@ def extract(name: str, build: Path) -> list[Symbol]:
         raise FileNotFoundError("swiftc is not on PATH")
     tool = shutil.which("swift-symbolgraph-extract") or Path(compiler).resolve().with_name("swift-symbolgraph-extract")
     command = [str(tool), "-module-name", name, "-I", str(build / "Modules"), "-minimum-access-level", "public"]
+    command += ["-I", str(Path(__file__).resolve().parents[3] / "Sources/CEngine/include")]
     for module_map in build.glob("CDistCheck*.build/module.modulemap"):
         command += ["-Xcc", f"-fmodule-map-file={module_map}"]
     with tempfile.TemporaryDirectory() as folder:
