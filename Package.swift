@@ -46,7 +46,7 @@ let package = Package(
     .module("Core", uses: ["CEngine", "Runtime", "System", "Temporal"]),
     .module("Symmetry", uses: ["Core", "Runtime"]),
     .module("StateSpace", uses: ["CEngine", "Core", "Graphs", "Runtime", "Temporal"]),
-    .module("Simulation", uses: ["CEngine", "Core", "Runtime"]),
+    .module("Simulation", uses: ["CEngine", "Core", "Runtime", "System"]),
     .module("Conformance", uses: ["CEngine", "Core", "Runtime", "StateSpace", "Symmetry", "System"]),
     .module("Search", uses: ["CEngine", "Core", "Runtime", "StateSpace", "Symmetry", "System", "Temporal"]),
     .module("Engine", uses: ["Conformance", "Core", "Runtime", "Search", "Simulation", "StateSpace", "Symmetry"]),
@@ -131,6 +131,7 @@ let package = Package(
       name: "SpecsTests",
       dependencies: ["DistCheck", "DistCheckConformance", "DistCheckCore", "DistCheckSymmetry", "Specs", "TestSupport"]),
     .testTarget(name: "SymbolicTests", dependencies: ["DistCheckCore", "DistCheckProofs", "TestSupport"]),
+    .testTarget(name: "SystemTests", dependencies: ["DistCheckSystem", "TestSupport"]),
     .testTarget(name: "TemporalTests", dependencies: ["DistCheckTemporal", "TestSupport"]),
   ],
   swiftLanguageModes: [.v6]

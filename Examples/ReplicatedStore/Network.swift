@@ -46,8 +46,14 @@ final class Network {
   private func withAddress<Result>(_ port: Int, _ body: (UnsafePointer<sockaddr>, socklen_t) -> Result) -> Result {
     var address = sockaddr_in()
     address.sin_family = sa_family_t(AF_INET)
-    address.sin_port = UInt16(port).bigEndian
-    address.sin_addr.s_addr = (127 << 24 | UInt32(run) % (1 << 24)).bigEndian
+    #if os(macOS)
+      // There is only one such address, so the number of the run goes into the port.
+      address.sin_port = UInt16(10_000 + Int(run) % 4_000 * 8 + port % 8).bigEndian
+      address.sin_addr.s_addr = UInt32(0x7F00_0001).bigEndian
+    #else
+      address.sin_port = UInt16(port).bigEndian
+      address.sin_addr.s_addr = (127 << 24 | UInt32(run) % (1 << 24)).bigEndian
+    #endif
     return withUnsafePointer(to: address) { pointer in
       pointer.withMemoryRebound(to: sockaddr.self, capacity: 1) { body($0, socklen_t(MemoryLayout<sockaddr_in>.size)) }
     }

@@ -12,6 +12,7 @@ on:
 
 permissions:
   contents: read
+  actions: read # uploading findings needs it in a private repository
   security-events: write # for the findings under "Code scanning"
 
 jobs:
@@ -30,7 +31,7 @@ jobs:
           path: |
             report.html
             results.xml
-      - uses: github/codeql-action/upload-sarif@v3
+      - uses: github/codeql-action/upload-sarif@v4
         if: always()
         with:
           sarif_file: findings.sarif

@@ -2,9 +2,6 @@
 #
 # Merge requests show results and findings; the page is an artifact. A scheduled pipeline goes on every night with a search
 # that is too long for one run.
-default:
-  image: swift:6.3
-
 variables:
   DISTCHECK_REPOSITORY: https://git.example.com/distcheck.git
   # A tag. The installed copy is cached by this name, so a branch would never be fetched again.
@@ -13,6 +10,7 @@ variables:
   DISTCHECK_CACHE: $CI_PROJECT_DIR/.distcheck/compiled
 
 .distcheck:
+  image: swift:6.3
   cache: &installed
     key: distcheck-$DISTCHECK_VERSION
     paths: [.distcheck/]
@@ -28,6 +26,9 @@ variables:
 
 specifications:
   extends: .distcheck
+  # Without rules, a job is left out of the pipelines of merge requests.
+  rules:
+    - when: on_success
   script:
     - distcheck Specs --html report.html --junit results.xml --code-quality findings.json
   artifacts:

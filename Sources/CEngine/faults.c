@@ -48,7 +48,7 @@ static struct sigaction previous[caughtCount];
 static pthread_once_t installation = PTHREAD_ONCE_INIT;
 
 // Lines are looked up in the program, so an address in a shared library would be given a wrong one.
-static bool isProgram(void *image) {
+__attribute__((unused)) static bool isProgram(void *image) {
 #if defined(__linux__)
   Dl_info info;
   return dladdr((void *)getauxval(AT_PHDR), &info) == 0 || info.dli_fbase == image;
@@ -170,7 +170,12 @@ ce_fault_kind ce_guard(void (*body)(void *), void *context, ce_fault *fault, boo
   if (here.outer == NULL) ce_guards += 1;
   memset(fault, 0, sizeof *fault);
   // The handler runs with SA_NODEFER, so there is no signal mask to save, and no system call to make.
-  if (sigsetjmp(here.jump, 0) == 0) {
+#if defined(__APPLE__)
+  enum { savesMask = 1 };  // only then does a jump leave the alternate stack there, and unblock what abort has blocked
+#else
+  enum { savesMask = 0 };
+#endif
+  if (sigsetjmp(here.jump, savesMask) == 0) {
     innermost = &here;
     body(context);
     innermost = here.outer;

@@ -32,7 +32,7 @@ public struct Checker {
   ///
   /// With `options.lossy` states may be omitted: the verdict is never `holds`, counterexamples are real but perhaps not
   /// shortest, and with several threads counts can differ from run to run.
-  public func check() -> CheckResult { check(taking: nil) }
+  public func check() -> CheckResult { SystemThread.withLargeStack { check(taking: nil) } }
 
   /// - Parameter checkpoints: Of a folder that is taken already.
   private func check(taking checkpoints: CheckpointSchedule?) -> CheckResult {

@@ -1,6 +1,7 @@
 internal import CDistCheckEngine
 import DistCheckCore
 import DistCheckRuntime
+import DistCheckSystem
 
 /// Random walks through a transition system: finds violations in systems too large to be explored, and proves nothing.
 ///
@@ -24,7 +25,9 @@ public struct Simulation {
   /// Walks until something is found, all walks are made, or time or a signal stops it.
   ///
   /// The finding is that of the walk with the lowest number.
-  public func run() -> SimulationResult {
+  public func run() -> SimulationResult { SystemThread.withLargeStack(walk) }
+
+  private func walk() -> SimulationResult {
     let start = ContinuousClock.now
     guard !system.initialStates.isEmpty else {
       return SimulationResult(system, options, WalkStatistics(system))

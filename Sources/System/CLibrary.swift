@@ -7,6 +7,12 @@
   @_exported import Glibc
 #endif
 
+#if canImport(Musl)
+  package typealias FileStream = OpaquePointer
+#else
+  package typealias FileStream = UnsafeMutablePointer<FILE>
+#endif
+
 /// The address of a function or variable in any library that this process has loaded.
 package func loadedSymbol(_ name: String) -> UnsafeMutableRawPointer? {
   // RTLD_DEFAULT is a macro that Swift does not import.

@@ -38,7 +38,9 @@ package enum Machine {
   }
 
   /// The memory that this process has in use now, in bytes. Where the system does not tell, it is the peak.
-  package static var residentMemory: Int { status("VmRSS:") ?? peakMemory }
+  package static var residentMemory: Int {
+    status("VmRSS:") ?? (ce_memory_footprint() > 0 ? Int(ce_memory_footprint()) : peakMemory)
+  }
 
   /// Gives the memory that this process has freed back to the system.
   package static func trimMemory() {

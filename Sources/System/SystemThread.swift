@@ -34,6 +34,22 @@ package struct SystemThread {
     self.thread = made
   }
 
+  /// Runs a function with as much stack as a new thread gets. With glibc, the calling thread has that much already.
+  package static func withLargeStack<Result>(_ body: () -> Result) -> Result {
+    #if canImport(Glibc)
+      return body()
+    #else
+      return waiting(for: body)
+    #endif
+  }
+
+  /// Runs a function on a new thread, and waits for its result.
+  package static func waiting<Result>(for body: () -> Result) -> Result {
+    var result: Result?
+    withoutActuallyEscaping(body) { body in SystemThread { result = body() }.join() }
+    return result!
+  }
+
   package func join() { pthread_join(thread, nil) }
   package func detach() { pthread_detach(thread) }
 }

@@ -355,6 +355,7 @@ import Testing
     try workspace.write("empty/.keep", "")
     let outcome = try await run(arguments)
     #expect(outcome.code == code)
+    // Systems differ in why nothing can be made there.
     if arguments.contains("/proc") {
       #expect(outcome.errors.hasPrefix("distcheck: /proc"))
       #expect(outcome.errors.split(separator: "\n").count == 1)

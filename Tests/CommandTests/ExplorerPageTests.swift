@@ -66,6 +66,12 @@ import Testing
         line = run("find('replay').textContent")
         run("find('begin').click()"); steps(0)
         run(f"find('execution').value = {json.dumps(line)}; find('load').requestSubmit()"); steps(3)
+        # The check loads its counterexample, and the list says which property is false there.
+        run("find('begin').click()"); steps(0)
+        assert run("find('truths').textContent") == "<b>small</b> true here"
+        run("find('check').click()"); steps(3)
+        assert "violates" in run("find('result').textContent")
+        assert run("find('truths').textContent") == "<b>small</b> violated"
         # What is saved is compiled, and the same steps are taken again, as far as they go.
         text = open("page.swift").read()
         open("page.swift", "w").write(text.replace("s.count < 3 } then", "s.count < 2 } then"))

@@ -22,6 +22,8 @@ enum Hooks {
   static let source = """
     #if canImport(Glibc)
       import Glibc
+    #elseif canImport(Musl)
+      import Musl
     #else
       import Darwin
     #endif

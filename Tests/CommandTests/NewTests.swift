@@ -30,6 +30,28 @@ import Testing
     #expect(checked.code == 0 && !checked.output.contains("never enabled"))
   }
 
+  @Test func copiesFromTheCatalogue() async throws {
+    try workspace.write("sub/voting.swift", "mine\n")
+    let refused = try await workspace.run("new", "sub/mine", "--from", "paxos")
+    #expect(refused.code == 64 && workspace.names(in: "sub") == ["voting.swift"])
+    for name in ["mine", "second"] { #expect(try await workspace.run("new", name, "--from", "paxos").code == 0) }
+    #expect(
+      workspace.names() == [
+        "compile_flags.txt", "consensus.swift", "mine.swift", "second.swift", "sub", "voting.swift",
+      ])
+    let original = try String(contentsOf: Checkout.root.appending(path: "Specs/paxos.swift"), encoding: .utf8)
+    #expect(try workspace.contents(of: "mine.swift") == original)
+    let unknown = try await workspace.run("new", "third", "--from", "paxo")
+    #expect(unknown.code == 64 && unknown.errors.contains("it has fast-paxos, "))
+  }
+
+  @Test func leavesOtherFlagsAlone() async throws {
+    try workspace.write("compile_flags.txt", "-Wall\n")
+    let outcome = try await workspace.run("new", "lease")
+    #expect(outcome.code == 0 && outcome.errors.contains("an editor needs these lines in it: -I "))
+    #expect(try workspace.contents(of: "compile_flags.txt") == "-Wall\n")
+  }
+
   @Test func overwritesNothing() async throws {
     try workspace.write("lease.swift", "mine\n")
     let outcome = try await workspace.run("new", "lease.swift")

@@ -159,10 +159,12 @@ import Testing
 
   // MARK: Standard output
 
-  @Test(arguments: [
-    (">&-", "distcheck: standard output: Bad file descriptor\n"), ("| true", ""),
-    ("> /dev/full", "distcheck: standard output: No space left on device\n"),
-  ])
+  @Test(
+    .needs(.file("/dev/full")),
+    arguments: [
+      (">&-", "distcheck: standard output: Bad file descriptor\n"), ("| true", ""),
+      ("> /dev/full", "distcheck: standard output: No space left on device\n"),
+    ])
   func outputGoesNowhere(redirection: String, complaint: String) async throws {
     try await Library.compiled.wait(for: .counter)
     let outcome = try await Library.workspace.shell(

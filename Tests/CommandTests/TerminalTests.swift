@@ -19,7 +19,7 @@ import Testing
     #expect(long.errors.isEmpty)
   }
 
-  @Test(.needs(.tool("script"))) func color() async throws {
+  @Test(.needs(.terminal)) func color() async throws {
     try await Library.compiled.wait(for: .verdicts)
     let outcome = try await onTerminal("verdicts.swift --model always 2> /dev/null")
     #expect(outcome.code == 12)
@@ -27,7 +27,7 @@ import Testing
     #expect(outcome.output.contains("\u{1B}[1mUp\u{1B}[0m"))
   }
 
-  @Test(.needs(.tool("script")), arguments: [["NO_COLOR": "1"], ["TERM": "dumb"]])
+  @Test(.needs(.terminal), arguments: [["NO_COLOR": "1"], ["TERM": "dumb"]])
   func colorIsDeclined(environment: [String: String?]) async throws {
     try await Library.compiled.wait(for: .verdicts)
     let outcome = try await onTerminal("verdicts.swift --model always", environment: environment)
@@ -36,14 +36,14 @@ import Testing
     #expect(!outcome.output.contains("\u{1B}"))
   }
 
-  @Test(.needs(.tool("script"))) func noColorThatIsEmpty() async throws {
+  @Test(.needs(.terminal)) func noColorThatIsEmpty() async throws {
     try await Library.compiled.wait(for: .verdicts)
     let outcome = try await onTerminal("verdicts.swift --model always 2> /dev/null", environment: ["NO_COLOR": ""])
     #expect(outcome.output.contains("\u{1B}[31m"))
   }
 
   /// Whoever has just saved a file sees what it says when it is run again, only sooner.
-  @Test(.needs(.tool("script"), .slow)) func firstVerdicts() async throws {
+  @Test(.needs(.terminal, .slow)) func firstVerdicts() async throws {
     _ = try await Library.workspace.shell("{ cat verdicts.swift; echo '// \(UUID())'; } > saved.swift")
     func verdicts() async throws -> String {
       let outcome = try await onTerminal("saved.swift 2> /dev/null", environment: ["DISTCHECK_OPTIMIZE": "auto"])
@@ -55,7 +55,7 @@ import Testing
   }
 
   /// What a pipe reads is plain even when progress goes to a terminal.
-  @Test(.needs(.tool("script"))) func progress() async throws {
+  @Test(.needs(.terminal)) func progress() async throws {
     try await Library.compiled.wait(for: .large)
     let workspace = try Workspace(in: Library.workspace)
     let outcome = try await workspace.shell(

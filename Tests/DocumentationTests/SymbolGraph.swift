@@ -31,20 +31,16 @@ struct SymbolGraph: Decodable {
 
   /// The declarations of these modules, also those with which they extend other modules' types.
   static func extracted(_ modules: String...) async throws -> SymbolGraph {
-    let path = (ProcessInfo.processInfo.environment["PATH"] ?? "").split(separator: ":").map(String.init)
-    let tools = path.map { URL(fileURLWithPath: $0).appending(path: "swiftc").resolvingSymlinksInPath() }
-      .map { $0.deletingLastPathComponent().appending(path: "swift-symbolgraph-extract") }
-      .filter { FileManager.default.isExecutableFile(atPath: $0.path) }
-    let tool = try #require(tools.first, "swift-symbolgraph-extract is not beside swiftc")
     let build = Executable.url.deletingLastPathComponent().path
     let headers = ["-I", Package.root.appending(path: "Sources/CEngine/include").path]
     let workspace = try Workspace()
     for module in modules {
       let arguments = [
-        "-module-name", module, "-target", target, "-I", "\(build)/Modules", "-minimum-access-level", "public",
+        "-module-name", module, "-I", "\(build)/Modules", "-minimum-access-level", "public",
         "-skip-synthesized-members", "-output-dir", workspace.folder.path,
       ]
-      let outcome = try await Outcome.of(tool, arguments + headers, in: workspace.folder)
+      let outcome = try await Outcome.of(
+        URL(filePath: "/bin/sh"), ["-c", command, "sh"] + arguments + headers, in: workspace.folder)
       try #require(outcome.code == 0, "\(module): \(outcome.errors)")
     }
     let symbols = try workspace.names().flatMap { name in
@@ -55,13 +51,10 @@ struct SymbolGraph: Decodable {
     return SymbolGraph(symbols: symbols.filter { seen.insert($0.identifier.precise).inserted })
   }
 
-  private static var target: String {
-    #if os(macOS)
-      "arm64-apple-macosx15.0"
-    #elseif arch(arm64)
-      "aarch64-unknown-linux-gnu"
-    #else
-      "x86_64-unknown-linux-gnu"
-    #endif
-  }
+  #if os(macOS)
+    private static let command =
+      #"xcrun swift-symbolgraph-extract -sdk "$(xcrun --show-sdk-path)" -target $(uname -m)-apple-macosx26.0 "$@""#
+  #else
+    private static let command = #"swift symbolgraph-extract -target $(uname -m)-unknown-linux-gnu "$@""#
+  #endif
 }

@@ -5,7 +5,8 @@ import DistCheckReporting
 enum Fixture {
   /// Two servers: one sends a vote, which arrives; one that it sends afterwards gets lost, and nothing more happens.
   static let votes = #"""
-    {"token":"t0","loop":4,"steps":[
+    {"token":"t0","loop":4,"shape":{"record":{"leader":{"optional":"plain"},"term":{"map":"integer","key":"plain","keys":[0,1]},
+      "network":{"set":{"record":{"from":"plain","to":"plain","body":"plain"}}}}},"steps":[
     {"action":null,"arguments":[],"title":"Initial state","fault":null,"changes":[],"fairness":[],
       "state":{"leader":null,"term":{"0":0,"1":0},"network":[]},
       "lines":[["leader","nil"],["term[0]","0"],["term[1]","0"],["network","{}"]]},

@@ -20,6 +20,13 @@ import Testing
     }
   }
 
+  /// What only some entries have is not said of all.
+  @Test func mapOfOptionals() throws {
+    let lines = [["seen[a]", "nil"], ["seen[b]", "nil"], ["seen[c].term", "1"], ["seen[d].term", "1"]]
+    #expect(try text(lines, columns: 60) == lines.map { $0.joined(separator: ": ") })
+    #expect(try text(Array(lines.prefix(2)), columns: 60) == ["seen: nil for all"])
+  }
+
   @Test func mapOfMaps() throws {
     let next = matrix("nextIndex", [["1", "12"], ["1", "1"]])
     #expect(try text(next, columns: 60) == ["nextIndex: [s0: [s0: 1, s1: 12], s1: [s0: 1, s1: 1]]"])

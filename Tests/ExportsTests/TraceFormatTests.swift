@@ -54,7 +54,7 @@ import Testing
     #expect(document["loop"].integer == 4)
     #expect(
       document["states"].array[1].description == """
-        {"#meta":{"index":1,"step":"Vote(0)"},"mbt::actionTaken":"Vote","leader":"nil",\
+        {"#meta":{"index":1,"step":"Vote(0)"},"mbt::actionTaken":"Vote","leader":{"case":"None"},\
         "term":{"#map":[[{"#bigint":"0"},{"#bigint":"1"}],[{"#bigint":"1"},{"#bigint":"0"}]]},\
         "network":{"#set":[{"from":{"#bigint":"0"},"to":{"#bigint":"1"},"body":"vote"},\
         {"from":{"#bigint":"0"},"to":{"#bigint":"1"},"body":"no"}]}}

@@ -4,6 +4,8 @@
 #endif
 #if canImport(Glibc)
   import Glibc
+#elseif canImport(Musl)
+  import Musl
 #else
   import Darwin
 #endif
@@ -20,7 +22,9 @@ public func fuzz(_ bytes: UnsafePointer<UInt8>, _ count: Int) -> CInt {
   // Compiling a regular expression dominates the time, so only some inputs get one.
   let text = count % 64 == 0 ? [LogFormat.pattern(#"(?<key>\w+)=(?<value>\S*)"#)] : []
   for format in [LogFormat.json, .itf] + text {
-    guard let reader = try? LogReader(path: "/proc/self/fd/\(file)", name: "log", format: format) else { continue }
+    // On macOS, whoever opens that path shares the offset.
+    lseek(file, 0, SEEK_SET)
+    guard let reader = try? LogReader(path: "/dev/fd/\(file)", name: "log", format: format) else { continue }
     let record = LogRecord()
     while (try? reader.next(into: record)) == true {
       if count % 2 == 0 || !reader.dismisses(record, after: nil) { visit(record.root, depth: 0) }

@@ -95,6 +95,17 @@ import Testing
     #expect(other.error == "u.itf.json: it is no ITF trace: it has no array \"states\"")
   }
 
+  @Test func informalIntegersOfAnySize() throws {
+    let large = String(repeating: "9", count: 400)
+    let trace =
+      ##"{"states": [{"a": {"#bigint": "\##(large)"}, "b": {"#bigint": "-00\##(large)"}, "c": {"#bigint": "07"}}]}"##
+    let reader = try LogReader(path: try write("t.itf.json", Data(trace.utf8)), name: "t", format: .itf)
+    let record = LogRecord()
+    #expect(try reader.next(into: record))
+    #expect(try [record.root["a"].name, record.root["b"].name, record.root["c"].name] == [large, "-" + large, "7"])
+    #expect(throws: LogError.self) { try record.root["a"].integer }
+  }
+
   /// A state becomes one line of JSON, which reports quote. Numbers keep their spelling.
   @Test func informalStateAsText() throws {
     let trace = ##"{"states": [{"#meta": {}, "s": "a\n\"b", "x": 1e3, "t": {"#set": [[], {}, null]}}]}"##

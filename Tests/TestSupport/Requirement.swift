@@ -9,7 +9,7 @@ package struct Requirement: Sendable {
   package let isMet: @Sendable () async -> Bool
 
   package static let z3 = Requirement(name: "the library of Z3", isMandatoryInCI: true) {
-    ["libz3.so.4", "libz3.so", "libz3.dylib"].contains { name in
+    ["libz3.so.4", "libz3.so", "libz3.dylib", "/opt/homebrew/lib/libz3.dylib"].contains { name in
       guard let library = dlopen(name, RTLD_NOW) else { return false }
       dlclose(library)
       return true
@@ -20,8 +20,8 @@ package struct Requirement: Sendable {
   package static let python = tool("python3", isMandatoryInCI: true)
   package static let browser = Requirement(name: "Chromium", isMandatoryInCI: true) { Browser.path != nil }
 
-  package static func python(module: String) -> Requirement {
-    Requirement(name: "the Python module \(module)", isMandatoryInCI: true) { await Python.has(module) }
+  package static func python(module: String, isMandatoryInCI: Bool = true) -> Requirement {
+    Requirement(name: "the Python module \(module)", isMandatoryInCI: isMandatoryInCI) { await Python.has(module) }
   }
 
   /// A program on `PATH`.
@@ -39,13 +39,17 @@ package struct Requirement: Sendable {
 
   /// A file or folder in `../shared`, which is not part of the package.
   package static func shared(_ path: String) -> Requirement {
-    let checkout = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-      .deletingLastPathComponent()
-    return Requirement(name: "../shared/\(path)", isMet: file("\(checkout.path)/../shared/\(path)").isMet)
+    Requirement(name: "../shared/\(path)", isMet: file("\(Checkout.root.path)/../shared/\(path)").isMet)
   }
 
   package static let root = Requirement(name: "to be root") { geteuid() == 0 }
   package static let notRoot = Requirement(name: "not to be root") { geteuid() != 0 }
+
+  /// The `script` of BSD has other options.
+  package static let terminal = Requirement(name: "the program script of util-linux") {
+    (try? await Outcome.of(URL(filePath: "/bin/sh"), ["-c", "script -qec true /dev/null"], in: Checkout.root))?.code
+      == 0
+  }
 
   package static let mounting = Requirement(name: "the privilege to mount a file system") {
     guard let workspace = try? Workspace() else { return false }

@@ -18,6 +18,8 @@ runs:
     # A compiler reads only its own modules, so its version is a part of the key.
     - id: version
       shell: bash
+      env:
+        ARGUMENTS: ${{ inputs.arguments }}
       run: |
         cd "$GITHUB_ACTION_PATH/../../.."
         sum=$({
@@ -25,6 +27,7 @@ runs:
           find Package.swift install Sources -type f | LC_ALL=C sort | xargs cat
         } | cksum | tr ' ' -)
         echo "key=$RUNNER_OS-$RUNNER_ARCH-$sum" >> "$GITHUB_OUTPUT"
+        echo "use=$(echo "$ARGUMENTS" | cksum | tr ' ' -)" >> "$GITHUB_OUTPUT"
         echo "$RUNNER_TEMP/distcheck/installed/bin" >> "$GITHUB_PATH"
     - id: installed
       uses: actions/cache/restore@v4
@@ -47,8 +50,8 @@ runs:
       uses: actions/cache/restore@v4
       with:
         path: ${{ runner.temp }}/distcheck/compiled
-        key: distcheck-compiled-${{ steps.version.outputs.key }}-${{ github.job }}-${{ github.sha }}
-        restore-keys: distcheck-compiled-${{ steps.version.outputs.key }}-${{ github.job }}-
+        key: distcheck-compiled-${{ steps.version.outputs.key }}-${{ steps.version.outputs.use }}-${{ github.sha }}
+        restore-keys: distcheck-compiled-${{ steps.version.outputs.key }}-${{ steps.version.outputs.use }}-
     - id: search
       if: inputs.search != ''
       uses: actions/cache/restore@v4

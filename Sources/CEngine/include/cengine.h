@@ -160,6 +160,12 @@ void ce_add_type(const void *type, const void *blanks, uint32_t flags);
 /// How many processors this process may use.
 int ce_processors(void);
 
+/// As `poll` for one descriptor: positive if a read will not block, 0 if the time has run out.
+int ce_wait_for_input(int descriptor, int milliseconds);
+
+/// The bytes that this process uses on macOS, compressed ones too; 0 elsewhere.
+int64_t ce_memory_footprint(void);
+
 /// Forces the portable code (true) or lets the processor decide (false). For tests.
 void ce_work_portably(bool portably);
 

@@ -24,10 +24,20 @@ extension ConditionCompiler {
 
   /// Nil if the syntax does not have the form of a value of this shape.
   private func literal(_ syntax: ConditionSyntax, _ shape: Shape) throws(Mistake) -> Pattern? {
+    // `Phase.busy`: the name of a type is not kept.
+    if case .member(.name(let type)?, let name) = syntax, type.first?.isUppercase ?? false,
+      (try? expression(syntax)) == nil
+    {
+      return try literal(.member(nil, name), shape)
+    }
     let text = "\(syntax)"
     switch (syntax, shape) {
     case (.name("_"), _): return { _, _ in true }
     case (.name("nil"), .optional), (.member(nil, "none"), .optional): return { $1 == .absent }
+    case (.call(.member(nil, "some"), let arguments), .optional(let wrapped)) where arguments.count == 1:
+      let matches = try pattern(arguments[0].value, wrapped)
+      return { $1 != .absent && matches($0, $1 == .variant("some", .absent) ? .absent : $1) }
+    case (.member(nil, "all"), .collection(.oneOf(let all), .set)): return { $1.elements.count == all.count }
     case (_, .optional(let wrapped)):
       guard let matches = try literal(syntax, wrapped) else { return nil }
       return { $1 != .absent && matches($0, $1) }
@@ -54,8 +64,13 @@ extension ConditionCompiler {
       let patterns = try elements.map { syntax throws(Mistake) in try pattern(syntax, element) }
       return { scopes, value in
         let values = value.elements
+        // The literal of a set can name an element twice.
+        if kind == .set {
+          return patterns.allSatisfy { matches in values.contains { matches(scopes, $0) } }
+            && values.allSatisfy { value in patterns.contains { $0(scopes, value) } }
+        }
         guard values.count == patterns.count else { return false }
-        if kind == .sequence { return zip(patterns, values).allSatisfy { $0(scopes, $1) } }
+        if kind.isOrdered { return zip(patterns, values).allSatisfy { $0(scopes, $1) } }
         return Self.canPair(patterns[...], values, scopes)
       }
     default: return nil
@@ -148,7 +163,7 @@ extension Shape {
     case (.map(let keys, _, let first), .map(let others, _, let second)):
       keys == others && first.isComparable(to: second)
     case (.collection(let first, let kind), .collection(let second, let otherKind)):
-      (kind == .sequence) == (otherKind == .sequence) && first.isComparable(to: second)
+      kind.isOrdered == otherKind.isOrdered && first.isComparable(to: second)
     default: false
     }
   }

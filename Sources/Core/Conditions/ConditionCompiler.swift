@@ -26,7 +26,12 @@ struct ConditionCompiler {
     switch syntax {
     case .integer(let value): return Expression(shape: .integer) { _ in .integer(value) }
     case .name("true"), .name("false"): return boolean { [isTrue = "\(syntax)" == "true"] _ in isTrue }
+    case .name(let digits) where Int128(digits) != nil: return Expression(shape: .integer) { _ in .name(digits) }
     case .name(let name): return try variable(name)
+    // `[n0, n1].contains(leader)`
+    case .call(.member(.elements(let elements, _)?, "contains"), let arguments) where arguments.count == 1:
+      let tests = try elements.map { element throws(Mistake) in try test(.binary(arguments[0].value, "==", element)) }
+      return boolean { scopes in tests.contains { $0(scopes) } }
     case .member(let base?, let name): return try member(name, of: expression(base), base)
     case .index(let base, let key): return try entry(key, of: expression(base), base)
     case .call(.member(let base?, let name), let arguments) where arguments.count == 1:
@@ -68,10 +73,13 @@ struct ConditionCompiler {
       throw Mistake(reason: "there is no field \"\(name)\"\(syntax.map { " in \($0)" } ?? "")\(others)")
     }
     switch (name, base.shape.unwrapped) {
-    case ("count", _): return chained(base, .integer) { .integer($1.count) }
+    case ("count", _), ("lastIndex", .collection(_, .sequence(first: 1))):
+      return chained(base, .integer) { .integer($1.count) }
     case ("isEmpty", _): return chained(base, .boolean) { .boolean($1.isEmpty) }
-    case ("first", .collection(_, .sequence)): return chained(base, .optional(element)) { $1.first ?? .absent }
-    case ("last", .collection(_, .sequence)): return chained(base, .optional(element)) { $1.last ?? .absent }
+    case ("first", .collection(_, .sequence)), ("front", .collection(_, .sequence)):
+      return chained(base, .optional(element)) { $1.first ?? .absent }
+    case ("last", .collection(_, .sequence)), ("back", .collection(_, .sequence)):
+      return chained(base, .optional(element)) { $1.last ?? .absent }
     default: throw unknown(name, of: syntax)
     }
   }
@@ -101,9 +109,12 @@ struct ConditionCompiler {
         throw Mistake(reason: "\(syntax) has no key \(key)")
       }
       return chained(base, shape) { scopes, values in values[safely: keys.firstIndex { matches(scopes, $0) } ?? -1] }
-    case .collection(let shape, .sequence):
+    case .collection(let shape, .sequence(let first?)):
+      if case .integer(let index) = key, index < first { throw Mistake(reason: "\(syntax) counts from \(first)") }
       let position = try number(key)
-      return chained(base, shape) { scopes, values in values[safely: position(scopes) ?? -1] }
+      return chained(base, shape) { scopes, values in
+        values[safely: position(scopes).flatMap { Int(exactly: max(-1, $0) - Int128(first)) } ?? -1]
+      }
     default: throw Mistake(reason: "\(syntax) is neither a map nor a list")
     }
   }
@@ -111,7 +122,11 @@ struct ConditionCompiler {
   private func method(_ name: String, _ argument: ConditionSyntax, of base: Expression, _ syntax: ConditionSyntax)
     throws(Mistake) -> Expression
   {
-    guard let element = base.shape.element else { throw Mistake(reason: "\(syntax) is not a collection") }
+    guard let element = base.shape.element else {
+      let fields = base.shape.fields.map(\.name).joined(separator: ", ")
+      throw Mistake(
+        reason: "\(syntax).\(name) is not understood; compare \(fields.isEmpty ? "it" : "its fields: \(fields)")")
+    }
     let matches: Pattern
     if case .closure(let parameter, let body) = argument {
       let test = try ConditionCompiler(scopes: scopes + [(parameter, element)]).test(body)
@@ -142,6 +157,10 @@ struct ConditionCompiler {
       let subject = try expression(isSwapped ? right : left)
       let matches = try pattern(isSwapped ? left : right, subject.shape)
       return boolean { matches($0, subject.value($0)) == (sign == "==") }
+    case "??":
+      let (first, second) = (try expression(left), try expression(right))
+      _ = try pattern(right, first.shape)
+      return Expression(shape: second.shape) { first.value($0) == .absent ? second.value($0) : first.value($0) }
     case "contains":
       let subject = try expression(left)
       let occurs = try occurrence(of: right, in: subject.shape)
@@ -166,16 +185,21 @@ struct ConditionCompiler {
           case "/": x.dividedReportingOverflow(by: y)
           default: x.remainderReportingOverflow(dividingBy: y)
           }
-        return overflows ? .absent : .integer(result)
+        return overflows ? .absent : Int(exactly: result).map { .integer($0) } ?? .name("\(result)")
       }
     }
   }
 
-  private func number(_ syntax: ConditionSyntax, isCounter: Bool = false) throws(Mistake) -> (Scopes) -> Int? {
+  /// A `UInt64` can be too large for `Value.integer`, and is then a name.
+  private func number(_ syntax: ConditionSyntax, isCounter: Bool = false) throws(Mistake) -> (Scopes) -> Int128? {
     let number = try expression(syntax)
     switch number.shape.unwrapped {
     case .counter where !isCounter: throw Self.counterMistake
-    case .integer, .counter, .unknown: return { if case .integer(let value) = number.value($0) { value } else { nil } }
+    case .integer, .counter, .unknown:
+      return { scopes in
+        let value = number.value(scopes)
+        return if case .integer(let integer) = value { Int128(integer) } else { Int128(value.description) }
+      }
     default: throw Mistake(reason: "\(syntax) is not a number")
     }
   }

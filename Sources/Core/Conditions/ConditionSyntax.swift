@@ -55,10 +55,10 @@ struct ConditionParser {
   private var depth = 0
 
   /// Longer signs stand before their beginnings.
-  private static let signs = ["&&", "||", "==", "!=", "<=", ">=", "->"] + "<>!+-*/%.,:?()[]{}→".map(String.init)
+  private static let signs = ["&&", "||", "==", "!=", "<=", ">=", "->", "??"] + "<>!+-*/%.,:?()[]{}→".map(String.init)
   private static let comparisons = ["==", "!=", "<", "<=", ">", ">=", "contains"]
   /// The operators, from those that bind least.
-  private static let levels = [["||"], ["&&"], comparisons, ["+", "-"], ["*", "/", "%"]]
+  private static let levels = [["||"], ["&&"], comparisons, ["??"], ["+", "-"], ["*", "/", "%"]]
   /// Reading and evaluating recurse, so the stack bounds both.
   private static let (mostTokens, mostDepth) = (1_000, 32)
 
@@ -129,6 +129,9 @@ struct ConditionParser {
     }
     var syntax = try primary()
     while true {
+      if tokens.first == .sign("?"), ![.sign("."), .sign("[")].contains(tokens.dropFirst().first) {
+        throw Mistake(reason: "?: is not understood; write && and ||")
+      }
       if take("?") || take("!") { continue }
       if take(".") {
         syntax = .member(syntax, try name())

@@ -90,7 +90,8 @@ extension Layout.Enumeration {
       project(copy.baseAddress!)
       return payload.value(at: copy.baseAddress!)
     }
-    return isOptional ? value : .variant(cases[tag].name, value)
+    // An optional within an optional can be nil while the outer one is not.
+    return isOptional && value != .absent ? value : .variant(cases[tag].name, value)
   }
 }
 

@@ -91,6 +91,8 @@ public struct Layout {
     public var areEqual: ((UnsafeRawPointer, UnsafeRawPointer) -> Bool)?
     /// Whether a copy can spoil the unused payload bytes of its slots. In other lists, these are cleared once, on insertion.
     package var needsClearing = false
+    /// The index of the first element, as specifications count.
+    package var firstIndex = 0
     /// Whether the list at an address has no element twice.
     package var isSet: (UnsafeRawPointer) -> Bool = { _ in false }
 

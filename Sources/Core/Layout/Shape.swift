@@ -17,7 +17,13 @@ package indirect enum Shape {
   case map(keys: [Value], key: Shape, value: Shape)
   case collection(Shape, Kind)
 
-  package enum Kind { case set, bag, sequence }
+  package enum Kind: Equatable {
+    case set, bag
+    /// With the index of its first element, if that is known.
+    case sequence(first: Int?)
+
+    var isOrdered: Bool { self != .set && self != .bag }
+  }
 
   /// - Parameter example: A value of the layout. A network says only there whether it is a set.
   package init(_ layout: Layout, example: UnsafeRawPointer? = nil) {
@@ -36,7 +42,7 @@ package indirect enum Shape {
     case .map(let keys, let value): self = .map(keys: keys, key: domain(keys), value: Shape(value, example: example))
     case .list(let list):
       let isSet = example.map(list.isSet) ?? (list.links == nil && withUnsafePointer(to: 0) { list.isSet($0) })
-      self = .collection(Shape(list.element), list.isOrdered ? .sequence : isSet ? .set : .bag)
+      self = .collection(Shape(list.element), list.isOrdered ? .sequence(first: list.firstIndex) : isSet ? .set : .bag)
     case .packet(let from, let to, let body):
       self = .packet(from: shape(of: from), to: shape(of: to), body: shape(of: body))
     case .hidden(_, let shown): self = shape(of: shown)
@@ -59,7 +65,7 @@ package indirect enum Shape {
       let keys = entries.map(\.key)
       self = .map(keys: keys, key: Shape(oneOf: keys), value: entries.first.map { Shape(of: $0.value) } ?? .unknown)
     case .set, .links: self = .collection(.unknown, .bag)
-    case .sequence: self = .collection(.unknown, .sequence)
+    case .sequence: self = .collection(.unknown, .sequence(first: nil))
     default: self = .unknown
     }
   }
@@ -73,6 +79,6 @@ extension TransitionSystem {
   package var shownShape: Shape {
     let shape = initialStates.first?.withUnsafeBytes { Shape(layout, example: $0.baseAddress) } ?? Shape(layout)
     guard case .record(let fields) = shape else { return shape }
-    return .record(fields + views.map { ($0.name, $0.layout.map { Shape($0) } ?? .text) })
+    return .record(fields + zip(shownNames, views).map { ($0, $1.layout.map { Shape($0) } ?? .text) })
   }
 }

@@ -99,7 +99,16 @@ extension TransitionSystem {
   package func shownValue(of state: [UInt64]) -> Value {
     let value = layout.value(at: state)
     guard !views.isEmpty, case .record(let fields) = value else { return value }
-    return .record(fields + views.map { Value.Field(name: $0.name, value: evaluate($0, state)) })
+    return .record(fields + zip(shownNames, views).map { Value.Field(name: $0, value: evaluate($1, state)) })
+  }
+
+  /// The names of the views in traces. One that is taken already gets a mark.
+  var shownNames: [String] {
+    var own = layout
+    while case .hidden(_, let shown) = own.kind { own = shown.layout }
+    var names: [String] = if case .record(let fields) = own.kind { fields.map(\.name) } else { [] }
+    for view in views { names.append(sequence(first: view.name) { "\($0) (shown)" }.first { !names.contains($0) }!) }
+    return names.suffix(views.count)
   }
 
   private func evaluate(_ view: StateView, _ state: [UInt64]) -> Value {

@@ -155,7 +155,13 @@ extension Layout {
         let none = enumeration.cases.firstIndex(where: { $0.payload == nil })
       else { throw value.error("a \(typeName) cannot be read") }
       guard value.kind != .null else { return enumeration.inject(target, none) }
-      try enumeration.cases[some].payload?.decode(value, to: target, context)
+      do throws(LogError) { try enumeration.cases[some].payload?.decode(value, to: target, context) } catch {
+        // The forms of ITF traces: ours, and Quint's.
+        let tag = value.kind == .object ? try? value["tag"].string : nil
+        if value.isString("nil") || tag == "None" { return enumeration.inject(target, none) }
+        guard tag == "Some" else { throw error }
+        try enumeration.cases[some].payload?.decode(value["value"], to: target, context)
+      }
       return enumeration.inject(target, some)
     }
     let names = enumeration.cases.map(\.name).joined(separator: ", ")

@@ -36,15 +36,22 @@ extension Program {
       // A condition can read any field of any process, so no two states may stand for each other.
       var searched = system
       if options.property == nil { (searched.isSymmetric, searched.erasure, searched.abstractView) = (false, nil, nil) }
+      var fault: CheckResult.Fault?
       switch GuidedExecution(of: searched, replay.trace).search(
-        for: goal, bounds: Bounds(timeout: .milliseconds(options.timeoutMilliseconds)))
+        for: goal, bounds: Bounds(timeout: .milliseconds(options.timeoutMilliseconds)), fault: &fault)
       {
       case .found(let token):
         outcome = .found
         replay = try self.replay(token, system)
         execution = GuidedExecution(of: system, replay.trace)
       case .impossible: outcome = .impossible
-      case .undecided: outcome = .undecided
+      case .undecided:
+        if let fault {
+          let place = fault.action == nil && options.property == nil ? "a value of Show" : fault.place
+          throw Event.Failure(
+            status: .usage, message: "the search has ended, because \(place) fails: \(fault.fault.message)")
+        }
+        outcome = .undecided
       }
     }
     // Where the specification fails in the last step, nothing comes after it.
@@ -120,13 +127,13 @@ extension Program {
     guard let text = options.condition else { return nil }
     do throws(FieldCondition.Mistake) {
       let condition = try FieldCondition(text, of: system.shownShape)
-      var shown = system
-      shown.views = system.views.map { view in
-        text.contains(view.name) ? view : StateView(name: view.name) { _ in .name("") }
-      }
       return .sometimes { state in
-        let words = UnsafeBufferPointer(start: state.assumingMemoryBound(to: UInt64.self), count: system.layout.words)
-        return condition.isTrue(of: shown.shownValue(of: Array(words)))
+        guard case .record(let fields) = system.layout.value(at: state) else { return false }
+        // A value of `Show` may be slow. If it fails, so does the search.
+        let shown = system.views.map {
+          Value.Field(name: $0.name, value: text.contains($0.name) ? $0.value(state) : .name(""))
+        }
+        return condition.isTrue(of: .record(fields + shown))
       }
     } catch { throw Event.Failure(status: .usage, message: error.reason) }
   }

@@ -84,7 +84,7 @@ final class SpecificationCache: @unchecked Sendable {
   /// Makes the program in a work folder an entry, and returns where it is then.
   func add(_ work: WorkFolder, inputs: String) throws(CommandError) -> URL {
     do { try CacheEntry.writeManifest(inputs: inputs, in: work.url) } catch { throw cannotBeKept(systemReason(error)) }
-    try? FileManager.default.removeItem(at: work.scratch)
+    Self.removeScratch(in: work.url)
     let (lease, reason) = locked { () -> (CacheEntry.Lease?, String) in
       let entry = CacheEntry(inputs: inputs, in: folder)
       // Another distcheck may have made the same entry in the meantime, and be running it.
@@ -132,10 +132,17 @@ final class SpecificationCache: @unchecked Sendable {
     }
   }
 
+  /// On macOS, the compiler also leaves a folder of debug information.
+  private static func removeScratch(in work: URL) {
+    for name in [WorkFolder.scratchName, "program.dSYM"] {
+      try? FileManager.default.removeItem(at: work.appending(path: name))
+    }
+  }
+
   /// Removes what a compilation leaves in its folder; what else lies there stays.
   private func removeWork(_ name: String) {
     let work = folder.appending(path: name)
-    try? FileManager.default.removeItem(at: work.appending(path: WorkFolder.scratchName))
+    Self.removeScratch(in: work)
     for file in ["program", "manifest"] { unlink(work.appending(path: file).path) }
     rmdir(work.path)
   }

@@ -1,3 +1,4 @@
+import DistCheckSystem
 import Foundation
 
 /// Standard input, read so that a signal ends the waiting.
@@ -7,8 +8,7 @@ package enum StandardInput {
     var bytes = [UInt8](repeating: 0, count: 1 << 16)
     while true {
       // A signal does not end a read.
-      var input = pollfd(fd: descriptor, events: Int16(POLLIN), revents: 0)
-      let ready = poll(&input, 1, 100)
+      let ready = waitForInput(descriptor, milliseconds: 100)
       if Interrupts.count > 0 { return Data() }
       if ready == 0 || ready < 0 && errno == EINTR { continue }
       let count = Foundation.read(descriptor, &bytes, bytes.count)

@@ -14,7 +14,7 @@ extension HTMLPage {
 
   /// The hash of `script`, which the content security policy allows to run. When a script changes, `HTMLTests` fails and
   /// prints the new hash.
-  static let scriptHash = "sha256-DjSdUGWrtiB54p+6EFjnNKCtcLHNeB09NqaSR37Uauo="
+  static let scriptHash = "sha256-wEhKAIRWXPCWhB0lmLDkjsJPI06bqdOsezQVLnOuJpg="
 }
 
 /// The files that `distcheck explore` serves, beside `HTMLPage.viewer`.

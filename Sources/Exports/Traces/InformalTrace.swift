@@ -30,13 +30,19 @@ struct InformalTrace {
   /// - Parameter shape: See `Report.Trace.shape`. Without one, objects become records and arrays become lists.
   private func typed(_ value: JSON, _ shape: JSON) -> JSON {
     if case let wrapped = shape["optional"], !wrapped.isNull {
-      return value.isNull ? .object(["case": "none"]) : .object(["case": "some", "value": typed(value, wrapped)])
+      if value.isNull { return .object(["case": "None"]) }
+      // The JSON of a state marks only an optional whose content is nil.
+      let isMarked = !wrapped["optional"].isNull && value == .object(["case": "some", "value": .null])
+      return .object(["case": "Some", "value": typed(isMarked ? .null : value, wrapped)])
     }
     if !shape["cases"].isNull {
       guard let name = value["case"].string else { return .object(["case": value]) }
       let payload = shape["cases"][name]
-      return record(
-        value, payload["record"].isNull || isPacket(value) ? .object(["value": payload]) : payload["record"])
+      let fields = payload["record"].isNull || isPacket(value) ? .object(["value": payload]) : payload["record"]
+      let rest = record(.object(Array(value.members.dropFirst())), fields).members
+      return .object(
+        [.init(key: "case", value: .string(name))]
+          + rest.map { $0.key == "case" ? .init(key: "case_", value: $0.value) : $0 })
     }
     switch value {
     case .integer(let integer): return shape == "text" ? .string("\(integer)") : Self.bigint("\(integer)")

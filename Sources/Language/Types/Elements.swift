@@ -144,14 +144,15 @@ public struct ElementIterator<let capacity: Int, Element: BitwiseCopyable>: Iter
 extension Elements {
   @usableFromInline
   static func layout(
-    isOrdered: Bool, links: Layout.Links? = nil, isSet: @escaping (UnsafeRawPointer) -> Bool = { _ in false }
+    isOrdered: Bool, firstIndex: Int = 0, links: Layout.Links? = nil,
+    isSet: @escaping (UnsafeRawPointer) -> Bool = { _ in false }
   ) throws(LayoutError) -> Layout {
     guard (1...65_535).contains(capacity) else { throw LayoutError("a capacity must be 1 to 65,535, not \(capacity)") }
     var list = Layout.List(
       capacity: capacity, countOffset: MemoryLayout<Self>.offset(of: \.size)!,
       elementsOffset: MemoryLayout<Self>.offset(of: \.storage)!, element: try Layout.of(Element.self),
       isOrdered: isOrdered, links: links, areEqual: isOrdered ? nil : (Element.self as? any Equatable.Type)?.areEqual)
-    list.isSet = isSet
+    (list.isSet, list.firstIndex) = (isSet, firstIndex)
     return Layout(
       typeName: "\(Self.self)", size: MemoryLayout<Self>.size, stride: MemoryLayout<Self>.stride, kind: .list(list))
   }

@@ -109,6 +109,6 @@ extension Log: Choosable {
 
 extension Log: LayoutDescribing {
   public static func layout() throws(LayoutError) -> Layout {
-    try Elements<capacity, Entry>.layout(isOrdered: true)
+    try Elements<capacity, Entry>.layout(isOrdered: true, firstIndex: 1)
   }
 }

@@ -7,6 +7,8 @@ struct ITFTrace {
   private let name: String
   private let document: LogRecord
   private let states: [LogValue]
+  /// Whether distcheck has written it.
+  private let isOurs: Bool
   private var next = 0
 
   init(_ input: LogInput) throws(LogError) {
@@ -26,19 +28,20 @@ struct ITFTrace {
     let states = document.root["states"]
     guard states.kind == .array else { throw LogError("it is no ITF trace: it has no array \"states\"", file: name) }
     self.states = try states.elements
+    isOurs = (try? document.root["#meta"]["description"].string)?.hasPrefix("distcheck: ") ?? false
   }
 
   /// Reads the next state. Its number serves as the line number.
   mutating func next(into record: LogRecord) throws(LogError) -> Bool {
     guard next < states.count else { return false }
     var writer = JSONWriter(usesShortEscapes: false)
-    try Self.write(states[next], to: &writer)
+    try write(states[next], to: &writer)
     next += 1
     try record.read(Array(writer.text.utf8), file: name, line: next)
     return true
   }
 
-  private static func write(_ value: LogValue, to writer: inout JSONWriter) throws(LogError) {
+  private func write(_ value: LogValue, to writer: inout JSONWriter) throws(LogError) {
     switch value.kind {
     case .object: try writeObject(value, to: &writer)
     case .array: try writeArray(try value.elements, to: &writer)
@@ -47,14 +50,19 @@ struct ITFTrace {
     }
   }
 
-  private static func writeArray(_ elements: [LogValue], to writer: inout JSONWriter) throws(LogError) {
+  private func writeArray(_ elements: [LogValue], to writer: inout JSONWriter) throws(LogError) {
     writer.beginArray()
     for element in elements { try write(element, to: &writer) }
     writer.endArray()
   }
 
-  private static func writeObject(_ value: LogValue, to writer: inout JSONWriter) throws(LogError) {
+  private func writeObject(_ value: LogValue, to writer: inout JSONWriter) throws(LogError) {
     let fields = try value.fields
+    // Our own traces wrap these only so that a variable has one form. A mapping gets them as they are in the state.
+    if isOurs, fields.first?.name == "case", let name = try? fields[0].value.string {
+      if fields.count == 1 { return writer.string(name == "None" ? "nil" : name) }
+      if name == "Some" { return try write(value["value"], to: &writer) }
+    }
     if fields.count == 1 {
       switch fields[0].name {
       case "#bigint":
@@ -81,10 +89,10 @@ struct ITFTrace {
   }
 
   /// A map whose keys are strings or integers becomes an object.
-  private static func writeMap(_ value: LogValue, to writer: inout JSONWriter) throws(LogError) {
+  private func writeMap(_ value: LogValue, to writer: inout JSONWriter) throws(LogError) {
     let pairs = try value.elements
     var keys: [String] = []
-    for pair in pairs { if let key = try? key(pair[0]) { keys.append(key) } }
+    for pair in pairs { if let key = try? Self.key(pair[0]) { keys.append(key) } }
     guard keys.count == pairs.count else { return try writeArray(pairs, to: &writer) }
     writer.beginObject()
     for (index, pair) in pairs.enumerated() {

@@ -64,6 +64,7 @@ final class Descriptor {
   /// Whether it becomes ready within that time.
   @discardableResult
   func waits(for event: Int32, milliseconds: Int32) -> Bool {
+    if event == POLLIN { return waitForInput(number, milliseconds: milliseconds) > 0 }
     var request = pollfd(fd: number, events: Int16(event), revents: 0)
     return poll(&request, 1, milliseconds) > 0
   }

@@ -18,7 +18,8 @@ extension Executor {
       "swift_setDeallocating", "swift_deallocClassInstance", "swift_deallocObject", "swift_deallocUninitializedObject",
       "swift_arrayDestroy", "swift_beginAccess", "swift_endAccess", "swift_slowDealloc":
       return .aggregate([])
-    case "swift_isUniquelyReferenced_nonNull_native": return .scalar(terms.isFalse)
+    case "swift_isUniquelyReferenced_nonNull_native", "swift_isUniquelyReferenced_nonNull_bridgeObject":
+      return .scalar(terms.isFalse)
     // The compiler has placed an array there, and nothing reads its header.
     case "swift_initStaticObject": return call.arguments[1]
     case "swift_initStackObject":
@@ -73,8 +74,10 @@ extension Executor {
 
   /// False for the context of a closure. Other types are refused.
   private func isArray(_ type: Term, _ location: Int?) throws(Untranslatable) -> Bool {
-    // The description of a class begins with zero; that of a closure's context does not.
-    guard let address = terms.value(type), let kind = ProcessMemory.read(8, at: address), kind.allSatisfy({ $0 == 0 })
+    // The description of a class begins with zero, or on macOS with an address. That of a closure's context begins with
+    // a small number.
+    guard let address = terms.value(type), let bytes = ProcessMemory.read(8, at: address),
+      !(1...0x7FF).contains(bytes.withUnsafeBytes { $0.loadUnaligned(as: UInt64.self) })
     else { return false }
     let name = _typeName(unsafeBitCast(UInt(address), to: Any.Type.self), qualified: true)
     if name.hasPrefix("Swift._ContiguousArrayStorage<") { return true }

@@ -3,7 +3,7 @@ import DistCheckSystem
 /// A file of arrays, each behind its length, as they lie in memory. Only the build that wrote it can read it.
 package final class ArrayFile {
   private let path: String
-  private let file: UnsafeMutablePointer<FILE>
+  private let file: FileStream
 
   /// - Parameter isNew: Whether it is to be written. It must not exist then.
   package init(_ path: String, isNew: Bool) throws(FileError) {

@@ -2,6 +2,7 @@ import DistCheckDriver
 import DistCheckHistories
 import DistCheckLogs
 import DistCheckReporting
+import DistCheckSystem
 import Foundation
 import Synchronization
 
@@ -36,7 +37,7 @@ final class ObjectLibrary: ExternalObject {
   }
 
   private init(name: String, path: String, library: URL) throws(CommandError) {
-    guard let handle = dlopen(library.path, RTLD_NOW | RTLD_LOCAL), let add = dlsym(handle, "distcheck_add"),
+    guard let handle = openLibraryWithCopies(library.path), let add = dlsym(handle, "distcheck_add"),
       let forget = dlsym(handle, "distcheck_forget"), let step = dlsym(handle, "distcheck_step")
     else {
       throw CommandError(.internalFault, "\(path): cannot be loaded: \(dlerror().map { String(cString: $0) } ?? "")")

@@ -49,8 +49,8 @@ class Viewer {
     const { processes, steps, messages, loop } = this.trace;
     // The diagram fills the available width, and scrolls if the processes need more.
     const room = this.article.clientWidth * (innerWidth < 900 ? 1 : 0.6) - 14, side = loop === null ? 0 : 44;
-    const gap = Math.max(72, Math.min(150, (room - 250 - side) / Math.max(1, processes.length)));
-    const titles = Math.max(200, room - side - gap * processes.length);
+    const gap = Math.max(72, Math.min(150, (room - Math.min(250, room / 2) - side) / Math.max(1, processes.length)));
+    const titles = Math.max(Math.min(200, room / 2), room - side - gap * processes.length);
     const x = lane => titles + gap * (lane + 0.5), y = step => height * (step + 0.5);
     const width = titles + gap * processes.length + side;
     const lanes = make("div", { className: "lanes", ariaHidden: "true" });
@@ -154,6 +154,9 @@ class Viewer {
     const room = box.clientHeight - (this.header.isConnected ? height : 0);
     if (top < box.scrollTop) box.scrollTop = top;
     if (top + height > box.scrollTop + room) box.scrollTop = top + height - room;
+    // On a narrow screen, the lane of the step can lie beyond the edge.
+    const lane = this.header.children[this.trace.steps[this.step].owner];
+    if (lane) box.scrollLeft = Math.max(0, lane.offsetLeft + 40 - box.clientWidth);
     const changed = this.state.querySelector(".new");
     if (!changed) return;
     const offset = changed.getBoundingClientRect().top - this.state.getBoundingClientRect().top;

@@ -1,0 +1,32 @@
+// What macOS does differently, and Swift cannot reach there because it is made of macros.
+#include "cengine.h"
+#include <poll.h>
+#if defined(__APPLE__)
+#include <mach/mach.h>
+#include <sys/select.h>
+#endif
+
+int ce_wait_for_input(int descriptor, int milliseconds) {
+#if defined(__APPLE__)
+  // poll does not tell there that the last writer of a named pipe has gone.
+  if (descriptor >= 0 && descriptor < FD_SETSIZE) {
+    fd_set descriptors;
+    FD_ZERO(&descriptors);
+    FD_SET(descriptor, &descriptors);
+    struct timeval time = {.tv_sec = milliseconds / 1000, .tv_usec = milliseconds % 1000 * 1000};
+    return select(descriptor + 1, &descriptors, NULL, NULL, &time);
+  }
+#endif
+  struct pollfd request = {.fd = descriptor, .events = POLLIN};
+  return poll(&request, 1, milliseconds);
+}
+
+int64_t ce_memory_footprint(void) {
+#if defined(__APPLE__)
+  task_vm_info_data_t info;
+  mach_msg_type_number_t count = TASK_VM_INFO_COUNT;
+  if (task_info(mach_task_self(), TASK_VM_INFO, (task_info_t)&info, &count) == KERN_SUCCESS)
+    return (int64_t)info.phys_footprint;
+#endif
+  return 0;
+}

@@ -1,0 +1,21 @@
+internal import CDistCheckEngine
+
+/// Waits until a descriptor has input or has ended, and answers as `poll` does.
+package func waitForInput(_ descriptor: Int32, milliseconds: Int32) -> Int32 {
+  ce_wait_for_input(descriptor, milliseconds)
+}
+
+/// Loads a shared library that has its own copy of classes that this process has too. The runtime of Objective-C would
+/// complain of each on standard error.
+package func openLibraryWithCopies(_ path: String) -> UnsafeMutableRawPointer? {
+  #if canImport(Darwin)
+    let (errors, nothing) = (dup(2), open("/dev/null", O_WRONLY))
+    dup2(nothing, 2)
+    defer {
+      dup2(errors, 2)
+      close(errors)
+      close(nothing)
+    }
+  #endif
+  return dlopen(path, RTLD_NOW | RTLD_LOCAL)
+}

@@ -1,0 +1,40 @@
+import DistCheckSystem
+import Foundation
+import TestSupport
+import Testing
+
+/// The symbols of executables of other systems, which Zig links here, against those that `llvm-nm` lists.
+@Suite(.timed) struct ExecutableTests {
+  @Test(
+    .needs(.deep, .python(module: "ziglang", isMandatoryInCI: false), .tool("llvm-nm")),
+    arguments: [
+      // The target, the address of its headers in its file, and what precedes a name.
+      ("aarch64-macos", 0x1_0000_0000, "_"), ("aarch64-linux-gnu -fPIE -pie", 0x40, ""),
+    ] as [(String, UInt64, String)])
+  func symbols(target: String, headers: UInt64, prefix: String) async throws {
+    let workspace = try Workspace()
+    try workspace.write(
+      "a.c", "static int hidden(int x) { return x; }\nint data = 1;\nint main() { return hidden(data); }\n")
+    let line = "python3 -m ziglang cc -O0 -g -fno-sanitize=all -target \(target) a.c -o a && llvm-nm --defined-only a"
+    let listed = try await Outcome.of(URL(filePath: "/bin/sh"), ["-c", line], in: workspace.folder)
+    try #require(listed.code == 0, "\(listed.errors)")
+    let slide: UInt64 = 0x7000_0000
+    let file = Array(try Data(contentsOf: workspace.folder.appending(path: "a")))
+    let symbols = try #require(ExecutableSymbols(file, headers: headers + slide)).all
+    for name in ["hidden", "data", "main"] {
+      let line = try #require(listed.output.split(separator: "\n").first { $0.hasSuffix(" \(prefix)\(name)") })
+      #expect(symbols.filter { $0.name == name }.map { $0.address - slide } == [UInt64(line.prefix(16), radix: 16)])
+    }
+  }
+
+  /// Two megabytes of stack are more than a thread of macOS or musl has by default.
+  @Test func threadsHaveLargeStacks() {
+    func depth(_ rest: Int) -> Int {
+      var frame = InlineArray<1024, UInt8>(repeating: 1)
+      return withUnsafeMutableBytes(of: &frame) { Int($0[rest % 1024]) + (rest > 1 ? depth(rest - 1) : 0) }
+    }
+    #expect(SystemThread.waiting { depth(2_000) } == 2_000)
+  }
+
+  @Test func otherFilesAreRefused() { #expect(ExecutableSymbols(Array("#!/bin/sh\n".utf8), headers: 0) == nil) }
+}
