@@ -41,7 +41,9 @@ import Testing
   }
 
   @Test(.needs(.slow)) func failsWhenTheMemoryIsFull() async throws {
-    let outcome = try await workspace.search("../long.swift --model wide --continue --checkpoint saved --memory 1M")
+    let outcome = try await workspace.search(
+      "../long.swift --model wide -D limit=63 --optimize always --no-self-check --continue --checkpoint saved --memory 16M --threads 1"
+    )
     #expect(outcome.code == 70 && outcome.errors.contains("no further: the memory is full"), "\(outcome.errors)")
   }
 

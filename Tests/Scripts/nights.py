@@ -2,8 +2,8 @@
 
     nights.py EXECUTABLE gitlab|github
 
-A bound on states ends each night in place of the time, so that the speed of the machine does not matter. Each night has
-another folder, into which the cache is restored.
+A night has a second, and pauses in the specification make the search longer than that. Each night has another folder,
+into which the cache is restored.
 """
 
 import json
@@ -18,12 +18,14 @@ import yaml
 executable, service = sys.argv[1:]
 ROOT = Path(__file__).resolve().parents[2]
 SPECIFICATION = """import DistCheck
+import Foundation
+let pauses = getenv("PAUSES") != nil
 struct Grid: Specification {
   struct State: Variables { var x: UInt8 = 0, y: UInt8 = 0 }
   var actions: Actions<State> {
     Action("Right") { s in s.x < 199 } then: { s in s.x += 1 }
     Action("Up") { s in s.y < 199 } then: { s in s.y += 1 }
-    Action("Rest") { _ in }
+    Action("Rest") { _ in if pauses { usleep(500) } }
   }
   static var models: Models { Model("four terms", Grid()) }
 }
@@ -53,12 +55,12 @@ else:
     assert hours(inputs["timeout"]) * 60 < job["timeout-minutes"] <= 360
 
 Path("bin").mkdir()
-Path("bin/distcheck").write_text(f'#!/bin/sh\nDISTCHECK_CACHE=$SHARED exec "{executable}" "$@" --json $MORE\n')
+Path("bin/distcheck").write_text(f'#!/bin/sh\nDISTCHECK_CACHE=$SHARED exec "{executable}" "$@" --json\n')
 Path("bin/distcheck").chmod(0o755)
 nights = []
 
 
-def night(more, says, text=SPECIFICATION, passes=True):
+def night(says, text=SPECIFICATION, is_short=True):
     folder = Path(f"night{len(nights)}").absolute()
     (folder / "Specs").mkdir(parents=True)
     (folder / "Specs/raft.swift").write_text(text)
@@ -66,10 +68,14 @@ def night(more, says, text=SPECIFICATION, passes=True):
         shutil.copytree(nights[-1] / cached, folder / cached)
         shutil.rmtree(nights[-1])
     nights.append(folder)
-    environment = os.environ | variables | {"RUNNER_TEMP": str(folder / "temp"), "MORE": more}
+    environment = os.environ | variables | {"RUNNER_TEMP": str(folder / "temp")}
     environment |= {"PATH": f"{Path('bin').absolute()}:{os.environ['PATH']}", "SHARED": os.environ["DISTCHECK_CACHE"]}
-    result = subprocess.run(["bash", "-ec", script], cwd=folder, env=environment, capture_output=True, text=True)
-    assert (result.returncode in passing) == passes and says in result.stderr, (len(nights), result)
+    line = script
+    if is_short:
+        line = script.replace("--timeout 2h", "--timeout 1s")
+        environment |= {"PAUSES": "1", "TIMEOUT": "1s"}
+    result = subprocess.run(["bash", "-ec", line], cwd=folder, env=environment, capture_output=True, text=True)
+    assert result.returncode in passing and says in result.stderr, (len(nights), result)
     return json.loads(result.stdout)
 
 
@@ -78,13 +84,13 @@ def is_whole(report):
     return (report["verdict"], report["distinctStates"], report["generatedStates"]) == ("holds", 40_000, 119_601)
 
 
-assert night("--max-states 10000", "begins anew: there is no checkpoint")["checkpoint"]["written"]
-assert night("--max-states 25000", "continues from the checkpoint")["distinctStates"] >= 25_000
-assert is_whole(night("", "continues from the checkpoint"))
+first, second = night("begins anew: there is no checkpoint"), night("continues from the checkpoint")
+assert first["stopReason"] == second["stopReason"] == "timeout" and first["distinctStates"] < second["distinctStates"]
+assert is_whole(night("continues from the checkpoint", is_short=False))
 assert not list((nights[-1] / cached).iterdir())
 
-night("--max-states 30000", "begins anew: there is no checkpoint")
+night("begins anew: there is no checkpoint")
 edited = SPECIFICATION + "// An edit.\n"
-assert night("--max-states 10000", "begins anew: the specification has changed", edited)["distinctStates"] < 30_000
-assert is_whole(night("", "continues from the checkpoint", edited))
+night("begins anew: the specification has changed", edited)
+assert is_whole(night("continues from the checkpoint", edited, is_short=False))
 print("right")

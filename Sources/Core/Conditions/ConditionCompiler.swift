@@ -153,7 +153,8 @@ struct ConditionCompiler {
       return sign == "&&" ? boolean { first($0) && second($0) } : boolean { first($0) || second($0) }
     case "==", "!=":
       // The side that is a part of the state gives the other side its type.
-      let isSwapped = (try? expression(left)) == nil && (try? expression(right)) != nil || left.isConstant
+      let isSwapped =
+        (try? expression(left)) == nil && (try? expression(right)) != nil && !right.isConstant || left.isConstant
       let subject = try expression(isSwapped ? right : left)
       let matches = try pattern(isSwapped ? left : right, subject.shape)
       return boolean { matches($0, subject.value($0)) == (sign == "==") }

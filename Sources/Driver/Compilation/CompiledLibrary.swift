@@ -53,7 +53,7 @@ package struct CompiledLibrary: Sendable {
   /// The compiler that has built it, as that names itself near the beginning of a module.
   var compilerVersion: String? {
     let beginning = moduleFiles("DistCheck").first.flatMap {
-      try? FileHandle(forReadingAtPath: $0)?.read(upToCount: 4096)
+      try? FileHandle(forReadingAtPath: $0)?.read(upToCount: 1 << 16)
     }
     return beginning.flatMap { Toolchain.version(in: String(decoding: $0, as: UTF8.self)) }
   }

@@ -63,6 +63,7 @@ public struct Network<let capacity: Int, Message: NetworkMessage>: BitwiseCopyab
     return result
   }
 
+  /// Puts a message on its way.
   @inlinable @inline(__always)
   public mutating func send(_ message: Message) {
     let message = UnusedBytes.cleared(message)

@@ -36,6 +36,9 @@ extension FileCheck {
     }
   }
 
+  /// The generated states of the checkpoint that is there now. An earlier one of this run stays if the last has failed.
+  private var savedStates: Int { options.checkpoint.flatMap { try? CheckpointHead(folder: $0) }?.generatedStates ?? 0 }
+
   /// Exit code 20 tells a script that the next run will get further. So a search that cannot is a failure.
   ///
   /// - Parameter generatedStates: Those of the checkpoint that was continued.
@@ -50,7 +53,8 @@ extension FileCheck {
       switch report.stopReason {
       case .memory: "the memory is full; give it more with --memory\(options.spill == nil ? ", or use --spill" : "")"
       case .disk: "the disk has failed"
-      case _ where report.checkpoint?.failure != nil: "no checkpoint could be written"
+      case _ where report.checkpoint?.failure != nil && savedStates <= generatedStates ?? 0:
+        "no checkpoint could be written"
       case .timeout where report.generatedStates == generatedStates: "this one has not; give it a longer --timeout"
       default: nil
       }
