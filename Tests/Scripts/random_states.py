@@ -2,8 +2,8 @@
 
     random_states.py EXECUTABLE BROWSER FIRST_SEED COUNT
 
-Each specification has a state of random nested types, and assigns random values to it. The page's state panel has to show
-exactly the JSON state. The ITF trace has to hold that state too, in the form that the manual gives for its type.
+Each specification has a state of random nested types, and assigns random values to it. The page's state panel has
+to show exactly the JSON state. The ITF trace has to hold that state too, in the form that the manual gives its type.
 """
 
 import html

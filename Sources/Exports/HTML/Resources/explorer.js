@@ -203,7 +203,7 @@ async function watch() {
       forget();
       await go({ titles: report.trace.steps.slice(1).map(step => step.title) });
     }
-    version ??= now;
+    if (version === null) version = now;
   } catch { find("message").textContent = "distcheck has ended: start it again."; }
   setTimeout(watch, 1000);
 }
