@@ -36,13 +36,13 @@ extension StateDiagram {
     for state in 0..<graph.count {
       let isStuck = graph.edges(from: state).isEmpty && !graph.outside.contains(state)
       if isStuck && !evaluating({ system.mayStop(graph.states[state]) }) { self.nodes[nodes[state]].isDeadlock = true }
-      for name in try graph.violated(at: state) where !self.nodes[nodes[state]].violated.contains(name) {
+      for name in graph.violated(at: state) where !self.nodes[nodes[state]].violated.contains(name) {
         self.nodes[nodes[state]].violated.append(name)
       }
       for edge in graph.edges(from: state) {
         let (text, target) = (system.actions[Int(edge.action)].name, Int(edge.target))
         var drawn = Edge(from: nodes[state], to: nodes[target], text: text, kind: .step)
-        drawn.violated = try graph.violated(at: target, after: state)
+        drawn.violated = graph.violated(at: target, after: state)
         counts.add(drawn)
       }
     }
@@ -109,21 +109,18 @@ extension StateDiagram {
 }
 
 extension StateGraph {
-  /// The invariants that a state violates; with the state before it, the properties that the step violates.
-  fileprivate func violated(at node: Int, after earlier: Int? = nil) throws(StateDiagram.Obstacle) -> [String] {
-    var names: [String] = []
-    do {
-      try catchingFaults { [self] in
-        names = system.properties.filter { property in
-          switch (property.predicate, earlier) {
-          case (.always(let holds), nil): !evaluating { holds(states[node]) }
-          case (.step(let holds), let earlier?): !evaluating { holds(states[earlier], states[node]) }
-          default: false
-          }
-        }.map(\.name)
+  /// The invariants that a state violates; with the state before it, the properties that the step violates. As in a
+  /// replay, a property whose code fails is violated.
+  fileprivate func violated(at node: Int, after earlier: Int? = nil) -> [String] {
+    system.properties.filter { [states] property in
+      var isTrue = false
+      switch (property.predicate, earlier) {
+      case (.always(let holds), nil): ignoringFaults { isTrue = evaluating { holds(states[node]) } }
+      case (.step(let holds), let earlier?): ignoringFaults { isTrue = evaluating { holds(states[earlier], states[node]) } }
+      default: isTrue = true
       }
-    } catch { throw .fault(error) }
-    return names
+      return !isTrue
+    }.map(\.name)
   }
 
   fileprivate func value(of node: Int) -> Value {
