@@ -116,7 +116,8 @@ extension StateGraph {
       var isTrue = false
       switch (property.predicate, earlier) {
       case (.always(let holds), nil): ignoringFaults { isTrue = evaluating { holds(states[node]) } }
-      case (.step(let holds), let earlier?): ignoringFaults { isTrue = evaluating { holds(states[earlier], states[node]) } }
+      case (.step(let holds), let earlier?):
+        ignoringFaults { isTrue = evaluating { holds(states[earlier], states[node]) } }
       default: isTrue = true
       }
       return !isTrue

@@ -11,7 +11,11 @@ enum CompletionScript {
       let shell = words.count == 2 ? CompletionShell(rawValue: String(words[1])) : .autodetected()
     else { return nil }
     let script = Command.completionScript(for: shell)
-    if shell == .fish { return "\(script)\n\(fish)\n" }
+    if shell == .fish {
+      // It would offer commands as the value of an option, too.
+      let isFirstArgument = #"__distcheck_should_offer_completions_for_positional "distcheck" -eq 1"#
+      return "\(script.replacing(isFirstArgument, with: "test (count (commandline -opc)) -eq 1"))\n\(fish)\n"
+    }
     return script.replacing("\n_distcheck() {", with: "\n\(shell == .zsh ? zsh : bash)\n\n_distcheck_command() {")
       + "\n"
   }

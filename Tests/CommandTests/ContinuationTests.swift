@@ -21,6 +21,7 @@ import Testing
     ("true", "--memory 1G --threads 1", "continues from the checkpoint"),
     ("true", "--safety", "begins anew: the checkpoint was written without --safety"),
     ("truncate -s -8 saved/checkpoint", "", "begins anew: the checkpoint is torn"),
+    (": > saved/checkpoint", "", "begins anew: the checkpoint is empty"),
     ("rm saved/items", "", "saved/items: No such file"),
   ])
   func endsWithAllStates(between: String, options: String, says: String) async throws {
@@ -30,6 +31,21 @@ import Testing
     #expect(outcome.code == 0 && outcome.errors.contains(says), "\(outcome.errors)")
     #expect(outcome.output.contains("\"distinctStates\":\(Long.states),\"generatedStates\":\(Long.generated),"))
     #expect(workspace.names(in: "saved") == ["notes"])
+  }
+
+  @Test(arguments: ["--spill copy", "--spill copy --safety", "--spill elsewhere", ""])
+  func aCopyLeavesTheOriginalAlone(options: String) async throws {
+    try #require(try await workspace.searchUntilTimeout(search).code == 20)
+    let before = try await workspace.shell("cp -Rp saved copy; cksum saved/*").output
+    #expect(
+      try await workspace.search("../long.swift \(Long.narrow) --continue --checkpoint copy \(options)").code == 0)
+    #expect(try await workspace.shell("cksum saved/*").output == before && before.contains("saved/states"))
+    #expect(workspace.names(in: "copy").isEmpty)
+  }
+
+  @Test func failsAtABound() async throws {
+    let outcome = try await workspace.search("\(search) --max-depth 5")
+    #expect(outcome.code == 70 && outcome.errors.contains("no further: it has the same bound"))
   }
 
   @Test func leavesAnotherUsersCheckpoint() async throws {

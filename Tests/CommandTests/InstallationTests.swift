@@ -68,6 +68,7 @@ import Testing
     try workspace.write("sub/a b.txt", "")
     let lines = [
       "fir\t": "[first.swift]", "check fir\t": "[check][first.swift]", "simu\t": "[simulate]",
+      "first.swift --strategy d\t": "[first.swift][--strategy][depth-first]",
       "first.swift --symm\t": "[first.swift][--symmetry]",
       "first.swift --model it\t": "[first.swift][--model][it's: odd]",
       "prove first.swift --model has\t": "[prove][first.swift][--model][hasty one]",

@@ -59,9 +59,9 @@ struct ITFTrace {
   private func writeObject(_ value: LogValue, to writer: inout JSONWriter) throws(LogError) {
     let fields = try value.fields
     // Our own traces wrap these only so that a variable has one form. A mapping gets them as they are in the state.
-    if isOurs, fields.first?.name == "case", let name = try? fields[0].value.string {
-      if fields.count == 1 { return writer.string(name == "None" ? "nil" : name) }
-      if name == "Some" { return try write(value["value"], to: &writer) }
+    if value["case"].isPresent, let name = try? value["case"].string {
+      if fields.count == 1, isOurs || name == "None" { return writer.string(name == "None" ? "nil" : name) }
+      if fields.count == 2, name == "Some", value["value"].isPresent { return try write(value["value"], to: &writer) }
     }
     if fields.count == 1 {
       switch fields[0].name {

@@ -118,14 +118,14 @@ final class CheckpointLoader<Store: SavedStore> {
 extension CheckpointReader {
   /// Opens what was on disk when the checkpoint was written; nil when nothing was to go there.
   ///
-  /// - Parameter other: Where the files are looked for if they have left their folder.
+  /// - Parameter other: Where they are looked for first, since they may have been moved or copied there.
   mutating func openSpill(orIn other: String?) throws(FileError) -> Spill? {
     var folder = try readText()
     let header = WordFile.Header(search: try read())
     let states = (try readNumber("the number of states on disk", atMost: 1 << 56), try read())
     let frontier = (try readNumber("the number of items on disk", atMost: 1 << 56), try read())
     if folder.isEmpty { return nil }
-    if let other, access("\(folder)/states", F_OK) != 0 { folder = other }
+    if let other, access("\(other)/states", F_OK) == 0 { folder = other }
     return try Spill(reopening: Spill.Note(folder: folder, header: header, states: states, frontier: frontier))
   }
 }

@@ -51,10 +51,14 @@ struct Checkpoint {
   ///
   /// - Throws: `CommandError` for another user's checkpoint, which is neither to be believed nor to be removed.
   static func fit(in folder: String, to notes: [String]) throws(CommandError) -> Fit {
+    if CheckpointFile.isEmpty(in: folder) { return .other("the checkpoint is empty") }
+    do { try CheckpointFile.refuseOthers(in: folder) } catch { throw CommandError(.usage, "\(error)") }
     guard CheckpointFile.isOurs(checkpointPath(in: folder)) == true else { return .absent }
     if (try? refuseOthers(folder)) == nil {
       throw CommandError(
-        .usage, "\(checkpointPath(in: folder)): another user owns it or may write to it; see distcheck resume --trust")
+        .usage,
+        "\(checkpointPath(in: folder)): another user owns it or may write to it; if you trust it, mend that with chown and chmod go-w"
+      )
     }
     let head: CheckpointHead
     do { head = try CheckpointHead(folder: folder) } catch { return .other(error.reason) }
@@ -62,6 +66,10 @@ struct Checkpoint {
     let (old, new) = (settings(in: head.notes), settings(in: notes))
     if let option = new.subtracting(old).min() { return .other("the checkpoint was written without \(option)") }
     if let option = old.subtracting(new).min() { return .other("the checkpoint was written with \(option)") }
+    for note in notes where note.hasPrefix("--spill=") {
+      let spill = note.dropFirst("--spill=".count)
+      if access("\(spill)/states", F_OK) != 0 { return .other("its spilled files are not in \(spill)") }
+    }
     return .same(generatedStates: head.generatedStates)
   }
 

@@ -1,6 +1,7 @@
 import DistCheckDriver
 import DistCheckReporting
 import DistCheckRuntime
+import Foundation
 
 // `--continue`: one command line for every run of a search that takes several.
 extension FileCheck {
@@ -21,7 +22,7 @@ extension FileCheck {
           Terminal.complain("\(folder): the search continues from the checkpoint")
           return finish(try await resumed.check(model, values), values, before: generatedStates)
         } catch let error as CommandError where error.isAboutCheckpoint {
-          reason = error.message
+          reason = "it cannot be read after all: \(error.message)"
           try discardCheckpoint(in: folder)
         }
       }
@@ -53,8 +54,12 @@ extension FileCheck {
       switch report.stopReason {
       case .memory: "the memory is full; give it more with --memory\(options.spill == nil ? ", or use --spill" : "")"
       case .disk: "the disk has failed"
+      case .maxDepth, .maxStates: "it has the same bound"
+      case .interrupt: nil
       case _ where report.checkpoint?.failure != nil && savedStates <= generatedStates ?? 0:
         "no checkpoint could be written"
+      case _ where !FileManager.default.fileExists(atPath: checkpointPath(in: options.checkpoint ?? "")):
+        "it would begin anew; liveness needs all states in memory, and quantities a single run. --safety leaves both out"
       case .timeout where report.generatedStates == generatedStates: "this one has not; give it a longer --timeout"
       default: nil
       }

@@ -1,0 +1,24 @@
+import TestSupport
+import Testing
+
+/// The first reading of a log, which finds the sizes of its mapping.
+@Suite(.timed, .needs(.slow)) struct LogPreviewTests {
+  private let workspace = try! Workspace()
+  private let verify = """
+    "$distcheck" verify '\(Checkout.root.path)/Examples/Logs/lock-server.swift' \
+    --log '\(Checkout.root.path)/Examples/Logs/lock-server-python.swift'
+    """
+
+  /// The log has no end, so only a refusal ends the command.
+  @Test func tooManyNames() async throws {
+    let outcome = try await workspace.shell(
+      #"awk 'BEGIN { for (;;) print "{\"event\": \"Grant\", \"client\": \"c" n++ "\"}" }' | \#(verify)"#)
+    #expect(outcome.code == 65 && outcome.errors.contains(":65536: client: has more than 65,535"), "\(outcome)")
+  }
+
+  @Test func timeRunsOut() async throws {
+    let outcome = try await workspace.shell(
+      "mkfifo log; exec 3<> log; \(verify) log --timeout 100ms", mostlyWaits: true)
+    #expect(outcome.code == 20 && outcome.errors.contains("while the log was read for its sizes"), "\(outcome)")
+  }
+}
