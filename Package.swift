@@ -116,7 +116,8 @@ let package = Package(
         "DistCheckTemporal", "TestSupport",
       ]),
     .testTarget(
-      name: "ExportsTests", dependencies: ["DistCheckExports", "DistCheckLogs", "DistCheckReporting", "TestSupport"]),
+      name: "ExportsTests",
+      dependencies: ["DistCheckCore", "DistCheckExports", "DistCheckLogs", "DistCheckReporting", "TestSupport"]),
     .testTarget(name: "GraphsTests", dependencies: ["DistCheckGraphs", "TestSupport"]),
     .testTarget(
       name: "HistoriesTests", dependencies: ["DistCheck", "DistCheckHistories", "DistCheckLogs", "TestSupport"],

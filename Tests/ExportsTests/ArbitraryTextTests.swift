@@ -1,3 +1,4 @@
+import DistCheckCore
 import DistCheckExports
 import DistCheckReporting
 import Foundation
@@ -36,9 +37,13 @@ import Testing
     recorder.record(.checked(Fixture.report(named: name, in: name, trace: trace), .init(values: [], isChosen: true)))
     let run = recorder.run
     let exhibit = try #require(run.trace)
+    var graph = StateDiagram()
+    graph.nodes = [.init(parts: [("x", name)], states: 1, isInitial: true, isDeadlock: false)]
+    graph.edges = [(.init(from: 0, to: 0, text: name, kind: .step), 1)]
     let texts =
       [
-        ("name", name), ("html", HTMLPage(run).text), ("markdown", run.markdown()), ("junit", run.junit),
+        ("name", name), ("graph", graph.dot(title: name)), ("html", HTMLPage(run).text), ("markdown", run.markdown()),
+        ("junit", run.junit),
         ("sarif", run.sarif(version: "1")), ("code quality", run.codeQuality), ("problems", run.problems.joined()),
         ("annotations", run.annotations.joined(separator: "\n")), ("log", name.withoutWorkflowCommands()),
         ("json log", JSON.string(name).description.withoutWorkflowCommands(isJSON: true)), ("shell", name.shellWord),

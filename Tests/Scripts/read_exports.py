@@ -83,7 +83,7 @@ def check(case, plain, picture):
     assert json.loads(case["trace json"])["steps"][1]["title"] == name, "json"
     assert json.loads(case["trace itf"])["states"][1]["#meta"]["step"] == name, "itf"
     assert itf_py.trace_from_json(json.loads(case["trace itf-py"])).states[1].meta["step"] == name, "itf-py"
-    assert shown in labels(case["trace dot"]), "dot"
+    assert shown in labels(case["trace dot"]) and labels(case["graph"]) == [f"x: {shown}", shown], "dot"
     assert f"2. {shown}" in picture and shown in picture, f"plantuml: {picture}"
     notes = re.findall(r"^  Note over p\d+: 2\. ([^\n]*)$", case["trace mermaid"], flags=re.M)
     assert [re.sub(r"#(\d+);", lambda m: chr(int(m[1])), n) for n in notes] == [shown], "mermaid"

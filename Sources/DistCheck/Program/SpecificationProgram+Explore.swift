@@ -47,7 +47,7 @@ extension Program {
       case .impossible: outcome = .impossible
       case .undecided:
         if let fault {
-          let place = fault.action == nil && options.property == nil ? "a value of Show" : fault.place
+          let place = fault.place == "property \"\"" && options.property == nil ? "a value of Show" : fault.place
           throw Event.Failure(
             status: .usage, message: "the search has ended, because \(place) fails: \(fault.fault.message)")
         }
@@ -75,8 +75,12 @@ extension Program {
     var value: ExplorationReport.Truth.Value
     switch property.predicate {
     case _ where replay.fault != nil: value = .open
-    case .always: value = isViolated ? .violated : .holds
-    case .step: value = isViolated ? .violated : replay.trace.steps.count > 1 ? .holds : .open
+    // The replay of a lasso looks only at temporal properties.
+    case .always(let holds):
+      value = .violated
+      ignoringFaults { if evaluating({ holds(replay.trace.lastState) }) { value = .holds } }
+    case .step:
+      value = isViolated ? .violated : replay.trace.steps.count > 1 && replay.trace.loop == nil ? .holds : .open
     case .temporal: value = isViolated ? .violated : .open
     case .sometimes(let holds), .possible(let holds):
       value = .open

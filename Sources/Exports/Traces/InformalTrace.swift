@@ -38,7 +38,9 @@ struct InformalTrace {
     if !shape["cases"].isNull {
       guard let name = value["case"].string else { return .object(["case": value]) }
       let payload = shape["cases"][name]
-      let fields = payload["record"].isNull || isPacket(value) ? .object(["value": payload]) : payload["record"]
+      // The fields of a struct or a tuple stand beside `case`. Any other payload is one `value`.
+      let isOne = payload["record"]["value"].isNull && value.members.map(\.key) == ["case", "value"]
+      let fields = isOne ? .object(["value": payload]) : payload["record"]
       let rest = record(.object(Array(value.members.dropFirst())), fields).members
       return .object(
         [.init(key: "case", value: .string(name))]
@@ -63,9 +65,6 @@ struct InformalTrace {
     case .boolean, .number, .string: return value
     }
   }
-
-  /// The fields of a payload stand beside `case`, but a packet is one value.
-  private func isPacket(_ variant: JSON) -> Bool { variant["value"].members.map(\.key) == ["from", "to", "body"] }
 
   private static func bigint(_ digits: String) -> JSON { .object(["#bigint": .string(digits)]) }
 
