@@ -2,7 +2,7 @@ import TestSupport
 import Testing
 
 /// `--continue`, and the jobs of `Examples/ci` that use it.
-@Suite(.timed) struct ContinuationTests {
+@Suite(.timed, .needs(.slow)) struct ContinuationTests {
   private let workspace: Workspace
   private let search = "../long.swift \(Long.narrow) --continue --checkpoint saved --spill saved"
 
@@ -11,7 +11,7 @@ import Testing
     workspace = try Workspace(in: Library.workspace)
   }
 
-  @Test(.needs(.python(module: "yaml"), .slow), arguments: ["gitlab", "github"])
+  @Test(.needs(.python(module: "yaml"), .deep), arguments: ["gitlab", "github"])
   func nights(service: String) async throws {
     let outcome = try await workspace.shell("python3 '\(Checkout.script("nights.py"))' \"$distcheck\" \(service)")
     #expect(outcome.output == "right\n", "\(outcome.errors)")
@@ -56,7 +56,7 @@ import Testing
     #expect(workspace.names(in: "saved").contains("checkpoint"))
   }
 
-  @Test(.needs(.slow)) func failsWhenTheMemoryIsFull() async throws {
+  @Test(.needs(.deep)) func failsWhenTheMemoryIsFull() async throws {
     let outcome = try await workspace.search(
       "../long.swift --model wide -D limit=63 --optimize always --no-self-check --continue --checkpoint saved --memory 16M --threads 1"
     )

@@ -22,7 +22,7 @@ import Testing
     #expect(lines.first == "lock.swift, fair")
     #expect(lines.contains("1 Ask(0)  phase[0]: thinking → waiting"))
     #expect(lines.contains("Grant(0)"), "the search goes on from the current state:\n\(outcome.output)")
-    #expect(lines.contains { $0.contains("there is no field \"phase[2]\"; there are phase[0], phase[1]") })
+    #expect(lines.contains { $0.contains("2 is not one of 0, 1") })
     #expect(lines.contains("there is no step 9"))
     #expect(lines.contains("Ask could happen if phase[0] were thinking"))
     // The bookmark shows the same execution again.

@@ -17,6 +17,9 @@ import Testing
     _ = try await workspace.shell("ln -s '\(built)/libDistCheckArchive.a' library")
     let outcome = try await workspace.run("counter.swift", environment: environment)
     #expect(outcome.code == 0 && outcome.errors.isEmpty, "\(outcome.errors)")
+    // The second run finds its program: no compiler can write a file now.
+    let again = try await workspace.shell("ulimit -f 8; \"$distcheck\" counter.swift", environment: environment)
+    #expect(again.code == 0, "\(again.errors)")
   }
 
   @Test func anotherCompiler() async throws {
@@ -50,7 +53,7 @@ import Testing
     #expect(unknown.code == 64 && unknown.errors.contains("help topics"))
   }
 
-  @Test(.needs(.tool("sourcekit-lsp"), .python, .slow)) func editor() async throws {
+  @Test(.needs(.tool("sourcekit-lsp"), .python, .deep)) func editor() async throws {
     let outcome = try await workspace.shell(
       "\"$distcheck\" new lease && python3 '\(Checkout.script("edit.py"))' lease.swift")
     #expect(outcome.output.contains(/errors: \["Cannot convert value of type 'ID<Clients, 2>'[^"]*"\]/), "\(outcome)")

@@ -2,7 +2,7 @@ import TestSupport
 import Testing
 
 /// The first reading of a log, which finds the sizes of its mapping.
-@Suite(.timed, .needs(.slow)) struct LogPreviewTests {
+@Suite(.timed, .needs(.deep)) struct LogPreviewTests {
   private let workspace = try! Workspace()
   private let verify = """
     "$distcheck" verify '\(Checkout.root.path)/Examples/Logs/lock-server.swift' \

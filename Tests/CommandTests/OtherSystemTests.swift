@@ -2,7 +2,8 @@ import TestSupport
 import Testing
 
 /// Libraries that are loaded first stand in for other systems.
-@Suite(.timed, .needs(.tool("clang", isMandatoryInCI: true), .file("/proc/self/cgroup"))) struct OtherSystemTests {
+@Suite(.timed, .needs(.slow, .tool("clang", isMandatoryInCI: true), .file("/proc/self/cgroup"))) struct OtherSystemTests
+{
   private let workspace = try! Workspace()
 
   private func preloading(_ source: String, _ line: String) async throws -> Outcome {
@@ -11,7 +12,7 @@ import Testing
   }
 
   /// As on macOS. A spill clears the table, and entries that stayed in it would hide states.
-  @Test(.needs(.slow)) func adviceKeepsTheContentsOfPages() async throws {
+  @Test(.needs(.deep)) func adviceKeepsTheContentsOfPages() async throws {
     try workspace.write(
       "grid.swift",
       """

@@ -26,8 +26,8 @@ import Testing
     #expect(outcome.code == 70)
     #expect(
       outcome.errors
-        == "distcheck: /nonexistent: the library that specifications are compiled against is not here; run distcheck "
-        + "from the folder it was built in, or set DISTCHECK_LIBRARY to that folder\n")
+        == "distcheck: /nonexistent: the library that specifications are compiled against is not here; make it with "
+        + "swift build --product DistCheckArchive, or set DISTCHECK_LIBRARY to its folder\n")
   }
 
   @Test(.needs(.slow)) func noHome() async throws {

@@ -2,7 +2,7 @@ import TestSupport
 import Testing
 
 /// What pages, drawings and the explorer say of states is so.
-@Suite(.timed) struct TruthfulViewTests {
+@Suite(.timed, .needs(.slow)) struct TruthfulViewTests {
   private let workspace = try! Workspace()
 
   init() throws {
@@ -44,7 +44,7 @@ import Testing
     return try await workspace.shell("printf '%s\\n' \(input) | \"$distcheck\" explore votes.swift --terminal").output
   }
 
-  @Test(.needs(.browser, .python(module: "itf_py"), .slow)) func statesOfRandomSpecifications() async throws {
+  @Test(.needs(.browser, .python(module: "itf_py"), .deep)) func statesOfRandomSpecifications() async throws {
     let browser = try #require(Browser.path)
     let outcome = try await workspace.shell(
       "python3 '\(Checkout.script("random_states.py"))' \"$distcheck\" \(browser) 0 \(4 * Scale.factor)")

@@ -141,7 +141,7 @@ import Testing
     try expectDistinct([nil, 0, 1, 255] as [UInt8?], ["nil", "0", "1", "255"])
     try expectDistinct([nil, 0, -1, .min] as [Int?], ["nil", "0", "-1", "\(Int.min)"])
     try expectDistinct([nil, .red, .blue] as [Color?], ["nil", "red", "blue"])
-    try expectDistinct([.none, .some(.none), .some(.red)] as [Color??], ["nil", "nil", "red"])
+    try expectDistinct([.none, .some(.none), .some(.red)] as [Color??], ["nil", "some(nil)", "red"])
     try expectDistinct([nil, .only] as [Single?], ["nil", "only"])
     try expectDistinct([nil, Three(0), Three(2)] as [Three?], ["nil", "n0", "n2"])
     try expectDistinct([nil, 7, 9] as [Bounded<7, 9>?], ["nil", "7", "9"])

@@ -22,7 +22,10 @@ extension SpecificationCompiler {
     guard canShareLibrary else { return nil }
     if let library = cache.program(for: sharedLibraryInputs) { return library }
     let work = try cache.workFolder()
-    let arguments = ["-emit-library", "-Xlinker", "--strip-all", "-o", work.program.path] + linkArguments()
+    // The compiler wants an input of its own, and an archive goes straight to the linker.
+    let input =
+      toolchain.library.objects.isEmpty ? [try work.write("", to: "Empty.swift"), "-module-name", "Empty"] : []
+    let arguments = ["-emit-library", "-Xlinker", "--strip-all", "-o", work.program.path] + input + linkArguments()
     guard try await run(toolchain.compiler, arguments, in: work).isSuccess else { return nil }
     return try cache.add(work, inputs: sharedLibraryInputs)
   }
