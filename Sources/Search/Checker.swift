@@ -124,8 +124,7 @@ public struct Checker {
       options.checkpoint ?? CheckpointOptions(folder: folder), resumes: true)
     defer { withExtendedLifetime(checkpoints) {} }
     var reader = try CheckpointReader(folder: folder)
-    var notes: [String] = []
-    for _ in 0..<(try reader.readCount("the number of notes")) { notes.append(try reader.readText()) }
+    let notes = try reader.readNotes()
     if reader.isOfFirstFormat {
       try reader.removeSpillOfFirstFormat(in: options.spillFolder)
       return check(taking: checkpoints)

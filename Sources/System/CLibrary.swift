@@ -79,11 +79,16 @@ package func setNiceness(_ niceness: Int32, ofGroup group: pid_t) {
   package func uninitializedSpawnActions() -> posix_spawn_file_actions_t { posix_spawn_file_actions_t() }
 #endif
 
-/// The lines of a small text file; none if it cannot be read.
-func lines(ofFile path: String) -> [Substring] {
-  guard let file = fopen(path, "r") else { return [] }
+/// Nil if it cannot be read.
+package func contents(ofFile path: String) -> [UInt8]? {
+  guard let file = fopen(path, "rb") else { return nil }
   defer { fclose(file) }
-  var (bytes, buffer) = ([UInt8](), [UInt8](repeating: 0, count: 4096))
+  var (bytes, buffer) = ([UInt8](), [UInt8](repeating: 0, count: 1 << 16))
   while case let count = fread(&buffer, 1, buffer.count, file), count > 0 { bytes += buffer[..<count] }
-  return String(decoding: bytes, as: UTF8.self).split(separator: "\n", omittingEmptySubsequences: false)
+  return ferror(file) == 0 ? bytes : nil
+}
+
+/// The lines of a small text file. One that cannot be read counts as empty.
+func lines(ofFile path: String) -> [Substring] {
+  String(decoding: contents(ofFile: path) ?? [], as: UTF8.self).split(separator: "\n", omittingEmptySubsequences: false)
 }

@@ -97,10 +97,7 @@ public enum SolverLibrary {
 
   /// The paths in the cache of glibc's loader. Every format of that file holds them as strings that end with a zero.
   private static var cachedFiles: [String] {
-    guard let file = fopen("/etc/ld.so.cache", "rb") else { return [] }
-    defer { fclose(file) }
-    var (bytes, block) = ([UInt8](), [UInt8](repeating: 0, count: 1 << 16))
-    while case let count = fread(&block, 1, 1 << 16, file), count > 0 { bytes += block[..<count] }
+    let bytes = contents(ofFile: "/etc/ld.so.cache") ?? []
     return bytes.split(separator: 0).filter { $0.first == UInt8(ascii: "/") }.map {
       String(decoding: $0, as: UTF8.self)
     }

@@ -2,7 +2,7 @@ import DistCheckSystem
 
 /// What a checkpoint says before its states. `Checkpointer` writes it in this order.
 package struct CheckpointHead {
-  package var notes: [String] = []
+  package var notes: [String]
   fileprivate var spillHeader: WordFile.Header
   package var generatedStates: Int
 
@@ -10,7 +10,7 @@ package struct CheckpointHead {
   package init(folder: String) throws(FileError) {
     var reader = try CheckpointReader(folder: folder)
     if reader.isOfFirstFormat { throw FileError(reader.path, reason: "the checkpoint is of format 1") }
-    for _ in 0..<(try reader.readCount("the number of notes")) { notes.append(try reader.readText()) }
+    notes = try reader.readNotes()
     _ = try reader.readWords()  // the identity of the system
     _ = try reader.readText()  // the folder of its spilled files
     spillHeader = WordFile.Header(search: try reader.read())

@@ -224,6 +224,13 @@ package struct CheckpointReader {
     return text
   }
 
+  /// What the writer has noted, which comes first.
+  package mutating func readNotes() throws(FileError) -> [String] {
+    var notes: [String] = []
+    for _ in 0..<(try readCount("the number of notes")) { notes.append(try readText()) }
+    return notes
+  }
+
   /// Everything was read.
   package func finish() throws(FileError) {
     if rest != 0 { throw damaged("it does not end where it should") }
@@ -238,7 +245,5 @@ public func checkpointPath(in folder: String) -> String { CheckpointFile.path(in
 /// - Throws: `FileError` when there is none, or when it is torn or of another version.
 public func checkpointNotes(in folder: String) throws(FileError) -> [String] {
   var reader = try CheckpointReader(folder: folder)
-  var notes: [String] = []
-  for _ in 0..<(try reader.readCount("the number of notes")) { notes.append(try reader.readText()) }
-  return notes
+  return try reader.readNotes()
 }

@@ -26,14 +26,7 @@ extension FileError: CustomStringConvertible {
 /// Files that are read or written in one piece.
 package enum WholeFile {
   /// Nil if it cannot be read.
-  package static func read(_ path: String) -> [UInt8]? {
-    guard let file = fopen(path, "rb") else { return nil }
-    defer { fclose(file) }
-    var bytes: [UInt8] = []
-    var buffer = [UInt8](repeating: 0, count: 1 << 16)
-    while case let count = fread(&buffer, 1, buffer.count, file), count > 0 { bytes += buffer[..<count] }
-    return ferror(file) == 0 ? bytes : nil
-  }
+  package static func read(_ path: String) -> [UInt8]? { contents(ofFile: path) }
 
   package static func write(_ text: String, to path: String) throws(FileError) {
     guard let file = fopen(path, "wb") else { throw FileError(path) }
