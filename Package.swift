@@ -48,7 +48,7 @@ let package = Package(
     .module("StateSpace", uses: ["CEngine", "Core", "Graphs", "Runtime", "Temporal"]),
     .module("Simulation", uses: ["CEngine", "Core", "Runtime", "System"]),
     .module("Conformance", uses: ["CEngine", "Core", "Runtime", "StateSpace", "Symmetry", "System"]),
-    .module("Search", uses: ["CEngine", "Core", "Runtime", "StateSpace", "Symmetry", "System", "Temporal"]),
+    .module("Search", uses: ["CEngine", "Core", "Graphs", "Runtime", "StateSpace", "Symmetry", "System", "Temporal"]),
     .module("Engine", uses: ["Conformance", "Core", "Runtime", "Search", "Simulation", "StateSpace", "Symmetry"]),
     .module("Proofs", uses: ["CEngine", "Core", "Runtime", "System"]),
     .module("Symbolic", uses: ["Core", "Proofs", "Search"]),

@@ -48,6 +48,8 @@ public struct Request: Codable, Sendable {
     case summarize(Subject, Summary)
     /// Answers to the requests in a named pipe, each an `Event.line`.
     case serve(Subject, path: String)
+    /// Writes the sieve to a path, from a file with the LLVM IR of the specification.
+    case sieve(Subject, code: String, path: String)
   }
 
   public struct Proving: Codable, Sendable {
@@ -287,6 +289,9 @@ public struct Request: Codable, Sendable {
     package var analyzesSize: Bool?
     /// Where the Markov model is to be written, if there are quantities. Nil leaves them out.
     package var markovFile: String?
+    /// Where the sieve lies, or will lie; and whether it is to be used for levels of any size.
+    package var sieveFile: String?
+    package var sievesAlways: Bool?
     /// If set, nothing is checked. The answer says what these numbers of a Markov model stand for.
     package var schedules: Schedules?
 
@@ -344,6 +349,7 @@ public struct Request: Codable, Sendable {
     public var timeoutMilliseconds: Int?
     /// The most steps of a run that estimates a quantity; nil for the default.
     package var runDepth: Int?
+    package var leavesTemporalOut: Bool?
 
     public init(
       strategy: Strategy, seed: Int, depth: Int, threads: Int, walks: Int? = nil, timeoutMilliseconds: Int? = nil
@@ -378,7 +384,7 @@ extension Request.Task {
     case .check(let subject, _), .replay(let subject, _), .simulate(let subject, _), .compare(let subject, _),
       .verify(let subject, _), .write(let subject, _), .serve(let subject, _), .outcomes(let subject, _, _, _),
       .prove(let subject, _), .explain(let subject, _), .explore(let subject, _),
-      .draw(let subject, _), .summarize(let subject, _):
+      .draw(let subject, _), .summarize(let subject, _), .sieve(let subject, _, _):
       subject
     }
   }

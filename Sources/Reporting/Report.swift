@@ -33,6 +33,8 @@ public struct Report: Equatable, Sendable {
   public var threads: Int
   /// Contention between the threads; nil if there was only one.
   public var contention: Contention?
+  /// Explored states for which a sieve chose the instances to run.
+  public var sievedStates = 0
   /// The reductions that were applied: `symmetry`, `partial-order`.
   public var reductions: [String]
   /// In a reduced search, the parts that have a branch whose formula was not compared with the compiled code.
@@ -228,6 +230,7 @@ extension Report {
     peakMemory = result.peakMemory
     searchMemory = result.searchMemory
     contention = result.contention
+    sievedStates = result.sievedStates
     spilledBytes = result.spilledBytes
     diskFailure = result.diskFailure?.description
     checkpoint = result.checkpoint.map {

@@ -22,6 +22,7 @@ extension SimulationReport {
       "seconds": .number(seconds),
       "peakMemoryBytes": .integer(peakMemory),
       "threads": .integer(threads),
+      "lassos": .boolean(checksLiveness),
       "lengths": .object([
         "shortest": .integer(lengths.shortest), "mean": .number(lengths.mean), "longest": .integer(lengths.longest),
         "histogram": .array(lengths.histogram.map { .integer($0) }),
@@ -79,6 +80,7 @@ extension SimulationReport {
     seconds = json["seconds"].number ?? 0
     peakMemory = count("peakMemoryBytes", in: json)
     threads = count("threads", in: json)
+    checksLiveness = json["lassos"] == true
     let lengths = json["lengths"]
     self.lengths = SimulationResult.Lengths(
       shortest: count("shortest", in: lengths), mean: lengths["mean"].number ?? 0,

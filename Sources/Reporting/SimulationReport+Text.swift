@@ -55,7 +55,10 @@ extension SimulationReport {
     let temporal = properties.filter { $0.kind == .temporal }
     if !temporal.isEmpty {
       let names = temporal.map { "\"\($0.name)\"" }.joined(separator: ", ")
-      remarks.append(style.yellow("random walks do not check temporal properties: \(names)"))
+      remarks.append(
+        checksLiveness
+          ? "no fair lasso among the states of the walks violates \(names)"
+          : style.yellow("these walks have not checked temporal properties: \(names)"))
     }
     for action in actions where action.enabled == 0 && !action.isOptional {
       remarks.append(style.yellow("enabled on no walk: \(action.name) (guard at \(specification):\(action.line))"))

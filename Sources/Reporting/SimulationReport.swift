@@ -28,6 +28,8 @@ public struct SimulationReport: Equatable, Sendable {
   public var endings: SimulationResult.Endings
   /// The walk that found a violation, and its length before shrinking.
   public var origin: SimulationResult.Origin?
+  /// Whether the walks were searched for lassos that violate temporal properties.
+  public var checksLiveness = false
   public var properties: [Property]
   public var actions: [Action]
   public var fault: Report.Fault?
@@ -82,6 +84,7 @@ public struct SimulationReport: Equatable, Sendable {
     lengths = result.lengths
     endings = result.endings
     origin = result.origin
+    checksLiveness = result.checksLiveness
     properties = result.properties.map {
       Property(
         name: $0.name, line: $0.location?.line, kind: $0.kind, verdict: $0.verdict, walks: $0.walks,

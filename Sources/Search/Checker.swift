@@ -141,8 +141,10 @@ public struct Checker {
   private func goOn(_ reader: inout CheckpointReader, _ checkpoints: CheckpointSchedule) throws(FileError)
     -> CheckResult
   {
-    let packing = system.packing
-    guard try reader.readWords() == CheckpointIdentity(system, packing).words else {
+    let (packing, identity) = (system.packing, try reader.readWords())
+    var checker = self
+    checker.system.isRefinedOnly = identity != CheckpointIdentity(system, packing).words
+    guard identity == CheckpointIdentity(checker.system, packing).words else {
       throw FileError(reader.path, reason: "the checkpoint belongs to another specification, or to other constants")
     }
     let spill = try reader.openSpill(orIn: options.spillFolder)
@@ -150,7 +152,7 @@ public struct Checker {
     guard let (store, arena) = compactStore(packing, isReviewed: false) else { return CheckResult(noMemoryFor: system) }
     checkpoints.notes = options.checkpoint?.notes ?? []
     let disk = Disk(store: store, spill: spill, checkpoints: options.checkpoint == nil ? nil : checkpoints)
-    return try search(packing, store, arena, disk) { search throws(FileError) in
+    return try checker.search(packing, store, arena, disk) { search throws(FileError) in
       try search.readCheckpoint(&reader)
       search.goOn()
     }
@@ -190,6 +192,7 @@ public struct Checker {
       checksItself: options.checksItself, sumsSteps: options.sumsSteps, thresholds: options.searchThresholds,
       report: onProgress)
     search.check(Liveness(system, options))
+    if system.admitsSieve && !options.checksItself && !options.sumsSteps { search.sieveFile = options.sieveFile }
     let before = ce_work_for(search.watchdog.identity)
     defer { _ = ce_work_for(before) }
     // Of an orbit's representatives it is not known who acts.

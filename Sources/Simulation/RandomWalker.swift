@@ -33,6 +33,8 @@ struct RandomWalker {
   private let scan: SuccessorScan
   private let choices: UnsafeMutablePointer<Path.Choice>
   private let visited: WalkMemory
+  /// Nil where temporal properties are not checked.
+  let walked: WalkedStates?
   private let weights: UnsafeMutablePointer<Double>
   /// By goal: the last walk that reached it.
   private let reachedBy: UnsafeMutablePointer<Int>
@@ -49,8 +51,9 @@ struct RandomWalker {
     var longest = 0
   }
 
-  init(_ system: TransitionSystem, _ options: SimulationOptions) {
+  init(_ system: TransitionSystem, _ options: SimulationOptions, walked: WalkedStates?) {
     self.system = system
+    self.walked = walked
     self.options = options
     isSwarm = options.strategy == .swarm
     packing = system.packing
@@ -135,7 +138,7 @@ struct RandomWalker {
     workerState.pointee.longest = 1
     system.initialStates[initial].withUnsafeBufferPointer { state.update(from: $0.baseAddress!, count: words) }
     visited.clear()
-    visited.insert(stateHash(state))
+    visit(on: number)
     prepare(&random)
     guard check(state, number, last: nil) else { return nil }
     if !isWithin(state, last: nil) { return \.constraint }
@@ -151,6 +154,7 @@ struct RandomWalker {
       }
       if let choice = selection.choice {
         take(choice)
+        visit(on: number)
         continue
       }
       if !selection.isEnabled {
@@ -194,10 +198,15 @@ struct RandomWalker {
     return hash(packed, width: packing.width)
   }
 
+  private func visit(on walk: Int) {
+    let hash = stateHash(state)
+    visited.insert(hash)
+    walked?.insert(hash, walk: walk)
+  }
+
   private func take(_ choice: Path.Choice) {
     choices[workerState.pointee.length - 1] = choice
     state.update(from: chosen, count: words)
-    visited.insert(stateHash(state))
     priorities?.take(choice.action, depth: workerState.pointee.length)
     (trail + workerState.pointee.length * words).update(from: state, count: words)
     workerState.pointee.length += 1
@@ -319,12 +328,14 @@ struct RandomWalker {
   }
 }
 
-/// What a walk ran into.
-struct WalkFinding {
+/// What a walk ran into. Its trace is not changed once it is made.
+struct WalkFinding: @unchecked Sendable {
   enum Kind {
     /// In the walk's last state, or with or after a step from there.
     case violation(property: Int, last: Path.Choice?)
     case deadlock
+    /// Among the states of this walk and of those just before it.
+    case lasso(property: Int, Trace)
     case fault(SpecificationFault, WalkSite)
   }
   var walk: Int

@@ -3,6 +3,12 @@ import DistCheckCore
 extension Simulation {
   /// Turns what a walk ran into into a trace: shortened, and replayed through the specification.
   func add(_ finding: WalkFinding, to result: inout SimulationResult) {
+    if case .lasso(let property, let trace) = finding.kind {
+      result.origin = SimulationResult.Origin(walk: finding.walk + 1, length: trace.steps.count)
+      result.verdict = .violated
+      (result.properties[property].verdict, result.properties[property].trace) = (.violated, trace)
+      return
+    }
     var execution = Execution(finding, of: system)
     result.origin = SimulationResult.Origin(walk: finding.walk + 1, length: execution.length)
     if options.shortens, let shorter = Shortening(system, execution.goal).shortened(execution) { execution = shorter }
@@ -67,6 +73,7 @@ struct Execution {
       goal = .violation(property)
       self.last = last
     case .deadlock: goal = .deadlock
+    case .lasso(let property, _): goal = .violation(property)
     case .fault(let fault, let site):
       goal = .fault(site.part, fault)
       last = site.last

@@ -12,6 +12,8 @@ public struct Simulation {
   public var options: SimulationOptions
   /// Called about twice a second with the walks and steps made so far, and the time.
   public var onProgress: ((_ walks: Int, _ steps: Int, _ elapsed: Duration) -> Void)?
+  /// Looks for lassos. Without it, temporal properties are not checked.
+  package var lassoSearch: SearchFunction?
 
   public init(
     _ system: TransitionSystem, _ options: SimulationOptions = SimulationOptions(),
@@ -36,7 +38,8 @@ public struct Simulation {
     let clock = SimulationClock(start: start, timeout: options.timeout)
     var nextReport = start + .milliseconds(500)
     WorkerPool(count: options.threads).run { thread in
-      let walker = RandomWalker(system, options)
+      let walker = RandomWalker(
+        system, options, walked: WalkedStates(system, search: options.checksLiveness ? lassoSearch : nil))
       defer { walker.deallocate() }
       while let (number, walks) = ledger.claim() {
         let isCut = make(walks, batch: number, walker, ledger, clock)
@@ -50,6 +53,7 @@ public struct Simulation {
     }
     let (statistics, finding) = ledger.outcome
     var result = SimulationResult(system, options, statistics)
+    result.checksLiveness = options.checksLiveness && lassoSearch != nil && system.admitsWalkedLassos
     result.elapsed = ContinuousClock.now - start
     if let finding {
       add(finding, to: &result)
@@ -76,6 +80,10 @@ public struct Simulation {
         if let found, !isAwaited(found) { aside = aside ?? found } else { finding = found }
       }
     }
+    let lassos = finding == nil && !isCut ? walker.walked?.takeFindings(timeout: clock.rest) : nil
+    for found in lassos ?? [] where finding == nil {
+      if isAwaited(found) { finding = found } else { aside = aside ?? found }
+    }
     isCut = isCut || clock.isOver
     ledger.add(WalkLedger.Batch(statistics: walker.takeStatistics(), finding: finding, aside: aside), as: batch)
     return isCut
@@ -84,7 +92,8 @@ public struct Simulation {
   private func isAwaited(_ finding: WalkFinding) -> Bool {
     switch (finding.kind, options.awaited) {
     case (_, nil), (.fault, _), (.deadlock, .deadlock): true
-    case (.violation(let index, _), .violation(let property)): system.properties[index].name == property
+    case (.violation(let index, _), .violation(let property)), (.lasso(let index, _), .violation(let property)):
+      system.properties[index].name == property
     default: false
     }
   }
@@ -101,4 +110,5 @@ private struct SimulationClock {
     return nil
   }
   var isOver: Bool { stop != nil }
+  var rest: Duration? { timeout.map { max(.milliseconds(1), $0 - (.now - start)) } }
 }

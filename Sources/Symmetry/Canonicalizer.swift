@@ -3,7 +3,9 @@ import DistCheckRuntime
 
 /// Brings states into canonical form: one of each orbit. Holds scratch memory; one for each worker thread.
 ///
-/// Identities are told apart by how they occur in the state, and sorted by that (`Signatures`). Those that remain alike
+/// Where `Fingerprints` leave few orders of the identities, the least state that these give is taken.
+///
+/// Otherwise identities are told apart by how they occur in the state, and sorted by that (`Signatures`). Those that remain alike
 /// and whose exchange leaves the state as it is are left in any order. Of what is left, one after another is set apart
 /// from the others and the rest told apart again, and the least state that comes out is taken. Everything that decides
 /// is the same in all states of an orbit, so the result is, too; it is the state's image under a permutation, so states
@@ -19,6 +21,10 @@ package struct Canonicalizer {
   private let kindCount: Int
   private let permuter: Permuter
   private let signatures: Signatures
+  private let fingerprints: Fingerprints
+  private let tables: PermutationTables?
+  /// How many orders are tried, where fingerprints leave several.
+  private let mostOrders: Int
   /// Whether there is a kind that a sort key does not order, hence signatures.
   private let isGeneral: Bool
   private let mask: UnsafeMutablePointer<UInt64>
@@ -26,6 +32,7 @@ package struct Canonicalizer {
   private let keys: UnsafeMutablePointer<UInt64>
   private let candidate: UnsafeMutablePointer<UInt64>
   private let best: UnsafeMutablePointer<UInt64>
+  private let bestImages: UnsafeMutablePointer<UInt8>
   /// By identity: the least one that it can be exchanged for without a change to the state.
   private let group: UnsafeMutablePointer<UInt8>
   private let automorphisms: Automorphisms
@@ -55,6 +62,10 @@ package struct Canonicalizer {
     permuter = Permuter(symmetry)
     signatures = Signatures(symmetry)
     isGeneral = !symmetry.signature.isEmpty
+    fingerprints = Fingerprints(symmetry)
+    tables = isGeneral ? PermutationTables(symmetry) : nil
+    mostOrders = symmetry.isRefinedOnly ? 0 : 12
+    bestImages = .allocate(capacity: max(1, symmetry.identityCount))
     mask = .allocate(capacity: symmetry.words)
     for (k, word) in symmetry.mask.enumerated() { (mask + k).initialize(to: word) }
     keys = .allocate(capacity: 64)
@@ -69,6 +80,9 @@ package struct Canonicalizer {
     kinds.deallocate()
     permuter.deallocate()
     signatures.deallocate()
+    fingerprints.deallocate()
+    tables?.deallocate()
+    bestImages.deallocate()
     mask.deallocate()
     keys.deallocate()
     candidate.deallocate()
@@ -76,6 +90,9 @@ package struct Canonicalizer {
     group.deallocate()
     automorphisms.deallocate()
   }
+
+  /// The permutation that has made the last canonical form, as in `Permuter`.
+  var images: UnsafePointer<UInt8> { UnsafePointer(permuter.images) }
 
   /// Replaces an unpacked state by the canonical member of its orbit. Allocates nothing.
   ///
@@ -85,6 +102,13 @@ package struct Canonicalizer {
   package func canonicalize(_ state: UnsafeMutablePointer<UInt64>) {
     // Elements of lists are sorted by their bytes.
     for word in 0..<permuter.words { state[word] &= mask[word] }
+    if isGeneral {
+      let orders = fingerprints.sort(state, limit: mostOrders)
+      if orders <= mostOrders {
+        if orders > 1 || fingerprints.arrange(into: permuter.images) { takeLeastOrder(state) }
+        return
+      }
+    }
     var isCanonical = true
     for k in 0..<kindCount where kinds[k].hasKey { isCanonical = sort(kinds[k], state) && isCanonical }
     if isGeneral {
@@ -93,6 +117,34 @@ package struct Canonicalizer {
       permuter.permute(state, into: candidate)
       state.update(from: candidate, count: permuter.words)
     }
+  }
+
+  /// The same for states that lie side by side.
+  ///
+  /// - Parameter omitted: Marks those that are to stay as they are.
+  package func canonicalize(_ states: UnsafeMutablePointer<UInt64>, count: Int, omitted: UnsafePointer<Bool>?) {
+    for k in 0..<count where !(omitted?[k] ?? false) { canonicalize(states + k &* permuter.words) }
+  }
+
+  // MARK: Few orders
+
+  @inline(never)
+  private func takeLeastOrder(_ state: UnsafeMutablePointer<UInt64>) {
+    var (least, spare) = (state, best)
+    var isFirst = true
+    repeat {
+      let image = fingerprints.arrange(into: permuter.images) ? spare : state
+      if image != state {
+        if let tables { tables.permute(state, into: image, permuter) } else { permuter.permute(state, into: image) }
+      }
+      if isFirst || comparison(image, least) < 0 {
+        (least, isFirst) = (image, false)
+        if image == spare { spare = spare == best ? candidate : best }
+        for identity in 0..<permuter.identityCount { bestImages[identity] = permuter.images[identity] }
+      }
+    } while fingerprints.advance()
+    for identity in 0..<permuter.identityCount { permuter.images[identity] = bestImages[identity] }
+    if least != state { state.update(from: least, count: permuter.words) }
   }
 
   // MARK: Kinds with sort keys
@@ -155,7 +207,7 @@ package struct Canonicalizer {
         findExchangeable(state)
         _ = explore(state, level: 0, &isFirst)
         state.update(from: best, count: permuter.words)
-        return
+        return permuter.images.update(from: bestImages, count: permuter.identityCount)
       }
     }
     arrange(level: 0)
@@ -206,10 +258,11 @@ package struct Canonicalizer {
       for k in 0..<kindCount where kinds[k].hasKey { _ = sort(kinds[k], state) }
       arrange(level: level)
       permuter.permute(state, into: candidate)
-      let order = isFirst ? -1 : comparison()
+      let order = isFirst ? -1 : comparison(candidate, best)
       isFirst = false
       if order < 0 {
         best.update(from: candidate, count: permuter.words)
+        bestImages.update(from: permuter.images, count: permuter.identityCount)
         automorphisms.keep(permuter.images)
       }
       return order == 0 ? automorphisms.note(permuter.images, level: level) : level
@@ -234,10 +287,10 @@ package struct Canonicalizer {
     return level
   }
 
-  /// Whether the candidate comes before the best so far (−1), is the same (0), or comes behind it.
-  private func comparison() -> Int {
+  /// Whether a state comes before another (−1), is the same (0), or comes behind it.
+  private func comparison(_ state: UnsafePointer<UInt64>, _ other: UnsafePointer<UInt64>) -> Int {
     for k in 0..<permuter.words {
-      let (left, right) = (candidate[k] & mask[k], best[k] & mask[k])
+      let (left, right) = (state[k] & mask[k], other[k] & mask[k])
       if left != right { return left < right ? -1 : 1 }
     }
     return 0

@@ -38,7 +38,7 @@ struct Permuter {
   }
 
   /// The target is a copy of the source, for now.
-  private func run(_ first: Int, _ end: Int, _ source: UnsafeRawPointer, _ target: UnsafeMutableRawPointer) {
+  func run(_ first: Int, _ end: Int, _ source: UnsafeRawPointer, _ target: UnsafeMutableRawPointer) {
     var index = first
     while index < end {
       let operation = program + index

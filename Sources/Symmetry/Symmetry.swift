@@ -18,16 +18,27 @@ public struct Symmetry {
   let program: [SymmetryOperation]
   /// The fields of those kinds that a sort key does not order, with what lies beside them.
   let signature: [SymmetryOperation]
+  /// The same for all kinds.
+  let description: [SymmetryOperation]
   /// By kind: what its identities can be sorted by; nil where that does not tell all.
   let keys: [[SymmetryKeyPart]?]
   let tables: SymmetryTables
   /// The largest element of a list.
   let elementSize: Int
+  /// As in `TransitionSystem`.
+  package var isRefinedOnly = false
 
-  public init(_ system: TransitionSystem) { self.init(system.layout, kinds: system.interchangeable) }
+  public init(_ system: TransitionSystem) {
+    self.init(system.layout, kinds: system.interchangeable)
+    isRefinedOnly = system.isRefinedOnly
+  }
 
   package init(_ layout: Layout, kinds: [Layout.IdentityKind]) {
-    let kinds = kinds.filter { $0.count > 1 && layout.contains(anyOf: [$0]) }
+    self.init(layout, among: kinds.filter { $0.count > 1 && layout.contains(anyOf: [$0]) })
+  }
+
+  /// - Parameter kinds: All are permuted, whether the layout has them or not.
+  init(_ layout: Layout, among kinds: [Layout.IdentityKind]) {
     let counts = kinds.map(\.count)
     let bases = counts.indices.map { counts[..<$0].reduce(0, +) }
     let tables = SymmetryTables()
@@ -41,7 +52,10 @@ public struct Symmetry {
     compiler.emit(layout, at: 0)
     program = compiler.operations
     elementSize = compiler.elementSize
-    let keys = kinds.indices.map { Self.key(of: $0, layout, kinds, bases, tables) }
+    var whole = SymmetryCompiler(kinds: kinds, bases: bases, active: kinds, isSignature: true, tables: tables)
+    whole.emit(layout, at: 0)
+    description = whole.operations
+    let keys = kinds.indices.map { Self.key(of: $0, whole.operations) }
     self.keys = keys
     let general = kinds.indices.filter { keys[$0] == nil }.map { kinds[$0] }
     var second = SymmetryCompiler(kinds: kinds, bases: bases, active: general, isSignature: true, tables: tables)
@@ -57,12 +71,7 @@ public struct Symmetry {
   /// The sort key of a kind all of whose fields are at the top of the state and have no other identities beside them.
   /// Such fields are sets of identities, each by itself: two identities with equal keys can be exchanged, and sorting
   /// by key is all there is to do.
-  private static func key(
-    of kind: Int, _ layout: Layout, _ kinds: [Layout.IdentityKind], _ bases: [Int], _ tables: SymmetryTables
-  ) -> [SymmetryKeyPart]? {
-    var compiler = SymmetryCompiler(kinds: kinds, bases: bases, active: kinds, isSignature: true, tables: tables)
-    compiler.emit(layout, at: 0)
-    let operations = compiler.operations
+  private static func key(of kind: Int, _ operations: [SymmetryOperation]) -> [SymmetryKeyPart]? {
     var parts: [SymmetryKeyPart] = []
     var width: UInt64 = 0
     func add(_ part: SymmetryKeyPart, bits: Int, _ condition: SymmetryOperation?) {

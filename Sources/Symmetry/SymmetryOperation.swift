@@ -57,6 +57,13 @@ struct SymmetryOperation {
   var salt: UInt64 = 0
 }
 
+extension [SymmetryOperation] {
+  /// The operations of a range that are no part of another one in it.
+  func outermost(_ range: Range<Int>) -> [Int] {
+    Array<Int>(sequence(first: range.lowerBound) { Int(self[$0].end) }.prefix { $0 < range.upperBound })
+  }
+}
+
 /// What tells identities of a kind apart that occurs only by itself: a bit field of each one's sort key.
 struct SymmetryKeyPart {
   enum Code { case value, member, identity }

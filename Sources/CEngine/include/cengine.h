@@ -232,6 +232,22 @@ static inline ptrdiff_t ce_seek_in_line(const uint32_t *line, uint32_t tag, uint
   return __builtin_ctz(bits | 1u << 16);
 }
 
+// MARK: Circuits
+
+/// A wire carries one bit for each of 64 times this many states.
+static const ptrdiff_t CE_WIRE_WORDS = 8;
+
+/// `target = test ? yes : no`, bit by bit. `yes` and `no` are twice the number of a wire, plus 1 where it is negated.
+typedef struct {
+  uint16_t target, test, yes, no;
+} ce_gate;
+
+/// Evaluates gates in their order.
+void ce_run_gates(const ce_gate *gates, size_t count, uint64_t *wires);
+
+/// Transposes 64 wires in place: in each of their words, bit j of wire i becomes bit i of wire j.
+void ce_transpose_wires(uint64_t *wires);
+
 // MARK: Faults
 
 typedef enum {

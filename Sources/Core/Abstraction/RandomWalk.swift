@@ -2,16 +2,16 @@ import DistCheckRuntime
 
 /// One short walk through a system, in which everything is evaluated that a search would evaluate. A class, because an
 /// evaluation error leaves it by a jump.
-final class RandomWalk {
+package final class RandomWalk {
   private let system: TransitionSystem
   private let scan: SuccessorScan
   private var random: RandomSource
   private var path: Path
-  private(set) var state: [UInt64]
+  package private(set) var state: [UInt64]
   /// The action whose guards and effects are being evaluated.
   var action: Int?
 
-  init(_ system: TransitionSystem, seed: Int, from start: [UInt64]? = nil) {
+  package init(_ system: TransitionSystem, seed: Int, from start: [UInt64]? = nil) {
     self.system = system
     scan = SuccessorScan(system)
     random = RandomSource(seed: 0, walk: seed)
@@ -32,7 +32,7 @@ final class RandomWalk {
   }
 
   /// - Returns: Whether there was a step to take.
-  func step() -> Bool {
+  package func step() -> Bool {
     guard evaluating({ system.isWithinConstraint(state) }) else { return false }
     var (chosen, count): ((Path.Choice, [UInt64])?, _) = (nil, 0)
     for number in system.actions.indices {

@@ -37,4 +37,9 @@ package struct Flaw: Equatable {
     message:
       "a state that is stored is restored as another one; this is a fault of distcheck, not of the specification",
     namesState: true)
+
+  package static let sieveDisagrees = Flaw(
+    place: "distcheck",
+    message: "the sieve leaves out a step that matters; this is a fault of distcheck, unless the specification differs "
+      + "from run to run; check with --sieve never", namesState: true)
 }

@@ -83,6 +83,11 @@ public struct SearchOptions: Equatable, Sendable {
   /// How many states of a level are compared for that; where there are more, the choice is not exact.
   package var comparedStates = 20_000
 
+  /// Where a `Sieve` for the system lies, or will lie once another process has made it.
+  package var sieveFile: String?
+  /// Whether only violations of temporal properties matter, and nothing is said of the properties that hold.
+  package var seeksLassosOnly = false
+
   package var searchThresholds = SearchThresholds()
 
   /// Whether states have to be of eight bytes each, because they are written to disk.

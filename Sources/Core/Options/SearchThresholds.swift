@@ -3,12 +3,14 @@
 @usableFromInline
 package struct SearchThresholds: Equatable, Sendable {
   /// What a block of an expander has room for.
-  @inlinable package static var mostSources: Int { 64 }
+  @inlinable package static var mostSources: Int { 512 }
   @inlinable package static var mostSuccessors: Int { 512 }
 
   /// States that an expander takes at a time, and how many successors of theirs it gathers before it looks them up.
-  package var sources = Self.mostSources
+  package var sources = 64
   package var successors = Self.mostSuccessors
+  /// Where there is a sieve, an expander takes as many states as that has room for. It is used for this many or more.
+  package var leastSieved = 128
   /// A deep level of at most so many states is passed without what is otherwise done between levels.
   package var narrowLevel = 24
   /// A deep level that is expected to take less time than this is not worth waking other workers for.

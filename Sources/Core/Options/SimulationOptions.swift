@@ -17,6 +17,8 @@ public struct SimulationOptions: Equatable, Sendable {
   /// A walk always ends with what it runs into. Something else than this, unless it is a fault, is reported only when
   /// this was not found.
   public var awaited: Awaited?
+  /// Whether to look for fair lassos among the states of the walks that violate a temporal property.
+  public var checksLiveness = true
 
   public enum Awaited: Equatable, Sendable {
     case violation(property: String)

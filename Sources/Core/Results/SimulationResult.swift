@@ -84,6 +84,8 @@ public struct SimulationResult {
   public var properties: [Property]
   public var actions: [Action]
   public var fault: CheckResult.Fault?
+  /// Whether the walks were searched for lassos that violate temporal properties.
+  public var checksLiveness = false
 
   /// The trace to what is wrong, if anything is.
   public var counterexample: Trace? {

@@ -25,6 +25,10 @@ public struct TransitionSystem {
   public var flawOfSymmetry: () -> String? = { nil }
   /// Whether one state of each orbit is to be explored, instead of all.
   public var isSymmetric: Bool
+  /// Whether orbits have the representatives that colour refinement alone gives them, as in checkpoints of 8f98dbf.
+  package var isRefinedOnly = false
+  /// The layout of a parameter's type, with its values if that is finite.
+  package var describeParameter: (Any.Type) -> (layout: Layout, domain: Layout.Domain?)? = { _ in nil }
   /// What steps have to do with each other, if only some of those of a state are to be explored where that is enough.
   ///
   /// Needs a breadth-first search that keeps its states in memory.

@@ -1,5 +1,6 @@
 import DistCheckCore
 import DistCheckLanguage
+import DistCheckSearch
 import DistCheckSimulation
 
 /// What a random search has found out about one model.
@@ -17,10 +18,19 @@ public typealias SimulationStrategy = DistCheckCore.SimulationStrategy
 public func simulate<S: Specification>(
   _ specification: S, _ options: SimulationOptions
 ) throws(SpecificationError) -> SimulationResult {
-  Simulation(try specification.lowered(), options).run()
+  simulate(system: try specification.lowered(), options)
 }
 
 /// Walks at random through a model of a specification, and ignores what the model expects.
 public func simulate(_ model: Model, _ options: SimulationOptions) throws(SpecificationError) -> SimulationResult {
-  Simulation(try model.lowered(), options).run()
+  simulate(system: try model.lowered(), options)
+}
+
+@usableFromInline
+func simulate(
+  system: TransitionSystem, _ options: SimulationOptions, onProgress: ((Int, Int, Duration) -> Void)? = nil
+) -> SimulationResult {
+  var simulation = Simulation(system, options, onProgress: onProgress)
+  simulation.lassoSearch = Checker.lassos
+  return simulation.run()
 }

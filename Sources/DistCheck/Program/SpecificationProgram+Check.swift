@@ -158,6 +158,8 @@ extension SearchOptions {
     minimizes = request.minimizes
     checksItself = request.checksItself
     sumsSteps = request.sumsSteps
+    sieveFile = request.sieveFile
+    if request.sievesAlways ?? false { searchThresholds.leastSieved = 1 }
   }
 }
 

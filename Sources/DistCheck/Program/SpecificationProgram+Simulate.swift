@@ -2,7 +2,6 @@ import DistCheckCore
 import DistCheckLanguage
 import DistCheckMessages
 import DistCheckReporting
-import DistCheckSimulation
 
 extension Program {
   /// Random walks, as the request says.
@@ -25,6 +24,7 @@ extension Program {
     let timeout = request.timeoutMilliseconds.map { Duration.milliseconds($0) }
     options.timeout = system.quantities.isEmpty ? timeout : timeout.map { $0 / 4 }
     options.threads = request.threads
+    options.checksLiveness = request.leavesTemporalOut != true
     // Random walks come by what is wrong in any order. What the model is there to show is worth waiting for.
     options.awaited =
       switch expectation.outcome {
@@ -33,12 +33,12 @@ extension Program {
       case .deadlocks: .deadlock
       case .fails: .fault
       }
-    let result = Simulation(system, options) { [channel] walks, steps, elapsed in
+    let result = DistCheck.simulate(system: system, options) { [channel] walks, steps, elapsed in
       channel.send(
         .walked(
           Event.SimulationProgress(
             walks: walks, steps: steps, seconds: Double(elapsed / .microseconds(1)) / 1e6)))
-    }.run()
+    }
     var report = SimulationReport(
       result, specification: self.request.path, model: model.name,
       expectation: Report.Expectation(

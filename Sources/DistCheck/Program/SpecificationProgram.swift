@@ -121,6 +121,9 @@ struct Program {
     case .summarize(let subject, let options):
       let (entry, model) = try find(subject, in: all)
       try summarize(try lower(model, of: entry), options)
+    case .sieve(let subject, let code, let path):
+      let (entry, model) = try find(subject, in: all)
+      try writeSieve(of: try lower(model.faults(.unlimited), of: entry), code: code, to: path)
     case .compare(let subject, let wanted):
       let (entry, model) = try find(subject, in: all)
       compare(try lower(model, of: entry), wanted)

@@ -2,7 +2,7 @@ import DistCheckMessages
 import DistCheckReporting
 import Foundation
 
-/// A compiled specification in a cache: a folder with the program, a manifest, and notes on what it was compared with.
+/// A compiled specification in a cache: a folder with the program, a manifest, and what is known of its models.
 ///
 /// The name of the folder is a hash of the inputs. The manifest holds the inputs in full, with size and checksum of the
 /// program, and is compared: a collision or damage costs a compilation, never a wrong verdict. Nothing is taken for an
@@ -11,6 +11,7 @@ struct CacheEntry {
   let folder: URL
 
   static let notePrefix = "compared-"
+  static let sievePrefix = "sieve-"
   private static let magic = "distcheck entry 1"
 
   private var program: URL { folder.appending(path: "program") }
@@ -104,6 +105,12 @@ struct CacheEntry {
     try? Data(json.description.utf8).write(to: URL(fileURLWithPath: modelsFile(program)), options: .atomic)
   }
 
+  /// The file beside a program for something that is known of one model with its constants.
+  static func file(_ prefix: String, about subject: Request.Subject, _ more: String? = nil, of program: URL) -> URL {
+    let parts = ["\(subject.model)"] + subject.constants.map { "\($0.name)=\($0.text)" } + [more].compactMap { $0 }
+    return program.deletingLastPathComponent().appending(path: prefix + Checksum.name(of: parts.joined(separator: "\n")))
+  }
+
   private static let modelsName = "models"
 
   private static func modelsFile(_ program: URL) -> String {
@@ -151,7 +158,7 @@ struct CacheEntry {
     unlink(manifest.path)
     if unlink(program.path) != 0 { rmdir(program.path) }
     let names = (try? FileManager.default.contentsOfDirectory(atPath: folder.path)) ?? []
-    for name in names where name == Self.modelsName || name.hasPrefix(Self.notePrefix) {
+    for name in names where name == Self.modelsName || [Self.notePrefix, Self.sievePrefix].contains(where: name.hasPrefix) {
       unlink(folder.appending(path: name).path)
     }
     rmdir(folder.path)

@@ -31,12 +31,7 @@ package struct BuildComparison: Sendable {
   // MARK: What was compared before
 
   /// Stands beside the program once the builds were found to agree: they would again.
-  private var note: URL {
-    let constants = subject.constants.map { "\($0.name)=\($0.text)" }
-    let about = (["\(model.index)"] + constants).joined(separator: "\n")
-    return program.deletingLastPathComponent().appending(
-      path: CacheEntry.notePrefix + Checksum.name(of: about))
-  }
+  private var note: URL { CacheEntry.file(CacheEntry.notePrefix, about: subject, of: program) }
 
   var wasDone: Bool { FileManager.default.fileExists(atPath: note.path) }
 

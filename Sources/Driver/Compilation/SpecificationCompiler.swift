@@ -30,7 +30,7 @@ struct SpecificationCompiler: Sendable {
   /// From the cache; nil where it has to be compiled.
   func cached(_ build: Build) -> Outcome? {
     for earlier in [false, true] {
-      guard let program = cache.program(for: inputs(build, earlierOperators: earlier)) else { continue }
+      guard let program = cache.program(for: inputs(build, main: main(build, earlierOperators: earlier))) else { continue }
       // It is to load no other library than one that was just found intact.
       if sharesLibrary(build) && cache.program(for: sharedLibraryInputs) == nil { return nil }
       return Outcome(program: .success(program), usesEarlierOperators: earlier)
@@ -53,9 +53,10 @@ struct SpecificationCompiler: Sendable {
   private func make(_ build: Build, earlierOperators: Bool) async -> Outcome {
     var diagnostics = ""
     do {
-      let inputs = inputs(build, earlierOperators: earlierOperators)
+      let main = main(build, earlierOperators: earlierOperators)
+      let inputs = inputs(build, main: main)
       let work = try cache.workFolder()
-      try await compile(build, main: main(build, earlierOperators: earlierOperators), in: work, &diagnostics)
+      try await compile(build, main: main, in: work, &diagnostics)
       // Entries of the cache can be run, even if nobody will run this one.
       if build.kind == .ir { chmod(work.program.path, 0o700) }
       let program = try cache.add(work, inputs: inputs)
@@ -87,11 +88,11 @@ struct SpecificationCompiler: Sendable {
 
   /// All that goes into a build. The folder of a source does not, unless the source asks for it. The processor does: a
   /// program that a cache brings to another machine might not run there.
-  private func inputs(_ build: Build, earlierOperators: Bool) -> String {
+  private func inputs(_ build: Build, main: String) -> String {
     // A program names the shared library by its path.
     let kind = sharesLibrary(build) ? "\(build.kind) in \(cache.folder.path)" : "\(build.kind)"
     return
-      ([identity, Machine.processorIdentity, kind, main(build, earlierOperators: earlierOperators)]
+      ([identity, Machine.processorIdentity, kind, main]
       + file.sources.flatMap { [$0.knowsItsPath ? $0.original.standardizedFileURL.path : $0.name, $0.source] })
       .joined(separator: "\n--\n")
   }
@@ -154,10 +155,19 @@ struct SpecificationCompiler: Sendable {
         ? "" : "; a specification is a struct at the top level of its file, and not private"
       throw CommandError(.notASpecification, "\(file.path): does not compile\(reason)")
     }
+    if optimizer != nil { keepIR(in: work, of: build, main: main) }
     if let optimizer, try await !optimize(in: work, with: optimizer) {
       plain.toolchain.optimizer = nil
       try await plain.compile(build, main: main, in: work, &diagnostics)
     }
+  }
+
+  /// Caches the IR that an optimised build begins with, so that a sieve or a proof need not wait for Swift again.
+  private func keepIR(in work: WorkFolder, of build: Build, main: String) {
+    guard let own = try? cache.workFolder(), (try? FileManager.default.copyItem(at: work.program, to: own.program)) != nil
+    else { return }
+    chmod(own.program.path, 0o700)
+    _ = try? cache.add(own, inputs: inputs(Build(.ir, sizes: build.sizes), main: main))
   }
 
   /// Runs the compiler, or what else turns a specification into a program.

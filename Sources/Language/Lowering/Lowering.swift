@@ -168,6 +168,9 @@ extension TransitionSystem {
       isWithinConstraint: isWithinConstraint, mayStop: programs.mayStop, interchangeable: kinds)
     self.assumptions = assumed.map(\.name)
     self.views = views
+    describeParameter = { type in
+      (try? Layout.of(type)).map { ($0, try? (type as? any Finite.Type)?.domain()) }
+    }
     (growth, renumber) = (normalization.growingStates, normalization.renumber)
     self.quantities = quantities
     for quantity in quantities { try quantity.validate(in: self) }

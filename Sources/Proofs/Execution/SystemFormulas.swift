@@ -59,6 +59,29 @@ final class SystemFormulas {
   /// - Parameter state: The bytes of the state where the step begins; nil for the one that all formulas speak of.
   func step(_ action: ActionTable, _ ordinal: Int, from state: [Term]? = nil) throws(Untranslatable) -> Step {
     let state = state ?? self.state.bytes
+    let (outcome, buffer, target) = try expand(action, ordinal, from: state, room: 1)
+    guard let outcome, let room = outcome.memory[Memory.region(at: buffer)!.number]?[8],
+      let successor = outcome.memory[Memory.region(at: target)!.number]
+    else {
+      return Step(isEnabled: terms.isFalse, successor: state, failures: executor.failures, strays: executor.strays)
+    }
+    return Step(
+      isEnabled: terms.and(outcome.condition.term(terms), terms.equal(room, terms.constant(0, 8))),
+      successor: Array(successor.prefix(state.count)), failures: executor.failures, strays: executor.strays)
+  }
+
+  /// Whether the guard of an instance is false, and does not fail. The effect is not translated.
+  func isDisabled(_ action: ActionTable, _ ordinal: Int, in state: [Term]) throws(Untranslatable) -> Term {
+    // Without room for a successor, an enabled instance returns its ordinal.
+    guard let outcome = try expand(action, ordinal, from: state, room: 0).outcome, case .scalar(let next)? = outcome.value
+    else { return terms.isFalse }
+    return terms.all([outcome.condition.term(terms), terms.equal(next, terms.constant(.max, 64)), staysInMemory])
+  }
+
+  /// - Returns: With the outcome, the addresses of the `SuccessorBuffer` and of the successor.
+  private func expand(
+    _ action: ActionTable, _ ordinal: Int, from state: [Term], room: UInt64
+  ) throws(Untranslatable) -> (outcome: Executor.Outcome?, buffer: UInt64, target: UInt64) {
     let size = system.layout.words * 8
     var memory = Memory()
     let zero = terms.constant(0, 8)
@@ -67,18 +90,9 @@ final class SystemFormulas {
     let source = region(whole(state))
     let target = region(Array(repeating: zero, count: size))
     let ordinals = region(Array(repeating: zero, count: 4))
-    // A `SuccessorBuffer` with room for one state.
-    let buffer = region(word(target) + word(1) + word(UInt64(size)) + word(ordinals))
+    let buffer = region(word(target) + word(room) + word(UInt64(size)) + word(ordinals))
     let arguments = [source, buffer, UInt64(ordinal), UInt64(ordinal + 1)]
-    let outcome = try call(Closure(of: action.expand), arguments, memory)
-    guard let outcome, let room = outcome.memory[Memory.region(at: buffer)!.number]?[8],
-      let successor = outcome.memory[Memory.region(at: target)!.number]
-    else {
-      return Step(isEnabled: terms.isFalse, successor: state, failures: executor.failures, strays: executor.strays)
-    }
-    return Step(
-      isEnabled: terms.and(outcome.condition.term(terms), terms.equal(room, zero)),
-      successor: Array(successor.prefix(state.count)), failures: executor.failures, strays: executor.strays)
+    return (try call(Closure(of: action.expand), arguments, memory), buffer, target)
   }
 
   // MARK: Predicates
@@ -90,14 +104,19 @@ final class SystemFormulas {
     try truth(of: Closure(of: predicate), [bytes])
   }
 
-  /// The same for one of two states.
+  /// Whether a predicate is false of a state. Where it fails, it is not that either.
+  func isFalse(_ predicate: @escaping (UnsafeRawPointer) -> Bool, in bytes: [Term]) throws(Untranslatable) -> Term {
+    try truth(of: Closure(of: predicate), [bytes], isNegated: true)
+  }
+
+  /// Whether a predicate is true of two states.
   func holds(
     _ predicate: @escaping (UnsafeRawPointer, UnsafeRawPointer) -> Bool, from before: [Term], to after: [Term]
   ) throws(Untranslatable) -> Term {
     try truth(of: Closure(ofStep: predicate), [before, after])
   }
 
-  private func truth(of closure: Closure, _ states: [[Term]]) throws(Untranslatable) -> Term {
+  private func truth(of closure: Closure, _ states: [[Term]], isNegated: Bool = false) throws(Untranslatable) -> Term {
     var memory = Memory()
     let arguments = states.map { bytes in
       Memory.address(of: executor.newRegion(whole(bytes), in: &memory))
@@ -105,7 +124,7 @@ final class SystemFormulas {
     guard let outcome = try call(closure, arguments, memory), case .scalar(let value)? = outcome.value else {
       return terms.isFalse
     }
-    return terms.all([outcome.condition.term(terms), value, staysInMemory])
+    return terms.all([outcome.condition.term(terms), isNegated ? terms.not(value) : value, staysInMemory])
   }
 
   // MARK: Mappings

@@ -23,7 +23,9 @@ package final class ArrayFile {
 
   package func read<T: BitwiseCopyable>(_ type: T.Type = T.self) throws(FileError) -> [T] {
     var count = 0
-    guard fread(&count, 8, 1, file) == 1 else { throw FileError(path, reason: "ends too early") }
+    var status = stat()
+    guard fread(&count, 8, 1, file) == 1, fstat(fileno(file), &status) == 0, (0...Int(status.st_size)).contains(count)
+    else { throw FileError(path, reason: "ends too early") }
     let elements = [T](unsafeUninitializedCapacity: count) { buffer, read in
       read = count == 0 ? 0 : fread(buffer.baseAddress, MemoryLayout<T>.stride, count, file)
     }

@@ -6,7 +6,9 @@ import DistCheckSymmetry
 extension BreadthFirstSearch {
   /// Runs the periodic liveness check between two levels, if one is due.
   func checkLivenessPeriodically() {
-    guard let liveness, storedStates >= liveness.nextPeriodicCheck, !isOver, !frontier.isEmpty else { return }
+    guard let liveness, storedStates >= liveness.nextPeriodicCheck, !isOver, !frontier.isEmpty,
+      !system.hasFairnessWithinOrbits
+    else { return }
     liveness.notePeriodicCheck(at: storedStates)
     checkLiveness(isFinal: false, mostVisits: storedStates / 32)
   }
@@ -36,7 +38,7 @@ extension BreadthFirstSearch where Store: NumberedStore {
           system.copy(), packing, store, worker: worker, excludesMany: excludesMany, oneWayBits: oneWayBits)
       }, results: LivenessResults(count: liveness.properties.count, workers: pool.count))
     defer { round.results.deallocate() }
-    if isFinal && !isAcyclic {
+    if isFinal && !isAcyclic && !system.hasFairnessWithinOrbits {
       let automata = liveness.properties.map {
         $0.beginsWithEnding(isClosed: round.isClosed) ? $0.ending! : $0.automaton
       }
@@ -53,7 +55,7 @@ extension BreadthFirstSearch where Store: NumberedStore {
         Findings.EvaluationError(
           part: .property(property.index), at: .state(state, depth: depth(of: state), nil), fault: fault))
     }
-    if isFinal { takeBackWithoutBehaviour(liveness, round.initial, round.frontierRuns) }
+    if isFinal && !liveness.seeksLassosOnly { takeBackWithoutBehaviour(liveness, round.initial, round.frontierRuns) }
   }
 
   private var sharesProperties: Bool { pool.count > 1 && storedStates >= thresholds.leastShared }
@@ -91,7 +93,8 @@ extension BreadthFirstSearch where Store: NumberedStore {
       }
       for (number, property) in properties.enumerated() {
         let canShare =
-          property.automaton.automaton.pairsAll || round.isClosed && property.ending != nil
+          (property.automaton.automaton.pairsAll || round.isClosed && property.ending != nil)
+          && !system.hasFairnessWithinOrbits
         if holdByEnds[number] || livenessPool != nil && canShare {
           check(number, round, ends: ends, holdsByEnds: holdByEnds[number], livenessPool: livenessPool)
         } else {
@@ -136,7 +139,7 @@ extension BreadthFirstSearch where Store: NumberedStore {
       obstacle: { [self] _ in byteCount + results.byteCount > bounds.memory ? .memory : .stopped })
     do throws(SpecificationFault) {
       try catchingFaults {
-        results.outcomes[number] = check.check(isFinal: round.isFinal, periodicCheck: periodicCheck)
+        results.outcomes[number] = check.check(isFinal: round.isFinal && !liveness.seeksLassosOnly, periodicCheck: periodicCheck)
       }
     } catch {
       if !error.isEndless { results.evaluationErrors[number] = (error, expansion.packedState) }
@@ -169,9 +172,9 @@ extension BreadthFirstSearch where Store: NumberedStore {
       pause: { [self] in livenessPause($0, reports: true) }, obstacle: { _ in .stopped })
     var obstacle: LivenessOutcome.Obstacle? = .stopped
     ignoringFaults {
-      do throws(OutOfMemory) {
-        if let isViolable = try check.isViolable() { obstacle = isViolable ? nil : .noBehaviour }
-      } catch { obstacle = .memory }
+      do throws(LivenessOutcome.Obstacle) { obstacle = try check.isViolable() ? nil : .noBehaviour } catch {
+        obstacle = error
+      }
     }
     if let obstacle { liveness.takeBack(because: obstacle) }
   }
@@ -199,11 +202,7 @@ extension BreadthFirstSearch where Store: NumberedStore {
   private var livenessObstacle: LivenessOutcome.Obstacle? {
     if !(liveness?.isWanted ?? false) { return .unwanted }
     if system.relation != nil { return .reduction }
-    if spiller?.spill.hasStates ?? false { return .disk }
-    let isOfInstances = system.actions.contains { action in
-      action.fairness.strength != nil && (action.fairness.scope != .action || action.isFair != nil)
-    }
-    return system.isSymmetric && isOfInstances ? .symmetry : nil
+    return spiller?.spill.hasStates ?? false ? .disk : nil
   }
 
   /// The depth at which a state was met.

@@ -23,6 +23,7 @@ extension BreadthFirstSearch {
     result.stateBits = packing.bits
     result.threads = pool.count
     result.contention = contention
+    result.sievedStates = workerStates.reduce(0) { $0 + $1.pointee.sievedStates }
     result.searchMemory = byteCount
     let lossy = store as? any LossyStore
     result.loss = lossy?.loss

@@ -43,6 +43,8 @@ final class BreadthFirstSearch<Store: StateStore> {
   private var nextReport: ContinuousClock.Instant
   /// The temporal properties, if there are any.
   private(set) var liveness: Liveness?
+  /// Where to look for a sieve; nil once there is one, or if none is wanted.
+  var sieveFile: String?
 
   /// The states to explore next, those found for the level after, and for each depth, from 1 on, the frontier entries
   /// that are kept.
@@ -124,6 +126,7 @@ final class BreadthFirstSearch<Store: StateStore> {
     expanders = other.expanders.map { Expander(takingOver: $0, store, arena, depth: other.depth + 1) }
     workerStates = expanders.map(\.workerState)
     liveness = other.liveness
+    sieveFile = other.sieveFile
     self.kept = kept
     isFrontierKept = true
     self.frontier = frontier
@@ -242,7 +245,8 @@ final class BreadthFirstSearch<Store: StateStore> {
 
   private func exploreLevel() {
     while let segment = loadSegment(), !isStopped {
-      let blocks = FrontierBlocks(segment, workers: pool.count, most: thresholds.sources)
+      let most = lookForSieve(levelSize: segment.reduce(0) { $0 + $1.count })
+      let blocks = FrontierBlocks(segment, workers: pool.count, most: most)
       control.pointee.nextBlock = 0
       let isSmall = isForOneWorker(blocks)
       let before = workTime

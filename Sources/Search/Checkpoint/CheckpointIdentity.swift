@@ -1,7 +1,7 @@
 import DistCheckCore
 import DistCheckRuntime
 
-/// What a checkpoint has to fit: constants, actions, layout and initial states, properties.
+/// What a checkpoint has to fit: constants, actions, layout and initial states, representatives of orbits, properties.
 struct CheckpointIdentity {
   let words: [UInt64]
 
@@ -11,7 +11,7 @@ struct CheckpointIdentity {
     for name in names { for byte in name.utf8 { hash = mix(hash, UInt64(byte)) } }
     words = [
       UInt64(system.fingerprint), UInt64(packing.bits), UInt64(system.actions.count), UInt64(system.properties.count),
-      system.isSymmetric ? 1 : 0, hash,
+      !system.isSymmetric ? 0 : system.isRefinedOnly ? 1 : 2, hash,
     ]
   }
 }

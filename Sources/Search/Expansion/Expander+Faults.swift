@@ -64,6 +64,8 @@ extension Expander {
       if workerState.pointee.count == block.capacity { return }  // `advance` makes room, and comes back
       let (count, ordinal) = (workerState.pointee.count, workerState.pointee.ordinal)
       workerState.pointee.ordinal = action.ordinal(after: ordinal, in: state)
+      let choice = Path.Choice(action: workerState.pointee.action, ordinal: ordinal)
+      if sieved?.pointee.isSkipped(choice, in: workerState.pointee.source) ?? false { continue }
       do {
         try catchingFaults { [self] in
           // Not captured: a jump would leave Swift's record of exclusive accesses to a captured variable behind.

@@ -63,6 +63,13 @@ final class Expander<Store: StateStore> {
     /// How all steps so far have changed bits; nil where nobody wants to know.
     var changes: BitChanges?
 
+    /// Nil until the search has a sieve.
+    var sieve: UnsafeMutablePointer<SievedBlock>?
+    var leastSieved = 0
+    /// Sources that were sieved, and successors that were only counted.
+    var sievedStates = 0
+    var skippedStates = 0
+
     /// What is evaluated while the site is `flushing`: a part of the specification, as `StateEvaluation` numbers them.
     var part = 0
 
@@ -71,6 +78,7 @@ final class Expander<Store: StateStore> {
     /// The depth of its sources; 0 while the initial states are added.
     var depth = 0
     var sourceCount = 0
+    var isSieved = false
     /// Whether only some steps of the sources are taken as yet.
     var isSelecting = false
     /// Whether steps are to be left out at all, and of how many states some were.
@@ -177,6 +185,8 @@ final class Expander<Store: StateStore> {
   func deallocate() {
     workerState.pointee.coverage.deallocate()
     workerState.pointee.weights.deallocate()
+    workerState.pointee.sieve?.pointee.deallocate()
+    workerState.pointee.sieve?.deallocate()
     workerState.deinitialize(count: 1)
     workerState.deallocate()
     probe.deallocate()
@@ -194,6 +204,7 @@ final class Expander<Store: StateStore> {
   func begin(_ entries: UnsafePointer<UInt64>, count: Int, depth: Int) {
     let probe = probe.pointee
     for k in 0..<count {
+      if k &+ 8 < count { probe.prefetch(frontierEntry: entries + (k &+ 8) &* store.frontierEntryWords) }
       probe.load(
         entries + k &* store.frontierEntryWords, into: block.packedSources + k &* packing.width,
         memo: block.memos + k &* store.memoWidth)
@@ -209,6 +220,7 @@ final class Expander<Store: StateStore> {
     workerState.pointee.source = 0
     workerState.pointee.ordinal = 0
     workerState.pointee.taken = 0
+    sieveSources()
   }
 
   /// Whether a block is in work.
@@ -223,8 +235,11 @@ final class Expander<Store: StateStore> {
     while workerState.pointee.action < actionCount && sourceCount > 0 {
       let action = workerState.pointee.action
       let expand = system.actions[action].expand
-      while workerState.pointee.source < sourceCount {
+      let sieved = sieved.flatMap { $0.pointee.isSieved(action) ? $0 : nil }
+      while true {
+        if let sieved { workerState.pointee.source = sieved.pointee.source(for: action, from: workerState.pointee.source) }
         let source = workerState.pointee.source
+        guard source < sourceCount else { break }
         if block.isSettled[source] {
           workerState.pointee.source &+= 1
           continue
@@ -239,8 +254,18 @@ final class Expander<Store: StateStore> {
         var buffer = SuccessorBuffer(
           next: UnsafeMutableRawPointer(block.successors + count &* words), room: block.capacity &- count,
           stride: words &* 8, ordinals: block.ordinals + count)
+        let (state, first) = (block.sources + source &* words, workerState.pointee.ordinal)
+        var next = -1
         ce_enter()
-        let next = expand(block.sources + source &* words, &buffer, workerState.pointee.ordinal, Int.max)
+        if let sieved {
+          var run = sieved.pointee.instances(of: action, in: source, from: first)
+          while !run.isEmpty && next < 0 {
+            next = expand(state, &buffer, run.lowerBound, run.upperBound)
+            run = sieved.pointee.instances(of: action, in: source, from: run.upperBound)
+          }
+        } else {
+          next = expand(state, &buffer, first, Int.max)
+        }
         ce_leave()
         keep(block.capacity &- buffer.room &- count, of: source)
         if next >= 0 {
@@ -261,7 +286,7 @@ final class Expander<Store: StateStore> {
     workerState.pointee.site = .stopping
     while workerState.pointee.source < sourceCount {
       let source = workerState.pointee.source
-      if block.successorCounts[source] == 0 {
+      if block.successorCounts[source] == 0 && !skipsStep(of: source) {
         ce_enter()
         let mayStop = system.mayStop(block.sources + source &* words)
         ce_leave()
@@ -270,6 +295,7 @@ final class Expander<Store: StateStore> {
       workerState.pointee.source += 1
     }
     workerState.pointee.site = .none
+    countSkips()
     workerState.pointee.exploredStates += sourceCount
     workerState.pointee.sourceCount = 0
   }
@@ -286,6 +312,7 @@ final class Expander<Store: StateStore> {
     workerState.pointee.knowsExcluded = false
     workerState.pointee.isCareful = false
     workerState.pointee.isSelecting = false
+    workerState.pointee.isSieved = false
   }
 
   /// Takes note of successors that were just written behind the others.
@@ -348,7 +375,7 @@ final class Expander<Store: StateStore> {
     probe.encode(
       EncodingBlock(
         count: count, packed: block.packed, sources: block.packedSources, memos: block.memos, runs: block.runs,
-        runCount: workerState.pointee.runCount, excluded: excluded), into: keys)
+        runCount: workerState.pointee.runCount, excluded: excluded, scratch: block.treeScratch), into: keys)
     let label = DepthLabel.label(depth: workerState.pointee.depth &+ 1)
     let newCount = Store.Probe.hasExactKeys ? lookUpKeys(label) : lookUpStates(excluded, label)
     let outside = workerState.pointee.isCareful ? checkCarefully(newCount) : check(newCount)
@@ -435,13 +462,12 @@ final class Expander<Store: StateStore> {
     block.noteRuns(workerState.pointee.runCount, successors: workerState.pointee.count)
     if !stepProperties.isEmpty { if workerState.pointee.isCareful { checkStepsCarefully() } else { checkSteps() } }
     packing.clearUnusedPayloads(block.successors, count: workerState.pointee.count)
-    if let canonicalizer {
-      for k in 0..<workerState.pointee.count { canonicalizer.canonicalize(block.successors + k &* packing.stateWords) }
-    }
+    let skipped = workerState.pointee.skippedStates
     let excludesMany = SearchCounters.excludesMany(
-      workerState.pointee.statesOutsideConstraint, of: workerState.pointee.generatedStates)
+      workerState.pointee.statesOutsideConstraint - skipped, of: workerState.pointee.generatedStates - skipped)
     if !Store.isLossy && excludesMany && !workerState.pointee.isCareful { findExcluded() }
     let omitted = workerState.pointee.knowsExcluded && sums == nil ? block.isExcluded : nil
+    canonicalizer?.canonicalize(block.successors, count: workerState.pointee.count, omitted: omitted)
     if packing.packsDifferences && canonicalizer == nil {
       packDifferences(omitted: omitted)
     } else {
@@ -496,8 +522,10 @@ final class Expander<Store: StateStore> {
   }
 
   func position(ofSuccessor k: Int) -> Position {
-    let state = UnsafeBufferPointer(start: block.successors + k * packing.stateWords, count: packing.stateWords)
-    return .state(packing.pack(Array(state)), depth: workerState.pointee.depth + 1, parent(ofSuccessor: k))
+    var state = Array(UnsafeBufferPointer(start: block.successors + k * packing.stateWords, count: packing.stateWords))
+    // One that the constraint excludes may be no representative yet.
+    canonicalizer?.canonicalize(&state)
+    return .state(packing.pack(state), depth: workerState.pointee.depth + 1, parent(ofSuccessor: k))
   }
 
   func transition(_ k: Int, in run: SuccessorRun) -> Position {

@@ -24,6 +24,8 @@ final class FairnessConditions {
   private let lookupCount: Int
   /// By condition: the assumption that it belongs to.
   private(set) var owners: [Int] = []
+  /// By condition: the bytes that tell it from the others of its assumption.
+  private(set) var arguments: [[UInt8]] = []
   private var numbers: [Key: Int] = [:]
 
   private struct Key: Hashable {
@@ -125,10 +127,10 @@ final class FairnessConditions {
         if let group { groups[group] = assumption }
         assumptions.append(Assumption(strength: strength, subject: "", actions: [index]))
       }
-      guard case .each(let chosen) = action.fairness.scope else {
+      guard case .each = action.fairness.scope else {
         return Lookup(kind: .action, condition: number(Key(assumption: assumption, argument: [])))
       }
-      let parameters = chosen.isEmpty ? Array(0..<action.identity.parameterCount) : chosen
+      let parameters = action.fairParameters
       switch action.identity {
       case .ordinals(_, let allCounts):
         let counts = allCounts()
@@ -160,6 +162,7 @@ final class FairnessConditions {
     self.assumptions = assumptions
     self.owners = owners
     self.numbers = numbers
+    arguments = numbers.sorted { $0.value < $1.value }.map(\.key.argument)
     count = owners.count
   }
 
@@ -206,13 +209,25 @@ final class FairnessConditions {
 
   @inline(never)
   private func number(_ dynamic: Dynamic, _ ordinal: Int, _ state: UnsafeRawPointer) -> Int {
-    dynamic.condition(ordinal, state) { argument in
-      let key = Key(assumption: dynamic.assumption, argument: argument)
-      if let number = numbers[key] { return number }
-      numbers[key] = owners.count
-      owners.append(dynamic.assumption)
-      count = owners.count
-      return count - 1
-    }
+    dynamic.condition(ordinal, state) { condition(of: dynamic.assumption, argument: $0) }
+  }
+
+  /// The condition of an assumption that some bytes stand for. It becomes known if it is not.
+  func condition(of assumption: Int, argument: [UInt8]) -> Int {
+    let key = Key(assumption: assumption, argument: argument)
+    if let number = numbers[key] { return number }
+    numbers[key] = owners.count
+    owners.append(assumption)
+    arguments.append(argument)
+    count = owners.count
+    return count - 1
+  }
+}
+
+extension ActionTable {
+  /// The parameters that tell its fairness conditions apart.
+  var fairParameters: [Int] {
+    guard case .each(let chosen) = fairness.scope else { return [] }
+    return chosen.isEmpty ? Array(0..<identity.parameterCount) : chosen
   }
 }

@@ -39,11 +39,14 @@ final class Liveness {
   let isWanted: Bool
   /// Whether to say which fairness each property needs, whatever that costs.
   let explains: Bool
+  /// Whether nothing is to be said of a property that is not violated.
+  let seeksLassosOnly: Bool
 
   /// nil when there are no temporal properties.
   init?(_ system: TransitionSystem, _ options: SearchOptions = SearchOptions()) {
     isWanted = options.checksLiveness
     explains = options.explains
+    seeksLassosOnly = options.seeksLassosOnly
     nextPeriodicCheck = options.looksAtLivenessOnTheWay ? options.searchThresholds.firstPeriodicCheck : .max
     periodicCheckFactor = options.searchThresholds.periodicCheckFactor
     var properties: [Property] = []
@@ -86,7 +89,7 @@ final class Liveness {
 /// What has come of a temporal property.
 struct LivenessOutcome {
   /// Why nothing is known.
-  enum Obstacle: String {
+  enum Obstacle: String, Error {
     case unwanted = "only safety was asked for"
     case lossy = "a lossy search checks no temporal properties"
     case depthFirst = "a depth-first search checks no temporal properties"
@@ -95,8 +98,8 @@ struct LivenessOutcome {
     case memory = "there was not enough memory to check it"
     case symmetry =
       """
-      fairness for each instance, or of a part, and symmetry exclude each other: under symmetry it is not told which \
-      instance is which
+      the fair instances of an action do not follow their arguments when identities are exchanged; check it without \
+      symmetry
       """
     case stopped = "the search was stopped first"
     case noBehaviour = "every fair behaviour leaves the state constraint"

@@ -52,6 +52,7 @@ struct LivenessCheck<Store: NumberedStore> {
         outcome.productStates = stateCount
         return try explained(outcome, strengths)
       }
+      if expansion.system.hasFairnessWithinOrbits { return checkOnQuotient(isFinal: isFinal) }
       if isFinal, let ending = property.ending, try holdsHoweverItBegins(strengths) {
         outcome.productStates = stateCount * ending.stateCount
         outcome.isCut = !isClosed
@@ -88,23 +89,60 @@ struct LivenessCheck<Store: NumberedStore> {
 
   /// Adds to a property that holds whether it is vacuous, and what it needs.
   private func explained(
-    _ outcome: LivenessOutcome, _ strengths: [Fairness.Strength?]
+    _ outcome: LivenessOutcome, _ strengths: [Fairness.Strength?], quotient: QuotientSearch<Store>? = nil
   ) throws(OutOfMemory) -> LivenessOutcome {
     var outcome = outcome
     outcome.isVacuous = isVacuous
     // Each assumption costs about as much as the check itself.
-    if explains || outcome.productStates * (strengths.count + 1) <= 1 << 19 { outcome.needs = try needs(strengths) }
+    guard explains || outcome.productStates * (strengths.count + 1) <= 1 << 19 else { return outcome }
+    if expansion.system.hasFairnessWithinOrbits {
+      guard let search = quotient ?? (try? quotientSearch()) else { return outcome }
+      outcome.needs = needs(strengths) { weaker, _ in try? search.violation(weaker).map { _ in true } ?? false }
+      return outcome
+    }
+    outcome.needs = try needs(strengths) { weaker, assumption throws(OutOfMemory) in
+      if ends?.holding([property.automaton], weaker)[0] ?? false { return false }
+      if try holdsHoweverItBegins(weaker) { return false }
+      // What violates the property under less fairness does so by not taking these actions.
+      let actions = property.conditions.assumptions[assumption].actions.reduce(0 as UInt64) { $0 | 1 << UInt64($1) }
+      let search = try product(weaker, isQuick: true, postponed: actions)
+      return search.isViolated ? true : search.isGivenUp ? nil : false
+    }
     return outcome
   }
 
   /// The fairness that the specification assumes.
   private var declared: [Fairness.Strength?] { property.conditions.assumptions.map(\.strength) }
 
-  /// Whether there is any fair behaviour within the stored states that violates the property; nil when that was given up.
-  func isViolable() throws(OutOfMemory) -> Bool? {
-    let search = try product(declared, isQuick: true)
-    return search.isViolated ? true : search.isGivenUp ? nil : false
+  /// Whether there is any fair behaviour within the stored states that violates the property.
+  func isViolable() throws(LivenessOutcome.Obstacle) -> Bool {
+    if expansion.system.hasFairnessWithinOrbits { return try quotientSearch().violation(declared) != nil }
+    guard let search = try? product(declared, isQuick: true) else { throw .memory }
+    guard search.isViolated || !search.isGivenUp else { throw .stopped }
+    return search.isViolated
   }
+
+  // MARK: On orbits, with fairness for each instance
+
+  private func quotientSearch() throws(LivenessOutcome.Obstacle) -> QuotientSearch<Store> {
+    guard let search = try? QuotientSearch(property, expansion, pause: pause) else { throw .memory }
+    guard search.product.explore(from: initial, pause: pause) else { throw .stopped }
+    return search
+  }
+
+  private func checkOnQuotient(isFinal: Bool) -> LivenessOutcome {
+    do {
+      let search = try quotientSearch()
+      var outcome = LivenessOutcome(productStates: search.product.nodeCount, isCut: search.product.isCut)
+      guard let violation = try search.violation(declared) else {
+        return isFinal ? (try? explained(outcome, declared, quotient: search)) ?? outcome : outcome
+      }
+      (outcome.isViolated, outcome.lasso) = (true, search.lasso(of: violation, declared))
+      return outcome
+    } catch { return LivenessOutcome(obstacle: error == .stopped ? obstacle(0) : error) }
+  }
+
+  // MARK: On states
 
   /// The property holds where no behaviour can end as a violation does. How it began is not looked at, so this does not always
   /// tell.
@@ -198,25 +236,18 @@ struct LivenessCheck<Store: NumberedStore> {
   /// A smallest set of assumptions under which a property holds that holds under all: one after another is left out, or
   /// made weak, if that does not break it.
   ///
+  /// - Parameter isViolated: Under less of one assumption; nil where that was given up.
   /// - Returns: nil when there was no time to find it.
-  private func needs(_ declared: [Fairness.Strength?]) throws(OutOfMemory) -> [String]? {
+  private func needs<Failure>(
+    _ declared: [Fairness.Strength?], isViolated: ([Fairness.Strength?], _ assumption: Int) throws(Failure) -> Bool?
+  ) throws(Failure) -> [String]? {
     var strengths = declared
     for assumption in declared.indices {
       for weaker in declared[assumption] == .strong ? [nil, Fairness.Strength.weak] : [nil] {
-        let old = strengths[assumption]
         strengths[assumption] = weaker
-        if ends.map({ $0.holding([property.automaton], strengths)[0] }) ?? false { break }
-        if try holdsHoweverItBegins(strengths) { break }
-        // What violates the property under less fairness does so by not taking these actions.
-        let actions = property.conditions.assumptions[assumption].actions.reduce(0 as UInt64) { $0 | 1 << UInt64($1) }
-        let search = try product(strengths, isQuick: true, postponed: actions)
-        if search.isViolated {
-          strengths[assumption] = old
-        } else if search.isGivenUp {
-          return nil
-        } else {
-          break
-        }
+        guard let isNeeded = try isViolated(strengths, assumption) else { return nil }
+        if !isNeeded { break }
+        strengths[assumption] = declared[assumption]
       }
     }
     return zip(property.conditions.assumptions, strengths).compactMap { assumption, strength in

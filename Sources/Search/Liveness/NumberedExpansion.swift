@@ -41,6 +41,7 @@ final class NumberedExpansion<Store: NumberedStore> {
   private let rawOrdinals: UnsafeMutablePointer<UInt32>
   private let packed: UnsafeMutablePointer<UInt64>
   private let keys: UnsafeMutablePointer<UInt64>
+  private let treeScratch: TreeScratch
   private let wanted: UnsafeMutablePointer<Int>
   private let run: UnsafeMutablePointer<SuccessorRun>
   private let rawActions: UnsafeMutablePointer<Int32>
@@ -93,6 +94,7 @@ final class NumberedExpansion<Store: NumberedStore> {
     rawActions = .allocate(capacity: capacity)
     packed = .allocate(capacity: capacity * packing.width)
     keys = .allocate(capacity: capacity)
+    treeScratch = TreeScratch(nodeCount: store.memoWidth)
     wanted = .allocate(capacity: capacity)
     run = .allocate(capacity: 1)
     cursor = .allocate(capacity: 1)
@@ -116,6 +118,7 @@ final class NumberedExpansion<Store: NumberedStore> {
     rawActions.deallocate()
     packed.deallocate()
     keys.deallocate()
+    treeScratch.deallocate()
     wanted.deallocate()
     run.deallocate()
     cursor.deallocate()
@@ -156,7 +159,8 @@ final class NumberedExpansion<Store: NumberedStore> {
   private func encode(_ count: Int, excluded: UnsafeMutablePointer<Bool>? = nil) {
     probe.encode(
       EncodingBlock(
-        count: count, packed: packed, sources: packedSource, memos: memo, runs: run, runCount: 1, excluded: excluded),
+        count: count, packed: packed, sources: packedSource, memos: memo, runs: run, runCount: 1, excluded: excluded,
+        scratch: treeScratch),
       into: keys)
   }
 

@@ -56,46 +56,71 @@ struct CompactProbe: NumberedProbe {
   }
 
   private func encodeTrees(_ block: EncodingBlock, into keys: UnsafeMutablePointer<UInt64>, _ nodes: NodeTable.Probe) {
-    let (shape, none) = (shape, NodeTable.Probe.none)
-    withUnsafeTemporaryAllocation(of: UInt32.self, capacity: shape.nodeCount) { ids in
-      var k = 0
-      for run in 0..<block.runCount {
-        if block.runs[run].source < 0 {
-          while k < block.runs[run].end {
-            keys[k] = block.excluded?[k] ?? false ? Self.noKey : findKey(block.packed + k &* shape.width, nodes)
-            k &+= 1
-          }
-          continue
-        }
-        let source = block.sources + block.runs[run].source &* shape.width
-        let memo = block.memos + block.runs[run].source &* memoWidth
-        while k < block.runs[run].end {
-          if let excluded = block.excluded, excluded[k] {
-            keys[k] = Self.noKey
-            k &+= 1
-            continue
-          }
-          let packed = block.packed + k &* shape.width
-          var isKnown = true
-          for leaf in 0..<shape.leafCount where isKnown {
-            let value = shape.value(leaf, in: packed)
-            if shape.isDirect(leaf) {
-              ids[leaf] = UInt32(truncatingIfNeeded: value)
-            } else {
-              ids[leaf] = nodes.find(value, source: (shape.value(leaf, in: source), memo[leaf]))
-              isKnown = ids[leaf] != none
-            }
-          }
-          for pair in shape.pairs where isKnown {
-            let value = UInt64(ids[pair.left]) | UInt64(ids[pair.right]) &<< 28
-            let before = UInt64(memo[pair.left]) | UInt64(memo[pair.right]) &<< 28
-            ids[pair.node] = nodes.find(value, source: (before, memo[pair.node]))
-            isKnown = ids[pair.node] != none
-          }
-          keys[k] = isKnown ? UInt64(ids[shape.root.left]) | UInt64(ids[shape.root.right]) &<< 28 : Self.noKey
-          k &+= 1
+    let scratch = block.scratch
+    var (k, count) = (0, 0)
+    for run in 0..<block.runCount {
+      let source = block.runs[run].source
+      while k < block.runs[run].end {
+        let isExcluded = block.excluded?[k] ?? false
+        keys[k] = source >= 0 || isExcluded ? Self.noKey : findKey(block.packed + k &* shape.width, nodes)
+        scratch.states[count] = (k, source)
+        count &+= ce_one_if(source >= 0 && !isExcluded)
+        k &+= 1
+        if count == TreeScratch.capacity {
+          encodeListed(count, of: block, into: keys, nodes)
+          count = 0
         }
       }
+    }
+    if count > 0 { encodeListed(count, of: block, into: keys, nodes) }
+  }
+
+  /// Goes node by node, and not state by state: so the lookups of one node can wait for memory together.
+  private func encodeListed(
+    _ count: Int, of block: EncodingBlock, into keys: UnsafeMutablePointer<UInt64>, _ nodes: NodeTable.Probe
+  ) {
+    let (shape, scratch, memoWidth, none) = (shape, block.scratch, memoWidth, NodeTable.Probe.none)
+    /// - Parameter values: Of the node in a state and in its source. A node has no value if a part has no number.
+    @inline(__always)
+    func number(_ node: Int, _ values: (Int) -> (own: UInt64, source: UInt64, isValue: Bool)) {
+      let ids = scratch.ids(of: node)
+      var missed = 0
+      for index in 0..<count {
+        let (value, before, isValue) = values(index)
+        let id = nodes.recentID(value, source: (before, block.memos[scratch.states[index].source &* memoWidth &+ node]))
+        ids[index] = isValue ? id : none
+        scratch.missed[missed] = (index, value)
+        missed &+= ce_one_if(isValue && id == none)
+      }
+      let lookups = UnsafeBufferPointer(start: scratch.missed, count: missed)
+      for lookup in lookups { nodes.prefetchSlot(lookup.value) }
+      for lookup in lookups { nodes.prefetchCandidate(lookup.value) }
+      for lookup in lookups { ids[lookup.index] = nodes.findAndRemember(lookup.value) }
+    }
+    for leaf in 0..<shape.leafCount {
+      let field = shape.field(of: leaf)
+      @inline(__always)
+      func value(_ index: Int) -> UInt64 { field.value(in: block.packed + scratch.states[index].place &* shape.width) }
+      if field.isDirect {
+        for index in 0..<count { scratch.ids(of: leaf)[index] = UInt32(truncatingIfNeeded: value(index)) }
+      } else {
+        number(leaf) { (value($0), field.value(in: block.sources + scratch.states[$0].source &* shape.width), true) }
+      }
+    }
+    for pair in shape.pairs {
+      let (left, right) = (scratch.ids(of: pair.left), scratch.ids(of: pair.right))
+      number(pair.node) { index in
+        let memo = block.memos + scratch.states[index].source &* memoWidth
+        return (
+          UInt64(left[index]) | UInt64(right[index]) &<< 28, UInt64(memo[pair.left]) | UInt64(memo[pair.right]) &<< 28,
+          left[index] | right[index] != none
+        )
+      }
+    }
+    let (left, right) = (scratch.ids(of: shape.root.left), scratch.ids(of: shape.root.right))
+    for index in 0..<count {
+      keys[scratch.states[index].place] = ce_choose(
+        left[index] | right[index] == none, Self.noKey, UInt64(left[index]) | UInt64(right[index]) &<< 28)
     }
   }
 
@@ -193,9 +218,14 @@ struct CompactProbe: NumberedProbe {
   }
 
   @inline(__always)
-  func prefetch(number: Int) {
+  func prefetch(number: Int) { if nodes != nil { prefetchNodes(of: table[number] & KeyTable.keyMask) } }
+
+  @inline(__always)
+  func prefetch(frontierEntry: UnsafePointer<UInt64>) { prefetchNodes(of: frontierEntry[0]) }
+
+  @inline(__always)
+  private func prefetchNodes(of key: UInt64) {
     guard let nodes else { return }
-    let key = table[number] & KeyTable.keyMask
     if shape.isNumbered(shape.root.left) { nodes.prefetchValue(key & Self.idMask) }
     if shape.isNumbered(shape.root.right) { nodes.prefetchValue(key &>> 28) }
   }

@@ -63,9 +63,7 @@ struct NodeTable {
     cursors = .allocate(capacity: workers)
     cursors.initialize(repeating: Cursor(), count: workers)
     recent = .allocate(capacity: workers * Self.recentCount)
-    // An empty slot has a value that belongs to another slot.
     recent.initialize(repeating: Recent(value: 0, id: Probe.none), count: workers * Self.recentCount)
-    for worker in 0..<workers { recent[worker * Self.recentCount + ce_recent_slot(0)].value = 1 }
   }
 
   func deallocate() {
@@ -194,17 +192,30 @@ struct NodeTable {
     @inline(__always)
     func find(_ value: UInt64) -> UInt32 { number(value) { _, _ in Self.none } }
 
-    /// The same for a node of a successor, which mostly has the value that it has in the source, or one that was found lately.
+    /// The same without the table, for a node of a successor. That mostly has the value that it has in the source, or one
+    /// that was found lately.
     @inline(__always)
-    func find(_ value: UInt64, source: (value: UInt64, id: UInt32)) -> UInt32 {
+    func recentID(_ value: UInt64, source: (value: UInt64, id: UInt32)) -> UInt32 {
       let slot = recent + ce_recent_slot(value)
-      let isSame = value == source.value
-      if ce_choose(isSame, value, slot.pointee.value) == value {
-        return UInt32(truncatingIfNeeded: ce_choose(isSame, UInt64(source.id), UInt64(slot.pointee.id)))
-      }
+      let id = ce_choose(slot.pointee.value == value, UInt64(slot.pointee.id), UInt64(Self.none))
+      return UInt32(truncatingIfNeeded: ce_choose(value == source.value, UInt64(source.id), id))
+    }
+
+    @inline(__always)
+    func findAndRemember(_ value: UInt64) -> UInt32 {
       let id = find(value)
-      if id != Self.none { slot.pointee = Recent(value: value, id: id) }
+      recent[ce_recent_slot(value)] = Recent(value: value, id: id)
       return id
+    }
+
+    @inline(__always)
+    func prefetchSlot(_ value: UInt64) { ce_prefetch(slots + slot(hash: hash(value), of: slotCount)) }
+
+    /// Fetches the value whose number is in the first slot where this one is looked for.
+    @inline(__always)
+    func prefetchCandidate(_ value: UInt64) {
+      let entry = ce_load32(slots + slot(hash: hash(value), of: slotCount))
+      ce_prefetch(values + (Int(entry & NodeTable.idMask) &- 1))
     }
 
     /// The number of a value; a new one when it has none. Room has been claimed.

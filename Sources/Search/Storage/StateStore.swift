@@ -62,6 +62,9 @@ protocol StateProbe {
     _ frontierEntry: UnsafePointer<UInt64>, into packed: UnsafeMutablePointer<UInt64>,
     memo: UnsafeMutablePointer<UInt32>)
 
+  /// Fetches what `load` will read first.
+  func prefetch(frontierEntry: UnsafePointer<UInt64>)
+
   /// Computes the keys of packed states, by which they are looked up.
   func encode(_ block: EncodingBlock, into keys: UnsafeMutablePointer<UInt64>)
 
@@ -101,6 +104,8 @@ extension StateProbe {
   func findUnknown(_ block: SuccessorBlock, count: Int) { preconditionFailure("keys are not exact") }
 
   @inline(__always)
+  func prefetch(frontierEntry: UnsafePointer<UInt64>) {}
+  @inline(__always)
   func weigh(key: UInt64) {}
   @inline(__always)
   func ensureLogRoom() -> Bool { true }
@@ -118,6 +123,7 @@ struct EncodingBlock {
   var runCount: Int
   /// Marks states whose keys nobody asks for; nil where there are none.
   var excluded: UnsafePointer<Bool>?
+  var scratch: TreeScratch
 
   /// The keys of stores that know states by their hashes.
   @inline(__always)

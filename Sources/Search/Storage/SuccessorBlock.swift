@@ -26,6 +26,7 @@ struct SuccessorBlock {
   /// Whether the constraint excludes them, where it was asked before the store.
   let isExcluded: UnsafeMutablePointer<Bool>
   let keys: UnsafeMutablePointer<UInt64>
+  let treeScratch: TreeScratch
   let runs: UnsafeMutablePointer<SuccessorRun>
   /// For each successor, the number of its run.
   let runOf: UnsafeMutablePointer<UInt16>
@@ -66,6 +67,7 @@ struct SuccessorBlock {
     isExcluded = .allocate(capacity: capacity)
     keys = .allocate(capacity: capacity + Self.slotDistance)
     keys.initialize(repeating: 0, count: capacity + Self.slotDistance)
+    treeScratch = TreeScratch(nodeCount: memoWidth)
     runs = .allocate(capacity: capacity)
     runOf = .allocate(capacity: capacity + 1)
     labels = .allocate(capacity: capacity)
@@ -104,6 +106,7 @@ struct SuccessorBlock {
     packed.deallocate()
     isExcluded.deallocate()
     keys.deallocate()
+    treeScratch.deallocate()
     runs.deallocate()
     runOf.deallocate()
     labels.deallocate()

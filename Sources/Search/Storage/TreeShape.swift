@@ -19,6 +19,13 @@ struct TreeShape {
     var spans: Bool
     var mask: UInt64
     var isDirect: Bool
+
+    @inline(__always)
+    func value(in packed: UnsafePointer<UInt64>) -> UInt64 {
+      var value = packed[word] &>> shift
+      if spans { value |= packed[word &+ 1] &<< (64 &- shift) }
+      return value & mask
+    }
   }
 
   /// A node and the two that it is made of.
@@ -124,12 +131,10 @@ struct TreeShape {
 
   /// The bits of a leaf in a packed state.
   @inline(__always)
-  func value(_ leaf: Int, in packed: UnsafePointer<UInt64>) -> UInt64 {
-    let field = leafMemory[leaf]
-    var value = packed[field.word] &>> field.shift
-    if field.spans { value |= packed[field.word &+ 1] &<< (64 &- field.shift) }
-    return value & field.mask
-  }
+  func value(_ leaf: Int, in packed: UnsafePointer<UInt64>) -> UInt64 { leafMemory[leaf].value(in: packed) }
+
+  @inline(__always)
+  func field(of leaf: Int) -> BitField { leafMemory[leaf] }
 
   /// Puts the bits of a leaf into a packed state in which they are zero.
   @inline(__always)

@@ -9,6 +9,11 @@ extension CheckCommand {
     !noSelfCheck && !selfCheck && resumeFrom == nil && !list && replay == nil
   }
 
+  /// Only a plain breadth-first search uses a sieve.
+  var sieveUse: SieveUse {
+    selfCheck || reduce || strategy ?? "breadth-first" != "breadth-first" ? .never : sieve ?? .auto
+  }
+
   /// The models that are to be checked.
   func choose(from all: [ModelRunner.Model], _ runner: ModelRunner) throws -> [ModelRunner.Model] {
     // A token can be of any model, also with -D.

@@ -34,7 +34,7 @@ extension CheckCommand {
         ("--checkpoint", checkpoint != nil), ("--lossy", lossy != nil), ("--self-check", selfCheck),
         ("--no-self-check", noSelfCheck), ("--coverage", coverage.isSet), ("--explain", explain), ("--safety", safety),
         ("--witness", !witness.isEmpty), ("--fewest-faults", fewestFaults != nil), ("--reduce", reduce),
-        ("--minimize", minimize), ("--why-large", whyLarge),
+        ("--minimize", minimize), ("--why-large", whyLarge), ("--sieve", sieve != nil),
       ]
     try refuse("--list", list, with: [("--replay", replay != nil)] + search + [("-D", !constants.settings.isEmpty)])
     try refuse("--self-check", selfCheck, with: [("--no-self-check", noSelfCheck)])
@@ -44,6 +44,11 @@ extension CheckCommand {
     try refuse(
       "--trace-format without --trace-to", exports.takesOutput, with: [("--json", json.isSet)],
       because: "both are for standard output")
+    try refuse(
+      "--sieve always", sieve == .always,
+      with: [
+        ("--self-check", selfCheck), ("--reduce", reduce), ("--strategy", strategy ?? "breadth-first" != "breadth-first"),
+      ])
     try refuse("--lanes", exports.lanes, with: [("--full", full.isSet), ("--json", json.isSet)])
     try refuse("--safety", safety, with: [("--explain", explain)] + quantities.given)
     try refuse("--replay", replay != nil, with: search)

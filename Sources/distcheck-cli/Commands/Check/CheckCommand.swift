@@ -59,6 +59,12 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited {
   )
   var reduce = false
 
+  @Option(
+    help: ArgumentHelp(
+      "When to make the circuit that tests the guards of many states at once: auto (beside a search that takes a while), always (before the search), never. The results are the same.",
+      valueName: "when"))
+  var sieve: SieveUse?
+
   @OptionGroup var memory: MemoryOption
 
   @Option(
@@ -231,3 +237,5 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited {
     return (statuses, failed)
   }
 }
+
+extension SieveUse: ExpressibleByArgument {}

@@ -50,11 +50,17 @@ extension FileCheck {
       let code = try await runner.configure(model, values, .ir).program.path
       (request.reductionCode, request.coverageCode) = (options.reduce ? code : nil, options.coverage.isSet ? code : nil)
     }
-    let found = try await options.solver.report(on: request) { request in
-      try await runner.ask(
-        program, .check(subject, request), about: model, deadline: options.timeout.deadline, progress: Self.progress()
-      ).report
+    let use = runner.kind == .optimized ? options.sieveUse : .never
+    let analysis = use == .never ? nil : try await SieveAnalysis(of: model, values, runner)
+    (request.sieveFile, request.sievesAlways) = (analysis?.path, use == .always)
+    func search() async throws -> Report? {
+      try await options.solver.report(on: request) { request in
+        try await runner.ask(
+          program, .check(subject, request), about: model, deadline: options.timeout.deadline, progress: Self.progress()
+        ).report
+      }
     }
+    let found = if let analysis { try await analysis.during(use, search) } else { try await search() }
     guard var report = found else { throw CommandError(.internalFault, "the compiled specification gave no report") }
     if let fault = report.fault {
       report.fault = await runner.locate(fault, in: program)

@@ -41,7 +41,7 @@ struct FileSimulation {
       strategy: strategy, seed: seed, depth: options.depth ?? 100,
       threads: options.threads.count ?? min(256, Machine.processors), walks: options.walks,
       timeoutMilliseconds: limit?.milliseconds)
-    request.runDepth = options.depth
+    (request.runDepth, request.leavesTemporalOut) = (options.depth, options.safety)
     let events = try await runner.ask(
       program, .simulate(subject, request), about: model, deadline: limit.map { .init(limit: $0.duration) },
       progress: Self.progress())
@@ -72,6 +72,7 @@ struct FileSimulation {
     if report.stopReason == .interrupt && report.verdict == .inconclusive { return .inconclusive }
     if report.expectation.isMet { return .success }
     switch report.verdict {
+    case .violated where report.violatedProperty?.kind == .temporal: return .liveness
     case .violated: return report.violatedProperty?.kind == .deadlock ? .deadlock : .safety
     case .specificationError: return .specificationFault
     case .inconclusive, .holds: return .inconclusive

@@ -52,6 +52,9 @@ struct SimulateCommand: AsyncParsableCommand, TimeLimited {
   @Flag(help: "Show how long walks were, how they ended, and how often each action was enabled and taken.")
   var statistics = false
 
+  @Flag(help: "Do not look for lassos that violate temporal properties. The walks are faster then.")
+  var safety = false
+
   @OptionGroup var json: JSONFlag
 
   @OptionGroup(title: "Reports") var exports: ExportOptions

@@ -1,0 +1,60 @@
+import DistCheckMessages
+import Foundation
+
+/// When the sieve of a model is made.
+package enum SieveUse: String, CaseIterable, Sendable {
+  /// Beside a search that takes a while.
+  case auto
+  /// Before the search, which then uses it for levels of any size.
+  case always
+  case never
+}
+
+/// Has the sieve of a model made in a process of its own, and keeps it beside the program in the cache.
+///
+/// So the search goes on meanwhile, and takes none of the memory that the formulas need.
+package struct SieveAnalysis: Sendable {
+  private let runner: ModelRunner
+  private let model: ModelRunner.Model
+  private let values: [(name: String, value: String)]
+  private let program: URL
+  private let subject: Request.Subject
+
+  /// A shorter search has no use for a sieve.
+  private static let delay = Duration.milliseconds(500)
+
+  package init(
+    of model: ModelRunner.Model, _ values: [(name: String, value: String)], _ runner: ModelRunner
+  ) async throws {
+    (self.runner, self.model, self.values) = (runner, model, values)
+    (program, subject) = try await runner.configure(model, values, .optimized)
+  }
+
+  /// Where the search is to look for the sieve.
+  package var path: String {
+    // The formulas take what is hidden in a state from the first initial state, which `--from` chooses.
+    CacheEntry.file(CacheEntry.sievePrefix, about: subject, subject.start, of: program).path
+  }
+
+  /// Runs a search, and has the sieve made unless the cache has it.
+  package func during<Result>(_ use: SieveUse, _ search: () async throws -> Result) async throws -> Result {
+    guard !FileManager.default.fileExists(atPath: path) else { return try await search() }
+    if use == .always {
+      try await write()
+      return try await search()
+    }
+    // The search needs no sieve, so nothing that goes wrong there is an error.
+    async let _ = try? write(after: Self.delay)
+    return try await search()
+  }
+
+  private func write(after delay: Duration = .zero) async throws {
+    try await Task.sleep(for: delay)
+    let code = try await runner.configure(model, values, .ir, .quiet).program.path
+    let process = SpecificationProcess(
+      program: program, subject: "\(runner.file.path): \(model.name)", role: .disposable)
+    let answer = try await process.run(runner.file.path, .sieve(subject, code: code, path: path))
+    for case .failed(let failure) in answer.events { throw await runner.error(failure, program) }
+    if answer.ending != .done { throw CommandError(.inconclusive, "\(process.subject): interrupted") }
+  }
+}

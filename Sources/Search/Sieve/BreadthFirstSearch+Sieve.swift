@@ -1,0 +1,20 @@
+import DistCheckCore
+
+extension BreadthFirstSearch {
+  /// Gives the workers the sieve, if another process has written it meanwhile.
+  ///
+  /// - Returns: How many states a block may have.
+  func lookForSieve(levelSize: Int) -> Int {
+    if let path = sieveFile, levelSize >= thresholds.leastSieved, var sieve = Sieve(contentsOf: path) {
+      sieveFile = nil
+      // Whether a fault is a step at all depends on what is left of the budget.
+      if system.faultLimits != nil {
+        for index in sieve.actions.indices where system.actions[index].fault != nil { sieve.leaveOut(action: index) }
+      }
+      if sieve.actions.count == system.actions.count {
+        for expander in expanders { expander.use(sieve, leastSources: thresholds.leastSieved) }
+      }
+    }
+    return workerStates[0].pointee.sieve == nil ? thresholds.sources : Sieve.capacity
+  }
+}
