@@ -44,7 +44,7 @@ let package = Package(
     .module("Graphs"),
     .module("Temporal", uses: ["Graphs"]),
     .module("Core", uses: ["CEngine", "Runtime", "System", "Temporal"]),
-    .module("Symmetry", uses: ["Core", "Runtime"]),
+    .module("Symmetry", uses: ["CEngine", "Core", "Runtime"]),
     .module("StateSpace", uses: ["CEngine", "Core", "Graphs", "Runtime", "Temporal"]),
     .module("Simulation", uses: ["CEngine", "Core", "Runtime", "System"]),
     .module("Conformance", uses: ["CEngine", "Core", "Runtime", "StateSpace", "Symmetry", "System"]),

@@ -33,6 +33,8 @@ package struct Canonicalizer {
   private let candidate: UnsafeMutablePointer<UInt64>
   private let best: UnsafeMutablePointer<UInt64>
   private let bestImages: UnsafeMutablePointer<UInt8>
+  /// By successor of a block, whether it need not be packed again.
+  private let isKept = UnsafeMutablePointer<Bool>.allocate(capacity: Fingerprints.capacity)
   /// By identity: the least one that it can be exchanged for without a change to the state.
   private let group: UnsafeMutablePointer<UInt8>
   private let automorphisms: Automorphisms
@@ -83,6 +85,7 @@ package struct Canonicalizer {
     fingerprints.deallocate()
     tables?.deallocate()
     bestImages.deallocate()
+    isKept.deallocate()
     mask.deallocate()
     keys.deallocate()
     candidate.deallocate()
@@ -100,15 +103,38 @@ package struct Canonicalizer {
   ///   cleared.
   @usableFromInline
   package func canonicalize(_ state: UnsafeMutablePointer<UInt64>) {
+    if isGeneral { fingerprints.take(ofUnpacked: state) }
+    canonicalize(state, number: 0)
+  }
+
+  /// The same for the successors of a block, which it also packs.
+  ///
+  /// - Parameter omitted: Marks those that nobody wants.
+  package func pack(
+    _ states: UnsafeMutablePointer<UInt64>, into packed: UnsafeMutablePointer<UInt64>, count: Int,
+    omitted: UnsafePointer<Bool>?, _ packing: Packing
+  ) {
+    let words = permuter.words
+    guard isGeneral && mostOrders > 0 else {
+      for k in 0..<count where !(omitted?[k] ?? false) { canonicalize(states + k &* words, number: k) }
+      return packing.pack(states, into: packed, count: count, omitted: omitted)
+    }
+    // Most steps leave the identities in their order.
+    packing.pack(states, into: packed, count: count, omitted: omitted)
+    fingerprints.take(of: packed, count: count)
+    for k in 0..<count {
+      isKept[k] = omitted?[k] ?? false || fingerprints.isSorted(k) || !canonicalize(states + k &* words, number: k)
+    }
+    packing.pack(states, into: packed, count: count, omitted: isKept)
+  }
+
+  /// - Parameter number: Of the state among those whose fingerprints were taken.
+  /// - Returns: False where the state is known to be as it was.
+  @discardableResult
+  private func canonicalize(_ state: UnsafeMutablePointer<UInt64>, number: Int) -> Bool {
     // Elements of lists are sorted by their bytes.
     for word in 0..<permuter.words { state[word] &= mask[word] }
-    if isGeneral {
-      let orders = fingerprints.sort(state, limit: mostOrders)
-      if orders <= mostOrders {
-        if orders > 1 || fingerprints.arrange(into: permuter.images) { takeLeastOrder(state) }
-        return
-      }
-    }
+    if isGeneral && mostOrders > 0 && fingerprints.sort(number, mostOrders: mostOrders) { return takeLeastOrder(state) }
     var isCanonical = true
     for k in 0..<kindCount where kinds[k].hasKey { isCanonical = sort(kinds[k], state) && isCanonical }
     if isGeneral {
@@ -117,19 +143,13 @@ package struct Canonicalizer {
       permuter.permute(state, into: candidate)
       state.update(from: candidate, count: permuter.words)
     }
-  }
-
-  /// The same for states that lie side by side.
-  ///
-  /// - Parameter omitted: Marks those that are to stay as they are.
-  package func canonicalize(_ states: UnsafeMutablePointer<UInt64>, count: Int, omitted: UnsafePointer<Bool>?) {
-    for k in 0..<count where !(omitted?[k] ?? false) { canonicalize(states + k &* permuter.words) }
+    return true
   }
 
   // MARK: Few orders
 
-  @inline(never)
-  private func takeLeastOrder(_ state: UnsafeMutablePointer<UInt64>) {
+  /// - Returns: Whether that is another state.
+  private func takeLeastOrder(_ state: UnsafeMutablePointer<UInt64>) -> Bool {
     var (least, spare) = (state, best)
     var isFirst = true
     repeat {
@@ -145,6 +165,7 @@ package struct Canonicalizer {
     } while fingerprints.advance()
     for identity in 0..<permuter.identityCount { permuter.images[identity] = bestImages[identity] }
     if least != state { state.update(from: least, count: permuter.words) }
+    return least != state
   }
 
   // MARK: Kinds with sort keys

@@ -1,77 +1,109 @@
+internal import CDistCheckEngine
+import DistCheckCore
 import DistCheckRuntime
 
-/// Sorts identities by a hash of what can be read off a state directly: what maps hold under them, and which sets have
-/// them. In a protocol with a few processes that leaves one order, or very few.
+/// Sorts identities by what can be read off a state directly: what maps hold under them, and which sets have them. The
+/// first 64 of these bits are an identity's fingerprint. With a few processes that leaves one order, or very few.
 struct Fingerprints {
-  /// Some bits of the eight bytes at an offset.
-  private struct Load {
-    var offset: Int32
-    var shift: UInt32
-    var mask: UInt64
-    var factor: UInt64
-  }
+  /// States whose fingerprints are taken at once.
+  static var capacity: Int { SearchThresholds.mostSuccessors }
 
-  private struct Identity {
-    /// Where its loads end, and the first identity of its kind.
-    var end: Int
-    var base: Int
-  }
-
-  private let loads: UnsafeMutableBufferPointer<Load>
-  private let identities: UnsafeMutableBufferPointer<Identity>
-  private let hashes: UnsafeMutablePointer<UInt64>
-  /// The identities, kind by kind, in the order of their hashes.
+  private let words: Int
+  private let width: Int
+  /// What packs a state; and for each identity, what takes its fingerprint from a packed state.
+  private let packing: UnsafeMutableBufferPointer<ce_field>
+  private let fields: UnsafeMutableBufferPointer<ce_field>
+  private let packed: UnsafeMutablePointer<UInt64>
+  /// By identity, the first of its kind.
+  private let bases: UnsafeMutableBufferPointer<Int>
+  /// By identity and state; and by identity, of the state that was sorted.
+  private let all: UnsafeMutablePointer<UInt64>
+  private let own: UnsafeMutablePointer<UInt64>
+  /// The identities, kind by kind, in the order of their fingerprints.
   private let order: UnsafeMutablePointer<Int>
 
   init(_ symmetry: Symmetry) {
-    var (loads, identities) = ([Load](), [Identity]())
-    let program = symmetry.description
-    for (kind, base) in symmetry.bases.enumerated() {
+    let significant = (0..<64 * symmetry.words).filter { symmetry.mask[$0 / 64] >> UInt64($0 % 64) & 1 == 1 }
+    let width = max(1, (significant.count + 63) / 64)
+    var fields: [ce_field] = []
+    for kind in symmetry.kinds.indices {
       for number in 0..<symmetry.kinds[kind].count {
-        func add(at offset: Int32, bit: Int = 0, mask: UInt64, _ salt: UInt64) {
-          let start = min(offset, Int32(symmetry.words * 8 - 8))
-          loads.append(Load(offset: start, shift: UInt32(8 * Int(offset - start) + bit), mask: mask, factor: salt | 1))
+        let bits = Self.bits(of: number, kind: kind, symmetry.description)
+        var mask = [UInt64](repeating: 0, count: width)
+        for place in significant.indices.filter({ bits.contains(significant[$0]) }).prefix(64) {
+          mask[place / 64] |= 1 << UInt64(place % 64)
         }
-        for index in program.outermost(program.indices) where program[index].kind == kind {
-          let operation = program[index]
-          if operation.code == .subset { add(at: operation.offset, bit: number, mask: 1, operation.salt) }
-          guard operation.code == .map else { continue }
-          for part in program.outermost(index + 1..<Int(operation.end)).map({ program[$0] }) where part.code == .plain {
-            add(at: operation.offset + Int32(number) * operation.stride + part.offset, mask: part.mask, part.salt)
-          }
-        }
-        identities.append(Identity(end: loads.count, base: base))
+        fields += Packing.fields(keeping: mask)
       }
     }
-    (self.loads, self.identities) = (.copy(of: loads), .copy(of: identities))
-    hashes = .allocate(capacity: identities.count)
-    order = .allocate(capacity: identities.count)
+    (words, self.width) = (symmetry.words, width)
+    (packing, self.fields) = (.copy(of: Packing.fields(keeping: symmetry.mask)), .copy(of: fields))
+    bases = .copy(of: symmetry.baseOfEach)
+    packed = .allocate(capacity: width)
+    all = .allocate(capacity: bases.count * Self.capacity)
+    own = .allocate(capacity: bases.count)
+    order = .allocate(capacity: bases.count)
+  }
+
+  /// The positions in an unpacked state of the bits that belong to an identity.
+  private static func bits(of number: Int, kind: Int, _ program: [SymmetryOperation]) -> Set<Int> {
+    var bits: Set<Int> = []
+    for index in program.outermost(program.indices) where program[index].kind == kind {
+      let operation = program[index]
+      if operation.code == .subset { bits.insert(8 * Int(operation.offset) + number) }
+      guard operation.code == .map else { continue }
+      for part in program.outermost(index + 1..<Int(operation.end)).map({ program[$0] }) where part.code == .plain {
+        let first = 8 * (Int(operation.offset + part.offset) + number * Int(operation.stride))
+        for bit in 0..<64 where part.mask >> UInt64(bit) & 1 == 1 { bits.insert(first + bit) }
+      }
+    }
+    return bits
   }
 
   func deallocate() {
-    loads.deallocate()
-    identities.deallocate()
-    hashes.deallocate()
+    packing.deallocate()
+    fields.deallocate()
+    packed.deallocate()
+    bases.deallocate()
+    all.deallocate()
+    own.deallocate()
     order.deallocate()
   }
 
-  /// Sorts the identities, and says in how many orders they are sorted; more than `limit` stands for any such number.
+  /// Takes the fingerprints of packed states.
+  func take(of states: UnsafePointer<UInt64>, count: Int) {
+    for identity in 0..<bases.count {
+      ce_pack(fields.baseAddress?.advanced(by: identity &* width), states, width, all + identity &* Self.capacity, 1, count, nil)
+    }
+  }
+
+  /// Takes those of a single state, as the first.
+  func take(ofUnpacked state: UnsafePointer<UInt64>) {
+    ce_pack(packing.baseAddress, state, words, packed, width, 1, nil)
+    take(of: packed, count: 1)
+  }
+
+  /// Whether the identities of a state are in the only order that their fingerprints allow.
   @inline(__always)
-  func sort(_ state: UnsafeRawPointer, limit: Int) -> Int {
-    var (next, orders) = (0, 1)
-    for identity in 0..<identities.count {
-      var hash: UInt64 = 0
-      while next < identities[identity].end {
-        let load = loads[next]
-        let word = state.loadUnaligned(fromByteOffset: Int(load.offset), as: UInt64.self)
-        hash &+= (word &>> UInt64(load.shift) & load.mask) &* load.factor
-        next &+= 1
-      }
-      hashes[identity] = hash
-      var (position, equals) = (identities[identity].base, 1)
-      for other in identities[identity].base..<identity {
-        equals &+= hashes[other] == hash ? 1 : 0
-        position &+= hashes[other] <= hash ? 1 : 0
+  func isSorted(_ state: Int) -> Bool {
+    var faults = 0
+    for identity in 1..<bases.count where bases[identity] < identity {
+      faults |= ce_one_if(all[(identity &- 1) &* Self.capacity &+ state] >= all[identity &* Self.capacity &+ state])
+    }
+    return faults == 0
+  }
+
+  /// Sorts the identities of a state, and says whether there are at most so many sorted orders.
+  @inline(__always)
+  func sort(_ state: Int, mostOrders limit: Int) -> Bool {
+    var orders = 1
+    for identity in 0..<bases.count {
+      let fingerprint = all[identity &* Self.capacity &+ state]
+      own[identity] = fingerprint
+      var (position, equals) = (bases[identity], 1)
+      for other in bases[identity]..<identity {
+        equals &+= own[other] == fingerprint ? 1 : 0
+        position &+= own[other] <= fingerprint ? 1 : 0
       }
       var later = identity
       while later > position {
@@ -81,7 +113,7 @@ struct Fingerprints {
       order[position] = identity
       orders = min(orders &* equals, limit &+ 1)
     }
-    return orders
+    return orders <= limit
   }
 
   /// Writes the permutation that puts the identities in their order.
@@ -90,19 +122,19 @@ struct Fingerprints {
   @inline(__always)
   func arrange(into images: UnsafeMutablePointer<UInt8>) -> Bool {
     var moved = 0
-    for position in 0..<identities.count {
-      images[order[position]] = UInt8(truncatingIfNeeded: position &- identities[position].base)
+    for position in 0..<bases.count {
+      images[order[position]] = UInt8(truncatingIfNeeded: position &- bases[position])
       moved |= order[position] ^ position
     }
     return moved != 0
   }
 
-  /// Goes on to another order of the identities with equal hashes, like an odometer. False after the last one.
+  /// Goes on to another order of the identities with equal fingerprints, like an odometer. False after the last one.
   func advance() -> Bool {
     var first = 0
-    while first < identities.count {
+    while first < bases.count {
       var end = first &+ 1
-      while end < identities.count && identities[end].base <= first && hashes[order[end]] == hashes[order[first]] {
+      while end < bases.count && bases[end] <= first && own[order[end]] == own[order[first]] {
         end &+= 1
       }
       // The next permutation in lexicographic order (Knuth, volume 4A, algorithm 7.2.1.2 L); after the last, the first.

@@ -60,7 +60,7 @@ package final class ValuePermuter {
 
 extension Symmetry {
   /// By identity, the first of its kind.
-  fileprivate var baseOfEach: [Int] { zip(bases, kinds).flatMap { repeatElement($0, count: $1.count) } }
+  var baseOfEach: [Int] { zip(bases, kinds).flatMap { repeatElement($0, count: $1.count) } }
 
   /// Exchanges of neighbours. They generate all permutations.
   package var exchanges: [Permutation] {

@@ -126,6 +126,7 @@ import Testing
         "schema", "spec", "model", "constants", "verdict", "complete", "stopReason", "unfinished", "distinctStates",
         "generatedStates", "depth", "unexploredStates", "statesOutsideConstraint", "seconds", "peakMemoryBytes",
         "searchMemoryBytes", "spilledBytes", "diskFailure", "checkpoint", "stateBits", "threads", "contention",
+        "sievedStates",
         "strategy",
         "reductions", "unvalidated", "lossy", "ghosts", "view", "from", "size", "scenario", "properties", "quantities",
         "markov", "chance", "actions", "error", "faults", "conditions", "allocations", "expectation",

@@ -174,7 +174,6 @@ import Testing
         "    \"served\", \"free\" were not checked: a depth-first search checks no temporal properties\n"))
   }
 
-  /// Sound where fairness is of whole actions, refused where it is of instances.
   @Test func symmetry() async throws {
     let workspace = try Workspace()
     try workspace.write(
@@ -182,11 +181,9 @@ import Testing
       Fixture.lock.source
         .replacing("s.phase[0] == .waiting", with: "s.phase.contains(.waiting)")
         .replacing("s.phase[0] == .holding", with: "s.phase.contains(.holding)"))
-    let refused = try await workspace.run("lock.swift", "--model", "fair", "--symmetry")
-    #expect(refused.code == 20)
-    #expect(
-      refused.output.contains(
-        "    \"served\", \"free\" were not checked: fairness for each instance, or of a part, and symmetry exclude "))
+    let fair = try await workspace.run("lock.swift", "--model", "fair", "--symmetry")
+    #expect(fair.code == 0)
+    #expect(fair.output.contains("  fair: holds\n    5 orbits, "))
     let idle = try await workspace.run("lock.swift", "--model", "idle", "--symmetry")
     #expect(idle.code == 0)
     #expect(idle.output.contains("  idle: violates \"served\" (as expected)\n    5 orbits, "))
@@ -223,7 +220,12 @@ import Testing
   @Test func simulation() async throws {
     try await Library.compiled.wait(for: .lock)
     let outcome = try await Library.workspace.run("simulate", "lock.swift", "--model", "fair", "--walks", "3")
-    #expect(outcome.output.contains("    random walks do not check temporal properties: \"served\", \"free\"\n"))
+    #expect(outcome.output.contains("    no fair lasso among the states of the walks violates \"served\", \"free\"\n"))
+    let safety = ["simulate", "lock.swift", "--model", "fair", "--walks", "3", "--safety"]
+    #expect(try await Library.workspace.run(safety).output.contains("these walks have not checked temporal properties"))
+    let lasso = try await Library.workspace.run("simulate", "lock.swift", "--model", "idle", "--walks", "16")
+    #expect(lasso.output.contains("  idle: violates \"served\" in random walk 1 (as expected)\n"))
+    #expect(lasso.output.contains("      stops here for ever\n"))
   }
 
   // MARK: Mistakes

@@ -328,16 +328,9 @@ import TestSupport
       system.isSymmetric = true
       let orbits = Checker(system).check()
       #expect(orbits.fault == nil, label)
-      if isOfInstances
-        && system.actions.contains(where: { $0.fairness.strength != nil && $0.fairness.scope != .action })
-      {
-        #expect(orbits.properties[0].verdict == .inconclusive, label)
-        #expect(orbits.properties[0].temporal?.obstacle != nil, label)
-      } else {
-        #expect(orbits.properties[0].verdict == plain.properties[0].verdict, label)
-        if let trace = orbits.properties[0].trace {
-          #expect(try Checker(system).replay(trace.token).violated == ["temporal"], label)
-        }
+      #expect(orbits.properties[0].verdict == plain.properties[0].verdict, label)
+      if let trace = orbits.properties[0].trace {
+        #expect(try Checker(system).replay(trace.token).violated == ["temporal"], label)
       }
       if plain.distinctStates < 150 {
         guard case .temporal(let property) = system.properties[0].predicate else { continue }

@@ -22,6 +22,16 @@ import Testing
     #expect(outcome.errorLines(containing: "searching again") == (release.checkpointFormat == 1 ? 1 : 0))
   }
 
+  /// That release chose other representatives of orbits than a new search does.
+  @Test(.needs(.slow)) func resumesWithTheRepresentativesOfItsRelease() async throws {
+    let workspace = try Workspace()
+    try await unpack("symmetric", of: .second, in: workspace)
+    let outcome = try await Release.second.shell(#"distcheck resume "$scratch/saved" --json"#, workspace)
+    try #require(outcome.code == 0, "\(outcome.errors)")
+    // By Burnside's lemma: (40³ + 3 · 800 + 2 · 40) / 6.
+    #expect(try PrintedJSON(outcome.output).values[".distinctStates"] == ["11080"])
+  }
+
   /// Puts a checkpoint into the folder `saved` of a workspace, and its spilled states into `disk`.
   private func unpack(_ kind: String, of release: Release, in workspace: Workspace) async throws {
     let unpacked = try await release.shell(
@@ -39,6 +49,7 @@ import Testing
     try #require(checkpoint.data(replacing: [:]) == written)
     let moved = checkpoint.data(replacing: [
       "/var/tmp/distcheck-released/qualified.swift": release.files.appending(path: "qualified.swift").path,
+      "/var/tmp/distcheck-released/pointers.swift": release.folder.appending(path: "Checkpoints/symmetric/pointers.swift").path,
       "/var/tmp/distcheck-released/disk": workspace.folder.appending(path: "disk").path,
     ])
     try moved.write(to: file)

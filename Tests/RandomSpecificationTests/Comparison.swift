@@ -21,7 +21,7 @@ struct Comparison {
   /// The ways to search that have to give the same result.
   static let runs = [
     [], ["--storage", "full", "--threads", "1"], ["--storage", "compact", "--threads", "2"],
-    ["--strategy", "depth-first"], ["--strategy", "iterative-deepening"],
+    ["--sieve", "always"], ["--strategy", "depth-first"], ["--strategy", "iterative-deepening"],
   ]
 
   /// Whether a search is breadth-first: the others stop at the first thing that is wrong, and check nothing temporal.
@@ -50,6 +50,9 @@ struct Comparison {
         return [
           Difference(seed: seed, model: "all", run: "", kind: Self.failure(outcome), details: Self.message(outcome))
         ]
+      }
+      if arguments.contains("--sieve"), batch.count > 2, reports.values.allSatisfy({ $0.sieved == 0 }) {
+        found.append(Difference(seed: batch[0].seed, model: "all", run: "--sieve", kind: "no sieve", details: name))
       }
       for (seed, expected) in batch {
         for (model, exploration) in expected.models {

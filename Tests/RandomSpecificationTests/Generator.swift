@@ -166,6 +166,11 @@ struct Generator {
       model.fairness = RandomFairness(strength: random.pick([.weak, .strong]), isEach: !hasLoss && random.chance(0.4))
       specification.models.append(model)
     }
+    if style.isCyclic && style.isSymmetric && !hasLoss {
+      (model.name, model.isSymmetric) = ("\(name) symmetric and fair", true)
+      model.fairness = RandomFairness(strength: specification.actions.count % 2 == 0 ? .weak : .strong, isEach: true)
+      specification.models.append(model)
+    }
   }
 }
 

@@ -8,6 +8,7 @@ struct Report {
   var generated = 0
   var depth = 0
   var outside = 0
+  var sieved = 0
   var enabled: [Int] = []
   var taken: [Int] = []
   var outcomes: [String: (verdict: String, length: Int?)] = [:]
@@ -28,6 +29,7 @@ struct Report {
   private init(_ object: [String: Any]) {
     func number(_ key: String) -> Int { object[key] as? Int ?? -1 }
     verdict = object["verdict"] as? String ?? "none"
+    sieved = number("sievedStates")
     isComplete = object["complete"] as? Bool ?? false
     distinct = number("distinctStates")
     generated = number("generatedStates")

@@ -20,7 +20,7 @@
 // options: --model temporal --lossy bits=24
 // row: `--strategy depth-first` or `iterative-deepening`, and a temporal property
 // options: --model temporal --strategy depth-first
-// row: Symmetry, and fairness of each instance, and a temporal property
+// row: Symmetry, and fairness for each value of a number that stands for an identity
 // options: --model symmetric
 // row: `--symmetry`, where nothing is declared `interchangeable`
 // options: --model plain --symmetry
@@ -37,7 +37,7 @@ struct Clock: Specification {
   struct State: BitwiseCopyable {
     var now: Bounded<0, 9> = 0
     var log = Log<1, Bool>()
-    var seen = Node.Set()
+    var seen = Node.Map<Bool>(false)
   }
   var initial: Initial<State> { State() }
   var actions: Actions<State> {
@@ -48,10 +48,10 @@ struct Clock: Specification {
       while wrong == .endless { s.now = s.now == 0 ? 1 : 0 }
       s.now += 1
     }
-    Action("See", for: Node.self, fairness: .weak.each) { s, n in
+    Action("See", for: Bounded<0, 1>.self, fairness: .weak.each) { s, n in
       isTemporal
     } then: { s, n in
-      s.seen.insert(n)
+      s.seen[Node(ordinal: n.value)].toggle()
     }
   }
   var properties: Properties<State> {

@@ -1,3 +1,4 @@
+import CDistCheckEngine
 import TestSupport
 import Testing
 
@@ -31,8 +32,33 @@ struct TermTests {
     }
   }
 
+  /// As gates on wires, terms have the same values. Each sample is one bit of the wires.
+  private func checkCircuit(_ terms: Terms, _ pairs: [Pair], _ variables: [[UInt64]]) throws {
+    let circuit = Circuit(inputCount: 64 * terms.variables.count)
+    var blaster = BitBlaster(terms, circuit)
+    for (number, variable) in terms.variables.enumerated() {
+      blaster.define(variable.term, as: (0..<terms.width(variable.term)).map { circuit.input(64 * number + $0) })
+    }
+    let bits = try pairs.map { try blaster.bits(of: $0.term) }
+    let outputs = Array(Set(bits.joined()))
+    let first = 1 + circuit.inputCount
+    let assignment = try #require(WireAssignment(circuit, outputs: outputs, firstOutput: first))
+    var wires = [UInt64](repeating: 0, count: assignment.wireCount * CE_WIRE_WORDS)
+    for number in terms.variables.indices {
+      let group = (1 + 64 * number) * CE_WIRE_WORDS
+      for (sample, values) in variables.enumerated() { wires[group + sample * CE_WIRE_WORDS] = values[number] }
+      wires.withUnsafeMutableBufferPointer { ce_transpose_wires($0.baseAddress! + group) }
+    }
+    ce_run_gates(assignment.gates, assignment.gates.count, &wires)
+    let words = Dictionary(uniqueKeysWithValues: outputs.indices.map { (outputs[$0], wires[(first + $0) * CE_WIRE_WORDS]) })
+    for (pair, bits) in zip(pairs, bits) {
+      let values = variables.indices.map { sample in bits.reversed().reduce(0) { $0 << 1 | words[$1]! >> UInt64(sample) & 1 } }
+      #expect(values == pair.values, "\(terms.node(pair.term))")
+    }
+  }
+
   @Test(arguments: 1...400)
-  func simplifiedRightly(seed: Int) {
+  func simplifiedRightly(seed: Int) throws {
     var random = SplitMix64(seed: seed)
     let terms = Terms()
     let samples = 24
@@ -98,6 +124,7 @@ struct TermTests {
       }
     }
     checkColumns(terms, pairs, variables)
+    if seed <= Scale.size(40, nightly: 400) { try checkCircuit(terms, Array(pairs.values.joined()), variables) }
     checkConditions(terms, pairs, samples: samples, &random)
   }
 

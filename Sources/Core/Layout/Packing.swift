@@ -20,22 +20,21 @@ package struct Packing {
 
   package init(_ layout: Layout) {
     stateWords = layout.words
-    var fields: [ce_field] = []
-    var bits = 0
-    let mask = Packing.significantBits(layout)
-    // Each word has a field, be it one of no bits.
-    for word in 0..<layout.words {
-      let count = mask[word].nonzeroBitCount
-      let firstBit = count == 0 ? 0 : bits
-      fields.append(
-        ce_field(target: UInt32(firstBit / 64), shift: UInt32(firstBit % 64), bits: UInt32(count), mask: mask[word]))
-      bits += count
-    }
-    self.fields = fields
-    self.mask = mask
-    self.bits = bits
+    mask = Packing.significantBits(layout)
+    fields = Packing.fields(keeping: mask)
+    bits = mask.reduce(0) { $0 + $1.nonzeroBitCount }
     unusedBytes = Blanks(layout)
     width = max(1, (bits + 63) / 64)
+  }
+
+  /// What packs the bits of a mask. Each word has a field, be it one of no bits.
+  package static func fields(keeping mask: [UInt64]) -> [ce_field] {
+    var bits = 0
+    return mask.map { word in
+      let first = word == 0 ? 0 : bits
+      bits += word.nonzeroBitCount
+      return ce_field(target: UInt32(first / 64), shift: UInt32(first % 64), bits: UInt32(word.nonzeroBitCount), mask: word)
+    }
   }
 
   package static func significantBits(_ layout: Layout) -> [UInt64] {

@@ -63,8 +63,12 @@ package struct SieveBuilder {
     formulas.executor.patience = 2
     // The second half of the inputs stands for a successor.
     circuit = Circuit(inputCount: 2 * system.packing.bits)
-    blaster = BitBlaster(formulas.terms, circuit)
-    source = StateWires(formulas, first: 0, circuit, &blaster)
+    var blaster = BitBlaster(formulas.terms, circuit)
+    let any = StateWires(formulas, first: 0, circuit, &blaster)
+    let isWithin = try? formulas.holds(system.isWithinConstraint, in: any.bytes)
+    let constraint = isWithin.flatMap { try? blaster.bits(of: $0, mostGates: 20_000)[0] }
+    source = StateWires(formulas, first: 0, constraint: constraint, circuit, &blaster)
+    self.blaster = blaster
     sample = SieveSample(system)
   }
 
@@ -102,15 +106,20 @@ package struct SieveBuilder {
     guard share >= 0.005, let exclusion else { return .off }
     let step = try formulas.step(system.actions[index], ordinal, from: source.bytes)
     let isTaken = try literal(terms.and(step.isEnabled, terms.not(terms.any(step.strays.map(\.condition)))))
-    var inputs = (0..<system.packing.bits).map(circuit.input)
-    for (byte, mask) in zip(step.successor, StateWires.masks(system.layout)) where mask != 0 {
-      let bits = try blaster.bits(of: byte, mostGates: Self.mostGates)
-      inputs += bits.indices.filter { mask >> $0 & 1 == 1 }.map { bits[$0] }
-    }
+    let inputs = try (0..<system.packing.bits).map(circuit.input) + packed(step.successor)
     let after = circuit.substituting(inputs, in: exclusion.conditions, cone: exclusion.cone)
     let skip = circuit.all([isTaken] + zip(after, exclusion.inSource).map { $0 == $1 ? .on : $0 })
     try afford([skip], gates: Self.gatesForSuccessor * share)
     return skip
+  }
+
+  private mutating func packed(_ state: [Term]) throws(Untranslatable) -> [Literal] {
+    var packed: [Literal] = []
+    for (byte, mask) in zip(state, StateWires.masks(system.layout)) where mask != 0 {
+      let bits = try blaster.bits(of: byte, mostGates: Self.mostGates)
+      packed += bits.indices.filter { mask >> $0 & 1 == 1 }.map { bits[$0] }
+    }
+    return packed
   }
 
   /// What has to be true of a source and its successor for the successor to be skipped.
@@ -130,12 +139,12 @@ package struct SieveBuilder {
       exclusion.inSource.append(inSource)
     }
     do throws(Untranslatable) {
-      add(successor.isCovered, inSource: source.isCovered)
-      add(try literal(formulas.isFalse(system.isWithinConstraint, in: successor.bytes)))
-      let asSource = (0..<circuit.inputCount).map { circuit.input($0 % max(1, system.packing.bits)) }
+      let asSource = try (0..<system.packing.bits).map(circuit.input) + packed(source.bytes)
       func inSource(_ condition: Literal) -> Literal {
         circuit.substituting(asSource, in: [condition], cone: circuit.cone(of: [condition]))[0]
       }
+      add(successor.isCovered, inSource: inSource(successor.isCovered))
+      add(try literal(formulas.isFalse(system.isWithinConstraint, in: successor.bytes)))
       // A source has been checked: it satisfies the invariants, and a goal that it reaches is not looked for any more.
       for property in system.properties {
         switch property.predicate {

@@ -467,8 +467,9 @@ final class Expander<Store: StateStore> {
       workerState.pointee.statesOutsideConstraint - skipped, of: workerState.pointee.generatedStates - skipped)
     if !Store.isLossy && excludesMany && !workerState.pointee.isCareful { findExcluded() }
     let omitted = workerState.pointee.knowsExcluded && sums == nil ? block.isExcluded : nil
-    canonicalizer?.canonicalize(block.successors, count: workerState.pointee.count, omitted: omitted)
-    if packing.packsDifferences && canonicalizer == nil {
+    if let canonicalizer {
+      canonicalizer.pack(block.successors, into: block.packed, count: workerState.pointee.count, omitted: omitted, packing)
+    } else if packing.packsDifferences {
       packDifferences(omitted: omitted)
     } else {
       packing.pack(block.successors, into: block.packed, count: workerState.pointee.count, omitted: omitted)

@@ -94,7 +94,7 @@ final class NumberedExpansion<Store: NumberedStore> {
     rawActions = .allocate(capacity: capacity)
     packed = .allocate(capacity: capacity * packing.width)
     keys = .allocate(capacity: capacity)
-    treeScratch = TreeScratch(nodeCount: store.memoWidth)
+    treeScratch = TreeScratch(memoWidth: store.memoWidth)
     wanted = .allocate(capacity: capacity)
     run = .allocate(capacity: 1)
     cursor = .allocate(capacity: 1)

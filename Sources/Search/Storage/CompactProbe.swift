@@ -56,71 +56,80 @@ struct CompactProbe: NumberedProbe {
   }
 
   private func encodeTrees(_ block: EncodingBlock, into keys: UnsafeMutablePointer<UInt64>, _ nodes: NodeTable.Probe) {
-    let scratch = block.scratch
-    var (k, count) = (0, 0)
+    let (shape, scratch) = (shape, block.scratch)
+    var (k, count, changes) = (0, 0, UInt64(0))
     for run in 0..<block.runCount {
       let source = block.runs[run].source
       while k < block.runs[run].end {
+        defer { k &+= 1 }
+        let packed = block.packed + k &* shape.width
         let isExcluded = block.excluded?[k] ?? false
-        keys[k] = source >= 0 || isExcluded ? Self.noKey : findKey(block.packed + k &* shape.width, nodes)
-        scratch.states[count] = (k, source)
-        count &+= ce_one_if(source >= 0 && !isExcluded)
-        k &+= 1
+        guard source >= 0 && !isExcluded else {
+          keys[k] = isExcluded ? Self.noKey : findKey(packed, nodes)
+          continue
+        }
+        scratch.places[count] = k
+        scratch.changes[count] = shape.changes(between: packed, block.sources + source &* shape.width)
+        changes |= scratch.changes[count]
+        scratch.begin(count, with: block.memos + source &* memoWidth, nodeCount: shape.nodeCount)
+        count &+= 1
         if count == TreeScratch.capacity {
-          encodeListed(count, of: block, into: keys, nodes)
-          count = 0
+          encodeListed(count, changes, of: block, into: keys, nodes)
+          (count, changes) = (0, 0)
         }
       }
     }
-    if count > 0 { encodeListed(count, of: block, into: keys, nodes) }
+    encodeListed(count, changes, of: block, into: keys, nodes)
   }
 
-  /// Goes node by node, and not state by state: so the lookups of one node can wait for memory together.
+  /// Replaces the numbers of the nodes that have changed. It goes node by node, and not state by state: so the lookups of
+  /// one node can wait for memory together.
+  ///
+  /// - Parameter changes: Of all these states.
   private func encodeListed(
-    _ count: Int, of block: EncodingBlock, into keys: UnsafeMutablePointer<UInt64>, _ nodes: NodeTable.Probe
+    _ count: Int, _ changes: UInt64, of block: EncodingBlock, into keys: UnsafeMutablePointer<UInt64>,
+    _ nodes: NodeTable.Probe
   ) {
-    let (shape, scratch, memoWidth, none) = (shape, block.scratch, memoWidth, NodeTable.Probe.none)
-    /// - Parameter values: Of the node in a state and in its source. A node has no value if a part has no number.
+    let (shape, scratch, none) = (shape, block.scratch, NodeTable.Probe.none)
     @inline(__always)
-    func number(_ node: Int, _ values: (Int) -> (own: UInt64, source: UInt64, isValue: Bool)) {
-      let ids = scratch.ids(of: node)
+    func ids(_ index: Int) -> UnsafeMutablePointer<UInt32> { scratch.ids(of: index, nodeCount: shape.nodeCount) }
+    @inline(__always)
+    func changed(_ node: Int) -> UnsafeBufferPointer<Int> { scratch.states(among: count, changedIn: shape.region(of: node)) }
+    /// - Parameter value: Of the node in a state. It has none if a part has no number.
+    @inline(__always)
+    func number(_ node: Int, _ value: (Int) -> (bits: UInt64, isValue: Bool)) {
       var missed = 0
-      for index in 0..<count {
-        let (value, before, isValue) = values(index)
-        let id = nodes.recentID(value, source: (before, block.memos[scratch.states[index].source &* memoWidth &+ node]))
-        ids[index] = isValue ? id : none
-        scratch.missed[missed] = (index, value)
-        missed &+= ce_one_if(isValue && id == none)
+      for index in changed(node) {
+        let (bits, isValue) = value(index)
+        let id = nodes.recentID(bits)
+        ids(index)[node] = isValue ? id : none
+        scratch.missed[missed] = (index, bits)
+        missed &+= ce_one_if(isValue) & ce_one_if(id == none)
       }
       let lookups = UnsafeBufferPointer(start: scratch.missed, count: missed)
       for lookup in lookups { nodes.prefetchSlot(lookup.value) }
       for lookup in lookups { nodes.prefetchCandidate(lookup.value) }
-      for lookup in lookups { ids[lookup.index] = nodes.findAndRemember(lookup.value) }
+      for lookup in lookups { ids(lookup.index)[node] = nodes.findAndRemember(lookup.value) }
     }
-    for leaf in 0..<shape.leafCount {
+    for leaf in 0..<shape.leafCount where changes & shape.region(of: leaf) != 0 {
       let field = shape.field(of: leaf)
       @inline(__always)
-      func value(_ index: Int) -> UInt64 { field.value(in: block.packed + scratch.states[index].place &* shape.width) }
+      func value(_ index: Int) -> UInt64 { field.value(in: block.packed + scratch.places[index] &* shape.width) }
       if field.isDirect {
-        for index in 0..<count { scratch.ids(of: leaf)[index] = UInt32(truncatingIfNeeded: value(index)) }
+        for index in changed(leaf) { ids(index)[leaf] = UInt32(truncatingIfNeeded: value(index)) }
       } else {
-        number(leaf) { (value($0), field.value(in: block.sources + scratch.states[$0].source &* shape.width), true) }
+        number(leaf) { (value($0), true) }
       }
     }
-    for pair in shape.pairs {
-      let (left, right) = (scratch.ids(of: pair.left), scratch.ids(of: pair.right))
+    for pair in shape.pairs where changes & shape.region(of: pair.node) != 0 {
       number(pair.node) { index in
-        let memo = block.memos + scratch.states[index].source &* memoWidth
-        return (
-          UInt64(left[index]) | UInt64(right[index]) &<< 28, UInt64(memo[pair.left]) | UInt64(memo[pair.right]) &<< 28,
-          left[index] | right[index] != none
-        )
+        let (left, right) = (ids(index)[pair.left], ids(index)[pair.right])
+        return (UInt64(left) | UInt64(right) &<< 28, left | right != none)
       }
     }
-    let (left, right) = (scratch.ids(of: shape.root.left), scratch.ids(of: shape.root.right))
     for index in 0..<count {
-      keys[scratch.states[index].place] = ce_choose(
-        left[index] | right[index] == none, Self.noKey, UInt64(left[index]) | UInt64(right[index]) &<< 28)
+      let (left, right) = (ids(index)[shape.root.left], ids(index)[shape.root.right])
+      keys[scratch.places[index]] = ce_choose(left | right == none, Self.noKey, UInt64(left) | UInt64(right) &<< 28)
     }
   }
 

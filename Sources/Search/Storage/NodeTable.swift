@@ -192,13 +192,11 @@ struct NodeTable {
     @inline(__always)
     func find(_ value: UInt64) -> UInt32 { number(value) { _, _ in Self.none } }
 
-    /// The same without the table, for a node of a successor. That mostly has the value that it has in the source, or one
-    /// that was found lately.
+    /// The same if this worker has found it lately.
     @inline(__always)
-    func recentID(_ value: UInt64, source: (value: UInt64, id: UInt32)) -> UInt32 {
+    func recentID(_ value: UInt64) -> UInt32 {
       let slot = recent + ce_recent_slot(value)
-      let id = ce_choose(slot.pointee.value == value, UInt64(slot.pointee.id), UInt64(Self.none))
-      return UInt32(truncatingIfNeeded: ce_choose(value == source.value, UInt64(source.id), id))
+      return UInt32(truncatingIfNeeded: ce_choose(slot.pointee.value == value, UInt64(slot.pointee.id), .max))
     }
 
     @inline(__always)

@@ -67,7 +67,7 @@ struct SuccessorBlock {
     isExcluded = .allocate(capacity: capacity)
     keys = .allocate(capacity: capacity + Self.slotDistance)
     keys.initialize(repeating: 0, count: capacity + Self.slotDistance)
-    treeScratch = TreeScratch(nodeCount: memoWidth)
+    treeScratch = TreeScratch(memoWidth: memoWidth)
     runs = .allocate(capacity: capacity)
     runOf = .allocate(capacity: capacity + 1)
     labels = .allocate(capacity: capacity)

@@ -1,22 +1,51 @@
+internal import CDistCheckEngine
+
 /// The memory in which one worker numbers the nodes of many states at a time.
 struct TreeScratch {
   static var capacity: Int { 128 }
 
-  /// Each state's place in its block, and that of its source.
-  let states = UnsafeMutablePointer<(place: Int, source: Int)>.allocate(capacity: capacity)
+  /// By state: its place in its block, and where it differs from its source, as `TreeShape.changes` says it.
+  let places = UnsafeMutablePointer<Int>.allocate(capacity: capacity)
+  let changes = UnsafeMutablePointer<UInt64>.allocate(capacity: capacity)
   /// The states for which the node at hand has to be looked up, with its value.
   let missed = UnsafeMutablePointer<(index: Int, value: UInt64)>.allocate(capacity: capacity)
+  private let changed = UnsafeMutablePointer<Int>.allocate(capacity: capacity)
   private let ids: UnsafeMutablePointer<UInt32>
 
-  init(nodeCount: Int) { ids = .allocate(capacity: Self.capacity * nodeCount) }
+  /// - Parameter memoWidth: A multiple of 16, and no less than the number of nodes.
+  init(memoWidth: Int) { ids = .allocate(capacity: Self.capacity * memoWidth) }
 
   func deallocate() {
-    states.deallocate()
+    places.deallocate()
+    changes.deallocate()
     missed.deallocate()
+    changed.deallocate()
     ids.deallocate()
   }
 
-  /// By state, the number of a node.
+  /// By node, its number in a state.
   @inline(__always)
-  func ids(of node: Int) -> UnsafeMutablePointer<UInt32> { ids + node &* Self.capacity }
+  func ids(of state: Int, nodeCount: Int) -> UnsafeMutablePointer<UInt32> { ids + state &* ((nodeCount &+ 15) & ~15) }
+
+  /// Gives the nodes of a state the numbers that they have in its source.
+  @inline(__always)
+  func begin(_ state: Int, with memo: UnsafePointer<UInt32>, nodeCount: Int) {
+    // In pieces of a fixed size, which need no call.
+    var node = 0
+    repeat {
+      (ids(of: state, nodeCount: nodeCount) + node).initialize(from: memo + node, count: 16)
+      node &+= 16
+    } while node < nodeCount
+  }
+
+  /// The states that may differ from their sources in a region.
+  @inline(__always)
+  func states(among count: Int, changedIn region: UInt64) -> UnsafeBufferPointer<Int> {
+    var found = 0
+    for state in 0..<count {
+      changed[found] = state
+      found &+= ce_one_if(changes[state] & region != 0)
+    }
+    return UnsafeBufferPointer(start: changed, count: found)
+  }
 }

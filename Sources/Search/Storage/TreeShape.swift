@@ -1,3 +1,5 @@
+import DistCheckRuntime
+
 /// How the bits of a packed state become 56: split into leaves, which are numbered, and whose numbers are paired and numbered
 /// again until two are left.
 ///
@@ -39,6 +41,10 @@ struct TreeShape {
   let nodeCount: Int
   let leafCount: Int
   private let leafMemory: UnsafeMutablePointer<BitField>
+  /// By node, the changes that can concern it.
+  private let regions: UnsafeMutableBufferPointer<UInt64>
+  /// Two to this many neighbouring words share their bits in a set of changes.
+  private let groupShift: Int
   let pairs: UnsafeBufferPointer<Pair>
   let root: (left: Int, right: Int)
   /// Where ranges of bits are split, the outermost range first, then what is left of its split point, then what is right.
@@ -112,13 +118,36 @@ struct TreeShape {
     let memory = UnsafeMutableBufferPointer<Pair>.allocate(capacity: pairs.count)
     _ = memory.initialize(from: pairs)
     self.pairs = UnsafeBufferPointer(memory)
+    let groupShift = Int.bitWidth - ((width - 1) / 8).leadingZeroBitCount
+    self.groupShift = groupShift
+    var regions = leaves.map { $0.bits.reduce(UInt64(0)) { $0 | 1 << UInt64($1 % 64 / 8 * 8 + ($1 / 64) >> groupShift) } }
+    for pair in pairs { regions.append(regions[pair.left] | regions[pair.right]) }
+    self.regions = .copy(of: regions)
   }
 
   func deallocate() {
     leafMemory.deallocate()
+    regions.deallocate()
     pairs.deallocate()
     splitPointMemory.deallocate()
   }
+
+  // MARK: Changes
+
+  /// Where two packed states differ: bit 8b + g stands for byte b of the words of group g.
+  @inline(__always)
+  func changes(between one: UnsafePointer<UInt64>, _ other: UnsafePointer<UInt64>) -> UInt64 {
+    let low: UInt64 = 0x7F7F_7F7F_7F7F_7F7F
+    var changes: UInt64 = 0
+    for word in 0..<width {
+      let difference = one[word] ^ other[word]
+      changes |= ((difference & low &+ low | difference) & ~low) &>> UInt64(truncatingIfNeeded: 7 &- word &>> groupShift)
+    }
+    return changes
+  }
+
+  @inline(__always)
+  func region(of node: Int) -> UInt64 { regions[node] }
 
   // MARK: Leaves
 

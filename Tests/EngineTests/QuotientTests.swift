@@ -1,0 +1,157 @@
+import DistCheck
+import TestSupport
+import Testing
+
+@testable import DistCheckSearch
+
+/// Temporal properties on orbits, with fairness for each process, beside the search without symmetry.
+@Suite(.timed) struct QuotientTests {
+  /// Three nodes that go through phases and pass a token, by random rules.
+  struct Passing: Specification {
+    enum Kind {}
+    typealias Node = ID<Kind, 3>
+    typealias Phase = Bounded<0, 2>
+
+    struct State: BitwiseCopyable {
+      var phase = Node.Map<Phase>(0)
+      var holder: Node?
+      var mail = Network<2, Packet<Node, Bool>>(.unordered)
+    }
+
+    /// What node i may do, together with node j.
+    struct Rule {
+      var phases: (own: Phase, other: Phase?, next: Phase)
+      var holds: Bool?
+      var passes: Bool
+      var sends: Bool
+      var fairness: Fairness
+    }
+
+    var rules: [Rule] = []
+    var receipt = Fairness.none
+    var formula = 0
+
+    var interchangeable: Interchangeable { Node.self }
+    var initial: Initial<State> { State() }
+    func mayStop(_ s: State) -> Bool { true }
+
+    var actions: Actions<State> {
+      for (number, rule) in rules.enumerated() {
+        Action("rule \(number)", for: Node.self, Node.self, fairness: rule.fairness) { s, i, j in
+          i != j && s.phase[i] == rule.phases.own && rule.phases.other.map { $0 == s.phase[j] } ?? true
+            && rule.holds.map { $0 == (s.holder == i) } ?? true && !(rule.sends && !s.mail.isEmpty)
+        } then: { s, i, j in
+          s.phase[i] = rule.phases.next
+          if rule.passes { s.holder = j }
+          if rule.sends { s.mail.send(true, from: i, to: j) }
+        }
+      }
+      Action("receive", receiving: \.mail, fairness: receipt) { s, m in
+        s.holder != m.to
+      } then: { s, m in
+        s.phase[m.to] = 0
+      }
+    }
+
+    var properties: Properties<State> {
+      let phase = Phase(formula % 3)
+      switch formula / 3 {
+      case 0: AlwaysEventually("temporal") { s in s.phase.contains(phase) }
+      case 1: AlwaysEventually("temporal") { s in s.phase.count { $0 == phase } != 1 }
+      case 2: AlwaysEventually("temporal") { s in s.holder.map { s.phase[$0] != phase } ?? true }
+      default: LeadsTo("temporal") { s in !s.mail.isEmpty } then: { s in s.mail.isEmpty || !s.phase.contains(phase) }
+      }
+    }
+  }
+
+  private func random(seed: Int) -> Passing {
+    var generator = SplitMix64(seed: seed)
+    func pick<Value>(_ values: [Value]) -> Value { values[Int.random(in: values.indices, using: &generator)] }
+    var specification = Passing()
+    specification.rules = (0..<pick([3, 4, 5])).map { number in
+      let strength = pick([Fairness.weak, .weak, .strong])
+      return Passing.Rule(
+        phases: (Passing.Phase(number % 3), pick([nil, nil, 0, 1, 2]), pick([0, 1, 2])), holds: pick([nil, nil, true, false]),
+        passes: pick([true, false]), sends: pick([true, false, false]),
+        fairness: pick([.none, strength, strength.each, strength.each(0), strength.each(0), strength.each(1)]))
+    }
+    specification.receipt = pick([.weak.each, .strong.each])
+    specification.formula = pick(Array(0..<12))
+    return specification
+  }
+
+  @Test func agreesWithTheSearchOfAllStates() throws {
+    var found = (holds: 0, cycles: 0, dependsOnEach: 0)
+    for seed in 0..<Scale.size(250, nightly: 6_000) {
+      var system = try random(seed: seed).lowered()
+      var options = SearchOptions(threads: 1 + seed % 2, storage: seed % 3 == 0 ? .compact : .full)
+      options.searchThresholds.leastShared = 1
+      let plain = Checker(system, options: options).check().properties[0]
+      var whole = system
+      for index in whole.actions.indices where whole.actions[index].fairness.strength != nil {
+        whole.actions[index].fairness.scope = .action
+      }
+      if Checker(whole, options: options).check().properties[0].verdict != plain.verdict { found.dependsOnEach += 1 }
+      system.isSymmetric = true
+      let orbits = Checker(system, options: options).check().properties[0]
+      #expect(orbits.verdict == plain.verdict, "seed \(seed)")
+      #expect(orbits.temporal?.needs == plain.temporal?.needs, "seed \(seed)")
+      guard plain.verdict == .violated else {
+        found.holds += 1
+        continue
+      }
+      let token = try #require(orbits.trace?.token, "seed \(seed)")
+      let check = try LassoCheck(Lasso(path: token.path, loop: try #require(token.loop)), of: system, FairnessConditions(system))
+      #expect(check.isFair, "seed \(seed)")
+      #expect(try Checker(system).replay(token).violated == ["temporal"], "seed \(seed)")
+      if !check.lasso.stops { found.cycles += 1 }
+    }
+    #expect(found.holds > 20 && found.cycles > 10 && found.dependsOnEach > 5, "\(found)")
+  }
+
+  /// The instances are numbers, which an exchange of identities leaves as they are.
+  struct Numbered: Specification {
+    enum Kind {}
+    typealias Node = ID<Kind, 2>
+    struct State: BitwiseCopyable { var isOn = Node.Map<Bool>(false) }
+    var interchangeable: Interchangeable { Node.self }
+    var initial: Initial<State> { State() }
+    var actions: Actions<State> {
+      Action("Switch", for: Bounded<0, 1>.self, fairness: .weak.each) { s, n in
+        true
+      } then: { s, n in
+        s.isOn[Node(ordinal: n.value)].toggle()
+      }
+    }
+    var properties: Properties<State> { AlwaysEventually("all are on") { s in s.isOn.allSatisfy { $0 } } }
+  }
+
+  @Test func instancesThatDoNotFollowTheirArgumentsAreRefused() throws {
+    var system = try Numbered().lowered()
+    system.isSymmetric = true
+    let property = Checker(system).check().properties[0]
+    #expect(property.verdict == .inconclusive)
+    #expect(property.temporal?.obstacle?.hasPrefix("the fair instances of an action do not follow") == true)
+  }
+
+  /// A lasso of the walks is one of the specification; and with so few states, walks find one if there is any.
+  @Test func walksFindTheLassosOfTheSearch() throws {
+    var found = (right: 0, missed: 0)
+    for seed in 0..<Scale.size(60, nightly: 1_500) {
+      let specification = random(seed: seed)
+      let system = try specification.lowered()
+      let isViolated = Checker(system, options: SearchOptions(threads: 1)).check().verdict == .violated
+      let walked = try simulate(specification, SimulationOptions(seed: seed, depth: 30, walks: 32, threads: 1 + seed % 2))
+      guard let token = walked.counterexample?.token else {
+        if isViolated { found.missed += 1 }
+        continue
+      }
+      #expect(isViolated, "seed \(seed)")
+      let lasso = Lasso(path: token.path, loop: try #require(token.loop))
+      #expect(try LassoCheck(lasso, of: system, FairnessConditions(system)).isFair, "seed \(seed)")
+      #expect(try Checker(system).replay(token).violated == ["temporal"], "seed \(seed)")
+      found.right += 1
+    }
+    #expect(found.right > 10 && found.missed * 10 <= found.right, "\(found)")
+  }
+}
