@@ -543,6 +543,8 @@ struct Raft<let servers: Int>: Specification {
     Model("two entries, three terms, a restart", Raft<3>(maxTerm: 3, maxEntries: 2, maxRestarts: 1)).symmetric()
       .nightly()
     Model("two entries, reordered in two terms", Raft<3>(maxEntries: 2, maxMessages: 2)).symmetric().nightly()
+    // All bounds at once: there is room for each of the known bugs.
+    Model("all at once", Raft<3>(maxTerm: 3, maxEntries: 2, maxRestarts: 1, maxMessages: 2)).symmetric().nightly()
 
     // These leave out the first two elections, and begin where logs are about to conflict. They cover only what can
     // follow the two scenarios below. In the first, a leader still sends a request again, but the network copies none.

@@ -34,15 +34,21 @@ void ce_sort_keys(const uint64_t *keys, size_t count, const uint64_t *recent, ui
 
 enum { LINE = 8, DISTANCE = 24 };
 
+// In a full table, a search often goes on in the next line.
+static inline void prefetch_lines(const uint64_t *line) {
+  __builtin_prefetch(line);
+  __builtin_prefetch(line + LINE);
+}
+
 typedef struct {
   unsigned found;  // a bit for each entry that has the key
   unsigned free;   // a bit for each slot that is free
 } comparison;
 
 #define FIND_BODY(COMPARE)                                                                        \
-  for (size_t k = 0; k < count && k < DISTANCE; k++) __builtin_prefetch(table + homes[k]);        \
+  for (size_t k = 0; k < count && k < DISTANCE; k++) prefetch_lines(table + homes[k]);            \
   for (size_t k = 0; k < count; k++) {                                                            \
-    if (k + DISTANCE < count) __builtin_prefetch(table + homes[k + DISTANCE]);                    \
+    if (k + DISTANCE < count) prefetch_lines(table + homes[k + DISTANCE]);                        \
     size_t slot = homes[k];                                                                       \
     const uint64_t key = keys[which[k]];                                                          \
     while (true) {                                                                                \

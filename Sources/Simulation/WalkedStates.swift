@@ -41,7 +41,8 @@ final class WalkedStates {
     let result = search(walked, Bounds(timeout: timeout), 1)
     func finding(_ kind: WalkFinding.Kind, _ trace: Trace) -> WalkFinding {
       let states = (try? trace.path.states(in: system)) ?? []
-      return WalkFinding(walk: states.compactMap { walk(to: system.canonical($0)) }.max() ?? 0, kind: kind, path: trace.path)
+      return WalkFinding(
+        walk: states.compactMap { walk(to: system.canonical($0)) }.max() ?? 0, kind: kind, path: trace.path)
     }
     if let fault = result.fault, let trace = fault.trace {
       let property = temporal.first { SpecificationPart.property($0).name(in: system) == fault.place }

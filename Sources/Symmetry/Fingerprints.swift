@@ -73,7 +73,9 @@ struct Fingerprints {
   /// Takes the fingerprints of packed states.
   func take(of states: UnsafePointer<UInt64>, count: Int) {
     for identity in 0..<bases.count {
-      ce_pack(fields.baseAddress?.advanced(by: identity &* width), states, width, all + identity &* Self.capacity, 1, count, nil)
+      ce_pack(
+        fields.baseAddress?.advanced(by: identity &* width), states, width, all + identity &* Self.capacity, 1, count,
+        nil)
     }
   }
 

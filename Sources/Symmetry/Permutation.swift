@@ -51,7 +51,9 @@ package final class ValuePermuter {
 
   /// - Parameter value: With its unused payload bytes cleared.
   package func image(of value: [UInt64], under permutation: Permutation) -> [UInt64] {
-    for (identity, image) in permutation.images.enumerated() { permuter.images[identity] = UInt8(image - bases[identity]) }
+    for (identity, image) in permutation.images.enumerated() {
+      permuter.images[identity] = UInt8(image - bases[identity])
+    }
     var image = value
     permuter.permute(zip(value, mask).map(&), into: &image)
     return image

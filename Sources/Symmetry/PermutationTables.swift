@@ -82,7 +82,8 @@ struct PermutationTables {
         let (inner, field) = (index + 1..<Int(operation.end), place(operation))
         switch operation.code {
         case .identity, .subset:
-          replacements.append(Replacement(place: field, table: 512 * Int(operation.kind) + (operation.code == .subset ? 256 : 0)))
+          replacements.append(
+            Replacement(place: field, table: 512 * Int(operation.kind) + (operation.code == .subset ? 256 : 0)))
         case .when where program[inner].allSatisfy { $0.code == .identity }:
           replacements += program[inner].map {
             Replacement(
@@ -134,7 +135,9 @@ struct PermutationTables {
     let target = UnsafeMutableRawPointer(image).assumingMemoryBound(to: UInt8.self)
     for move in table.moves { target[move.target] = source[move.source] }
     for replacement in table.replacements {
-      let (old, new) = (target[replacement.place.target], table.bytes[replacement.table &+ Int(source[replacement.place.source])])
+      let (old, new) = (
+        target[replacement.place.target], table.bytes[replacement.table &+ Int(source[replacement.place.source])]
+      )
       let isKept: UInt8 = source[replacement.test] & replacement.mask == replacement.value ? 0 : .max
       target[replacement.place.target] = old & isKept | new & ~isKept
     }

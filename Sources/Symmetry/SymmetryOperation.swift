@@ -60,7 +60,7 @@ struct SymmetryOperation {
 extension [SymmetryOperation] {
   /// The operations of a range that are no part of another one in it.
   func outermost(_ range: Range<Int>) -> [Int] {
-    Array<Int>(sequence(first: range.lowerBound) { Int(self[$0].end) }.prefix { $0 < range.upperBound })
+    [Int](sequence(first: range.lowerBound) { Int(self[$0].end) }.prefix { $0 < range.upperBound })
   }
 }
 

@@ -76,9 +76,16 @@ import Testing
 
   @Test(
     .needs(.slow),
-    arguments: Scale.first(2, of: ["--threads 1", "--threads 2 --symmetry --storage full", "--faults crash=0,loss=1", "--lossy bits=32 --threads 1 --model step"]))
+    arguments: Scale.first(
+      2,
+      of: [
+        "--threads 1", "--threads 2 --symmetry --storage full", "--faults crash=0,loss=1",
+        "--lossy bits=32 --threads 1 --model step",
+      ]))
   func sameResults(options: String) async throws {
-    let (plain, sieved) = (try await reports("--sieve never \(options)"), try await reports("--sieve always \(options)"))
+    let (plain, sieved) = (
+      try await reports("--sieve never \(options)"), try await reports("--sieve always \(options)")
+    )
     try #require(!plain.isEmpty && Set(plain.keys) == Set(sieved.keys))
     for (model, report) in plain {
       let other = try #require(sieved[model])

@@ -1,4 +1,5 @@
 import DistCheck
+import DistCheckEngine
 import TestSupport
 import Testing
 
@@ -59,7 +60,12 @@ import Testing
       case 0: AlwaysEventually("temporal") { s in s.phase.contains(phase) }
       case 1: AlwaysEventually("temporal") { s in s.phase.count { $0 == phase } != 1 }
       case 2: AlwaysEventually("temporal") { s in s.holder.map { s.phase[$0] != phase } ?? true }
-      default: LeadsTo("temporal") { s in !s.mail.isEmpty } then: { s in s.mail.isEmpty || !s.phase.contains(phase) }
+      default:
+        LeadsTo("temporal") { s in
+          !s.mail.isEmpty
+        } then: { s in
+          s.mail.isEmpty || !s.phase.contains(phase)
+        }
       }
     }
   }
@@ -71,7 +77,8 @@ import Testing
     specification.rules = (0..<pick([3, 4, 5])).map { number in
       let strength = pick([Fairness.weak, .weak, .strong])
       return Passing.Rule(
-        phases: (Passing.Phase(number % 3), pick([nil, nil, 0, 1, 2]), pick([0, 1, 2])), holds: pick([nil, nil, true, false]),
+        phases: (Passing.Phase(number % 3), pick([nil, nil, 0, 1, 2]), pick([0, 1, 2])),
+        holds: pick([nil, nil, true, false]),
         passes: pick([true, false]), sends: pick([true, false, false]),
         fairness: pick([.none, strength, strength.each, strength.each(0), strength.each(0), strength.each(1)]))
     }
@@ -101,7 +108,8 @@ import Testing
         continue
       }
       let token = try #require(orbits.trace?.token, "seed \(seed)")
-      let check = try LassoCheck(Lasso(path: token.path, loop: try #require(token.loop)), of: system, FairnessConditions(system))
+      let check = try LassoCheck(
+        Lasso(path: token.path, loop: try #require(token.loop)), of: system, FairnessConditions(system))
       #expect(check.isFair, "seed \(seed)")
       #expect(try Checker(system).replay(token).violated == ["temporal"], "seed \(seed)")
       if !check.lasso.stops { found.cycles += 1 }
@@ -141,7 +149,8 @@ import Testing
       let specification = random(seed: seed)
       let system = try specification.lowered()
       let isViolated = Checker(system, options: SearchOptions(threads: 1)).check().verdict == .violated
-      let walked = try simulate(specification, SimulationOptions(seed: seed, depth: 30, walks: 32, threads: 1 + seed % 2))
+      let walked = try simulate(
+        specification, SimulationOptions(seed: seed, depth: 30, walks: 32, threads: 1 + seed % 2))
       guard let token = walked.counterexample?.token else {
         if isViolated { found.missed += 1 }
         continue

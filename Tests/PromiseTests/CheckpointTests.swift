@@ -49,7 +49,9 @@ import Testing
     try #require(checkpoint.data(replacing: [:]) == written)
     let moved = checkpoint.data(replacing: [
       "/var/tmp/distcheck-released/qualified.swift": release.files.appending(path: "qualified.swift").path,
-      "/var/tmp/distcheck-released/pointers.swift": release.folder.appending(path: "Checkpoints/symmetric/pointers.swift").path,
+      "/var/tmp/distcheck-released/pointers.swift": release.folder.appending(
+        path: "Checkpoints/symmetric/pointers.swift"
+      ).path,
       "/var/tmp/distcheck-released/disk": workspace.folder.appending(path: "disk").path,
     ])
     try moved.write(to: file)

@@ -50,9 +50,12 @@ struct TermTests {
       wires.withUnsafeMutableBufferPointer { ce_transpose_wires($0.baseAddress! + group) }
     }
     ce_run_gates(assignment.gates, assignment.gates.count, &wires)
-    let words = Dictionary(uniqueKeysWithValues: outputs.indices.map { (outputs[$0], wires[(first + $0) * CE_WIRE_WORDS]) })
+    let words = Dictionary(
+      uniqueKeysWithValues: outputs.indices.map { (outputs[$0], wires[(first + $0) * CE_WIRE_WORDS]) })
     for (pair, bits) in zip(pairs, bits) {
-      let values = variables.indices.map { sample in bits.reversed().reduce(0) { $0 << 1 | words[$1]! >> UInt64(sample) & 1 } }
+      let values = variables.indices.map { sample in
+        bits.reversed().reduce(0) { $0 << 1 | words[$1]! >> UInt64(sample) & 1 }
+      }
       #expect(values == pair.values, "\(terms.node(pair.term))")
     }
   }

@@ -33,7 +33,8 @@ package struct Packing {
     return mask.map { word in
       let first = word == 0 ? 0 : bits
       bits += word.nonzeroBitCount
-      return ce_field(target: UInt32(first / 64), shift: UInt32(first % 64), bits: UInt32(word.nonzeroBitCount), mask: word)
+      return ce_field(
+        target: UInt32(first / 64), shift: UInt32(first % 64), bits: UInt32(word.nonzeroBitCount), mask: word)
     }
   }
 

@@ -37,7 +37,9 @@ package struct Sieve: Sendable {
     package var ordinal: Int
     package var wire: Int
 
-    package init(action: Int, ordinal: Int, wire: Int) { (self.action, self.ordinal, self.wire) = (action, ordinal, wire) }
+    package init(action: Int, ordinal: Int, wire: Int) {
+      (self.action, self.ordinal, self.wire) = (action, ordinal, wire)
+    }
   }
 
   /// Words of the packed state that are read.

@@ -108,7 +108,8 @@ struct CacheEntry {
   /// The file beside a program for something that is known of one model with its constants.
   static func file(_ prefix: String, about subject: Request.Subject, _ more: String? = nil, of program: URL) -> URL {
     let parts = ["\(subject.model)"] + subject.constants.map { "\($0.name)=\($0.text)" } + [more].compactMap { $0 }
-    return program.deletingLastPathComponent().appending(path: prefix + Checksum.name(of: parts.joined(separator: "\n")))
+    return program.deletingLastPathComponent().appending(
+      path: prefix + Checksum.name(of: parts.joined(separator: "\n")))
   }
 
   private static let modelsName = "models"
@@ -158,7 +159,8 @@ struct CacheEntry {
     unlink(manifest.path)
     if unlink(program.path) != 0 { rmdir(program.path) }
     let names = (try? FileManager.default.contentsOfDirectory(atPath: folder.path)) ?? []
-    for name in names where name == Self.modelsName || [Self.notePrefix, Self.sievePrefix].contains(where: name.hasPrefix) {
+    for name in names
+    where name == Self.modelsName || [Self.notePrefix, Self.sievePrefix].contains(where: name.hasPrefix) {
       unlink(folder.appending(path: name).path)
     }
     rmdir(folder.path)

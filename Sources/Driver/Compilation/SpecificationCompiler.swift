@@ -30,7 +30,9 @@ struct SpecificationCompiler: Sendable {
   /// From the cache; nil where it has to be compiled.
   func cached(_ build: Build) -> Outcome? {
     for earlier in [false, true] {
-      guard let program = cache.program(for: inputs(build, main: main(build, earlierOperators: earlier))) else { continue }
+      guard let program = cache.program(for: inputs(build, main: main(build, earlierOperators: earlier))) else {
+        continue
+      }
       // It is to load no other library than one that was just found intact.
       if sharesLibrary(build) && cache.program(for: sharedLibraryInputs) == nil { return nil }
       return Outcome(program: .success(program), usesEarlierOperators: earlier)
@@ -164,7 +166,8 @@ struct SpecificationCompiler: Sendable {
 
   /// Caches the IR that an optimised build begins with, so that a sieve or a proof need not wait for Swift again.
   private func keepIR(in work: WorkFolder, of build: Build, main: String) {
-    guard let own = try? cache.workFolder(), (try? FileManager.default.copyItem(at: work.program, to: own.program)) != nil
+    guard let own = try? cache.workFolder(),
+      (try? FileManager.default.copyItem(at: work.program, to: own.program)) != nil
     else { return }
     chmod(own.program.path, 0o700)
     _ = try? cache.add(own, inputs: inputs(Build(.ir, sizes: build.sizes), main: main))

@@ -73,7 +73,8 @@ final class SystemFormulas {
   /// Whether the guard of an instance is false, and does not fail. The effect is not translated.
   func isDisabled(_ action: ActionTable, _ ordinal: Int, in state: [Term]) throws(Untranslatable) -> Term {
     // Without room for a successor, an enabled instance returns its ordinal.
-    guard let outcome = try expand(action, ordinal, from: state, room: 0).outcome, case .scalar(let next)? = outcome.value
+    guard let outcome = try expand(action, ordinal, from: state, room: 0).outcome,
+      case .scalar(let next)? = outcome.value
     else { return terms.isFalse }
     return terms.all([outcome.condition.term(terms), terms.equal(next, terms.constant(.max, 64)), staysInMemory])
   }

@@ -64,7 +64,8 @@ struct BitBlaster {
     case .choose: return choose(a[0], b, known[node.c] ?? [])
     case .trailingZeros: return trailingZeros(a)
     case .leadingZeros: return trailingZeros(a.reversed())
-    case .population: return a.reduce(Self.constant(0, width)) { $1 == .off ? $0 : add($0, Self.resized([$1], to: width)) }
+    case .population:
+      return a.reduce(Self.constant(0, width)) { $1 == .off ? $0 : add($0, Self.resized([$1], to: width)) }
     }
   }
 
@@ -125,7 +126,8 @@ struct BitBlaster {
   private func shiftRight(_ a: Bits, by amount: Bits, filling: Circuit.Literal) -> Bits {
     amount.indices.reduce(a) { bits, place in
       guard amount[place] != .off else { return bits }
-      return choose(amount[place], Self.resized(bits.dropFirst(1 << min(place, 6)), to: a.count, filling: filling), bits)
+      return choose(
+        amount[place], Self.resized(bits.dropFirst(1 << min(place, 6)), to: a.count, filling: filling), bits)
     }
   }
 

@@ -60,7 +60,9 @@ final class Circuit {
   }
 
   func or(_ first: Literal, _ second: Literal) -> Literal { !and(!first, !second) }
-  func xor(_ first: Literal, _ second: Literal) -> Literal { choose(min(first, second), !max(first, second), max(first, second)) }
+  func xor(_ first: Literal, _ second: Literal) -> Literal {
+    choose(min(first, second), !max(first, second), max(first, second))
+  }
   func all(_ literals: some Sequence<Literal>) -> Literal { literals.reduce(.on, and) }
   func any(_ literals: some Sequence<Literal>) -> Literal { literals.reduce(.off, or) }
 
@@ -125,7 +127,8 @@ final class Circuit {
     var images: [Int: Literal] = [:]
     func image(_ literal: Literal) -> Literal {
       let plain = literal.isNegated ? !literal : literal
-      let found = literal.node == 0 ? .off : isGate(literal.node) ? images[literal.node] ?? plain : inputs[literal.node - 1]
+      let found =
+        literal.node == 0 ? .off : isGate(literal.node) ? images[literal.node] ?? plain : inputs[literal.node - 1]
       return literal.isNegated ? !found : found
     }
     for node in cone {

@@ -52,7 +52,8 @@ package struct SieveBuilder {
       action.runsAny = wire(for: [builder.circuit.any(runs)])
       action.skipsAny = wire(for: [skipsAny])
     }
-    guard outputs.count > 1, let assignment = WireAssignment(builder.circuit, outputs: outputs, firstOutput: firstOutput)
+    guard outputs.count > 1,
+      let assignment = WireAssignment(builder.circuit, outputs: outputs, firstOutput: firstOutput)
     else { return Sieve(inputWords: sieve.inputWords) }
     (sieve.gates, sieve.wireCount, sieve.isForeign) = (assignment.gates, assignment.wireCount, firstOutput)
     return sieve

@@ -28,7 +28,8 @@ struct WireAssignment {
     func emit(_ gate: Circuit.Gate, to wire: Int) {
       let (yes, no) = gate.test.isNegated ? (gate.no, gate.yes) : (gate.yes, gate.no)
       gates.append(
-        ce_gate(target: UInt16(truncatingIfNeeded: wire), test: operand(gate.test) / 2, yes: operand(yes), no: operand(no)))
+        ce_gate(
+          target: UInt16(truncatingIfNeeded: wire), test: operand(gate.test) / 2, yes: operand(yes), no: operand(no)))
     }
     func emitOutputs(of node: Int) {
       for index in outputsOfNodes[node] ?? [] {

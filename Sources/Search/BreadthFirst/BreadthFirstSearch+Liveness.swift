@@ -139,7 +139,8 @@ extension BreadthFirstSearch where Store: NumberedStore {
       obstacle: { [self] _ in byteCount + results.byteCount > bounds.memory ? .memory : .stopped })
     do throws(SpecificationFault) {
       try catchingFaults {
-        results.outcomes[number] = check.check(isFinal: round.isFinal && !liveness.seeksLassosOnly, periodicCheck: periodicCheck)
+        results.outcomes[number] = check.check(
+          isFinal: round.isFinal && !liveness.seeksLassosOnly, periodicCheck: periodicCheck)
       }
     } catch {
       if !error.isEndless { results.evaluationErrors[number] = (error, expansion.packedState) }

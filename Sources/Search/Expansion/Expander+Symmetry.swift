@@ -8,9 +8,10 @@ extension Expander {
   func checkSymmetry() {
     guard let symmetryCheck else { return }
     let isThorough = workerState.pointee.storedBefore < 10_000 || sums != nil
+    let rate: UInt64 = workerState.pointee.storedBefore < 1_000_000 ? 64 : 1024
     for source in 0..<workerState.pointee.sourceCount where !control.pointee.isLeft {
       let seed = hash(block.packedSources + source * packing.width, width: packing.width)
-      guard isThorough || seed & 63 == 0 else { continue }
+      guard isThorough || seed & (rate - 1) == 0 else { continue }
       let state = block.sources + source * packing.stateWords
       let found = UnsafeMutablePointer<Flaw?>.allocate(capacity: 1)
       found.initialize(to: nil)

@@ -204,7 +204,11 @@ final class Expander<Store: StateStore> {
   func begin(_ entries: UnsafePointer<UInt64>, count: Int, depth: Int) {
     let probe = probe.pointee
     for k in 0..<count {
-      if k &+ 8 < count { probe.prefetch(frontierEntry: entries + (k &+ 8) &* store.frontierEntryWords) }
+      if k & 31 == 0 {
+        probe.prefetch(
+          frontierEntries: entries + k &* store.frontierEntryWords, count: min(32, count &- k),
+          memos: block.memos + k &* store.memoWidth)
+      }
       probe.load(
         entries + k &* store.frontierEntryWords, into: block.packedSources + k &* packing.width,
         memo: block.memos + k &* store.memoWidth)
@@ -237,7 +241,9 @@ final class Expander<Store: StateStore> {
       let expand = system.actions[action].expand
       let sieved = sieved.flatMap { $0.pointee.isSieved(action) ? $0 : nil }
       while true {
-        if let sieved { workerState.pointee.source = sieved.pointee.source(for: action, from: workerState.pointee.source) }
+        if let sieved {
+          workerState.pointee.source = sieved.pointee.source(for: action, from: workerState.pointee.source)
+        }
         let source = workerState.pointee.source
         guard source < sourceCount else { break }
         if block.isSettled[source] {
@@ -468,7 +474,8 @@ final class Expander<Store: StateStore> {
     if !Store.isLossy && excludesMany && !workerState.pointee.isCareful { findExcluded() }
     let omitted = workerState.pointee.knowsExcluded && sums == nil ? block.isExcluded : nil
     if let canonicalizer {
-      canonicalizer.pack(block.successors, into: block.packed, count: workerState.pointee.count, omitted: omitted, packing)
+      canonicalizer.pack(
+        block.successors, into: block.packed, count: workerState.pointee.count, omitted: omitted, packing)
     } else if packing.packsDifferences {
       packDifferences(omitted: omitted)
     } else {

@@ -25,7 +25,8 @@ final class ConditionImages {
       let action = system.actions[assumption.actions[0]]
       var own: [Parameter] = []
       for index in action.fairParameters {
-        guard index < action.parameterTypes.count, let (layout, domain) = system.describeParameter(action.parameterTypes[index])
+        guard index < action.parameterTypes.count,
+          let (layout, domain) = system.describeParameter(action.parameterTypes[index])
         else { return nil }
         own.append(Parameter(layout: layout, domain: domain, permuter: ValuePermuter(layout, symmetry)))
       }
@@ -80,7 +81,8 @@ final class ConditionImages {
       var steps: [Step] = []
       scan.forEachSuccessor(of: state) { choice, successor in
         let words = system.canonical(Array(UnsafeBufferPointer(start: successor, count: state.count)))
-        steps.append(Step(condition: conditions.condition(of: choice.action, choice.ordinal, in: state), successor: words))
+        steps.append(
+          Step(condition: conditions.condition(of: choice.action, choice.ordinal, in: state), successor: words))
         return true
       }
       return steps

@@ -119,7 +119,8 @@ final class LiftedSteps<Store: NumberedStore> {
       guard index < arrivals.count, !pause(arrivals.count * (256 + 8 * start.state.count)) else { break }
       let (edges, enabled) = expand(index < 0 ? start : arrivals[index].edge.target, within: isInside)
       if let last = edges.first(where: { isSought($0, enabled) }) {
-        return sequence(first: index) { arrivals[$0].parent }.prefix { $0 >= 0 }.reversed().map { arrivals[$0].edge } + [last]
+        return sequence(first: index) { arrivals[$0].parent }.prefix { $0 >= 0 }.reversed().map { arrivals[$0].edge }
+          + [last]
       }
       for edge in edges where known.insert(edge.target).inserted { arrivals.append((edge, index)) }
     }

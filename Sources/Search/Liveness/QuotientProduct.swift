@@ -75,7 +75,8 @@ final class QuotientProduct<Store: NumberedStore>: DirectedGraph {
       var against: Set<Int> = []
       forEachStep { k in
         if mayStop {
-          let condition = conditions.condition(of: Int(expansion.actions[k]), Int(expansion.ordinals[k]), in: expansion.source)
+          let condition = conditions.condition(
+            of: Int(expansion.actions[k]), Int(expansion.ordinals[k]), in: expansion.source)
           if condition >= 0 { against.insert(conditions.owners[condition]) }
         }
         isCut = isCut || expansion.numbers[k] < 0
@@ -121,11 +122,13 @@ final class QuotientProduct<Store: NumberedStore>: DirectedGraph {
       forEachStep { k in
         let step = automaton.letter(expansion.source, expansion.successor(k))
         guard steps.count == count, expansion.numbers[k] == orbit(of: next),
-          state == waiting || automaton.automaton.states[state].contains(where: { $0.target == target && $0.admits(letter | step) })
+          state == waiting
+            || automaton.automaton.states[state].contains(where: { $0.target == target && $0.admits(letter | step) })
         else { return }
         steps.append(
           NumberedLasso.Step(
-            action: Int(expansion.actions[k]), ordinal: Int(expansion.ordinals[k]), number: orbit(of: next), letter: step))
+            action: Int(expansion.actions[k]), ordinal: Int(expansion.ordinals[k]), number: orbit(of: next),
+            letter: step))
       }
     }
     return NumberedLasso(initial: orbit(of: nodes[0]), steps: steps, loop: steps.count)

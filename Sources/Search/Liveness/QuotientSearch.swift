@@ -52,11 +52,16 @@ final class QuotientSearch<Store: NumberedStore> {
       let (components, count) = product.stronglyConnectedComponents { isLeft[$0] }
       let nodes = components.indices.filter { isLeft[$0] }
       guard !nodes.isEmpty else { return nil }
-      let rows = CompressedRows<Int, Int>(rowCount: count, count: nodes.count) { components[nodes[$0]] } element: { nodes[$0] }
+      let rows = CompressedRows<Int, Int>(rowCount: count, count: nodes.count) {
+        components[nodes[$0]]
+      } element: {
+        nodes[$0]
+      }
       for node in nodes { isLeft[node] = false }
       for first in nodes where rows[components[first]].first == first {
         let component = rows[components[first]]
-        let isCyclic = component.count > 1 || product.edgeIndices(from: first).contains { product.target(ofEdge: $0) == first }
+        let isCyclic =
+          component.count > 1 || product.edgeIndices(from: first).contains { product.target(ofEdge: $0) == first }
         guard isCyclic, isAccepting(component.reduce(0) { $0 | product.marks[$1] }) else { continue }
         let rest = try fairPart(of: component, strengths)
         if rest.count == component.count { return .cycle(rest) }
@@ -137,6 +142,7 @@ final class QuotientSearch<Store: NumberedStore> {
 extension TransitionSystem {
   /// Whether the search is of orbits, and fairness depends on which instance of an action is taken.
   var hasFairnessWithinOrbits: Bool {
-    isSymmetric && actions.contains { $0.fairness.strength != nil && ($0.fairness.scope != .action || $0.isFair != nil) }
+    isSymmetric
+      && actions.contains { $0.fairness.strength != nil && ($0.fairness.scope != .action || $0.isFair != nil) }
   }
 }

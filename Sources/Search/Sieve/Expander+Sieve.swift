@@ -4,7 +4,9 @@ import DistCheckCore
 extension Expander {
   /// What the sieve says of the block in work; nil if that is not sieved.
   @inline(__always)
-  var sieved: UnsafePointer<SievedBlock>? { workerState.pointee.isSieved ? UnsafePointer(workerState.pointee.sieve) : nil }
+  var sieved: UnsafePointer<SievedBlock>? {
+    workerState.pointee.isSieved ? UnsafePointer(workerState.pointee.sieve) : nil
+  }
 
   /// - Parameter leastSources: A smaller block is not sieved: the circuit takes as long for one state as for a full block.
   func use(_ sieve: Sieve, leastSources: Int) {
@@ -24,7 +26,9 @@ extension Expander {
     let source = workerState.pointee.sievedStates / Sieve.capacity % count
     let comparison = SieveComparison(self, source)
     ignoringFaults { comparison.compare() }
-    if !comparison.agrees && !control.pointee.isStopped { workerState.pointee.findings.note(.sieveDisagrees, at: position(ofSource: source)) }
+    if !comparison.agrees && !control.pointee.isStopped {
+      workerState.pointee.findings.note(.sieveDisagrees, at: position(ofSource: source))
+    }
   }
 
   /// Whether an instance that is no crash was skipped for a source, which is then no deadlock.
@@ -72,7 +76,9 @@ private final class SieveComparison<Store: StateStore> {
         let next = evaluating { system.actions[action].expand(state, &buffer, ordinal, limit) }
         if buffer.room == 0 {
           let choice = Path.Choice(action: action, ordinal: Int(ordinals[0]))
-          guard sieved.pointee.isSkipped(choice, in: source), evaluating({ isHarmless(state, successor) }) else { return }
+          guard sieved.pointee.isSkipped(choice, in: source), evaluating({ isHarmless(state, successor) }) else {
+            return
+          }
           found += 1
         }
         ordinal = next >= 0 ? next : run.isEmpty ? .max : run.upperBound

@@ -96,7 +96,9 @@ struct SievedBlock {
 
   // MARK: What is skipped
 
-  private func isSet(_ number: Int, for source: Int) -> Bool { wire(number)[source >> 6] >> UInt64(source & 63) & 1 == 1 }
+  private func isSet(_ number: Int, for source: Int) -> Bool {
+    wire(number)[source >> 6] >> UInt64(source & 63) & 1 == 1
+  }
 
   func skipsAny(of action: Int, in source: Int) -> Bool { isSet(actions[action].skipsAny, for: source) }
 

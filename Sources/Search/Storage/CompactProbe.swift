@@ -45,6 +45,26 @@ struct CompactProbe: NumberedProbe {
     }
   }
 
+  /// Goes down all their trees at once, so that the nodes of one depth wait for memory together.
+  func prefetch(frontierEntries: UnsafePointer<UInt64>, count: Int, memos: UnsafeMutablePointer<UInt32>) {
+    guard let nodes, count > 1 else { return }
+    @inline(__always)
+    func descend(to left: Int, _ right: Int, _ value: (Int) -> UInt64) {
+      for k in 0..<count {
+        let (both, memo) = (value(k), memos + k &* memoWidth)
+        (memo[left], memo[right]) = (
+          UInt32(truncatingIfNeeded: both & Self.idMask), UInt32(truncatingIfNeeded: both &>> 28)
+        )
+        if shape.isNumbered(left) { nodes.prefetchValue(both & Self.idMask) }
+        if shape.isNumbered(right) { nodes.prefetchValue(both &>> 28) }
+      }
+    }
+    descend(to: shape.root.left, shape.root.right) { frontierEntries[$0] }
+    for pair in shape.pairs.reversed() {
+      descend(to: pair.left, pair.right) { nodes.value(memos[$0 &* memoWidth &+ pair.node]) }
+    }
+  }
+
   @inline(__always)
   func encode(_ block: EncodingBlock, into keys: UnsafeMutablePointer<UInt64>) {
     if let nodes { return encodeTrees(block, into: keys, nodes) }
@@ -94,7 +114,9 @@ struct CompactProbe: NumberedProbe {
     @inline(__always)
     func ids(_ index: Int) -> UnsafeMutablePointer<UInt32> { scratch.ids(of: index, nodeCount: shape.nodeCount) }
     @inline(__always)
-    func changed(_ node: Int) -> UnsafeBufferPointer<Int> { scratch.states(among: count, changedIn: shape.region(of: node)) }
+    func changed(_ node: Int) -> UnsafeBufferPointer<Int> {
+      scratch.states(among: count, changedIn: shape.region(of: node))
+    }
     /// - Parameter value: Of the node in a state. It has none if a part has no number.
     @inline(__always)
     func number(_ node: Int, _ value: (Int) -> (bits: UInt64, isValue: Bool)) {
@@ -227,14 +249,9 @@ struct CompactProbe: NumberedProbe {
   }
 
   @inline(__always)
-  func prefetch(number: Int) { if nodes != nil { prefetchNodes(of: table[number] & KeyTable.keyMask) } }
-
-  @inline(__always)
-  func prefetch(frontierEntry: UnsafePointer<UInt64>) { prefetchNodes(of: frontierEntry[0]) }
-
-  @inline(__always)
-  private func prefetchNodes(of key: UInt64) {
+  func prefetch(number: Int) {
     guard let nodes else { return }
+    let key = table[number] & KeyTable.keyMask
     if shape.isNumbered(shape.root.left) { nodes.prefetchValue(key & Self.idMask) }
     if shape.isNumbered(shape.root.right) { nodes.prefetchValue(key &>> 28) }
   }

@@ -62,8 +62,8 @@ protocol StateProbe {
     _ frontierEntry: UnsafePointer<UInt64>, into packed: UnsafeMutablePointer<UInt64>,
     memo: UnsafeMutablePointer<UInt32>)
 
-  /// Fetches what `load` will read first.
-  func prefetch(frontierEntry: UnsafePointer<UInt64>)
+  /// Fetches what `load` will read for frontier entries that lie side by side. It may write their memos.
+  func prefetch(frontierEntries: UnsafePointer<UInt64>, count: Int, memos: UnsafeMutablePointer<UInt32>)
 
   /// Computes the keys of packed states, by which they are looked up.
   func encode(_ block: EncodingBlock, into keys: UnsafeMutablePointer<UInt64>)
@@ -104,7 +104,7 @@ extension StateProbe {
   func findUnknown(_ block: SuccessorBlock, count: Int) { preconditionFailure("keys are not exact") }
 
   @inline(__always)
-  func prefetch(frontierEntry: UnsafePointer<UInt64>) {}
+  func prefetch(frontierEntries: UnsafePointer<UInt64>, count: Int, memos: UnsafeMutablePointer<UInt32>) {}
   @inline(__always)
   func weigh(key: UInt64) {}
   @inline(__always)

@@ -33,7 +33,9 @@ struct TreeScratch {
     // In pieces of a fixed size, which need no call.
     var node = 0
     repeat {
-      (ids(of: state, nodeCount: nodeCount) + node).initialize(from: memo + node, count: 16)
+      let piece = UnsafeRawPointer(memo + node).loadUnaligned(as: SIMD16<UInt32>.self)
+      UnsafeMutableRawPointer(ids(of: state, nodeCount: nodeCount) + node).storeBytes(
+        of: piece, as: SIMD16<UInt32>.self)
       node &+= 16
     } while node < nodeCount
   }

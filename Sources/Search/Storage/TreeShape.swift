@@ -120,7 +120,9 @@ struct TreeShape {
     self.pairs = UnsafeBufferPointer(memory)
     let groupShift = Int.bitWidth - ((width - 1) / 8).leadingZeroBitCount
     self.groupShift = groupShift
-    var regions = leaves.map { $0.bits.reduce(UInt64(0)) { $0 | 1 << UInt64($1 % 64 / 8 * 8 + ($1 / 64) >> groupShift) } }
+    var regions = leaves.map {
+      $0.bits.reduce(UInt64(0)) { $0 | 1 << UInt64($1 % 64 / 8 * 8 + ($1 / 64) >> groupShift) }
+    }
     for pair in pairs { regions.append(regions[pair.left] | regions[pair.right]) }
     self.regions = .copy(of: regions)
   }
@@ -141,7 +143,8 @@ struct TreeShape {
     var changes: UInt64 = 0
     for word in 0..<width {
       let difference = one[word] ^ other[word]
-      changes |= ((difference & low &+ low | difference) & ~low) &>> UInt64(truncatingIfNeeded: 7 &- word &>> groupShift)
+      changes |=
+        ((difference & low &+ low | difference) & ~low) &>> UInt64(truncatingIfNeeded: 7 &- word &>> groupShift)
     }
     return changes
   }

@@ -46,7 +46,8 @@ extension CheckCommand {
   private var optimization: Optimization {
     get throws {
       let asked = try compilation.optimization.value
-      return reduce || coverage.isSet || whyNot != nil || explainGuards || selfCheck || sieve == .always ? .always : asked
+      return reduce || coverage.isSet || whyNot != nil || explainGuards || selfCheck || sieve == .always
+        ? .always : asked
     }
   }
 

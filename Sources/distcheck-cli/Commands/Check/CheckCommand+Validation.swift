@@ -47,7 +47,8 @@ extension CheckCommand {
     try refuse(
       "--sieve always", sieve == .always,
       with: [
-        ("--self-check", selfCheck), ("--reduce", reduce), ("--strategy", strategy ?? "breadth-first" != "breadth-first"),
+        ("--self-check", selfCheck), ("--reduce", reduce),
+        ("--strategy", strategy ?? "breadth-first" != "breadth-first"),
       ])
     try refuse("--lanes", exports.lanes, with: [("--full", full.isSet), ("--json", json.isSet)])
     try refuse("--safety", safety, with: [("--explain", explain)] + quantities.given)
