@@ -221,7 +221,8 @@ import Testing
     try await Library.compiled.wait(for: .lock)
     let outcome = try await Library.workspace.run("simulate", "lock.swift", "--model", "fair", "--walks", "3")
     #expect(outcome.output.contains("    no fair lasso among the states of the walks violates \"served\", \"free\"\n"))
-    let safety = try await Library.workspace.run("simulate", "lock.swift", "--model", "fair", "--walks", "3", "--safety")
+    let safety = try await Library.workspace.run(
+      "simulate", "lock.swift", "--model", "fair", "--walks", "3", "--safety")
     #expect(safety.output.contains("these walks have not checked temporal properties"))
     let lasso = try await Library.workspace.run("simulate", "lock.swift", "--model", "idle", "--walks", "16")
     #expect(lasso.output.contains("  idle: violates \"served\" in random walk 1 (as expected)\n"))

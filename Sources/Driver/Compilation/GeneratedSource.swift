@@ -63,8 +63,19 @@ enum GeneratedSource {
       \(entries.joined())  ]\(log ?? "")) }
       }
 
-      """
+      """ + (file.mapping != nil && !file.companions.contains { $0.source[...].has(".models") } ? noModels : "")
   }
+
+  /// A log is verified against the instance that its mapping names. This shadows the library's initialiser, which would have
+  /// the specification compiled once more for the sizes of each model.
+  private static let noModels = """
+    extension Model {
+      init<S: Specification>(_ name: String, _ specification: S, file: String = #fileID, line: Int = #line) {
+        fatalError("the verification of a log has no models")
+      }
+    }
+
+    """
 
   /// For files in which `bounded + 1` is a `Bounded`, as the first release had it. These shadow the library's operators,
   /// which prefer `Int`. They are tried only on a file that does not compile without them, so no other file changes its meaning.

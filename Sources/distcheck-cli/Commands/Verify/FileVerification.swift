@@ -99,7 +99,11 @@ struct FileVerification {
       sizes[index] = size
     }
     if sizes.contains(where: { $0 == nil }) {
-      let program = try await runner.builds.program(Build(runner.kind))
+      // The unoptimised build is ready much sooner, which outweighs its speed unless the files are large.
+      let bytes = log.paths.reduce(0) {
+        $0 + ((try? FileManager.default.attributesOfItem(atPath: $1))?[.size] as? Int ?? 0)
+      }
+      let program = try await runner.builds.program(Build(bytes < 20 << 20 ? .unoptimized : runner.kind))
       let events = try await runner.ask(
         program, .sizes(log), about: nil, deadline: limit.map { .init(limit: $0.duration) })
       guard case .sizes(let found)? = events.last else {
