@@ -1,4 +1,4 @@
-/// Sizes that are chosen for speed and decide nothing: whatever they are, a search finds the same. Tests make them small, so
+/// Sizes that are chosen for speed and decide no verdict. Tests make them small, so
 /// that every boundary case occurs, and end searches in their midst.
 @usableFromInline
 package struct SearchThresholds: Equatable, Sendable {
@@ -20,6 +20,8 @@ package struct SearchThresholds: Equatable, Sendable {
   package var periodicCheckFactor = 8
   /// Stored states from which on several workers check a temporal property together.
   package var leastShared = 1 << 12
+  /// Pairs of a node and a set of marks that the search for shortest loops looks at, before loops are built greedily.
+  package var loopPairs = 1 << 20
   /// Explored states after which a reduced search asks itself whether it is worth the time.
   package var reductionTrial = 4096
   /// Has a rendezvous after every block, writes a checkpoint after that many of them, and gives the search up at one of

@@ -19,6 +19,8 @@ package final class Builds: Sendable {
     var printed: Set<String> = []
     var usesEarlierOperators = false
     var pendingIR: String?
+    /// Of the latest optimised build, so that a sieve or a proof need not wait for Swift again.
+    var lastIR: (build: Build, text: String)?
   }
 
   let compiler: SpecificationCompiler
@@ -69,7 +71,10 @@ package final class Builds: Sendable {
   private func make(_ build: Build, role: ChildProcess.Role) async -> SpecificationCompiler.Outcome? {
     var compiler = compiler
     compiler.role = role
-    compiler.receiveIR = { [self] ir in state.withLock { $0.pendingIR = ir } }
+    compiler.receiveIR = { [self] ir in
+      state.withLock { ($0.pendingIR, $0.lastIR) = (ir, (Build(.ir, sizes: build.sizes), ir)) }
+    }
+    compiler.knownIR = state.withLock { $0.lastIR?.build == build && !$0.usesEarlierOperators ? $0.lastIR?.text : nil }
     let outcome = await compiler.make(build)
     if build.kind == .optimized { state.withLock { $0.pendingIR = nil } }
     return Task.isCancelled ? nil : outcome

@@ -10,6 +10,8 @@ struct SpecificationCompiler: Sendable {
   var role = ChildProcess.Role.disposable
   /// Is given the LLVM IR of an optimised build before LLVM works on it. `withDraft` makes a program of that.
   var receiveIR: @Sendable (String) -> Void = { _ in }
+  /// The IR that is asked for, if an optimised build has just had it.
+  var knownIR: String?
   private let identity: String
 
   /// What has come of a build.
@@ -58,7 +60,11 @@ struct SpecificationCompiler: Sendable {
       let main = main(build, earlierOperators: earlierOperators)
       let inputs = inputs(build, main: main)
       let work = try cache.workFolder()
-      try await compile(build, main: main, in: work, &diagnostics)
+      if let knownIR {
+        try Data(knownIR.utf8).write(to: work.program)
+      } else {
+        try await compile(build, main: main, in: work, &diagnostics)
+      }
       // Entries of the cache can be run, even if nobody will run this one.
       if build.kind == .ir { chmod(work.program.path, 0o700) }
       let program = try cache.add(work, inputs: inputs)
@@ -157,20 +163,10 @@ struct SpecificationCompiler: Sendable {
         ? "" : "; a specification is a struct at the top level of its file, and not private"
       throw CommandError(.notASpecification, "\(file.path): does not compile\(reason)")
     }
-    if optimizer != nil { keepIR(in: work, of: build, main: main) }
     if let optimizer, try await !optimize(in: work, with: optimizer) {
       plain.toolchain.optimizer = nil
       try await plain.compile(build, main: main, in: work, &diagnostics)
     }
-  }
-
-  /// Caches the IR that an optimised build begins with, so that a sieve or a proof need not wait for Swift again.
-  private func keepIR(in work: WorkFolder, of build: Build, main: String) {
-    guard let own = try? cache.workFolder(),
-      (try? FileManager.default.copyItem(at: work.program, to: own.program)) != nil
-    else { return }
-    chmod(own.program.path, 0o700)
-    _ = try? cache.add(own, inputs: inputs(Build(.ir, sizes: build.sizes), main: main))
   }
 
   /// Runs the compiler, or what else turns a specification into a program.

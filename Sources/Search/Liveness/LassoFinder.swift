@@ -21,7 +21,7 @@ final class LassoFinder<Store: NumberedStore> {
   /// The outgoing edges of nodes on fair cycles.
   private var cache: [Int: Outgoing] = [:]
   /// How many pairs of a node and a set the search for shortest loops may look at, all together.
-  private var budget = 1 << 20
+  private var budget: Int
   /// By node: from where it was reached first, plus one; itself for one that is initial. The nodes that only wait for the
   /// automaton to be entered come last.
   private let memory: PagedMemory
@@ -61,12 +61,13 @@ final class LassoFinder<Store: NumberedStore> {
 
   init(
     _ search: ProductSearch<Store>, _ automaton: ProductAutomaton, _ conditions: FairnessConditions,
-    _ expansion: NumberedExpansion<Store>, pause: @escaping () -> Bool
+    _ expansion: NumberedExpansion<Store>, budget: Int, pause: @escaping () -> Bool
   ) throws(OutOfMemory) {
     self.search = search
     self.automaton = automaton
     self.conditions = conditions
     self.expansion = expansion
+    self.budget = budget
     self.pause = pause
     limit = expansion.store.numberLimit
     memory = try NodeOrder.array(nodes: (automaton.stateCount + 1) * limit)
@@ -249,24 +250,18 @@ final class LassoFinder<Store: NumberedStore> {
 
   /// A fair loop: from one mark that is missing to the nearest next, and back. Nil when there is no time left.
   private func greedyLoop(from start: Int) -> [Edge]? {
+    guard let component = component(of: start) else { return nil }
     // All that is ever enabled in the component has to be taken, unless it is disabled on the way.
     var whole = MarkSets.identity
-    var (nodes, index) = ([start], 0)
-    var known: Set<Int> = [start]
-    while index < nodes.count {
+    for node in component.sorted() {
       if mustGiveUp() { return nil }
-      let outgoing = expand(nodes[index])
-      whole = search.sets.union(whole, outgoing.set)
-      for edge in outgoing.edges where search.isFair(edge.target) && known.insert(edge.target).inserted {
-        nodes.append(edge.target)
-      }
-      index += 1
+      whole = search.sets.union(whole, expand(node).set)
     }
     var (loop, node, set) = ([Edge](), start, MarkSets.identity)
     while true {
       let lacking = search.sets.lacking(search.sets.union(set, expand(node).set), of: whole)
       if lacking == 0 && node == start { return loop }
-      let path = self.path(from: node) { edge in
+      let path = self.path(from: node, within: component) { edge in
         if lacking == 0 { return edge.target == start }
         let after = search.sets.union(search.sets.union(set, edge.set), expand(edge.target).set)
         return search.sets.lacking(after, of: whole) < lacking
@@ -280,14 +275,31 @@ final class LassoFinder<Store: NumberedStore> {
     }
   }
 
-  /// The shortest path from a node over edges between fair nodes, up to an edge that is sought. Nil when there is no time left.
-  private func path(from start: Int, to isSought: (Edge) -> Bool) -> [Edge]? {
+  /// The fair nodes that a node reaches and that reach it. Edges may also lead to other fair components, from which there is
+  /// no way back. Nil when there is no time left.
+  private func component(of start: Int) -> Set<Int>? {
+    var (predecessors, open) = ([start: [Int]()], [start])
+    while let node = open.popLast() {
+      if mustGiveUp() { return nil }
+      for edge in expand(node).edges where search.isFair(edge.target) {
+        if predecessors[edge.target] == nil { open.append(edge.target) }
+        predecessors[edge.target, default: []].append(node)
+      }
+    }
+    var component: Set<Int> = [start]
+    open = [start]
+    while let node = open.popLast() { open += (predecessors[node] ?? []).filter { component.insert($0).inserted } }
+    return component
+  }
+
+  /// The shortest path from a node within its component, up to an edge that is sought. Nil when there is no time left.
+  private func path(from start: Int, within component: Set<Int>, to isSought: (Edge) -> Bool) -> [Edge]? {
     var visits = [Visit(node: start)]
     var known: Set<Int> = [start]
     var index = 0
     while index < visits.count {
       if mustGiveUp() { return nil }
-      for edge in expand(visits[index].node).edges where search.isFair(edge.target) {
+      for edge in expand(visits[index].node).edges where component.contains(edge.target) {
         if isSought(edge) {
           return path(through: edge, from: index, in: visits)
         }

@@ -13,6 +13,8 @@ final class Liveness {
     var hasBeginning: Bool { ending.map { $0.stateCount < automaton.stateCount } ?? false }
     /// Of the whole system, but numbered for this property: which there are becomes known on the way.
     var conditions: FairnessConditions
+    /// As in `SearchThresholds`.
+    var loopPairs = 0
 
     /// Whether it pays to look for the end of a violation before the whole product is searched.
     ///
@@ -57,7 +59,8 @@ final class Liveness {
       }
       properties.append(
         Property(
-          index: index, automaton: automaton, ending: automaton.recurring, conditions: FairnessConditions(system)))
+          index: index, automaton: automaton, ending: automaton.recurring, conditions: FairnessConditions(system),
+          loopPairs: options.searchThresholds.loopPairs))
     }
     guard !properties.isEmpty else { return nil }
     self.properties = properties

@@ -67,7 +67,9 @@ struct LivenessCheck<Store: NumberedStore> {
       }
       if search.isViolated {
         outcome.isViolated = true
-        let finder = try LassoFinder(search, property.automaton, property.conditions, expansion) {
+        let finder = try LassoFinder(
+          search, property.automaton, property.conditions, expansion, budget: property.loopPairs
+        ) {
           pause(search.byteCount)
         }
         guard let lasso = finder.find(from: initial) else { return outcome }
