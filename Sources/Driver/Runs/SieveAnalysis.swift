@@ -1,4 +1,5 @@
 import DistCheckMessages
+import DistCheckSystem
 import Foundation
 
 /// When the sieve of a model is made.
@@ -20,9 +21,6 @@ package struct SieveAnalysis: Sendable {
   private let program: URL
   private let subject: Request.Subject
 
-  /// A shorter search has no use for a sieve.
-  private static let delay = Duration.milliseconds(500)
-
   package init(
     of model: ModelRunner.Model, _ values: [(name: String, value: String)], _ runner: ModelRunner
   ) async throws {
@@ -37,14 +35,20 @@ package struct SieveAnalysis: Sendable {
   }
 
   /// Runs a search, and has the sieve made unless the cache has it.
-  package func during<Result>(_ use: SieveUse, _ search: () async throws -> Result) async throws -> Result {
+  ///
+  /// - Parameter threads: Of the search; nil for one on each processor.
+  package func during<Result>(
+    _ use: SieveUse, threads: Int?, _ search: () async throws -> Result
+  ) async throws -> Result {
     guard !FileManager.default.fileExists(atPath: path) else { return try await search() }
     if use == .always {
       try await write()
       return try await search()
     }
+    // A short search has no use for a sieve, and is not to share its processors for nothing.
+    let delay = Duration.milliseconds(threads ?? .max < Machine.processors ? 500 : 3_000)
     // The search needs no sieve, so nothing that goes wrong there is an error.
-    async let _ = try? write(after: Self.delay)
+    async let _ = try? write(after: delay)
     return try await search()
   }
 

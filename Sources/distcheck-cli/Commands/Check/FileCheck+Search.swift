@@ -60,7 +60,8 @@ extension FileCheck {
         ).report
       }
     }
-    let found = if let analysis { try await analysis.during(use, search) } else { try await search() }
+    let found =
+      if let analysis { try await analysis.during(use, threads: request.threads, search) } else { try await search() }
     guard var report = found else { throw CommandError(.internalFault, "the compiled specification gave no report") }
     if let fault = report.fault {
       report.fault = await runner.locate(fault, in: program)
