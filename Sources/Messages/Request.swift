@@ -50,6 +50,8 @@ public struct Request: Codable, Sendable {
     case serve(Subject, path: String)
     /// Writes the sieve to a path, from a file with the LLVM IR of the specification.
     case sieve(Subject, code: String, path: String)
+    /// The same for the analysis that a reduced search needs.
+    case analyze(Subject, code: String, path: String)
   }
 
   public struct Proving: Codable, Sendable {
@@ -269,6 +271,10 @@ public struct Request: Codable, Sendable {
     public var usesSymmetry = false
     /// The file with the LLVM IR of the specification, if partial-order reduction is wanted.
     public var reductionCode: String?
+    /// Where the cache keeps the analysis for it. Without `reductionCode` the search is plain, but refuses what a reduced one does.
+    package var reductionFile: String?
+    /// Whether to take all steps of each state unless a trial has shown that some can wait.
+    package var reducesOnlyForGain: Bool?
     /// The file with the LLVM IR of the specification, if the conditions of guards and properties are to be measured.
     public var coverageCode: String?
     public var checksItself = false
@@ -384,7 +390,7 @@ extension Request.Task {
     case .check(let subject, _), .replay(let subject, _), .simulate(let subject, _), .compare(let subject, _),
       .verify(let subject, _), .write(let subject, _), .serve(let subject, _), .outcomes(let subject, _, _, _),
       .prove(let subject, _), .explain(let subject, _), .explore(let subject, _),
-      .draw(let subject, _), .summarize(let subject, _), .sieve(let subject, _, _):
+      .draw(let subject, _), .summarize(let subject, _), .sieve(let subject, _, _), .analyze(let subject, _, _):
       subject
     }
   }

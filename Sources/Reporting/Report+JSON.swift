@@ -30,6 +30,8 @@ extension Report {
       "sievedStates": .integer(sievedStates),
       "strategy": .string(strategy.rawValue),
       "reductions": .array(reductions.map { .string($0) }), "unvalidated": .array(unvalidatedParts.map { .string($0) }),
+      "deadFields": .array(deadFields.map { .string($0) }),
+      "reductionNotes": .array(reductionNotes.map { .string($0) }),
       "lossy": loss?.json ?? .null,
       "ghosts": .array(ghosts.map { .object(["name": .string($0.name), "stored": .boolean($0.isStored)]) }),
       "view": JSON(view), "from": JSON(start), "size": size?.json ?? .null,
@@ -86,6 +88,8 @@ extension Report {
     sievedStates = json["sievedStates"].integer ?? 0
     reductions = json["reductions"].array.compactMap(\.string)
     unvalidatedParts = json["unvalidated"].array.compactMap(\.string)
+    deadFields = json["deadFields"].array.compactMap(\.string)
+    reductionNotes = json["reductionNotes"].array.compactMap(\.string)
     loss = Loss(json["lossy"])
     ghosts = json["ghosts"].array.map {
       GhostField(name: $0["name"].string ?? "", isStored: $0["stored"].boolean ?? true)

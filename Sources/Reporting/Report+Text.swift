@@ -104,7 +104,7 @@ extension Report {
     if let steps = scenario?.steps { return "a scenario, \(grouped(steps)) \(steps == 1 ? "step" : "steps") taken" }
     var parts = [
       "\(grouped(distinctStates)) \(reductions.contains("symmetry") ? "orbits" : "distinct")"
-        + (reductions.contains("partial-order") ? " in a reduced search" : ""),
+        + (reductions.contains { $0 != "symmetry" } ? " in a reduced search" : ""),
       "\(grouped(generatedStates)) generated", "depth \(depth)",
       formatted(seconds: seconds + (markov?.seconds ?? 0)), formatted(bytes: peakMemory),
     ]
@@ -151,6 +151,8 @@ extension Report {
           style.dim("some branches were not compared with their formulas, for lack of an answer from Z3: \(parts)"))
       }
     }
+    if !deadFields.isEmpty { remarks.append(style.dim("reset where they are dead: \(deadFields.joined(separator: ", "))")) }
+    remarks += reductionNotes.map { style.dim("--reduce: \($0)") }
     if let loss { remarks += loss.remarks.map { style.dim($0) } }
     if isComplete && !sums.isEmpty {
       remarks.append(style.dim("evaluated twice, in an optimized and in an unoptimized build, without a difference"))

@@ -35,10 +35,14 @@ public struct Report: Equatable, Sendable {
   public var contention: Contention?
   /// Explored states for which a sieve chose the instances to run.
   public var sievedStates = 0
-  /// The reductions that were applied: `symmetry`, `partial-order`.
+  /// The reductions that were applied: `symmetry`, `partial-order`, `dead-fields`.
   public var reductions: [String]
   /// In a reduced search, the parts that have a branch whose formula was not compared with the compiled code.
   public var unvalidatedParts: [String] = []
+  /// The fields that were reset where they were dead.
+  package var deadFields: [String] = []
+  /// What `--reduce` has given up, or why it has left out nothing.
+  package var reductionNotes: [String] = []
   public var loss: Loss?
   /// The checksums of the self-check. Only the command uses them.
   public var sums: [[String]]
@@ -240,6 +244,8 @@ extension Report {
     threads = result.threads
     sums = result.sums.map { $0.map { String($0, radix: 36) } }
     reductions = (result.isSymmetric ? ["symmetry"] : []) + (result.isReduced ? ["partial-order"] : [])
+    if !result.deadFields.isEmpty { reductions.append("dead-fields") }
+    deadFields = result.deadFields
     loss = result.loss
     properties = result.properties.map {
       Property(

@@ -2,7 +2,7 @@ import DistCheckCore
 import DistCheckRuntime
 import DistCheckStateSpace
 
-// Searches among smaller states: without what is erased (`Erasure`), and by the representatives of a view.
+// Searches among smaller states: without what is erased (`Erasure`) or dead, and by the representatives of a view.
 extension Checker {
   /// What a checkpoint's note about the erasure begins with.
   private static let erasureNote = "erasure="
@@ -27,7 +27,7 @@ extension Checker {
   func abstractly<Failure>(
     _ search: (Checker, _ isFirst: Bool) throws(Failure) -> CheckResult
   ) throws(Failure) -> CheckResult {
-    guard system.erasure != nil || view != nil else { return try search(self, true) }
+    guard system.erasure != nil || view != nil || !system.deadFields.isEmpty else { return try search(self, true) }
     if let relation = system.relation {
       if let accesses = relation.accesses {
         system.erasure?.keep(accesses)
@@ -44,7 +44,7 @@ extension Checker {
     while true {
       let erased = system.erasure?.erasing(system) ?? system
       var checker = self
-      let viewed = view?.applied(to: erased) ?? erased
+      let viewed = view?.applied(to: erased) ?? erased.resettingDeadFields
       checker.system = options.checksLiveness ? forLassos(viewed, erased) : viewed
       checker.bounds.timeout = bounds.timeout.map { max(.milliseconds(1), $0 - (.now - start)) }
       if let knowledge = system.erasure?.knowledge {
@@ -54,6 +54,9 @@ extension Checker {
       isFirst = false
       if show(&result, of: viewed, erased) {
         (result.ghosts, result.view) = (system.erasure?.ghosts ?? [], view?.name)
+        for field in system.deadFields where !result.deadFields.contains(field.name) {
+          result.deadFields.append(field.name)
+        }
         return result
       }
     }

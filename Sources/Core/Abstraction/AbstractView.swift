@@ -14,21 +14,8 @@ package struct AbstractView {
 
   /// The system whose states are the representatives.
   package func applied(to system: TransitionSystem) -> TransitionSystem {
-    var viewed = system
+    var viewed = system.changingSuccessors(represent)
     viewed.initialStates = system.initialStates.map { representative(of: $0, system) }
-    let represent = represent
-    for (index, action) in system.actions.enumerated() {
-      let expand = action.expand
-      viewed.actions[index].expand = { state, buffer, first, limit in
-        var successor = buffer.pointee.next
-        let next = expand(state, buffer, first, limit)
-        while successor < buffer.pointee.next {
-          represent(successor)
-          successor += buffer.pointee.stride
-        }
-        return next
-      }
-    }
     viewed.properties = system.properties.map {
       $0.judgingSteps(of: system.actions.map(\.expand), system.packing, normalizedBy: represent)
     }

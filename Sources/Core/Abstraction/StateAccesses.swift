@@ -1,7 +1,7 @@
 /// Which bytes of a state the parts of a specification can depend on, in any state. All are offsets.
-package struct StateAccesses: Sendable {
+package struct StateAccesses: Codable, Sendable {
   /// One instance of an action.
-  package struct Step: Sendable {
+  package struct Step: Codable, Sendable {
     package var action: Int
     package var ordinal: Int
     package var read: Set<Int>

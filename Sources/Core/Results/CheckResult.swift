@@ -108,6 +108,8 @@ public struct CheckResult {
   public var isSymmetric: Bool
   /// Whether the search left out steps that can wait (`--reduce`).
   public var isReduced: Bool
+  /// The fields that the search has reset where they were dead.
+  package var deadFields: [String] = []
   public var verdict: Verdict
   /// Whether every reachable state (within the state constraint) was explored; never known after a lossy search.
   public var isComplete: Bool

@@ -14,6 +14,8 @@ public struct StepRelation: Sendable {
       if all { for step in 0..<count { insert(step) } }
     }
 
+    init(words: [UInt64]) { self.words = words }
+
     public mutating func insert(_ step: Int) { words[step / 64] |= 1 << UInt64(step % 64) }
     public func contains(_ step: Int) -> Bool { words[step / 64] >> UInt64(step % 64) & 1 == 1 }
     public mutating func formUnion(_ other: Steps) { for index in words.indices { words[index] |= other.words[index] } }

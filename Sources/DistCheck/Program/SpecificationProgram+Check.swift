@@ -8,7 +8,7 @@ import DistCheckSearch
 extension Program {
   /// Searches a model, as the request says.
   func check(
-    _ model: Model, _ system: TransitionSystem, _ request: Request.Check, isChanged: Bool
+    _ model: Model, _ system: TransitionSystem, _ request: Request.Check, isChanged: Bool, reductionNotes: [String]
   ) throws(Event.Failure) {
     if let schedules = request.schedules { return show(schedules, of: model, system, request) }
     let markovFile = system.quantities.isEmpty ? nil : request.markovFile
@@ -87,6 +87,7 @@ extension Program {
       abridgesTraces: request.abridgesTraces ?? false)
     report.markov = markov
     for index in report.quantities.indices where markov != nil { report.quantities[index].notes = system.rateNotes }
+    report.reductionNotes = reductionNotes
     report.unvalidatedParts = system.relation?.unvalidatedParts ?? []
     if let code = request.coverageCode, !system.hasChance, isOver, result.fault == nil, result.verdict != .violated {
       report.conditions = conditionCoverage(system, code: code)

@@ -2,35 +2,75 @@ import CDistCheckEngine
 import DistCheckCore
 import DistCheckLanguage
 import DistCheckMessages
+import DistCheckProofs
 import DistCheckReporting
+import DistCheckSearch
 import DistCheckSymbolic
 
 extension Program {
-  /// The system with what a reduced search has to know of its steps.
+  /// The system with what a reduced search has to know of it, and what the report is to say of that.
   func reduced(
     _ system: TransitionSystem, _ model: Model, of entry: SpecificationProgram.Entry, _ request: Request.Check
-  ) throws(Event.Failure) -> TransitionSystem {
-    guard let path = request.reductionCode else { return system }
+  ) throws(Event.Failure) -> (TransitionSystem, notes: [String]) {
+    guard request.reductionCode != nil || request.reductionFile != nil else { return (system, []) }
     try refuseChance(in: system, for: "--reduce")
     if !request.leavesTemporalOut, let property = system.properties.first(where: { $0.isTemporal }) {
       throw refusal("\"\(property.name)\" speaks of whole behaviours; leave such properties out with --safety")
     }
-    guard let program = ProgramCode(path: path, specification: self.request.path) else {
+    guard let code = request.reductionCode else { return (system, []) }
+    let isTried = request.reducesOnlyForGain ?? false
+    let whole = try lower(model.faults(.unlimited), of: entry)
+    let stored = request.reductionFile.flatMap { StoredReduction(contentsOf: $0, for: whole) }
+    let analysis =
+      if let stored, stored.summary.isFinal || isTried { stored } else {
+        try analyzeForReduction(
+          model, of: entry, code: code, keepingIn: request.reductionFile,
+          timeoutMilliseconds: request.timeoutMilliseconds)
+      }
+    var (result, notes) = (system, analysis.summary.shortfalls)
+    if analysis.summary.leavesOutSteps || !isTried {
+      result.relation = system.faultLimits == nil ? analysis.relation : analysis.relation.sharingBudget(of: system)
+    }
+    // Where one instance of a field is given up and another is not, equal orbits would get different successors.
+    if !system.isSymmetric {
+      result.deadFields = analysis.deadFields
+    } else if !analysis.deadFields.isEmpty {
+      notes.insert(ReductionSummary.symmetryNote, at: 0)
+    }
+    return (result, notes)
+  }
+
+  /// - Parameter path: A file of the cache.
+  func analyzeForReduction(
+    _ model: Model, of entry: SpecificationProgram.Entry, code: String, keepingIn path: String?,
+    timeoutMilliseconds: Int?
+  ) throws(Event.Failure) -> StoredReduction {
+    // A budget for faults lies around the actions. Those that take from it exclude each other.
+    let system = try lower(model.faults(.unlimited), of: entry)
+    try refuseChance(in: system, for: "--reduce")
+    let reduction = try reduction(of: system, code: code, timeoutMilliseconds: timeoutMilliseconds)
+    let summary = ReductionSummary(
+      leavesOutSteps: reduction.relation.pays(in: system), resetsFields: !reduction.deadFields.isEmpty,
+      shortfalls: reduction.shortfalls, isFinal: reduction.hasSolver)
+    let stored = StoredReduction(summary: summary, relation: reduction.relation, deadFields: reduction.deadFields)
+    // A search does without the cache.
+    if let path, !ce_interrupted() { try? stored.write(to: path, for: try lower(model.faults(.unlimited), of: entry)) }
+    return stored
+  }
+
+  private func reduction(
+    of system: TransitionSystem, code: String, timeoutMilliseconds: Int?
+  ) throws(Event.Failure) -> Reduction {
+    guard let program = ProgramCode(path: code, specification: request.path) else {
       throw refusal("needs a compiled specification that can read its own file")
     }
     if let problem = SolverLibrary.problem { throw Event.Failure(status: .internalFault, message: problem) }
-    let start = ContinuousClock.now
-    let deadline = request.timeoutMilliseconds.map { start + .milliseconds($0) }
-    channel.beginSearch(timeoutMilliseconds: request.timeoutMilliseconds)
-    // A budget for faults lies around the actions. Those that take from it exclude each other.
-    let plain = system.faultLimits == nil ? system : try lower(model.faults(.unlimited), of: entry)
+    let deadline = timeoutMilliseconds.map { ContinuousClock.now + .milliseconds($0) }
+    channel.beginSearch(timeoutMilliseconds: timeoutMilliseconds)
     do throws(StepAnalysis.Obstacle) {
-      let relation = try StepAnalysis.relation(of: plain, program) {
+      return try Reduction(of: system, program) {
         ce_interrupted() || deadline.map { ContinuousClock.now > $0 } ?? false
       }
-      var result = system
-      result.relation = system.faultLimits == nil ? relation : relation.sharingBudget(of: system)
-      return result
     } catch {
       switch error {
       case .untranslatable(let part, let reason, let line):
@@ -55,6 +95,19 @@ extension PropertyTable {
 }
 
 extension StepRelation {
+  /// Whether a search with it has a tenth fewer states in its first levels, or may pass by a container that is full.
+  fileprivate func pays(in system: TransitionSystem) -> Bool {
+    func search(_ relation: StepRelation?, _ bounds: Bounds) -> CheckResult {
+      var tried = system
+      (tried.relation, tried.properties, tried.mayStop, tried.isSymmetric) = (relation, [], { _ in true }, false)
+      return Checker(tried, bounds: bounds, options: SearchOptions(threads: 1)).check()
+    }
+    let first = search(nil, Bounds(maxStates: 50_000))
+    if let fault = first.fault { return fault.fault.isForLackOfRoom }
+    let bounds = Bounds(maxDepth: first.isComplete ? nil : max(2, first.depth - 1), maxStates: 1_000_000)
+    return search(self, bounds).distinctStates * 10 <= search(nil, bounds).distinctStates * 9
+  }
+
   /// The same where faults have a budget: each can be the last that there may be.
   fileprivate func sharingBudget(of system: TransitionSystem) -> StepRelation {
     var result = self

@@ -80,7 +80,8 @@ struct Program {
       try validateExpectation(of: model, subject, system)
       if let script = model.script, subject.start == nil { return follow(script, model, system) }
       let chosen = options.usesSymmetry ? try symmetric(system, model, of: entry) : system
-      try check(model, try reduced(chosen, model, of: entry, options), options, isChanged: subject.isChanged)
+      let (searched, notes) = try reduced(chosen, model, of: entry, options)
+      try check(model, searched, options, isChanged: subject.isChanged, reductionNotes: notes)
     case .replay(let subject, let token):
       let (entry, model) = try find(subject, in: all)
       // The model may be one to which the start does not belong.
@@ -124,6 +125,9 @@ struct Program {
     case .sieve(let subject, let code, let path):
       let (entry, model) = try find(subject, in: all)
       try writeSieve(of: try lower(model.faults(.unlimited), of: entry), code: code, to: path)
+    case .analyze(let subject, let code, let path):
+      let (entry, model) = try find(subject, in: all)
+      _ = try analyzeForReduction(model, of: entry, code: code, keepingIn: path, timeoutMilliseconds: nil)
     case .compare(let subject, let wanted):
       let (entry, model) = try find(subject, in: all)
       compare(try lower(model, of: entry), wanted)

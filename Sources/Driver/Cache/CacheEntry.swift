@@ -12,6 +12,7 @@ struct CacheEntry {
 
   static let notePrefix = "compared-"
   static let sievePrefix = "sieve-"
+  static let reductionPrefix = "reduction-"
   private static let magic = "distcheck entry 1"
 
   private var program: URL { folder.appending(path: "program") }
@@ -160,7 +161,7 @@ struct CacheEntry {
     if unlink(program.path) != 0 { rmdir(program.path) }
     let names = (try? FileManager.default.contentsOfDirectory(atPath: folder.path)) ?? []
     for name in names
-    where name == Self.modelsName || [Self.notePrefix, Self.sievePrefix].contains(where: name.hasPrefix) {
+    where name == Self.modelsName || [Self.notePrefix, Self.sievePrefix, Self.reductionPrefix].contains(where: name.hasPrefix) {
       unlink(folder.appending(path: name).path)
     }
     rmdir(folder.path)

@@ -17,7 +17,7 @@ public struct StepAnalysis {
   }
 
   private let system: TransitionSystem
-  private let translation: Translation
+  let translation: Translation
   private var formulas: SystemFormulas { translation.formulas }
   private let isStopped: () -> Bool
   private var finder: UseFinder
@@ -31,6 +31,8 @@ public struct StepAnalysis {
   private lazy var queries = StepQueries(formulas, isStopped: isStopped)
   /// By the term of a condition, its number; nil for those that are no table.
   private var known: [Term: Int?] = [:]
+  /// How often there were too many states to try, and no solver could be asked.
+  private var undecided = 0
 
   /// - Parameters:
   ///   - system: Without a budget for faults.
@@ -39,28 +41,50 @@ public struct StepAnalysis {
     of system: TransitionSystem, _ program: ProgramCode, isStopped: @escaping () -> Bool
   ) throws(Obstacle) -> StepRelation {
     var analysis = StepAnalysis(system, program, isStopped)
-    let unvalidated = try analysis.validate()
-    try analysis.findUses()
-    analysis.relation.unvalidatedParts = unvalidated
-    let count = min(5_000, 500 + 200_000 / max(1, analysis.steps.count))
+    return try analysis.findRelation()
+  }
+
+  mutating func findRelation() throws(Obstacle) -> StepRelation {
+    let unvalidated = try validate()
+    try findUses()
+    relation.unvalidatedParts = unvalidated
+    let count = min(5_000, 500 + 200_000 / max(1, steps.count))
     let reached = NativeCode(system).reachedStates(atMost: count, isStopped: isStopped)
-    analysis.sample = stride(from: 0, to: reached.count, by: max(1, reached.count / 500)).map { reached[$0] }
-    try analysis.compare()
-    for (number, property) in system.properties.enumerated() { analysis.add(property, number) }
-    analysis.addConstraint()
-    for predicate in analysis.translation.predicates { analysis.observe(analysis.bits(of: predicate.part)) }
-    analysis.relation.accesses = analysis.accesses
-    let steps = analysis.steps.indices.map { analysis.steps[$0].isGroup ? nil : analysis.step($0) }
-    let flaw = analysis.probe.flaw(of: analysis.relation, steps, in: analysis.sample, isStopped: isStopped)
+    sample = stride(from: 0, to: reached.count, by: max(1, reached.count / 500)).map { reached[$0] }
+    try compare()
+    for (number, property) in system.properties.enumerated() { add(property, number) }
+    addConstraint()
+    for predicate in translation.predicates { observe(bits(of: predicate.part)) }
+    relation.accesses = accesses
+    let instances = steps.indices.map { steps[$0].isGroup ? nil : step($0) }
+    let flaw = probe.flaw(of: relation, instances, in: sample, isStopped: isStopped)
     if isStopped() { throw .stopped }
     if let flaw { throw .disagreement(flaw) }
-    return analysis.relation
+    return relation
+  }
+
+  /// What was given up, each as a sentence for the report.
+  var shortfalls: [String] {
+    mutating get {
+      var sentences: [String] = []
+      let groups = steps.filter(\.isGroup).map { system.actions[$0.action].name }
+      if !groups.isEmpty {
+        sentences.append("all instances of each of these actions count as one step: \(groups.joined(separator: ", "))")
+      }
+      if probe.hasGivenUpValues { sentences.append("it took too long to find out which values occur together") }
+      let open = undecided + (queries?.unanswered ?? 0)
+      if open > 0 {
+        let reason = queries.map { $0.obstacle ?? "they have no formula" } ?? "Z3 is not installed"
+        sentences.append("\(open) \(open == 1 ? "question" : "questions") on how steps depend on each other stayed open: \(reason)")
+      }
+      return sentences
+    }
   }
 
   /// How many steps there can be.
   static let mostSteps = 2_000
 
-  private init(_ system: TransitionSystem, _ program: ProgramCode, _ isStopped: @escaping () -> Bool) {
+  init(_ system: TransitionSystem, _ program: ProgramCode, _ isStopped: @escaping () -> Bool) {
     (self.system, self.isStopped) = (system, isStopped)
     translation = Translation(system, program, mostInstances: Self.mostSteps, isStopped: isStopped)
     finder = UseFinder(translation.formulas)
@@ -156,6 +180,7 @@ public struct StepAnalysis {
         step(first), step(second), offsets(of: [one.reads, one.writes, other.reads, other.writes]),
         known: probe.relation(step(first), step(second), in: sample))
     }
+    if isTried && found == nil { undecided += 1 }
     if found?.conflicts ?? true {
       relation.conflicts[first].insert(second)
       relation.conflicts[second].insert(first)
@@ -186,6 +211,7 @@ public struct StepAnalysis {
     if found == nil, !uses.isGroup, let predicate {
       found = queries?.effect(step(number), on: (predicate, holds), offsets(of: [uses.reads, uses.writes, bits]))
     }
+    if found == nil && !uses.isGroup { undecided += 1 }
     return found ?? StepProbe.Effect(makesTrue: true, makesFalse: true)
   }
 

@@ -17,6 +17,8 @@ final class StepProbe {
   private var images: [ImageKey: [StateParts.Image]?] = [:]
   /// How many states may still be tried.
   private var budget: Int
+  /// Whether nothing is known of which values occur together.
+  private(set) var hasGivenUpValues = false
 
   private struct ImageKey: Hashable {
     var part: Int
@@ -160,6 +162,7 @@ final class StepProbe {
       for index in transfers.indices where add(&transfers[index], &effort) { isChanging = true }
       if effort > Self.mostEffort {
         for atom in values.atoms.indices where values.atoms[atom].isTracked { values.forget(atom) }
+        hasGivenUpValues = true
         return
       }
     }

@@ -12,8 +12,12 @@ final class StepQueries {
   private var claims: [Int: (Term, Term)?] = [:]
   private var answers: [TermShape: Bool] = [:]
   /// How many queries may still be asked, and how many may still remain without an answer.
-  private var (budget, patience) = (100, 3)
-  private var isExhausted: Bool { budget == 0 || patience == 0 || isStopped() }
+  private var (budget, patience) = (StepQueries.mostQueries, 3)
+  private var isExhausted: Bool { budget < 0 || patience <= 0 || isStopped() }
+  /// How many were taken to be possible for lack of an answer, and the first reason.
+  private(set) var unanswered = 0
+  private(set) var obstacle: String?
+  private static let mostQueries = 1_000
   /// The size of a query that a solver has answered in its time, many times over.
   private static let largestShape = 1 << 15
 
@@ -118,17 +122,25 @@ final class StepQueries {
   /// True also where there is no answer.
   private func canBe(_ term: Term) -> Bool {
     if let value = formulas.terms.value(term) { return value == 1 }
-    if isExhausted { return true }
     guard let shape = TermShape(term, formulas.terms, atMost: Self.largestShape) else {
       patience -= 1
-      return true
+      return giveUp("their formulas are too large")
     }
     if let known = answers[shape] { return known }
     budget -= 1
-    let answer = ask(term)
-    if answer == nil { patience -= 1 }
-    answers[shape] = answer ?? true
-    return answer ?? true
+    if isExhausted { return giveUp("Z3 is asked \(Self.mostQueries) times at most") }
+    guard let answer = ask(term) else {
+      patience -= 1
+      return giveUp("Z3 has not answered in time")
+    }
+    answers[shape] = answer
+    return answer
+  }
+
+  private func giveUp(_ reason: String) -> Bool {
+    unanswered += 1
+    obstacle = obstacle ?? reason
+    return true
   }
 
   private func ask(_ term: Term) -> Bool? {

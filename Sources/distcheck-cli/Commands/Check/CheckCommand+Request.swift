@@ -11,7 +11,7 @@ extension CheckCommand {
 
   /// Only a plain breadth-first search uses a sieve.
   var sieveUse: SieveUse {
-    selfCheck || reduce || strategy ?? "breadth-first" != "breadth-first" ? .never : sieve ?? .auto
+    selfCheck || strategy ?? "breadth-first" != "breadth-first" ? .never : sieve ?? .auto
   }
 
   /// The models that are to be checked.

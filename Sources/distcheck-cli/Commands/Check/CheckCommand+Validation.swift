@@ -76,6 +76,7 @@ extension CheckCommand {
     try refuse(
       "--reduce", reduce, with: [("--spill", spill != nil), ("--checkpoint", checkpoint != nil)],
       because: "all states have to be in memory")
+    if analyzeFirst && !reduce { throw ValidationError("--analyze-first needs --reduce") }
     try refuse("--reduce", reduce, with: [("--explain", explain)], because: "it checks no temporal properties")
     try refuse("--reduce", reduce, with: [("--self-check", selfCheck)], because: "that compares whole searches")
     try refuse("--reduce", reduce, with: [("--fewest-faults", fewestFaults != nil)], because: "it leaves faults out")

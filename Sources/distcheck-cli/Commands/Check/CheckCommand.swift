@@ -55,9 +55,12 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited {
 
   @Flag(
     help:
-      "Partial-order reduction: explore steps that do not affect each other in one order only. Fewer states, the same verdict."
+      "Explore steps that do not affect each other in one order only, and reset fields that are dead. Fewer states, the same verdict."
   )
   var reduce = false
+
+  @Flag(help: "With --reduce: wait for the analysis of the specification, instead of searching all states meanwhile.")
+  var analyzeFirst = false
 
   @Option(
     help: ArgumentHelp(

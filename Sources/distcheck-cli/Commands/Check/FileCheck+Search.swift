@@ -46,22 +46,9 @@ extension FileCheck {
     _ model: ModelRunner.Model, _ values: [(name: String, value: String)], _ program: URL, _ subject: Request.Subject
   ) async throws -> Report {
     var request = options.request(model, of: file)
-    if options.reduce || options.coverage.isSet {
-      let code = try await runner.configure(model, values, .ir).program.path
-      (request.reductionCode, request.coverageCode) = (options.reduce ? code : nil, options.coverage.isSet ? code : nil)
-    }
-    let use = runner.kind == .optimized ? options.sieveUse : .never
-    let analysis = use == .never ? nil : try await SieveAnalysis(of: model, values, runner)
-    (request.sieveFile, request.sievesAlways) = (analysis?.path, use == .always)
-    func search() async throws -> Report? {
-      try await options.solver.report(on: request) { request in
-        try await runner.ask(
-          program, .check(subject, request), about: model, deadline: options.timeout.deadline, progress: Self.progress()
-        ).report
-      }
-    }
-    let found =
-      if let analysis { try await analysis.during(use, threads: request.threads, search) } else { try await search() }
+    if options.coverage.isSet { request.coverageCode = try await runner.configure(model, values, .ir).program.path }
+    let search = ModelSearch(model: model, values: values, program: program, subject: subject, runner: runner, solver: options.solver, deadline: options.timeout.deadline)
+    let found = try await options.reduce ? search.reduced(request, options.sieveUse, waits: options.analyzeFirst) : search.run(request, options.sieveUse)
     guard var report = found else { throw CommandError(.internalFault, "the compiled specification gave no report") }
     if let fault = report.fault {
       report.fault = await runner.locate(fault, in: program)
@@ -77,19 +64,6 @@ extension FileCheck {
     }
     for name in options.witness where !report.properties.contains(where: { $0.name == name && $0.kind == .sometimes }) {
       throw CommandError(.usage, "--witness: \(model.name) has no Sometimes property \"\(name)\"")
-    }
-  }
-
-  private static func progress() -> (Event) -> String {
-    let rate = Rate()
-    return { event in
-      guard case .searched(let progress) = event else { return "" }
-      return [
-        "\(grouped(progress.distinctStates)) states",
-        "\(grouped(rate.note(progress.distinctStates, at: progress.seconds)))/s", "depth \(progress.depth)",
-        "\(grouped(progress.queued)) queued", formatted(bytes: progress.memory), formatted(seconds: progress.seconds),
-      ].joined(separator: ", ") + (progress.property.map { ", checking \"\($0)\"" } ?? "")
-        + (progress.activity.map { ", \($0)" } ?? "")
     }
   }
 }

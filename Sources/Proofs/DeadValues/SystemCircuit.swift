@@ -1,0 +1,143 @@
+import DistCheckCore
+
+/// The steps and predicates of a specification as one circuit. Its inputs are the bits of the variables of a state.
+struct SystemCircuit {
+  typealias Literal = Circuit.Literal
+
+  struct Step {
+    var isEnabled: Literal
+    var fails: Literal
+    /// By offset, the bytes that it can change.
+    var successor: [Int: BitBlaster.Bits]
+  }
+
+  let circuit: Circuit
+  /// The bytes of the state.
+  private(set) var source: [BitBlaster.Bits] = []
+  private(set) var steps: [Step] = []
+  /// Whatever a property, the state constraint or `mayStop` says of a state, and whether it fails.
+  private(set) var observations: [Literal] = []
+  /// By number of a variable.
+  private(set) var inputs: [Int: [Int32]] = [:]
+  /// The inputs that a search can read from a state, each with the number of its bit there.
+  private(set) var places: [Int32: Int] = [:]
+
+  private static let mostGates = 3_000_000
+
+  /// - Parameter translation: One without gaps.
+  init(_ translation: Translation, isStopped: () -> Bool) throws(Untranslatable) {
+    let (formulas, terms, system) = (translation.formulas, translation.terms, translation.system)
+    var observed = translation.predicates.flatMap { [$0.term, terms.any($0.failures.map(\.condition))] }
+    // A step property reads a state as the one before a step, and as the one after it.
+    let other = StateVariables(system.layout, named: "other", like: system.initialStates[0], terms)
+    for case .step(let holds) in system.properties.map(\.predicate) {
+      for (before, after) in [(formulas.state, other), (other, formulas.state)] {
+        observed.append(try formulas.holds(holds, from: before.bytes, to: after.bytes))
+        observed.append(terms.any((formulas.executor.failures + formulas.executor.strays).map(\.condition)))
+      }
+    }
+    let variables = Array(formulas.state.variables) + other.variables
+    circuit = Circuit(inputCount: variables.reduce(0) { $0 + Self.bits(of: $1, terms).count })
+    var blaster = BitBlaster(terms, circuit)
+    define(variables, formulas, &blaster)
+
+    let masks = StateWires.masks(system.layout)
+    func byte(_ term: Term, at offset: Int) throws(Untranslatable) -> BitBlaster.Bits {
+      try blaster.bits(of: term, mostGates: Self.mostGates).enumerated().map { masks[offset] >> $0 & 1 == 1 ? $1 : .off }
+    }
+    func literal(_ term: Term) throws(Untranslatable) -> Literal {
+      try blaster.bits(of: term, mostGates: Self.mostGates)[0]
+    }
+    for (offset, term) in formulas.state.bytes.enumerated() { source.append(try byte(term, at: offset)) }
+    observations = try observed.map(literal)
+    for step in translation.instances.map(\.step) {
+      if isStopped() { throw Untranslatable(Reason.tooLarge, kind: .limit) }
+      var successor: [Int: BitBlaster.Bits] = [:]
+      for (offset, term) in step.successor.enumerated() where masks[offset] != 0 && step.isEnabled != terms.isFalse {
+        let bits = try byte(term, at: offset)
+        if bits != source[offset] { successor[offset] = bits }
+      }
+      let fails = terms.any((step.failures + step.strays).map(\.condition))
+      steps.append(Step(isEnabled: try literal(step.isEnabled), fails: try literal(fails), successor: successor))
+    }
+  }
+
+  /// The bits of a variable that can be set, the highest first.
+  private static func bits(of variable: Int, _ terms: Terms) -> [Int] {
+    let possible = terms.facts(of: terms.variables[variable].term).bits
+    return (0..<64).reversed().filter { possible >> UInt64($0) & 1 == 1 }
+  }
+
+  /// Numbers the inputs. Messages and other values with cases come first: they choose what else is read.
+  private mutating func define(_ variables: [Int], _ formulas: SystemFormulas, _ blaster: inout BitBlaster) {
+    let terms = formulas.terms
+    var offsets: [Int: [Int: Int]] = [:]
+    for (offset, byte) in formulas.state.bytes.enumerated() {
+      let node = terms.node(byte)
+      let (whole, first) = node.operation == .extract ? (terms.node(node.a), Int(node.value)) : (node, 0)
+      if whole.operation == .variable { offsets[Int(whole.value), default: [:]][first / 8] = offset }
+    }
+    var next: Int32 = 0
+    for variable in variables.filter({ offsets[$0] == nil }) + variables.filter({ offsets[$0] != nil }) {
+      let term = terms.variables[variable].term
+      var bits = BitBlaster.constant(0, terms.width(term))
+      for bit in Self.bits(of: variable, terms) {
+        bits[bit] = circuit.input(Int(next))
+        inputs[variable, default: []].append(next)
+        places[next] = offsets[variable]?[bit / 8].map { 8 * $0 + bit % 8 }
+        next += 1
+      }
+      // The terms say nothing of other values, so these stand for 0.
+      let isOutOfRange = blaster.less(BitBlaster.constant(terms.facts(of: term).high, bits.count), bits)
+      blaster.define(term, as: bits.map { circuit.and($0, !isOutOfRange) })
+    }
+  }
+}
+
+extension SystemCircuit {
+  typealias Diagram = DecisionDiagrams.Diagram
+
+  /// The states from which steps can lead to some others. Only the inputs that decide on those are looked at.
+  ///
+  /// - Parameters:
+  ///   - goal: Of inputs with a place, and of inputs that no step changes.
+  ///   - isTaken: By step, where it counts.
+  /// - Returns: All states if it is given up.
+  func closure(of goal: Diagram, by isTaken: [Diagram], _ bounds: GateBounds, givesUp: () -> Bool) -> Diagram {
+    let diagrams = bounds.diagrams
+    let support = diagrams.support(of: goal)
+    let control = diagrams.variables(support)
+    var (reached, before) = (goal, DecisionDiagrams.never)
+    while reached != before {
+      before = reached
+      for (step, isTaken) in zip(steps, isTaken) where isTaken != DecisionDiagrams.never {
+        func next(_ input: Int32) -> Literal? { places[input].flatMap { step.successor[$0 / 8]?[$0 % 8] } }
+        guard support.contains(where: { next($0) != nil }) else { continue }
+        var images: [Diagram: Diagram] = [:]
+        for part in diagrams.parts(of: reached) {
+          let node = diagrams[part]
+          images[part] = bounds.select(
+            next(node.variable) ?? circuit.input(Int(node.variable)), images[node.high] ?? node.high,
+            images[node.low] ?? node.low, effort: .result)
+          if givesUp() { return DecisionDiagrams.always }
+        }
+        let sources = bounds.both(isTaken, images[reached] ?? reached, effort: .result)
+        reached = bounds.either(reached, bounds.projection(of: sources, onto: control), effort: .result)
+      }
+    }
+    return reached
+  }
+
+  /// A diagram of inputs with a place, for a search.
+  func condition(_ root: Diagram, _ diagrams: DecisionDiagrams) -> BitCondition {
+    var numbers: [Diagram: Int32] = [DecisionDiagrams.never: 0, DecisionDiagrams.always: 1]
+    var tests: [BitCondition.Test] = []
+    for part in diagrams.parts(of: root) {
+      let node = diagrams[part]
+      tests.append(
+        BitCondition.Test(bit: Int32(places[node.variable]!), low: numbers[node.low]!, high: numbers[node.high]!))
+      numbers[part] = Int32(numbers.count)
+    }
+    return BitCondition(tests: tests, first: numbers[root]!)
+  }
+}
