@@ -31,6 +31,7 @@ extension Report {
       "strategy": .string(strategy.rawValue),
       "reductions": .array(reductions.map { .string($0) }), "unvalidated": .array(unvalidatedParts.map { .string($0) }),
       "deadFields": .array(deadFields.map { .string($0) }),
+      "deadMessages": .array(deadMessages.map { .string($0) }),
       "reductionNotes": .array(reductionNotes.map { .string($0) }),
       "lossy": loss?.json ?? .null,
       "ghosts": .array(ghosts.map { .object(["name": .string($0.name), "stored": .boolean($0.isStored)]) }),
@@ -89,6 +90,7 @@ extension Report {
     reductions = json["reductions"].array.compactMap(\.string)
     unvalidatedParts = json["unvalidated"].array.compactMap(\.string)
     deadFields = json["deadFields"].array.compactMap(\.string)
+    deadMessages = json["deadMessages"].array.compactMap(\.string)
     reductionNotes = json["reductionNotes"].array.compactMap(\.string)
     loss = Loss(json["lossy"])
     ghosts = json["ghosts"].array.map {

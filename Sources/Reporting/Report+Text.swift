@@ -143,7 +143,7 @@ extension Report {
     if verdict == .violated, counterexample == nil, let violatedProperty, violatedProperty.kind != .sometimes {
       remarks.append(style.yellow("there was no time to find the steps that lead there"))
     }
-    if verdict == .holds, reductions.contains("partial-order") {
+    if verdict == .holds, reductions.contains("partial-order") || !deadMessages.isEmpty {
       remarks.append(style.dim("capacities were not checked: a step that finds a container full waits"))
       if !unvalidatedParts.isEmpty {
         let parts = unvalidatedParts.joined(separator: ", ")
@@ -151,7 +151,10 @@ extension Report {
           style.dim("some branches were not compared with their formulas, for lack of an answer from Z3: \(parts)"))
       }
     }
-    if !deadFields.isEmpty { remarks.append(style.dim("reset where they are dead: \(deadFields.joined(separator: ", "))")) }
+    for (names, note) in [(deadFields, "reset where they are dead"), (deadMessages, "dead messages received at once")]
+    where !names.isEmpty {
+      remarks.append(style.dim("\(note): \(names.joined(separator: ", "))"))
+    }
     remarks += reductionNotes.map { style.dim("--reduce: \($0)") }
     if let loss { remarks += loss.remarks.map { style.dim($0) } }
     if isComplete && !sums.isEmpty {

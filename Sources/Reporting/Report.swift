@@ -35,12 +35,14 @@ public struct Report: Equatable, Sendable {
   public var contention: Contention?
   /// Explored states for which a sieve chose the instances to run.
   public var sievedStates = 0
-  /// The reductions that were applied: `symmetry`, `partial-order`, `dead-fields`.
+  /// The reductions that were applied: `symmetry`, `partial-order`, `dead-fields`, `dead-messages`.
   public var reductions: [String]
   /// In a reduced search, the parts that have a branch whose formula was not compared with the compiled code.
   public var unvalidatedParts: [String] = []
   /// The fields that were reset where they were dead.
   package var deadFields: [String] = []
+  /// The networks whose dead messages were received at once.
+  package var deadMessages: [String] = []
   /// What `--reduce` has given up, or why it has left out nothing.
   package var reductionNotes: [String] = []
   public var loss: Loss?
@@ -245,7 +247,8 @@ extension Report {
     sums = result.sums.map { $0.map { String($0, radix: 36) } }
     reductions = (result.isSymmetric ? ["symmetry"] : []) + (result.isReduced ? ["partial-order"] : [])
     if !result.deadFields.isEmpty { reductions.append("dead-fields") }
-    deadFields = result.deadFields
+    if !result.deadMessages.isEmpty { reductions.append("dead-messages") }
+    (deadFields, deadMessages) = (result.deadFields, result.deadMessages)
     loss = result.loss
     properties = result.properties.map {
       Property(

@@ -27,7 +27,7 @@ extension Checker {
   func abstractly<Failure>(
     _ search: (Checker, _ isFirst: Bool) throws(Failure) -> CheckResult
   ) throws(Failure) -> CheckResult {
-    guard system.erasure != nil || view != nil || !system.deadFields.isEmpty else { return try search(self, true) }
+    guard system.erasure != nil || view != nil || !system.deadValues.isEmpty else { return try search(self, true) }
     if let relation = system.relation {
       if let accesses = relation.accesses {
         system.erasure?.keep(accesses)
@@ -44,7 +44,7 @@ extension Checker {
     while true {
       let erased = system.erasure?.erasing(system) ?? system
       var checker = self
-      let viewed = view?.applied(to: erased) ?? erased.resettingDeadFields
+      let viewed = view?.applied(to: erased) ?? system.deadValues.applied(to: erased)
       checker.system = options.checksLiveness ? forLassos(viewed, erased) : viewed
       checker.bounds.timeout = bounds.timeout.map { max(.milliseconds(1), $0 - (.now - start)) }
       if let knowledge = system.erasure?.knowledge {
@@ -54,9 +54,8 @@ extension Checker {
       isFirst = false
       if show(&result, of: viewed, erased) {
         (result.ghosts, result.view) = (system.erasure?.ghosts ?? [], view?.name)
-        for field in system.deadFields where !result.deadFields.contains(field.name) {
-          result.deadFields.append(field.name)
-        }
+        result.deadFields = system.deadValues.fields.map(\.name).withoutRepetitions
+        result.deadMessages = system.deadValues.messages.map(\.name).withoutRepetitions
         return result
       }
     }
@@ -83,7 +82,8 @@ extension Checker {
     }
     for index in result.properties.indices {
       guard let trace = result.properties[index].trace else { continue }
-      guard let whole = whole(trace, of: searched, erased) else {
+      let isDeadlock = result.properties[index].kind == .deadlock
+      guard let whole = whole(trace, of: searched, erased, comesToRest: isDeadlock) else {
         result = CheckResult(system, failing: noExecution)
         return true
       }
@@ -113,11 +113,16 @@ extension Checker {
 
   /// The trace with whole states, or with erased ones where a ghost field overflows on the way. Nil where a view has made
   /// it up.
-  private func whole(_ trace: Trace, of searched: TransitionSystem, _ erased: TransitionSystem) -> Trace? {
+  private func whole(
+    _ trace: Trace, of searched: TransitionSystem, _ erased: TransitionSystem, comesToRest: Bool = false
+  ) -> Trace? {
     var path: Path? = trace.path
     if let view {
       path = nil
       ignoringFaults { path = view.execution(of: trace.path, searched, in: erased) }
+    } else if !system.deadValues.messages.isEmpty {
+      path = nil
+      ignoringFaults { path = erased.deadValues.execution(of: trace.path, in: erased, comesToRest: comesToRest) }
     }
     guard let path else { return nil }
     if let whole = trace.shown(in: system, as: path) { return whole }

@@ -1,21 +1,34 @@
 extension Layout {
   /// Where a network lies in a state.
   package struct NetworkSite {
+    /// The stored property that it belongs to.
+    package var name: String
+    /// Those of its messages, and of their count. The offsets of `list` count from the first.
     package var bytes: Range<Int>
-    /// Its offsets count from the beginning of `bytes`.
     package var list: List
+    /// The offset of the byte that says how it treats messages.
+    package var transport: Int
+
+    /// A bit of that byte which no state has. With it, whatever looks into the network fails: see `Transport`.
+    package static var seal: UInt8 { 16 }
   }
 
   /// The networks that lie in no list and in no enum.
-  package var networks: [NetworkSite] { networks(at: 0) }
+  package var networks: [NetworkSite] { networks(at: 0, in: nil) }
 
-  private func networks(at offset: Int) -> [NetworkSite] {
+  private func networks(at offset: Int, in name: String?) -> [NetworkSite] {
     switch kind {
-    case .record(let fields): fields.flatMap { $0.layout.networks(at: offset + $0.offset) }
-    case .hidden(_, let shown): shown.layout.networks(at: offset + shown.offset)
-    case .map(let keys, let value): keys.indices.flatMap { value.networks(at: offset + $0 * value.stride) }
-    case .list(let list) where list.links != nil: [NetworkSite(bytes: offset..<offset + size, list: list)]
-    default: []
+    case .record(let fields): return fields.flatMap { $0.layout.networks(at: offset + $0.offset, in: name ?? $0.name) }
+    case .map(let keys, let value):
+      return keys.indices.flatMap { value.networks(at: offset + $0 * value.stride, in: name) }
+    case .hidden(let hidden, let shown):
+      let start = offset + shown.offset
+      guard case .list(let list) = shown.layout.kind, list.links != nil else {
+        return shown.layout.networks(at: start, in: name)
+      }
+      let bytes = start..<start + shown.layout.size
+      return [NetworkSite(name: name ?? "the state", bytes: bytes, list: list, transport: offset + hidden.offset)]
+    default: return []
     }
   }
 }

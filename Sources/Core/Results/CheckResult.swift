@@ -110,6 +110,8 @@ public struct CheckResult {
   public var isReduced: Bool
   /// The fields that the search has reset where they were dead.
   package var deadFields: [String] = []
+  /// The networks whose dead messages it has received at once.
+  package var deadMessages: [String] = []
   public var verdict: Verdict
   /// Whether every reachable state (within the state constraint) was explored; never known after a lossy search.
   public var isComplete: Bool

@@ -33,8 +33,8 @@ public struct TransitionSystem {
   ///
   /// Needs a breadth-first search that keeps its states in memory.
   public var relation: StepRelation?
-  /// What a reduced search resets in the states that it stores.
-  package var deadFields: [DeadField] = []
+  /// What a reduced search takes out of the states that it stores.
+  package var deadValues = DeadValues()
   /// What the budget for faults allows, where there is one.
   public internal(set) var faultLimits: FaultLimits?
   /// How the specification's own state is to be read, where something else lies behind it.

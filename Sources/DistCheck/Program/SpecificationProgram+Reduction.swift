@@ -31,11 +31,16 @@ extension Program {
     if analysis.summary.leavesOutSteps || !isTried {
       result.relation = system.faultLimits == nil ? analysis.relation : analysis.relation.sharingBudget(of: system)
     }
-    // Where one instance of a field is given up and another is not, equal orbits would get different successors.
-    if !system.isSymmetric {
-      result.deadFields = analysis.deadFields
-    } else if !analysis.deadFields.isEmpty {
+    // Where one instance of a field is given up and another is not, the states of an orbit would get different successors.
+    if system.isSymmetric && !analysis.deadValues.isEmpty {
       notes.insert(ReductionSummary.symmetryNote, at: 0)
+    } else {
+      result.deadValues = analysis.deadValues
+    }
+    // To lose a dead message uses up the budget, and that can be what leads to a deadlock.
+    if system.faultLimits != nil && !result.deadValues.messages.isEmpty {
+      result.deadValues.messages = []
+      notes.insert("a search with a budget for faults keeps dead messages", at: 0)
     }
     return (result, notes)
   }
@@ -50,9 +55,9 @@ extension Program {
     try refuseChance(in: system, for: "--reduce")
     let reduction = try reduction(of: system, code: code, timeoutMilliseconds: timeoutMilliseconds)
     let summary = ReductionSummary(
-      leavesOutSteps: reduction.relation.pays(in: system), resetsFields: !reduction.deadFields.isEmpty,
+      leavesOutSteps: reduction.relation.pays(in: system), leavesOutValues: !reduction.deadValues.isEmpty,
       shortfalls: reduction.shortfalls, isFinal: reduction.hasSolver)
-    let stored = StoredReduction(summary: summary, relation: reduction.relation, deadFields: reduction.deadFields)
+    let stored = StoredReduction(summary: summary, relation: reduction.relation, deadValues: reduction.deadValues)
     // A search does without the cache.
     if let path, !ce_interrupted() { try? stored.write(to: path, for: try lower(model.faults(.unlimited), of: entry)) }
     return stored

@@ -9,11 +9,11 @@ import DistCheckSystem
 struct StoredReduction {
   var summary: ReductionSummary
   var relation: StepRelation
-  var deadFields: [DeadField]
+  var deadValues: DeadValues
 
   private struct Content: Codable {
     var relation: StepRelation.Stored
-    var deadFields: [DeadField]
+    var deadValues: DeadValues
   }
 
   /// A specification can take values from elsewhere than its text. So the checksum also covers its constants, and what it
@@ -33,7 +33,7 @@ struct StoredReduction {
 
   /// A command that looks for the file meanwhile finds all of it or nothing.
   func write(to path: String, for system: TransitionSystem) throws {
-    let content = Content(relation: StepRelation.Stored(relation), deadFields: deadFields)
+    let content = Content(relation: StepRelation.Stored(relation), deadValues: deadValues)
     let lines = try [JSON(encoding: summary), JSON(encoding: content)].map(\.description)
     let draft = "\(path).\(getpid())"
     defer { unlink(draft) }
@@ -50,6 +50,6 @@ extension StoredReduction {
       let summary = try? JSON(parsing: lines[0])?.decoded(as: ReductionSummary.self),
       let content = try? JSON(parsing: lines[1])?.decoded(as: Content.self)
     else { return nil }
-    self.init(summary: summary, relation: StepRelation(content.relation), deadFields: content.deadFields)
+    self.init(summary: summary, relation: StepRelation(content.relation), deadValues: content.deadValues)
   }
 }

@@ -45,11 +45,11 @@ package struct ReductionAnalysis: Sendable {
     case endOfGrace
   }
 
-  /// - Parameter usesSymmetry: Such a search resets no fields.
+  /// - Parameter usesSymmetry: Such a search keeps what is dead.
   package func beside(usesSymmetry: Bool, _ search: @escaping @Sendable () async throws -> Report?) async throws
     -> Outcome
   {
-    func gains(_ summary: ReductionSummary) -> Bool { summary.leavesOutSteps || summary.resetsFields && !usesSymmetry }
+    func gains(_ summary: ReductionSummary) -> Bool { summary.leavesOutSteps || summary.leavesOutValues && !usesSymmetry }
     var analysis: Result<ReductionSummary, CommandError>? = stored.flatMap { $0.isFinal ? .success($0) : nil }
     if case .success(let summary)? = analysis, gains(summary) { return .worthwhile(summary) }
     return try await withThrowingTaskGroup(of: Arrival.self) { group in
@@ -66,6 +66,7 @@ package struct ReductionAnalysis: Sendable {
       while let arrival = try await group.next() {
         switch arrival {
         case .report(nil): return .plain(nil)
+        case .report(let report?) where report.verdict == .violated: return .plain(report)
         case .report(let report): found = report
         case .analysis(.success(let summary)) where gains(summary) && Interrupts.count == 0: return .worthwhile(summary)
         case .analysis(let result): analysis = result
@@ -82,9 +83,9 @@ package struct ReductionAnalysis: Sendable {
   private static func notes(on analysis: Result<ReductionSummary, CommandError>?, usesSymmetry: Bool) -> [String] {
     switch analysis {
     case nil: ["the search has ended before the analysis; --analyze-first waits for it"]
-    case .failure(let error)?: ["all states were searched: \(error.reason.replacing("--reduce: ", with: ""))"]
+    case .failure(let error)?: ["nothing was left out: \(error.reason.replacing("--reduce: ", with: ""))"]
     case .success(let summary)?:
-      [summary.resetsFields ? ReductionSummary.symmetryNote : "the analysis has found too little to leave out"]
+      [summary.leavesOutValues ? ReductionSummary.symmetryNote : "the analysis has found too little to leave out"]
         + summary.shortfalls
     }
   }

@@ -4,7 +4,7 @@ extension Network {
   /// How many ways to receive there are to try: each slot once, or twice where the network duplicates, once to go and
   /// once to stay.
   @inlinable @inline(__always)
-  var receiptCount: Int { transport.duplicates ? count &* 2 : count }  // a capacity is at most 65,535
+  var receiptCount: Int { transport.duplicates ? elements.count &* 2 : elements.count }  // a capacity is at most 65,535
 
   /// Which message a receipt delivers, and whether it stays.
   @inlinable @inline(__always)
@@ -57,7 +57,7 @@ extension Action {
         Self.explore(
           source, buffer, first, limit, count: network.of(source).pointee.receiptCount,
           isEnabled: { s, k in
-            guard let message = network.of(s).pointee.choice(at: network.of(s).pointee.receipt(k).index) else {
+            guard let message = network.of(s).pointee.deliverable(at: network.of(s).pointee.receipt(k).index) else {
               return false
             }
             return isEnabled(s.pointee, message)
@@ -101,7 +101,7 @@ extension Action {
         Self.explore(
           source, buffer, first, limit, count: network.of(source).pointee.receiptCount,
           isEnabled: { s, k in
-            guard let message = network.of(s).pointee.choice(at: network.of(s).pointee.receipt(k).index) else {
+            guard let message = network.of(s).pointee.deliverable(at: network.of(s).pointee.receipt(k).index) else {
               return false
             }
             return content(s.pointee, message) != nil
@@ -172,7 +172,7 @@ extension Action {
       expand: { source, buffer, first, limit in
         Self.explore(
           source, buffer, first, limit,
-          count: network.of(source).pointee.transport.loses ? network.of(source).pointee.count : 0,
+          count: network.of(source).pointee.transport.loses ? network.of(source).pointee.elements.count : 0,
           isEnabled: { s, k in network.of(s).pointee.isDeliverable(at: k) },
           effect: { s, _, k in network.of(s).pointee.elements.remove(at: k) })
       },

@@ -28,13 +28,16 @@ public struct Network<let capacity: Int, Message: NetworkMessage>: BitwiseCopyab
 
   /// How many messages are on their way.
   @inlinable @inline(__always)
-  public var count: Int { elements.count }
+  public var count: Int {
+    transport.allowLooking()
+    return elements.count
+  }
 
   @inlinable @inline(__always)
-  public var isEmpty: Bool { elements.count == 0 }
+  public var isEmpty: Bool { count == 0 }
 
   @inlinable @inline(__always)
-  public var isFull: Bool { elements.count == capacity }
+  public var isFull: Bool { count == capacity }
 
   /// How many messages there is room for.
   @inlinable @inline(__always)
@@ -43,6 +46,7 @@ public struct Network<let capacity: Int, Message: NetworkMessage>: BitwiseCopyab
   /// Whether this message is on its way, deliverable or not.
   @inlinable @inline(__always)
   public func contains(_ message: Message) -> Bool {
+    transport.allowLooking()
     let message = UnusedBytes.cleared(message)
     return transport.isFIFO ? elements.firstIndex(of: message) != nil : elements.position(of: message).isPresent
   }
@@ -69,7 +73,7 @@ public struct Network<let capacity: Int, Message: NetworkMessage>: BitwiseCopyab
     let message = UnusedBytes.cleared(message)
     var index: Int
     if transport.isFIFO {
-      index = count
+      index = elements.count
       while index > 0, elements[index &- 1].link > message.link { index &-= 1 }
     } else {
       let position = elements.position(of: message)
@@ -84,6 +88,7 @@ public struct Network<let capacity: Int, Message: NetworkMessage>: BitwiseCopyab
   /// An action that is declared with `receiving:` has this done for it.
   @inlinable @inline(__always)
   public mutating func remove(_ message: Message) {
+    transport.allowLooking()
     guard let index = elements.firstIndex(of: UnusedBytes.cleared(message)) else {
       specificationFailure("the network does not contain the message that is removed")
     }
@@ -92,7 +97,10 @@ public struct Network<let capacity: Int, Message: NetworkMessage>: BitwiseCopyab
 
   /// Loses every message that satisfies the predicate, as when a node crashes with its buffers.
   @inlinable @inline(__always)
-  public mutating func removeAll(where predicate: (Message) -> Bool) { elements.removeAll(where: predicate) }
+  public mutating func removeAll(where predicate: (Message) -> Bool) {
+    transport.allowLooking()
+    elements.removeAll(where: predicate)
+  }
 
   /// Whether the message at an index can be received next: the oldest on its link where there is an order, and each
   /// message once where there are several copies.
@@ -102,6 +110,9 @@ public struct Network<let capacity: Int, Message: NetworkMessage>: BitwiseCopyab
     if transport.isFIFO { return elements[index &- 1].link != elements[index].link }
     return transport.isGrowing || !elements.areSame(index &- 1, index)
   }
+
+  @inlinable @inline(__always)
+  func deliverable(at index: Int) -> Message? { isDeliverable(at: index) ? elements[index] : nil }
 }
 
 extension Network {
@@ -122,7 +133,10 @@ extension Network {
 
 extension Network: Sequence {
   @inlinable @inline(__always)
-  public func makeIterator() -> ElementIterator<capacity, Message> { ElementIterator(elements) }
+  public func makeIterator() -> ElementIterator<capacity, Message> {
+    transport.allowLooking()
+    return ElementIterator(elements)
+  }
 }
 
 extension Network: Choosable {
@@ -130,7 +144,10 @@ extension Network: Choosable {
   public var choiceCount: Int { count }
   /// The messages that can be received next, each once.
   @inlinable @inline(__always)
-  public func choice(at index: Int) -> Message? { isDeliverable(at: index) ? elements[index] : nil }
+  public func choice(at index: Int) -> Message? {
+    transport.allowLooking()
+    return deliverable(at: index)
+  }
 }
 
 extension Network: LayoutDescribing {

@@ -35,13 +35,18 @@ public struct Transport: BitwiseCopyable, Equatable {
   public var duplicating: Self { Self(raw: raw | 2) }
 
   @inlinable @inline(__always)
-  public var isGrowing: Bool { raw >> 2 == 0 }
+  public var isGrowing: Bool { raw & 12 == 0 }
   @inlinable @inline(__always)
-  public var isFIFO: Bool { raw >> 2 == 2 }
+  public var isFIFO: Bool { raw & 12 == 8 }
   @inlinable @inline(__always)
   public var loses: Bool { raw & 1 != 0 }
   @inlinable @inline(__always)
   public var duplicates: Bool { raw & 2 != 0 && !isGrowing }
+
+  /// No state has a sealed transport. `--reduce` translates a specification with one, to find out whether anything looks
+  /// into a network: that fails then.
+  @inlinable @inline(__always)
+  func allowLooking() { precondition(raw & 16 == 0) }
 }
 
 extension Transport: LayoutDescribing {

@@ -25,17 +25,12 @@ struct DeadFieldAnalysis {
   private var isExhausted: Bool { diagrams.steps > limit || diagrams.isFull || isStopped() }
 
   private static let stepsForField = 20_000_000
-  /// A search goes through the diagram for each successor.
-  private static let mostNodes = 2_000
 
-  /// - Parameter translation: One that was validated.
   /// - Returns: With the fields, the names of those that were given up.
   static func fields(
-    of translation: Translation, isStopped: @escaping () -> Bool
-  ) throws(Untranslatable) -> (dead: [DeadField], givenUp: [String]) {
-    let (formulas, system) = (translation.formulas, try SystemCircuit(translation, isStopped: isStopped))
-    var analysis = DeadFieldAnalysis(
-      system: system, bounds: GateBounds(system.circuit, preferring: Set(system.places.keys)), isStopped: isStopped)
+    of formulas: SystemFormulas, _ system: SystemCircuit, _ bounds: GateBounds, isStopped: @escaping () -> Bool
+  ) -> (dead: [DeadField], givenUp: [String]) {
+    var analysis = DeadFieldAnalysis(system: system, bounds: bounds, isStopped: isStopped)
     let initial = formulas.system.initialStates[0].withUnsafeBytes { Array($0) }
     let networks = formulas.system.layout.networks
     var (dead, givenUp) = ([DeadField](), [String]())
@@ -54,7 +49,7 @@ struct DeadFieldAnalysis {
         let isLive = system.condition(live, analysis.diagrams)
         dead.append(DeadField(name: shortName, offset: first, change: change, isLive: isLive))
       }
-      if analysis.isExhausted, !givenUp.contains(shortName) { givenUp.append(shortName) }
+      if analysis.isExhausted { givenUp.append(shortName) }
     }
     return (dead, givenUp)
   }
@@ -88,7 +83,7 @@ struct DeadFieldAnalysis {
       }
       found.append((.replace(alike), live(from: read, uses.handsOn)))
     }
-    return found.filter { $1 != DecisionDiagrams.always && diagrams.parts(of: $1).count <= Self.mostNodes }
+    return found.filter { $1 != DecisionDiagrams.always && diagrams.parts(of: $1).count <= SystemCircuit.mostTests }
   }
 
   /// Where a step reads a field; and by step, where it is taken and leaves something of the field. Nil if it is always read.

@@ -17,15 +17,20 @@ struct SystemCircuit {
   private(set) var steps: [Step] = []
   /// Whatever a property, the state constraint or `mayStop` says of a state, and whether it fails.
   private(set) var observations: [Literal] = []
+  /// By network, what `NetworkFormulas.isIdle` says.
+  private(set) var idleMessages: [Literal] = []
   /// By number of a variable.
   private(set) var inputs: [Int: [Int32]] = [:]
-  /// The inputs that a search can read from a state, each with the number of its bit there.
+  /// The inputs that a search can read from a state, each with the number of its bit there. Those of a
+  /// message come behind the state.
   private(set) var places: [Int32: Int] = [:]
 
   private static let mostGates = 3_000_000
+  /// Of a condition that a search goes through for each successor.
+  static let mostTests = 5_000
 
   /// - Parameter translation: One without gaps.
-  init(_ translation: Translation, isStopped: () -> Bool) throws(Untranslatable) {
+  init(_ translation: Translation, _ networks: [NetworkFormulas], isStopped: () -> Bool) throws(Untranslatable) {
     let (formulas, terms, system) = (translation.formulas, translation.terms, translation.system)
     var observed = translation.predicates.flatMap { [$0.term, terms.any($0.failures.map(\.condition))] }
     // A step property reads a state as the one before a step, and as the one after it.
@@ -36,10 +41,10 @@ struct SystemCircuit {
         observed.append(terms.any((formulas.executor.failures + formulas.executor.strays).map(\.condition)))
       }
     }
-    let variables = Array(formulas.state.variables) + other.variables
+    let variables = networks.flatMap(\.variables) + formulas.state.variables + other.variables
     circuit = Circuit(inputCount: variables.reduce(0) { $0 + Self.bits(of: $1, terms).count })
     var blaster = BitBlaster(terms, circuit)
-    define(variables, formulas, &blaster)
+    define(variables, formulas, networks, &blaster)
 
     let masks = StateWires.masks(system.layout)
     func byte(_ term: Term, at offset: Int) throws(Untranslatable) -> BitBlaster.Bits {
@@ -50,6 +55,7 @@ struct SystemCircuit {
     }
     for (offset, term) in formulas.state.bytes.enumerated() { source.append(try byte(term, at: offset)) }
     observations = try observed.map(literal)
+    idleMessages = try networks.map(\.isIdle).map(literal)
     for step in translation.instances.map(\.step) {
       if isStopped() { throw Untranslatable(Reason.tooLarge, kind: .limit) }
       var successor: [Int: BitBlaster.Bits] = [:]
@@ -69,7 +75,7 @@ struct SystemCircuit {
   }
 
   /// Numbers the inputs. Messages and other values with cases come first: they choose what else is read.
-  private mutating func define(_ variables: [Int], _ formulas: SystemFormulas, _ blaster: inout BitBlaster) {
+  private mutating func define(_ variables: [Int], _ formulas: SystemFormulas, _ networks: [NetworkFormulas], _ blaster: inout BitBlaster) {
     let terms = formulas.terms
     var offsets: [Int: [Int: Int]] = [:]
     for (offset, byte) in formulas.state.bytes.enumerated() {
@@ -77,8 +83,12 @@ struct SystemCircuit {
       let (whole, first) = node.operation == .extract ? (terms.node(node.a), Int(node.value)) : (node, 0)
       if whole.operation == .variable { offsets[Int(whole.value), default: [:]][first / 8] = offset }
     }
+    let order = variables.filter { offsets[$0] == nil } + variables.filter { offsets[$0] != nil }
+    for (byte, variable) in networks.flatMap({ $0.variables.enumerated() }) {
+      offsets[variable] = [0: formulas.state.bytes.count + byte]
+    }
     var next: Int32 = 0
-    for variable in variables.filter({ offsets[$0] == nil }) + variables.filter({ offsets[$0] != nil }) {
+    for variable in order {
       let term = terms.variables[variable].term
       var bits = BitBlaster.constant(0, terms.width(term))
       for bit in Self.bits(of: variable, terms) {

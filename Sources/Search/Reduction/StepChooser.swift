@@ -61,13 +61,13 @@ struct StepChooser {
     conditionCount = relation.conditions.count
     words = max(1, (stepCount + 63) / 64)
     conditionWords = max(1, (conditionCount + 63) / 64)
-    actions = Self.copy(relation.actions)
-    groups = Self.copy(relation.groups.words)
-    conflicts = Self.copy(relation.conflicts.flatMap(\.words))
-    enablers = Self.copy(relation.enablers.flatMap(\.words))
-    guardStarts = Self.copy(Self.starts(relation.guards))
-    guards = Self.copy(relation.guards.flatMap { $0.map { Int32($0) } })
-    bitStarts = Self.copy(Self.starts(relation.conditions.map(\.bits)))
+    actions = .copying(relation.actions)
+    groups = .copying(relation.groups.words)
+    conflicts = .copying(relation.conflicts.flatMap(\.words))
+    enablers = .copying(relation.enablers.flatMap(\.words))
+    guardStarts = .copying(Self.starts(relation.guards))
+    guards = .copying(relation.guards.flatMap { $0.map { Int32($0) } })
+    bitStarts = .copying(Self.starts(relation.conditions.map(\.bits)))
     var bits: [Bits] = []
     var tables: [Int] = []
     var values: [UInt64] = []
@@ -86,24 +86,18 @@ struct StepChooser {
       for (index, value) in condition.values.enumerated() where value { words[index / 64] |= 1 << UInt64(index % 64) }
       values += words
     }
-    self.bits = Self.copy(bits)
-    self.tables = Self.copy(tables)
-    self.values = Self.copy(values)
-    conditionEnablers = Self.copy(relation.conditions.flatMap(\.enablers.words))
+    self.bits = .copying(bits)
+    self.tables = .copying(tables)
+    self.values = .copying(values)
+    conditionEnablers = .copying(relation.conditions.flatMap(\.enablers.words))
     let none = Array(repeating: UInt64(0), count: words)
-    enabled = Self.copy(none)
-    chosen = Self.copy(none)
-    set = Self.copy(none)
-    done = Self.copy(none)
-    tried = Self.copy(none)
-    truth = Self.copy(Array(repeating: 0, count: conditionWords))
-    memory = Self.copy(Array(repeating: 0, count: Self.memorySize * (1 + 2 * words + conditionWords)))
-  }
-
-  private static func copy<Element>(_ elements: [Element]) -> UnsafeMutablePointer<Element> {
-    let memory = UnsafeMutablePointer<Element>.allocate(capacity: max(1, elements.count))
-    for (index, element) in elements.enumerated() { (memory + index).initialize(to: element) }
-    return memory
+    enabled = .copying(none)
+    chosen = .copying(none)
+    set = .copying(none)
+    done = .copying(none)
+    tried = .copying(none)
+    truth = .copying(Array(repeating: 0, count: conditionWords))
+    memory = .copying(Array(repeating: 0, count: Self.memorySize * (1 + 2 * words + conditionWords)))
   }
 
   /// The index at which each list begins when the lists are concatenated, and then the total length.

@@ -1,0 +1,108 @@
+import DistCheckCore
+
+/// What a specification does with one message of a network that it only sends to and receives from.
+///
+/// The other messages then make no difference to a step, so it is enough to translate it with that message alone.
+struct NetworkFormulas {
+  let network: Layout.NetworkSite
+  /// The variables for the bytes of the message.
+  let variables: [Int]
+  /// Whether the message can be received, and each step that has to do with it changes nothing else.
+  let isIdle: Term
+
+  /// Why a network keeps its messages.
+  enum Obstacle: Error {
+    case isRead(by: String)
+    case untranslatable(Untranslatable)
+  }
+
+  /// - Parameter translation: One without gaps.
+  init(_ network: Layout.NetworkSite, _ translation: Translation) throws(Obstacle) {
+    let (formulas, terms, list) = (translation.formulas, translation.terms, network.list)
+    self.network = network
+    let first = terms.variables.count
+    let slot = network.bytes.lowerBound + list.elementsOffset
+    let masks = StateWires.masks(translation.system.layout)
+    var empty = formulas.state.bytes
+    for offset in network.bytes { empty[offset] = terms.constant(0, 8) }
+    var single = empty
+    single[network.bytes.lowerBound + list.countOffset] = terms.constant(1, 8)
+    for offset in slot..<slot + list.element.size {
+      let high = min(terms.facts(of: formulas.state.bytes[offset]).high, UInt64(masks[offset]))
+      let variable = terms.variable("message \(slot) \(offset)", width: 8, 0...high)
+      single[offset] = terms.and(variable, terms.constant(UInt64(masks[offset]), 8))
+    }
+    variables = Array(first..<terms.variables.count)
+    let reader: String?
+    do throws(Untranslatable) {
+      reader = try Self.reader(of: network, translation)
+      isIdle = reader == nil ? try Self.isIdle(single, without: empty, translation) : terms.isFalse
+    } catch { throw .untranslatable(error) }
+    if let reader { throw .isRead(by: reader) }
+  }
+
+  /// A part of the specification that looks into the network. That fails if the transport is sealed, so only a part that
+  /// does not has the same formulas either way.
+  ///
+  /// `mayStop` is free to look, as nobody asks it while a message can be received.
+  private static func reader(of network: Layout.NetworkSite, _ translation: Translation) throws(Untranslatable)
+    -> String?
+  {
+    let (formulas, terms, system) = (translation.formulas, translation.terms, translation.system)
+    func sealing(_ bytes: [Term]) -> [Term] {
+      var bytes = bytes
+      bytes[network.transport] = terms.or(bytes[network.transport], terms.constant(UInt64(Layout.NetworkSite.seal), 8))
+      return bytes
+    }
+    func any(_ failures: [Failure]) -> Term { terms.any(failures.map(\.condition)) }
+    let (open, sealed) = (formulas.state.bytes, sealing(formulas.state.bytes))
+    for predicate in translation.predicates where predicate.part != .mayStop {
+      let term = try formulas.holds(predicate.holds, in: sealed)
+      let fails = any(formulas.executor.failures + formulas.executor.strays)
+      if term != predicate.term || fails != any(predicate.failures) { return translation.name(of: predicate.part) }
+    }
+    let next = StateVariables(system.layout, named: "next \(network.transport)", like: system.initialStates[0], terms)
+    for (index, property) in system.properties.enumerated() {
+      guard case .step(let holds) = property.predicate,
+        try formulas.holds(holds, from: open, to: next.bytes)
+          != formulas.holds(holds, from: sealed, to: sealing(next.bytes))
+      else { continue }
+      return translation.name(of: .property(index))
+    }
+    for instance in translation.instances {
+      let (step, other) = (instance.step, try formulas.step(system.actions[instance.action], instance.ordinal, from: sealed))
+      guard step.isEnabled == other.isEnabled, sealing(step.successor) == other.successor,
+        any(step.failures + step.strays) == any(other.failures + other.strays)
+      else { return translation.name(of: .action(instance.action)) }
+    }
+    return nil
+  }
+
+  private static func isIdle(_ single: [Term], without empty: [Term], _ translation: Translation) throws(Untranslatable)
+    -> Term
+  {
+    let (formulas, terms, system) = (translation.formulas, translation.terms, translation.system)
+    let masks = StateWires.masks(system.layout).map { terms.constant(UInt64($0), 8) }
+    func areSame(_ first: [Term], _ second: [Term]) -> Term {
+      terms.all(masks.indices.map { terms.equal(terms.and(first[$0], masks[$0]), terms.and(second[$0], masks[$0])) })
+    }
+    var (conditions, receipts) = ([Term](), [Term]())
+    for instance in translation.instances {
+      let (action, ordinal) = (system.actions[instance.action], instance.ordinal)
+      // What can happen in an empty network has nothing to do with the message.
+      let alone = try formulas.step(action, ordinal, from: empty)
+      guard terms.any([alone.isEnabled] + (alone.failures + alone.strays).map(\.condition)) == terms.isFalse else {
+        continue
+      }
+      let step = try formulas.step(action, ordinal, from: single)
+      let takes = areSame(step.successor, empty)
+      conditions.append(terms.not(terms.any((step.failures + step.strays).map(\.condition))))
+      conditions.append(terms.any([terms.not(step.isEnabled), takes, areSame(step.successor, single)]))
+      if action.takesMessage != nil && !action.isAlwaysFault { receipts.append(terms.and(step.isEnabled, takes)) }
+    }
+    for case .step(let holds) in system.properties.map(\.predicate) {
+      conditions.append(try formulas.holds(holds, from: single, to: empty))
+    }
+    return terms.all(conditions + [terms.any(receipts)])
+  }
+}
