@@ -17,14 +17,14 @@ struct DeadFieldAnalysis {
   private typealias Influence = GateBounds.Influence
 
   private let system: SystemCircuit
-  private let bounds: GateBounds
+  private var bounds: GateBounds
   private let isStopped: () -> Bool
   private var diagrams: DecisionDiagrams { bounds.diagrams }
   /// The count of steps at which the field in work is given up.
   private var limit = 0
   private var isExhausted: Bool { diagrams.steps > limit || diagrams.isFull || isStopped() }
 
-  private static let stepsForField = 20_000_000
+  private static let stepsForField = 10_000_000
 
   /// - Returns: With the fields, the names of those that were given up.
   static func fields(
@@ -32,11 +32,11 @@ struct DeadFieldAnalysis {
   ) -> (dead: [DeadField], givenUp: [String]) {
     var analysis = DeadFieldAnalysis(system: system, bounds: bounds, isStopped: isStopped)
     let initial = formulas.system.initialStates[0].withUnsafeBytes { Array($0) }
-    let networks = formulas.system.layout.networks
+    let kept = formulas.system.layout.ghostBytes.union(formulas.system.layout.networks.flatMap(\.bytes))
     var (dead, givenUp) = ([DeadField](), [String]())
     for part in StateParts(formulas).parts {
       guard let first = part.bytes.first, part.bytes.last == first + part.bytes.count - 1,
-        !networks.contains(where: { $0.bytes.contains(first) })
+        kept.isDisjoint(with: part.bytes)
       else { continue }
       let (name, term) = formulas.terms.variables[part.variables[0]]
       let field = Field(
@@ -44,6 +44,7 @@ struct DeadFieldAnalysis {
         valueCount: part.isNumber && part.bytes.count == 1 && formulas.terms.facts(of: term).high < 64
           ? Int(formulas.terms.facts(of: term).high) + 1 : nil)
       let shortName = String(name.dropFirst("s.".count).prefix { !".[ ".contains($0) })
+      analysis.bounds = analysis.bounds.withRoom
       analysis.limit = analysis.diagrams.steps + stepsForField
       for (change, live) in analysis.resets(of: field, to: Array(initial[field.bytes])) {
         let isLive = system.condition(live, analysis.diagrams)
@@ -97,9 +98,10 @@ struct DeadFieldAnalysis {
         read = either(read, bounds.projection(of: change, onto: visible))
         return read != DecisionDiagrams.always && !isExhausted
       }
-      guard note(influence.change(of: step.isEnabled)), note(influence.change(of: step.fails)) else { return nil }
+      guard note(influence.change(of: step.isEnabled)), note(both(isTaken, influence.change(of: step.fails))) else { return nil }
+      let atMost = bounds.projection(of: isTaken, onto: visible)
       for offset in step.successor.keys.sorted() where !field.bytes.contains(offset) {
-        for bit in step.successor[offset] ?? [] where influence.reaches(bit.node) {
+        for bit in step.successor[offset] ?? [] where influence.reaches(bit.node) && either(read, atMost) != read {
           guard note(both(isTaken, influence.change(of: bit))) else { return nil }
         }
       }

@@ -45,9 +45,9 @@ struct DeadValueAnalysis {
     let isGrowing = translation.system.initialStates[0].withUnsafeBytes {
       network.list.isSet($0.baseAddress! + network.bytes.lowerBound)
     }
-    var reason = "it only grows"
+    var reason = isGrowing ? "it only grows" : "it has to do with a ghost field"
     do throws(NetworkFormulas.Obstacle) {
-      if !isGrowing { return try NetworkFormulas(network, translation) }
+      if !isGrowing && translation.system.layout.ghostBytes.isDisjoint(with: network.bytes) { return try NetworkFormulas(network, translation) }
     } catch {
       switch error {
       case .isRead(let part): reason = "\(part) looks into it"

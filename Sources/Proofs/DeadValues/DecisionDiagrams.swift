@@ -51,6 +51,7 @@ final class DecisionDiagrams {
     memory.deallocate()
   }
 
+  var isHalfFull: Bool { count > Self.mostNodes / 2 }
   var isFull: Bool { count == Self.mostNodes }
 
   subscript(diagram: Diagram) -> Node { nodes[Int(diagram)] }

@@ -5,6 +5,7 @@ final class GateBounds {
 
   let diagrams = DecisionDiagrams()
   private let circuit: Circuit
+  private let preferredInputs: Set<Int32>
   /// The inputs that a diagram still speaks of when it gets too large for all.
   private let preferred: DecisionDiagrams.Variables
   /// By node, where it can be true and where it can be false.
@@ -12,18 +13,21 @@ final class GateBounds {
 
   /// How many steps an operation may take.
   enum Effort: Int {
-    case gate = 1_000
-    case result = 100_000
+    case gate = 300
+    case result = 20_000
   }
 
   init(_ circuit: Circuit, preferring inputs: Set<Int32>) {
-    self.circuit = circuit
+    (self.circuit, preferredInputs) = (circuit, inputs)
     preferred = diagrams.variables(inputs)
     for input in 0..<Int32(circuit.inputCount) {
       let any = DecisionDiagrams.always
       bounds.append((diagrams.literal(input, is: true) ?? any, diagrams.literal(input, is: false) ?? any))
     }
   }
+
+  /// Diagrams are never freed, so the next question begins with new ones if half of the room is used.
+  var withRoom: GateBounds { diagrams.isHalfFull ? GateBounds(circuit, preferring: preferredInputs) : self }
 
   func both(_ first: Diagram, _ second: Diagram, effort: Effort = .gate) -> Diagram {
     diagrams.and(first, second, within: effort.rawValue)

@@ -54,26 +54,32 @@ struct NetworkFormulas {
       bytes[network.transport] = terms.or(bytes[network.transport], terms.constant(UInt64(Layout.NetworkSite.seal), 8))
       return bytes
     }
-    func any(_ failures: [Failure]) -> Term { terms.any(failures.map(\.condition)) }
-    let (open, sealed) = (formulas.state.bytes, sealing(formulas.state.bytes))
-    for predicate in translation.predicates where predicate.part != .mayStop {
-      let term = try formulas.holds(predicate.holds, in: sealed)
-      let fails = any(formulas.executor.failures + formulas.executor.strays)
-      if term != predicate.term || fails != any(predicate.failures) { return translation.name(of: predicate.part) }
-    }
+    let (executor, open) = (formulas.executor, formulas.state.bytes)
     let next = StateVariables(system.layout, named: "next \(network.transport)", like: system.initialStates[0], terms)
+    /// - Parameter translate: Gets the state, and another one.
+    func looks(_ translate: ([Term], [Term]) throws(Untranslatable) -> [Term]) throws(Untranslatable) -> Bool {
+      let (first, second) = try executor.comparing(open, sealing(open)) { state throws(Untranslatable) in
+        try translate(state, state == open ? next.bytes : sealing(next.bytes))
+          + (executor.failures + executor.strays).map(\.condition)
+      }
+      return first != second
+    }
+    for predicate in translation.predicates where predicate.part != .mayStop {
+      let isReader = try looks { state, _ throws(Untranslatable) in [try formulas.holds(predicate.holds, in: state)] }
+      if isReader { return translation.name(of: predicate.part) }
+    }
     for (index, property) in system.properties.enumerated() {
-      guard case .step(let holds) = property.predicate,
-        try formulas.holds(holds, from: open, to: next.bytes)
-          != formulas.holds(holds, from: sealed, to: sealing(next.bytes))
-      else { continue }
-      return translation.name(of: .property(index))
+      guard case .step(let holds) = property.predicate else { continue }
+      let isReader = try looks { state, next throws(Untranslatable) in [try formulas.holds(holds, from: state, to: next)] }
+      if isReader { return translation.name(of: .property(index)) }
     }
     for instance in translation.instances {
-      let (step, other) = (instance.step, try formulas.step(system.actions[instance.action], instance.ordinal, from: sealed))
-      guard step.isEnabled == other.isEnabled, sealing(step.successor) == other.successor,
-        any(step.failures + step.strays) == any(other.failures + other.strays)
-      else { return translation.name(of: .action(instance.action)) }
+      let isReader = try looks { state, _ throws(Untranslatable) in
+        var step = try formulas.step(system.actions[instance.action], instance.ordinal, from: state)
+        step.successor.remove(at: network.transport)
+        return step.successor + [step.isEnabled]
+      }
+      if isReader { return translation.name(of: .action(instance.action)) }
     }
     return nil
   }
@@ -84,7 +90,7 @@ struct NetworkFormulas {
     let (formulas, terms, system) = (translation.formulas, translation.terms, translation.system)
     let masks = StateWires.masks(system.layout).map { terms.constant(UInt64($0), 8) }
     func areSame(_ first: [Term], _ second: [Term]) -> Term {
-      terms.all(masks.indices.map { terms.equal(terms.and(first[$0], masks[$0]), terms.and(second[$0], masks[$0])) })
+      terms.not(terms.any(masks.indices.map { terms.difference(of: first[$0], to: second[$0], under: masks[$0]) }))
     }
     var (conditions, receipts) = ([Term](), [Term]())
     for instance in translation.instances {
@@ -95,14 +101,34 @@ struct NetworkFormulas {
         continue
       }
       let step = try formulas.step(action, ordinal, from: single)
-      let takes = areSame(step.successor, empty)
+      let successor = step.successorIfEnabled(terms)
+      let takes = areSame(successor, empty)
       conditions.append(terms.not(terms.any((step.failures + step.strays).map(\.condition))))
-      conditions.append(terms.any([terms.not(step.isEnabled), takes, areSame(step.successor, single)]))
+      conditions.append(terms.any([terms.not(step.isEnabled), takes, areSame(successor, single)]))
       if action.takesMessage != nil && !action.isAlwaysFault { receipts.append(terms.and(step.isEnabled, takes)) }
     }
     for case .step(let holds) in system.properties.map(\.predicate) {
       conditions.append(try formulas.holds(holds, from: single, to: empty))
     }
     return terms.all(conditions + [terms.any(receipts)])
+  }
+}
+
+extension Terms {
+  /// Whether a byte differs from an old one in some bits. It says so for each way through the code, so that a way which
+  /// leaves the byte alone needs no comparison.
+  func difference(of new: Term, to old: Term, under mask: Term) -> Term {
+    var known: [Term: Term] = [old: isFalse]
+    func difference(_ term: Term, depth: Int) -> Term {
+      if let result = known[term] { return result }
+      let node = node(term)
+      let result =
+        node.operation == .choose && depth < 100
+        ? choose(node.a, difference(node.b, depth: depth + 1), difference(node.c, depth: depth + 1))
+        : not(equal(and(term, mask), and(old, mask)))
+      known[term] = result
+      return result
+    }
+    return difference(new, depth: 0)
   }
 }

@@ -5,6 +5,7 @@ struct SystemCircuit {
   typealias Literal = Circuit.Literal
 
   struct Step {
+    /// Whether the guard is true, or fails.
     var isEnabled: Literal
     var fails: Literal
     /// By offset, the bytes that it can change.
@@ -56,15 +57,18 @@ struct SystemCircuit {
     for (offset, term) in formulas.state.bytes.enumerated() { source.append(try byte(term, at: offset)) }
     observations = try observed.map(literal)
     idleMessages = try networks.map(\.isIdle).map(literal)
-    for step in translation.instances.map(\.step) {
+    for instance in translation.instances {
+      let step = instance.step
       if isStopped() { throw Untranslatable(Reason.tooLarge, kind: .limit) }
       var successor: [Int: BitBlaster.Bits] = [:]
-      for (offset, term) in step.successor.enumerated() where masks[offset] != 0 && step.isEnabled != terms.isFalse {
+      for (offset, term) in step.successorIfEnabled(terms).enumerated() where masks[offset] != 0 && step.isEnabled != terms.isFalse {
         let bits = try byte(term, at: offset)
         if bits != source[offset] { successor[offset] = bits }
       }
       let fails = terms.any((step.failures + step.strays).map(\.condition))
-      steps.append(Step(isEnabled: try literal(step.isEnabled), fails: try literal(fails), successor: successor))
+      // The guard alone is much smaller than the condition on which the effect comes to its end.
+      let isDisabled = try formulas.isDisabled(system.actions[instance.action], instance.ordinal, in: formulas.state.bytes)
+      steps.append(Step(isEnabled: try !literal(isDisabled), fails: try literal(fails), successor: successor))
     }
   }
 
@@ -74,14 +78,35 @@ struct SystemCircuit {
     return (0..<64).reversed().filter { possible >> UInt64($0) & 1 == 1 }
   }
 
+  /// The variable of two values that a byte is, or is the negation of. So an optional tells whether it is nil.
+  private static func flag(in byte: Term, _ terms: Terms) -> (variable: Int, isNegated: Bool)? {
+    var uses = BitUses(terms)
+    uses.add(byte)
+    guard let variable = uses.variables.keys.first, uses.variables.count == 1,
+      terms.facts(of: terms.variables[variable].term).high == 1
+    else { return nil }
+    var (evaluation, values) = (Evaluation(of: [byte], terms), [UInt64](repeating: 0, count: terms.variables.count))
+    let images = [0, 1].map { (value: UInt64) in
+      values[variable] = value
+      evaluation.run(values)
+      return evaluation[byte]
+    }
+    return images.sorted() == [0, 1] ? (variable, images[0] == 1) : nil
+  }
+
   /// Numbers the inputs. Messages and other values with cases come first: they choose what else is read.
   private mutating func define(_ variables: [Int], _ formulas: SystemFormulas, _ networks: [NetworkFormulas], _ blaster: inout BitBlaster) {
     let terms = formulas.terms
-    var offsets: [Int: [Int: Int]] = [:]
-    for (offset, byte) in formulas.state.bytes.enumerated() {
+    var (offsets, negated) = ([Int: [Int: Int]](), Set<Int>())
+    let ghosts = formulas.system.layout.ghostBytes
+    for (offset, byte) in formulas.state.bytes.enumerated() where !ghosts.contains(offset) {
       let node = terms.node(byte)
       let (whole, first) = node.operation == .extract ? (terms.node(node.a), Int(node.value)) : (node, 0)
       if whole.operation == .variable { offsets[Int(whole.value), default: [:]][first / 8] = offset }
+      if let (variable, isNegated) = Self.flag(in: byte, terms), whole.operation != .variable, offsets[variable] == nil {
+        offsets[variable] = [0: offset]
+        if isNegated { negated.insert(variable) }
+      }
     }
     let order = variables.filter { offsets[$0] == nil } + variables.filter { offsets[$0] != nil }
     for (byte, variable) in networks.flatMap({ $0.variables.enumerated() }) {
@@ -92,7 +117,7 @@ struct SystemCircuit {
       let term = terms.variables[variable].term
       var bits = BitBlaster.constant(0, terms.width(term))
       for bit in Self.bits(of: variable, terms) {
-        bits[bit] = circuit.input(Int(next))
+        bits[bit] = negated.contains(variable) ? !circuit.input(Int(next)) : circuit.input(Int(next))
         inputs[variable, default: []].append(next)
         places[next] = offsets[variable]?[bit / 8].map { 8 * $0 + bit % 8 }
         next += 1
@@ -150,4 +175,9 @@ extension SystemCircuit {
     }
     return BitCondition(tests: tests, first: numbers[root]!)
   }
+}
+
+extension Layout {
+  /// A search may have erased what lies there.
+  var ghostBytes: Set<Int> { Set(sites { $0 == .ghost }.flatMap { $0.offset..<$0.offset + $0.layout.size }) }
 }

@@ -273,6 +273,16 @@ final class Executor {
     newRegion(Array(repeating: terms.constant(0, 8), count: count), in: &memory)
   }
 
+  /// Runs code on two inputs with the same addresses, so that it gives the same terms where the difference does not matter.
+  func comparing<Result>(
+    _ first: [Term], _ second: [Term], _ run: ([Term]) throws(Untranslatable) -> Result
+  ) throws(Untranslatable) -> (Result, Result) {
+    let (regions, names) = (regionCount, named.count)
+    let result = try run(first)
+    if named.count == names { regionCount = regions }
+    return (result, try run(second))
+  }
+
   func symbol(at address: UInt64) -> String? { symbols.symbol(at: address) ?? named.first { $1 == address }?.key }
 
   /// The address of something that has a name.

@@ -69,3 +69,47 @@ struct KnownTruths {
     return result
   }
 }
+
+extension SystemFormulas.Step {
+  /// Its successor, without what only says that there is none where it is not enabled.
+  func successorIfEnabled(_ terms: Terms) -> [Term] {
+    var truths = KnownTruths(terms.conjuncts(of: isEnabled), terms)
+    return successor.map { truths.simplify($0) }
+  }
+}
+
+extension Terms {
+  /// Terms that are all true where a term is true.
+  func conjuncts(of term: Term) -> [Term] {
+    var found: [Term] = []
+    var stack = [term]
+    while let next = stack.popLast() {
+      let node = self.node(next)
+      let inner = node.operation == .not ? self.node(node.a) : node
+      if node.operation == .and && node.width == 1 {
+        stack += [node.b, node.a]
+      } else if node.operation == .not && inner.operation == .or && node.width == 1 {
+        stack += [not(inner.b), not(inner.a)]
+      } else if value(next) == nil && !found.contains(next) {
+        found.append(next)
+      }
+    }
+    // Of a choice, what the others exclude is left out.
+    for (index, term) in found.enumerated() {
+      let rest = disjuncts(of: term).filter { part in !found.contains(not(part)) }
+      if rest.count == 1 && rest[0] != term { found[index] = rest[0] }
+    }
+    let simple = found.filter { disjuncts(of: $0).count == 1 }
+    var truths = KnownTruths(simple, self)
+    return Set(simple).sorted() + found.filter { !simple.contains($0) && truths.value(of: $0) == nil }
+  }
+
+  private func disjuncts(of term: Term) -> [Term] {
+    let node = self.node(term)
+    if node.operation == .or { return disjuncts(of: node.a) + disjuncts(of: node.b) }
+    if node.operation == .not, self.node(node.a).operation == .and {
+      return disjuncts(of: not(self.node(node.a).a)) + disjuncts(of: not(self.node(node.a).b))
+    }
+    return [term]
+  }
+}

@@ -16,8 +16,11 @@ package struct Reduction {
     var analysis = StepAnalysis(system, program, isStopped)
     relation = try analysis.findRelation()
     (shortfalls, hasSolver) = (analysis.shortfalls, analysis.translation.formulas.solver.isAvailable)
-    // Roles reset their own locals, and what else is erased changes the layout.
-    guard system.erasure == nil && system.abstractView == nil else { return }
+    // Roles reset their own locals. Counters and views change a state after each step, which no formula says.
+    guard !system.layout.has({ $0.isCounter || $0 == .processes || $0 == .service }), system.abstractView == nil else {
+      shortfalls.append("nothing is taken for dead in a specification with roles, services, counters or a view")
+      return
+    }
     let dead = try DeadValueAnalysis(analysis.translation, isStopped: isStopped)
     if isStopped() { throw .stopped }
     (deadValues, shortfalls) = (dead.values, shortfalls + dead.shortfalls)

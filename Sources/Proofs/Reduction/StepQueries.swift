@@ -12,14 +12,15 @@ final class StepQueries {
   private var claims: [Int: (Term, Term)?] = [:]
   private var answers: [TermShape: Bool] = [:]
   /// How many queries may still be asked, and how many may still remain without an answer.
-  private var (budget, patience) = (StepQueries.mostQueries, 3)
+  private var budget: Int
+  private var patience = 3
   private var isExhausted: Bool { budget < 0 || patience <= 0 || isStopped() }
   /// How many were taken to be possible for lack of an answer, and the first reason.
   private(set) var unanswered = 0
   private(set) var obstacle: String?
-  private static let mostQueries = 1_000
+  private let mostQueries: Int
   /// The size of a query that a solver has answered in its time, many times over.
-  private static let largestShape = 1 << 15
+  private static let largestShape = 1 << 17
 
   private enum Origin { case start, afterFirst, afterSecond }
 
@@ -41,6 +42,9 @@ final class StepQueries {
     guard formulas.solver.isAvailable else { return nil }
     self.formulas = formulas
     self.isStopped = isStopped
+    // All receipts from a network depend on each other, so more answers would seldom let a step wait.
+    mostQueries = formulas.system.layout.networks.isEmpty ? 1_000 : 50
+    budget = mostQueries
     let (system, terms) = (formulas.system, formulas.terms)
     func state(_ name: String) -> StateVariables {
       StateVariables(system.layout, named: name, like: system.initialStates[0], terms)
@@ -128,7 +132,7 @@ final class StepQueries {
     }
     if let known = answers[shape] { return known }
     budget -= 1
-    if isExhausted { return giveUp("Z3 is asked \(Self.mostQueries) times at most") }
+    if isExhausted { return giveUp("Z3 is asked \(mostQueries) times at most") }
     guard let answer = ask(term) else {
       patience -= 1
       return giveUp("Z3 has not answered in time")

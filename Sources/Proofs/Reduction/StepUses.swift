@@ -66,12 +66,9 @@ struct UseFinder {
   ) throws(Untranslatable) -> StepUses {
     let failures = step.failures.filter { !$0.isForLackOfRoom }.map(\.condition).filter { $0 != terms.isFalse }
     let guardBits = bits(of: [step.isEnabled] + failures)
-    let needed = conjuncts(of: step.isEnabled)
-    var truths = KnownTruths(needed, terms)
+    let needed = terms.conjuncts(of: step.isEnabled)
     var (reads, writes) = (BitUses(terms), PartBits(parts))
-    for (offset, successor) in step.successor.enumerated() where successor != formulas.state.bytes[offset] {
-      let byte = truths.simplify(successor)
-      if byte == formulas.state.bytes[offset] { continue }
+    for (offset, byte) in step.successorIfEnabled(terms).enumerated() where byte != formulas.state.bytes[offset] {
       guard let (part, index) = owners[offset] else {
         if isMeaningful(offset) { throw Untranslatable(Reason.transport) }
         continue
@@ -92,7 +89,7 @@ struct UseFinder {
     }
     var all = guardBits
     all.add(reads, parts, first: first)
-    let common = failures.map { Set(conjuncts(of: $0)) }
+    let common = failures.map { Set(terms.conjuncts(of: $0)) }
     let conditions = needed.filter { term in common.allSatisfy { $0.contains(term) } }
     return StepUses(
       action: action, ordinal: ordinal, guardBits: guardBits, reads: all, writes: writes,
@@ -120,39 +117,5 @@ struct UseFinder {
     let change = UInt64(0xFF) << UInt64(offset % 8 * 8)
     state[offset / 8] ^= change
     return formulas.system.canonical(state) != formulas.system.initialStates[0]
-  }
-
-  /// Terms that are all true where a term is true.
-  private func conjuncts(of term: Term) -> [Term] {
-    var found: [Term] = []
-    var stack = [term]
-    while let next = stack.popLast() {
-      let node = terms.node(next)
-      let inner = node.operation == .not ? terms.node(node.a) : node
-      if node.operation == .and && node.width == 1 {
-        stack += [node.b, node.a]
-      } else if node.operation == .not && inner.operation == .or && node.width == 1 {
-        stack += [terms.not(inner.b), terms.not(inner.a)]
-      } else if terms.value(next) == nil && !found.contains(next) {
-        found.append(next)
-      }
-    }
-    // Of a choice, what the others exclude is left out.
-    for (index, term) in found.enumerated() {
-      let rest = disjuncts(of: term).filter { part in !found.contains(terms.not(part)) }
-      if rest.count == 1 && rest[0] != term { found[index] = rest[0] }
-    }
-    let simple = found.filter { disjuncts(of: $0).count == 1 }
-    var truths = KnownTruths(simple, terms)
-    return Set(simple).sorted() + found.filter { !simple.contains($0) && truths.value(of: $0) == nil }
-  }
-
-  private func disjuncts(of term: Term) -> [Term] {
-    let node = terms.node(term)
-    if node.operation == .or { return disjuncts(of: node.a) + disjuncts(of: node.b) }
-    if node.operation == .not, terms.node(node.a).operation == .and {
-      return disjuncts(of: terms.not(terms.node(node.a).a)) + disjuncts(of: terms.not(terms.node(node.a).b))
-    }
-    return [term]
   }
 }
