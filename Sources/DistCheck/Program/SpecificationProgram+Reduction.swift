@@ -4,7 +4,6 @@ import DistCheckLanguage
 import DistCheckMessages
 import DistCheckProofs
 import DistCheckReporting
-import DistCheckSearch
 import DistCheckSymbolic
 
 extension Program {
@@ -31,11 +30,11 @@ extension Program {
     if analysis.summary.leavesOutSteps || !isTried {
       result.relation = system.faultLimits == nil ? analysis.relation : analysis.relation.sharingBudget(of: system)
     }
+    if analysis.summary.leavesOutValues || !isTried { result.deadValues = analysis.deadValues }
     // Where one instance of a field is given up and another is not, the states of an orbit would get different successors.
-    if system.isSymmetric && !analysis.deadValues.isEmpty {
+    if system.isSymmetric && !result.deadValues.isEmpty {
+      result.deadValues = DeadValues()
       notes.insert(ReductionSummary.symmetryNote, at: 0)
-    } else {
-      result.deadValues = analysis.deadValues
     }
     // To lose a dead message uses up the budget, and that can be what leads to a deadlock.
     if system.faultLimits != nil && !result.deadValues.messages.isEmpty {
@@ -54,8 +53,9 @@ extension Program {
     let system = try lower(model.faults(.unlimited), of: entry)
     try refuseChance(in: system, for: "--reduce")
     let reduction = try reduction(of: system, code: code, timeoutMilliseconds: timeoutMilliseconds)
+    let trial = ReductionTrial(system)
     let summary = ReductionSummary(
-      leavesOutSteps: reduction.relation.pays(in: system), leavesOutValues: !reduction.deadValues.isEmpty,
+      leavesOutSteps: trial.pays(reduction.relation), leavesOutValues: trial.pays(reduction.deadValues),
       shortfalls: reduction.shortfalls, isFinal: reduction.hasSolver)
     let stored = StoredReduction(summary: summary, relation: reduction.relation, deadValues: reduction.deadValues)
     // A search does without the cache.
@@ -100,19 +100,6 @@ extension PropertyTable {
 }
 
 extension StepRelation {
-  /// Whether a search with it has a tenth fewer states in its first levels, or may pass by a container that is full.
-  fileprivate func pays(in system: TransitionSystem) -> Bool {
-    func search(_ relation: StepRelation?, _ bounds: Bounds) -> CheckResult {
-      var tried = system
-      (tried.relation, tried.properties, tried.mayStop, tried.isSymmetric) = (relation, [], { _ in true }, false)
-      return Checker(tried, bounds: bounds, options: SearchOptions(threads: 1)).check()
-    }
-    let first = search(nil, Bounds(maxStates: 50_000))
-    if let fault = first.fault { return fault.fault.isForLackOfRoom }
-    let bounds = Bounds(maxDepth: first.isComplete ? nil : max(2, first.depth - 1), maxStates: 1_000_000)
-    return search(self, bounds).distinctStates * 10 <= search(nil, bounds).distinctStates * 9
-  }
-
   /// The same where faults have a budget: each can be the last that there may be.
   fileprivate func sharingBudget(of system: TransitionSystem) -> StepRelation {
     var result = self

@@ -1,6 +1,6 @@
 import DistCheckCore
 
-/// Finds the dead fields and the dead messages of a model, and keeps those that are worth a search's time.
+/// Finds the dead fields and the dead messages of a model, and keeps those that occur.
 struct DeadValueAnalysis {
   private(set) var values = DeadValues()
   /// What was given up, each as a sentence for the report.
@@ -14,7 +14,7 @@ struct DeadValueAnalysis {
     } catch { shortfalls.append("nothing is taken for dead: \(error.reason)") }
     guard !values.isEmpty else { return }
     let trial = DeadValueTrial(translation.system, isStopped: isStopped)
-    values = trial.worthwhile(values)
+    values = trial.occurring(values)
     if let flaw = trial.flaw(of: values) { throw .disagreement(flaw) }
   }
 

@@ -1,39 +1,34 @@
 import DistCheckCore
 
-/// Tries dead values on states that a search comes to: whether they merge any, and whether the compiled code agrees.
+/// Tries dead values on states that a search comes to: whether they occur, and whether the compiled code agrees.
 struct DeadValueTrial {
   private let system: TransitionSystem
   private let code: NativeCode
   private var sample: [[UInt64]] = []
 
-  /// Fields die late, so the sample reaches deep: it has the first states of each level. Those are closely related, as
-  /// states that merge are.
+  /// Values die late, so the sample reaches deep: it has some states of each level, evenly spread.
   init(_ system: TransitionSystem, isStopped: () -> Bool) {
     (self.system, code) = (system, NativeCode(system))
-    var (level, seen) = (system.initialStates.prefix(Self.statesOfLevel), Set(system.initialStates))
-    while !level.isEmpty && sample.count < Self.mostStates {
-      sample += level
-      var next: [[UInt64]] = []
-      for state in level where next.count < Self.statesOfLevel && !isStopped() {
-        next += code.successors(of: state).map(\.state).filter {
-          seen.insert($0).inserted && (try? code.holds(system.isWithinConstraint, in: $0)) == true
-        }
+    var (level, seen) = (system.initialStates, Set(system.initialStates))
+    while !level.isEmpty && sample.count < Self.mostStates && !isStopped() {
+      let chosen = stride(from: 0, to: level.count, by: 1 + level.count / Self.statesOfLevel).map { level[$0] }
+      sample += chosen
+      level = chosen.flatMap(code.successors).map(\.state).filter {
+        seen.insert($0).inserted && (try? code.holds(system.isWithinConstraint, in: $0)) == true
       }
-      level = next[...]
     }
   }
 
-  private static let statesOfLevel = 1_000
-  private static let mostStates = 40_000
+  private static let statesOfLevel = 300
+  private static let mostStates = 20_000
   private static let comparedStates = 100
 
-  /// Those that change some state of the sample; none if together they merge less than one state in twenty.
-  func worthwhile(_ values: DeadValues) -> DeadValues {
+  /// Those that change some state of the sample. The others would only cost time.
+  func occurring(_ values: DeadValues) -> DeadValues {
     func changes(_ values: DeadValues) -> Bool { values.images(of: sample, in: system) != sample }
-    let changing = DeadValues(
+    return DeadValues(
       fields: values.fields.filter { changes(DeadValues(fields: [$0])) },
       messages: values.messages.filter { changes(DeadValues(messages: [$0])) })
-    return Set(changing.images(of: sample, in: system)).count * 20 <= Set(sample).count * 19 ? changing : DeadValues()
   }
 
   /// What tells a state from the one that is stored for it; nil if nothing does.
