@@ -25,6 +25,8 @@ struct SystemCircuit {
   /// The inputs that a search can read from a state, each with the number of its bit there. Those of a
   /// message come behind the state.
   private(set) var places: [Int32: Int] = [:]
+  /// By input, whether its variable has one of its values.
+  private var isInRange: [Int32: Literal] = [:]
 
   private static let mostGates = 3_000_000
   /// Of a condition that a search goes through for each successor.
@@ -124,6 +126,7 @@ struct SystemCircuit {
       }
       // The terms say nothing of other values, so these stand for 0.
       let isOutOfRange = blaster.less(BitBlaster.constant(terms.facts(of: term).high, bits.count), bits)
+      for input in inputs[variable] ?? [] { isInRange[input] = !isOutOfRange }
       blaster.define(term, as: bits.map { circuit.and($0, !isOutOfRange) })
     }
   }
@@ -140,7 +143,10 @@ extension SystemCircuit {
   /// - Returns: All states if it is given up.
   func closure(of goal: Diagram, by isTaken: [Diagram], _ bounds: GateBounds, givesUp: () -> Bool) -> Diagram {
     let diagrams = bounds.diagrams
-    let support = diagrams.support(of: goal)
+    let ranges = Set(diagrams.support(of: goal).compactMap { isInRange[$0] }).sorted()
+    // What a step would write where it fails, such as the number after the last, is in no state.
+    let isState = ranges.reduce(DecisionDiagrams.always) { bounds.both($0, bounds.truth(of: $1), effort: .result) }
+    let support = diagrams.support(of: goal).union(diagrams.support(of: isState)).filter { places[$0] != nil }
     let control = diagrams.variables(support)
     var (reached, before) = (goal, DecisionDiagrams.never)
     while reached != before {
@@ -149,14 +155,15 @@ extension SystemCircuit {
         func next(_ input: Int32) -> Literal? { places[input].flatMap { step.successor[$0 / 8]?[$0 % 8] } }
         guard support.contains(where: { next($0) != nil }) else { continue }
         var images: [Diagram: Diagram] = [:]
-        for part in diagrams.parts(of: reached) {
+        let targets = bounds.both(reached, isState, effort: .result)
+        for part in diagrams.parts(of: targets) {
           let node = diagrams[part]
           images[part] = bounds.select(
             next(node.variable) ?? circuit.input(Int(node.variable)), images[node.high] ?? node.high,
             images[node.low] ?? node.low, effort: .result)
           if givesUp() { return DecisionDiagrams.always }
         }
-        let sources = bounds.both(isTaken, images[reached] ?? reached, effort: .result)
+        let sources = bounds.both(isTaken, images[targets] ?? targets, effort: .result)
         reached = bounds.either(reached, bounds.projection(of: sources, onto: control), effort: .result)
       }
     }
