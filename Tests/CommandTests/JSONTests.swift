@@ -128,7 +128,8 @@ import Testing
         "searchMemoryBytes", "spilledBytes", "diskFailure", "checkpoint", "stateBits", "threads", "contention",
         "sievedStates",
         "strategy",
-        "reductions", "unvalidated", "lossy", "ghosts", "view", "from", "size", "scenario", "properties", "quantities",
+        "reductions", "unvalidated", "deadFields", "deadMessages", "reductionNotes", "lossy", "ghosts", "view", "from",
+        "size", "scenario", "properties", "quantities",
         "markov", "chance", "actions", "error", "faults", "conditions", "allocations", "expectation",
       ])
     let report = try #require(try reports(outcome).first)

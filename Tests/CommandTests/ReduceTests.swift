@@ -7,9 +7,6 @@ import Testing
   private static let specifications = Scale.first(
     1, of: ["peterson", "ring-election", "bloom-filter", "dining-philosophers"])
 
-  private static let root = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-    .deletingLastPathComponent()
-
   private struct Result: Equatable {
     var verdict: String
     var properties: [String]
@@ -19,7 +16,7 @@ import Testing
   private func results(_ name: String, _ arguments: String = "") async throws -> [String: (result: Result, states: Int)]
   {
     let workspace = try Workspace()
-    let path = Self.root.appending(path: "Specs/\(name).swift").path
+    let path = Checkout.root.appending(path: "Specs/\(name).swift").path
     let run = try await workspace.shell(
       "exec \"$distcheck\" '\(path)' --safety --json --no-self-check \(arguments)", environment: Workspace.optimized)
     var results: [String: (Result, Int)] = [:]
@@ -37,7 +34,7 @@ import Testing
   }
 
   @Test(.needs(.slow), arguments: specifications) func verdictsAreTheSame(name: String) async throws {
-    let (full, reduced) = (try await results(name), try await results(name, "--reduce"))
+    let (full, reduced) = (try await results(name), try await results(name, "--reduce --analyze-first"))
     #expect(!full.isEmpty && full.count == reduced.count)
     for (model, result) in full {
       #expect(reduced[model]?.result == result.result, "\(name), \(model)")
@@ -48,7 +45,7 @@ import Testing
   }
 
   @Test(.needs(.deep)) func aRingNeedsFewStates() async throws {
-    let reduced = try await results("ring-election", "--reduce --model 'five nodes'")
+    let reduced = try await results("ring-election", "--reduce --analyze-first --model 'five nodes'")
     #expect(reduced["five nodes"]?.states ?? .max < 1_000)
   }
 
@@ -85,7 +82,7 @@ import Testing
       }
 
       """)
-    let outcome = try await workspace.run("pipe.swift", "--reduce", "--threads", "1")
+    let outcome = try await workspace.run("pipe.swift", "--reduce", "--analyze-first", "--threads", "1")
     #expect(outcome.code == 75, "\(outcome.output)\(outcome.errors)")
     #expect(outcome.output.contains(" is full\n") && outcome.output.contains("4. Write\n"), "\(outcome.output)")
   }
@@ -99,7 +96,7 @@ import Testing
     ])
   func refusals(arguments: String, reason: String) async throws {
     let workspace = try Workspace()
-    let path = Self.root.appending(path: "Specs/ring-election.swift").path
+    let path = Checkout.root.appending(path: "Specs/ring-election.swift").path
     let outcome = try await workspace.shell("exec \"$distcheck\" '\(path)' --reduce \(arguments)")
     #expect(outcome.code == 64 && outcome.errors.contains(reason), "\(outcome.output)\(outcome.errors)")
   }

@@ -52,7 +52,9 @@ import Testing
     return try await workspace.shell("exec \"$distcheck\" \(arguments)")
   }
 
-  @Test(arguments: Scale.first(3, of: ["", "--threads 2 --storage compact", "--strategy depth-first", "--reduce"]))
+  @Test(
+    arguments: Scale.first(
+      3, of: ["", "--threads 2 --storage compact", "--strategy depth-first", "--reduce --analyze-first"]))
   func everySearchChecksIt(_ options: String) async throws {
     let outcome = try await run("clock.swift \(options)")
     #expect(outcome.code == 0, "\(outcome.output)\(outcome.errors)")

@@ -37,7 +37,8 @@ extension StepRelation {
   }
 
   package init(_ stored: Stored) {
-    self.init(actions: zip(stored.firstSteps, stored.isDivided).map { Action(first: $0, $1 ? .instances : .none) }, count: 0)
+    self.init(
+      actions: zip(stored.firstSteps, stored.isDivided).map { Action(first: $0, $1 ? .instances : .none) }, count: 0)
     (unvalidatedParts, guards, accesses) = (stored.unvalidatedParts, stored.guards, stored.accesses)
     (conflicts, enablers) = (stored.conflicts.map(Steps.init(words:)), stored.enablers.map(Steps.init(words:)))
     conditions = stored.conditions.map {

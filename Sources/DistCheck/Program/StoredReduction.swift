@@ -45,7 +45,9 @@ struct StoredReduction {
 extension StoredReduction {
   /// Nil where there is no such file, or it is damaged, or it is about another system.
   init?(contentsOf path: String, for system: TransitionSystem) {
-    let lines = (WholeFile.read(path) ?? []).split(separator: UInt8(ascii: "\n")).map { String(decoding: $0, as: UTF8.self) }
+    let lines = (WholeFile.read(path) ?? []).split(separator: UInt8(ascii: "\n")).map {
+      String(decoding: $0, as: UTF8.self)
+    }
     guard lines.count == 3, lines[2] == Self.checksum(lines.prefix(2), system),
       let summary = try? JSON(parsing: lines[0])?.decoded(as: ReductionSummary.self),
       let content = try? JSON(parsing: lines[1])?.decoded(as: Content.self)

@@ -161,7 +161,9 @@ struct CacheEntry {
     if unlink(program.path) != 0 { rmdir(program.path) }
     let names = (try? FileManager.default.contentsOfDirectory(atPath: folder.path)) ?? []
     for name in names
-    where name == Self.modelsName || [Self.notePrefix, Self.sievePrefix, Self.reductionPrefix].contains(where: name.hasPrefix) {
+    where name == Self.modelsName
+      || [Self.notePrefix, Self.sievePrefix, Self.reductionPrefix].contains(where: name.hasPrefix)
+    {
       unlink(folder.appending(path: name).path)
     }
     rmdir(folder.path)

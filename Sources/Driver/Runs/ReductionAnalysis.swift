@@ -49,7 +49,9 @@ package struct ReductionAnalysis: Sendable {
   package func beside(usesSymmetry: Bool, _ search: @escaping @Sendable () async throws -> Report?) async throws
     -> Outcome
   {
-    func gains(_ summary: ReductionSummary) -> Bool { summary.leavesOutSteps || summary.leavesOutValues && !usesSymmetry }
+    func gains(_ summary: ReductionSummary) -> Bool {
+      summary.leavesOutSteps || summary.leavesOutValues && !usesSymmetry
+    }
     var analysis: Result<ReductionSummary, CommandError>? = stored.flatMap { $0.isFinal ? .success($0) : nil }
     if case .success(let summary)? = analysis, gains(summary) { return .worthwhile(summary) }
     return try await withThrowingTaskGroup(of: Arrival.self) { group in
@@ -97,7 +99,9 @@ package struct ReductionAnalysis: Sendable {
         program: program, subject: "\(runner.file.path): \(model.name)", role: .background)
       let answer = try await process.run(runner.file.path, .analyze(subject, code: code, path: path))
       for case .failed(let failure) in answer.events { throw await runner.error(failure, program) }
-      guard answer.ending == .done, let stored else { throw CommandError(.inconclusive, "the analysis was interrupted") }
+      guard answer.ending == .done, let stored else {
+        throw CommandError(.inconclusive, "the analysis was interrupted")
+      }
       return .success(stored)
     } catch { return .failure(CommandError(error)) }
   }

@@ -98,7 +98,9 @@ struct DeadFieldAnalysis {
         read = either(read, bounds.projection(of: change, onto: visible))
         return read != DecisionDiagrams.always && !isExhausted
       }
-      guard note(influence.change(of: step.isEnabled)), note(both(isTaken, influence.change(of: step.fails))) else { return nil }
+      guard note(influence.change(of: step.isEnabled)), note(both(isTaken, influence.change(of: step.fails))) else {
+        return nil
+      }
       let atMost = bounds.projection(of: isTaken, onto: visible)
       for offset in step.successor.keys.sorted() where !field.bytes.contains(offset) {
         for bit in step.successor[offset] ?? [] where influence.reaches(bit.node) && either(read, atMost) != read {

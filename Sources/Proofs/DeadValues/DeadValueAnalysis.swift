@@ -47,7 +47,9 @@ struct DeadValueAnalysis {
     }
     var reason = isGrowing ? "it only grows" : "it has to do with a ghost field"
     do throws(NetworkFormulas.Obstacle) {
-      if !isGrowing && translation.system.layout.ghostBytes.isDisjoint(with: network.bytes) { return try NetworkFormulas(network, translation) }
+      if !isGrowing && translation.system.layout.ghostBytes.isDisjoint(with: network.bytes) {
+        return try NetworkFormulas(network, translation)
+      }
     } catch {
       switch error {
       case .isRead(let part): reason = "\(part) looks into it"

@@ -33,13 +33,15 @@ struct DeadValueTrial {
 
   /// What tells a state from the one that is stored for it; nil if nothing does.
   func flaw(of values: DeadValues) -> String? {
-    for field in values.fields where !behaveAlike(DeadValues(fields: [field]), { _, _, steps, others in steps == others }) {
+    for field in values.fields
+    where !behaveAlike(DeadValues(fields: [field]), { _, _, steps, others in steps == others }) {
       return "the field \(field.name) is not dead"
     }
     for messages in values.messages {
       let dropper = MessageDropper(messages, system)
       let isDead = behaveAlike(DeadValues(messages: [messages])) { state, image, steps, others in
-        let receipts = try? resultCatchingFaults { [system] () throws(Never) in dropper.receipts(in: state, of: system) }
+        let receipts = try? resultCatchingFaults { [system] () throws(Never) in dropper.receipts(in: state, of: system)
+        }
         // A step that fails for lack of room says nothing of the message.
         return receipts.map { $0.get()?.state == image } ?? true
           && Set(steps.map(\.state)).isSubset(of: others.map(\.state) + [image])

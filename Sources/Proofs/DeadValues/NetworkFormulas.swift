@@ -70,7 +70,9 @@ struct NetworkFormulas {
     }
     for (index, property) in system.properties.enumerated() {
       guard case .step(let holds) = property.predicate else { continue }
-      let isReader = try looks { state, next throws(Untranslatable) in [try formulas.holds(holds, from: state, to: next)] }
+      let isReader = try looks { state, next throws(Untranslatable) in
+        [try formulas.holds(holds, from: state, to: next)]
+      }
       if isReader { return translation.name(of: .property(index)) }
     }
     for instance in translation.instances {

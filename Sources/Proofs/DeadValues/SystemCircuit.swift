@@ -51,7 +51,9 @@ struct SystemCircuit {
 
     let masks = StateWires.masks(system.layout)
     func byte(_ term: Term, at offset: Int) throws(Untranslatable) -> BitBlaster.Bits {
-      try blaster.bits(of: term, mostGates: Self.mostGates).enumerated().map { masks[offset] >> $0 & 1 == 1 ? $1 : .off }
+      try blaster.bits(of: term, mostGates: Self.mostGates).enumerated().map {
+        masks[offset] >> $0 & 1 == 1 ? $1 : .off
+      }
     }
     func literal(_ term: Term) throws(Untranslatable) -> Literal {
       try blaster.bits(of: term, mostGates: Self.mostGates)[0]
@@ -63,13 +65,15 @@ struct SystemCircuit {
       let step = instance.step
       if isStopped() { throw Untranslatable(Reason.tooLarge, kind: .limit) }
       var successor: [Int: BitBlaster.Bits] = [:]
-      for (offset, term) in step.successorIfEnabled(terms).enumerated() where masks[offset] != 0 && step.isEnabled != terms.isFalse {
+      for (offset, term) in step.successorIfEnabled(terms).enumerated()
+      where masks[offset] != 0 && step.isEnabled != terms.isFalse {
         let bits = try byte(term, at: offset)
         if bits != source[offset] { successor[offset] = bits }
       }
       let fails = terms.any((step.failures + step.strays).map(\.condition))
       // The guard alone is much smaller than the condition on which the effect comes to its end.
-      let isDisabled = try formulas.isDisabled(system.actions[instance.action], instance.ordinal, in: formulas.state.bytes)
+      let isDisabled = try formulas.isDisabled(
+        system.actions[instance.action], instance.ordinal, in: formulas.state.bytes)
       steps.append(Step(isEnabled: try !literal(isDisabled), fails: try literal(fails), successor: successor))
     }
   }
@@ -97,7 +101,9 @@ struct SystemCircuit {
   }
 
   /// Numbers the inputs. Messages and other values with cases come first: they choose what else is read.
-  private mutating func define(_ variables: [Int], _ formulas: SystemFormulas, _ networks: [NetworkFormulas], _ blaster: inout BitBlaster) {
+  private mutating func define(
+    _ variables: [Int], _ formulas: SystemFormulas, _ networks: [NetworkFormulas], _ blaster: inout BitBlaster
+  ) {
     let terms = formulas.terms
     var (offsets, negated) = ([Int: [Int: Int]](), Set<Int>())
     let ghosts = formulas.system.layout.ghostBytes
@@ -105,7 +111,8 @@ struct SystemCircuit {
       let node = terms.node(byte)
       let (whole, first) = node.operation == .extract ? (terms.node(node.a), Int(node.value)) : (node, 0)
       if whole.operation == .variable { offsets[Int(whole.value), default: [:]][first / 8] = offset }
-      if let (variable, isNegated) = Self.flag(in: byte, terms), whole.operation != .variable, offsets[variable] == nil {
+      if let (variable, isNegated) = Self.flag(in: byte, terms), whole.operation != .variable, offsets[variable] == nil
+      {
         offsets[variable] = [0: offset]
         if isNegated { negated.insert(variable) }
       }

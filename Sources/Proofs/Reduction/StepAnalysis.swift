@@ -75,7 +75,8 @@ public struct StepAnalysis {
       let open = undecided + (queries?.unanswered ?? 0)
       if open > 0 {
         let reason = queries.map { $0.obstacle ?? "Z3 cannot be asked about them" } ?? "Z3 is not installed"
-        sentences.append("\(open) \(open == 1 ? "question" : "questions") on how steps depend on each other stayed open: \(reason)")
+        sentences.append(
+          "\(open) \(open == 1 ? "question" : "questions") on how steps depend on each other stayed open: \(reason)")
       }
       return sentences
     }

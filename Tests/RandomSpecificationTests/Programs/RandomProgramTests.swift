@@ -51,7 +51,7 @@ import Testing
       let command = try Command()
       let models = trial.models.filter { $0.property.name == "first" && !$0.isSymmetric || $0.checksDeadlock }
       for model in models {
-        let results = try await results([trial], ["--reduce", "--model", model.name], command)
+        let results = try await results([trial], ["--reduce", "--analyze-first", "--model", model.name], command)
         let judge = Programs.Judge(trial: trial, isReduced: true)
         let difference = judge.difference(model, try #require(results[model.name]))
         try record(difference.map { ["\(model.name), reduced: \($0)"] } ?? [], of: trial)

@@ -9,7 +9,7 @@ extension ProofComparison {
     for model in reducedModels(of: specification) {
       reductionTurn += 1
       for way in isThorough ? ways : [ways[reductionTurn % ways.count]] {
-        let options = ["--reduce"] + way
+        let options = ["--reduce", "--analyze-first"] + way
         // A refusal ends the command, so each model has a command of its own.
         let (answers, outcome) = try await search([model], options)
         let run = options.joined(separator: " ")

@@ -47,8 +47,12 @@ extension FileCheck {
   ) async throws -> Report {
     var request = options.request(model, of: file)
     if options.coverage.isSet { request.coverageCode = try await runner.configure(model, values, .ir).program.path }
-    let search = ModelSearch(model: model, values: values, program: program, subject: subject, runner: runner, solver: options.solver, deadline: options.timeout.deadline)
-    let found = try await options.reduce ? search.reduced(request, options.sieveUse, waits: options.analyzeFirst) : search.run(request, options.sieveUse)
+    let search = ModelSearch(
+      model: model, values: values, program: program, subject: subject, runner: runner, solver: options.solver,
+      deadline: options.timeout.deadline)
+    let found =
+      try await options.reduce
+      ? search.reduced(request, options.sieveUse, waits: options.analyzeFirst) : search.run(request, options.sieveUse)
     guard var report = found else { throw CommandError(.internalFault, "the compiled specification gave no report") }
     if let fault = report.fault {
       report.fault = await runner.locate(fault, in: program)
