@@ -35,7 +35,9 @@ import Testing
         }
       }
       func mayStop(_ s: State) -> Bool { s.result != 3 || s.number < 3 }
-      var properties: Properties<State> { Sometimes("two") { s in s.result == 2 } }
+      var properties: Properties<State> {
+        for value in Number.all { Sometimes("result \\(value.value)") { s in s.result == value } }
+      }
       static var models: Models {
         Model("lazy", Retries()).mayStopAnywhere()
         Model("tidy", Retries(isTidy: true)).mayStopAnywhere()
@@ -48,7 +50,7 @@ import Testing
 
   private func report(_ workspace: Workspace, _ arguments: String) async throws -> [String: Any] {
     let outcome = try await workspace.shell(
-      "exec \"$distcheck\" retries.swift --json --no-self-check \(arguments)", environment: Workspace.optimized)
+      "exec \"$distcheck\" retries.swift --json \(arguments)", environment: Workspace.optimized)
     let json = try? JSONSerialization.jsonObject(with: Data(outcome.output.utf8))
     return try #require(json as? [String: Any], "\(outcome.output)\(outcome.errors)")
   }
@@ -75,9 +77,7 @@ import Testing
     #expect(bounded["verdict"] as? String == "violated")
     let traces = (bounded["properties"] as? [[String: Any]] ?? []).compactMap { $0["trace"] as? [String: Any] }
     let token = try #require(traces.first?["token"] as? String)
-    let replay = try await workspace.run(
-      "retries.swift", "--model", "stuck", "--replay", token, environment: Workspace.optimized)
-    #expect(replay.code == 11, "\(replay.output)\(replay.errors)")
+    #expect(try await report(workspace, "--model stuck --replay \(token)")["violated"] as? [String] == ["deadlock"])
   }
 
   @Test(.needs(.deep)) func whatHasNoTranslationIsSearchedWhole() async throws {

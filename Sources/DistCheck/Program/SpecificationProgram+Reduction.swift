@@ -52,7 +52,7 @@ extension Program {
     // A budget for faults lies around the actions. Those that take from it exclude each other.
     let system = try lower(model.faults(.unlimited), of: entry)
     try refuseChance(in: system, for: "--reduce")
-    let reduction = try reduction(of: system, code: code, timeoutMilliseconds: timeoutMilliseconds)
+    let reduction = try reduction(of: system, model, code: code, timeoutMilliseconds: timeoutMilliseconds)
     let trial = ReductionTrial(system)
     let summary = ReductionSummary(
       leavesOutSteps: trial.pays(reduction.relation), leavesOutValues: trial.pays(reduction.deadValues),
@@ -64,7 +64,7 @@ extension Program {
   }
 
   private func reduction(
-    of system: TransitionSystem, code: String, timeoutMilliseconds: Int?
+    of system: TransitionSystem, _ model: Model, code: String, timeoutMilliseconds: Int?
   ) throws(Event.Failure) -> Reduction {
     guard let program = ProgramCode(path: code, specification: request.path) else {
       throw refusal("needs a compiled specification that can read its own file")
@@ -73,7 +73,7 @@ extension Program {
     let deadline = timeoutMilliseconds.map { ContinuousClock.now + .milliseconds($0) }
     channel.beginSearch(timeoutMilliseconds: timeoutMilliseconds)
     do throws(StepAnalysis.Obstacle) {
-      return try Reduction(of: system, program) {
+      return try Reduction(of: system, program, mayStopAnywhere: model.mayStop) {
         ce_interrupted() || deadline.map { ContinuousClock.now > $0 } ?? false
       }
     } catch {

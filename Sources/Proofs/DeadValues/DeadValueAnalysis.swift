@@ -6,12 +6,9 @@ struct DeadValueAnalysis {
   /// What was given up, each as a sentence for the report.
   private(set) var shortfalls: [String] = []
 
-  /// - Parameter translation: One that was validated.
+  /// - Parameter translation: One that was validated, and has all that reads a state.
   init(_ translation: Translation, isStopped: @escaping () -> Bool) throws(StepAnalysis.Obstacle) {
-    do throws(Untranslatable) {
-      if let gap = translation.gaps.first?.gap { throw Untranslatable("\(gap.name) has no translation: \(gap.reason)") }
-      try find(translation, isStopped)
-    } catch { shortfalls.append("nothing is taken for dead: \(error.reason)") }
+    do { try find(translation, isStopped) } catch { shortfalls.append("nothing is taken for dead: \(error.reason)") }
     guard !values.isEmpty else { return }
     let trial = DeadValueTrial(translation.system, isStopped: isStopped)
     values = trial.occurring(values)

@@ -9,9 +9,11 @@ package struct Reduction {
   /// Whether Z3 was there to be asked.
   package var hasSolver: Bool
 
-  /// - Parameter system: Without a budget for faults.
+  /// - Parameters:
+  ///   - system: Without a budget for faults.
+  ///   - mayStopAnywhere: Whether the model has replaced `mayStop` by code of the library, which reads nothing.
   package init(
-    of system: TransitionSystem, _ program: ProgramCode, isStopped: @escaping () -> Bool
+    of system: TransitionSystem, _ program: ProgramCode, mayStopAnywhere: Bool, isStopped: @escaping () -> Bool
   ) throws(StepAnalysis.Obstacle) {
     var analysis = StepAnalysis(system, program, isStopped)
     relation = try analysis.findRelation()
@@ -19,6 +21,10 @@ package struct Reduction {
     // Roles reset their own locals. Counters and views change a state after each step, which no formula says.
     guard !system.layout.has({ $0.isCounter || $0 == .processes || $0 == .service }), system.abstractView == nil else {
       shortfalls.append("nothing is taken for dead in a specification with roles, services, counters or a view")
+      return
+    }
+    if let gap = analysis.translation.gaps.first(where: { $0.part != .mayStop || !mayStopAnywhere })?.gap {
+      shortfalls.append("nothing is taken for dead: \(gap.name) has no translation: \(gap.reason)")
       return
     }
     let dead = try DeadValueAnalysis(analysis.translation, isStopped: isStopped)

@@ -74,9 +74,8 @@ public struct StepAnalysis {
       if probe.hasGivenUpValues { sentences.append("it took too long to find out which values occur together") }
       let open = undecided + (queries?.unanswered ?? 0)
       if open > 0 {
-        let reason = queries.map { $0.obstacle ?? "Z3 cannot be asked about them" } ?? "Z3 is not installed"
-        sentences.append(
-          "\(open) \(open == 1 ? "question" : "questions") on how steps depend on each other stayed open: \(reason)")
+        let reason = queries.map { $0.obstacle ?? "there are too many states to try" } ?? "Z3 is not installed"
+        sentences.append("\(open) \(open == 1 ? "dependency" : "dependencies") of steps had to be assumed: \(reason)")
       }
       return sentences
     }

@@ -51,9 +51,9 @@ import Testing
         }
         for property in given.json["properties"] as? [[String: Any]] ?? [] where !reductions.isEmpty {
           guard let token = (property["trace"] as? [String: Any])?["token"] as? String else { continue }
-          let replay = try await command.run(["random.swift", "--model", model, "--replay", token])
-          let code = property["kind"] as? String == "deadlock" ? 11 : 12
-          #expect(replay.code == code, "\(model): \(replay.output)\(replay.errors)\n\(text)")
+          let replay = try await command.run(["random.swift", "--model", model, "--replay", token, "--json"])
+          let violated = Answer.all(in: replay.output)[model]?.json["violated"] as? [String] ?? []
+          #expect(violated.contains(property["name"] as? String ?? ""), "\(model): \(replay.output)\n\(text)")
           events.append("replayed")
         }
       }
