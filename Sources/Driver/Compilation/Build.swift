@@ -4,7 +4,7 @@ import Foundation
 
 /// When a specification is compiled with optimisation, which takes five to ten times as long.
 package enum Optimization: String, CaseIterable, Sendable {
-  /// Unless the unoptimised build finishes the models first. Only `distcheck check` tries that.
+  /// Unless the unoptimised build finishes the models first. Only `distcheck check` and `distcheck verify` try that.
   case auto
   case always
   case never

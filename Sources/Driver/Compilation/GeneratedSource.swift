@@ -56,6 +56,8 @@ enum GeneratedSource {
       let names = mapping.sizeNames.map { "\"\($0)\"" }.joined(separator: ", ")
       return ", log: .init(\(type(mapping.name, values)).self, name: \"\(mapping.name)\", sizeNames: [\(names)])"
     }
+    let isResized = file.specifications.contains { $0.name == sizes?.type }
+    let models = file.mapping != nil ? noModels : isResized ? genericModels(of: file) : ""
     return """
       import DistCheck
       @main enum CheckedSpecificationMain {
@@ -63,7 +65,7 @@ enum GeneratedSource {
       \(entries.joined())  ]\(log ?? "")) }
       }
 
-      """ + (file.mapping != nil && !file.companions.contains { $0.source[...].has(".models") } ? noModels : "")
+      """ + (file.companions.contains { $0.source[...].has(".models") } ? "" : models)
   }
 
   /// A log is verified against the instance that its mapping names. This shadows the library's initialiser, which would have
@@ -76,6 +78,20 @@ enum GeneratedSource {
     }
 
     """
+
+  /// A program for other sizes searches none of the models as they are written. Swift prefers this initialiser to the
+  /// library's, since it has fewer parameters, and does not specialise the specification for it.
+  private static func genericModels(of file: SpecificationFile) -> String {
+    """
+    extension Model {
+      @inline(never) @_semantics("optimize.sil.specialize.generic.never")
+      init<S: Specification>(_ name: String, _ specification: S, line: Int = #line) {
+        self.init(name, specification, file: "CheckedSpecification/" + \(file.sources[0].name.debugDescription), line: line)
+      }
+    }
+
+    """
+  }
 
   /// For files in which `bounded + 1` is a `Bounded`, as the first release had it. These shadow the library's operators,
   /// which prefer `Int`. They are tried only on a file that does not compile without them, so no other file changes its meaning.

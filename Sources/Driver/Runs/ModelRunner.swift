@@ -136,6 +136,16 @@ package struct ModelRunner: Sendable {
     }
   }
 
+  /// What a program answers that another one can stand in for, with what the specification has printed. Nil if anything goes
+  /// wrong.
+  package func tryAsking(_ program: URL, _ task: Request.Task, within limit: Duration) async -> (
+    events: [Event], printed: String
+  )? {
+    let process = SpecificationProcess(program: program, subject: file.path, role: .disposable)
+    let answer = try? await process.run(file.path, task, deadline: .init(limit: limit, grace: .zero))
+    return answer.flatMap { $0.ending == .done ? ($0.events, $0.printed) : nil }
+  }
+
   /// What a program says of why it cannot go on, with the line of the specification where there is one.
   package func error(_ failure: Event.Failure, _ program: URL) async -> CommandError {
     var fault = Report.Fault(message: failure.fault ?? "", line: failure.line, frames: failure.frames)

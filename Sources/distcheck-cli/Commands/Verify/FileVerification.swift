@@ -29,7 +29,10 @@ struct FileVerification {
     let values = try ConstantSetting.values(options.constants.settings, command: "verify")
     let log = try log()
     let (programs, subject) = try await configure(log, values)
-    var report = try await verify(try await programs(runner.kind, .shown), subject, log)
+    var report =
+      if let early = try await verifyUnoptimized(programs, subject, log) { early } else {
+        try await verify(try await programs.make(runner.kind, .shown), subject, log)
+      }
     await explainGuards(in: &report, programs, subject, log)
     if sum != nil {
       sum?.add(report)
@@ -73,8 +76,16 @@ struct FileVerification {
 
   // MARK: Sizes
 
-  /// Makes a build for the sizes of the log.
-  private typealias Programs = (Build.Kind, Builds.Manner) async throws -> URL
+  /// The builds for the sizes of the log.
+  private struct Programs {
+    var make: (Build.Kind, Builds.Manner) async throws -> URL
+    /// Whether the optimised one would have to be compiled for a mapping.
+    var lacksOptimized = false
+  }
+
+  private static func bytes(of log: Request.Log) -> Int {
+    log.paths.reduce(0) { $0 + ((try? FileManager.default.attributesOfItem(atPath: $1))?[.size] as? Int ?? 0) }
+  }
 
   /// The builds for the sizes that the log calls for, and the constants that the program is to be given.
   private func configure(
@@ -84,7 +95,8 @@ struct FileVerification {
       let all = try await runner.models(limit: limit?.duration)
       let model = try runner.choose(from: all, named: options.model.map { [$0] } ?? [], setsConstants: true)[0]
       return (
-        { try await runner.configure(model, values, $0, $1).program }, try await runner.configure(model, values).subject
+        Programs { try await runner.configure(model, values, $0, $1).program },
+        try await runner.configure(model, values).subject
       )
     }
     var sizes: [Int?] = mapping.sizeNames.map { _ in nil }
@@ -100,10 +112,7 @@ struct FileVerification {
     }
     if sizes.contains(where: { $0 == nil }) {
       // The unoptimised build is ready much sooner, which outweighs its speed unless the files are large.
-      let bytes = log.paths.reduce(0) {
-        $0 + ((try? FileManager.default.attributesOfItem(atPath: $1))?[.size] as? Int ?? 0)
-      }
-      let program = try await runner.builds.program(Build(bytes < 20 << 20 ? .unoptimized : runner.kind))
+      let program = try await runner.builds.program(Build(Self.bytes(of: log) < 20 << 20 ? .unoptimized : runner.kind))
       let events = try await runner.ask(
         program, .sizes(log), about: nil, deadline: limit.map { .init(limit: $0.duration) })
       guard case .sizes(let found)? = events.last else {
@@ -118,14 +127,38 @@ struct FileVerification {
         sizes[index] = size
       }
     }
-    let chosen = sizes.compactMap { $0 }
-    return ({ try await runner.builds.program(Build($0, sizes: .init(of: mapping.name, chosen)), $1) }, subject)
+    let chosen = Build.Sizes(of: mapping.name, sizes.compactMap { $0 })
+    let programs = Programs(
+      make: { try await runner.builds.program(Build($0, sizes: chosen), $1) },
+      lacksOptimized: !runner.builds.isCached(Build(.optimized, sizes: chosen)))
+    return (programs, subject)
   }
 
   // MARK: Verification
 
-  private func verify(_ program: URL, _ subject: Request.Subject, _ log: Request.Log) async throws -> VerificationReport
-  {
+  /// How long the unoptimised build may take for a log, and how large the files are that it is tried on.
+  private static let patience = Duration.seconds(3)
+  private static let mostBytes = 5 << 20
+
+  /// The verdict of the unoptimised build, which is ready in a fifth of the time. Nil where it is not tried, or has none soon.
+  private func verifyUnoptimized(
+    _ programs: Programs, _ subject: Request.Subject, _ log: Request.Log
+  ) async throws -> VerificationReport? {
+    // What comes through a pipe is of unknown length.
+    guard try options.compilation.optimization.value == .auto, programs.lacksOptimized, log.spools.isEmpty,
+      Self.bytes(of: log) <= Self.mostBytes
+    else { return nil }
+    let program = try await programs.make(.unoptimized, .shown)
+    let patience = min(Self.patience, limit?.duration ?? Self.patience)
+    guard let answer = await runner.tryAsking(program, .verify(subject, request(log)), within: patience),
+      case .verified(let verification)? = answer.events.last,
+      [.accepted, .rejected, .violated].contains(verification.report.verdict)
+    else { return nil }
+    Terminal.passOn(answer.printed)
+    return verification.report
+  }
+
+  private func request(_ log: Request.Log) -> Request.Verification {
     var request = Request.Verification(log: log, mapping: options.mapping)
     request.strategy =
       switch options.strategy {
@@ -139,8 +172,13 @@ struct FileVerification {
     request.explains = options.explain
     (request.triesAllOrders, request.wantsTimeline) = (options.allOrders, options.html != nil)
     request.wantsTrace = options.full || options.json.isSet
+    return request
+  }
+
+  private func verify(_ program: URL, _ subject: Request.Subject, _ log: Request.Log) async throws -> VerificationReport
+  {
     let events = try await runner.ask(
-      program, .verify(subject, request), about: nil, deadline: limit.map { .init(limit: $0.duration) })
+      program, .verify(subject, request(log)), about: nil, deadline: limit.map { .init(limit: $0.duration) })
     guard case .verified(let verification)? = events.last else {
       throw CommandError(.internalFault, "the compiled specification gave no report")
     }
@@ -154,11 +192,11 @@ struct FileVerification {
   ) async {
     let candidates = (report.rejection?.candidates ?? []).enumerated().filter { $1.instance != nil }
     guard !candidates.isEmpty, runner.kind == .optimized, Interrupts.count == 0,
-      let code = try? await programs(.ir, .quiet)
+      let code = try? await programs.make(.ir, .quiet)
     else { return }
     var request = Request.Verification(log: log, mapping: options.mapping)
     request.guards = .init(code: code.path, instances: candidates.compactMap(\.element.instance), names: report.names)
-    let events = try? await runner.ask(programs(.optimized, .quiet), .verify(subject, request), about: nil)
+    let events = try? await runner.ask(programs.make(.optimized, .quiet), .verify(subject, request), about: nil)
     var indices = candidates.map(\.offset)[...]
     for case .explained(let explanation) in events ?? [] {
       guard let index = indices.popFirst(), let reason = explanation?.reasons.first else { continue }
