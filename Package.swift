@@ -40,6 +40,7 @@ let package = Package(
     .target(name: "CDistCheckEngine", path: "Sources/CEngine"),
     .module("System", uses: ["CEngine"]),
     .module("Runtime", uses: ["CEngine", "System"]),
+    .module("Cluster", uses: ["Runtime", "System"]),
     .module("JSON"),
     .module("Graphs"),
     .module("Temporal", uses: ["Graphs"]),
@@ -48,19 +49,19 @@ let package = Package(
     .module("StateSpace", uses: ["CEngine", "Core", "Graphs", "Runtime", "Temporal"]),
     .module("Simulation", uses: ["CEngine", "Core", "Runtime", "System"]),
     .module("Conformance", uses: ["CEngine", "Core", "Runtime", "StateSpace", "Symmetry", "System"]),
-    .module("Search", uses: ["CEngine", "Core", "Graphs", "Runtime", "StateSpace", "Symmetry", "System", "Temporal"]),
+    .module("Search", uses: ["CEngine", "Cluster", "Core", "Graphs", "Runtime", "StateSpace", "Symmetry", "System", "Temporal"]),
     .module("Engine", uses: ["Conformance", "Core", "Runtime", "Search", "Simulation", "StateSpace", "Symmetry"]),
     .module("Proofs", uses: ["CEngine", "Core", "Runtime", "System"]),
     .module("Symbolic", uses: ["Core", "Proofs", "Search"]),
     .module("Language", uses: ["CEngine", "Core", "Runtime", "Symmetry", "Temporal"]),
     .module("Logs", uses: ["JSON", "System"]),
     .module("Reporting", uses: ["Core", "JSON", "Runtime"]),
-    .module("Messages", uses: ["Core", "JSON", "Reporting"]),
+    .module("Messages", uses: ["Cluster", "Core", "JSON", "Reporting"]),
     // Engine is not imported here, but specifications may import it.
     .target(
       name: "DistCheck",
       dependencies: modules([
-        "CEngine", "Conformance", "Core", "Engine", "Language", "Logs", "Messages", "Reporting", "Runtime", "Search",
+        "CEngine", "Cluster", "Conformance", "Core", "Engine", "Language", "Logs", "Messages", "Reporting", "Runtime", "Search",
         "Simulation", "StateSpace", "Symbolic", "System",
       ])),
 
@@ -79,16 +80,16 @@ let package = Package(
       "Histories", uses: ["Graphs", "JSON", "Logs", "Runtime", "System", "XML"],
       resources: [.embedInCode("Reporting/Resources/history.css")]),
     .module(
-      "Driver", uses: ["CCommand", "Core", "Messages", "Probability", "Reporting", "Runtime", "System"],
+      "Driver", uses: ["CCommand", "Cluster", "Core", "Messages", "Probability", "Reporting", "Runtime", "System"],
       products: [
         .product(name: "SystemPackage", package: "swift-system"),
         .product(name: "Subprocess", package: "swift-subprocess"),
-      ]),
+      ], resources: [.embedInCode("Cluster/Resources/shim.c")]),
     // Named apart from the library, so that a file system that ignores case keeps their build folders apart.
     .executableTarget(
       name: "distcheck-cli",
       dependencies: modules([
-        "Core", "Driver", "Exports", "Histories", "Logs", "Messages", "Reporting", "Runtime", "Proofs", "System",
+        "Cluster", "Core", "Driver", "Exports", "Histories", "Logs", "Messages", "Reporting", "Runtime", "Proofs", "System",
       ]) + [
         // Not imported, but specifications are compiled against it.
         "DistCheck",
@@ -111,7 +112,7 @@ let package = Package(
     .testTarget(
       name: "EngineTests",
       dependencies: [
-        "CDistCheckEngine", "DistCheck", "DistCheckConformance", "DistCheckCore", "DistCheckEngine",
+        "CDistCheckEngine", "DistCheck", "DistCheckCluster", "DistCheckConformance", "DistCheckCore", "DistCheckEngine",
         "DistCheckLanguage", "DistCheckRuntime", "DistCheckSearch", "DistCheckStateSpace", "DistCheckSymmetry",
         "DistCheckTemporal", "TestSupport",
       ]),

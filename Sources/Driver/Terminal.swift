@@ -14,6 +14,11 @@ package enum Terminal {
     return (environment["NO_COLOR"] ?? "").isEmpty && environment["TERM"] != "dumb"
   }
 
+  /// Whether nothing is printed, because another rank speaks for this one.
+  nonisolated(unsafe) static var isMuted = false
+  /// What a muted rank would have said first.
+  nonisolated(unsafe) private(set) static var firstComplaint: String?
+
   /// A line of text.
   package static func print(_ line: String) { put(line.visible(keepsColors: outputStyle.isColored)) }
 
@@ -43,6 +48,12 @@ package enum Terminal {
 
   /// One line on standard error, with the name of the tool.
   package static func complain(_ message: String) {
+    firstComplaint = firstComplaint ?? message
+    inform(message)
+  }
+
+  /// The same for what is no error.
+  package static func inform(_ message: String) {
     clearProgress()
     writeAll(harmless("distcheck: \(message.visible())\n"), to: 2)
   }
@@ -101,7 +112,7 @@ package enum Terminal {
   @discardableResult
   private static func writeAll(_ text: String, to descriptor: Int32) -> Bool {
     var text = text
-    return text.withUTF8 { writeAll(UnsafeRawBufferPointer($0), to: descriptor) }
+    return isMuted || text.withUTF8 { writeAll(UnsafeRawBufferPointer($0), to: descriptor) }
   }
 
   /// - Returns: Whether all was written.

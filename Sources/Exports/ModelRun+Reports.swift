@@ -133,6 +133,21 @@ extension ModelRun {
     if status != .passed { addMismatches(report.expectation.mismatches) }
   }
 
+  /// Which changes to a specification its properties notice.
+  init(_ report: MutationReport, isStrict: Bool) {
+    (specification, model, verdict) = (report.specification, "mutants", report.summary(.plain))
+    let outcome = DistCheckReporting.Status(of: report, isStrict: isStrict)
+    status = outcome == .success ? .passed : outcome == .inconclusive ? .inconclusive : .failed
+    for mutant in report.mutants {
+      guard case .unnoticed = mutant.outcome else { continue }
+      let change = (mutant.before.map { "− \($0)" } + mutant.after.map { "+ \($0)" }).joined(separator: " ")
+      remarks.append("line \(mutant.line), in \(mutant.place): no property notices \(change)")
+      if status == .passed { continue }
+      findings.append(Finding(rule: "mutant", message: "no property notices \(change)", line: mutant.line, trace: nil))
+    }
+    if status != .passed { addMismatches([]) }
+  }
+
   /// Something that could not be checked.
   public init(_ model: RunEvent.NotChecked) {
     specification = model.specification

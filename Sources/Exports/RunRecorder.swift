@@ -3,6 +3,8 @@ import DistCheckReporting
 /// Collects the results of a run, for the files that are written at its end.
 public final class RunRecorder: Recorder {
   public private(set) var run = Run()
+  /// As `distcheck mutate --strict` does.
+  package var failsUnnoticedMutants = false
 
   public init() {}
 
@@ -16,6 +18,7 @@ public final class RunRecorder: Recorder {
       add(ModelRun(report, replayCommand: context.replayCommand), context.values)
     case .notChecked(let model): add(ModelRun(model), model.values)
     case .replayed(let replay): run.models.append(ModelRun(replay))
+    case .mutated(let report): run.models.append(ModelRun(report, isStrict: failsUnnoticedMutants))
     case .revised(let report):
       let revised = ModelRun(report)
       let index = run.models.lastIndex {
@@ -26,8 +29,7 @@ public final class RunRecorder: Recorder {
         run.models[index] = revised
         run.models[index].variation = variation
       }
-    case .listed, .beganSweep, .endedSweep, .verified, .outcomes, .proved, .agreement, .explained, .fallacies, .mutated,
-      .ended:
+    case .listed, .beganSweep, .endedSweep, .verified, .outcomes, .proved, .agreement, .explained, .fallacies, .ended:
       break
     }
   }

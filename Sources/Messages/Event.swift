@@ -27,6 +27,11 @@ public enum Event: Codable, Sendable {
   /// A line for standard output.
   case line(String)
   case failed(Failure)
+  /// In a distributed search: all ranks have met; a rank other than the first has done its part of a search.
+  case joined(rank: Int)
+  case followed
+  /// The ranks cannot go on together. There is no failure where another rank says what has happened.
+  case abandoned(Failure?, isJoined: Bool, isKnownToAll: Bool = false)
   /// A signal or the time limit asked the process to stop, but the specification's code does not return.
   case unending
   case done
@@ -85,6 +90,8 @@ public enum Event: Codable, Sendable {
     public var property: String?
     /// Why the search is paused, if it is not checking a temporal property.
     public var activity: String?
+    /// In a distributed search, the distinct states of each rank.
+    package var statesOfRanks: [Int] = []
 
     public init(
       distinctStates: Int, generatedStates: Int, depth: Int, queued: Int, seconds: Double, memory: Int,

@@ -1,3 +1,4 @@
+import DistCheckCluster
 import DistCheckCore
 import DistCheckReporting
 
@@ -52,6 +53,26 @@ public struct Request: Codable, Sendable {
     case sieve(Subject, code: String, path: String)
     /// The same for the analysis that a reduced search needs.
     case analyze(Subject, code: String, path: String)
+    /// Searches as one of several ranks.
+    case distribute(Distribution)
+  }
+
+  public struct Distribution: Codable, Sendable {
+    /// MPI, as `MPILibrary` loads it.
+    package var library: String
+    package var traits: [Introduction.Trait]
+    package var searches: [Search]
+
+    package init(library: String, traits: [Introduction.Trait], searches: [Search]) {
+      (self.library, self.traits, self.searches) = (library, traits, searches)
+    }
+  }
+
+  package struct Search: Codable, Sendable {
+    package var subject: Subject
+    package var check: Check
+
+    package init(subject: Subject, check: Check) { (self.subject, self.check) = (subject, check) }
   }
 
   public struct Proving: Codable, Sendable {
@@ -264,6 +285,7 @@ public struct Request: Codable, Sendable {
     public var storage: String?
     public var threads: Int?
     public var lossy: Lossy?
+    package var hashSeed: Int?
     public var spillFolder: String?
     public var checkpoint: Checkpoint?
     /// The folder of the checkpoint to resume from.
@@ -386,7 +408,7 @@ extension Request.Task {
   /// The model that it is about, if it is about one.
   public var subject: Request.Subject? {
     switch self {
-    case .list, .sizes: nil
+    case .list, .sizes, .distribute: nil
     case .check(let subject, _), .replay(let subject, _), .simulate(let subject, _), .compare(let subject, _),
       .verify(let subject, _), .write(let subject, _), .serve(let subject, _), .outcomes(let subject, _, _, _),
       .prove(let subject, _), .explain(let subject, _), .explore(let subject, _),

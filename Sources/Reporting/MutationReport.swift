@@ -111,7 +111,7 @@ extension MutationReport {
     return lines
   }
 
-  private func summary(_ style: Style) -> String {
+  package func summary(_ style: Style) -> String {
     let same = count("same")
     let counts = [
       (count("noticed"), "noticed"), (same, same == 1 ? "changes nothing" : "change nothing"),
@@ -173,5 +173,43 @@ extension MutationReport.Difference {
       "model": .string(model), "distinctStates": .array([.integer(statesBefore), .integer(statesAfter)]),
       "generatedStates": .array([.integer(stepsBefore), .integer(stepsAfter)]),
     ])
+  }
+}
+
+// MARK: Reading JSON
+
+extension MutationReport {
+  /// Reads what `json` has written; nil for any other value.
+  init?(_ json: JSON) {
+    let mutants = json["mutants"].array.compactMap { Mutant($0) }
+    guard let specification = json["spec"].string, case .array(let all) = json["mutants"], all.count == mutants.count
+    else { return nil }
+    let models = json["models"].array.map {
+      Model(name: $0["name"].string ?? "", distinctStates: $0["distinctStates"].integer ?? 0)
+    }
+    self.init(specification: specification, models: models, mutants: mutants)
+    notCompiled = json["notCompiled"].integer ?? 0
+  }
+}
+
+extension MutationReport.Mutant {
+  fileprivate init?(_ json: JSON) {
+    let outcomes: [MutationReport.Outcome] = [
+      .noticed(json["finding"].string ?? ""), .unnoticed(json["differences"].array.map { MutationReport.Difference($0) }),
+      .same, .unfinished, .untried,
+    ]
+    guard let outcome = outcomes.first(where: { $0.verdict == json["verdict"].string }) else { return nil }
+    self.init(
+      line: json["line"].integer ?? 0, place: json["in"].string ?? "", before: json["before"].array.compactMap(\.string),
+      after: json["after"].array.compactMap(\.string), outcome: outcome)
+  }
+}
+
+extension MutationReport.Difference {
+  fileprivate init(_ json: JSON) {
+    let (states, steps) = (json["distinctStates"].array, json["generatedStates"].array)
+    model = json["model"].string ?? ""
+    (statesBefore, statesAfter) = (states.first?.integer ?? 0, states.last?.integer ?? 0)
+    (stepsBefore, stepsAfter) = (steps.first?.integer ?? 0, steps.last?.integer ?? 0)
   }
 }

@@ -27,6 +27,7 @@ extension Report {
       "stateBits": .integer(stateBits),
       "threads": .integer(threads),
       "contention": contention?.json ?? .null,
+      "ranks": .array(ranks.map { (try? JSON(encoding: $0)) ?? .null }),
       "sievedStates": .integer(sievedStates),
       "strategy": .string(strategy.rawValue),
       "reductions": .array(reductions.map { .string($0) }), "unvalidated": .array(unvalidatedParts.map { .string($0) }),
@@ -86,6 +87,7 @@ extension Report {
     stateBits = json["stateBits"].integer ?? 0
     threads = json["threads"].integer ?? 1
     contention = Contention(json["contention"])
+    ranks = json["ranks"].array.compactMap { try? $0.decoded(as: RankStatistics.self) }
     sievedStates = json["sievedStates"].integer ?? 0
     reductions = json["reductions"].array.compactMap(\.string)
     unvalidatedParts = json["unvalidated"].array.compactMap(\.string)

@@ -108,6 +108,7 @@ extension Report {
       "\(grouped(generatedStates)) generated", "depth \(depth)",
       formatted(seconds: seconds + (markov?.seconds ?? 0)), formatted(bytes: peakMemory),
     ]
+    if ranks.count > 1 { parts[parts.count - 1] += " on \(ranks.count) ranks" }
     if spilledBytes > 0 { parts.append("\(formatted(bytes: spilledBytes)) on disk") }
     if unexploredStates > 0 && verdict == .inconclusive { parts.append("\(grouped(unexploredStates)) not explored") }
     return parts.joined(separator: ", ")

@@ -33,6 +33,8 @@ public struct Report: Equatable, Sendable {
   public var threads: Int
   /// Contention between the threads; nil if there was only one.
   public var contention: Contention?
+  /// Of a distributed search; empty otherwise.
+  public var ranks: [RankStatistics] = []
   /// Explored states for which a sieve chose the instances to run.
   public var sievedStates = 0
   /// The reductions that were applied: `symmetry`, `partial-order`, `dead-fields`, `dead-messages`.
@@ -235,7 +237,7 @@ extension Report {
     seconds = (result.elapsed / .microseconds(1)).rounded() / 1e6
     peakMemory = result.peakMemory
     searchMemory = result.searchMemory
-    contention = result.contention
+    (contention, ranks) = (result.contention, result.ranks)
     sievedStates = result.sievedStates
     spilledBytes = result.spilledBytes
     diskFailure = result.diskFailure?.description

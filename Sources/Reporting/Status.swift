@@ -19,9 +19,27 @@ package enum Status: Int, Sendable {
   package static func mostSerious(_ statuses: [Status]) -> Status {
     let order: [Status] = [
       .internalFault, .notASpecification, .usage, .specificationFault, .safety, .liveness, .deadlock, .assumption,
-      .inconclusive, .success,
+      .inconclusive, .unnoticed, .success,
     ]
     return order.first { statuses.contains($0) } ?? .success
+  }
+
+  /// What random walks mean for a script: success if they do not contradict what is expected.
+  package init(of report: SimulationReport) {
+    switch (report.verdict, report.violatedProperty?.kind) {
+    case (.inconclusive, _) where report.stopReason == .interrupt: self = .inconclusive
+    case _ where report.expectation.isMet: self = .success
+    case (.violated, .temporal): self = .liveness
+    case (.violated, .deadlock): self = .deadlock
+    case (.violated, _): self = .safety
+    case (.specificationError, _): self = .specificationFault
+    case (.inconclusive, _), (.holds, _): self = .inconclusive
+    }
+  }
+
+  /// - Parameter isStrict: Whether a change that no property notices is a failure.
+  package init(of report: MutationReport, isStrict: Bool) {
+    self = report.count("untried") > 0 ? .inconclusive : isStrict && report.count("unnoticed") > 0 ? .unnoticed : .success
   }
 
   /// What a search means for a script: success if its result is as expected.

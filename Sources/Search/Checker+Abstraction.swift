@@ -21,13 +21,30 @@ extension Checker {
     return dependsOnFairness && hidesChanges ? viewed.withPulse(erased.actions) : viewed
   }
 
+  /// The checker of the smaller system, by what the erasure knows now; and the systems that it is made of.
+  private var abstraction: (checker: Checker, viewed: TransitionSystem, erased: TransitionSystem) {
+    let erased = system.erasure?.erasing(system) ?? system
+    let viewed = view?.applied(to: erased) ?? system.deadValues.applied(to: erased)
+    var checker = self
+    checker.system = options.checksLiveness ? forLassos(viewed, erased) : viewed
+    return (checker, viewed, erased)
+  }
+
+  private var hasAbstraction: Bool { system.erasure != nil || view != nil || !system.deadValues.isEmpty }
+
+  /// The checker that `abstractly` hands to its search on another rank, whose erasure knows this.
+  func abstracted(knowing knowledge: [UInt64]) -> Checker {
+    system.erasure?.knowledge = knowledge
+    return hasAbstraction ? abstraction.checker : self
+  }
+
   /// Searches until nothing erased is read, and shows what was found with whole states.
   ///
   /// - Parameter search: Gets the checker of the smaller system, and whether this is the first attempt.
   func abstractly<Failure>(
     _ search: (Checker, _ isFirst: Bool) throws(Failure) -> CheckResult
   ) throws(Failure) -> CheckResult {
-    guard system.erasure != nil || view != nil || !system.deadValues.isEmpty else { return try search(self, true) }
+    guard hasAbstraction else { return try search(self, true) }
     if let relation = system.relation {
       if let accesses = relation.accesses {
         system.erasure?.keep(accesses)
@@ -42,10 +59,9 @@ extension Checker {
     }
     var isFirst = true
     while true {
-      let erased = system.erasure?.erasing(system) ?? system
-      var checker = self
-      let viewed = view?.applied(to: erased) ?? system.deadValues.applied(to: erased)
-      checker.system = options.checksLiveness ? forLassos(viewed, erased) : viewed
+      let abstraction = abstraction
+      let (viewed, erased) = (abstraction.viewed, abstraction.erased)
+      var checker = abstraction.checker
       checker.bounds.timeout = bounds.timeout.map { max(.milliseconds(1), $0 - (.now - start)) }
       if let knowledge = system.erasure?.knowledge {
         checker.options.checkpoint?.notes.append(Self.erasureNote + knowledge.map { "\($0)" }.joined(separator: ","))

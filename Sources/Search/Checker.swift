@@ -1,4 +1,5 @@
 internal import CDistCheckEngine
+import DistCheckCluster
 import DistCheckCore
 import DistCheckRuntime
 import DistCheckSystem
@@ -12,6 +13,8 @@ public struct Checker {
   public var wantedWitnesses: Set<String>
   /// Called about twice a second.
   public var onProgress: ((Progress) -> Void)?
+  /// The ranks that search together, of which this is rank 0. The others call `follow`.
+  package var world: Communicator?
 
   public init(
     _ system: TransitionSystem, bounds: Bounds = Bounds(), options: SearchOptions = SearchOptions(),
@@ -60,6 +63,7 @@ public struct Checker {
   }
 
   private func explore(taking taken: CheckpointSchedule? = nil) -> CheckResult {
+    if let world { return lead(world, resumes: false, taking: taken) }
     let packing = system.packing
     if options.strategy != .breadthFirst { return checkDepthFirst(packing) }
     switch options.lossy {
@@ -81,9 +85,7 @@ public struct Checker {
     case nil: break
     }
     guard isCompact(packing) else {
-      guard let arena = try? FrontierArena(entryWords: packing.width, options.thresholds),
-        let store = try? FullStore(width: packing.width, arena: arena, workers: workers, options.thresholds)
-      else { return CheckResult(noMemoryFor: system) }
+      guard let (store, arena) = fullStore(packing) else { return CheckResult(noMemoryFor: system) }
       return search(packing, store, arena) { $0.run() }
     }
     var spill: Spill?
@@ -125,11 +127,22 @@ public struct Checker {
     defer { withExtendedLifetime(checkpoints) {} }
     var reader = try CheckpointReader(folder: folder)
     let notes = try reader.readNotes()
+    if world != nil && !reader.isDistributed {
+      throw FileError(folder, reason: "the checkpoint was not written with --distributed; resume it without", isRefusal: true)
+    }
     if reader.isOfFirstFormat {
       try reader.removeSpillOfFirstFormat(in: options.spillFolder)
       return check(taking: checkpoints)
     }
     restoreErasure(from: notes)
+    if reader.isDistributed {
+      var checker = self
+      let world = world ?? .alone()
+      (checker.world, checker.options.checkpoint) = (world, options.checkpoint ?? CheckpointOptions(folder: folder))
+      return withFaultFindings {
+        checker.abstractly { $0.completed($0.lead(world, resumes: $1, taking: checkpoints)) }
+      }
+    }
     return try withFaultFindings { () throws(FileError) in
       try abstractly { checker, isFirst throws(FileError) in
         // Once more is kept of a state, the stored ones are of no use.
@@ -183,7 +196,7 @@ public struct Checker {
     }
   }
 
-  private func search<Store: StateStore, Failure: Error>(
+  func search<Store: StateStore, Failure: Error>(
     _ packing: Packing, _ store: Store, _ arena: FrontierArena, _ disk: Disk? = nil,
     _ run: (BreadthFirstSearch<Store>) throws(Failure) -> Void
   ) throws(Failure) -> CheckResult {
@@ -208,7 +221,14 @@ public struct Checker {
     return search.result(wantedWitnesses: wantedWitnesses, comparedStates: comparedStates)
   }
 
-  private func compactStore(_ packing: Packing, isReviewed: Bool) -> (CompactStore, FrontierArena)? {
+  func fullStore(_ packing: Packing) -> (store: FullStore, arena: FrontierArena)? {
+    guard let arena = try? FrontierArena(entryWords: packing.width, options.thresholds),
+      let store = try? FullStore(width: packing.width, arena: arena, workers: workers, options.thresholds)
+    else { return nil }
+    return (store, arena)
+  }
+
+  func compactStore(_ packing: Packing, isReviewed: Bool) -> (store: CompactStore, arena: FrontierArena)? {
     let made = try? CompactStore(
       width: packing.width, bits: packing.bits, workers: workers, isReviewed: isReviewed, options.thresholds)
     guard let store = made, let arena = try? FrontierArena(entryWords: store.frontierEntryWords, options.thresholds)
@@ -216,9 +236,9 @@ public struct Checker {
     return (store, arena)
   }
 
-  private var workers: Int { options.threads ?? Machine.processors }
+  var workers: Int { options.threads ?? Machine.processors }
 
-  private func isCompact(_ packing: Packing) -> Bool {
+  func isCompact(_ packing: Packing) -> Bool {
     switch options.storage {
     case .full: false
     case .compact: true

@@ -72,11 +72,13 @@ package func setNiceness(_ niceness: Int32, ofGroup group: pid_t) {
   #endif
 }
 
-/// What `posix_spawn_file_actions_init` takes: a pointer on Darwin, and a struct elsewhere.
+/// What `posix_spawn_file_actions_init` and `posix_spawnattr_init` take: a pointer on Darwin, and a struct elsewhere.
 #if canImport(Darwin)
   package func uninitializedSpawnActions() -> posix_spawn_file_actions_t? { nil }
+  package func uninitializedSpawnAttributes() -> posix_spawnattr_t? { nil }
 #else
   package func uninitializedSpawnActions() -> posix_spawn_file_actions_t { posix_spawn_file_actions_t() }
+  package func uninitializedSpawnAttributes() -> posix_spawnattr_t { posix_spawnattr_t() }
 #endif
 
 /// Nil if it cannot be read.
@@ -86,6 +88,18 @@ package func contents(ofFile path: String) -> [UInt8]? {
   var (bytes, buffer) = ([UInt8](), [UInt8](repeating: 0, count: 1 << 16))
   while case let count = fread(&buffer, 1, buffer.count, file), count > 0 { bytes += buffer[..<count] }
   return ferror(file) == 0 ? bytes : nil
+}
+
+/// The names in a folder; none if it cannot be read.
+package func names(inFolder path: String) -> [String] {
+  guard let folder = opendir(path) else { return [] }
+  defer { closedir(folder) }
+  var names: [String] = []
+  while let entry = readdir(folder) {
+    let name = UnsafeRawPointer(entry) + MemoryLayout<dirent>.offset(of: \.d_name)!
+    names.append(String(cString: name.assumingMemoryBound(to: CChar.self)))
+  }
+  return names
 }
 
 /// The lines of a small text file. One that cannot be read counts as empty.

@@ -18,6 +18,8 @@ package enum Platform {
     }
     package static let installZ3 = "apt-get install libz3-4"
     package static let installGraphviz = "apt-get install graphviz"
+    package static let installMPI = "apt-get install mpich libmpich-dev"
+    package static let standardMPILibrary = "libmpi_abi.so.1"
   #else
     package static let hasMatchingLLVM = false
     package static let linkerFlagsForAllocations: [String] = []
@@ -28,6 +30,8 @@ package enum Platform {
     package static let opener: String? = "/usr/bin/open"
     package static let installZ3 = "brew install z3"
     package static let installGraphviz = "brew install graphviz"
+    package static let installMPI = "brew install mpich"
+    package static let standardMPILibrary = "libmpi_abi.1.dylib"
   #endif
 
   #if arch(x86_64)

@@ -31,7 +31,7 @@ struct Command: AsyncParsableCommand {
       ProveCommand.self, HistoryCommand.self,
       ExploreCommand.self, WatchCommand.self, GraphCommand.self, DiffCommand.self, MutateCommand.self, LogCommand.self,
       ServeCommand.self,
-      ResumeCommand.self, NewCommand.self, DoctorCommand.self,
+      ResumeCommand.self, MergeCommand.self, NewCommand.self, DoctorCommand.self,
     ],
     defaultSubcommand: CheckCommand.self)
 
@@ -41,7 +41,10 @@ struct Command: AsyncParsableCommand {
 @main
 enum Main {
   static func main() async {
-    let error = await run()
+    let isDistributed = CommandLine.arguments.prefix { $0 != "--" }.contains("--distributed")
+    if isDistributed { Membership.begin() }
+    var error = await run()
+    if isDistributed, let code = error as? ExitCode { error = ExitCode(await Membership.end(with: code.rawValue)) }
     PrivateFolder.removeAll()
     Command.exit(withError: error)
   }

@@ -19,21 +19,14 @@ package struct SearchControl {
   /// What is done is done in phases; each has a moment of its own to come to its end once the search is to stop.
   private var phaseCount: UInt64 = 0
 
-  private static let reasons: [StopReason] = [.maxDepth, .maxStates, .timeout, .interrupt, .memory, .disk]
-
   package init() {}
 
   /// Ends the search, unless it was ended before for another reason.
   package mutating func request(_ reason: StopReason) {
-    _ = ce_compare_exchange(&stop, 0, UInt64(Self.reasons.firstIndex(of: reason)! + 1))
+    _ = ce_compare_exchange(&stop, 0, reason.code)
   }
 
-  package var stopReason: StopReason? {
-    mutating get {
-      let code = Int(ce_load(&stop))
-      return code == 0 ? nil : Self.reasons[code - 1]
-    }
-  }
+  package var stopReason: StopReason? { mutating get { StopReason(code: ce_load(&stop)) } }
 
   @inlinable package var isStopped: Bool { mutating get { ce_load(&stop) != 0 } }
   /// The search was stopped a while ago: what was begun is left as it is.
@@ -45,4 +38,17 @@ package struct SearchControl {
   var phase: UInt64 { mutating get { ce_load(&phaseCount) } }
   @inlinable package var isLeft: Bool { mutating get { ce_load(&left) != 0 } }
   @inlinable package var wantsRendezvous: Bool { mutating get { ce_load(&rendezvous) != 0 } }
+}
+
+extension StopReason {
+  private static let requested: [StopReason] = [.maxDepth, .maxStates, .timeout, .interrupt, .memory, .disk]
+
+  /// A number from 1 on, for a reason that can be requested.
+  package var code: UInt64 { UInt64(Self.requested.firstIndex(of: self)! + 1) }
+
+  /// Nil for 0.
+  package init?(code: UInt64) {
+    guard code > 0 else { return nil }
+    self = Self.requested[Int(code) - 1]
+  }
 }

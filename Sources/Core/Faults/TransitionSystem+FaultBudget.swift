@@ -98,9 +98,12 @@ public final class FaultLimits: @unchecked Sendable {
 
   /// Kinds of which there would have been more than the budget allows.
   public var refusedKinds: [FaultKind] {
-    let bits = ce_load(refusals)
-    return kinds.indices.filter { bits >> UInt64($0) & 1 == 1 }.map { kinds[$0] }
+    kinds.indices.filter(isRefused).map { kinds[$0] }
   }
+
+  /// The same, a bit for each kind: what the ranks of a distributed search tell each other.
+  package var refusedBits: UInt64 { ce_load(refusals) }
+  package func refuse(bits: UInt64) { _ = ce_or(refusals, bits) }
 
   /// An action that takes its faults from the budget.
   func limiting(_ action: ActionTable, _ kinds: [FaultKind], offset: Int) -> ActionTable.Expand {

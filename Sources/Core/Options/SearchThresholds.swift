@@ -29,5 +29,18 @@ package struct SearchThresholds: Equatable, Sendable {
   package var rendezvousPerCheckpoint: Int?
   package var rendezvousBeforeDeath: Int?
 
+  // MARK: Distributed searches
+
+  /// The size of a batch of states for another rank.
+  package var batchBytes = 64 << 10
+  /// Batches that can be under way from one rank to another; nil to choose by the numbers of ranks and threads.
+  package var credits: Int?
+  /// The size of each worker's cache of the states that it has sent.
+  package var sentCacheBytes = 1 << 19
+  /// What a rank sends in one round of the check of temporal properties.
+  package var roundWords = 1 << 19
+
   package init() {}
+
+  package func batchStates(width: Int) -> Int { max(1, batchBytes / 8 / width) }
 }

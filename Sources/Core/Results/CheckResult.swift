@@ -144,6 +144,8 @@ public struct CheckResult {
   public var threads: Int
   /// How much the threads were in each other's way; nil if there was only one.
   public var contention: Contention?
+  /// Of a distributed search; empty otherwise.
+  public var ranks: [RankStatistics] = []
   /// Explored states for which a sieve chose the instances to run.
   public var sievedStates = 0
   /// Bits of a state that can differ between states.

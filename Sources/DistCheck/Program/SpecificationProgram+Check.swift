@@ -13,7 +13,7 @@ extension Program {
     if let schedules = request.schedules { return show(schedules, of: model, system, request) }
     let markovFile = system.quantities.isEmpty ? nil : request.markovFile
     let options = SearchOptions(request, system, expected: model.expectation.outcome)
-    for folder in [options.spillFolder, options.checkpoint?.folder].compactMap({ $0 }) {
+    for case let folder? in [options.spillFolder, options.checkpoint?.folder] where world?.rank ?? 0 == 0 {
       do { try Folder.make(folder) } catch { throw Event.Failure(status: .internalFault, message: "\(error)") }
     }
     channel.beginSearch(timeoutMilliseconds: request.timeoutMilliseconds)
@@ -27,6 +27,8 @@ extension Program {
       options: options)
     checker.wantedWitnesses = Set(request.witnesses)
     checker.onProgress = show
+    if let world, world.rank > 0 { return checker.follow(world) }
+    checker.world = world
     var result: CheckResult
     var markov: MarkovSummary?
     var known: CheckResult?
@@ -154,6 +156,7 @@ extension SearchOptions {
           if $0.name == name, case .temporal = $0.predicate { true } else { false }
         }
       }
+    hashSeed = UInt64(request.hashSeed ?? 0)
     checksLiveness = !request.leavesTemporalOut
     explains = request.explains
     minimizes = request.minimizes
@@ -170,5 +173,6 @@ extension Event.SearchProgress {
       distinctStates: progress.distinctStates, generatedStates: progress.generatedStates, depth: progress.depth,
       queued: progress.queued, seconds: Double(progress.elapsed / .microseconds(1)) / 1e6, memory: progress.memory,
       property: progress.property, activity: progress.activity?.rawValue)
+    statesOfRanks = progress.statesOfRanks
   }
 }

@@ -1,7 +1,9 @@
+import DistCheckCluster
 import DistCheckCore
 import DistCheckLanguage
 import DistCheckMessages
 import DistCheckReporting
+import DistCheckSearch
 import DistCheckSystem
 
 /// What the command line compiles a specification into: a program that answers one `Request` with a stream of `Event`s.
@@ -32,7 +34,7 @@ public enum SpecificationProgram {
   public static func run(_ entries: [Entry], log: LogEntry? = nil) -> Never {
     let channel = EventChannel()
     do throws(Event.Failure) {
-      try Program(entries: entries, logEntry: log, channel: channel).run()
+      try Program(entries: entries, logEntry: log, channel: channel, request: channel.request).run()
     } catch { channel.send(.failed(error)) }
     channel.send(.done)
     // A solver that does not hear may still be at work, on what `exit` would take away.
@@ -45,8 +47,9 @@ struct Program {
   let entries: [SpecificationProgram.Entry]
   var logEntry: SpecificationProgram.LogEntry?
   let channel: EventChannel
-
-  var request: Request { channel.request }
+  var request: Request
+  /// Nil unless the search is distributed.
+  var world: Communicator?
 
   func run() throws(Event.Failure) {
     guard request.version == Request.currentVersion else {
@@ -57,12 +60,13 @@ struct Program {
     SpecificationProgram.mutant = request.task.subject?.mutant ?? 0
     switch request.task {
     case .sizes(let log): return try tellSizes(log)
+    case .distribute(let distribution): return distribute(distribution)
     case .verify(let subject, let options) where logEntry != nil: return try verify(subject, options)
     default: break
     }
     let all = try models()
     switch request.task {
-    case .sizes: break
+    case .sizes, .distribute: break
     case .verify(let subject, let options):
       let (entry, model) = try find(subject, in: all)
       let system = try lower(model, of: entry).named()
@@ -78,7 +82,11 @@ struct Program {
       let (entry, model) = try find(subject, in: all)
       let system = try lower(model, of: entry)
       try validateExpectation(of: model, subject, system)
-      if let script = model.script, subject.start == nil { return follow(script, model, system) }
+      if let script = model.script, subject.start == nil {
+        // A scenario is no search, so rank 0 follows it alone.
+        guard let world, world.rank > 0 else { return follow(script, model, system) }
+        return Checker.decline(world, because: "has a scenario in place of this model")
+      }
       let chosen = options.usesSymmetry ? try symmetric(system, model, of: entry) : system
       let (searched, notes) = try reduced(chosen, model, of: entry, options)
       try check(model, searched, options, isChanged: subject.isChanged, reductionNotes: notes)

@@ -225,4 +225,7 @@ package struct SpecificationFile: Sendable {
     }
     return false
   }
+
+  /// A hash of all that is compiled.
+  package var fingerprint: String { Checksum.name(of: sources.map(\.source).joined(separator: "\n--\n")) }
 }

@@ -11,7 +11,7 @@ package struct SpecificationProcess: Sendable {
   var role = ChildProcess.Role.reporting
 
   /// A specification that leans on the order of a `Set` of the standard library is to do the same in every run.
-  private static let environment: [Environment.Key: String?] = [
+  static let environment: [Environment.Key: String?] = [
     "SWIFT_BACKTRACE": "enable=no", "SWIFT_DETERMINISTIC_HASHING": "1",
   ]
 

@@ -34,17 +34,15 @@ package struct SieveAnalysis: Sendable {
     CacheEntry.file(CacheEntry.sievePrefix, about: subject, subject.start, of: program).path
   }
 
+  private var isCached: Bool { FileManager.default.fileExists(atPath: path) }
+
+  package func writeUnlessCached() async throws { if !isCached { try await write() } }
+
   /// Runs a search, and has the sieve made unless the cache has it.
   ///
   /// - Parameter threads: Of the search; nil for one on each processor.
-  package func during<Result>(
-    _ use: SieveUse, threads: Int?, _ search: () async throws -> Result
-  ) async throws -> Result {
-    guard !FileManager.default.fileExists(atPath: path) else { return try await search() }
-    if use == .always {
-      try await write()
-      return try await search()
-    }
+  package func during<Result>(threads: Int?, _ search: () async throws -> Result) async throws -> Result {
+    guard !isCached else { return try await search() }
     // A short search has no use for a sieve, and is not to share its processors for nothing.
     let delay = Duration.milliseconds(threads ?? .max < Machine.processors ? 500 : 3_000)
     // The search needs no sieve, so nothing that goes wrong there is an error.

@@ -11,6 +11,8 @@ package final class Tally {
   package private(set) var failed = 0
   /// How many nightly models were not asked for.
   package var leftOut = 0
+  /// Which search of a job that is divided into shards is under way.
+  package var place: ShardPlace?
   /// Why something could not be checked, and the models that it kept from it: it is told of the first.
   private var reasons: [(reason: String, models: [String])] = []
 
@@ -27,7 +29,10 @@ package final class Tally {
   /// Has something count for the exit code that is no further model.
   package func note(_ status: Status) { statuses.append(status) }
 
-  package func record(_ event: RunEvent) { recorders.record(event) }
+  package func record(_ event: RunEvent) {
+    for case let shards as ShardRecorder in recorders { shards.place = place ?? ShardPlace(file: 0) }
+    recorders.record(event)
+  }
 
   // MARK: What could not be checked
 

@@ -44,7 +44,7 @@ extension RunEvent.Replay {
 }
 
 extension RunEvent.NotChecked {
-  fileprivate var json: JSON {
+  var json: JSON {
     .object([
       "schema": .integer(Report.schema), "spec": .string(specification),
       "model": JSON(model), "constants": .object(constants.map { changed($0) }),

@@ -5,12 +5,13 @@ package struct CheckpointHead {
   package var notes: [String]
   fileprivate var spillHeader: WordFile.Header
   package var generatedStates: Int
+  package var isDistributed: Bool
 
   /// - Throws: `FileError` if there is no checkpoint, or if it is torn or not of today's format.
   package init(folder: String) throws(FileError) {
     var reader = try CheckpointReader(folder: folder)
     if reader.isOfFirstFormat { throw FileError(reader.path, reason: "the checkpoint is of format 1") }
-    notes = try reader.readNotes()
+    (notes, isDistributed) = (try reader.readNotes(), reader.isDistributed)
     _ = try reader.readWords()  // the identity of the system
     _ = try reader.readText()  // the folder of its spilled files
     spillHeader = WordFile.Header(search: try reader.read())

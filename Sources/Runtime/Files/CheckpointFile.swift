@@ -8,6 +8,8 @@ package enum CheckpointFile {
   static let magic: UInt64 = 0x4B48_4343_5349_4431  // "1DISCCHK"
   /// Changes whenever what is written, or what it means, does.
   static let format: UInt64 = 3
+  /// That of a distributed search, whose states lie in parts beside the file.
+  static let distributedFormat: UInt64 = 4
 
   package static func path(in folder: String) -> String { "\(folder)/checkpoint" }
   static func newPath(in folder: String) -> String { path(in: folder) + newSuffix }
@@ -15,6 +17,20 @@ package enum CheckpointFile {
 
   package static func remove(in folder: String) {
     for path in [path(in: folder), newPath(in: folder)] where isOurs(path) == true { unlink(path) }
+    removeParts(in: folder)
+  }
+
+  private static let partPrefix = "part-"
+
+  package static func partName(run: UInt64, rank: Int) -> String { "\(partPrefix)\(String(run, radix: 16))-\(rank)" }
+
+  /// Removes the parts of distributed searches, and no other file of such a name.
+  package static func removeParts(in folder: String, except kept: [String] = []) {
+    for name in names(inFolder: folder) where name.hasPrefix(partPrefix) && !kept.contains(name) {
+      WordFile.remove("\(folder)/\(name)") { header, _ in
+        name.hasPrefix("\(partPrefix)\(String(header.search, radix: 16))-")
+      }
+    }
   }
 
   /// Whether a file is a checkpoint, or the beginning of one; nil where there is none. Links are not followed.
@@ -61,7 +77,7 @@ package struct CheckpointWriter {
   private let folder: String
   private var seal = CheckpointSeal()
 
-  package init(folder: String) throws(FileError) {
+  package init(folder: String, isDistributed: Bool = false) throws(FileError) {
     self.folder = folder
     try Folder.make(folder)
     try CheckpointFile.refuseOthers(in: folder)
@@ -69,7 +85,7 @@ package struct CheckpointWriter {
     unlink(path)  // one that was being written when the process was killed
     file = try WordFile(creating: path)
     try put(CheckpointFile.magic)
-    try put(CheckpointFile.format)
+    try put(isDistributed ? CheckpointFile.distributedFormat : CheckpointFile.format)
     try file.flush()  // from now on it can be told for ours
   }
 
@@ -120,6 +136,7 @@ package struct CheckpointReader {
   private var bufferStart = 0
   /// Format 1 can lack findings, so only its notes and the name of its spill folder are of use. Its seal has one word.
   package private(set) var isOfFirstFormat = false
+  package private(set) var isDistributed = false
   private var sealWords: Int { isOfFirstFormat ? 1 : CheckpointSeal.words }
 
   /// Opens a checkpoint, and reads it once to see whether it is whole.
@@ -141,8 +158,8 @@ package struct CheckpointReader {
     file = try WordFile(opening: path, count: words)
     next = 1
     let format = try readUnchecked()
-    isOfFirstFormat = format == 1
-    guard format == CheckpointFile.format || isOfFirstFormat else {
+    (isOfFirstFormat, isDistributed) = (format == 1, format == CheckpointFile.distributedFormat)
+    guard format == CheckpointFile.format || isOfFirstFormat || isDistributed else {
       throw FileError(path, reason: "the checkpoint is of another version of distcheck (format \(format))")
     }
     var seal = CheckpointSeal()

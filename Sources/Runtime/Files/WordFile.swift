@@ -158,6 +158,11 @@ package final class WordFile {
     if buffer.count == Self.bufferWords { try flush() }
   }
 
+  package func append(_ words: [UInt64]) throws(FileError) {
+    buffer += words
+    if buffer.count >= Self.bufferWords { try flush() }
+  }
+
   package func flush() throws(FileError) {
     if buffer.isEmpty { return }
     let words = buffer

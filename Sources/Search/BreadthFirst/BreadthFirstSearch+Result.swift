@@ -29,14 +29,24 @@ extension BreadthFirstSearch {
     result.loss = lossy?.loss
     result.sums = sums
     if let failure = lossy?.log.failure { result.diskFailure = failure }
+    var finder = PathFinder(system: system, packing: packing, pool: pool, control: control) { [self] in
+      forEachState(depth: $0, part: $1, of: $2, $3)
+    }
+    if let rank {
+      addOtherRanks(to: &result, rank)
+      guard rank.world.rank == 0 else {
+        servePredecessors(finder, rank)
+        return result
+      }
+      finder.predecessorsOnAllRanks = { [self, finder] in predecessors(of: $0, depth: $1, finder, rank) }
+    }
+    // The other ranks look for predecessors until they are told to stop.
+    defer { rank?.world.broadcast([]) }
     result.isComplete = isExplored && !findings.endSearch(system) && frontier.isEmpty && !Store.isLossy
     result.stopReason = findings.endSearch(system) ? nil : stopReason ?? (Store.isLossy ? .lossy : nil)
     result.noteWhetherAnythingWasChecked()
     if result.isComplete { for k in result.properties.indices { result.properties[k].verdict = .holds } }
     liveness?.add(to: &result, system, control)
-    let finder = PathFinder(system: system, packing: packing, pool: pool, control: control) { [self] in
-      forEachState(depth: $0, part: $1, of: $2, $3)
-    }
     let simplest = comparedStates.map {
       SimplestPathFinder(system: system, packing: packing, pool: pool, control: control, mostStates: $0) { [self] in
         forEachState(depth: $0, part: $1, of: $2, $3)
@@ -52,17 +62,18 @@ extension BreadthFirstSearch {
     if liveness?.outcomes.values.contains(where: \.isNoExecution) ?? false {
       report.refuse(report.noExecution, at: nil, in: &result)
     }
-    if let failure = spiller?.readFailure { result.noteNoTraces(failure, findings) }
+    if let failure = rank?.readFailure ?? spiller?.readFailure { result.noteNoTraces(failure, findings) }
     // A signal can come when nothing is left to do.
     if result.verdict == .holds { result.stopReason = nil }
     // Nothing is left to resume where the search is done, or has found what it was to find.
-    if checkpointer != nil && result.diskFailure == nil
+    if result.checkpoint != nil && result.diskFailure == nil
       && (result.stopReason == nil || !isStopped || findings.endSearch(system))
     {
       checkpointer?.schedule.remove()
+      rank?.checkpoints?.remove()
       spiller?.spill.remove()
     }
-    result.peakMemory = MachineMemory.peak
+    result.peakMemory = result.ranks.dropFirst().reduce(MachineMemory.peak) { $0 + $1.peakMemoryBytes }
     return result
   }
 }

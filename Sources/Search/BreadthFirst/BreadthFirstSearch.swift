@@ -45,6 +45,8 @@ final class BreadthFirstSearch<Store: StateStore> {
   private(set) var liveness: Liveness?
   /// Where to look for a sieve; nil once there is one, or if none is wanted.
   var sieveFile: String?
+  /// Nil unless the search is distributed.
+  var rank: Rank?
 
   /// The states to explore next, those found for the level after, and for each depth, from 1 on, the frontier entries
   /// that are kept.
@@ -61,7 +63,7 @@ final class BreadthFirstSearch<Store: StateStore> {
   /// What was counted before a resumption.
   var earlier = SearchCounters()
   /// Whether every state was explored. Temporal properties are checked after that, and that can be stopped by itself.
-  private(set) var isExplored = false
+  var isExplored = false
   /// Whether another search goes on with the workers of this one.
   private var isTakenOver = false
   /// What is being done at the current rendezvous.
@@ -127,6 +129,7 @@ final class BreadthFirstSearch<Store: StateStore> {
     workerStates = expanders.map(\.workerState)
     liveness = other.liveness
     sieveFile = other.sieveFile
+    rank = other.rank
     self.kept = kept
     isFrontierKept = true
     self.frontier = frontier
@@ -173,6 +176,12 @@ final class BreadthFirstSearch<Store: StateStore> {
 
   /// From the initial states on.
   func run() {
+    storeInitialStates()
+    endLevel()
+    goOn()
+  }
+
+  func storeInitialStates() {
     setGoals()
     expanders[0].checkInitialSymmetry()
     var first = 0
@@ -180,13 +189,12 @@ final class BreadthFirstSearch<Store: StateStore> {
       first += expanders[0].beginInitial(from: first)
       repeat { expanders[0].advanceGuarded() } while rendezvous()
     }
-    endLevel()
-    goOn()
   }
 
   /// From the level in `frontier` on.
   func goOn() {
     setGoals()
+    if let rank { return goOn(as: rank) }
     control.pointee.takenStates = UInt64(storedStates)
     // A search that was stopped at the very end of a level has only the next one left; one that was taken over there may
     // have nothing but the last blocks of its workers.
@@ -243,7 +251,7 @@ final class BreadthFirstSearch<Store: StateStore> {
   /// Whether a store of uncompressed states is to replace this one, see `BreadthFirstSearch+Migration`.
   var needsMigration: Bool { rebuilder?.needsMigration ?? false }
 
-  private func exploreLevel() {
+  func exploreLevel() {
     while let segment = loadSegment(), !isStopped {
       let most = lookForSieve(levelSize: segment.reduce(0) { $0 + $1.count })
       let blocks = FrontierBlocks(segment, workers: pool.count, most: most)
@@ -285,7 +293,7 @@ final class BreadthFirstSearch<Store: StateStore> {
   }
 
   /// What a worker does in a level, until nothing is left of it or a rendezvous is due.
-  private func work(_ expander: Expander<Store>, _ blocks: FrontierBlocks, isFirst: Bool) {
+  func work(_ expander: Expander<Store>, _ blocks: FrontierBlocks, isFirst: Bool) {
     while true {
       if expander.isBusy {
         expander.advanceGuarded()
@@ -295,6 +303,7 @@ final class BreadthFirstSearch<Store: StateStore> {
         }
       }
       if control.pointee.wantsRendezvous || control.pointee.isStopped { return }
+      if let rank, receive(expander, rank, isFirst: isFirst) { continue }
       let number = Int(ce_add(&control.pointee.nextBlock, 1))
       guard let block = blocks[number, arena.entryWords] else { return }
       expander.begin(block.entries, count: block.count, depth: depth)
@@ -367,17 +376,17 @@ final class BreadthFirstSearch<Store: StateStore> {
     return stopReason == .interrupt || stopReason == .timeout
   }
 
-  private func checkDeterminismAgain() {
+  func checkDeterminismAgain() {
     for expander in expanders {
       expander.checkDeterminismAgain()
       if let (flaw, position) = expander.workerState.pointee.findings.flaw { findings.note(flaw, at: position) }
     }
   }
 
-  private func setGoals() {
+  func setGoals() {
     // In the level that a witness was found in, one that comes first by content may still be found.
     goals = PropertyChecks(system).goals.filter { findings.properties[$0.index].map { $0.length > depth } ?? true }
-    let storedStates = storedStates
+    let storedStates = rank?.total?.counters.storedStates ?? storedStates
     for workerState in workerStates {
       workerState.pointee.goals = goals
       workerState.pointee.storedBefore = storedStates
@@ -476,7 +485,11 @@ final class BreadthFirstSearch<Store: StateStore> {
       spiller?.forEachState(label: label, part: part, of: parts, body)
       return
     }
-    guard depth < kept.count else { return }
+    if depth < kept.count { forEachState(of: kept[depth], part: part, of: parts, body) }
+  }
+
+  /// The same for the frontier entries of a level.
+  func forEachState(of level: Frontier, part: Int, of parts: Int, _ body: (UnsafePointer<UInt64>) -> Void) {
     let probe = store.probe(worker: part)
     withUnsafeTemporaryAllocation(of: UInt64.self, capacity: packing.width) { packed in
       withUnsafeTemporaryAllocation(of: UInt32.self, capacity: store.memoWidth + 1) { memo in
@@ -484,10 +497,10 @@ final class BreadthFirstSearch<Store: StateStore> {
           probe.load(frontierEntry, into: packed.baseAddress!, memo: memo.baseAddress!)
           body(packed.baseAddress!)
         }
-        for (number, run) in kept[depth].runs.enumerated() where number % parts == part {
+        for (number, run) in level.runs.enumerated() where number % parts == part {
           for k in 0..<run.count { visit(run.entries + k * store.frontierEntryWords) }
         }
-        for run in kept[depth].spilled where part == 0 { spiller!.forEachFrontierEntry(in: run, visit) }
+        for run in level.spilled where part == 0 { spiller!.forEachFrontierEntry(in: run, visit) }
       }
     }
   }

@@ -29,31 +29,8 @@ final class CheckpointLoader<Store: SavedStore> {
   func load(_ reader: inout CheckpointReader, hasLiveness: Bool) throws(FileError) -> SearchSnapshot {
     let most = reader.rest + (spill?.states.count ?? 0)  // states, of at least a word each
     let depth = try reader.readNumber("the depth", atMost: most)
-    var counters = SearchCounters()
-    counters.storedStates = try reader.readNumber("the number of states", atMost: most)
-    counters.exploredStates = try reader.readNumber("the number of explored states", atMost: counters.storedStates)
-    counters.generatedStates = try reader.readNumber("the number of generated states")
-    counters.statesOutsideConstraint = try reader.readNumber(
-      "the number of states outside the constraint", atMost: counters.generatedStates)
-    counters.elapsed = .microseconds(try reader.readNumber("the time", atMost: 1 << 52))
-    for _ in system.actions {
-      var action = ActionCoverage()
-      action.taken = try reader.readNumber("how often an action was taken", atMost: counters.generatedStates)
-      action.enabled = try reader.readNumber("how often an action was enabled", atMost: action.taken)
-      action.newStates = try reader.readNumber("how often an action led deeper", atMost: action.taken)
-      counters.coverage.append(action)
-    }
-    guard counters.coverage.reduce(system.initialStates.count, { $0 &+ $1.taken }) == counters.generatedStates else {
-      throw reader.damaged("it does not say how states were generated")
-    }
-    var witnesses = [Position?](repeating: nil, count: system.properties.count)
-    for index in witnesses.indices {
-      let state = try reader.readWords()
-      if state.isEmpty { continue }
-      guard state.count == packing.width else { throw reader.damaged("a state has \(state.count) words") }
-      witnesses[index] = .state(
-        state, depth: try reader.readNumber("the depth of a state", atMost: depth + 1), nil)
-    }
+    var counters = try reader.readCounters(of: system, mostStates: most)
+    let witnesses = try reader.readWitnesses(of: system, depth: depth)
     let nextPeriodicCheck = try reader.readNumber()
     guard !hasLiveness || nextPeriodicCheck > 0 else { throw reader.damaged("the next look at temporal properties") }
     counters.isAcyclicSoFar = try reader.readNumber("whether every step led on", atMost: 1) == 1
@@ -116,6 +93,39 @@ final class CheckpointLoader<Store: SavedStore> {
 }
 
 extension CheckpointReader {
+  mutating func readCounters(of system: TransitionSystem, mostStates: Int) throws(FileError) -> SearchCounters {
+    var counters = SearchCounters()
+    counters.storedStates = try readNumber("the number of states", atMost: mostStates)
+    counters.exploredStates = try readNumber("the number of explored states", atMost: counters.storedStates)
+    counters.generatedStates = try readNumber("the number of generated states")
+    counters.statesOutsideConstraint = try readNumber(
+      "the number of states outside the constraint", atMost: counters.generatedStates)
+    counters.elapsed = .microseconds(try readNumber("the time", atMost: 1 << 52))
+    for _ in system.actions {
+      var action = ActionCoverage()
+      action.taken = try readNumber("how often an action was taken", atMost: counters.generatedStates)
+      action.enabled = try readNumber("how often an action was enabled", atMost: action.taken)
+      action.newStates = try readNumber("how often an action led deeper", atMost: action.taken)
+      counters.coverage.append(action)
+    }
+    guard counters.coverage.reduce(system.initialStates.count, { $0 &+ $1.taken }) == counters.generatedStates else {
+      throw damaged("it does not say how states were generated")
+    }
+    return counters
+  }
+
+  mutating func readWitnesses(of system: TransitionSystem, depth: Int) throws(FileError) -> [Position?] {
+    var witnesses = [Position?](repeating: nil, count: system.properties.count)
+    for index in witnesses.indices {
+      let state = try readWords()
+      if state.isEmpty { continue }
+      guard state.count == system.packing.width else { throw damaged("a state has \(state.count) words") }
+      witnesses[index] = .state(
+        state, depth: try readNumber("the depth of a state", atMost: depth + 1), nil)
+    }
+    return witnesses
+  }
+
   /// Opens what was on disk when the checkpoint was written; nil when nothing was to go there.
   ///
   /// - Parameter other: Where they are looked for first, since they may have been moved or copied there.

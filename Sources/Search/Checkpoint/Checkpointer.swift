@@ -47,22 +47,7 @@ final class Checkpointer {
     let snapshot = takeSnapshot()
     let (depth, counters, kept) = (snapshot.depth, snapshot.counters, snapshot.kept)
     try writer.put(depth)
-    for number in [
-      counters.storedStates, counters.exploredStates, counters.generatedStates, counters.statesOutsideConstraint,
-      Int(counters.elapsed / .microseconds(1)),
-    ] { try writer.put(number) }
-    for action in counters.coverage {
-      for number in [action.taken, action.enabled, action.newStates] { try writer.put(number) }
-    }
-    for position in snapshot.witnesses {
-      guard case .state(let state, let depth, _) = position else {
-        try writer.put([])
-        continue
-      }
-      try writer.put(state)
-      try writer.put(depth)
-    }
-
+    try writer.put(counters, witnesses: snapshot.witnesses)
     try writer.put(snapshot.nextPeriodicCheck)
     try writer.put(counters.isAcyclicSoFar ? 1 : 0)
 
@@ -93,7 +78,25 @@ final class Checkpointer {
 }
 
 extension CheckpointWriter {
-  fileprivate mutating func put(_ spill: Spill.Note?) throws(FileError) {
+  mutating func put(_ counters: SearchCounters, witnesses: [Position?]) throws(FileError) {
+    for number in [
+      counters.storedStates, counters.exploredStates, counters.generatedStates, counters.statesOutsideConstraint,
+      Int(counters.elapsed / .microseconds(1)),
+    ] { try put(number) }
+    for action in counters.coverage {
+      for number in [action.taken, action.enabled, action.newStates] { try put(number) }
+    }
+    for position in witnesses {
+      guard case .state(let state, let depth, _) = position else {
+        try put([])
+        continue
+      }
+      try put(state)
+      try put(depth)
+    }
+  }
+
+  mutating func put(_ spill: Spill.Note?) throws(FileError) {
     try put(spill?.folder ?? "")
     try put(spill?.header.search ?? 0)
     for file in [spill?.states, spill?.frontier] {

@@ -105,6 +105,17 @@ extension Expander {
     return outside
   }
 
+  /// What `findExcluded` does, with a guard around each evaluation. The failure is noted when the state is checked.
+  func findExcludedCarefully() {
+    for k in 0..<workerState.pointee.count {
+      block.isExcluded[k] = true
+      ignoringFaults { [self] in
+        block.isExcluded[k] = !evaluating { system.isWithinConstraint(block.successors + k * packing.stateWords) }
+      }
+    }
+    workerState.pointee.knowsExcluded = true
+  }
+
   private func evaluate(_ part: SpecificationPart, _ k: Int, _ predicate: @escaping () -> Bool) -> Bool? {
     evaluate(part, position(ofSuccessor: k), predicate)
   }

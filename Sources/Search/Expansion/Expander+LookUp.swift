@@ -10,7 +10,8 @@ extension Expander {
   /// - Returns: How many new states there are. What is the same as one of them is among the repeats.
   func lookUpKeys(_ label: UInt64) -> Int {
     let (block, recent, labels) = (block, recent, block.labels)
-    let (unknownCount, repeatCount) = recent.sort(block, count: workerState.pointee.count)
+    let (listed, repeatCount) = recent.sort(block, count: workerState.pointee.count)
+    let unknownCount = workerState.pointee.isRouted ? dropRemote(block.unknown, count: listed) : listed
     probe.pointee.findUnknown(block, count: unknownCount)
     // Without branches: everything is written to the end of a list, which grows only if it belongs there.
     var newCount = 0
@@ -86,6 +87,16 @@ extension Expander {
       }
       block.runs[run].deeper = deeper
     }
-    return newCount
+    return workerState.pointee.isRouted ? dropRemote(block.newStates, count: newCount) : newCount
+  }
+
+  /// Takes the successors that other ranks own out of a list, and says how many are left.
+  private func dropRemote(_ list: UnsafeMutablePointer<Int>, count: Int) -> Int {
+    var kept = 0
+    for index in 0..<count {
+      list[kept] = list[index]
+      kept &+= ce_one_if(!block.isRemote[list[index]])
+    }
+    return kept
   }
 }

@@ -70,6 +70,9 @@ final class Expander<Store: StateStore> {
     var sievedStates = 0
     var skippedStates = 0
 
+    /// Nil unless the search is distributed.
+    var courier: Courier?
+
     /// What is evaluated while the site is `flushing`: a part of the specification, as `StateEvaluation` numbers them.
     var part = 0
 
@@ -99,6 +102,9 @@ final class Expander<Store: StateStore> {
     var isPrepared = false
     /// Whether the block says which successors the constraint excludes.
     var knowsExcluded = false
+    /// Whether the block says which successors other ranks own; whether its states have come from another rank.
+    var isRouted = false
+    var isReceived = false
     /// Whether each evaluation has to be guarded by itself, because one of them fails.
     var isCareful = false
     /// Whether the store must grow before this worker can go on.
@@ -312,13 +318,20 @@ final class Expander<Store: StateStore> {
     workerState.pointee.hasOmitted = true
     workerState.pointee.unfinished = workerState.pointee.unfinished ?? part
     workerState.pointee.sourceCount = 0
+    clearSuccessors()
+    workerState.pointee.isSelecting = false
+    workerState.pointee.isSieved = false
+  }
+
+  @inline(__always)
+  private func clearSuccessors() {
     workerState.pointee.count = 0
     workerState.pointee.runCount = 0
     workerState.pointee.isPrepared = false
     workerState.pointee.knowsExcluded = false
+    workerState.pointee.isRouted = false
+    workerState.pointee.isReceived = false
     workerState.pointee.isCareful = false
-    workerState.pointee.isSelecting = false
-    workerState.pointee.isSieved = false
   }
 
   /// Takes note of successors that were just written behind the others.
@@ -384,6 +397,7 @@ final class Expander<Store: StateStore> {
         runCount: workerState.pointee.runCount, excluded: excluded, scratch: block.treeScratch), into: keys)
     let label = DepthLabel.label(depth: workerState.pointee.depth &+ 1)
     let newCount = Store.Probe.hasExactKeys ? lookUpKeys(label) : lookUpStates(excluded, label)
+    if workerState.pointee.isReceived { unpackNewStates(newCount) }
     let outside = workerState.pointee.isCareful ? checkCarefully(newCount) : check(newCount)
     if workerState.pointee.isSelecting { noteNextLevel(newCount) }
     if newCount > outside {
@@ -401,11 +415,7 @@ final class Expander<Store: StateStore> {
     for run in 0..<workerState.pointee.runCount where block.runs[run].action >= 0 {
       workerState.pointee.coverage[block.runs[run].action].newStates &+= block.runs[run].deeper
     }
-    workerState.pointee.count = 0
-    workerState.pointee.runCount = 0
-    workerState.pointee.isPrepared = false
-    workerState.pointee.knowsExcluded = false
-    workerState.pointee.isCareful = false
+    clearSuccessors()
     workerState.pointee.site = .none
   }
 
@@ -471,7 +481,12 @@ final class Expander<Store: StateStore> {
     let skipped = workerState.pointee.skippedStates
     let excludesMany = SearchCounters.excludesMany(
       workerState.pointee.statesOutsideConstraint - skipped, of: workerState.pointee.generatedStates - skipped)
-    if !Store.isLossy && excludesMany && !workerState.pointee.isCareful { findExcluded() }
+    let router = workerState.pointee.courier?.router
+    if workerState.pointee.isCareful {
+      if router != nil { findExcludedCarefully() }
+    } else if !Store.isLossy && excludesMany || router != nil {
+      findExcluded()
+    }
     let omitted = workerState.pointee.knowsExcluded && sums == nil ? block.isExcluded : nil
     if let canonicalizer {
       canonicalizer.pack(
@@ -486,6 +501,9 @@ final class Expander<Store: StateStore> {
     }
     workerState.pointee.isPrepared = true
     sums?.add(block, runCount: workerState.pointee.runCount)
+    router?.route(
+      block, count: workerState.pointee.count, depth: workerState.pointee.depth, coverage: workerState.pointee.coverage)
+    workerState.pointee.isRouted = router != nil
   }
 
   private func packDifferences(omitted: UnsafeMutablePointer<Bool>?) {

@@ -13,6 +13,8 @@ public struct Progress {
   public var activity: Activity?
   /// The most memory that the process had in use, in bytes.
   public var memory: Int
+  /// In a distributed search, the distinct states of each rank.
+  public var statesOfRanks: [Int] = []
 
   /// Work on what is stored, while nothing is explored.
   public enum Activity: String, Sendable {

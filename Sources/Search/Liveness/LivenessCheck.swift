@@ -95,14 +95,13 @@ struct LivenessCheck<Store: NumberedStore> {
   ) throws(OutOfMemory) -> LivenessOutcome {
     var outcome = outcome
     outcome.isVacuous = isVacuous
-    // Each assumption costs about as much as the check itself.
-    guard explains || outcome.productStates * (strengths.count + 1) <= 1 << 19 else { return outcome }
+    guard explains || outcome.isCheapToExplain(assumptions: strengths.count) else { return outcome }
     if expansion.system.hasFairnessWithinOrbits {
       guard let search = quotient ?? (try? quotientSearch()) else { return outcome }
-      outcome.needs = needs(strengths) { weaker, _ in try? search.violation(weaker).map { _ in true } ?? false }
+      outcome.needs = property.conditions.needs { weaker, _ in try? search.violation(weaker).map { _ in true } ?? false }
       return outcome
     }
-    outcome.needs = try needs(strengths) { weaker, assumption throws(OutOfMemory) in
+    outcome.needs = try property.conditions.needs { weaker, assumption throws(OutOfMemory) in
       if ends?.holding([property.automaton], weaker)[0] ?? false { return false }
       if try holdsHoweverItBegins(weaker) { return false }
       // What violates the property under less fairness does so by not taking these actions.
@@ -233,31 +232,6 @@ struct LivenessCheck<Store: NumberedStore> {
       for number in initial { search.enter(number) }
     }
     return search
-  }
-
-  /// A smallest set of assumptions under which a property holds that holds under all: one after another is left out, or
-  /// made weak, if that does not break it.
-  ///
-  /// - Parameter isViolated: Under less of one assumption; nil where that was given up.
-  /// - Returns: nil when there was no time to find it.
-  private func needs<Failure>(
-    _ declared: [Fairness.Strength?], isViolated: ([Fairness.Strength?], _ assumption: Int) throws(Failure) -> Bool?
-  ) throws(Failure) -> [String]? {
-    var strengths = declared
-    for assumption in declared.indices {
-      for weaker in declared[assumption] == .strong ? [nil, Fairness.Strength.weak] : [nil] {
-        strengths[assumption] = weaker
-        guard let isNeeded = try isViolated(strengths, assumption) else { return nil }
-        if !isNeeded { break }
-        strengths[assumption] = declared[assumption]
-      }
-    }
-    return zip(property.conditions.assumptions, strengths).compactMap { assumption, strength in
-      guard let strength else { return nil }
-      var needed = assumption
-      needed.strength = strength
-      return needed.description
-    }
   }
 
   /// Whether what the property hinges on is true in no state.

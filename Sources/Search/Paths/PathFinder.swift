@@ -12,6 +12,8 @@ struct PathFinder {
   let pool: WorkerPool
   /// Of the search, which can be stopped; there are no paths then.
   let control: UnsafeMutablePointer<SearchControl>
+  /// In a distributed search, takes the place of `predecessors`.
+  var predecessorsOnAllRanks: ((_ targets: [[UInt64]], _ depth: Int) -> [[UInt64]?])?
   /// Calls a body with the packed form of every state of a part of a level.
   let forEachState: (_ depth: Int, _ part: Int, _ parts: Int, _ body: (UnsafePointer<UInt64>) -> Void) -> Void
 
@@ -30,7 +32,7 @@ struct PathFinder {
     for depth in (1..<(depths.max() ?? 1)).reversed() {
       let sought = positions.indices.filter { depths[$0] > depth && !chains[$0].isEmpty }
       if sought.isEmpty { continue }  // after a stop; the level may have to be read from disk
-      let found = predecessors(of: sought.map { chains[$0].last! }, depth: depth)
+      let found = (predecessorsOnAllRanks ?? predecessors)(sought.map { chains[$0].last! }, depth)
       for (index, predecessor) in zip(sought, found) {
         // None where the specification is not deterministic: it led there once, and does not any more.
         if let predecessor { chains[index].append(predecessor) } else { chains[index] = [] }
@@ -43,7 +45,7 @@ struct PathFinder {
   }
 
   /// For each target the least state of a level that leads to it.
-  private func predecessors(of targets: [[UInt64]], depth: Int) -> [[UInt64]?] {
+  func predecessors(of targets: [[UInt64]], depth: Int) -> [[UInt64]?] {
     let (parts, symmetry) = (pool.count, system.symmetry)
     let results = UnsafeMutablePointer<[[UInt64]?]>.allocate(capacity: parts)
     results.initialize(repeating: targets.map { _ in nil }, count: parts)

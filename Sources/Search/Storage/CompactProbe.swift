@@ -84,14 +84,15 @@ struct CompactProbe: NumberedProbe {
         defer { k &+= 1 }
         let packed = block.packed + k &* shape.width
         let isExcluded = block.excluded?[k] ?? false
-        guard source >= 0 && !isExcluded else {
-          keys[k] = isExcluded ? Self.noKey : findKey(packed, nodes)
+        guard !isExcluded else {
+          keys[k] = Self.noKey
           continue
         }
         scratch.places[count] = k
-        scratch.changes[count] = shape.changes(between: packed, block.sources + source &* shape.width)
+        // Of a state without a source, all nodes are looked up.
+        scratch.changes[count] = source < 0 ? .max : shape.changes(between: packed, block.sources + source &* shape.width)
         changes |= scratch.changes[count]
-        scratch.begin(count, with: block.memos + source &* memoWidth, nodeCount: shape.nodeCount)
+        if source >= 0 { scratch.begin(count, with: block.memos + source &* memoWidth, nodeCount: shape.nodeCount) }
         count &+= 1
         if count == TreeScratch.capacity {
           encodeListed(count, changes, of: block, into: keys, nodes)
@@ -155,32 +156,16 @@ struct CompactProbe: NumberedProbe {
     }
   }
 
-  /// The key of a state without a source; `noKey` when it has nodes that are not numbered.
-  @inline(never)
-  private func findKey(_ packed: UnsafePointer<UInt64>, _ nodes: NodeTable.Probe) -> UInt64 {
-    key(packed) { nodes.find($0) }
-  }
-
   /// The key of a state that has nodes which are not numbered yet: numbers them.
   @inline(never)
   func makeKey(_ packed: UnsafePointer<UInt64>) -> UInt64 {
     guard let nodes else { return packed[0] }
-    return key(packed) { nodes.id($0) }
-  }
-
-  /// The key of a state, its nodes numbered by a function; `noKey` when that has no number for one.
-  @inline(__always)
-  private func key(_ packed: UnsafePointer<UInt64>, _ number: (UInt64) -> UInt32) -> UInt64 {
-    withUnsafeTemporaryAllocation(of: UInt32.self, capacity: shape.nodeCount) { ids in
+    return withUnsafeTemporaryAllocation(of: UInt32.self, capacity: shape.nodeCount) { ids in
       for leaf in 0..<shape.leafCount {
         let value = shape.value(leaf, in: packed)
-        ids[leaf] = shape.isDirect(leaf) ? UInt32(truncatingIfNeeded: value) : number(value)
-        if ids[leaf] == NodeTable.Probe.none { return Self.noKey }
+        ids[leaf] = shape.isDirect(leaf) ? UInt32(truncatingIfNeeded: value) : nodes.id(value)
       }
-      for pair in shape.pairs {
-        ids[pair.node] = number(UInt64(ids[pair.left]) | UInt64(ids[pair.right]) &<< 28)
-        if ids[pair.node] == NodeTable.Probe.none { return Self.noKey }
-      }
+      for pair in shape.pairs { ids[pair.node] = nodes.id(UInt64(ids[pair.left]) | UInt64(ids[pair.right]) &<< 28) }
       return UInt64(ids[shape.root.left]) | UInt64(ids[shape.root.right]) &<< 28
     }
   }

@@ -25,6 +25,8 @@ struct SuccessorBlock {
   let packed: UnsafeMutablePointer<UInt64>
   /// Whether the constraint excludes them, where it was asked before the store.
   let isExcluded: UnsafeMutablePointer<Bool>
+  /// In a distributed search: whether another rank owns them. Those count as excluded, too.
+  let isRemote: UnsafeMutablePointer<Bool>
   let keys: UnsafeMutablePointer<UInt64>
   let treeScratch: TreeScratch
   let runs: UnsafeMutablePointer<SuccessorRun>
@@ -65,6 +67,7 @@ struct SuccessorBlock {
     ordinals = .allocate(capacity: capacity)
     packed = .allocate(capacity: capacity * width)
     isExcluded = .allocate(capacity: capacity)
+    isRemote = .allocate(capacity: capacity)
     keys = .allocate(capacity: capacity + Self.slotDistance)
     keys.initialize(repeating: 0, count: capacity + Self.slotDistance)
     treeScratch = TreeScratch(memoWidth: memoWidth)
@@ -105,6 +108,7 @@ struct SuccessorBlock {
     ordinals.deallocate()
     packed.deallocate()
     isExcluded.deallocate()
+    isRemote.deallocate()
     keys.deallocate()
     treeScratch.deallocate()
     runs.deallocate()

@@ -1,4 +1,5 @@
 import ArgumentParser
+import DistCheckCluster
 import DistCheckCore
 import DistCheckDriver
 import DistCheckReporting
@@ -22,7 +23,7 @@ struct DoctorCommand: AsyncParsableCommand {
 
   func run() async throws {
     let findings = [
-      executable, await compiler, cache, memory, processors, optimizer, symbolizer, solver, await graphviz,
+      executable, await compiler, cache, memory, processors, optimizer, symbolizer, solver, await graphviz, await mpi,
     ]
     let width = findings.map(\.name.count).max() ?? 0
     let style = Terminal.outputStyle
@@ -107,6 +108,19 @@ struct DoctorCommand: AsyncParsableCommand {
       }
       let version = result.errors.firstMatch(of: /\d+(\.\d+)+/).map { "\($0.0)" } ?? "of unknown version"
       return Finding(name: "Graphviz", text: "\(version): for distcheck graph -o FILE.svg")
+    }
+  }
+
+  private var mpi: Finding {
+    get async {
+      do {
+        let choice = try await MPIChoice.find()
+        let way = choice.compiler.map { "through a shim that \($0) has built" } ?? "\(choice.library), the standard ABI"
+        return Finding(name: "MPI", text: "\(try MPILibrary(path: choice.library).version), \(way): for --distributed")
+      } catch {
+        let reason = (error as? CommandError)?.message ?? (error as? ClusterError)?.message ?? "\(error)"
+        return Finding(name: "MPI", text: "\(reason); --distributed needs it", isMissing: true, isNeeded: false)
+      }
     }
   }
 

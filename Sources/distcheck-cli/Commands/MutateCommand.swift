@@ -3,7 +3,7 @@ import DistCheckDriver
 import DistCheckReporting
 
 /// `distcheck mutate`: what the properties of a specification do not check.
-struct MutateCommand: AsyncParsableCommand, TimeLimited {
+struct MutateCommand: AsyncParsableCommand, TimeLimited, Shardable {
   static let configuration = CommandConfiguration(
     commandName: "mutate",
     abstract: "Change a specification in small ways, and list the changes that no property notices.",
@@ -28,6 +28,9 @@ struct MutateCommand: AsyncParsableCommand, TimeLimited {
   @Flag(help: "End with exit code 1 if no property notices some change.")
   var strict = false
 
+  @OptionGroup var shard: ShardOption<Self>
+  static let shardHelp = "Try only a share of the changes."
+
   @OptionGroup var json: JSONFlag
 
   @OptionGroup var compilation: CompilationOptions
@@ -42,7 +45,8 @@ struct MutateCommand: AsyncParsableCommand, TimeLimited {
     let wanted = try onLines(found, in: tree)
     // All mutants are compiled, so that one program in the cache serves any lines.
     let (program, compiled) = try await runner.program(with: found, in: tree)
-    let mutants = compiled.filter { wanted.contains($0.number) }
+    let ofAllShards = compiled.filter { wanted.contains($0.number) }
+    let mutants = ofAllShards.indices.filter { shard.value?.contains($0) ?? true }.map { ofAllShards[$0] }
     let trial = try await MutantTrial(
       chosen, isChosen: !models.names.isEmpty, runner, program, limit: limit.duration)
     if trial.models.isEmpty {
@@ -53,14 +57,20 @@ struct MutateCommand: AsyncParsableCommand, TimeLimited {
     var report = MutationReport(
       specification: path,
       models: trial.models.map { .init(name: $0.model.name, distinctStates: $0.report.distinctStates) }, mutants: [])
-    report.notCompiled = wanted.count - mutants.count
+    report.notCompiled = wanted.count - ofAllShards.count
     for (index, (number, mutant)) in mutants.enumerated() {
       Terminal.showProgress("mutant \(index + 1) of \(mutants.count), \(report.count("unnoticed")) unnoticed")
       report.mutants.append(mutant.reported(try await trial.outcome(of: number), in: tree.text))
     }
-    Terminal.recorders(writesJSON: json.isSet, TextRecorder.Options()).record(.mutated(report))
-    if report.count("untried") > 0 { throw ExitCode(.inconclusive) }
-    if strict && report.count("unnoticed") > 0 { throw ExitCode(.unnoticed) }
+    let job = ShardedJob(.mutation, files: [file], options: ["--model": models.names, "--line": lines, "--strict": strict])
+    if json.isSet, let shard = shard.value {
+      let recorder = ShardRecorder(shard, job) { Terminal.print($0) }
+      for event in [RunEvent.mutated(report), .ended(passed: 0, failed: 0)] { recorder.record(event) }
+    } else {
+      Terminal.recorders(writesJSON: json.isSet, TextRecorder.Options()).record(.mutated(report))
+    }
+    let status = Status(of: report, isStrict: strict)
+    if status != .success { throw ExitCode(status) }
   }
 
   /// The numbers of the mutants that `--line` asks for.

@@ -36,6 +36,13 @@ struct ThreadsOption: ParsableArguments {
   var count: Int?
 }
 
+struct DistributedFlag: ParsableArguments {
+  @Flag(
+    name: .customLong("distributed"),
+    help: "Search together with the other processes that mpirun or srun has started, one for each machine.")
+  var isSet = false
+}
+
 struct MemoryOption: ParsableArguments {
   @Option(
     name: .customLong("memory"),

@@ -4,9 +4,11 @@ import DistCheckMessages
 /// What `--lossy` asks for: `bits=24`, `bitstate`, `bitstate=256M`.
 struct LossyOption {
   let kind: Request.Lossy
+  let text: String
 
   /// K, M and G are powers of 1,024.
   init(_ text: String) throws {
+    self.text = text
     let refusal = ValidationError(
       "--lossy \(text): must be bits=8 to bits=32, bitstate, or bitstate with a size such as 256M")
     let parts = text.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)

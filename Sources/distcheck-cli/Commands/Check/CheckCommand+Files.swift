@@ -9,14 +9,15 @@ extension CheckCommand {
   private static var filesAhead: Int { min(8, Machine.processors) }
 
   func checkFiles(_ comparisons: Comparisons, _ recorders: [any Recorder]) async throws -> [Tally] {
-    let files = files()
+    let files = filesOfShard()
     let optimization = try optimization
     var ahead: [Int: Result<PreparedFile, CommandError>] = [:]
     func prepared(_ index: Int, isAhead: Bool) -> Result<PreparedFile, CommandError> {
       let result =
         ahead[index]
         ?? Result { () throws(CommandError) in
-          try PreparedFile(files[index].file.get(), self, optimization, isAlone: files.count == 1, isAhead: isAhead)
+          try PreparedFile(
+            files[index].file.get(), files[index].share, self, optimization, isAlone: files.count == 1, isAhead: isAhead)
         }
       ahead[index] = result
       return result
@@ -24,6 +25,7 @@ extension CheckCommand {
     var tallies: [Tally] = []
     for index in files.indices {
       let tally = Tally(path: files[index].path, recorders: recorders)
+      tally.place = ShardPlace(file: files[index].share.file)
       defer { tallies.append(tally) }
       if Interrupts.count > 0, case .success = files[index].file {
         tally.noteInterruption(isSaid: tallies.contains { $0.statuses.contains(.inconclusive) })
@@ -51,7 +53,7 @@ extension CheckCommand {
     }
   }
 
-  private func files() -> [(path: String, file: Result<SpecificationFile, CommandError>)] {
+  func files() -> [(path: String, file: Result<SpecificationFile, CommandError>)] {
     paths.flatMap { path -> [(path: String, file: Result<SpecificationFile, CommandError>)] in
       do throws(CommandError) {
         let files = try SpecificationFile.files(at: path, with: compilation.companions)
@@ -65,7 +67,7 @@ extension CheckCommand {
   private func requireOne(of files: [SpecificationFile], in path: String) throws(CommandError) {
     let asked = [
       ("--checkpoint", checkpoint != nil), ("--model", !models.names.isEmpty), ("-D", !constants.settings.isEmpty),
-      ("--replay", replay != nil),
+      ("--replay", replay != nil), ("--distributed", distributed.isSet),
     ]
     guard files.count > 1, let option = asked.first(where: \.1) else { return }
     throw CommandError(.usage, "\(option.0): \(path) holds \(files.count) specifications; name one of them")

@@ -39,6 +39,7 @@ extension CheckCommand {
     request.storage = storage
     request.threads = threads.count
     request.lossy = lossy?.kind
+    request.hashSeed = lossy == nil ? nil : shard.value.map { $0.number - 1 }
     // A search can be resumed from another folder.
     request.spillFolder = spill.map { checkpoint == nil ? $0 : Checkpoint.absolute($0) }
     request.checkpoint = checkpoint.map {

@@ -5,6 +5,19 @@ extension CheckCommand {
   func validate() throws {
     try validateValues()
     try validateCombinations()
+    try validateManyMachines()
+  }
+
+  private func validateManyMachines() throws {
+    try refuse(
+      "--distributed", distributed.isSet,
+      with: [
+        ("--shard", shard.value != nil), ("--lossy", lossy != nil), ("--reduce", reduce), ("--minimize", minimize),
+        ("--fewest-faults", fewestFaults != nil), ("--self-check", selfCheck),
+        ("--strategy \(strategy ?? "")", strategy ?? "breadth-first" != "breadth-first"),
+      ] + quantities.given)
+    if distributed.isSet && paths.count > 1 { throw ValidationError("--distributed needs a single specification") }
+    try refuse("--shard", shard.value != nil, with: [("--checkpoint", checkpoint != nil)], because: "that is one search")
   }
 
   private func validateValues() throws {
@@ -34,7 +47,8 @@ extension CheckCommand {
         ("--checkpoint", checkpoint != nil), ("--lossy", lossy != nil), ("--self-check", selfCheck),
         ("--no-self-check", noSelfCheck), ("--coverage", coverage.isSet), ("--explain", explain), ("--safety", safety),
         ("--witness", !witness.isEmpty), ("--fewest-faults", fewestFaults != nil), ("--reduce", reduce),
-        ("--minimize", minimize), ("--why-large", whyLarge), ("--sieve", sieve != nil),
+        ("--minimize", minimize), ("--why-large", whyLarge), ("--sieve", sieve != nil), ("--distributed", distributed.isSet),
+        ("--shard", shard.value != nil),
       ]
     try refuse("--list", list, with: [("--replay", replay != nil)] + search + [("-D", !constants.settings.isEmpty)])
     try refuse("--self-check", selfCheck, with: [("--no-self-check", noSelfCheck)])

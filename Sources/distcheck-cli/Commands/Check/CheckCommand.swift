@@ -1,11 +1,12 @@
 import ArgumentParser
+import DistCheckCluster
 import DistCheckDriver
 import DistCheckExports
 import DistCheckReporting
 import Foundation
 
 /// `distcheck check`, the default: explores the models of specifications.
-struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited {
+struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited, Shardable {
   static let configuration = CommandConfiguration(
     commandName: "check", abstract: "Check the models of specifications (the default).")
 
@@ -40,6 +41,11 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited {
   static let timeoutHelp = "Stop each model after this time: 90, 90s, 5m, 2h."
 
   @OptionGroup var threads: ThreadsOption
+
+  @OptionGroup var distributed: DistributedFlag
+
+  @OptionGroup var shard: ShardOption<Self>
+  static let shardHelp = "Check only a share of the models, or of a sweep; with --lossy all, with another hash function."
 
   @Option(
     help: ArgumentHelp(
@@ -183,7 +189,9 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited {
   func check() async throws -> (run: Run, status: Status) {
     let comparisons = Comparisons()
     let collector = RunRecorder()
-    let recorders = [collector] + (exports.takesOutput ? [] : Terminal.recorders(writesJSON: json.isSet, textOptions))
+    let shards = json.isSet ? shard.value.map { ShardRecorder($0, job) { Terminal.print($0) } } : nil
+    let printers = shards.map { [$0] } ?? Terminal.recorders(writesJSON: json.isSet, textOptions)
+    let recorders = [collector] + (exports.takesOutput ? [] : printers)
     let tallies = try await checkFiles(comparisons, recorders)
     var statuses = tallies.flatMap(\.statuses)
     var passed = tallies.reduce(0) { $0 + $1.passed }
@@ -192,8 +200,9 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited {
     statuses += late.statuses
     passed -= late.failed
     failed += late.failed
+    shards?.otherStatus = Status.mostSerious(late.statuses)
     recorders.record(.ended(passed: passed, failed: failed, leftOut: tallies.reduce(0) { $0 + $1.leftOut }))
-    statuses += exports.write(collector.run)
+    if Launch.current.rank == 0 || !distributed.isSet { statuses += exports.write(collector.run) }
     return (collector.run, Status.mostSerious(statuses))
   }
 

@@ -28,7 +28,7 @@ struct Checkpoint {
     for path in [path] + companions where !FileManager.default.isReadableFile(atPath: path) {
       throw CommandError(.usage, "\(folder): the checkpoint belongs to \(path), which cannot be read")
     }
-    guard Self.fingerprint(try? SpecificationFile(path: path, with: companions)) == notes[1] else {
+    guard (try? SpecificationFile(path: path, with: companions))?.fingerprint == notes[1] else {
       throw CommandError(.usage, "\(folder): the checkpoint belongs to another version of \(path)")
     }
   }
@@ -66,7 +66,7 @@ struct Checkpoint {
     let (old, new) = (settings(in: head.notes), settings(in: notes))
     if let option = new.subtracting(old).min() { return .other("the checkpoint was written without \(option)") }
     if let option = old.subtracting(new).min() { return .other("the checkpoint was written with \(option)") }
-    for note in notes where note.hasPrefix("--spill=") {
+    for note in notes where note.hasPrefix("--spill=") && !head.isDistributed {
       let spill = note.dropFirst("--spill=".count)
       if access("\(spill)/states", F_OK) != 0 { return .other("its spilled files are not in \(spill)") }
     }
@@ -109,7 +109,7 @@ struct Checkpoint {
       + options.show.names.map { ("--show", $0) }
     let flags = zip(Self.flags, [options.symmetry, options.safety, options.explain, options.minimize]).filter { $1 }.map
     { $0.0 }
-    return [file.url.standardizedFileURL.path, fingerprint(file)]
+    return [file.url.standardizedFileURL.path, file.fingerprint]
       + values.compactMap { name, value in value.map { "\(name)=\($0)" } } + flags
       + options.constants.settings.map { "-D\($0)" }
   }
@@ -133,9 +133,4 @@ struct Checkpoint {
   }
 
   static func absolute(_ path: String) -> String { URL(fileURLWithPath: path).standardizedFileURL.path }
-
-  /// Of all that is compiled; nil is a file that is no specification any more.
-  private static func fingerprint(_ file: SpecificationFile?) -> String {
-    Checksum.name(of: file?.sources.map(\.source).joined(separator: "\n--\n") ?? "")
-  }
 }

@@ -43,7 +43,7 @@ extension FileCheck {
   /// Exit code 20 tells a script that the next run will get further. So a search that cannot is a failure.
   ///
   /// - Parameter generatedStates: Those of the checkpoint that was continued.
-  private func finish(
+  func finish(
     _ result: (Report, Comparisons.Entry?), _ values: [(name: String, value: String)], before generatedStates: Int?
   ) {
     let (report, comparison) = result

@@ -9,7 +9,10 @@ extension FileCheck {
     if let folder = options.checkpoint, report.checkpoint?.isWritten ?? false, report.verdict == .inconclusive,
       !options.continues
     {
-      context.resumeCommand = "distcheck resume \(folder.shellPath)"
+      context.resumeCommand = 
+        options.distributed.isSet
+        ? "mpirun -n \(report.ranks.count) distcheck resume \(folder.shellPath) --distributed"
+        : "distcheck resume \(folder.shellPath)"
     }
     context.replayCommand = (report.counterexample ?? report.scenario?.trace).map {
       runner.replayCommand(options.constants.settings, options.compilation.companions, $0.token, model: report.model)

@@ -11,6 +11,8 @@ struct FileCheck {
   var options: CheckCommand
   let comparisons: Comparisons
   let tally: Tally
+  /// In a distributed search, what answers in place of a process for each model.
+  var rankProcess: RankProcess?
 
   var runner: ModelRunner { prepared.runner }
   var file: SpecificationFile { runner.file }
@@ -24,23 +26,22 @@ struct FileCheck {
     if options.list { return try await list(all) }
     let settings = prepared.settings
     let chosen = try options.choose(from: all, runner)
-    if options.models.names.isEmpty && settings.isEmpty { tally.leftOut += all.count - chosen.count }
+    if options.models.names.isEmpty && settings.isEmpty && prepared.share.contains(0) { tally.leftOut += all.count - chosen.count }
     try validateCheckpoint(chosen, settings)
     if options.whyNot != nil || options.explainGuards { return try await explain(chosen) }
     if let token = options.replay {
       return try await replay(token, chosen, early == nil ? runner.kind : .unoptimized)
     }
+    if options.distributed.isSet { return try await runOnRanks(chosen) }
     if options.continues, let folder = options.checkpoint, let model = chosen.first {
       return try await continueSearch(of: model, in: folder)
     }
-    var drafts: [(ModelRunner.Model, Report)] = []
-    for model in chosen {
-      if Interrupts.count > 0 {
-        tally.noteInterruption(before: model)
-        continue
-      }
-      try await sweep(model, &findings, &drafts)
-    }
+    try await run(chosen, findings)
+  }
+
+  func run(_ models: [ModelRunner.Model], _ findings: Findings? = nil) async throws {
+    var (findings, drafts) = (findings, [(ModelRunner.Model, Report)]())
+    for (index, model) in models.enumerated() { try await sweep(model, index: index, &findings, &drafts) }
     for (model, report) in drafts where options.comparesBuilds {
       comparisons.begin(try await BuildComparison(of: model, [], runner))?.shown = report
     }
@@ -97,16 +98,21 @@ struct FileCheck {
 
   /// One model under every combination of constants; without -D there is one, which is empty.
   ///
-  /// - Parameter drafts: Gets the reports that have come from a draft, whose builds are still to be compared.
+  /// - Parameters:
+  ///   - index: Among the chosen models.
+  ///   - drafts: Gets the reports that have come from a draft, whose builds are still to be compared.
   private func sweep(
-    _ model: ModelRunner.Model, _ findings: inout Findings?, _ drafts: inout [(ModelRunner.Model, Report)]
+    _ model: ModelRunner.Model, index: Int, _ findings: inout Findings?, _ drafts: inout [(ModelRunner.Model, Report)]
   ) async throws {
     let combinations = ConstantSetting.combinations(prepared.settings)
     let isChosen = !options.models.names.isEmpty || !prepared.settings.isEmpty
     if combinations.count > 1 {
       tally.record(.beganSweep(of: model.name, in: file.path, over: prepared.settings.map(\.name)))
     }
-    for combination in combinations {
+    for (search, combination) in zip((index * combinations.count)..., combinations) {
+      guard prepared.share.contains(search), rankProcess?.isOver != true || Interrupts.count > 0 else { continue }
+      tally.place?.search = search
+      defer { tally.place?.search = nil }
       if Interrupts.count > 0 {
         tally.noteInterruption(before: model, combination)
         continue

@@ -12,22 +12,35 @@ struct ModelSearch: Sendable {
   var runner: ModelRunner
   var solver: QuantitySolver
   var deadline: SpecificationProcess.Deadline?
+  /// In a distributed search. It has got its request already.
+  var rankProcess: RankProcess?
+
+  private func sieveAnalysis(_ use: SieveUse) async throws -> SieveAnalysis? {
+    use == .never || runner.kind != .optimized ? nil : try await SieveAnalysis(of: model, values, runner)
+  }
+
+  /// The request with the place of the sieve. With `--sieve always`, the sieve is there then.
+  func withSieve(_ request: Request.Check, _ use: SieveUse) async throws -> Request.Check {
+    guard let analysis = try await sieveAnalysis(use) else { return request }
+    if use == .always { try await analysis.writeUnlessCached() }
+    var request = request
+    (request.sieveFile, request.sievesAlways) = (analysis.path, use == .always)
+    return request
+  }
 
   /// - Returns: Nil where the program has given no report.
   func run(_ request: Request.Check, _ use: SieveUse) async throws -> Report? {
-    let analysis =
-      use == .never || runner.kind != .optimized ? nil : try await SieveAnalysis(of: model, values, runner)
-    var request = request
-    (request.sieveFile, request.sievesAlways) = (analysis?.path, analysis != nil && use == .always)
+    let request = try await withSieve(request, use)
     func search() async throws -> Report? {
-      try await solver.report(on: request) { request in
+      if let rankProcess { return try await rankProcess.nextReport(progress: Self.progress()) }
+      return try await solver.report(on: request) { request in
         try await runner.ask(
           program, .check(subject, request), about: model, deadline: deadline, progress: Self.progress()
         ).report
       }
     }
-    guard let analysis else { return try await search() }
-    return try await analysis.during(use, threads: request.threads, search)
+    guard let analysis = try await sieveAnalysis(use) else { return try await search() }
+    return try await analysis.during(threads: request.threads, search)
   }
 
   /// - Parameter waits: Whether the search is reduced in any case, however long the analysis takes.
@@ -53,6 +66,14 @@ struct ModelSearch: Sendable {
     return try await run(request, use)
   }
 
+  /// `, 8 ranks with 12.4 to 12.6 % each`
+  private static func balance(_ states: [Int]) -> String {
+    let total = Double(max(1, states.reduce(0, +)))
+    guard states.count > 1, let least = states.min(), let most = states.max() else { return "" }
+    let shares = [least, most].map { String(format: "%.1f", 100 * Double($0) / total) }
+    return ", \(states.count) ranks with \(shares[0]) to \(shares[1]) % each"
+  }
+
   private static func progress() -> (Event) -> String {
     let rate = Rate()
     return { event in
@@ -61,7 +82,7 @@ struct ModelSearch: Sendable {
         "\(grouped(progress.distinctStates)) states",
         "\(grouped(rate.note(progress.distinctStates, at: progress.seconds)))/s", "depth \(progress.depth)",
         "\(grouped(progress.queued)) queued", formatted(bytes: progress.memory), formatted(seconds: progress.seconds),
-      ].joined(separator: ", ") + (progress.property.map { ", checking \"\($0)\"" } ?? "")
+      ].joined(separator: ", ") + balance(progress.statesOfRanks) + (progress.property.map { ", checking \"\($0)\"" } ?? "")
         + (progress.activity.map { ", \($0)" } ?? "")
     }
   }

@@ -14,6 +14,8 @@ struct ResumeCommand: AsyncParsableCommand, TimeLimited {
 
   @OptionGroup var threads: ThreadsOption
 
+  @OptionGroup var distributed: DistributedFlag
+
   @OptionGroup var timeout: TimeoutOption<Self>
   static let timeoutHelp = "Stop again after this time: 90, 90s, 5m, 2h."
 
@@ -42,7 +44,7 @@ struct ResumeCommand: AsyncParsableCommand, TimeLimited {
   func run() async throws {
     let checkpoint = try Checkpoint(folder: folder, isTrusted: trust)
     var check = try CheckCommand.parse(checkpoint.arguments + ["--", checkpoint.path])
-    check.resumeFrom = folder
+    (check.resumeFrom, check.distributed) = (folder, distributed)
     (check.threads, check.timeout.limit, check.compilation.optimization) = (threads, timeout.limit, optimization)
     if memory.size != nil { check.memory = memory }
     (check.json, check.full, check.coverage, check.exports) = (json, full, coverage, exports)

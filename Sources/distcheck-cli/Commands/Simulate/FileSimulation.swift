@@ -17,6 +17,7 @@ struct FileSimulation {
     let all = try await runner.models(limit: limit?.duration)
     let chosen = try runner.choose(from: all, named: options.models.names, setsConstants: !values.isEmpty)
     for model in chosen where model.isScenario != true || !options.models.names.isEmpty {
+      tally.place = ShardPlace(file: 0, search: model.index)
       if Interrupts.count > 0 {
         tally.noteInterruption(before: model, values)
         continue
@@ -67,20 +68,8 @@ struct FileSimulation {
 
   // MARK: Reporting
 
-  /// What a report means for a script: success when it does not contradict what is expected.
-  static func status(of report: SimulationReport) -> Status {
-    if report.stopReason == .interrupt && report.verdict == .inconclusive { return .inconclusive }
-    if report.expectation.isMet { return .success }
-    switch report.verdict {
-    case .violated where report.violatedProperty?.kind == .temporal: return .liveness
-    case .violated: return report.violatedProperty?.kind == .deadlock ? .deadlock : .safety
-    case .specificationError: return .specificationFault
-    case .inconclusive, .holds: return .inconclusive
-    }
-  }
-
   private func show(_ report: SimulationReport, _ values: [(name: String, value: String)]) {
-    let status = Self.status(of: report)
+    let status = Status(of: report)
     tally.count(status, passes: status == .success)
     var context = RunEvent.Context(
       values: values, isChosen: !options.models.names.isEmpty || !options.constants.settings.isEmpty)

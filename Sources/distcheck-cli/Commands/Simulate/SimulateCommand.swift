@@ -5,7 +5,7 @@ import DistCheckReporting
 import Foundation
 
 /// `distcheck simulate`: random walks through models, for what is too large to be explored.
-struct SimulateCommand: AsyncParsableCommand, TimeLimited {
+struct SimulateCommand: AsyncParsableCommand, TimeLimited, Shardable {
   static let configuration = CommandConfiguration(
     commandName: "simulate",
     abstract: "Walk at random through the models of a specification, and shorten what is found.",
@@ -49,6 +49,9 @@ struct SimulateCommand: AsyncParsableCommand, TimeLimited {
 
   @OptionGroup var threads: ThreadsOption
 
+  @OptionGroup var shard: ShardOption<Self>
+  static let shardHelp = "Make only a share of the walks, with a seed of its own."
+
   @Flag(help: "Show how long walks were, how they ended, and how often each action was enabled and taken.")
   var statistics = false
 
@@ -82,13 +85,18 @@ struct SimulateCommand: AsyncParsableCommand, TimeLimited {
       if changePoints < 0 { throw ValidationError("--change-points \(changePoints): must be at least 0") }
       if changePoints > 1000 { throw ValidationError("--change-points \(changePoints): must be at most 1,000") }
     }
+    if let walks, let count = shard.value?.count, walks < count {
+      throw ValidationError("--walks \(walks): are fewer than the \(count) shards")
+    }
     if json.isSet && statistics { throw ValidationError("--json has the statistics already: leave out --statistics") }
     if json.isSet && full.isSet { throw ValidationError("--json shows whole states already: leave out --full") }
   }
 
   func run() async throws {
     let collector = RunRecorder()
-    let recorders = [collector] + (exports.takesOutput ? [] : Terminal.recorders(writesJSON: json.isSet, textOptions))
+    let shards = json.isSet ? shard.value.map { ShardRecorder($0, job) { Terminal.print($0) } } : nil
+    let printers = shards.map { [$0] } ?? Terminal.recorders(writesJSON: json.isSet, textOptions)
+    let recorders = [collector] + (exports.takesOutput ? [] : printers)
     let tally = Tally(path: path, recorders: recorders)
     do {
       let runner = try ModelRunner(
@@ -97,9 +105,11 @@ struct SimulateCommand: AsyncParsableCommand, TimeLimited {
         start: start.name)
       var options = self
       options.models.names = try await start.models(models.names, of: path, constants, compilation)
+      options.walks = walks.map { shard.value?.share(of: $0) ?? $0 }
+      let seed = seed.choose()
       let simulation = FileSimulation(
         runner: runner, options: options,
-        seed: seed.choose(),
+        seed: shard.value?.seed(from: seed) ?? seed,
         limit: timeout.limit ?? (walks == nil ? TimeLimit(seconds: 10, "10s") : nil), tally: tally)
       try await simulation.run()
     } catch let error as CommandError {
@@ -109,6 +119,16 @@ struct SimulateCommand: AsyncParsableCommand, TimeLimited {
     tally.record(.ended(passed: tally.passed, failed: tally.failed))
     let status = Status.mostSerious(tally.statuses + exports.write(collector.run))
     if status != .success { throw ExitCode(status) }
+  }
+
+  private var job: ShardedJob {
+    ShardedJob(
+      .simulation, files: [try? SpecificationFile.file(at: path, with: compilation.companions, command: "simulate")],
+      options: [
+        "--model": models.names, "-D": constants.settings, "--faults": environment.faults, "--from": start.name,
+        "--seed": seed.given, "--depth": depth, "--walks": walks, "--strategy": strategy, "--change-points": changePoints,
+        "--safety": safety,
+      ])
   }
 
   private var textOptions: TextRecorder.Options {

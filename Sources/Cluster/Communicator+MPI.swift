@@ -1,0 +1,45 @@
+import DistCheckSystem
+
+extension Communicator {
+  /// How long a rank may be silent: `DISTCHECK_MPI_PATIENCE`, in seconds. Nil if that is no number from 1 to a day.
+  private static var patience: Duration? {
+    guard let text = getenv("DISTCHECK_MPI_PATIENCE").map({ String(cString: $0) }), !text.isEmpty else {
+      return .seconds(60)
+    }
+    return Int(text).flatMap { 1...86_400 ~= $0 ? .seconds($0) : nil }
+  }
+
+  /// Starts MPI, and meets the other ranks. A process can do that once.
+  ///
+  /// - Parameters:
+  ///   - path: As for `MPILibrary`.
+  ///   - isInterrupted: Whether the user has asked to stop, in a process that catches signals.
+  package static func join(
+    library path: String, _ own: Introduction, isInterrupted: @escaping () -> Bool = { false },
+    abandon: @escaping Abandon
+  ) throws(ClusterError) -> Communicator {
+    guard let patience else { throw ClusterError("DISTCHECK_MPI_PATIENCE: must be 1 to 86400 seconds", code: 64) }
+    let (library, launch) = (try MPILibrary(path: path), Launch.current)
+    // The other ranks may still be compiling the specification.
+    let limit = patience * 10
+    let deadline = Deadline(limit, or: isInterrupted) {
+      let message =
+        "not all ranks have joined within \(limit.components.seconds) s; distcheck doctor says whether a machine has MPI"
+      abandon(launch.rank > 0 || isInterrupted() ? nil : ClusterError(message))
+    }
+    let transport: MPITransport
+    do {
+      defer { deadline.cancel() }
+      transport = try MPITransport(library)
+    }
+    guard transport.rank == launch.rank && transport.size == launch.size ?? transport.size else {
+      try transport.close()
+      throw ClusterError(
+        "the launcher has started \(launch.size.map { "\($0)" } ?? "several") ranks, but \(library.version) sees "
+          + "\(transport.size): they are of different MPIs; set DISTCHECK_MPI to the mpicc that belongs to the launcher")
+    }
+    let world = Communicator(transport, patience: patience, abandon: abandon)
+    try world.introduce(own)
+    return world
+  }
+}

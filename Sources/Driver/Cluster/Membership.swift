@@ -1,0 +1,49 @@
+import DistCheckCluster
+import DistCheckReporting
+import Foundation
+import Synchronization
+
+/// The command as one of the processes that a launcher has started.
+///
+/// Rank 0 speaks for all: it prints the report or the error, and has the exit code. The others say nothing and end with 0,
+/// since a launcher would kill rank 0 for any other code, perhaps before its report is written.
+package enum Membership {
+  enum Stage {
+    /// The other ranks wait for this one.
+    case awaited
+    /// Rank 0 knows all that this rank could say.
+    case represented
+    /// It cannot reach the others any more.
+    case cutOff
+  }
+
+  static let stage = Mutex(Stage.awaited)
+
+  /// Before anything is printed.
+  package static func begin() {
+    // Open MPI gives a rank a terminal, wherever the launcher's own output goes.
+    if Launch.current.size != nil { setenv("NO_COLOR", "1", 1) }
+    Terminal.isMuted = Launch.current.rank > 0
+  }
+
+  /// If this rank has failed before it has met the others, it meets them now to say why. They would wait for it otherwise.
+  ///
+  /// - Returns: The exit code of this process.
+  package static func end(with code: Int32) async -> Int32 {
+    if stage.withLock({ $0 == .awaited }) && code != 0 && Launch.current.size ?? 1 > 1 && Interrupts.count == 0,
+      let choice = try? await MPIChoice.find()
+    {
+      let failure = ClusterError(Terminal.firstComplaint ?? "it has failed", code: Int(code))
+      do {
+        _ = try Communicator.join(
+          library: choice.library, Introduction(failure: failure), isInterrupted: { Interrupts.count > 0 },
+          abandon: { _ in exit(code) })
+      } catch { if error.isKnownToAll { stage.withLock { $0 = .represented } } }
+    }
+    guard Launch.current.rank > 0, code != 0 else { return code }
+    if stage.withLock({ $0 == .represented }) { return 0 }
+    // Rank 0 may be about to say the same.
+    try? await Task.sleep(for: .seconds(2))
+    return code
+  }
+}

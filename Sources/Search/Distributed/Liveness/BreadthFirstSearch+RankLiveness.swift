@@ -1,0 +1,94 @@
+import DistCheckCluster
+import DistCheckCore
+import DistCheckSymmetry
+import DistCheckTemporal
+
+/// Temporal properties in a distributed search, once all states are explored. Everything here is a collective.
+extension BreadthFirstSearch {
+  func checkLiveness(on rank: Rank) {
+    guard let liveness else { return }
+    guard liveness.isWanted else { return liveness.refuse(.unwanted) }
+    let rounds = Rounds(rank.world, mostWords: thresholds.roundWords, control) { [self] bytes in
+      !livenessPause(bytes, reports: true) ? nil : byteCount + bytes > bounds.memory ? .memory : .stopped
+    }
+    var searched = system
+    // An orbit does not show who has taken a step.
+    if system.hasFairnessWithinOrbits { searched.isSymmetric = false }
+    // Every behaviour violates it.
+    let anything = try? ProductAutomaton(violating: TemporalProperty(formula: .constant(false), atoms: []))
+    let graph = ReversedGraph(searched, rounds)
+    defer { liveness.current = nil }
+    do throws(LivenessOutcome.Obstacle) {
+      liveness.current = liveness.properties[0].index
+      let error = try graph.explore(liveness.properties.map(\.automaton) + [anything!], pool)
+      if share(error, liveness, rank.world) { return }
+      for (number, property) in liveness.properties.enumerated() {
+        liveness.current = property.index
+        let product = ReversedProduct(graph, property.automaton.automaton, property: number)
+        try check(property, product, liveness)
+      }
+      // Where every fair behaviour leaves the state constraint, nothing was checked.
+      guard rank.total!.counters.statesOutsideConstraint > 0, !liveness.isViolated else { return }
+      let product = ReversedProduct(graph, anything!.automaton, property: liveness.properties.count)
+      if try DistributedViolation(in: product, assumptions: graph.conditions.assumptions.map(\.strength)) == nil {
+        liveness.takeBack(because: .noBehaviour)
+      }
+    } catch {
+      if !liveness.isViolated { liveness.takeBack(because: error) }
+      for property in liveness.properties where liveness.outcomes[property.index] == nil {
+        liveness.outcomes[property.index] = LivenessOutcome(obstacle: error)
+      }
+    }
+  }
+
+  /// - Returns: Whether any rank has met an evaluation error.
+  private func share(_ error: Findings.EvaluationError?, _ liveness: Liveness, _ world: Communicator) -> Bool {
+    var own = Findings(propertyCount: 0)
+    if var error, case .property(let number) = error.part, case .state(let state, let depth, _) = error.at {
+      let packer = StatePacker(packing, system.symmetry)
+      defer { packer.deallocate() }
+      error.part = .property(liveness.properties[min(number, liveness.properties.count - 1)].index)
+      error.at = .state(packer.pack(packing.unpack(state)), depth: depth, nil)
+      own.note(error)
+    }
+    var writer = WordWriter()
+    own.write(to: &writer)
+    for var reader in world.allGather(writer.words).map({ WordReader($0) }) { findings.merge(Findings(&reader)) }
+    return findings.evaluationError != nil
+  }
+
+  private func check(
+    _ property: Liveness.Property, _ product: ReversedProduct, _ liveness: Liveness
+  ) throws(LivenessOutcome.Obstacle) {
+    let (graph, declared) = (product.graph, property.conditions.assumptions.map(\.strength) as [Fairness.Strength?])
+    var outcome = LivenessOutcome(productStates: graph.rounds.world.sum(graph.states.count * product.waiting))
+    if let violation = try DistributedViolation(in: product, assumptions: declared) {
+      outcome.isViolated = true
+      // The verdict stands, even if the search is stopped before it has a lasso.
+      liveness.outcomes[property.index] = outcome
+      outcome.lasso = try violation.lasso(property.automaton, property.conditions)
+      outcome.isNoExecution = outcome.lasso == nil
+    } else {
+      outcome.isCut = try isCut(product, property.automaton)
+      let triggers = property.automaton.property.trigger == nil ? [] : property.automaton.property.triggers
+      let letters = graph.valuations.compactMap { $0.letters.dropFirst(product.property).first }
+      let triggered = letters.count { letter in triggers.contains { $0.value(letter) } }
+      outcome.isVacuous = graph.rounds.world.sum(triggered) == 0 && !triggers.isEmpty
+      if liveness.explains || outcome.isCheapToExplain(assumptions: declared.count) {
+        outcome.needs = try property.conditions.needs { weaker, _ throws(LivenessOutcome.Obstacle) in
+          try DistributedViolation(in: product, assumptions: weaker) != nil
+        }
+      }
+    }
+    liveness.outcomes[property.index] = outcome
+  }
+
+  /// Whether a step leaves the state constraint while a violation may be under way.
+  private func isCut(_ product: ReversedProduct, _ automaton: ProductAutomaton) throws(LivenessOutcome.Obstacle) -> Bool {
+    let leaves = product.graph.valuations.map(\.leavesConstraint)
+    return try Signposts(product).searchFromInitialStates { node in
+      let (valuation, state) = (product.valuation(of: node), node % product.span)
+      return leaves[valuation] && automaton.admitsAny(from: state..<state + 1, ofState: product.stateLetters[valuation])
+    } != nil
+  }
+}

@@ -1,0 +1,65 @@
+import DistCheckDriver
+import DistCheckMessages
+import DistCheckReporting
+import Foundation
+
+// `--distributed`: the searches of a file, as one of several ranks.
+extension FileCheck {
+  func runOnRanks(_ models: [ModelRunner.Model]) async throws {
+    var check = self
+    let generatedBefore = try check.chooseCheckpoint(models)
+    let (searches, requests) = try await check.plan(models)
+    guard let program = searches.first?.program else { return }
+    let process = try await RankProcess(program, requests, runner)
+    check.rankProcess = process
+    if process.rank > 0 {
+      for var search in searches where !process.isOver {
+        search.rankProcess = process
+        _ = try await search.run(Request.Check(), options.sieveUse)
+      }
+    } else if options.continues, let search = searches.first {
+      try await tally.attempt(search.model, search.values) {
+        check.finish(try await check.check(search.model, search.values), search.values, before: generatedBefore)
+      }
+    } else {
+      try await check.run(models)
+    }
+    try await process.finish()
+  }
+
+  /// For `--continue`. All ranks read the checkpoint at once, so none may remove one that does not fit.
+  ///
+  /// - Returns: The generated states of the checkpoint that is continued.
+  private mutating func chooseCheckpoint(_ models: [ModelRunner.Model]) throws -> Int? {
+    guard options.continues, let folder = options.checkpoint, let model = models.first else { return nil }
+    switch try Checkpoint.fit(in: folder, to: Checkpoint.notes(file, model, options)) {
+    case .absent:
+      Terminal.inform("\(folder): the search begins anew: there is no checkpoint")
+      return nil
+    case .other(let difference):
+      throw CommandError(.usage, "\(folder): \(difference); remove the folder to begin anew")
+    case .same(let generatedStates):
+      Terminal.inform("\(folder): the search continues from the checkpoint")
+      options.resumeFrom = folder
+      return generatedStates
+    }
+  }
+
+  private func plan(_ models: [ModelRunner.Model]) async throws -> ([ModelSearch], [Request.Search]) {
+    var (searches, requests) = ([ModelSearch](), [Request.Search]())
+    for model in models {
+      for values in ConstantSetting.combinations(prepared.settings) {
+        let (program, subject) = try await runner.configure(model, values)
+        guard program == searches.first?.program ?? program else {
+          throw CommandError(.usage, "--distributed and a sweep over sizes exclude each other: each size is a program of its own")
+        }
+        let search = ModelSearch(
+          model: model, values: values, program: program, subject: subject, runner: runner, solver: options.solver)
+        searches.append(search)
+        requests.append(
+          Request.Search(subject: subject, check: try await search.withSieve(options.request(model, of: file), options.sieveUse)))
+      }
+    }
+    return (searches, requests)
+  }
+}
