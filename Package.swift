@@ -49,7 +49,9 @@ let package = Package(
     .module("StateSpace", uses: ["CEngine", "Core", "Graphs", "Runtime", "Temporal"]),
     .module("Simulation", uses: ["CEngine", "Core", "Runtime", "System"]),
     .module("Conformance", uses: ["CEngine", "Core", "Runtime", "StateSpace", "Symmetry", "System"]),
-    .module("Search", uses: ["CEngine", "Cluster", "Core", "Graphs", "Runtime", "StateSpace", "Symmetry", "System", "Temporal"]),
+    .module(
+      "Search",
+      uses: ["CEngine", "Cluster", "Core", "Graphs", "Runtime", "StateSpace", "Symmetry", "System", "Temporal"]),
     .module("Engine", uses: ["Conformance", "Core", "Runtime", "Search", "Simulation", "StateSpace", "Symmetry"]),
     .module("Proofs", uses: ["CEngine", "Core", "Runtime", "System"]),
     .module("Symbolic", uses: ["Core", "Proofs", "Search"]),
@@ -61,7 +63,8 @@ let package = Package(
     .target(
       name: "DistCheck",
       dependencies: modules([
-        "CEngine", "Cluster", "Conformance", "Core", "Engine", "Language", "Logs", "Messages", "Reporting", "Runtime", "Search",
+        "CEngine", "Cluster", "Conformance", "Core", "Engine", "Language", "Logs", "Messages", "Reporting", "Runtime",
+        "Search",
         "Simulation", "StateSpace", "Symbolic", "System",
       ])),
 
@@ -89,7 +92,8 @@ let package = Package(
     .executableTarget(
       name: "distcheck-cli",
       dependencies: modules([
-        "Cluster", "Core", "Driver", "Exports", "Histories", "Logs", "Messages", "Reporting", "Runtime", "Proofs", "System",
+        "Cluster", "Core", "Driver", "Exports", "Histories", "Logs", "Messages", "Reporting", "Runtime", "Proofs",
+        "System",
       ]) + [
         // Not imported, but specifications are compiled against it.
         "DistCheck",

@@ -36,7 +36,8 @@ extension Communicator {
       try transport.close()
       throw ClusterError(
         "the launcher has started \(launch.size.map { "\($0)" } ?? "several") ranks, but \(library.version) sees "
-          + "\(transport.size): they are of different MPIs; set DISTCHECK_MPI to the mpicc that belongs to the launcher")
+          + "\(transport.size): they are of different MPIs; set DISTCHECK_MPI to the mpicc that belongs to the launcher"
+      )
     }
     let world = Communicator(transport, patience: patience, abandon: abandon)
     try world.introduce(own)

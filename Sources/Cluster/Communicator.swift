@@ -189,7 +189,9 @@ package final class Communicator {
         guard Self.tick * silentTicks[other] > patience else { continue }
         // If rank 0 is gone, all others notice it, and one of them is to say so.
         guard rank <= 1 else { abandon(nil) }
-        lose(ClusterError("rank \(other) has not answered for \(patience.components.seconds) s, so the search is given up"))
+        lose(
+          ClusterError("rank \(other) has not answered for \(patience.components.seconds) s, so the search is given up")
+        )
       }
     }
   }

@@ -51,7 +51,8 @@ package struct Introduction {
     }
     for (index, trait) in all[0].traits.enumerated() {
       for (rank, other) in all.enumerated() where other.traits.dropFirst(index).first?.value != trait.value {
-        return ClusterError("rank 0 on \(all[0].host) and rank \(rank) on \(other.host) have different \(trait.name)", code: 64)
+        return ClusterError(
+          "rank 0 on \(all[0].host) and rank \(rank) on \(other.host) have different \(trait.name)", code: 64)
       }
     }
     return nil

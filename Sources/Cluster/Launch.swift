@@ -8,7 +8,8 @@ package struct Launch: Equatable, Sendable {
 
   /// Slurm comes last, because an `mpirun` within a job passes its variables on.
   private static let variables = [
-    ("OMPI_COMM_WORLD_RANK", "OMPI_COMM_WORLD_SIZE"), ("PMI_RANK", "PMI_SIZE"), ("SLURM_PROCID", "SLURM_STEP_NUM_TASKS"),
+    ("OMPI_COMM_WORLD_RANK", "OMPI_COMM_WORLD_SIZE"), ("PMI_RANK", "PMI_SIZE"),
+    ("SLURM_PROCID", "SLURM_STEP_NUM_TASKS"),
   ]
 
   package static let current: Launch = {

@@ -18,7 +18,8 @@ package struct MPILibrary {
   static let threadSerialized: Int32 = 2048
 
   typealias Number = UnsafeMutablePointer<Int32>
-  typealias Transfer = @convention(c) (Handle, Int32, Handle, Int32, Int32, Handle, UnsafeMutablePointer<Handle>) -> Int32
+  typealias Transfer =
+    @convention(c) (Handle, Int32, Handle, Int32, Int32, Handle, UnsafeMutablePointer<Handle>) -> Int32
 
   let initialize: @convention(c) (Handle, Handle, Int32, Number) -> Int32
   let finalize: @convention(c) () -> Int32
@@ -63,7 +64,8 @@ package struct MPILibrary {
   /// A library of MPI 5 with an ABI of its own answers with version -1.
   private static func isStandard(_ library: UnsafeMutableRawPointer) -> Bool {
     var (major, minor): (Int32, Int32) = (0, 0)
-    let version = unsafeBitCast(dlsym(library, "MPI_Abi_get_version"), to: (@convention(c) (Number, Number) -> Int32).self)
+    let version = unsafeBitCast(
+      dlsym(library, "MPI_Abi_get_version"), to: (@convention(c) (Number, Number) -> Int32).self)
     return version(&major, &minor) == 0 && major == 1
   }
 

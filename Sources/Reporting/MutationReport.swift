@@ -195,12 +195,14 @@ extension MutationReport {
 extension MutationReport.Mutant {
   fileprivate init?(_ json: JSON) {
     let outcomes: [MutationReport.Outcome] = [
-      .noticed(json["finding"].string ?? ""), .unnoticed(json["differences"].array.map { MutationReport.Difference($0) }),
+      .noticed(json["finding"].string ?? ""),
+      .unnoticed(json["differences"].array.map { MutationReport.Difference($0) }),
       .same, .unfinished, .untried,
     ]
     guard let outcome = outcomes.first(where: { $0.verdict == json["verdict"].string }) else { return nil }
     self.init(
-      line: json["line"].integer ?? 0, place: json["in"].string ?? "", before: json["before"].array.compactMap(\.string),
+      line: json["line"].integer ?? 0, place: json["in"].string ?? "",
+      before: json["before"].array.compactMap(\.string),
       after: json["after"].array.compactMap(\.string), outcome: outcome)
   }
 }

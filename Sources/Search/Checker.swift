@@ -128,7 +128,8 @@ public struct Checker {
     var reader = try CheckpointReader(folder: folder)
     let notes = try reader.readNotes()
     if world != nil && !reader.isDistributed {
-      throw FileError(folder, reason: "the checkpoint was not written with --distributed; resume it without", isRefusal: true)
+      throw FileError(
+        folder, reason: "the checkpoint was not written with --distributed; resume it without", isRefusal: true)
     }
     if reader.isOfFirstFormat {
       try reader.removeSpillOfFirstFormat(in: options.spillFolder)

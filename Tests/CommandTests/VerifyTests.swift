@@ -56,6 +56,17 @@ import Testing
     }
   }
 
+  /// A short log is not worth the optimised build.
+  @Test(.needs(.slow)) func theUnoptimizedBuildGoesFirst() async throws {
+    try write("good.ndjson", Self.good)
+    let outcome = try await verify("good.ndjson", input: "DISTCHECK_OPTIMIZE=auto DISTCHECK_CACHE=cache ")
+    #expect(outcome.code == 0 && outcome.output.hasPrefix("good.ndjson: accepted\n"), "\(outcome.errors)")
+    let entries = workspace.entries()
+    try FileManager.default.removeItem(at: workspace.folder.appending(path: "cache"))
+    _ = try await verify("good.ndjson", input: "DISTCHECK_OPTIMIZE=never DISTCHECK_CACHE=cache ")
+    #expect(workspace.entries() == entries)
+  }
+
   @Test func rejected() async throws {
     var lines = Self.good
     lines.removeSubrange(2...3)  // rm-1 never prepares

@@ -8,8 +8,7 @@ import TestSupport
 
 /// Random systems with random fairness and random temporal properties.
 @Suite(.timed) struct LivenessDifferentialTests {
-  private func table<State: Numbered>(_ type: State.Type, states: Int, using generator: inout SplitMix64) -> TableSystem
-  {
+  func table<State: Numbered>(_ type: State.Type, states: Int, using generator: inout SplitMix64) -> TableSystem {
     let radices = TableSpecification<State>.radices
     var table = TableSystem.random(
       stateCount: State.count, instanceCounts: radices.map { $0.reduce(1, *) }, using: &generator)

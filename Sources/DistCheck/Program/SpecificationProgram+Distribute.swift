@@ -15,7 +15,8 @@ extension Program {
     do {
       world = try Communicator.join(library: distribution.library, Introduction(traits: distribution.traits)) {
         [channel] error in
-        channel.send(.abandoned(error.map { Event.Failure(status: .internalFault, message: $0.message) }, isJoined: true))
+        channel.send(
+          .abandoned(error.map { Event.Failure(status: .internalFault, message: $0.message) }, isJoined: true))
         _exit(Status.internalFault.exitCode)
       }
     } catch {

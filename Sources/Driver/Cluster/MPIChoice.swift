@@ -22,7 +22,8 @@ package struct MPIChoice: Sendable {
       return try await shim(compiler)
     }
     // An environment of conda puts its launcher on PATH, but tells the loader nothing.
-    let besideLauncher = Toolchain.find("mpiexec")?.resolvingSymlinksInPath().appending(path: "../../lib/\(standardName)")
+    let besideLauncher = Toolchain.find("mpiexec")?.resolvingSymlinksInPath().appending(
+      path: "../../lib/\(standardName)")
     if let path = besideLauncher?.standardized.path, FileManager.default.fileExists(atPath: path) {
       return MPIChoice(library: path)
     }

@@ -41,10 +41,13 @@ package final class RankProcess: @unchecked Sendable {
   private static func traits(_ searches: [Request.Search], _ runner: ModelRunner) throws -> [Introduction.Trait] {
     let options = searches.map { search in
       let check = search.check
-      let flags = [check.usesSymmetry, check.leavesTemporalOut, check.explains, check.checkpoint != nil, check.resumeFolder != nil]
+      let flags = [
+        check.usesSymmetry, check.leavesTemporalOut, check.explains, check.checkpoint != nil, check.resumeFolder != nil,
+      ]
       return "\(search.subject) \(flags) \([check.maxDepth, check.maxStates])"
     }
-    let version = ContentDigest.of(try Toolchain.shared.get().files, rememberedIn: try SpecificationCache.shared.get().folder)
+    let version = ContentDigest.of(
+      try Toolchain.shared.get().files, rememberedIn: try SpecificationCache.shared.get().folder)
     return [
       .init("versions of distcheck", version), .init("processors", Checksum.name(of: Machine.processorIdentity)),
       .init("specifications", runner.file.fingerprint), .init("options", Checksum.name(of: options.joined())),
@@ -85,7 +88,8 @@ package final class RankProcess: @unchecked Sendable {
     Thread.detachNewThread {
       defer { sender.finish() }
       var (reader, bytes) = (FrameReader(key: key), [UInt8](repeating: 0, count: 1 << 16))
-      while case let count = read(output.fileDescriptor, &bytes, bytes.count), count > 0 || count < 0 && errno == EINTR {
+      while case let count = read(output.fileDescriptor, &bytes, bytes.count), count > 0 || count < 0 && errno == EINTR
+      {
         reader.append(bytes.prefix(max(0, count)))
         do { while let event = try reader.next(Event.self) { sender.yield(event) } } catch { return }
       }
@@ -119,7 +123,8 @@ package final class RankProcess: @unchecked Sendable {
       switch event {
       case .began, .searched: progress(event)
       case .done: Membership.stage.withLock { if isJoined { $0 = .represented } }
-      case .unending: throw lost(CommandError(.inconclusive, "stopped while a guard, effect or property was still running"))
+      case .unending:
+        throw lost(CommandError(.inconclusive, "stopped while a guard, effect or property was still running"))
       case .abandoned(let failure, let isJoined, let isKnownToAll):
         _ = wait()
         if isKnownToAll { Membership.stage.withLock { $0 = .represented } }

@@ -16,7 +16,8 @@ package struct CompiledLibrary: Sendable {
   /// The targets that `DistCheck` depends on, directly or not.
   private static let targets =
     [
-      "", "Cluster", "Conformance", "Core", "Engine", "Graphs", "JSON", "Language", "Logs", "Messages", "Proofs", "Reporting",
+      "", "Cluster", "Conformance", "Core", "Engine", "Graphs", "JSON", "Language", "Logs", "Messages", "Proofs",
+      "Reporting",
       "Runtime", "Search", "Simulation", "StateSpace", "Symbolic", "Symmetry", "System", "Temporal",
     ].map { "DistCheck\($0)" } + ["CDistCheckEngine"]
 

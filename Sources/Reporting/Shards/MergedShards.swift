@@ -32,7 +32,8 @@ package struct MergedShards {
     }
     if sweep != nil { events.append(.endedSweep) }
     let leftOut = reader.closings.values.map(\.leftOut)
-    events.append(.ended(passed: passed, failed: failed, leftOut: job.command == .check ? leftOut.reduce(0, +) : leftOut.max()!))
+    events.append(
+      .ended(passed: passed, failed: failed, leftOut: job.command == .check ? leftOut.reduce(0, +) : leftOut.max()!))
   }
 
   package var status: Status { Status.mostSerious(statuses + [otherStatus]) }
@@ -40,10 +41,12 @@ package struct MergedShards {
 
   private func describe(_ event: RunEvent) -> (file: String, model: String?, names: [String], status: Status)? {
     switch event {
-    case .checked(let report, let context): (report.specification, report.model, context.values.map(\.name), Status(of: report))
+    case .checked(let report, let context):
+      (report.specification, report.model, context.values.map(\.name), Status(of: report))
     case .simulated(let report, _): (report.specification, report.model, [], Status(of: report))
     case .mutated(let report): (report.specification, nil, [], Status(of: report, isStrict: isStrict))
-    case .notChecked(let model): (model.specification, model.model, model.values.map(\.name), Status(rawValue: model.exitCode)!)
+    case .notChecked(let model):
+      (model.specification, model.model, model.values.map(\.name), Status(rawValue: model.exitCode)!)
     default: nil
     }
   }
@@ -58,13 +61,15 @@ package struct MergedShards {
       case .checked(let report, let context): searches.append((report, context))
       case .simulated(let report, let context): simulations.append((report, context))
       case .mutated(let report): mutations.append(report)
-      case .notChecked(let model): if !failures.contains(where: { $0.exitCode == model.exitCode }) { failures.append(model) }
+      case .notChecked(let model):
+        if !failures.contains(where: { $0.exitCode == model.exitCode }) { failures.append(model) }
       default: break
       }
     }
     var merged = failures.map(RunEvent.notChecked)
     if let best = Report.mostTelling(searches.map(\.report)) {
-      merged.insert(.checked(searches[best].report.adding(swarm: searches.map(\.report)), searches[best].context), at: 0)
+      merged.insert(
+        .checked(searches[best].report.adding(swarm: searches.map(\.report)), searches[best].context), at: 0)
     }
     if let best = SimulationReport.mostTelling(simulations.map(\.report)) {
       var reports = simulations.map(\.report)
@@ -94,7 +99,9 @@ private func precedence(_ verdict: CheckResult.Verdict, _ expectation: Report.Ex
 extension Report {
   /// The index of the one with the shortest counterexample, or else with the most states.
   fileprivate static func mostTelling(_ reports: [Report]) -> Int? {
-    let keys = reports.map { (precedence($0.verdict, $0.expectation), $0.counterexample?.length ?? .max, ~$0.distinctStates) }
+    let keys = reports.map {
+      (precedence($0.verdict, $0.expectation), $0.counterexample?.length ?? .max, ~$0.distinctStates)
+    }
     return keys.indices.min { keys[$0] < keys[$1] }
   }
 
@@ -112,7 +119,9 @@ extension Report {
 extension SimulationReport {
   fileprivate static func mostTelling(_ reports: [SimulationReport]) -> Int? {
     // Without a finding, a shard whose estimate contradicts a claim has the most to say.
-    let keys = reports.map { (precedence($0.verdict, $0.expectation), $0.counterexample?.length ?? .max, -$0.expectation.mismatches.count) }
+    let keys = reports.map {
+      (precedence($0.verdict, $0.expectation), $0.counterexample?.length ?? .max, -$0.expectation.mismatches.count)
+    }
     return keys.indices.min { keys[$0] < keys[$1] }
   }
 
@@ -125,12 +134,16 @@ extension SimulationReport {
     ]
     for count in counts { sum[keyPath: count] &+= other[keyPath: count] }
     (sum.seconds, sum.peakMemory) = (max(seconds, other.seconds), max(peakMemory, other.peakMemory))
-    if verdict == .inconclusive && (stopReason == nil || other.stopReason == .interrupt) { sum.stopReason = other.stopReason }
+    if verdict == .inconclusive && (stopReason == nil || other.stopReason == .interrupt) {
+      sum.stopReason = other.stopReason
+    }
     if other.walks > 0 {
       sum.lengths = SimulationResult.Lengths(
         shortest: walks == 0 ? other.lengths.shortest : min(lengths.shortest, other.lengths.shortest),
-        mean: (lengths.mean * Double(walks) + other.lengths.mean * Double(other.walks)) / (Double(walks) + Double(other.walks)),
-        longest: max(lengths.longest, other.lengths.longest), histogram: zip(lengths.histogram, other.lengths.histogram).map(&+))
+        mean: (lengths.mean * Double(walks) + other.lengths.mean * Double(other.walks))
+          / (Double(walks) + Double(other.walks)),
+        longest: max(lengths.longest, other.lengths.longest),
+        histogram: zip(lengths.histogram, other.lengths.histogram).map(&+))
     }
     for (index, action) in zip(actions.indices, other.actions) {
       sum.actions[index].enabled &+= action.enabled

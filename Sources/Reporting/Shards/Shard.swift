@@ -22,7 +22,9 @@ package struct Shard: Hashable, Sendable, CustomStringConvertible {
   package func share(of things: Int) -> Int { things / count + (number <= things % count ? 1 : 0) }
 
   /// Different for each shard of a job, and unrelated to those of the next seed.
-  package func seed(from seed: Int) -> Int { Int(DistCheckRuntime.hash(UInt64(seed)) % 1_000_000_000) * Self.mostShards + number }
+  package func seed(from seed: Int) -> Int {
+    Int(DistCheckRuntime.hash(UInt64(seed)) % 1_000_000_000) * Self.mostShards + number
+  }
 }
 
 /// What the shards of one job have in common.

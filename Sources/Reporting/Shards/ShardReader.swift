@@ -39,7 +39,9 @@ package struct ShardReader {
       try read(JSON(parsing: String(line)), at: "\(name):\(index + 1)")
       isEmpty = false
     }
-    if isEmpty { throw Refusal(status: .notASpecification, message: "\(name): is empty; its job has not come to its end") }
+    if isEmpty {
+      throw Refusal(status: .notASpecification, message: "\(name): is empty; its job has not come to its end")
+    }
     if let (shard, results) = open.min(by: { $0.key.number < $1.key.number }) {
       throw Refusal(
         status: .notASpecification,
@@ -53,7 +55,8 @@ package struct ShardReader {
       let shard = json["shard"]["of"].integer.flatMap({ Shard(number: number, count: $0) })
     else { throw unreadable }
     if let earlier = closings[shard] {
-      throw Refusal(status: .usage, message: "\(source): shard \(shard) is there twice; it also ends at \(earlier.source)")
+      throw Refusal(
+        status: .usage, message: "\(source): shard \(shard) is there twice; it also ends at \(earlier.source)")
     }
     guard json["kind"].string == "shard" else {
       guard let result = Result(json, of: shard) else { throw unreadable }
@@ -67,7 +70,9 @@ package struct ShardReader {
     else { throw unreadable }
     let found = open.removeValue(forKey: shard)?.count ?? 0
     guard found == count else {
-      throw Refusal(status: .notASpecification, message: "\(source): shard \(shard) has written \(count) results, but there are \(found)")
+      throw Refusal(
+        status: .notASpecification,
+        message: "\(source): shard \(shard) has written \(count) results, but there are \(found)")
     }
     try compare(shard, job, at: source)
     closings[shard] = Closing(source: source, job: job, leftOut: leftOut, status: status)
@@ -78,13 +83,16 @@ package struct ShardReader {
     guard let first, let other = closings[first] else { return }
     let option = Set(job.options).symmetricDifference(other.job.options).min()
     let difference: String? =
-      if job.specifications != other.job.specifications { "is of another specification" }
-      else if job.command != other.job.command { "is of another command" }
-      else if job.version != other.job.version { "is of another version of distcheck" }
-      else if shard.count != first.count { "is one of another number of shards" }
-      else { option.map { "has run \(job.options.contains($0) ? "with" : "without") \($0), and so with other options" } }
+      if job.specifications != other.job.specifications {
+        "is of another specification"
+      } else if job.command != other.job.command { "is of another command" } else if job.version != other.job.version {
+        "is of another version of distcheck"
+      } else if shard.count != first.count { "is one of another number of shards" } else {
+        option.map { "has run \(job.options.contains($0) ? "with" : "without") \($0), and so with other options" }
+      }
     guard let difference else { return }
-    throw Refusal(status: .usage, message: "\(source): shard \(shard) \(difference) than shard \(first) at \(other.source)")
+    throw Refusal(
+      status: .usage, message: "\(source): shard \(shard) \(difference) than shard \(first) at \(other.source)")
   }
 
   /// - Throws: If a shard is missing.
@@ -93,7 +101,10 @@ package struct ShardReader {
     let missing = (1...first.count).filter { closings[Shard(number: $0, count: first.count)!] == nil }
     guard missing.isEmpty else {
       let numbers = missing.prefix(10).map(String.init).joined(separator: ", ") + (missing.count > 10 ? ", …" : "")
-      let message = missing.count == 1 ? "shard \(numbers)/\(first.count) is missing" : "\(missing.count) of \(first.count) shards are missing: \(numbers)"
+      let message =
+        missing.count == 1
+        ? "shard \(numbers)/\(first.count) is missing"
+        : "\(missing.count) of \(first.count) shards are missing: \(numbers)"
       throw Refusal(status: .usage, message: message)
     }
     return (closings[first]!.job, first.count)

@@ -32,7 +32,8 @@ extension BreadthFirstSearch {
     }
   }
 
-  private func sharePredecessors(of targets: [[UInt64]], depth: Int, _ finder: PathFinder, _ rank: Rank) -> [[UInt64]?] {
+  private func sharePredecessors(of targets: [[UInt64]], depth: Int, _ finder: PathFinder, _ rank: Rank) -> [[UInt64]?]
+  {
     var writer = WordWriter()
     for found in finder.predecessors(of: targets, depth: depth) { writer.put(found) { $0.put($1) } }
     writer.put(spiller?.readFailure) { $1.write(to: &$0, in: rank.world) }

@@ -57,13 +57,15 @@ extension BreadthFirstSearch {
     var backoff = Backoff()
     var start: ContinuousClock.Instant?
     defer { if let start { rank.world.noteWaiting((.now - start) / pool.count) } }
-    if isFirst { pause() }
-    return expander.receive(from: rank.exchange, depth: depth) {
+    let goesOn = expander.receive(from: rank.exchange, depth: depth) {
       start = start ?? .now
       backoff.pause()
       if isFirst { pause() }
       return !control.pointee.wantsRendezvous && !isStopped
     }
+    // A pause can ask for a rendezvous again and again, so a worker that is done makes none.
+    if goesOn && isFirst { pause() }
+    return goesOn
   }
 
   // MARK: The end of a level
@@ -186,7 +188,9 @@ extension BreadthFirstSearch {
     }
     if rank.world.rank == 0 { earlier = saved.counters }
     (earlier.storedStates, earlier.elapsed) = (0, saved.counters.elapsed)
-    for case (let property, let position?) in saved.witnesses.enumerated() { findings.note(property: property, position) }
+    for case (let property, let position?) in saved.witnesses.enumerated() {
+      findings.note(property: property, position)
+    }
     system.faultLimits?.refuse(bits: saved.refusedFaults)
     var total = exchangeSummaries(rank)
     total.hasNextLevel = hasNextLevel

@@ -30,7 +30,9 @@ extension Checker {
   /// In place of `follow`, on a rank that has no system to search.
   package static func decline(_ world: Communicator, because reason: String) {
     while !world.broadcast([]).isEmpty {
-      try? world.together { () throws(FileError) in throw FileError("rank \(world.rank)", reason: reason, isRefusal: true) }
+      try? world.together { () throws(FileError) in
+        throw FileError("rank \(world.rank)", reason: reason, isRefusal: true)
+      }
     }
   }
 
@@ -87,7 +89,8 @@ extension Checker {
     try world.together { () throws(FileError) in
       guard resumes else { return }
       do throws(FileError) {
-        files.restoration = try CheckpointRestoration(folder: folder, system, Ownership(rank: world.rank, size: world.size))
+        files.restoration = try CheckpointRestoration(
+          folder: folder, system, Ownership(rank: world.rank, size: world.size))
       } catch { throw FileError(error.path, reason: error.reason, isRefusal: true) }
     }
     files.checkpoints = try DistributedCheckpointer(
@@ -97,7 +100,8 @@ extension Checker {
 
   private func search(in world: Communicator, _ files: Files) -> CheckResult {
     let packing = system.packing
-    func run<Store>(_ made: (store: Store, arena: FrontierArena)?, _ disk: Disk?) -> CheckResult where Store: StateStore {
+    func run<Store>(_ made: (store: Store, arena: FrontierArena)?, _ disk: Disk?) -> CheckResult
+    where Store: StateStore {
       guard world.sum(made == nil ? 1 : 0) == 0, let made else { return CheckResult(noMemoryFor: system) }
       return search(packing, made.store, made.arena, disk) { search in
         // A bound on states is for all ranks together, and is looked at between levels.

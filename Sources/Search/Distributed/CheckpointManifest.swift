@@ -61,7 +61,8 @@ extension CheckpointManifest {
     let counters = try reader.readCounters(of: system, mostStates: 1 << 56)
     guard 1...counters.storedStates + 1 ~= levels else { throw reader.damaged("the number of levels is \(levels)") }
     totals = CheckpointTotals(
-      counters: counters, witnesses: try reader.readWitnesses(of: system, depth: levels), refusedFaults: try reader.read())
+      counters: counters, witnesses: try reader.readWitnesses(of: system, depth: levels),
+      refusedFaults: try reader.read())
     parts = []
     for _ in 0..<(try reader.readCount("the number of parts", words: 5)) {
       let (run, rank) = (try reader.read(), try reader.readNumber("a rank", atMost: 1 << 24))

@@ -98,7 +98,8 @@ struct LivenessCheck<Store: NumberedStore> {
     guard explains || outcome.isCheapToExplain(assumptions: strengths.count) else { return outcome }
     if expansion.system.hasFairnessWithinOrbits {
       guard let search = quotient ?? (try? quotientSearch()) else { return outcome }
-      outcome.needs = property.conditions.needs { weaker, _ in try? search.violation(weaker).map { _ in true } ?? false }
+      outcome.needs = property.conditions.needs { weaker, _ in try? search.violation(weaker).map { _ in true } ?? false
+      }
       return outcome
     }
     outcome.needs = try property.conditions.needs { weaker, assumption throws(OutOfMemory) in

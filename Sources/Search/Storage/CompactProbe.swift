@@ -90,7 +90,8 @@ struct CompactProbe: NumberedProbe {
         }
         scratch.places[count] = k
         // Of a state without a source, all nodes are looked up.
-        scratch.changes[count] = source < 0 ? .max : shape.changes(between: packed, block.sources + source &* shape.width)
+        scratch.changes[count] =
+          source < 0 ? .max : shape.changes(between: packed, block.sources + source &* shape.width)
         changes |= scratch.changes[count]
         if source >= 0 { scratch.begin(count, with: block.memos + source &* memoWidth, nodeCount: shape.nodeCount) }
         count &+= 1

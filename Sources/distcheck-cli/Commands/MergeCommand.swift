@@ -26,7 +26,8 @@ struct MergeCommand: ParsableCommand {
 
   func validate() throws {
     if exports.takesOutput && json.isSet {
-      throw ValidationError("--trace-format without --trace-to and --json exclude each other: both are for standard output")
+      throw ValidationError(
+        "--trace-format without --trace-to and --json exclude each other: both are for standard output")
     }
   }
 

@@ -62,7 +62,8 @@ struct MutateCommand: AsyncParsableCommand, TimeLimited, Shardable {
       Terminal.showProgress("mutant \(index + 1) of \(mutants.count), \(report.count("unnoticed")) unnoticed")
       report.mutants.append(mutant.reported(try await trial.outcome(of: number), in: tree.text))
     }
-    let job = ShardedJob(.mutation, files: [file], options: ["--model": models.names, "--line": lines, "--strict": strict])
+    let job = ShardedJob(
+      .mutation, files: [file], options: ["--model": models.names, "--line": lines, "--strict": strict])
     if json.isSet, let shard = shard.value {
       let recorder = ShardRecorder(shard, job) { Terminal.print($0) }
       for event in [RunEvent.mutated(report), .ended(passed: 0, failed: 0)] { recorder.record(event) }

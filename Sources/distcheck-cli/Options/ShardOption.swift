@@ -10,10 +10,12 @@ protocol Shardable {
 struct ShardOption<Command: Shardable>: ParsableArguments {
   @Option(
     name: .customLong("shard"),
-    help: ArgumentHelp("\(Command.shardHelp) \"distcheck merge\" joins the JSON of all shards.", valueName: "number/count"),
+    help: ArgumentHelp(
+      "\(Command.shardHelp) \"distcheck merge\" joins the JSON of all shards.", valueName: "number/count"),
     transform: { text in
       let numbers = text.split(separator: "/", omittingEmptySubsequences: false).map { Int($0) }
-      guard numbers.count == 2, let number = numbers[0], let count = numbers[1], let shard = Shard(number: number, count: count)
+      guard numbers.count == 2, let number = numbers[0], let count = numbers[1],
+        let shard = Shard(number: number, count: count)
       else {
         throw ValidationError(
           "--shard \(text): must be like 3/64, from 1/64 to 64/64, with at most \(grouped(Shard.mostShards)) shards")
@@ -37,6 +39,7 @@ extension ShardedJob {
       case nil: []
       }
     }
-    self.init(command: command, version: Product.version, specifications: files.map { $0?.fingerprint ?? "" }, options: given)
+    self.init(
+      command: command, version: Product.version, specifications: files.map { $0?.fingerprint ?? "" }, options: given)
   }
 }

@@ -84,7 +84,8 @@ extension BreadthFirstSearch {
   }
 
   /// Whether a step leaves the state constraint while a violation may be under way.
-  private func isCut(_ product: ReversedProduct, _ automaton: ProductAutomaton) throws(LivenessOutcome.Obstacle) -> Bool {
+  private func isCut(_ product: ReversedProduct, _ automaton: ProductAutomaton) throws(LivenessOutcome.Obstacle) -> Bool
+  {
     let leaves = product.graph.valuations.map(\.leavesConstraint)
     return try Signposts(product).searchFromInitialStates { node in
       let (valuation, state) = (product.valuation(of: node), node % product.span)

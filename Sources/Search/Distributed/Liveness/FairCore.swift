@@ -25,7 +25,11 @@ final class FairCore {
     strengths = product.graph.conditions.owners.map { assumptions[$0] }
     contains = product.nodes.map { $0 % product.span != product.waiting }
     degrees = Array(repeating: 0, count: product.nodes.count)
-    try product.propagate(queue()) { _ in 0 } arrive: { step, _ in degrees[step.node] += 1 }
+    try product.propagate(queue()) { _ in
+      0
+    } arrive: { step, _ in
+      degrees[step.node] += 1
+    }
     try remove { degrees[$0] == 0 }
     let assumed = strengths.indices.filter { strengths[$0] != nil }
     var (before, count) = (0, size)
@@ -59,7 +63,9 @@ final class FairCore {
       queue.append(node)
     }
     for node in product.nodes where contains[node] && isRemoved(node) { remove(node) }
-    try product.propagate(queue) { _ in 0 } arrive: { step, _ in
+    try product.propagate(queue) { _ in
+      0
+    } arrive: { step, _ in
       degrees[step.node] -= 1
       if degrees[step.node] == 0 && contains[step.node] { remove(step.node) }
     }

@@ -82,7 +82,11 @@ final class ReversedGraph {
       if rounds.world.sum(error == nil ? 0 : 1) > 0 { return error }
       depth += 1
     }
-    edges = CompressedRows(rowCount: states.count, count: steps.count) { Int(steps[$0].target) } element: { steps[$0].edge }
+    edges = CompressedRows(rowCount: states.count, count: steps.count) {
+      Int(steps[$0].target)
+    } element: {
+      steps[$0].edge
+    }
     steps = []
     adoptTables(of: recorders)
     return nil
@@ -124,7 +128,8 @@ final class ReversedGraph {
   private func addSteps(_ words: UnsafeBufferPointer<UInt64>, from rank: Int) {
     for first in stride(from: 0, to: words.count, by: states.words + 1) {
       let target = states.insert(words.baseAddress! + first + 1, broken: -1).index
-      let edge = Edge(source: UInt32(words[first] >> 32), label: UInt32(truncatingIfNeeded: words[first]), rank: UInt32(rank))
+      let edge = Edge(
+        source: UInt32(words[first] >> 32), label: UInt32(truncatingIfNeeded: words[first]), rank: UInt32(rank))
       steps.append((UInt32(target), edge))
     }
   }
@@ -139,7 +144,9 @@ final class ReversedGraph {
       }
     }
     for var reader in rounds.world.allGather(writer.words).map({ WordReader($0) }) {
-      while !reader.isAtEnd { _ = conditions.condition(of: reader.number(), argument: reader.words().map { UInt8($0) }) }
+      while !reader.isAtEnd {
+        _ = conditions.condition(of: reader.number(), argument: reader.words().map { UInt8($0) })
+      }
     }
     let workers = recorders.count
     labels = Array(repeating: Label(), count: recorders.map(\.labels.count).max()! * workers)

@@ -80,7 +80,9 @@ final class Signposts {
     let (rank, start) = ReversedProduct.place(of: address)
     func isReached() -> Bool { rank == world.rank && posts[start] != .unreached }
     try product.propagate(core.queue(), value: product.address) { step, target in
-      if core.contains[step.node] && isGoal(step, target) { mark(step.node, .lastStep, target: target, label: step.label) }
+      if core.contains[step.node] && isGoal(step, target) {
+        mark(step.node, .lastStep, target: target, label: step.label)
+      }
     }
     try product.propagate(queue, isDone: isReached, value: product.address) { step, target in
       if core.contains[step.node] { mark(step.node, .step, target: target, label: step.label) }
@@ -103,7 +105,8 @@ final class Signposts {
       strides.append(
         Stride(
           choice: Path.Choice(action: reader.number(), ordinal: reader.number()), letter: reader.word(),
-          marks: reader.word(), condition: reader.number(), enabled: Set(reader.words().map { Int($0) }), target: address))
+          marks: reader.word(), condition: reader.number(), enabled: Set(reader.words().map { Int($0) }),
+          target: address))
     }
     return (strides, address)
   }

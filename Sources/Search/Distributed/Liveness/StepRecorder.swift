@@ -41,7 +41,8 @@ final class StepRecorder {
   private var target: [UInt64]
   private var label: [UInt64]
 
-  init(_ system: TransitionSystem, _ automata: [ProductAutomaton], _ ownership: Ownership, worker: Int, of workers: Int) {
+  init(_ system: TransitionSystem, _ automata: [ProductAutomaton], _ ownership: Ownership, worker: Int, of workers: Int)
+  {
     (self.system, packing, self.automata) = (system.copy(), system.packing, automata.map { $0.copy() })
     (self.ownership, self.worker, self.workers) = (ownership, worker, workers)
     (scan, packer) = (SuccessorScan(self.system), StatePacker(packing, system.symmetry))

@@ -17,7 +17,8 @@ extension CheckCommand {
         ahead[index]
         ?? Result { () throws(CommandError) in
           try PreparedFile(
-            files[index].file.get(), files[index].share, self, optimization, isAlone: files.count == 1, isAhead: isAhead)
+            files[index].file.get(), files[index].share, self, optimization, isAlone: files.count == 1, isAhead: isAhead
+          )
         }
       ahead[index] = result
       return result

@@ -31,7 +31,8 @@ extension CheckCommand {
       options: [
         "--model": models.names, "-D": constants.settings, "--faults": environment.faults, "--from": start.name,
         "--nightly": nightly, "--safety": safety, "--symmetry": symmetry, "--reduce": reduce, "--strategy": strategy,
-        "--lossy": lossy?.text, "--max-depth": maxDepth, "--max-states": maxStates.count, "--fewest-faults": fewestFaults,
+        "--lossy": lossy?.text, "--max-depth": maxDepth, "--max-states": maxStates.count,
+        "--fewest-faults": fewestFaults,
       ])
   }
 }

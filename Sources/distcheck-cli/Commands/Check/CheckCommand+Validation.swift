@@ -17,7 +17,8 @@ extension CheckCommand {
         ("--strategy \(strategy ?? "")", strategy ?? "breadth-first" != "breadth-first"),
       ] + quantities.given)
     if distributed.isSet && paths.count > 1 { throw ValidationError("--distributed needs a single specification") }
-    try refuse("--shard", shard.value != nil, with: [("--checkpoint", checkpoint != nil)], because: "that is one search")
+    try refuse(
+      "--shard", shard.value != nil, with: [("--checkpoint", checkpoint != nil)], because: "that is one search")
   }
 
   private func validateValues() throws {
@@ -47,7 +48,8 @@ extension CheckCommand {
         ("--checkpoint", checkpoint != nil), ("--lossy", lossy != nil), ("--self-check", selfCheck),
         ("--no-self-check", noSelfCheck), ("--coverage", coverage.isSet), ("--explain", explain), ("--safety", safety),
         ("--witness", !witness.isEmpty), ("--fewest-faults", fewestFaults != nil), ("--reduce", reduce),
-        ("--minimize", minimize), ("--why-large", whyLarge), ("--sieve", sieve != nil), ("--distributed", distributed.isSet),
+        ("--minimize", minimize), ("--why-large", whyLarge), ("--sieve", sieve != nil),
+        ("--distributed", distributed.isSet),
         ("--shard", shard.value != nil),
       ]
     try refuse("--list", list, with: [("--replay", replay != nil)] + search + [("-D", !constants.settings.isEmpty)])

@@ -45,7 +45,8 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited, Shardable 
   @OptionGroup var distributed: DistributedFlag
 
   @OptionGroup var shard: ShardOption<Self>
-  static let shardHelp = "Check only a share of the models, or of a sweep; with --lossy all, with another hash function."
+  static let shardHelp =
+    "Check only a share of the models, or of a sweep; with --lossy all, with another hash function."
 
   @Option(
     help: ArgumentHelp(

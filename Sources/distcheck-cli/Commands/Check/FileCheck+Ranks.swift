@@ -51,13 +51,15 @@ extension FileCheck {
       for values in ConstantSetting.combinations(prepared.settings) {
         let (program, subject) = try await runner.configure(model, values)
         guard program == searches.first?.program ?? program else {
-          throw CommandError(.usage, "--distributed and a sweep over sizes exclude each other: each size is a program of its own")
+          throw CommandError(
+            .usage, "--distributed and a sweep over sizes exclude each other: each size is a program of its own")
         }
         let search = ModelSearch(
           model: model, values: values, program: program, subject: subject, runner: runner, solver: options.solver)
         searches.append(search)
         requests.append(
-          Request.Search(subject: subject, check: try await search.withSieve(options.request(model, of: file), options.sieveUse)))
+          Request.Search(
+            subject: subject, check: try await search.withSieve(options.request(model, of: file), options.sieveUse)))
       }
     }
     return (searches, requests)

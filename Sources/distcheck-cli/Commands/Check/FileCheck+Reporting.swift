@@ -9,7 +9,7 @@ extension FileCheck {
     if let folder = options.checkpoint, report.checkpoint?.isWritten ?? false, report.verdict == .inconclusive,
       !options.continues
     {
-      context.resumeCommand = 
+      context.resumeCommand =
         options.distributed.isSet
         ? "mpirun -n \(report.ranks.count) distcheck resume \(folder.shellPath) --distributed"
         : "distcheck resume \(folder.shellPath)"

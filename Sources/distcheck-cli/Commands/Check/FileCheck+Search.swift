@@ -46,7 +46,9 @@ extension FileCheck {
     _ model: ModelRunner.Model, _ values: [(name: String, value: String)], _ program: URL, _ subject: Request.Subject
   ) async throws -> Report {
     var request = options.request(model, of: file)
-    if options.coverage.isSet && rankProcess == nil { request.coverageCode = try await runner.configure(model, values, .ir).program.path }
+    if options.coverage.isSet && rankProcess == nil {
+      request.coverageCode = try await runner.configure(model, values, .ir).program.path
+    }
     let search = ModelSearch(
       model: model, values: values, program: program, subject: subject, runner: runner, solver: options.solver,
       deadline: options.timeout.deadline, rankProcess: rankProcess)

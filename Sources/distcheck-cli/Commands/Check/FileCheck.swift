@@ -26,7 +26,9 @@ struct FileCheck {
     if options.list { return try await list(all) }
     let settings = prepared.settings
     let chosen = try options.choose(from: all, runner)
-    if options.models.names.isEmpty && settings.isEmpty && prepared.share.contains(0) { tally.leftOut += all.count - chosen.count }
+    if options.models.names.isEmpty && settings.isEmpty && prepared.share.contains(0) {
+      tally.leftOut += all.count - chosen.count
+    }
     try validateCheckpoint(chosen, settings)
     if options.whyNot != nil || options.explainGuards { return try await explain(chosen) }
     if let token = options.replay {

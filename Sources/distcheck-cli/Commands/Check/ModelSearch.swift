@@ -82,7 +82,8 @@ struct ModelSearch: Sendable {
         "\(grouped(progress.distinctStates)) states",
         "\(grouped(rate.note(progress.distinctStates, at: progress.seconds)))/s", "depth \(progress.depth)",
         "\(grouped(progress.queued)) queued", formatted(bytes: progress.memory), formatted(seconds: progress.seconds),
-      ].joined(separator: ", ") + balance(progress.statesOfRanks) + (progress.property.map { ", checking \"\($0)\"" } ?? "")
+      ].joined(separator: ", ") + balance(progress.statesOfRanks)
+        + (progress.property.map { ", checking \"\($0)\"" } ?? "")
         + (progress.activity.map { ", \($0)" } ?? "")
     }
   }

@@ -19,7 +19,8 @@ struct PreparedFile {
   ///   - isAlone: Whether it is the only file, so that the other cores are idle.
   ///   - isAhead: Whether another file is searched meanwhile.
   init(
-    _ file: SpecificationFile, _ share: FileShare, _ options: CheckCommand, _ optimization: Optimization, isAlone: Bool, isAhead: Bool
+    _ file: SpecificationFile, _ share: FileShare, _ options: CheckCommand, _ optimization: Optimization, isAlone: Bool,
+    isAhead: Bool
   ) throws(CommandError) {
     let settings = try ConstantSetting.all(options.constants.settings)
     let runner = try ModelRunner(
@@ -28,7 +29,8 @@ struct PreparedFile {
     (self.runner, self.settings, self.share) = (runner, settings, share)
     let manner: Builds.Manner = isAhead ? .background : .quiet
     // A search that writes files must not be begun twice, and a lossy or distributed one is meant for large models.
-    let mayRepeat = options.checkpoint == nil && options.spill == nil && options.lossy == nil && !options.distributed.isSet
+    let mayRepeat =
+      options.checkpoint == nil && options.spill == nil && options.lossy == nil && !options.distributed.isSet
     let isCompiled = runner.builds.isCached(Build(runner.kind))
     let searches = !options.list && options.replay == nil
     guard optimization == .auto, mayRepeat, !isCompiled else {
@@ -53,7 +55,9 @@ struct PreparedFile {
       await early.run { all in
         guard searches, let models = try? options.choose(from: all, runner) else { return [] }
         let searches = models.flatMap { model in
-          ConstantSetting.combinations(settings).map { EarlyVerdicts.Search(model, $0, options.request(model, of: file)) }
+          ConstantSetting.combinations(settings).map {
+            EarlyVerdicts.Search(model, $0, options.request(model, of: file))
+          }
         }
         return searches.indices.filter(share.contains).map { searches[$0] }
       }

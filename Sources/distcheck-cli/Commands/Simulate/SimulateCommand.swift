@@ -126,7 +126,8 @@ struct SimulateCommand: AsyncParsableCommand, TimeLimited, Shardable {
       .simulation, files: [try? SpecificationFile.file(at: path, with: compilation.companions, command: "simulate")],
       options: [
         "--model": models.names, "-D": constants.settings, "--faults": environment.faults, "--from": start.name,
-        "--seed": seed.given, "--depth": depth, "--walks": walks, "--strategy": strategy, "--change-points": changePoints,
+        "--seed": seed.given, "--depth": depth, "--walks": walks, "--strategy": strategy,
+        "--change-points": changePoints,
         "--safety": safety,
       ])
   }

@@ -1,0 +1,106 @@
+import Foundation
+import TestSupport
+import Testing
+
+/// `--distributed` under a real launcher, with MPICH. `Tests/cluster` adds other MPIs, networks and random kills.
+@Suite(.timed, .needs(.slow, .tool("mpirun.mpich", isMandatoryInCI: true))) struct DistributedTests {
+  private let workspace: Workspace
+
+  init() async throws {
+    try await Library.compiled.wait(for: .long)
+    try await Library.compiled.wait(for: .verdicts)
+    workspace = try Workspace(in: Library.workspace)
+    for fixture in [Fixture.long, .verdicts] { try workspace.write(fixture.name, fixture.source) }
+  }
+
+  private func shell(_ line: String, environment: [String: String?] = [:]) async throws -> Outcome {
+    let line = "ranks() { n=$1; shift; mpirun.mpich -n $n \"$distcheck\" \"$@\" --distributed; }\n" + line
+    return try await workspace.shell(
+      line, environment: ["DISTCHECK_MPI": "mpicc.mpich"] + environment, limit: .seconds(100))
+  }
+
+  private func json(_ line: Substring) throws -> [String: Any] {
+    try #require(try JSONSerialization.jsonObject(with: Data(line.utf8)) as? [String: Any])
+  }
+
+  private func expectOneLine(_ outcome: Outcome, code: Int32, _ text: String) {
+    let lines = outcome.errors.split(separator: "\n").filter { $0.hasPrefix("distcheck: ") }
+    #expect(outcome.code == code, "\(outcome.errors)")
+    #expect(lines.count == 1 && lines[0].contains(text), "\(outcome.errors)")
+    #expect(!outcome.output.contains("holds"))
+  }
+
+  @Test func allModelsOfAFileHaveTheReportsOfOneMachine() async throws {
+    let (alone, together) = (
+      try await shell("\"$distcheck\" verdicts.swift"), try await shell("ranks 3 verdicts.swift")
+    )
+    #expect(together.output.contains(" on 3 ranks\n"))
+    #expect(together.stableOutput.replacing(" on 3 ranks", with: "") == alone.stableOutput)
+    #expect(together.errors == alone.errors)
+    #expect(together.code == 12)
+  }
+
+  @Test func aCheckpointGoesOnWithOtherRanks() async throws {
+    let search = "long.swift \(Long.narrow) --checkpoint saved --continue --json"
+    let outcome = try await shell(
+      """
+      TEST_PAUSES=1 ranks 3 \(search) --timeout 1; echo $? > code
+      cp -R saved copy
+      ranks 2 \(search) && "$distcheck" resume copy --json
+      """)
+    let reports = try outcome.output.split(separator: "\n").map(json)
+    try #require(reports.count == 3, "\(outcome.errors)")
+    #expect(try workspace.contents(of: "code") == "20\n")
+    #expect(reports[0]["stopReason"] as? String == "timeout")
+    #expect(outcome.errors.contains("the search continues from the checkpoint"))
+    for (report, size) in zip(reports.dropFirst(), [2, 1]) {
+      #expect(report["verdict"] as? String == "holds")
+      #expect(
+        ["distinctStates", "generatedStates", "depth"].map { report[$0] as? Int } == [
+          Long.states, Long.generated, Long.depth,
+        ])
+      let shares = try #require(report["ranks"] as? [[String: Any]]).compactMap { $0["states"] as? Int }
+      #expect(shares.count == size && shares.allSatisfy { $0 > Long.states / size * 9 / 10 }, "\(shares)")
+    }
+    #expect(workspace.names(in: "saved").isEmpty)
+  }
+
+  @Test func ranksThatDoNotFit() async throws {
+    try workspace.write("other/verdicts.swift", Fixture.verdicts.source + "// another\n")
+    try workspace.write("empty/none", "")
+    func apart(_ folder: String, _ options: String = "") -> String {
+      let command = "\"$distcheck\" verdicts.swift --model holds --distributed"
+      return "mpirun.mpich -n 1 \(command) : -n 1 -wdir \"$PWD/\(folder)\" \(command) \(options)"
+    }
+    expectOneLine(try await shell(apart("other")), code: 64, "have different specifications")
+    expectOneLine(try await shell(apart(".", "--max-depth 3")), code: 64, "have different options")
+    expectOneLine(try await shell(apart("empty")), code: 64, "verdicts.swift: no such file")
+    expectOneLine(
+      try await shell("ranks 2 verdicts.swift --reduce"), code: 64, "--distributed and --reduce exclude each other")
+  }
+
+  @Test func withoutTheRightMPI() async throws {
+    let command = "\"$distcheck\" verdicts.swift --model holds --distributed"
+    // What the launcher of Open MPI tells its ranks, and MPICH does not read.
+    let foreign: [String: String?] = ["OMPI_COMM_WORLD_RANK": "0", "OMPI_COMM_WORLD_SIZE": "4"]
+    expectOneLine(try await shell(command, environment: foreign), code: 70, "has started 4 ranks, but MPICH")
+    expectOneLine(
+      try await shell(command, environment: ["DISTCHECK_MPI": "libnone.so"]), code: 70, "MPI cannot be loaded")
+    #expect(try await shell("\"$distcheck\" doctor").output.contains(/✓ MPI +MPICH .*through a shim/))
+  }
+
+  /// A rank that is suspended looks to the others like a machine that is gone, and the launcher does nothing about it.
+  @Test func aSilentRankEndsTheSearch() async throws {
+    let command = "\"$distcheck\" long.swift \(Long.narrow) --distributed"
+    let outcome = try await shell(
+      """
+      mpirun.mpich -n 1 \(command) : -n 1 sh -c 'echo $$ > pid; exec "$@"' - \(command) &
+      \(Hooks.until("[ -e waits ]"))
+      kill -STOP $(cat /proc/$(cat pid)/task/*/children)
+      touch go
+      wait $!
+      """, environment: Hooks.waiting + ["DISTCHECK_MPI_PATIENCE": "4"])
+    #expect(outcome.code != 0 && !outcome.output.contains("holds"))
+    #expect(outcome.errors.contains("rank 1 has not answered for 4 s"), "\(outcome.errors)")
+  }
+}
