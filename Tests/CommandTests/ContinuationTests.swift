@@ -76,6 +76,7 @@ import Testing
       set -e
       git init -q . && cp -r '\(Checkout.root.path)/.github' .
       sed 's|OWNER/distcheck/\\(.*\\)@main|./\\1|' '\(Checkout.root.path)/Examples/ci/github-workflow.yml' > .github/workflows/example.yml
+      sed 's|OWNER/distcheck/\\(.*\\)@main|./\\1|' '\(Checkout.root.path)/Examples/cluster/github-matrix.yml' > .github/workflows/matrix.yml
       python3 - > .github/workflows/action.yml <<'END'
       import json, yaml
       action = yaml.safe_load(open(".github/actions/check/action.yml"))
@@ -85,6 +86,6 @@ import Testing
       END
       actionlint -verbose
       """)
-    #expect(outcome.code == 0 && outcome.errors.contains("0 errors in 3 files"), "\(outcome.output)\(outcome.errors)")
+    #expect(outcome.code == 0 && outcome.errors.contains("0 errors in 4 files"), "\(outcome.output)\(outcome.errors)")
   }
 }
