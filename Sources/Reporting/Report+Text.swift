@@ -260,7 +260,7 @@ extension Report {
           spilledBytes > 0 ? "–" : grouped($0.coverage.newStates),
         ]
       }
-    return table(rows)
+    return table(rows) + (deadMessages.isEmpty ? [] : ["receipts and losses of dead messages are not counted"])
   }
 
   private func explain(_ stopReason: StopReason?) -> String {

@@ -298,6 +298,8 @@ extension Report {
   /// Whether traces are the paths that were taken, and in general not shortest.
   public var isDepthFirst: Bool { strategy == .depthFirst }
 
+  var hasShortestPaths: Bool { !isDepthFirst && !reductions.contains("partial-order") && deadMessages.isEmpty }
+
   /// The violated property that is shown: the expected one if it is among them, else the one with the shortest
   /// counterexample.
   public var violatedProperty: Property? {

@@ -43,12 +43,13 @@ package struct ReductionAnalysis: Sendable {
     case report(Report?)
     case analysis(Result<ReductionSummary, CommandError>)
     case endOfGrace
+    case endOfTime
   }
 
   /// - Parameter usesSymmetry: Such a search keeps what is dead.
-  package func beside(usesSymmetry: Bool, _ search: @escaping @Sendable () async throws -> Report?) async throws
-    -> Outcome
-  {
+  package func beside(
+    usesSymmetry: Bool, timeout: Duration?, _ search: @escaping @Sendable () async throws -> Report?
+  ) async throws -> Outcome {
     func gains(_ summary: ReductionSummary) -> Bool {
       summary.leavesOutSteps || summary.leavesOutValues && !usesSymmetry
     }
@@ -63,18 +64,26 @@ package struct ReductionAnalysis: Sendable {
           try await Task.sleep(for: Self.grace)
           return .endOfGrace
         }
+        if let timeout {
+          group.addTask {
+            try await Task.sleep(for: timeout)
+            return .endOfTime
+          }
+        }
       }
-      var (found, isLate): (Report?, Bool) = (nil, false)
+      var (found, isLate, isOver): (Report?, Bool, Bool) = (nil, false, false)
       while let arrival = try await group.next() {
         switch arrival {
         case .report(nil): return .plain(nil)
         case .report(let report?) where report.verdict == .violated: return .plain(report)
         case .report(let report): found = report
-        case .analysis(.success(let summary)) where gains(summary) && Interrupts.count == 0: return .worthwhile(summary)
+        case .analysis(.success(let summary)) where gains(summary) && Interrupts.count == 0 && !isOver:
+          return .worthwhile(summary)
         case .analysis(let result): analysis = result
         case .endOfGrace: isLate = true
+        case .endOfTime: isOver = true
         }
-        guard var report = found, analysis != nil || isLate && !report.mayGainByReduction else { continue }
+        guard var report = found, analysis != nil || isOver || isLate && !report.mayGainByReduction else { continue }
         report.reductionNotes = Self.notes(on: analysis, usesSymmetry: usesSymmetry)
         return .plain(report)
       }

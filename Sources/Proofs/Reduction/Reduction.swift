@@ -23,6 +23,10 @@ package struct Reduction {
       shortfalls.append("nothing is taken for dead in a specification with roles, services, counters or a view")
       return
     }
+    if let property = system.properties.first(where: { $0.refinement != nil }) {
+      shortfalls.append("nothing is taken for dead beside the Refines property \"\(property.name)\"")
+      return
+    }
     if let gap = analysis.translation.gaps.first(where: { $0.part != .mayStop || !mayStopAnywhere })?.gap {
       shortfalls.append("nothing is taken for dead: \(gap.name) has no translation: \(gap.reason)")
       return

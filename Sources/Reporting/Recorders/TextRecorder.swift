@@ -155,7 +155,7 @@ public final class TextRecorder: Recorder {
         }
         continue
       }
-      write("    a \(report.isDepthFirst ? "" : "shortest ")path to \"\(property.name)\":")
+      write("    a \(report.hasShortestPaths ? "shortest " : "")path to \"\(property.name)\":")
       write(lines(of: trace), indent: 6)
     }
   }

@@ -132,8 +132,12 @@ extension BreadthFirstSearch {
     if isExplored && !findings.endSearch(system) { checkLiveness(on: rank) }
     if findings.evaluationError != nil && system.erasure != nil { findings.evaluationError?.reproduce(in: system) }
     let isFound = findings.endSearch(system) || liveness?.isViolated ?? false
-    let isUnfinished = !isExplored || liveness?.outcomes.values.contains { $0.obstacle == .stopped } ?? false
-    if !isFound && isUnfinished { writeCheckpoint(rank) }
+    let obstacles = liveness?.outcomes.values.compactMap(\.obstacle) ?? []
+    // More ranks can check what has not fitted, and need not explore again for that.
+    if !isFound && obstacles.contains(.memory) && rank.checkpoints != nil { control.pointee.request(.memory) }
+    if !isFound && (!isExplored || obstacles.contains(.stopped) || obstacles.contains(.memory)) {
+      writeCheckpoint(rank)
+    }
   }
 
   // MARK: Checkpoints

@@ -60,7 +60,9 @@ extension FileCheck {
         "no checkpoint could be written"
       case _ where !FileManager.default.fileExists(atPath: checkpointPath(in: options.checkpoint ?? "")):
         "it would begin anew; liveness needs all states in memory, and quantities a single run. --safety leaves both out"
-      case .timeout where report.generatedStates == generatedStates: "this one has not; give it a longer --timeout"
+      // A distributed search saves only whole levels.
+      case .timeout where report.generatedStates == generatedStates || savedStates == generatedStates:
+        "this one has not; give it a longer --timeout"
       default: nil
       }
     guard let obstacle else { return }

@@ -50,8 +50,10 @@ struct ModelSearch: Sendable {
     (request.reductionFile, request.reducesOnlyForGain) = (analysis.path, !waits)
     if !waits {
       let start = ContinuousClock.now
-      let outcome = try await analysis.beside(usesSymmetry: request.usesSymmetry || model.isSymmetric) {
-        [request, use] in
+      let outcome = try await analysis.beside(
+        usesSymmetry: request.usesSymmetry || model.isSymmetric,
+        timeout: given.timeoutMilliseconds.map { .milliseconds($0) }
+      ) { [request, use] in
         try await run(request, use)
       }
       switch outcome {
