@@ -130,7 +130,8 @@ let package = Package(
     .testTarget(name: "LogsTests", dependencies: ["DistCheckLogs", "TestSupport"], exclude: ["Corpus"]),
     .testTarget(name: "MessagesTests", dependencies: ["DistCheckMessages", "DistCheckReporting", "TestSupport"]),
     .testTarget(name: "ProbabilityTests", dependencies: ["DistCheckProbability", "TestSupport"]),
-    .testTarget(name: "PromiseTests", dependencies: ["distcheck-cli", "TestSupport"], exclude: ["Released"]),
+    .testTarget(
+      name: "PromiseTests", dependencies: ["distcheck-cli", "TestSupport"], exclude: ["Distributed", "Released"]),
     // Imports nothing of the library: it has its own idea of what a specification means.
     .testTarget(name: "RandomSpecificationTests", dependencies: ["distcheck-cli", "TestSupport"]),
     .testTarget(

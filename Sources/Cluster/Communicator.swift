@@ -151,7 +151,9 @@ package final class Communicator {
       lock.broadcast()
     }
     watcher?.join()
-    let deadline = Deadline(.seconds(60)) { [abandon] in abandon(ClusterError("MPI does not come to its end")) }
+    let deadline = Deadline(.seconds(60)) { [abandon, rank] in
+      abandon(rank > 0 ? nil : ClusterError("MPI_Finalize does not return; the reports are whole all the same"))
+    }
     defer { deadline.cancel() }
     do { try transport.close() } catch { abandon(error) }
   }

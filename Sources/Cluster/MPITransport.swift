@@ -61,6 +61,9 @@ final class MPITransport: Transport {
       try completeSends()
       sched_yield()
     }
+    // Over TCP, MPICH 4.0 hangs if one rank has closed its connections before another begins to. A rank can close them only
+    // with the help of the others, so none may still be in an earlier call.
+    if size > 1 { usleep(100_000) }
     _ = library.finalize()
   }
 

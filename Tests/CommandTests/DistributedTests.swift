@@ -40,6 +40,38 @@ import Testing
     #expect(together.code == 12)
   }
 
+  /// One process runs all models of a rank, where one machine has a process for each.
+  @Test func aModelDoesNotDependOnTheOneBefore() async throws {
+    try workspace.write(
+      "shop.swift",
+      """
+      import DistCheck
+      struct Shop: Specification {
+        var waits = false
+        struct Locals: Variables { var seen = 0 }
+        struct State: Variables {
+          var sold = 0
+          var clients = ID<Shop, 2>.Processes<Locals>()
+        }
+        var actions: Actions<State> {
+          Role(\\.clients) {
+            if waits { Line("wait") { _, _ in } }
+            Line("read") { s, me in me.seen = s.sold }
+            Line("write") { s, me in s.sold = me.seen + 1 }
+          }
+        }
+        var properties: Properties<State> { Always("none is lost") { s in s.sold == s.clients.done.count } }
+        static var models: Models {
+          Model("hasty", Shop())
+          Model("patient", Shop(waits: true))
+        }
+      }
+      """)
+    let (alone, together) = (try await shell("\"$distcheck\" shop.swift"), try await shell("ranks 2 shop.swift"))
+    #expect(alone.output.ranges(of: "--replay").count == 2, "\(alone.errors)")
+    #expect(together.stableOutput.replacing(" on 2 ranks", with: "") == alone.stableOutput)
+  }
+
   @Test func aCheckpointGoesOnWithOtherRanks() async throws {
     let search = "long.swift \(Long.narrow) --checkpoint saved --continue --json"
     let outcome = try await shell(

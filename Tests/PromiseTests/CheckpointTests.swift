@@ -32,6 +32,23 @@ import Testing
     #expect(try PrintedJSON(outcome.output).values[".distinctStates"] == ["11080"])
   }
 
+  /// Format 4, as three ranks have written it.
+  @Test(.needs(.slow)) func resumesADistributedSearchOnOneMachine() async throws {
+    let workspace = try Workspace()
+    let unpacked = try await Release.second.shell(
+      """
+      set -e; umask 077; cd ../../../Distributed; mkdir "$scratch/saved"
+      for file in *.gz; do gzip -dc $file > "$scratch/saved/${file%.gz}"; done
+      """, workspace)
+    try #require(unpacked.code == 0, "\(unpacked.errors)")
+    try relocate(format: 4, of: .second, in: workspace)
+    let outcome = try await Release.second.shell(#"distcheck resume "$scratch/saved" --json"#, workspace)
+    try #require(outcome.code == 0, "\(outcome.errors)")
+    let values = try PrintedJSON(outcome.output).values
+    #expect(
+      [values[".distinctStates"], values[".generatedStates"], values[".depth"]] == [["8832"], ["58146"], ["17"]])
+  }
+
   /// Puts a checkpoint into the folder `saved` of a workspace, and its spilled states into `disk`.
   private func unpack(_ kind: String, of release: Release, in workspace: Workspace) async throws {
     let unpacked = try await release.shell(
@@ -41,11 +58,15 @@ import Testing
       if [ "$1" = spilled ]; then for file in states items; do gzip -dc $file.gz > "$scratch/disk/$file"; done; fi
       """, workspace, arguments: [kind])
     try #require(unpacked.code == 0, "\(unpacked.errors)")
+    try relocate(format: release.checkpointFormat, of: release, in: workspace)
+  }
 
+  /// Has the checkpoint in `saved` name the files of this checkout.
+  private func relocate(format: UInt64, of release: Release, in workspace: Workspace) throws {
     let file = workspace.folder.appending(path: "saved/checkpoint")
     let written = try Data(contentsOf: file)
     let checkpoint = StoredCheckpoint(written)
-    try #require(checkpoint.format == release.checkpointFormat)
+    try #require(checkpoint.format == format)
     try #require(checkpoint.data(replacing: [:]) == written)
     let moved = checkpoint.data(replacing: [
       "/var/tmp/distcheck-released/qualified.swift": release.files.appending(path: "qualified.swift").path,

@@ -1,8 +1,8 @@
 import Foundation
 
-/// A checkpoint of format 1 or 3, read as far as it names paths.
+/// A checkpoint of format 1, 3 or 4, read as far as it names paths.
 ///
-/// Both begin with a magic word, the format, the notes, the words of the identity and the spill folder. Both end in a seal.
+/// All begin with a magic word, the format, the notes, the words of the identity and the spill folder. All end in a seal.
 struct StoredCheckpoint {
   private let words: [UInt64]
 

@@ -96,6 +96,13 @@ package final class StateSet {
     return (count - 1, true)
   }
 
+  /// In a set without keys.
+  package func index(of state: UnsafePointer<UInt64>) -> Int? {
+    // A single state has no hash yet.
+    if count == 1 { return equal(self[0], state, width: words) ? 0 : nil }
+    return find(state, words, hash(state, width: words))
+  }
+
   private func keyAt(_ index: Int) -> UnsafePointer<UInt64> {
     keyWords > 0 ? UnsafePointer(keys + index * keyWords) : self[index]
   }

@@ -1,6 +1,7 @@
 import CDistCheckEngine
 import DistCheckCluster
 import DistCheckCore
+import DistCheckLanguage
 import DistCheckMessages
 import DistCheckReporting
 import DistCheckSearch
@@ -28,6 +29,7 @@ extension Program {
     channel.send(.joined(rank: world.rank))
     for search in distribution.searches {
       guard world.sum(ce_interrupted() ? 1 : 0) == 0 else { break }
+      ProgramNumbers.beginAnew()
       var program = self
       (program.request.task, program.world) = (.check(search.subject, search.check), world)
       program.takePart(in: world)

@@ -37,6 +37,8 @@ public enum SpecificationProgram {
       try Program(entries: entries, logEntry: log, channel: channel, request: channel.request).run()
     } catch { channel.send(.failed(error)) }
     channel.send(.done)
+    // MPICH 5 takes leave of its launcher in an exit handler. Without that the launcher kills the other ranks.
+    if case .distribute = channel.request.task { exit(0) }
     // A solver that does not hear may still be at work, on what `exit` would take away.
     fflush(nil)
     _exit(0)

@@ -126,6 +126,8 @@ package final class RankProcess: @unchecked Sendable {
       case .unending:
         throw lost(CommandError(.inconclusive, "stopped while a guard, effect or property was still running"))
       case .abandoned(let failure, let isJoined, let isKnownToAll):
+        // It may still be ending MPI.
+        while await events.next() != nil {}
         _ = wait()
         if isKnownToAll { Membership.stage.withLock { $0 = .represented } }
         // Of a rank that has died, one of the others speaks.
@@ -144,8 +146,11 @@ package final class RankProcess: @unchecked Sendable {
     if isDone || Interrupts.count > 0 { return CommandError(.inconclusive, "\(runner.file.path): interrupted") }
     let signal = status & 0x7F
     let how = signal == 0 ? "exit code \(status >> 8 & 0xFF)" : "signal \(signal)"
-    guard isJoined else {
-      return CommandError(.internalFault, "MPI cannot be started (\(how)); the launcher may be of another MPI")
+    if !isJoined && signal == SIGKILL {
+      // A launcher may not notice that, and the other ranks would wait. The command can meet them in its place.
+      Membership.stage.withLock { $0 = .awaited }
+    } else if !isJoined {
+      return lost(CommandError(.internalFault, "MPI cannot be started (\(how)); the launcher may be of another MPI"))
     }
     let hint = signal == SIGKILL ? ", perhaps for want of memory" : ""
     return lost(CommandError(.internalFault, "its search has ended with \(how)\(hint)"))

@@ -44,6 +44,7 @@ struct LineTable {
   @usableFromInline let unfinished: LineSet
   @usableFromInline let crashed: LineSet
   private let names: [String: LineSet]
+  private let era: Int
 
   @inlinable @inline(__always)
   static func of(_ type: Any.Type, _ header: ProcessHeader) -> UnsafePointer<LineTable> {
@@ -84,7 +85,7 @@ struct LineTable {
   }
 
   private init(_ names: [String: LineSet], unfinished: LineSet, crashed: LineSet) {
-    (self.names, self.unfinished, self.crashed) = (names, unfinished, crashed)
+    (self.names, self.unfinished, self.crashed, era) = (names, unfinished, crashed, ProgramNumbers.era)
     let count = 2 << (Int.bitWidth - names.count.leadingZeroBitCount)
     mask = UInt64(count - 1)
     entries = .allocate(capacity: count)
@@ -113,10 +114,21 @@ struct LineTable {
       guard let table = ce_find_type(key(type, program))?.pointee.blanks?.assumingMemoryBound(to: LineTable.self) else {
         return nil
       }
+      if table.pointee.era != ProgramNumbers.era {
+        UnsafeMutablePointer(mutating: table).pointee = LineTable(names, unfinished: unfinished, crashed: crashed)
+      }
       if (table.pointee.names, table.pointee.unfinished, table.pointee.crashed) == (names, unfinished, crashed) {
         return (program, table)
       }
     }
     return nil
   }
+}
+
+/// A program's number is part of packed states, and so of replay tokens. It must not depend on the models before.
+package enum ProgramNumbers {
+  nonisolated(unsafe) fileprivate static var era = 0
+
+  /// For a process that goes on to another model. No earlier system may be used afterwards.
+  package static func beginAnew() { era += 1 }
 }

@@ -74,7 +74,7 @@ public struct StepAnalysis {
       if probe.hasGivenUpValues { sentences.append("it took too long to find out which values occur together") }
       let open = undecided + (queries?.unanswered ?? 0)
       if open > 0 {
-        let reason = queries.map { $0.obstacle ?? "there are too many states to try" } ?? "Z3 is not installed"
+        let reason = queries.map { $0.obstacle ?? "their code has no formulas for Z3" } ?? "Z3 is not installed"
         sentences.append("\(open) \(open == 1 ? "dependency" : "dependencies") of steps had to be assumed: \(reason)")
       }
       return sentences

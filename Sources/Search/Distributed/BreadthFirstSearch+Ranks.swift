@@ -121,7 +121,8 @@ extension BreadthFirstSearch {
     }
     if depth >= bounds.maxDepth ?? .max { control.pointee.request(.maxDepth) }
     if total.counters.storedStates > bounds.maxStates ?? .max { control.pointee.request(.maxStates) }
-    return depth < bounds.maxDepth ?? .max && total.counters.storedStates <= bounds.maxStates ?? .max
+    rank?.isAtBound = depth >= bounds.maxDepth ?? .max || total.counters.storedStates > bounds.maxStates ?? .max
+    return rank?.isAtBound == false
   }
 
   private func finish(_ rank: Rank) {
@@ -129,12 +130,15 @@ extension BreadthFirstSearch {
       checkDeterminismAgain()
       _ = exchangeSummaries(rank)
     }
-    if isExplored && !findings.endSearch(system) { checkLiveness(on: rank) }
+    // Within a bound there may be a lasso all the same.
+    if (isExplored || rank.isAtBound) && !findings.endSearch(system) { checkLiveness(on: rank) }
     if findings.evaluationError != nil && system.erasure != nil { findings.evaluationError?.reproduce(in: system) }
     let isFound = findings.endSearch(system) || liveness?.isViolated ?? false
     let obstacles = liveness?.outcomes.values.compactMap(\.obstacle) ?? []
     // More ranks can check what has not fitted, and need not explore again for that.
-    if !isFound && obstacles.contains(.memory) && rank.checkpoints != nil { control.pointee.request(.memory) }
+    if !isFound && isExplored && obstacles.contains(.memory) && rank.checkpoints != nil {
+      control.pointee.request(.memory)
+    }
     if !isFound && (!isExplored || obstacles.contains(.stopped) || obstacles.contains(.memory)) {
       writeCheckpoint(rank)
     }

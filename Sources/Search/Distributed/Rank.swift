@@ -17,6 +17,8 @@ final class Rank {
   /// Why checkpoints have failed, which all ranks know; and why some rank could not read its states back for a trace.
   var diskFailure: FileError?
   var readFailure: FileError?
+  /// Whether a bound on depth or states has ended the search. Unlike the reason for a stop, it is the same on all ranks.
+  var isAtBound = false
   private let start: (bytesSent: Int, timeWaited: Duration)
 
   init(

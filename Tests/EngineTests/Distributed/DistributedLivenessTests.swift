@@ -11,7 +11,7 @@ import Testing
   /// - Returns: Whether each temporal property has a lasso that goes round, one that stops, or none.
   private func compare(_ label: String, _ ranks: Ranks, _ system: () throws -> TransitionSystem) throws -> [Bool?] {
     let (result, lowered) = (try ranks.check(system), try system())
-    let alone = Checker(lowered, options: SearchOptions(threads: 1)).check()
+    let alone = Checker(lowered, bounds: ranks.bounds, options: SearchOptions(threads: 1)).check()
     let label: Comment = "\(label), \(ranks.label)"
     #expect(result.verdict == alone.verdict && result.distinctStates == alone.distinctStates, label)
     #expect(result.properties.map(\.verdict) == alone.properties.map(\.verdict), label)
@@ -20,7 +20,9 @@ import Testing
       guard property.verdict == .violated else {
         #expect(property.temporal?.obstacle == other.temporal?.obstacle, label)
         #expect(property.temporal?.needs == other.temporal?.needs, label)
-        if !lowered.isSymmetric { #expect(property.temporal?.isCut == other.temporal?.isCut, label) }
+        if !lowered.isSymmetric && alone.isComplete {
+          #expect(property.temporal?.isCut == other.temporal?.isCut, label)
+        }
         return nil
       }
       let token = try #require(property.trace?.token, label)
@@ -45,6 +47,18 @@ import Testing
         #expect((LivenessReference(graph, property.formula).shortest() == nil) == (outcome == nil), "seed \(seed)")
       }
       outcomes += found
+    }
+    #expect(Set(outcomes).count == 3)
+  }
+
+  @Test func lassosWithinABound() throws {
+    var outcomes: [Bool?] = []
+    for seed in Scale.first(30, of: 0..<2000) {
+      var generator = SplitMix64(seed: seed)
+      let table = LivenessDifferentialTests().table(Narrow.self, states: 9, using: &generator)
+      var ranks = Ranks.random(using: &generator)
+      ranks.bounds.maxDepth = 1 + seed % 3
+      outcomes += try compare("seed \(seed)", ranks, TableSpecification<Narrow>(table: table).lowered)
     }
     #expect(Set(outcomes).count == 3)
   }

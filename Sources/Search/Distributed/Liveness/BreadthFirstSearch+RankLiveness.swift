@@ -3,7 +3,7 @@ import DistCheckCore
 import DistCheckSymmetry
 import DistCheckTemporal
 
-/// Temporal properties in a distributed search, once all states are explored. Everything here is a collective.
+/// Temporal properties in a distributed search, once all states are explored or a bound is met. Everything here is a collective.
 extension BreadthFirstSearch {
   func checkLiveness(on rank: Rank) {
     guard let liveness else { return }
@@ -20,7 +20,8 @@ extension BreadthFirstSearch {
     defer { liveness.current = nil }
     do throws(LivenessOutcome.Obstacle) {
       liveness.current = liveness.properties[0].index
-      let error = try graph.explore(liveness.properties.map(\.automaton) + [anything!], pool)
+      let error = try graph.explore(
+        liveness.properties.map(\.automaton) + [anything!], lastLevel: isExplored ? nil : depth, pool)
       if share(error, liveness, rank.world) { return }
       for (number, property) in liveness.properties.enumerated() {
         liveness.current = property.index
@@ -28,7 +29,7 @@ extension BreadthFirstSearch {
         try check(property, product, liveness)
       }
       // Where every fair behaviour leaves the state constraint, nothing was checked.
-      guard rank.total!.counters.statesOutsideConstraint > 0, !liveness.isViolated else { return }
+      guard isExplored, rank.total!.counters.statesOutsideConstraint > 0, !liveness.isViolated else { return }
       let product = ReversedProduct(graph, anything!.automaton, property: liveness.properties.count)
       if try DistributedViolation(in: product, assumptions: graph.conditions.assumptions.map(\.strength)) == nil {
         liveness.takeBack(because: .noBehaviour)
@@ -68,7 +69,7 @@ extension BreadthFirstSearch {
       liveness.outcomes[property.index] = outcome
       outcome.lasso = try violation.lasso(property.automaton, property.conditions)
       outcome.isNoExecution = outcome.lasso == nil
-    } else {
+    } else if isExplored {
       outcome.isCut = try isCut(product, property.automaton)
       let triggers = property.automaton.property.trigger == nil ? [] : property.automaton.property.triggers
       let letters = graph.valuations.compactMap { $0.letters.dropFirst(product.property).first }

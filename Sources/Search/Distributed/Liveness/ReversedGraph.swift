@@ -52,10 +52,11 @@ final class ReversedGraph {
 
   /// A collective.
   ///
+  /// - Parameter lastLevel: Steps to states beyond it are left out.
   /// - Returns: The first evaluation error of this rank, with the index of its automaton. If any rank has one, the graph is
   ///   not whole.
   func explore(
-    _ automata: [ProductAutomaton], _ pool: WorkerPool
+    _ automata: [ProductAutomaton], lastLevel: Int?, _ pool: WorkerPool
   ) throws(LivenessOutcome.Obstacle) -> Findings.EvaluationError? {
     let ownership = Ownership(rank: rounds.world.rank, size: rounds.world.size)
     let recorders = (0..<pool.count).map { StepRecorder(system, automata, ownership, worker: $0, of: pool.count) }
@@ -65,6 +66,7 @@ final class ReversedGraph {
     while rounds.world.sum(states.count - explored) > 0 {
       let levelEnd = states.count
       valuationOf += repeatElement(0, count: levelEnd - explored)
+      let receive = { [self, depth] in addSteps($0, from: $1, addsStates: depth != lastLevel) }
       repeat {
         // A state has some tens of steps.
         let range = explored..<min(levelEnd, explored + rounds.share(ofWords: 32 * (states.words + 1)))
@@ -77,7 +79,7 @@ final class ReversedGraph {
         }
         explored = range.upperBound
         recorders.forEach(collect)
-      } while try rounds.exchange(isBusy: explored < levelEnd, bytes: byteCount, addSteps)
+      } while try rounds.exchange(isBusy: explored < levelEnd, bytes: byteCount, receive)
       let error = errors.compactMap { $0 }.min { $0.at.precedes($1.at) }
       if rounds.world.sum(error == nil ? 0 : 1) > 0 { return error }
       depth += 1
@@ -125,9 +127,10 @@ final class ReversedGraph {
     }
   }
 
-  private func addSteps(_ words: UnsafeBufferPointer<UInt64>, from rank: Int) {
+  private func addSteps(_ words: UnsafeBufferPointer<UInt64>, from rank: Int, addsStates: Bool) {
     for first in stride(from: 0, to: words.count, by: states.words + 1) {
-      let target = states.insert(words.baseAddress! + first + 1, broken: -1).index
+      let state = words.baseAddress! + first + 1
+      guard let target = addsStates ? states.insert(state, broken: -1).index : states.index(of: state) else { continue }
       let edge = Edge(
         source: UInt32(words[first] >> 32), label: UInt32(truncatingIfNeeded: words[first]), rank: UInt32(rank))
       steps.append((UInt32(target), edge))

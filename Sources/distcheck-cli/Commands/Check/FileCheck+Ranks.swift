@@ -12,6 +12,19 @@ extension FileCheck {
     guard let program = searches.first?.program else { return }
     let process = try await RankProcess(program, requests, runner)
     check.rankProcess = process
+    do {
+      try await check.takePart(process, models, searches, generatedBefore: generatedBefore)
+    } catch  where searches.count == 1 {
+      // The search is over. A rank that leaves before MPI has ended makes the launcher kill the others.
+      try? await process.finish()
+      throw error
+    }
+    try await process.finish()
+  }
+
+  private func takePart(
+    _ process: RankProcess, _ models: [ModelRunner.Model], _ searches: [ModelSearch], generatedBefore: Int?
+  ) async throws {
     if process.rank > 0 {
       for var search in searches where !process.isOver {
         search.rankProcess = process
@@ -19,12 +32,11 @@ extension FileCheck {
       }
     } else if options.continues, let search = searches.first {
       try await tally.attempt(search.model, search.values) {
-        check.finish(try await check.check(search.model, search.values), search.values, before: generatedBefore)
+        finish(try await check(search.model, search.values), search.values, before: generatedBefore)
       }
     } else {
-      try await check.run(models)
+      try await run(models)
     }
-    try await process.finish()
   }
 
   /// For `--continue`. All ranks read the checkpoint at once, so none may remove one that does not fit.
