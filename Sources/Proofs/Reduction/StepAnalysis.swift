@@ -86,7 +86,7 @@ public struct StepAnalysis {
 
   init(_ system: TransitionSystem, _ program: ProgramCode, _ isStopped: @escaping () -> Bool) {
     (self.system, self.isStopped) = (system, isStopped)
-    translation = Translation(system, program, mostInstances: Self.mostSteps, isStopped: isStopped)
+    translation = Translation(system, program, mostInstances: Self.mostSteps, patience: 30, isStopped: isStopped)
     finder = UseFinder(translation.formulas)
     probe = StepProbe(system, finder.parts, [])
     accesses = system.erasure == nil ? nil : StateAccesses()

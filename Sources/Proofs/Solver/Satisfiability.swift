@@ -3,9 +3,7 @@ final class Satisfiability {
   let terms: Terms
   private let isStopped: () -> Bool
   /// Loaded with the first query.
-  private lazy var solver = Z3 { [unowned self] in isStopped() || .now > deadline }
-  /// Z3 does not look at its own time limit while it reads and simplifies, and that can take hours.
-  private var deadline = ContinuousClock.now
+  private lazy var solver = Z3(isStopped: isStopped)
 
   init(_ terms: Terms, isStopped: @escaping () -> Bool) {
     self.terms = terms
@@ -20,7 +18,6 @@ final class Satisfiability {
     guard !isStopped(), let solver else { return .unknown }
     var text = SMTText(terms)
     let query = "(reset)\n(set-logic QF_BV)\n\(text.claim(term))\(SMTText.check(milliseconds: milliseconds))"
-    deadline = .now + .milliseconds(2 * milliseconds) + .seconds(20)
     return solver.answer(to: query, text)
   }
 }
