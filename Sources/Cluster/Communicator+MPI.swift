@@ -37,6 +37,7 @@ extension Communicator {
       throw ClusterError(
         "the launcher has started \(launch.size.map { "\($0)" } ?? "several") ranks, but \(library.version) sees "
           + "\(transport.size): they are of different MPIs; set DISTCHECK_MPI to the mpicc that belongs to the launcher"
+          + (getenv("SLURM_STEP_NUM_TASKS") == nil ? "" : ", or give srun --mpi=pmix or --mpi=pmi2")
       )
     }
     let world = Communicator(transport, patience: patience, abandon: abandon)
