@@ -126,11 +126,9 @@ import Testing
         "schema", "spec", "model", "constants", "verdict", "complete", "stopReason", "unfinished", "distinctStates",
         "generatedStates", "depth", "unexploredStates", "statesOutsideConstraint", "seconds", "peakMemoryBytes",
         "searchMemoryBytes", "spilledBytes", "diskFailure", "checkpoint", "stateBits", "threads", "contention",
-        "sievedStates",
-        "strategy",
-        "reductions", "unvalidated", "deadFields", "deadMessages", "reductionNotes", "lossy", "ghosts", "view", "from",
-        "size", "scenario", "properties", "quantities",
-        "markov", "chance", "actions", "error", "faults", "conditions", "allocations", "expectation",
+        "ranks", "sievedStates", "strategy", "reductions", "unvalidated", "deadFields", "deadMessages",
+        "reductionNotes", "lossy", "ghosts", "view", "from", "size", "scenario", "properties", "quantities", "markov",
+        "chance", "actions", "error", "faults", "conditions", "allocations", "expectation",
       ])
     let report = try #require(try reports(outcome).first)
     #expect(report["schema"] as? Int == 1)
