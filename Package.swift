@@ -46,12 +46,15 @@ let package = Package(
     .module("Temporal", uses: ["Graphs"]),
     .module("Core", uses: ["CEngine", "Runtime", "System", "Temporal"]),
     .module("Symmetry", uses: ["CEngine", "Core", "Runtime"]),
+    .module("Tables", uses: ["CEngine", "Core", "Runtime", "Symmetry", "System"]),
     .module("StateSpace", uses: ["CEngine", "Core", "Graphs", "Runtime", "Temporal"]),
     .module("Simulation", uses: ["CEngine", "Core", "Runtime", "System"]),
     .module("Conformance", uses: ["CEngine", "Core", "Runtime", "StateSpace", "Symmetry", "System"]),
     .module(
       "Search",
-      uses: ["CEngine", "Cluster", "Core", "Graphs", "Runtime", "StateSpace", "Symmetry", "System", "Temporal"]),
+      uses: [
+        "CEngine", "Cluster", "Core", "Graphs", "Runtime", "StateSpace", "Symmetry", "System", "Tables", "Temporal",
+      ]),
     .module("Engine", uses: ["Conformance", "Core", "Runtime", "Search", "Simulation", "StateSpace", "Symmetry"]),
     .module("Proofs", uses: ["CEngine", "Core", "Runtime", "System"]),
     .module("Symbolic", uses: ["Core", "Proofs", "Search"]),
@@ -143,6 +146,15 @@ let package = Package(
   ],
   swiftLanguageModes: [.v6]
 )
+
+// The inner loop of a search is optimised in the build of `swift run`, too. An evaluation error leaves the code of the tables
+// by a jump, which must not strand a record of an exclusive access.
+for target in package.targets {
+  if target.name == "CDistCheckEngine" { target.cSettings = [.unsafeFlags(["-O2"])] }
+  if target.name == "DistCheckTables" {
+    target.swiftSettings = [.unsafeFlags(["-O", "-enforce-exclusivity=unchecked"])]
+  }
+}
 
 if Context.environment["CI"] != nil {
   // Not the tests: what Swift 6.3's own testing macros expand to has warnings.

@@ -1,38 +1,10 @@
+#include "bits.h"
 #include "cengine.h"
 #include "processor.h"
 
 // Packing keeps the bits of a state that can differ between states and drops the rest: padding, and the upper bits of a
 // byte that holds one of four values. One PEXT a word does it (Intel SDM vol. 2; Zen 3 and later run it in one cycle,
 // earlier Zens in microcode, so they take the portable way).
-
-static inline uint64_t extract(uint64_t value, uint64_t mask) {
-  uint64_t result = 0;
-  unsigned position = 0;
-  while (mask != 0) {  // one turn for each run of adjacent bits
-    unsigned start = (unsigned)__builtin_ctzll(mask);
-    uint64_t run = ~(mask >> start);
-    unsigned length = run == 0 ? 64 : (unsigned)__builtin_ctzll(run);
-    uint64_t ones = length == 64 ? ~0ull : ((1ull << length) - 1);
-    result |= ((value >> start) & ones) << position;
-    position += length;
-    mask &= ~(ones << start);
-  }
-  return result;
-}
-
-static inline uint64_t deposit(uint64_t value, uint64_t mask) {
-  uint64_t result = 0;
-  while (mask != 0) {
-    unsigned start = (unsigned)__builtin_ctzll(mask);
-    uint64_t run = ~(mask >> start);
-    unsigned length = run == 0 ? 64 : (unsigned)__builtin_ctzll(run);
-    uint64_t ones = length == 64 ? ~0ull : ((1ull << length) - 1);
-    result |= (value & ones) << start;
-    value = length == 64 ? 0 : value >> length;
-    mask &= ~(ones << start);
-  }
-  return result;
-}
 
 // Several states at a time, so that a field is read once for all of them. Packed words are put together in registers.
 #define PACK_GROUPS(EXTRACT, GROUP)                                                                            \

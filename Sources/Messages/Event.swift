@@ -92,6 +92,8 @@ public enum Event: Codable, Sendable {
     public var activity: String?
     /// In a distributed search, the distinct states of each rank.
     package var statesOfRanks: [Int] = []
+    /// Whether successors come from tables, so that a sieve would be of no use.
+    package var usesTables = false
 
     public init(
       distinctStates: Int, generatedStates: Int, depth: Int, queued: Int, seconds: Double, memory: Int,

@@ -320,6 +320,9 @@ public struct Request: Codable, Sendable {
     /// Where the sieve lies, or will lie; and whether it is to be used for levels of any size.
     package var sieveFile: String?
     package var sievesAlways: Bool?
+    /// A `TableThresholds.Use`; and for tests, how many rows the tables hold.
+    package var tables: String?
+    package var tableRows: Int?
     /// If set, nothing is checked. The answer says what these numbers of a Markov model stand for.
     package var schedules: Schedules?
 

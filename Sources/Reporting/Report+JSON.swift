@@ -51,7 +51,8 @@ extension Report {
         "mismatches": .array(expectation.mismatches.map { .string($0) }),
       ]),
     ])
-    return sums.isEmpty ? json : json.with("sums", .array(sums.map { .array($0.map { .string($0) }) }))
+    let full = tables.map { json.with("tables", $0.json) } ?? json
+    return sums.isEmpty ? full : full.with("sums", .array(sums.map { .array($0.map { .string($0) }) }))
   }
 
   /// Reads what `json` has written; nil for any other value.
@@ -89,6 +90,7 @@ extension Report {
     contention = Contention(json["contention"])
     ranks = json["ranks"].array.compactMap { try? $0.decoded(as: RankStatistics.self) }
     sievedStates = json["sievedStates"].integer ?? 0
+    tables = TableStatistics(json["tables"])
     reductions = json["reductions"].array.compactMap(\.string)
     unvalidatedParts = json["unvalidated"].array.compactMap(\.string)
     deadFields = json["deadFields"].array.compactMap(\.string)

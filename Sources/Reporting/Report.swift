@@ -37,6 +37,8 @@ public struct Report: Equatable, Sendable {
   public var ranks: [RankStatistics] = []
   /// Explored states for which a sieve chose the instances to run.
   public var sievedStates = 0
+  /// Nil if the search has not tried tables of transitions.
+  package var tables: TableStatistics?
   /// The reductions that were applied: `symmetry`, `partial-order`, `dead-fields`, `dead-messages`.
   public var reductions: [String]
   /// In a reduced search, the parts that have a branch whose formula was not compared with the compiled code.
@@ -239,6 +241,7 @@ extension Report {
     searchMemory = result.searchMemory
     (contention, ranks) = (result.contention, result.ranks)
     sievedStates = result.sievedStates
+    tables = result.tables
     spilledBytes = result.spilledBytes
     diskFailure = result.diskFailure?.description
     checkpoint = result.checkpoint.map {

@@ -33,6 +33,9 @@ package struct PagedMemory {
 
   package func release() { munmap(base, byteCount) }
 
+  /// Makes any access to its first pages a fault.
+  package func forbid(first byteCount: Int) { mprotect(base, byteCount, PROT_NONE) }
+
   /// Gives it back, and then takes so many bytes in its place; or as many as before where the operating system refuses.
   /// Both together are never in memory.
   ///

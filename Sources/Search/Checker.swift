@@ -207,6 +207,7 @@ public struct Checker {
       report: onProgress)
     search.check(Liveness(system, options))
     if system.admitsSieve && !options.checksItself && !options.sumsSteps { search.sieveFile = options.sieveFile }
+    if allowsTables { search.tableUse = TableUse(options.tables) }
     let before = ce_work_for(search.watchdog.identity)
     defer { _ = ce_work_for(before) }
     // Of an orbit's representatives it is not known who acts.
@@ -239,11 +240,19 @@ public struct Checker {
 
   var workers: Int { options.threads ?? Machine.processors }
 
+  /// Keys that are made of the numbers of parts mean nothing on a disk or on another rank.
+  private var allowsTables: Bool {
+    options.tables.use != .never && !options.needsCompactStorage && world == nil && !options.checksItself
+      && !options.sumsSteps && system.relation == nil && system.abstractView == nil
+  }
+
   func isCompact(_ packing: Packing) -> Bool {
     switch options.storage {
     case .full: false
     case .compact: true
-    case .automatic: options.needsCompactStorage || packing.bits <= CompactStore.directBits || packing.width > 1
+    case .automatic:
+      options.needsCompactStorage || options.tables.use == .always || packing.bits <= CompactStore.directBits
+        || packing.width > 1
     }
   }
 

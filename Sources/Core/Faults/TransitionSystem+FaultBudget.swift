@@ -30,11 +30,12 @@ extension TransitionSystem {
     system.setLayout(
       whole, initialStates: initialStates.map { $0 + [UInt64](repeating: 0, count: whole.words - layout.words) })
     for (index, action) in actions.enumerated() {
-      system.actions[index].expand = limits.limiting(action, kinds, offset: offset)
+      system.actions[index].expand = limits.limiting(action, offset: offset)
+      system.actions[index].withoutBudget = action.expand
       guard let expand = action.unnumbered else { continue }
       var unnumbered = action
       unnumbered.expand = expand
-      system.actions[index].unnumbered = limits.limiting(unnumbered, kinds, offset: offset)
+      system.actions[index].unnumbered = limits.limiting(unnumbered, offset: offset)
     }
     if let renumber {
       // A step property takes steps again, and has to keep to the budget then.
@@ -105,8 +106,16 @@ public final class FaultLimits: @unchecked Sendable {
   package var refusedBits: UInt64 { ce_load(refusals) }
   package func refuse(bits: UInt64) { _ = ce_or(refusals, bits) }
 
+  package var counterCount: Int { counters.count }
+
+  /// Whether no counter counts faults of this kind, and none is refused. That is so for steps that are no faults.
+  package func allowsAnyNumber(of fault: FaultKind?) -> Bool {
+    guard let fault, let kind = kinds.firstIndex(of: fault) else { return true }
+    return totalOffset == nil && counterOffsets[kind] == nil && budget.limit(of: fault) > 0
+  }
+
   /// An action that takes its faults from the budget.
-  func limiting(_ action: ActionTable, _ kinds: [FaultKind], offset: Int) -> ActionTable.Expand {
+  package func limiting(_ action: ActionTable, offset: Int) -> ActionTable.Expand {
     let (expand, count) = (action.expand, counters.count)
     guard let fault = action.fault, let kind = kinds.firstIndex(of: fault) else {
       return { state, buffer, first, limit in

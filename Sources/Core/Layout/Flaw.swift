@@ -38,6 +38,11 @@ package struct Flaw: Equatable {
       "a state that is stored is restored as another one; this is a fault of distcheck, not of the specification",
     namesState: true)
 
+  package static let tablesDisagree = Flaw(
+    place: "distcheck",
+    message: "the tables and the compiled code disagree about a state; this is a fault of distcheck, unless the "
+      + "specification is not deterministic; check with --tables never", namesState: true)
+
   package static let sieveDisagrees = Flaw(
     place: "distcheck",
     message: "the sieve leaves out a step that matters; this is a fault of distcheck, unless the specification differs "

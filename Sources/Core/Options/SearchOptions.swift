@@ -89,6 +89,7 @@ public struct SearchOptions: Equatable, Sendable {
   package var seeksLassosOnly = false
 
   package var searchThresholds = SearchThresholds()
+  package var tables = TableThresholds()
 
   /// Whether states have to be of eight bytes each, because they are written to disk.
   package var needsCompactStorage: Bool { spillFolder != nil || checkpoint != nil }

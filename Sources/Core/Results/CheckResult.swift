@@ -148,6 +148,8 @@ public struct CheckResult {
   public var ranks: [RankStatistics] = []
   /// Explored states for which a sieve chose the instances to run.
   public var sievedStates = 0
+  /// Nil if the search has not tried tables of transitions.
+  package var tables: TableStatistics?
   /// Bits of a state that can differ between states.
   public var stateBits: Int
   public var constants: [(name: String, value: Value)]

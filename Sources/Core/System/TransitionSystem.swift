@@ -147,7 +147,9 @@ public struct ActionTable {
   public var name: String
   /// Where the specification declares it.
   public var location: SourceLocation
-  public var expand: Expand
+  public var expand: Expand { didSet { withoutBudget = nil } }
+  /// What `expand` calls, if all that it adds to that is a budget for faults.
+  package var withoutBudget: Expand?
   /// How many instances there are to try in a state, enabled or not.
   public var instanceCount: (UnsafeRawPointer) -> Int
   /// The arguments of one instance.
@@ -216,7 +218,7 @@ extension ActionTable {
   public var isAlwaysFault: Bool { fault != nil && isFaulty == nil }
 
   /// The first enabled instance among some, or -1. Evaluates no effect.
-  func firstEnabled(in state: UnsafeRawPointer, from first: Int, _ limit: Int) -> Int {
+  package func firstEnabled(in state: UnsafeRawPointer, from first: Int, _ limit: Int) -> Int {
     // What has no room for a successor says where it is: at an instance that is enabled.
     withUnsafeTemporaryAllocation(of: UInt32.self, capacity: 1) { ordinals in
       var buffer = SuccessorBuffer(

@@ -164,6 +164,8 @@ extension SearchOptions {
     sumsSteps = request.sumsSteps
     sieveFile = request.sieveFile
     if request.sievesAlways ?? false { searchThresholds.leastSieved = 1 }
+    tables.use = request.tables.flatMap(TableThresholds.Use.init) ?? .auto
+    if let rows = request.tableRows { tables = TableThresholds(rows: rows) }
   }
 }
 
@@ -173,6 +175,6 @@ extension Event.SearchProgress {
       distinctStates: progress.distinctStates, generatedStates: progress.generatedStates, depth: progress.depth,
       queued: progress.queued, seconds: Double(progress.elapsed / .microseconds(1)) / 1e6, memory: progress.memory,
       property: progress.property, activity: progress.activity?.rawValue)
-    statesOfRanks = progress.statesOfRanks
+    (statesOfRanks, usesTables) = (progress.statesOfRanks, progress.usesTables)
   }
 }

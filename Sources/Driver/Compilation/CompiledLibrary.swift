@@ -18,7 +18,7 @@ package struct CompiledLibrary: Sendable {
     [
       "", "Cluster", "Conformance", "Core", "Engine", "Graphs", "JSON", "Language", "Logs", "Messages", "Proofs",
       "Reporting",
-      "Runtime", "Search", "Simulation", "StateSpace", "Symbolic", "Symmetry", "System", "Temporal",
+      "Runtime", "Search", "Simulation", "StateSpace", "Symbolic", "Symmetry", "System", "Tables", "Temporal",
     ].map { "DistCheck\($0)" } + ["CDistCheckEngine"]
 
   /// In the folder that `DISTCHECK_LIBRARY` names, or else beside the executable.

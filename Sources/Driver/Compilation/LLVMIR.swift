@@ -43,6 +43,16 @@ enum LLVMIR {
   /// The values and types that a line names, in order.
   static func names(in line: Substring) -> [Substring] { names(in: line, behind: "%") }
 
+  /// Whether a name that stands in a line is that of its callee.
+  static func isCalled(_ name: Substring, in line: Substring) -> Bool {
+    line.utf8[name.endIndex...].first == UInt8(ascii: "(")
+  }
+
+  /// A line without the debug location, the hints and the comment at its end.
+  static func withoutMetadata(_ line: Substring) -> Substring {
+    line[..<((line.firstSyntax(", !") ?? line.firstSyntax(" ;"))?.lowerBound ?? line.endIndex)]
+  }
+
   private static func names(in line: Substring, behind sign: Unicode.Scalar) -> [Substring] {
     let text = line.utf8
     var names: [Substring] = []
@@ -78,27 +88,29 @@ enum LLVMIR {
 
   /// What stands between the parentheses behind the name of a function, piece by piece.
   static func arguments(of line: Substring) -> [Substring] {
-    guard let at = line.firstSyntax("@")?.lowerBound else { return [] }
+    guard let at = line.firstSyntax("@"), let start = line[at.lowerBound...].firstSyntax("(") else { return [] }
+    return operands(in: line[start.upperBound...])
+  }
+
+  /// The pieces between the commas of a text, up to its end or to a bracket that was opened before it.
+  static func operands(in text: Substring) -> [Substring] {
     var pieces: [Substring] = []
-    var (depth, isQuoted) = (0, false)
-    var start = at
-    for index in line.utf8[at...].indices {
-      switch Unicode.Scalar(line.utf8[index]) {
+    var (depth, isQuoted, start) = (0, false, text.startIndex)
+    for index in text.utf8.indices {
+      switch Unicode.Scalar(text.utf8[index]) {
       case "\"": isQuoted.toggle()
       case _ where isQuoted: break
-      case "(", "[", "{", "<":
-        depth += 1
-        if depth == 1 { start = line.index(after: index) }
+      case "(", "[", "{", "<": depth += 1
       case ")", "]", "}", ">":
         depth -= 1
-        if depth == 0 { return pieces + [line[start..<index]] }
-      case "," where depth == 1:
-        pieces.append(line[start..<index])
-        start = line.index(index, offsetBy: 2)
+        if depth < 0 { return pieces + [text[start..<index]] }
+      case "," where depth == 0:
+        pieces.append(text[start..<index])
+        start = text.utf8.index(index, offsetBy: 2)
       default: break
       }
     }
-    return []
+    return pieces + [text[start...]]
   }
 }
 

@@ -13,11 +13,24 @@ extension SpecificationCompiler {
     receiveIR(ir)
     let prepared = ClosureInlining.apply(to: LLVMIR.replacingFunctions(in: ir, by: Self.prepared))
     guard let output = try await translate(prepared, by: optimizer, ["-O1", "-S", "-emit-llvm"], in: work),
-      let inlined = try? String(contentsOfFile: output, encoding: .utf8),
-      let object = try await translate(CopyRemoval.apply(to: inlined), by: optimizer, Self.lastStage, in: work)
+      let inlined = try? String(contentsOfFile: output, encoding: .utf8)
     else { return false }
-    return try await link(object, in: work, sharing: nil)
+    var (text, twins) = (CopyRemoval.apply(to: inlined), String?.none)
+    if Self.makesTwins {
+      let module = TracedModule(text)
+      text = module.plain
+      twins = try await translate(module.traced, named: "traced", by: optimizer, Self.codeGeneration, in: work)
+    }
+    guard let object = try await translate(text, by: optimizer, Self.lastStage, in: work) else { return false }
+    if let twins, try await link([object, twins], in: work, sharing: nil) { return true }
+    return try await link([object], in: work, sharing: nil)
   }
+
+  /// Tables are experimental. A program without traced twins has none.
+  static let makesTwins = ProcessInfo.processInfo.environment["DISTCHECK_EXPERIMENTAL_TABLES"] == "1"
+
+  /// The twins are made of optimised code already.
+  private static let codeGeneration = ["-O1", "-c", "-Xclang", "-disable-llvm-passes", "-mllvm", "-fast-isel=false"]
 
   /// For a function that is marked `optnone`, LLVM 21 would use its fast instruction selector. That one folds a load of
   /// Swift's error register into a comparison, as if the register were an address. Swift itself never writes such a load,
@@ -35,21 +48,22 @@ extension SpecificationCompiler {
     let work = try cache.workFolder()
     defer { withExtendedLifetime(work) {} }
     guard let object = try await compiler.translate(ir, by: optimizer, ["-O0", "-c"], in: work),
-      try await compiler.link(object, in: work, sharing: sharedLibrary())
+      try await compiler.link([object], in: work, sharing: sharedLibrary())
     else { return }
     await body(work.program)
   }
 
   /// - Returns: The path of what clang has made of the IR; nil where it has failed.
-  private func translate(_ ir: String, by clang: URL, _ options: [String], in work: WorkFolder) async throws -> String?
-  {
-    guard let input = try? work.write(ir, to: "program.ll") else { return nil }
-    let output = work.scratch.appending(path: "program.o").path
+  private func translate(
+    _ ir: String, named name: String = "program", by clang: URL, _ options: [String], in work: WorkFolder
+  ) async throws -> String? {
+    guard let input = try? work.write(ir, to: "\(name).ll") else { return nil }
+    let output = work.scratch.appending(path: "\(name).o").path
     return try await run(clang, options + ["-x", "ir", input, "-o", output], in: work).isSuccess ? output : nil
   }
 
-  private func link(_ object: String, in work: WorkFolder, sharing library: URL?) async throws -> Bool {
-    let arguments = [object] + linkArguments(sharing: library) + ["-o", work.program.path]
+  private func link(_ objects: [String], in work: WorkFolder, sharing library: URL?) async throws -> Bool {
+    let arguments = objects + linkArguments(sharing: library) + ["-o", work.program.path]
     return try await run(toolchain.compiler, arguments, in: work).isSuccess
   }
 

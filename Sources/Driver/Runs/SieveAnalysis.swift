@@ -1,6 +1,7 @@
 import DistCheckMessages
 import DistCheckSystem
 import Foundation
+import Synchronization
 
 /// When the sieve of a model is made.
 package enum SieveUse: String, CaseIterable, Sendable {
@@ -14,12 +15,13 @@ package enum SieveUse: String, CaseIterable, Sendable {
 /// Has the sieve of a model made in a process of its own, and keeps it beside the program in the cache.
 ///
 /// So the search goes on meanwhile, and takes none of the memory that the formulas need.
-package struct SieveAnalysis: Sendable {
+package final class SieveAnalysis: Sendable {
   private let runner: ModelRunner
   private let model: ModelRunner.Model
   private let values: [(name: String, value: String)]
   private let program: URL
   private let subject: Request.Subject
+  private let isPostponed = Atomic(false)
 
   package init(
     of model: ModelRunner.Model, _ values: [(name: String, value: String)], _ runner: ModelRunner
@@ -38,6 +40,9 @@ package struct SieveAnalysis: Sendable {
 
   package func writeUnlessCached() async throws { if !isCached { try await write() } }
 
+  /// Says whether the search has no use for a sieve at present.
+  package func postpone(_ isPostponed: Bool) { self.isPostponed.store(isPostponed, ordering: .relaxed) }
+
   /// Runs a search, and has the sieve made unless the cache has it.
   ///
   /// - Parameter threads: Of the search; nil for one on each processor.
@@ -51,7 +56,7 @@ package struct SieveAnalysis: Sendable {
   }
 
   private func write(after delay: Duration = .zero) async throws {
-    try await Task.sleep(for: delay)
+    repeat { try await Task.sleep(for: delay) } while isPostponed.load(ordering: .relaxed)
     let code = try await runner.configure(model, values, .ir, .quiet).program.path
     let process = SpecificationProcess(
       program: program, subject: "\(runner.file.path): \(model.name)", role: .disposable)

@@ -19,9 +19,7 @@ extension BreadthFirstSearch {
     var stored = storedStates
     frontier = Frontier()
     while true {
-      expander.begin(level.entries, count: level.count, depth: depth)
-      expander.checkSymmetry()
-      expander.checkDeterminism()
+      expander.takeUp(level.entries, count: level.count, depth: depth)
       expander.advanceGuarded()
       guard depth < lastDepth, !expander.isBusy, !isStopped, workerState.pointee.findings.count == findingCount,
         let found = workerState.pointee.cursor.onlyRun, found.count <= most, stored + found.count < nextPeriodicCheck

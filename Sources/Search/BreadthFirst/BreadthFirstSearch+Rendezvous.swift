@@ -12,8 +12,9 @@ extension BreadthFirstSearch {
     }
     // At the end, because what is done here may ask for another rendezvous. The workers might then never take a block again.
     defer { control.pointee.rendezvous = 0 }
+    maintainTables()
     if workerStates.contains(where: { $0.pointee.wantsRoom }) {
-      guard makeRoom() else {
+      guard makeRoom() || makeRoomWithoutTables() else {
         // In the midst of the initial states there is no level to go on with.
         if let rebuilder, rebuilder.mayNeedMigration, depth > 0, !isStopped {
           rebuilder.requestMigration()
@@ -39,7 +40,7 @@ extension BreadthFirstSearch {
     return !isStopped || workerStates.contains { $0.pointee.isBusy }
   }
 
-  private func makeRoom() -> Bool {
+  func makeRoom() -> Bool {
     let current = workerStates.flatMap { $0.pointee.cursor.runs }
     let frontierRuns = store.keepsFrontiers ? kept.flatMap(\.runs) + next.runs + current : []
     // What is checkpointed has to be whole, so it is not given up there.
@@ -95,9 +96,13 @@ extension BreadthFirstSearch {
   /// Rebuilds the store. No worker has a block, and what they have found is in `next`.
   func rebuild() {
     guard let rebuilder, rebuilder.isPossible else { return }
-    let frontierRuns = kept.flatMap(\.runs) + (isFrontierKept ? [] : frontier.segment + frontier.runs) + next.runs
-    during(.choosingTrees) { rebuilder.rebuild(frontierRuns: frontierRuns, $0) }
+    during(.choosingTrees) { rebuilder.rebuild(frontierRuns: neededRuns, $0) }
     refreshProbes()
+  }
+
+  /// The frontier entries that get new keys together with the store, but for those that the workers are writing.
+  var neededRuns: [FrontierRun] {
+    kept.flatMap(\.runs) + (isFrontierKept ? [] : frontier.segment + frontier.runs) + next.runs
   }
 
   /// Stops the search because the spill has failed.

@@ -24,6 +24,7 @@ extension BreadthFirstSearch {
     result.threads = pool.count
     result.contention = contention
     result.sievedStates = workerStates.reduce(0) { $0 + $1.pointee.sievedStates }
+    result.tables = tableStatistics
     result.searchMemory = byteCount
     let lossy = store as? any LossyStore
     result.loss = lossy?.loss

@@ -45,6 +45,8 @@ final class BreadthFirstSearch<Store: StateStore> {
   private(set) var liveness: Liveness?
   /// Where to look for a sieve; nil once there is one, or if none is wanted.
   var sieveFile: String?
+  /// Nil where no tables of transitions are wanted.
+  var tableUse: TableUse?
   /// Nil unless the search is distributed.
   var rank: Rank?
 
@@ -59,7 +61,7 @@ final class BreadthFirstSearch<Store: StateStore> {
   var depth = 0
   var findings: Findings
   /// The `sometimes` properties that have no witness yet.
-  private var goals: [PropertyChecks.StateCheck] = []
+  private(set) var goals: [PropertyChecks.StateCheck] = []
   /// What was counted before a resumption.
   var earlier = SearchCounters()
   /// Whether every state was explored. Temporal properties are checked after that, and that can be stopped by itself.
@@ -129,6 +131,7 @@ final class BreadthFirstSearch<Store: StateStore> {
     workerStates = expanders.map(\.workerState)
     liveness = other.liveness
     sieveFile = other.sieveFile
+    tableUse = other.tableUse
     rank = other.rank
     self.kept = kept
     isFrontierKept = true
@@ -253,7 +256,9 @@ final class BreadthFirstSearch<Store: StateStore> {
 
   func exploreLevel() {
     while let segment = loadSegment(), !isStopped {
-      let most = lookForSieve(levelSize: segment.reduce(0) { $0 + $1.count })
+      let size = segment.reduce(0) { $0 + $1.count }
+      reviewTables(levelSize: size)
+      let most = tables == nil ? lookForSieve(levelSize: size) : min(4 * thresholds.sources, Int(CE_WALK_SOURCES))
       let blocks = FrontierBlocks(segment, workers: pool.count, most: most)
       control.pointee.nextBlock = 0
       let isSmall = isForOneWorker(blocks)
@@ -264,6 +269,7 @@ final class BreadthFirstSearch<Store: StateStore> {
         frontier.segment = blocks.rest(after: Int(control.pointee.nextBlock), entryWords: arena.entryWords)
       } while rendezvous()
       workPerState = (workTime - before) / max(1, blocks.states)
+      tableUse?.noteLevel(states: blocks.states, each: workPerState)
       if needsMigration { (frontier.runs, frontier.segment) = (frontier.segment + frontier.runs, []) }
       if isStopped || needsMigration { return }
       if !isFrontierKept { arena.recycle(segment) }
@@ -306,9 +312,7 @@ final class BreadthFirstSearch<Store: StateStore> {
       if let rank, receive(expander, rank, isFirst: isFirst) { continue }
       let number = Int(ce_add(&control.pointee.nextBlock, 1))
       guard let block = blocks[number, arena.entryWords] else { return }
-      expander.begin(block.entries, count: block.count, depth: depth)
-      expander.checkSymmetry()
-      expander.checkDeterminism()
+      expander.takeUp(block.entries, count: block.count, depth: depth)
       if isFirst { pause() }
     }
   }
@@ -386,6 +390,7 @@ final class BreadthFirstSearch<Store: StateStore> {
   func setGoals() {
     // In the level that a witness was found in, one that comes first by content may still be found.
     goals = PropertyChecks(system).goals.filter { findings.properties[$0.index].map { $0.length > depth } ?? true }
+    tables?.keep(goals: goals.map(\.index))
     let storedStates = rank?.total?.counters.storedStates ?? storedStates
     for workerState in workerStates {
       workerState.pointee.goals = goals
@@ -416,12 +421,12 @@ final class BreadthFirstSearch<Store: StateStore> {
     }
     if now >= nextReport, let report {
       nextReport = now + .milliseconds(500)
-      report(
-        Progress(
-          distinctStates: storedStates, generatedStates: counters.generatedStates, depth: depth,
-          queued: storedStates - counters.exploredStates, elapsed: elapsed,
-          property: liveness?.current.map { system.properties[$0].name }, activity: activity, memory: MachineMemory.peak
-        ))
+      var progress = Progress(
+        distinctStates: storedStates, generatedStates: counters.generatedStates, depth: depth,
+        queued: storedStates - counters.exploredStates, elapsed: elapsed,
+        property: liveness?.current.map { system.properties[$0].name }, activity: activity, memory: MachineMemory.peak)
+      progress.usesTables = tables != nil
+      report(progress)
     }
   }
 
@@ -432,7 +437,7 @@ final class BreadthFirstSearch<Store: StateStore> {
   var elapsed: Duration { earlier.elapsed + (ContinuousClock.now - start) }
 
   /// How long the workers of this process have been at work, all added up.
-  private var workTime: Duration { ContinuousClock.now - start + pool.gainedTime }
+  var workTime: Duration { ContinuousClock.now - start + pool.gainedTime }
 
   /// Nil with one worker.
   var contention: Contention? {

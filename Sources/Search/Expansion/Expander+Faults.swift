@@ -4,6 +4,7 @@ import DistCheckCore
 extension Expander {
   /// Works on the block under a guard until it is done or the store has to grow, whatever fails in it.
   func advanceGuarded() {
+    if workerState.pointee.tabledCount > 0 { advanceByTables() }
     while isBusy && !workerState.pointee.wantsRoom {
       do {
         try catchingFaults { self.advance() }

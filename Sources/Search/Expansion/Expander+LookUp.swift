@@ -9,8 +9,25 @@ extension Expander {
   ///
   /// - Returns: How many new states there are. What is the same as one of them is among the repeats.
   func lookUpKeys(_ label: UInt64) -> Int {
+    let (block, labels) = (block, block.labels)
+    let newCount = findNewKeys(count: workerState.pointee.count)
+    // Each run gets the sum up to its end, and then the difference.
+    var (deeper, before) = (0, 0)
+    for k in 0..<workerState.pointee.count {
+      deeper &+= UInt64(labels[k]) == label ? 1 : 0
+      block.runs[Int(block.runOf[k])].deeper = deeper
+    }
+    for run in 0..<workerState.pointee.runCount {
+      (block.runs[run].deeper, before) = (block.runs[run].deeper &- before, block.runs[run].deeper)
+    }
+    return newCount
+  }
+
+  /// Gives each key of the block its label, and lists those without one.
+  @inline(__always)
+  func findNewKeys(count: Int) -> Int {
     let (block, recent, labels) = (block, recent, block.labels)
-    let (listed, repeatCount) = recent.sort(block, count: workerState.pointee.count)
+    let (listed, repeatCount) = recent.sort(block, count: count)
     let unknownCount = workerState.pointee.isRouted ? dropRemote(block.unknown, count: listed) : listed
     probe.pointee.findUnknown(block, count: unknownCount)
     // Without branches: everything is written to the end of a list, which grows only if it belongs there.
@@ -32,15 +49,6 @@ extension Expander {
       newRepeats &+= ce_one_if(found == 0)
     }
     workerState.pointee.repeatCount = newRepeats
-    // Each run gets the sum up to its end, and then the difference.
-    var (deeper, before) = (0, 0)
-    for k in 0..<workerState.pointee.count {
-      deeper &+= UInt64(labels[k]) == label ? 1 : 0
-      block.runs[Int(block.runOf[k])].deeper = deeper
-    }
-    for run in 0..<workerState.pointee.runCount {
-      (block.runs[run].deeper, before) = (block.runs[run].deeper &- before, block.runs[run].deeper)
-    }
     return newCount
   }
 

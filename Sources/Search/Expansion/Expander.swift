@@ -70,6 +70,15 @@ final class Expander<Store: StateStore> {
     var sievedStates = 0
     var skippedStates = 0
 
+    /// The keys of the sources that are to be explored by tables, and how many these are.
+    let tabledKeys = UnsafeMutablePointer<UInt64>.allocate(capacity: Int(CE_WALK_SOURCES))
+    var tabledCount = 0
+    /// Sources that were explored by tables, and which of them is compared with the compiled code next.
+    var tabledStates = 0
+    var nextComparison = 0
+    /// What the last walk has wanted to claim.
+    var tabledClaim = 0
+
     /// Nil unless the search is distributed.
     var courier: Courier?
 
@@ -82,6 +91,8 @@ final class Expander<Store: StateStore> {
     var depth = 0
     var sourceCount = 0
     var isSieved = false
+    /// Whether the keys of the store are those for which the memos of the sources were written.
+    var hasMemos = true
     /// Whether only some steps of the sources are taken as yet.
     var isSelecting = false
     /// Whether steps are to be left out at all, and of how many states some were.
@@ -116,7 +127,7 @@ final class Expander<Store: StateStore> {
     var unfinished: Int?
 
     /// Whether a block is in work.
-    var isBusy: Bool { sourceCount > 0 || count > 0 }
+    var isBusy: Bool { sourceCount > 0 || count > 0 || tabledCount > 0 }
   }
 
   /// What a worker is doing.
@@ -191,6 +202,7 @@ final class Expander<Store: StateStore> {
   func deallocate() {
     workerState.pointee.coverage.deallocate()
     workerState.pointee.weights.deallocate()
+    workerState.pointee.tabledKeys.deallocate()
     workerState.pointee.sieve?.pointee.deallocate()
     workerState.pointee.sieve?.deallocate()
     workerState.deinitialize(count: 1)
@@ -205,6 +217,14 @@ final class Expander<Store: StateStore> {
   }
 
   // MARK: A block
+
+  /// Takes up a block of a level, for the tables if the store has any, and tests the specification on a sample.
+  func takeUp(_ entries: UnsafePointer<UInt64>, count: Int, depth: Int) {
+    if probe.pointee.partKeys != nil { return beginByTables(entries, count: count, depth: depth) }
+    begin(entries, count: count, depth: depth)
+    checkSymmetry()
+    checkDeterminism()
+  }
 
   /// Takes up states that lie side by side in the frontier, `sourceLimit` at most.
   func begin(_ entries: UnsafePointer<UInt64>, count: Int, depth: Int) {
@@ -230,6 +250,7 @@ final class Expander<Store: StateStore> {
     workerState.pointee.source = 0
     workerState.pointee.ordinal = 0
     workerState.pointee.taken = 0
+    workerState.pointee.hasMemos = true
     sieveSources()
   }
 
@@ -394,7 +415,8 @@ final class Expander<Store: StateStore> {
     probe.encode(
       EncodingBlock(
         count: count, packed: block.packed, sources: block.packedSources, memos: block.memos, runs: block.runs,
-        runCount: workerState.pointee.runCount, excluded: excluded, scratch: block.treeScratch), into: keys)
+        runCount: workerState.pointee.runCount, excluded: excluded, scratch: block.treeScratch,
+        hasMemos: workerState.pointee.hasMemos), into: keys)
     let label = DepthLabel.label(depth: workerState.pointee.depth &+ 1)
     let newCount = Store.Probe.hasExactKeys ? lookUpKeys(label) : lookUpStates(excluded, label)
     if workerState.pointee.isReceived { unpackNewStates(newCount) }
@@ -467,7 +489,7 @@ final class Expander<Store: StateStore> {
   }
 
   /// Counts one state against the bound. False when that is reached.
-  private func takeOne() -> Bool {
+  func takeOne() -> Bool {
     if ce_add(&control.pointee.takenStates, 1) < control.pointee.maxStates { return true }
     _ = ce_add(&control.pointee.takenStates, UInt64.max)
     control.pointee.request(.maxStates)
@@ -675,11 +697,14 @@ final class Expander<Store: StateStore> {
 
   @inline(never)
   private func checkCanonical(_ k: Int) {
+    checkCanonical(block.successors + k * packing.stateWords, at: position(ofSuccessor: k))
+  }
+
+  func checkCanonical(_ words: UnsafePointer<UInt64>, at position: @autoclosure () -> Position) {
     workerState.pointee.canonicalSamples += 1
-    let words = packing.stateWords
-    let state = Array(UnsafeBufferPointer(start: block.successors + k * words, count: words))
+    let state = Array(UnsafeBufferPointer(start: words, count: packing.stateWords))
     if let flaw = system.layout.flaw(of: state, packing) ?? system.flawOfView?(state) {
-      workerState.pointee.findings.note(flaw, at: position(ofSuccessor: k))
+      workerState.pointee.findings.note(flaw, at: position())
     }
   }
 }

@@ -15,6 +15,7 @@ public struct Progress {
   public var memory: Int
   /// In a distributed search, the distinct states of each rank.
   public var statesOfRanks: [Int] = []
+  package var usesTables = false
 
   /// Work on what is stored, while nothing is explored.
   public enum Activity: String, Sendable {

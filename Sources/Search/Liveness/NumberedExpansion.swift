@@ -56,7 +56,7 @@ final class NumberedExpansion<Store: NumberedStore> {
   }
 
   /// The successors at hand: the number of each, -1 where it is not stored or not wanted; the action and the instance; and which of the
-  /// states that were written it is.
+  /// states that were written it is, or -1 as long as it is not written.
   let numbers: UnsafeMutablePointer<Int>
   let actions: UnsafeMutablePointer<Int32>
   let ordinals: UnsafeMutablePointer<UInt32>
@@ -171,7 +171,19 @@ final class NumberedExpansion<Store: NumberedStore> {
   /// A successor at hand, as the action has written it.
   @inline(__always)
   func successor(_ k: Int) -> UnsafePointer<UInt64> {
-    UnsafePointer(successors + Int(origins[k]) &* words)
+    if origins[k] < 0 { writeSuccessor(k) }
+    return UnsafePointer(successors + Int(origins[k]) &* words)
+  }
+
+  /// The tables have given only its number.
+  private func writeSuccessor(_ k: Int) {
+    let (successor, ordinal) = (successors + k &* words, Int(ordinals[k]))
+    var buffer = SuccessorBuffer(next: successor, room: 1, stride: words &* 8, ordinals: rawOrdinals)
+    ce_enter()
+    _ = functions[Int(actions[k])]._withUnsafeGuaranteedRef { $0.expand(source, &buffer, ordinal, ordinal &+ 1) }
+    ce_leave()
+    packing.clearUnusedPayloads(successor)
+    origins[k] = Int32(truncatingIfNeeded: k)
   }
 
   /// What tells a successor at hand from every other: under symmetry its contents, as its number is that of its orbit.
@@ -191,6 +203,14 @@ final class NumberedExpansion<Store: NumberedStore> {
   /// - Parameter automaton: Where only cycles of the product with it matter. A successor is then not looked up if the step is
   ///   known to lie on none.
   func advance(onCyclesOf automaton: ProductAutomaton? = nil) -> Int {
+    if let partKeys = probe.partKeys, cursor.pointee.action == 0, cursor.pointee.ordinal == 0,
+      let count = partKeys.steps(
+        ofSlot: cursor.pointee.state, atMost: Self.capacity, actions: actions, ordinals: ordinals, slots: numbers)
+    {
+      origins.update(repeating: -1, count: count)
+      cursor.pointee.action = system.actions.count
+      return count
+    }
     let written = writeSuccessors()
     if written == 0 { return 0 }
     exclude(written, automaton)

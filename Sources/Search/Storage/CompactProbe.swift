@@ -1,20 +1,26 @@
 internal import CDistCheckEngine
+import DistCheckTables
 
 /// Looks up and inserts the 56 bits of states, and makes them, for one worker.
 struct CompactProbe: NumberedProbe {
   static var hasExactKeys: Bool { true }
   private static let idMask: UInt64 = (1 << 28) - 1
   /// Of a state with nodes that no state in the table has. Not 56 bits, so in no entry.
-  private static let noKey = UInt64.max
+  static let noKey = UInt64.max
 
   private let shape: TreeShape
+  /// Of trees.
   private let nodes: NodeTable.Probe?
+  let partKeys: PartKeys?
   private let memoWidth: Int
   private let table: KeyTable
 
-  init(shape: TreeShape, nodes: NodeTable.Probe?, table: KeyTable, memoWidth: Int) {
+  init(
+    shape: TreeShape, nodes: NodeTable.Probe?, table: KeyTable, memoWidth: Int, tables: TransitionTables?, worker: Int
+  ) {
     self.shape = shape
-    self.nodes = nodes
+    self.nodes = tables == nil ? nodes : nil
+    partKeys = tables.map { PartKeys($0, worker: worker, nodes: nodes, table: table) }
     self.memoWidth = memoWidth
     self.table = table
   }
@@ -27,7 +33,7 @@ struct CompactProbe: NumberedProbe {
     memo: UnsafeMutablePointer<UInt32>
   ) {
     guard let nodes else {
-      packed[0] = frontierEntry[0]
+      if let partKeys { partKeys.restore(frontierEntry[0], into: packed) } else { packed[0] = frontierEntry[0] }
       return
     }
     memo[shape.root.left] = UInt32(truncatingIfNeeded: frontierEntry[0] & Self.idMask)
@@ -68,7 +74,12 @@ struct CompactProbe: NumberedProbe {
   @inline(__always)
   func encode(_ block: EncodingBlock, into keys: UnsafeMutablePointer<UInt64>) {
     if let nodes { return encodeTrees(block, into: keys, nodes) }
-    if let excluded = block.excluded {
+    if let partKeys {
+      for k in 0..<block.count {
+        keys[k] =
+          block.excluded?[k] ?? false ? Self.noKey : partKeys.key(of: block.packed + k &* shape.width, adds: false)
+      }
+    } else if let excluded = block.excluded {
       for k in 0..<block.count { keys[k] = excluded[k] ? Self.noKey : block.packed[k] }
     } else {
       for k in 0..<block.count { keys[k] = block.packed[k] }
@@ -79,7 +90,7 @@ struct CompactProbe: NumberedProbe {
     let (shape, scratch) = (shape, block.scratch)
     var (k, count, changes) = (0, 0, UInt64(0))
     for run in 0..<block.runCount {
-      let source = block.runs[run].source
+      let source = block.hasMemos ? block.runs[run].source : -1
       while k < block.runs[run].end {
         defer { k &+= 1 }
         let packed = block.packed + k &* shape.width
@@ -160,7 +171,7 @@ struct CompactProbe: NumberedProbe {
   /// The key of a state that has nodes which are not numbered yet: numbers them.
   @inline(never)
   func makeKey(_ packed: UnsafePointer<UInt64>) -> UInt64 {
-    guard let nodes else { return packed[0] }
+    guard let nodes else { return partKeys?.key(of: packed, adds: true) ?? packed[0] }
     return withUnsafeTemporaryAllocation(of: UInt32.self, capacity: shape.nodeCount) { ids in
       for leaf in 0..<shape.leafCount {
         let value = shape.value(leaf, in: packed)

@@ -1,6 +1,6 @@
-internal import CDistCheckEngine
 import DistCheckCore
 import DistCheckRuntime
+import DistCheckTables
 
 /// When the split points of trees are chosen anew, and what that has cost.
 struct TreeChoice {
@@ -23,7 +23,8 @@ struct TreeChoice {
 }
 
 extension CompactStore: AdaptableStore {
-  var wantsRebuild: Bool { shared.pointee.nodes != nil && shared.pointee.claims.count >= shared.pointee.choice.next }
+  var wantsRebuild: Bool { hasTrees && shared.pointee.claims.count >= shared.pointee.choice.next }
+  var hasTrees: Bool { shared.pointee.nodes != nil && shared.pointee.tables == nil }
 
   /// Chooses the tree's split points by the states that there are, and gives every state its new key, by all workers.
   ///
@@ -41,7 +42,7 @@ extension CompactStore: AdaptableStore {
     let all = states + frontierRuns.reduce(0) { $0 + $1.count }
     guard shared.pointee.choice.timePerState * all < time else { return shared.pointee.choice.postpone(at: states) }
 
-    let sample = TreeSample(width: width, states: sampleStates(count: max(1, thresholds.sampleBits / bits)))
+    let sample = sample()
     let shape = TreeShape(width: width, bits: bits, sample: sample)
     let nodesBefore = sample.nodeCount(bits: bits, splitPoints: shapeSplitPoints)
     let nodesAfter = sample.nodeCount(bits: bits, splitPoints: shape.splitPoints)
@@ -51,7 +52,7 @@ extension CompactStore: AdaptableStore {
       TreeCost.bytes(states: states, nodes: nodes.count), TreeCost.bytes(states: states, nodes: expected)
     )
     guard shape.splitPoints != shapeSplitPoints, Double(expectedBytes) < thresholds.reshapeGain * Double(bytes),
-      let conversion = try? TreeConversion(self, to: shape, frontierRuns, expectedNodes: expected, work)
+      let conversion = try? KeyConversion(self, to: shape, frontierRuns, expectedNodes: expected, work)
     else { return shape.deallocate() }
 
     let begin = ContinuousClock.now
@@ -63,18 +64,45 @@ extension CompactStore: AdaptableStore {
       shape.deallocate()
       return shared.pointee.choice.postpone(at: states)
     }
+    adopt(conversion)
+  }
+
+  /// Gives every state the key that some tables make of it, or without tables its own key again. No worker is at work.
+  ///
+  /// - Returns: False where there is no memory for both forms at once, or the search is to end. Nothing has changed then.
+  func changeKeys(to tables: TransitionTables?, frontierRuns: [FrontierRun], _ work: StoreWork) -> Bool {
+    guard byteCount + table.byteCount < work.mostBytes else { return false }
+    let needsSample = tables == nil && shared.pointee.claims.count >= shared.pointee.choice.next
+    let shape =
+      bits <= Self.directBits
+      ? TreeShape(directWidth: width)
+      : needsSample
+        ? TreeShape(width: width, bits: bits, sample: sample())
+        : TreeShape(width: width, bits: bits, splitPoints: shapeSplitPoints)
+    let conversion = try? KeyConversion(self, to: shape, tables: tables, frontierRuns, expectedNodes: 0, work)
+    guard let conversion, conversion.run(until: nil) else {
+      conversion?.abandon()
+      shape.deallocate()
+      return false
+    }
+    if needsSample { shared.pointee.choice.skip(to: shared.pointee.claims.count) }
+    adopt(conversion)
+    return true
+  }
+
+  private func adopt(_ conversion: KeyConversion) {
     shared.pointee.table.release()
-    nodes.deallocate()
+    shared.pointee.nodes?.deallocate()
     shared.pointee.shape.deallocate()
-    shared.pointee.shape = shape
-    shared.pointee.table = conversion.table
-    shared.pointee.nodes = conversion.nodes
+    (shared.pointee.shape, shared.pointee.tables) = (conversion.shape, conversion.tables)
+    (shared.pointee.table, shared.pointee.nodes) = (conversion.table, conversion.nodes)
     conversion.replaceFrontierEntries()
-    shared.pointee.review?.begin(states: states, nodes: conversion.nodes.count)
+    shared.pointee.review?.begin(states: shared.pointee.claims.count, nodes: conversion.nodes?.count ?? 0)
   }
 
   /// States from all over the table.
-  private func sampleStates(count: Int) -> [UInt64] {
+  private func sample() -> TreeSample {
+    let count = max(1, thresholds.sampleBits / bits)
     let states = max(1, shared.pointee.claims.count)
     let slotCount = table.count
     // Runs of slots, as far from each other as there are states too many.
@@ -88,143 +116,6 @@ extension CompactStore: AdaptableStore {
         sample += UnsafeBufferPointer(start: packed(), count: width)
       }
     }
-    return sample
-  }
-}
-
-/// Gives all states of a store, and all frontier entries that are still needed, their keys under another shape of
-/// trees.
-///
-/// The table, its nodes and the frontier entries stay as they are until it is done.
-final class TreeConversion {
-  let table: KeyTable
-  private(set) var nodes: NodeTable
-  private(set) var convertedStates = 0
-  private let shape: TreeShape
-  private let old: CompactStore
-  private let slotCount: Int
-  private let frontierRuns: [FrontierRun]
-  /// The new keys of all frontier entries, one after another, and for each run the index of its first key.
-  private let keys: PagedMemory
-  private let firstKeys: [Int]
-  private let frontierEntryCount: Int
-  private let work: StoreWork
-  private let block: Int
-
-  init(
-    _ store: CompactStore, to shape: TreeShape, _ frontierRuns: [FrontierRun], expectedNodes: Int, _ work: StoreWork
-  ) throws(OutOfMemory) {
-    old = store
-    self.shape = shape
-    self.frontierRuns = frontierRuns
-    self.work = work
-    block = store.thresholds.conversionBlock
-    slotCount = store.table.count
-    var first = 0
-    firstKeys = frontierRuns.map { run in
-      defer { first += run.count }
-      return first
-    }
-    frontierEntryCount = first
-    let table = try KeyTable(store.table.size, store.thresholds)
-    guard let keys = PagedMemory(byteCount: max(1, frontierEntryCount) * 8) else {
-      table.release()
-      throw OutOfMemory()
-    }
-    self.table = table
-    self.keys = keys
-    do {
-      nodes = try CompactStore.nodes(
-        for: shape, workers: store.workers, expected: expectedNodes, store.thresholds)
-    } catch {
-      table.release()
-      keys.release()
-      throw error
-    }
-  }
-
-  private enum Signal { static let room: UInt64 = 1, giveUp: UInt64 = 2 }
-
-  /// False when it was given up: for lack of time or memory, or because the search is to end.
-  func run(until deadline: ContinuousClock.Instant) -> Bool {
-    let workers = work.pool.count
-    let signal = UnsafeMutablePointer<UInt64>.allocate(capacity: 2)
-    signal.initialize(repeating: 0, count: 2)
-    let nextBlock = signal + 1
-    // What a worker had no room for; it goes on with that.
-    let pending = UnsafeMutablePointer<Range<Int>>.allocate(capacity: workers)
-    pending.initialize(repeating: 0..<0, count: workers)
-    defer {
-      convertedStates = Int(nextBlock.pointee) * block
-      signal.deallocate()
-      pending.deallocate()
-    }
-    let total = slotCount + frontierEntryCount
-    while true {
-      signal.pointee = 0
-      work.pool.run(alone: total <= 4 * block) { worker in
-        let probe = CompactProbe(
-          shape: shape, nodes: nodes.probe(worker: worker), table: table, memoWidth: old.memoWidth)
-        let oldProbe = old.probe(worker: worker)
-        while ce_load(signal) == 0 {
-          if pending[worker].isEmpty {
-            let first = Int(ce_add(nextBlock, 1)) * block
-            guard first < total else { return }
-            pending[worker] = first..<min(first + block, total)
-          }
-          let claimed = pending[worker].count * shape.nodeCount
-          guard nodes.claim(claimed) else { return ce_store(signal, Signal.room) }
-          convert(pending[worker], from: oldProbe, to: probe)
-          nodes.settle(claimed, worker: worker)
-          pending[worker] = 0..<0
-          if worker == 0 && (work.isToStop() || ContinuousClock.now > deadline) { ce_store(signal, Signal.giveUp) }
-        }
-      }
-      if signal.pointee == Signal.giveUp { return false }
-      if signal.pointee == 0 { return true }
-      let most = work.mostBytes - old.byteCount - table.byteCount
-      let stripe = old.thresholds.stripeSlots
-      guard (try? nodes.grow(claim: block * shape.nodeCount, mostBytes: most, stripe: stripe, work)) != nil else {
-        return false
-      }
-    }
-  }
-
-  /// Slots of the table come first, then the frontier entries.
-  private func convert(_ range: Range<Int>, from old: CompactProbe, to new: CompactProbe) {
-    if range.lowerBound < slotCount {
-      old.forEachState(slots: range.clamped(to: 0..<slotCount)) { entry, packed in
-        table.enter(entry & ~KeyTable.keyMask | new.makeKey(packed()))
-      }
-    }
-    guard range.upperBound > slotCount else { return }
-    let wanted = max(0, range.lowerBound - slotCount)..<(range.upperBound - slotCount)
-    let keys = keys.base.assumingMemoryBound(to: UInt64.self)
-    // The last run that begins at or before the first of them.
-    var low = firstKeys.lastIndex(ofPrefix: { $0 <= wanted.lowerBound })
-    var next = wanted.lowerBound
-    while next < wanted.upperBound {
-      let run = frontierRuns[low]
-      let offset = next - firstKeys[low]
-      let count = min(run.count - offset, wanted.upperBound - next)
-      old.forEachFrontierEntry(run.entries + offset, count: count) { index, packed in
-        keys[next + index] = new.makeKey(packed)
-      }
-      next += count
-      low += 1
-    }
-  }
-
-  /// Overwrites the frontier entries with their new keys.
-  func replaceFrontierEntries() {
-    let keys = keys.base.assumingMemoryBound(to: UInt64.self)
-    for (run, first) in zip(frontierRuns, firstKeys) { run.entries.update(from: keys + first, count: run.count) }
-    self.keys.release()
-  }
-
-  func abandon() {
-    table.release()
-    nodes.deallocate()
-    keys.release()
+    return TreeSample(width: width, states: sample)
   }
 }

@@ -50,12 +50,12 @@ struct TreeReview {
 
 extension CompactStore {
   func needsMigration(frontierBytes: Int) -> Bool {
-    guard let nodes = shared.pointee.nodes else { return false }
+    guard hasTrees, let nodes else { return false }
     return shared.pointee.review?.needsMigration(
       states: shared.pointee.claims.count, nodes: nodes.count, frontierBytes: frontierBytes, width: width) ?? false
   }
 
-  var mayNeedMigration: Bool { shared.pointee.review != nil }
+  var mayNeedMigration: Bool { hasTrees && shared.pointee.review != nil }
 
   /// From now on this store stays what it is, whatever that costs: there is no memory for uncompressed states beside it.
   func endReview() { shared.pointee.review = nil }

@@ -1,5 +1,6 @@
 import DistCheckCore
 import DistCheckRuntime
+import DistCheckTables
 
 /// 56 bits of each state, from which it can be restored, and its depth: four or eight bytes in a `KeyTable`, and
 /// nothing else.
@@ -9,6 +10,8 @@ import DistCheckRuntime
 /// are stored (Laarman, van de Pol, Weber: "Parallel Recursive State Compression for Free", 2011). States share most of
 /// their nodes, so the nodes are few. A successor differs from its source in a few leaves; only the nodes above those
 /// are looked up again. Where the tree splits a state is chosen anew as the store grows, see `rebuild`.
+///
+/// While a search has `TransitionTables`, the numbers of a state's parts take the place of its tree, see `PartKeys`.
 ///
 /// The table grows by a third when it is four fifths full. As a state's slot grows with its hash, the larger table is
 /// filled in the order of the smaller one, whose pages are given back on the way: both together never take much more
@@ -35,6 +38,10 @@ struct CompactStore: NumberedStore, RestorableStore {
     var choice: TreeChoice
     /// Nil where the store stays what it is, whatever that costs.
     var review: TreeReview?
+    /// What gives states their keys in place of `shape`. `nodes` then belongs to `PartKeys`.
+    var tables: TransitionTables?
+    /// The most states that a worker has claimed at once.
+    var largestClaim = SuccessorBlock.capacity
   }
 
   /// - Parameters:
@@ -80,40 +87,46 @@ struct CompactStore: NumberedStore, RestorableStore {
   var frontierEntryWords: Int { 1 }
   var keepsFrontiers: Bool { false }
   var memoWidth: Int { bits <= Self.directBits ? 0 : TreeShape.nodeLimit(width: width) }
-  var byteCount: Int { shared.pointee.table.byteCount + (shared.pointee.nodes?.byteCount ?? 0) }
+  var byteCount: Int { shared.pointee.table.byteCount + (shared.pointee.nodes?.byteCount ?? 0) + tableBytes }
+  private var tableBytes: Int { shared.pointee.tables?.byteCount ?? 0 }
+  /// How many nodes a new state can need.
+  private var nodesPerState: Int { shared.pointee.tables == nil ? shared.pointee.shape.nodeCount : PartKeys.nodeCount }
 
   func probe(worker: Int) -> CompactProbe {
     CompactProbe(
       shape: shared.pointee.shape, nodes: shared.pointee.nodes?.probe(worker: worker), table: shared.pointee.table,
-      memoWidth: memoWidth)
+      memoWidth: memoWidth, tables: shared.pointee.tables, worker: worker)
   }
 
   // MARK: Growth
 
   func claim(_ states: Int) -> Bool {
-    let limit = table.size.capacity
-    guard shared.pointee.claims.claim(states, limit: limit) else { return false }
-    if shared.pointee.nodes?.claim(states * shared.pointee.shape.nodeCount) ?? true { return true }
+    // Some of the states may have no key then.
+    if shared.pointee.tables?.isExhausted ?? false { return false }
+    guard shared.pointee.claims.claim(states, limit: table.size.capacity) else { return false }
+    if shared.pointee.nodes?.claim(states * nodesPerState) ?? true { return true }
     shared.pointee.claims.giveBack(states)
     return false
   }
 
   func settle(_ claimed: Int, inserted: Int, worker: Int) {
     shared.pointee.claims.giveBack(claimed - inserted)
-    shared.pointee.nodes?.settle(claimed * shared.pointee.shape.nodeCount, worker: worker)
+    shared.pointee.nodes?.settle(claimed * nodesPerState, worker: worker)
   }
 
   func grow(frontierRuns: [FrontierRun], _ work: StoreWork) throws(OutOfMemory) {
-    let stripe = thresholds.stripeSlots
+    guard !(shared.pointee.tables?.isExhausted ?? false) else { throw OutOfMemory() }
+    let (stripe, mostBytes) = (thresholds.stripeSlots, work.mostBytes - tableBytes)
     try shared.pointee.nodes?.grow(
-      claim: SuccessorBlock.capacity * shared.pointee.shape.nodeCount,
-      mostBytes: work.mostBytes - shared.pointee.table.byteCount, stripe: stripe, work)
-    let wanted = shared.pointee.claims.count + workers * SuccessorBlock.capacity
+      claim: shared.pointee.largestClaim * nodesPerState, mostBytes: mostBytes - table.byteCount, stripe: stripe, work)
+    let wanted = shared.pointee.claims.count + workers * shared.pointee.largestClaim
     let old = table
     guard wanted > old.size.capacity else { return }
+    // With tables, moving the entries takes a good part of the time, so a small table doubles.
+    let isSmall = shared.pointee.tables != nil && old.byteCount < min(16 << 20, mostBytes / 16)
     // The last step takes what is left.
-    let size = old.size.holding(wanted).limited(
-      toBytes: work.mostBytes - (nodes?.byteCount ?? 0), slots: thresholds.mostTableSlots)
+    let size = old.size.holding(isSmall ? wanted + wanted / 2 : wanted).limited(
+      toBytes: mostBytes - (nodes?.byteCount ?? 0), slots: thresholds.mostTableSlots)
     guard size.capacity >= wanted else { throw OutOfMemory() }
     let larger = try KeyTable(size, thresholds)
     shared.pointee.table = larger

@@ -57,6 +57,9 @@ protocol StateProbe {
   /// eight bits.
   func findUnknown(_ block: SuccessorBlock, count: Int)
 
+  /// Nil unless the keys are made of the numbers that tables have given to the parts of a state.
+  var partKeys: PartKeys? { get }
+
   /// Restores the packed form of a state of the frontier.
   func load(
     _ frontierEntry: UnsafePointer<UInt64>, into packed: UnsafeMutablePointer<UInt64>,
@@ -101,6 +104,7 @@ protocol StateProbe {
 /// store without being looked up.
 extension StateProbe {
   static var hasExactKeys: Bool { false }
+  var partKeys: PartKeys? { nil }
   func findUnknown(_ block: SuccessorBlock, count: Int) { preconditionFailure("keys are not exact") }
 
   @inline(__always)
@@ -124,6 +128,8 @@ struct EncodingBlock {
   /// Marks states whose keys nobody asks for; nil where there are none.
   var excluded: UnsafePointer<Bool>?
   var scratch: TreeScratch
+  /// False where the sources have got other keys since their memos were written.
+  var hasMemos = true
 
   /// The keys of stores that know states by their hashes.
   @inline(__always)

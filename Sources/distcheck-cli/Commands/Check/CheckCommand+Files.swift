@@ -50,6 +50,7 @@ extension CheckCommand {
     get throws {
       let asked = try compilation.optimization.value
       return reduce || coverage.isSet || whyNot != nil || explainGuards || selfCheck || sieve == .always
+        || tables == .always
         ? .always : asked
     }
   }

@@ -37,6 +37,8 @@ extension CheckCommand {
     request.memory = memory.size?.bytes
     request.strategy = strategy
     request.storage = storage
+    request.tables = (sieve == .always ? .never : tables)?.rawValue
+    request.tableRows = tableRows
     request.threads = threads.count
     request.lossy = lossy?.kind
     request.hashSeed = lossy == nil ? nil : shard.value.map { $0.number - 1 }

@@ -49,7 +49,7 @@ extension CheckCommand {
         ("--no-self-check", noSelfCheck), ("--coverage", coverage.isSet), ("--explain", explain), ("--safety", safety),
         ("--witness", !witness.isEmpty), ("--fewest-faults", fewestFaults != nil), ("--reduce", reduce),
         ("--minimize", minimize), ("--why-large", whyLarge), ("--sieve", sieve != nil),
-        ("--distributed", distributed.isSet),
+        ("--tables", tables != nil), ("--distributed", distributed.isSet),
         ("--shard", shard.value != nil),
       ]
     try refuse("--list", list, with: [("--replay", replay != nil)] + search + [("-D", !constants.settings.isEmpty)])
@@ -65,6 +65,14 @@ extension CheckCommand {
       with: [
         ("--self-check", selfCheck), ("--reduce", reduce),
         ("--strategy", strategy ?? "breadth-first" != "breadth-first"),
+      ])
+    try refuse(
+      "--tables always", tables == .always,
+      with: [
+        ("--sieve always", sieve == .always), ("--self-check", selfCheck), ("--reduce", reduce),
+        ("--strategy", strategy ?? "breadth-first" != "breadth-first"), ("--storage full", storage == "full"),
+        ("--lossy", lossy != nil), ("--spill", spill != nil), ("--checkpoint", checkpoint != nil),
+        ("--distributed", distributed.isSet),
       ])
     try refuse("--lanes", exports.lanes, with: [("--full", full.isSet), ("--json", json.isSet)])
     try refuse("--safety", safety, with: [("--explain", explain)] + quantities.given)

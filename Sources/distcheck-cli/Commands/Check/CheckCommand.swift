@@ -1,5 +1,6 @@
 import ArgumentParser
 import DistCheckCluster
+import DistCheckCore
 import DistCheckDriver
 import DistCheckExports
 import DistCheckReporting
@@ -74,6 +75,12 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited, Shardable 
       "When to make the circuit that tests the guards of many states at once: auto (beside a search that takes a while), always (before the search), never. The results are the same.",
       valueName: "when"))
   var sieve: SieveUse?
+
+  /// Experimental, see `Sources/Tables/TransitionTables.swift`.
+  @Option(help: .private) var tables: TableThresholds.Use?
+
+  /// For tests: the tables hold so many rows, and every state is compared with the compiled code.
+  @Option(help: .private) var tableRows: Int?
 
   @OptionGroup var memory: MemoryOption
 
@@ -252,3 +259,4 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited, Shardable 
 }
 
 extension SieveUse: ExpressibleByArgument {}
+extension TableThresholds.Use: ExpressibleByArgument {}

@@ -31,15 +31,16 @@ struct ModelSearch: Sendable {
   /// - Returns: Nil where the program has given no report.
   func run(_ request: Request.Check, _ use: SieveUse) async throws -> Report? {
     let request = try await withSieve(request, use)
+    let analysis = try await sieveAnalysis(use)
     func search() async throws -> Report? {
-      if let rankProcess { return try await rankProcess.nextReport(progress: Self.progress()) }
+      if let rankProcess { return try await rankProcess.nextReport(progress: Self.progress(analysis)) }
       return try await solver.report(on: request) { request in
         try await runner.ask(
-          program, .check(subject, request), about: model, deadline: deadline, progress: Self.progress()
+          program, .check(subject, request), about: model, deadline: deadline, progress: Self.progress(analysis)
         ).report
       }
     }
-    guard let analysis = try await sieveAnalysis(use) else { return try await search() }
+    guard let analysis else { return try await search() }
     return try await analysis.during(threads: request.threads, search)
   }
 
@@ -76,10 +77,11 @@ struct ModelSearch: Sendable {
     return ", \(states.count) ranks with \(shares[0]) to \(shares[1]) % each"
   }
 
-  private static func progress() -> (Event) -> String {
+  private static func progress(_ analysis: SieveAnalysis?) -> (Event) -> String {
     let rate = Rate()
     return { event in
       guard case .searched(let progress) = event else { return "" }
+      analysis?.postpone(progress.usesTables)
       return [
         "\(grouped(progress.distinctStates)) states",
         "\(grouped(rate.note(progress.distinctStates, at: progress.seconds)))/s", "depth \(progress.depth)",

@@ -1,0 +1,36 @@
+/// When a search uses tables of transitions, and how much they hold. No result depends on these numbers. Tests make them small.
+package struct TableThresholds: Equatable, Sendable {
+  package enum Use: String, CaseIterable, Sendable {
+    /// Once a search has some thousand states, and for as long as the tables save time.
+    case auto
+    /// From the first level on, whatever that costs.
+    case always
+    case never
+  }
+
+  package var use = Use.auto
+  /// Stored states, and states of a level, from which on `auto` tries tables.
+  package var leastStates = 2048
+  package var leastLevel = 192
+  /// The time that tables may lose in any case before they are given up, and their share of a search's time.
+  package var grace = Duration.milliseconds(15)
+  package var mostLoss = 0.04
+  /// The tables are cleared when they have more rows.
+  package var mostRows = Int.max
+  /// Values of one part.
+  package var mostValues = 1 << 24
+  /// Bits of a numbered state, and of the key of a view.
+  package var numberBits = 126
+  package var viewBits = 44
+  /// A numbered state with more bits is stored as two nodes. At most 55.
+  package var directBits = 55
+  /// One of so many explored states is compared with the compiled code.
+  package var comparisonInterval = 4096
+
+  package init() {}
+
+  /// Tables that are always used and always full, with every boundary in reach of a small search.
+  package init(rows: Int) {
+    (use, mostRows, directBits, comparisonInterval) = (.always, rows, rows, 1)
+  }
+}

@@ -1,0 +1,133 @@
+internal import CDistCheckEngine
+import DistCheckTables
+
+/// The keys of a `CompactStore` while the search has tables, for one worker. Good until the store grows.
+///
+/// A numbered state is its own key, as long as it is short enough. A longer one is split into two halves, which are numbered as
+/// the nodes of a tree are. The highest bit of a key tells the two forms apart, so no stored key ever has to change.
+struct PartKeys {
+  static var nodeCount: Int { 2 }
+  static var nodeBits: Int { 27 }
+  private static var halvedFlag: UInt64 { 1 << 55 }
+
+  unowned(unsafe) let tables: TransitionTables
+  unowned(unsafe) let worker: TableWorker
+  let table: KeyTable
+  /// Nil where packed states fit a key. Numbered states are never longer than these.
+  private let nodes: NodeTable.Probe?
+  private let halves: UnsafePointer<(ce_numbers, ce_numbers)>
+  private let directLimit: UInt64
+
+  init(_ tables: TransitionTables, worker: Int, nodes: NodeTable.Probe?, table: KeyTable) {
+    (self.tables, self.worker, self.nodes, self.table) = (tables, tables.workers[worker], nodes, table)
+    (halves, directLimit) = (tables.halves, 1 << tables.directBits)
+  }
+
+  @inline(__always)
+  private func isDirect(_ state: ce_numbers) -> Bool { state.high == 0 && state.low < directLimit }
+
+  /// - Parameter adds: Whether new halves get numbers, for which room has been claimed. If not, their state has no key.
+  @inline(__always)
+  func key(of state: ce_numbers, adds: Bool) -> UInt64 {
+    guard !isDirect(state), let nodes else { return state.low }
+    let (first, second) = (ce_extract_number(state, halves.pointee.0), ce_extract_number(state, halves.pointee.1))
+    @inline(__always)
+    func id(_ half: UInt64) -> UInt32 {
+      var id = nodes.recentID(half)
+      if id == NodeTable.Probe.none { id = nodes.findAndRemember(half) }
+      return id == NodeTable.Probe.none && adds ? nodes.id(half) : id
+    }
+    let (left, right) = (id(first), id(second))
+    guard left | right != NodeTable.Probe.none else { return CompactProbe.noKey }
+    return Self.halvedFlag | UInt64(left) &<< Self.nodeBits | UInt64(right)
+  }
+
+  func key(of packed: UnsafePointer<UInt64>, adds: Bool) -> UInt64 {
+    worker.numbers(of: packed).map { key(of: $0, adds: adds) } ?? CompactProbe.noKey
+  }
+
+  /// Replaces the lower word of each numbered state by its key. Room has been claimed.
+  func makeKeys(_ states: UnsafeMutablePointer<ce_numbers>, count: Int) {
+    guard let nodes, halves.pointee.0.low | halves.pointee.1.low != 0 else { return }
+    // The halves of some states at a time wait for memory together.
+    let group = 32
+    withUnsafeTemporaryAllocation(of: UInt64.self, capacity: 2 * group) { missed in
+      for first in stride(from: 0, to: count, by: group) {
+        var missedCount = 0
+        for k in first..<min(count, first + group) {
+          for half in 0..<2 {
+            missed[missedCount] = ce_extract_number(states[k], half == 0 ? halves.pointee.0 : halves.pointee.1)
+            missedCount &+= ce_one_if(nodes.recentID(missed[missedCount]) == NodeTable.Probe.none)
+          }
+        }
+        for k in 0..<missedCount { nodes.prefetchSlot(missed[k]) }
+        for k in 0..<missedCount { nodes.prefetchCandidate(missed[k]) }
+        for k in first..<min(count, first + group) { states[k].low = key(of: states[k], adds: true) }
+      }
+    }
+  }
+
+  @inline(__always)
+  func state(of key: UInt64) -> ce_numbers {
+    guard let nodes, key & Self.halvedFlag != 0 else { return ce_numbers(low: key, high: 0) }
+    var state = ce_deposit_number(nodes.value(UInt32(left(of: key))), halves.pointee.0)
+    state.formUnion(ce_deposit_number(nodes.value(UInt32(right(of: key))), halves.pointee.1))
+    return state
+  }
+
+  private func left(of key: UInt64) -> UInt64 { (key & ~Self.halvedFlag) &>> Self.nodeBits }
+  private func right(of key: UInt64) -> UInt64 { key & (1 << Self.nodeBits - 1) }
+
+  /// Makes some states the sources of the worker's walk.
+  func load(_ keys: UnsafePointer<UInt64>, count: Int) {
+    if let nodes {
+      for k in 0..<count where keys[k] & Self.halvedFlag != 0 {
+        nodes.prefetchValue(left(of: keys[k]))
+        nodes.prefetchValue(right(of: keys[k]))
+      }
+    }
+    let sources = worker.walk.pointee.sources!
+    for k in 0..<count { sources[k] = state(of: keys[k]) }
+  }
+
+  func restore(_ key: UInt64, into packed: UnsafeMutablePointer<UInt64>) {
+    worker.restore(state(of: key), into: packed)
+  }
+
+  /// Lists the steps of a stored state that change something, in the order of exploration, with the slots of their successors.
+  /// The slot of a state that is not stored is -1. Not for a search under symmetry.
+  ///
+  /// - Returns: How many there are; nil if the tables cannot tell, or if there may be more than there is room for.
+  func steps(
+    ofSlot slot: Int, atMost capacity: Int, actions: UnsafeMutablePointer<Int32>,
+    ordinals: UnsafeMutablePointer<UInt32>, slots: UnsafeMutablePointer<Int>
+  ) -> Int? {
+    let walk = worker.walk
+    walk.pointee.sources[0] = state(of: table[slot] & KeyTable.keyMask)
+    guard worker.expand(1), walk.pointee.outcomeCount <= capacity else { return nil }
+    let successors = walk.pointee.successors!
+    for k in 0..<walk.pointee.successorCount {
+      successors[k].low = key(of: successors[k], adds: false)
+      table.prefetch(successors[k].low)
+    }
+    var (count, step) = (0, 0)
+    for k in 0..<walk.pointee.outcomeCount {
+      let (item, outcome) = (walk.pointee.outcomes[k], worker.outcome(walk.pointee.outcomes[k]))
+      guard outcome.kind != CE_UNCHANGED.rawValue else { continue }
+      var slot = -1
+      if step < walk.pointee.successorCount && walk.pointee.steps[step] == item {
+        let found = table.find(successors[step].low)
+        if found.label != 0 { slot = found.slot }
+        step &+= 1
+      }
+      var index = count
+      while index > 0, (actions[index - 1], ordinals[index - 1]) > (Int32(outcome.action), outcome.ordinal) {
+        (actions[index], ordinals[index], slots[index]) = (actions[index - 1], ordinals[index - 1], slots[index - 1])
+        index &-= 1
+      }
+      (actions[index], ordinals[index], slots[index]) = (Int32(outcome.action), outcome.ordinal, slot)
+      count &+= 1
+    }
+    return count
+  }
+}

@@ -1,0 +1,211 @@
+package import CDistCheckEngine
+import DistCheckCore
+import DistCheckRuntime
+import DistCheckSymmetry
+import Synchronization
+
+/// Numbers for the values of each part, and the keys that these values add to each view. All workers share it.
+///
+/// Nobody knows beforehand how many values a part will have. So a part takes the next free bit of the numbered state whenever
+/// its values have doubled. Earlier states have 0 there, and stay as they are. The key of a view gets its bits in the same way.
+final class PartNumbers {
+  /// A `ValueTable`, and the bits that its numbers have got so far.
+  private struct Projection {
+    var values: ValueTable
+    var bits = ce_numbers()
+  }
+
+  let partCount: Int
+  let viewCount: Int
+  let imageCount: Int
+  /// What the inner loop reads.
+  let parts: UnsafeMutablePointer<ce_part>
+  /// The bits of two groups of parts, once numbered states have more than `directBits`.
+  let halves = UnsafeMutablePointer<(ce_numbers, ce_numbers)>.allocate(capacity: 1)
+  let directBits: Int
+  /// Whether a value could not be numbered, and whether the key of a view has run out of bits.
+  let isExhausted = Atomic(false)
+  let hasWideView = Atomic(false)
+
+  private let lock = Mutex(())
+  private let partition: Partition
+  private let thresholds: TableThresholds
+  private let values: UnsafeMutablePointer<ValueTable>
+  private var valueTableCount = 0
+  /// By view and part; nil where a view has nothing of a part.
+  private let projections: UnsafeMutablePointer<Projection?>
+  private let viewBits: UnsafeMutablePointer<Int>
+  private var records: [PagedMemory] = []
+  private var usedBits = 0
+  private var split: Int?
+  private let group: SmallGroup?
+  /// By permutation and part, the part that it becomes.
+  private let imageParts: [[Int]]
+  /// Some state, so that the other parts have valid values while one part is permuted.
+  private let example: [UInt64]
+
+  init(_ partition: Partition, _ system: TransitionSystem, viewCount: Int, _ thresholds: TableThresholds)
+    throws(OutOfMemory)
+  {
+    (self.partition, self.thresholds, self.viewCount) = (partition, thresholds, viewCount)
+    (partCount, example) = (partition.owners.count, system.initialStates[0])
+    directBits = system.packing.bits <= 56 ? 56 : thresholds.directBits
+    let group = system.symmetry.map(SmallGroup.init)
+    (self.group, imageCount) = (group, group?.count ?? 0)
+    imageParts = (0..<imageCount).map { permutation in
+      partition.owners.map { owner in
+        guard case .identity(let kind, let index) = owner else { return partition.owners.firstIndex(of: owner)! }
+        return partition.owners.firstIndex(of: .identity(kind, group!.image(of: index, kind, under: permutation)))!
+      }
+    }
+    (parts, values) = (.allocate(capacity: partCount), .allocate(capacity: partCount))
+    projections = .allocate(capacity: viewCount * partCount)
+    projections.initialize(repeating: nil, count: viewCount * partCount)
+    viewBits = .allocate(capacity: viewCount)
+    halves.initialize(to: (ce_numbers(), ce_numbers()))
+    for part in 0..<partCount {
+      let most = thresholds.mostValues
+      let views = try PagedMemory.reserve(values: most, bytes: 8 * viewCount)
+      records.append(views)
+      let images = try PagedMemory.reserve(values: most, bytes: 16 * imageCount)
+      records.append(images)
+      let capacity = min(most, views.byteCount / (8 * viewCount), images.byteCount / max(1, 16 * imageCount))
+      (values + part).initialize(to: try ValueTable(bits: partition.bits { $0.part == part }, capacity: capacity))
+      valueTableCount += 1
+      parts[part] = ce_part(
+        bits: ce_numbers(), views: views.base.assumingMemoryBound(to: UInt64.self),
+        images: images.base.assumingMemoryBound(to: ce_numbers.self))
+    }
+  }
+
+  deinit {
+    for part in 0..<valueTableCount { values[part].deallocate() }
+    for index in 0..<viewCount * partCount { projections[index]?.values.deallocate() }
+    for memory in records { memory.release() }
+    parts.deallocate()
+    values.deallocate()
+    projections.deallocate()
+    viewBits.deallocate()
+    halves.deallocate()
+  }
+
+  var valueCount: Int { locked { (0..<partCount).reduce(0) { $0 + values[$1].count } } }
+
+  var byteCount: Int {
+    locked {
+      (0..<partCount).reduce(0) { $0 + values[$1].byteCount + values[$1].count * (8 * viewCount + 16 * imageCount) }
+        + (0..<viewCount * partCount).reduce(0) { $0 + (projections[$1]?.values.byteCount ?? 0) }
+    }
+  }
+
+  @inline(__always)
+  func locked<Result: Sendable>(_ body: () -> Result) -> Result { lock.withLock { _ in body() } }
+
+  /// Gives a part of a state the value with a number. Needs no lock.
+  @inline(__always)
+  func write(_ number: Int, of part: Int, to state: UnsafeMutablePointer<UInt64>) {
+    values[part].write(number, to: state)
+  }
+
+  // MARK: Under the lock
+
+  /// The number of the value that a part has in a state; nil if it is new and cannot get one.
+  @inline(__always)
+  func number(of part: Int, in state: UnsafePointer<UInt64>) -> Int? {
+    // A value may have been left without its images.
+    if imageCount > 0 && isExhausted.load(ordering: .relaxed) { return nil }
+    return values[part].number(in: state) ?? add(part, state)
+  }
+
+  private func add(_ part: Int, _ state: UnsafePointer<UInt64>) -> Int? {
+    guard values[part].count < values[part].capacity, makeRoom(in: part) else {
+      isExhausted.store(true, ordering: .releasing)
+      return nil
+    }
+    let number = values[part].add(state)
+    for view in 0..<viewCount { parts[part].views[number * viewCount + view] = key(of: view, part, in: state) }
+    guard let group else { return number }
+    var (value, image) = (example, example)
+    write(number, of: part, to: &value)
+    for permutation in 0..<imageCount {
+      group.permute(value, by: permutation, into: &image)
+      let target = imageParts[permutation][part]
+      guard let other = self.number(of: target, in: image) else { return nil }
+      parts[part].images[number * imageCount + permutation] = ce_deposit_number(UInt64(other), parts[target].bits)
+    }
+    return number
+  }
+
+  /// Gives a part another bit, if its next number needs one.
+  private func makeRoom(in part: Int) -> Bool {
+    guard values[part].count >> parts[part].bits.count > 0 else { return true }
+    guard usedBits < thresholds.numberBits else { return false }
+    if usedBits >= directBits {
+      func imbalance(_ split: Int) -> Int { abs(2 * (0..<split).reduce(0) { $0 + parts[$1].bits.count } - usedBits) }
+      let split = split ?? (1..<partCount).min { imbalance($0) < imbalance($1) }!
+      self.split = split
+      var groups = [ce_numbers(), ce_numbers()]
+      for other in 0..<partCount { groups[other < split ? 0 : 1].formUnion(parts[other].bits) }
+      groups[part < split ? 0 : 1].insert(bit: usedBits)
+      guard groups.allSatisfy({ $0.count < 64 }) else { return false }
+      halves.pointee = (groups[0], groups[1])
+    }
+    parts[part].bits.insert(bit: usedBits)
+    usedBits += 1
+    return true
+  }
+
+  /// What a part of a state adds to the key of a view.
+  func key(of view: Int, _ part: Int, in state: UnsafePointer<UInt64>) -> UInt64 {
+    let projection = projections + (view &* partCount &+ part)
+    guard projection.pointee != nil else { return 0 }
+    var number = projection.pointee!.values.number(in: state)
+    if number == nil {
+      let count = projection.pointee!.values.count
+      let needsBit = count >> projection.pointee!.bits.count > 0
+      guard count < projection.pointee!.values.capacity, !needsBit || viewBits[view] < thresholds.viewBits else {
+        hasWideView.store(true, ordering: .releasing)
+        return 0
+      }
+      if needsBit {
+        projection.pointee!.bits.insert(bit: viewBits[view])
+        viewBits[view] += 1
+      }
+      number = projection.pointee!.values.add(state)
+    }
+    return ce_deposit_number(UInt64(number!), projection.pointee!.bits).low
+  }
+
+  // MARK: While no worker is at work
+
+  /// Says which atoms a view consists of, and computes its keys anew.
+  func define(view: Int, where isInView: (Partition.Atom) -> Bool) throws(OutOfMemory) {
+    viewBits[view] = 0
+    var state = example
+    for part in 0..<partCount {
+      let (index, bits) = (view * partCount + part, partition.bits { $0.part == part && isInView($0) })
+      projections[index]?.values.deallocate()
+      projections[index] = nil
+      if bits.contains(where: { $0 != 0 }) {
+        projections[index] = Projection(values: try ValueTable(bits: bits, capacity: thresholds.mostValues))
+      }
+      for number in 0..<values[part].count {
+        write(number, of: part, to: &state)
+        parts[part].views[number * viewCount + view] = key(of: view, part, in: state)
+      }
+    }
+  }
+}
+
+extension ce_numbers {
+  /// How many bits are set.
+  var count: Int { low.nonzeroBitCount &+ high.nonzeroBitCount }
+
+  mutating func insert(bit: Int) { if bit < 64 { low |= 1 << bit } else { high |= 1 << (bit - 64) } }
+
+  @inline(__always)
+  package mutating func formUnion(_ other: ce_numbers) { (low, high) = (low | other.low, high | other.high) }
+
+  @inline(__always)
+  static func ^ (left: Self, right: Self) -> Self { Self(low: left.low ^ right.low, high: left.high ^ right.high) }
+}

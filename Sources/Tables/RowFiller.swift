@@ -1,0 +1,299 @@
+internal import CDistCheckEngine
+import DistCheckCore
+import DistCheckRuntime
+
+/// Runs the specification for what a walk does not find in the tables. For one thread.
+///
+/// A row belongs to an edge and to the value of that edge's dimension. It knows the dimensions on its path from the first edge,
+/// and runs the instances that the edge lists. An instance that touches nothing else does the same in all states with these
+/// values, so it becomes an outcome of the row, or is disabled for good. Every other instance goes to a new edge. Which edge
+/// that is decides only how many rows there will be.
+struct RowFiller {
+  private enum Task {
+    case fill(edge: UInt32)
+    case evaluate(predicate: Int, outcome: UInt32)
+    case number(outcome: UInt32)
+    case mayStop
+  }
+
+  var tracer: Tracer
+  /// Whether the last walk has wished for a view, or has found no room for a row. Its results may be wrong then.
+  private(set) var needsMaintenance = false
+  private(set) var hasFailed = false
+
+  private unowned(unsafe) let tables: TransitionTables
+  private unowned(unsafe) let numbers: PartNumbers
+  private let walk: UnsafeMutablePointer<ce_walk>
+  private let packing: Packing
+  private let mayStop: Closure
+  private let significantBits: UnsafeMutableBufferPointer<UInt64>
+  private let dimensionsOfByte: UnsafeMutableBufferPointer<UInt64>
+  private let atoms: UnsafeMutableBufferPointer<Partition.Atom>
+  /// By part, a bit for each part of the same kind of identities.
+  private let siblings: UnsafeMutableBufferPointer<UInt64>
+  private let partCount: Int
+  /// The state that was needed last, and the numbers of its parts.
+  private let state: UnsafeMutablePointer<UInt64>
+  private let stateNumbers: UnsafeMutablePointer<UInt64>
+  private var row = RowBuilder()
+  private var generation = 0
+  private var isExploring = true
+  private var task = Task.mayStop
+  private var source = 0
+  private var result: UInt32 = 0
+
+  init(_ tables: TransitionTables, _ tracer: Tracer, _ walk: UnsafeMutablePointer<ce_walk>) {
+    (self.tables, numbers, self.tracer, self.walk) = (tables, tables.numbers, tracer, walk)
+    (packing, mayStop) = (tables.code.system.packing, Closure(of: tables.code.system.mayStop))
+    (significantBits, atoms) = (.copy(of: tables.partition.significantBits), .copy(of: tables.partition.atoms))
+    (dimensionsOfByte, partCount) = (tables.dimensionsOfByte, numbers.partCount)
+    let kinds = tables.partition.owners.map(\.kind)
+    siblings = .copy(
+      of: kinds.map { kind in kinds.indices.reduce(0) { $0 | (kind != nil && kinds[$1] == kind ? 1 << $1 : 0) } })
+    (state, stateNumbers) = (.allocate(capacity: tracer.words), .allocate(capacity: partCount))
+    state.initialize(repeating: 0, count: tracer.words)
+    stateNumbers.initialize(repeating: .max, count: partCount)
+  }
+
+  func deallocate() {
+    tracer.deallocate()
+    row.deallocate()
+    significantBits.deallocate()
+    atoms.deallocate()
+    siblings.deallocate()
+    state.deallocate()
+    stateNumbers.deallocate()
+  }
+
+  // MARK: Calls from the walk
+
+  static func connect(_ filler: UnsafeMutablePointer<RowFiller>, to walk: UnsafeMutablePointer<ce_walk>) {
+    walk.pointee.context = UnsafeMutableRawPointer(filler)
+    walk.pointee.fill = { RowFiller.perform(.fill(edge: $2), $0, $1) }
+    walk.pointee.evaluate = { ce_answer(RowFiller.perform(.evaluate(predicate: $3, outcome: $2), $0, $1)) }
+    walk.pointee.number = { RowFiller.perform(.number(outcome: $2), $0, $1) != 0 }
+  }
+
+  static func mayStop(_ filler: UnsafeMutablePointer<RowFiller>, _ source: Int) -> Bool {
+    perform(.mayStop, filler, source) != 0
+  }
+
+  /// - Parameter isExploring: Whether the tables can be maintained afterwards.
+  mutating func beginWalk(isExploring: Bool) {
+    (self.isExploring, needsMaintenance, hasFailed) = (isExploring, false, false)
+    guard generation != tables.generation else { return }
+    generation = tables.generation
+    tracer.forgetLabels()
+    row.forgetMemory()
+  }
+
+  private static func perform(_ task: Task, _ context: UnsafeMutableRawPointer?, _ source: Int) -> UInt32 {
+    let filler = context!.assumingMemoryBound(to: RowFiller.self)
+    (filler.pointee.task, filler.pointee.source) = (task, source)
+    let isDone = filler.pointee.tracer.withStates(filler) { context, states in
+      let filler = context!.assumingMemoryBound(to: RowFiller.self)
+      filler.pointee.result = filler.pointee.performTask(in: states!)
+    }
+    if isDone { return filler.pointee.result }
+    if ce_trace_is_incomplete() { filler.pointee.tables.giveUp() } else { filler.pointee.hasFailed = true }
+    return 0
+  }
+
+  private var dimensions: UnsafeMutablePointer<UInt64> {
+    walk.pointee.dimensions + source &* (partCount &+ numbers.viewCount)
+  }
+
+  private var rows: UnsafeMutablePointer<UInt64> { walk.pointee.tables.pointee.rows }
+
+  private mutating func performTask(in states: UnsafeMutablePointer<UInt64>) -> UInt32 {
+    let dimensions = dimensions
+    for part in 0..<partCount where stateNumbers[part] != dimensions[part] {
+      stateNumbers[part] = dimensions[part]
+      numbers.write(Int(dimensions[part]), of: part, to: state)
+    }
+    tracer.begin(in: states, with: state)
+    switch task {
+    case .fill(let edge): return fill(edge) ?? 0
+    case .evaluate(let predicate, let outcome): return evaluate(predicate, after: outcome).rawValue
+    case .number(let offset):
+      guard take(offset), let change = number(changedDimensions) else { return 0 }
+      ce_number_outcome(outcome(at: offset), change)
+      return 1
+    case .mayStop: return UInt32(evaluating { mayStop.call(UnsafeRawPointer(state).word) } & 1)
+    }
+  }
+
+  private func outcome(at offset: UInt32) -> UnsafeMutablePointer<ce_outcome> {
+    UnsafeMutableRawPointer(rows + Int(offset)).assumingMemoryBound(to: ce_outcome.self)
+  }
+
+  /// Computes the successor of an outcome once more. False if the specification is not deterministic.
+  private mutating func take(_ offset: UInt32) -> Bool {
+    let (action, ordinal) = (Int(outcome(at: offset).pointee.action), Int(outcome(at: offset).pointee.ordinal))
+    guard tracer.run(action, from: ordinal, to: ordinal &+ 1, isTraced: false).ordinal != nil else { return false }
+    packing.clearUnusedPayloads(tracer.successor)
+    return true
+  }
+
+  // MARK: Predicates
+
+  private mutating func evaluate(_ predicate: Int, after outcome: UInt32) -> ce_answer {
+    let shared = walk.pointee.tables!
+    // Old rows still ask about a goal that has its witness by now.
+    if predicate > 0 && shared.pointee.openPredicates >> predicate & 1 == 0 { return CE_YES }
+    guard outcome == 0 || take(outcome) else { return CE_NO_ANSWER }
+    tracer.know(1 << (partCount &+ predicate))
+    let (holds, atom) = tracer.evaluate(predicate, isStep: predicate >= shared.pointee.firstStepProperty)
+    guard let atom else { return holds == tables.code.predicates[predicate].isUsuallyTrue ? CE_YES : CE_NO }
+    guard isExploring else { return CE_NO_ANSWER }
+    // The walk goes on, so that it makes all its wishes at once. This answer is forgotten when they are granted.
+    wish(TransitionTables.Wish(predicate: predicate, field: atoms[atom].field))
+    return holds || predicate > 0 ? CE_YES : CE_NO
+  }
+
+  private mutating func wish(_ wish: TransitionTables.Wish) {
+    needsMaintenance = true
+    tables.add(wish)
+  }
+
+  // MARK: Rows
+
+  private mutating func fill(_ offset: UInt32) -> UInt32? {
+    let edge = UnsafeRawPointer(rows + Int(offset)).load(as: ce_edge.self)
+    let list = rows + Int(edge.instances)
+    let known = list[0] | 1 << edge.dimension
+    row.begin()
+    for k in 0..<Int(list[1]) { guard run(Instances(word: list[2 &+ k]), known) else { return nil } }
+    guard !row.isTooLarge else {
+      tables.giveUp()
+      return nil
+    }
+    guard let written = row.write(edge: offset, key: dimensions[Int(edge.dimension)], known: known, to: tables) else {
+      needsMaintenance = true
+      return nil
+    }
+    return tables.publish(written)
+  }
+
+  /// Adds some instances to the row: as outcomes, or to its edges.
+  private mutating func run(_ instances: Instances, _ known: UInt64) -> Bool {
+    let (action, limit) = (instances.action, instances.isOpen ? Int.max : instances.first &+ 1)
+    var first = instances.first
+    while first >= 0 {
+      tracer.know(known)
+      let run = tracer.run(action, from: first, to: limit)
+      if let atom = run.unknownAtom {
+        if instances.isOpen { return split(action, from: first, known) }
+        row.add(instances, toEdge: dimension(for: atom, of: instances, run, known))
+        return true
+      }
+      if let ordinal = run.ordinal {
+        // A view can show what is written, but the change needs the number of the whole part.
+        let changed = changedDimensions
+        let unknownParts = changed & ~known & (1 << partCount &- 1)
+        if unknownParts != 0 {
+          row.add(Instances(action: action, first: ordinal), toEdge: unknownParts.trailingZeroBitCount)
+        } else if !addOutcome(action, ordinal, changed) {
+          return false
+        }
+      }
+      first = run.next
+    }
+    return true
+  }
+
+  /// Takes the instances of an action one by one, if the known dimensions say how many there are.
+  private mutating func split(_ action: Int, from first: Int, _ known: UInt64) -> Bool {
+    let count = max(first, tracer.instanceCount(of: action))
+    let beyond = tracer.run(action, from: count, to: .max)
+    if let atom = beyond.unknownAtom {
+      let all = Instances(action: action, first: first, isOpen: true)
+      row.add(all, toEdge: dimension(for: atom, of: Instances(action: action, first: count), beyond, known))
+      return true
+    }
+    guard beyond.ordinal == nil, count - first < RowBuilder.capacity else {
+      tables.giveUp()
+      return false
+    }
+    return (first..<count).allSatisfy { run(Instances(action: action, first: $0), known) }
+  }
+
+  /// The dimension that an instance gets to know next: the part of the atom that it has touched. But one that reads a field of
+  /// several identities gets a view of that field, since all their parts together would seldom come twice.
+  private mutating func dimension(for atom: Int, of instance: Instances, _ run: Tracer.Run, _ known: UInt64) -> Int {
+    let (part, field) = (atoms[atom].part, atoms[atom].field)
+    if siblings[part] == 0 || run.ordinal != nil && changedDimensions >> part & 1 == 1 { return part }
+    if siblings[part] & known == 0 {
+      // Only the first row is worth a second trace.
+      guard known.nonzeroBitCount == 1 else { return part }
+      tracer.ignoreAtoms { [atoms] in atoms[$0].field != field || atoms[$0].part == part }
+      guard tracer.run(instance.action, from: instance.first, to: instance.first + 1).unknownAtom != nil else {
+        return part
+      }
+    }
+    let views = tables.views
+    if let view = views[tables.code.predicates.count...].firstIndex(where: { $0.contains(field) }) {
+      return partCount + view
+    }
+    if isExploring && views.count < numbers.viewCount { wish(TransitionTables.Wish(predicate: nil, field: field)) }
+    return part
+  }
+
+  /// A bit for each dimension in which the successor may differ from the source.
+  private var changedDimensions: UInt64 {
+    var changed: UInt64 = 0
+    let (source, successor) = (tracer.source, tracer.successor)
+    for word in 0..<tracer.words {
+      var difference = (source[word] ^ successor[word]) & significantBits[word]
+      while difference != 0 {
+        let byte = difference.trailingZeroBitCount >> 3
+        changed |= dimensionsOfByte[8 &* word &+ byte]
+        difference &= ~(255 &<< UInt64(8 &* byte))
+      }
+    }
+    return changed
+  }
+
+  /// A successor outside the constraint gets no numbers. Most values would otherwise belong to no state that is stored.
+  private mutating func addOutcome(_ action: Int, _ ordinal: Int, _ changed: UInt64) -> Bool {
+    var outcome = ce_outcome()
+    (outcome.action, outcome.ordinal) = (UInt16(action), UInt32(truncatingIfNeeded: ordinal))
+    packing.clearUnusedPayloads(tracer.successor)
+    let asked = changed >> partCount & (walk.pointee.tables.pointee.openPredicates | 1)
+    for view in asked.bits { row.viewChanges[view] = 0 }
+    if changed == 0 || tracer.evaluate(0, isStep: false, isTraced: false).holds {
+      guard let change = number(changed, views: asked) else { return false }
+      outcome.change = change
+      outcome.kind = UInt16((change.count == 0 ? CE_UNCHANGED : CE_NUMBERED).rawValue)
+    } else {
+      numbers.locked {
+        for part in (changed & (1 << partCount &- 1)).bits {
+          for view in asked.bits {
+            row.viewChanges[view] ^=
+              key(view, part, dimensions[part]) ^ numbers.key(of: view, part, in: tracer.successor)
+          }
+        }
+      }
+    }
+    row.add(outcome, views: asked)
+    return true
+  }
+
+  /// Numbers the parts that a step has changed, and adds up what that does to some views.
+  private func number(_ changed: UInt64, views: UInt64 = 0) -> ce_numbers? {
+    var change = ce_numbers()
+    for part in (changed & (1 << partCount &- 1)).bits {
+      guard let number = numbers.locked({ numbers.number(of: part, in: tracer.successor) }) else { return nil }
+      change.formUnion(ce_deposit_number(number.word ^ dimensions[part], numbers.parts[part].bits))
+      for view in views.bits {
+        row.viewChanges[view] ^= key(view, part, dimensions[part]) ^ key(view, part, number.word)
+      }
+    }
+    return change
+  }
+
+  @inline(__always)
+  private func key(_ view: Int, _ part: Int, _ number: UInt64) -> UInt64 {
+    numbers.parts[part].views[Int(truncatingIfNeeded: number) &* numbers.viewCount &+ view]
+  }
+}

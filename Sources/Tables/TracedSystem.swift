@@ -1,0 +1,127 @@
+internal import CDistCheckEngine
+import DistCheckCore
+import DistCheckRuntime
+
+/// The actions and predicates of a system by the addresses of their code, each with its traced twin.
+///
+/// Calls by address count no references, so the workers do not hold each other up.
+final class TracedSystem {
+  struct Function {
+    var plain: Closure
+    var twin: Closure
+  }
+
+  struct Action {
+    var expand: Function
+    var instanceCount: Closure
+  }
+
+  /// The state constraint, an invariant, a goal or a step property.
+  struct Predicate {
+    var holds: Function
+    /// Its index among the properties; nil for the constraint.
+    var property: Int?
+    /// The value that the search has nothing to report about.
+    var isUsuallyTrue = true
+  }
+
+  let actions: UnsafeMutableBufferPointer<Action>
+  /// The constraint comes first, and the step properties last.
+  let predicates: UnsafeMutableBufferPointer<Predicate>
+  let firstStepProperty: Int
+  /// Keeps the contexts of the closures alive.
+  let system: TransitionSystem
+  private let wrappers: [ActionTable]
+
+  /// Nil where something has no twin.
+  ///
+  /// - Parameter goals: The indices of the goals that have no witness yet.
+  init?(_ system: TransitionSystem, goals: [Int]) {
+    let checks = PropertyChecks(system)
+    var predicates: [Predicate] = []
+    func add(_ plain: Closure, _ property: Int?, isUsuallyTrue: Bool = true) -> Bool {
+      guard let twin = plain.twin else { return false }
+      predicates.append(
+        Predicate(holds: Function(plain: plain, twin: twin), property: property, isUsuallyTrue: isUsuallyTrue))
+      return true
+    }
+    let open = checks.goals.filter { goals.contains($0.index) }
+    let wrappers = system.actions.compactMap { Self.twin(of: $0, in: system) }
+    guard wrappers.count == system.actions.count, add(Closure(of: system.isWithinConstraint), nil),
+      checks.invariants.allSatisfy({ add(Closure(of: $0.holds), $0.index) }),
+      open.allSatisfy({ add(Closure(of: $0.holds), $0.index, isUsuallyTrue: false) }),
+      checks.steps.allSatisfy({ add(Closure(ofStep: $0.holds), $0.index) })
+    else { return nil }
+    (self.system, self.wrappers) = (system, wrappers)
+    self.predicates = .copy(of: predicates)
+    firstStepProperty = predicates.count - checks.steps.count
+    actions = .copy(
+      of: zip(system.actions, wrappers).map { action, wrapper in
+        let plain = Closure(of: action.expand)
+        return Action(
+          expand: Function(plain: plain, twin: plain.twin ?? Closure(of: wrapper.expand)),
+          instanceCount: Closure(ofCount: action.instanceCount))
+      })
+  }
+
+  deinit {
+    actions.deallocate()
+    predicates.deallocate()
+  }
+
+  /// An action that can be traced. The code of a budget for faults is the engine's, and has no twin. So it is put around the
+  /// twin of the action, and says itself what it reads.
+  private static func twin(of action: ActionTable, in system: TransitionSystem) -> ActionTable? {
+    guard let limits = system.faultLimits else { return Closure(of: action.expand).twin.map { _ in action } }
+    guard let expand = action.withoutBudget.flatMap({ Closure(of: $0).twin }) else { return nil }
+    var twin = action
+    twin.expand = { Int(truncatingIfNeeded: expand.call($0.word, UnsafeRawPointer($1).word, $2.word, $3.word)) }
+    if limits.allowsAnyNumber(of: action.fault) {
+      (twin.fault, twin.isFaulty) = (nil, nil)
+    } else if let plain = action.isFaulty {
+      guard let isFaulty = Closure(ofInstance: plain).twin else { return nil }
+      twin.isFaulty = { isFaulty.call($0.word, $1.word) & 1 == 1 }
+    }
+    let (offset, count, unlimited) = (system.layout.size - limits.counterCount, limits.counterCount, twin)
+    let limited = limits.limiting(twin, offset: offset)
+    guard twin.fault != nil else {
+      twin.expand = limited
+      return twin
+    }
+    twin.expand = { state, buffer, first, limit in
+      // The counters matter only where a fault is enabled.
+      var ordinal = unlimited.firstEnabled(in: state, from: first, limit)
+      while ordinal >= 0, unlimited.isFaulty?(state, ordinal) == false {
+        ordinal = unlimited.firstEnabled(in: state, from: ordinal + 1, limit)
+      }
+      if ordinal >= 0 { ce_touch(state + offset, count) }
+      return limited(state, buffer, first, limit)
+    }
+    return twin
+  }
+}
+
+extension Closure {
+  fileprivate var twin: Closure? {
+    ce_twin(UnsafeRawPointer(bitPattern: code)).map { Closure(code: UInt(bitPattern: $0), context: context) }
+  }
+
+  /// Calls a closure of up to four words.
+  @inline(__always)
+  func call(_ first: UInt64, _ second: UInt64 = 0, _ third: UInt64 = 0, _ fourth: UInt64 = 0) -> UInt64 {
+    withUnsafePointer(to: (first, second, third, fourth)) { arguments in
+      ce_call(
+        UnsafeRawPointer(bitPattern: code), UnsafeRawPointer(arguments).assumingMemoryBound(to: UInt64.self),
+        UnsafeRawPointer(bitPattern: context)
+      ).first
+    }
+  }
+}
+
+extension UnsafeRawPointer {
+  var word: UInt64 { UInt64(UInt(bitPattern: self)) }
+}
+
+extension Int {
+  var word: UInt64 { UInt64(truncatingIfNeeded: self) }
+}
