@@ -192,6 +192,10 @@ struct TracedFunction {
     if call.callee == "@memcmp" || call.callee == "@bcmp" { return String(call.arguments[2]) }
     if let size = stack.size(at: pointer) { return size }
     let parameter = LLVMIR.arguments(of: head).first { LLVMIR.names(in: $0).last == pointer } ?? ""
+    if let result = parameter.firstSyntax(" sret(") {
+      let type = LLVMIR.operands(in: parameter[result.upperBound...])[0]
+      return "ptrtoint (ptr getelementptr (\(type), ptr null, i32 1) to i64)"
+    }
     return parameter.first(" dereferenceable(").map { String(parameter[$0.upperBound...].prefix(while: \.isNumber)) }
   }
 
