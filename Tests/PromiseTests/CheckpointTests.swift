@@ -22,24 +22,39 @@ import Testing
     #expect(outcome.errorLines(containing: "searching again") == (release.checkpointFormat == 1 ? 1 : 0))
   }
 
-  /// That release chose other representatives of orbits than a new search does.
-  @Test(.needs(.slow)) func resumesWithTheRepresentativesOfItsRelease() async throws {
+  /// These releases chose different representatives of orbits.
+  @Test(.needs(.slow), arguments: [Release.second, Release.third])
+  func resumesWithTheRepresentativesOfItsRelease(release: Release) async throws {
     let workspace = try Workspace()
-    try await unpack("symmetric", of: .second, in: workspace)
-    let outcome = try await Release.second.shell(#"distcheck resume "$scratch/saved" --json"#, workspace)
+    try await unpack("symmetric", of: release, in: workspace)
+    let outcome = try await release.shell(#"distcheck resume "$scratch/saved" --json"#, workspace)
     try #require(outcome.code == 0, "\(outcome.errors)")
     // By Burnside's lemma: (40³ + 3 · 800 + 2 · 40) / 6.
     #expect(try PrintedJSON(outcome.output).values[".distinctStates"] == ["11080"])
   }
 
-  /// Format 4, as three ranks have written it.
-  @Test(.needs(.slow)) func resumesADistributedSearchOnOneMachine() async throws {
+  /// The stored states lack dead locals and a ghost field, and the checkpoint says which.
+  @Test(.needs(.slow)) func resumesASearchOfARole() async throws {
+    let workspace = try Workspace()
+    try await unpack("role", of: .third, in: workspace)
+    let outcome = try await Release.third.shell(
+      #"distcheck resume "$scratch/saved" --optimize never --json"#, workspace)
+    try #require(outcome.code == 0, "\(outcome.errors)")
+    let values = try PrintedJSON(outcome.output).values
+    // As that release counts them in a search that is not stopped.
+    #expect(values[".distinctStates"] == ["2268"])
+    #expect(values[".generatedStates"] == ["5941"])
+  }
+
+  /// Format 4, from three ranks of a commit before 4f62dfaa, and from one rank of that release.
+  @Test(.needs(.slow), arguments: ["Distributed", "Released/4f62dfaa/Checkpoints/distributed"])
+  func resumesADistributedSearchOnOneMachine(folder: String) async throws {
     let workspace = try Workspace()
     let unpacked = try await Release.second.shell(
       """
-      set -e; umask 077; cd ../../../Distributed; mkdir "$scratch/saved"
+      set -e; umask 077; cd "../../../$1"; mkdir "$scratch/saved"
       for file in *.gz; do gzip -dc $file > "$scratch/saved/${file%.gz}"; done
-      """, workspace)
+      """, workspace, arguments: [folder])
     try #require(unpacked.code == 0, "\(unpacked.errors)")
     try relocate(format: 4, of: .second, in: workspace)
     let outcome = try await Release.second.shell(#"distcheck resume "$scratch/saved" --json"#, workspace)
@@ -70,6 +85,7 @@ import Testing
     try #require(checkpoint.data(replacing: [:]) == written)
     let moved = checkpoint.data(replacing: [
       "/var/tmp/distcheck-released/qualified.swift": release.files.appending(path: "qualified.swift").path,
+      "/var/tmp/distcheck-released/language.swift": release.files.appending(path: "language.swift").path,
       "/var/tmp/distcheck-released/pointers.swift": release.folder.appending(
         path: "Checkpoints/symmetric/pointers.swift"
       ).path,

@@ -16,8 +16,9 @@ import Testing
   }
 
   /// The first release had neither the explorer nor `distcheck serve`.
-  @Test(.needs(.slow)) func noRouteIsMissing() async throws {
-    let outcome = try await compare("routes", of: .second)
+  @Test(.needs(.slow), arguments: Array(Release.all.dropFirst()))
+  func noRouteIsMissing(release: Release) async throws {
+    let outcome = try await compare("routes", of: release)
     #expect(outcome.code == 0, "missing:\n\(outcome.output)\(outcome.errors)")
   }
 

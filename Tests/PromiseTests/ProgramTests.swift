@@ -9,7 +9,11 @@ import Testing
   @Test(.needs(.slow), arguments: Release.all)
   func commandLines(release: Release) async throws {
     let commands = try ReleasedCommand.all(in: "commands.json", of: release).filter { $0.needsSolver != true }
-    #expect(try Set(commands.map { "\($0.exitCode)" }) == Set(release.lines(of: "exit-codes.txt")))
+    // A release does not repeat the command lines of earlier releases.
+    let releases: ArraySlice<Release> = Release.all.prefix { $0.commit != release.commit }
+    let earlier: [ReleasedCommand] = try releases.flatMap { try ReleasedCommand.all(in: "commands.json", of: $0) }
+    let codes = Set((earlier + commands).map { "\($0.exitCode)" })
+    #expect(try codes == Set(release.lines(of: "exit-codes.txt")))
     for command in commands { try await command.check(release) }
   }
 
@@ -20,10 +24,11 @@ import Testing
     for command in commands { try await command.check(release) }
   }
 
-  @Test(.needs(.z3, .slow))
-  func proofs() async throws {
-    let commands = try ReleasedCommand.all(in: "commands.json", of: .second).filter { $0.needsSolver == true }
+  /// The first release had no proofs.
+  @Test(.needs(.z3, .slow), arguments: Array(Release.all.dropFirst()))
+  func proofs(release: Release) async throws {
+    let commands = try ReleasedCommand.all(in: "commands.json", of: release).filter { $0.needsSolver == true }
     try #require(!commands.isEmpty)
-    for command in commands { try await command.check(.second) }
+    for command in commands { try await command.check(release) }
   }
 }

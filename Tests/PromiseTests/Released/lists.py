@@ -109,7 +109,7 @@ def offered(kind: str, release: Path, build: Path) -> set[str]:
 
 def printed_keys(release: Path, build: Path) -> Iterator[str]:
     """Runs the command lines that print JSON. A line has a command's name, the path of an object, and its keys."""
-    files = [release / "commands.json", release / "replays.json"]
+    files = [release / "commands.json", release / "replays.json", *release.glob("merges.json")]
     for command in (each for file in files for each in json.loads(file.read_text())):
         if "--json" not in command["line"].split():
             continue
@@ -138,7 +138,9 @@ def write(file: Path, lines: Iterable[str]) -> None:
 
 
 def record(release: Path, checkout: Path, build: Path) -> None:
-    for name, module in symbols.visible(set(symbols.folders(checkout, build)), checkout, build).items():
+    # The driver has no public declarations, and reading it would need the C modules of other packages.
+    names = set(symbols.folders(checkout, build)) - {"DistCheckDriver"}
+    for name, module in symbols.visible(names, checkout, build).items():
         write(release / f"Symbols/{name}.txt", symbols.lines(module))
     for kind in ("options", "exit-codes", "routes"):
         write(release / f"{kind}.txt", offered(kind, release, build))
