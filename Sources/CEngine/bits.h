@@ -1,6 +1,7 @@
-// PEXT and PDEP for processors that lack them, or run them slowly.
+// PEXT and PDEP, also for processors that lack them or run them slowly.
 #pragma once
 
+#include <stdbool.h>
 #include <stdint.h>
 
 static inline uint64_t extract(uint64_t value, uint64_t mask) {
@@ -30,4 +31,24 @@ static inline uint64_t deposit(uint64_t value, uint64_t mask) {
     mask &= ~(ones << start);
   }
   return result;
+}
+
+#if defined(__x86_64__)
+#define RETURN_BY_BMI2(instruction)                                        \
+  if (hasBMI2) {                                                           \
+    __asm__ volatile(instruction " %1, %0, %0" : "+r"(value) : "r"(mask)); \
+    return value;                                                          \
+  }
+#else
+#define RETURN_BY_BMI2(instruction) (void)hasBMI2;
+#endif
+
+static inline uint64_t extract_word(uint64_t value, uint64_t mask, bool hasBMI2) {
+  RETURN_BY_BMI2("pext")
+  return extract(value, mask);
+}
+
+static inline uint64_t deposit_word(uint64_t value, uint64_t mask, bool hasBMI2) {
+  RETURN_BY_BMI2("pdep")
+  return deposit(value, mask);
 }

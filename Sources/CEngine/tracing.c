@@ -4,6 +4,7 @@
 #include <string.h>
 
 _Thread_local ce_trace ce_tracing;
+const bool ce_is_traced = false;
 
 // MARK: Twins
 
@@ -48,30 +49,25 @@ const void *ce_enter_twin(const void *function) {
 // MARK: Traces
 
 typedef struct {
-  void (*body)(void *, uint64_t *);
+  void (*body)(void *, ce_trace *);
   void *context;
 } call;
 
 static void call_body(void *given) {
   const call *it = given;
-  it->body(it->context, (uint64_t *)ce_tracing.source);
+  it->body(it->context, &ce_tracing);
 }
 
-bool ce_with_trace(uint8_t *labels, size_t size, void (*body)(void *, uint64_t *), void *context) {
-  _Alignas(16) uint64_t states[size / 4];
-  const uintptr_t source = (uintptr_t)states;
-  ce_tracing = (ce_trace){0, source + 2 * size - CE_TRACED_BYTES, labels, source, size, false};
+bool ce_with_trace(const ce_trace *setting, void (*body)(void *, ce_trace *), void *context) {
+  _Alignas(16) uint64_t states[setting->size / 4];
+  ce_tracing = *setting;
+  ce_tracing.source = (uintptr_t)states;
+  ce_tracing.origin = ce_tracing.source + 2 * setting->size - CE_TRACED_BYTES;
   ce_fault fault;
   return ce_guard(call_body, &(call){body, context}, &fault, false) == CE_OK;
 }
 
-uint8_t ce_take_touched_label(void) {
-  const uint64_t labels = ce_tracing.touched;
-  ce_tracing.touched = 0;
-  return labels == 0 ? 0 : (uint8_t)(labels >> (__builtin_ctzll(labels) & 56));
-}
-
-bool ce_trace_is_incomplete(void) { return ce_tracing.isIncomplete; }
+bool ce_trace_is_incomplete(void) { return ce_tracing.isIncomplete || ce_tracing.scanDepth > 0; }
 
 void ce_end_trace(bool isFailure) {
   ce_tracing.isIncomplete = !isFailure;
@@ -113,4 +109,68 @@ void ce_trace_stack_copy(const void *target, const void *source, size_t count) {
   const uint8_t *from = labels_of(source, count);
   if (to == NULL) ce_end_trace(false);
   if (from != NULL) memmove(to, from, count);
+}
+
+// MARK: Split lists
+
+const ce_split *ce_find_split(__attribute__((noescape)) const void *list, size_t size) {
+  const uint8_t *labels = labels_of(list, size), *ofSource = ce_tracing.labels + CE_TRACED_BYTES - 2 * ce_tracing.size;
+  for (size_t k = 0; labels != NULL && k < ce_tracing.splitCount; k++) {
+    const ce_split *split = ce_tracing.splits + k;
+    if (split->size == size && memcmp(labels, ofSource + split->offset, size) == 0) return split;
+  }
+  return NULL;
+}
+
+static size_t length_of(const ce_split *split, const uint8_t *list) {
+  uint16_t length;
+  memcpy(&length, list + split->size - sizeof length, sizeof length);
+  return length;
+}
+
+/// It may read a few bytes behind the list, which lies on the stack.
+static uint64_t element_at(const ce_split *split, const uint8_t *list, size_t index) {
+  uint64_t word;
+  memcpy(&word, list + index * split->stride, sizeof word);
+  return word & UINT64_MAX >> (64 - 8 * split->elementSize);
+}
+
+size_t ce_count_element(const ce_split *split, __attribute__((noescape)) const void *list, uint64_t element) {
+  size_t index = 0, count = 0;
+  for (size_t size = split->elementCount; size > 1; size -= size / 2)
+    index += ce_choose(split->elements[index + size / 2] <= element, size / 2, 0);
+  if (index < split->elementCount && split->elements[index] == element) {
+    ce_touch((const uint8_t *)ce_tracing.source + split->counts + index, 1);
+    ce_tracing.askedAtoms[(split->firstAtom + index) / 64] |= 1ull << (split->firstAtom + index) % 64;
+  }
+  for (size_t k = length_of(split, list); k-- > 0;) count += element_at(split, list, k) == element;
+  return count;
+}
+
+bool ce_add_element(__attribute__((noescape)) void *list, uint64_t element, bool isSet) {
+  for (size_t k = 0; k < ce_tracing.splitCount; k++) {
+    const ce_split *split = ce_tracing.splits + k;
+    if ((uintptr_t)list != ce_tracing.source + ce_tracing.size + split->offset) continue;
+    ce_tracing.hasWritten = true;
+    if (ce_count_element(split, list, element) > 0 && isSet) return true;
+    uint8_t *bytes = list;
+    const size_t length = length_of(split, bytes);
+    if (length == split->capacity) return false;
+    size_t index = 0;
+    while (index < length && element_at(split, bytes, index) < element) index++;
+    memmove(bytes + (index + 1) * split->stride, bytes + index * split->stride, (length - index) * split->stride);
+    memcpy(bytes + index * split->stride, &element, split->elementSize);
+    memcpy(bytes + split->size - sizeof(uint16_t), &(uint16_t){(uint16_t)(length + 1)}, sizeof(uint16_t));
+    return true;
+  }
+  return false;
+}
+
+void ce_begin_scan(void) {
+  if (ce_tracing.scanDepth++ == 0) ce_tracing.hasWritten = false;
+}
+
+void ce_end_scan(void) {
+  if (ce_tracing.hasWritten) ce_end_trace(false);
+  ce_tracing.scanDepth--;
 }

@@ -3,6 +3,7 @@ import DistCheckCluster
 import DistCheckCore
 import DistCheckRuntime
 import DistCheckSystem
+import DistCheckTables
 
 /// Explores a transition system and says what holds.
 public struct Checker {
@@ -207,7 +208,7 @@ public struct Checker {
       report: onProgress)
     search.check(Liveness(system, options))
     if system.admitsSieve && !options.checksItself && !options.sumsSteps { search.sieveFile = options.sieveFile }
-    if allowsTables { search.tableUse = TableUse(options.tables) }
+    if allowsTables { search.tableTrial = TableTrial(options.tables) }
     let before = ce_work_for(search.watchdog.identity)
     defer { _ = ce_work_for(before) }
     // Of an orbit's representatives it is not known who acts.

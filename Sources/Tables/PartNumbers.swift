@@ -23,9 +23,16 @@ final class PartNumbers {
   /// The bits of two groups of parts, once numbered states have more than `directBits`.
   let halves = UnsafeMutablePointer<(ce_numbers, ce_numbers)>.allocate(capacity: 1)
   let directBits: Int
-  /// Whether a value could not be numbered, and whether the key of a view has run out of bits.
+  /// Whether a value could not be numbered.
   let isExhausted = Atomic(false)
-  let hasWideView = Atomic(false)
+  /// A bit for each view whose keys have run out of bits, and are wrong from then on.
+  let wideViews = Atomic<UInt64>(0)
+  /// Elements of split lists that have no count.
+  let unknownElements = Mutex(SplitList.Elements())
+  /// Of a state with the counts of its split lists, and without them.
+  let words: Int
+  private let stateWords: Int
+  private let splitLists: UnsafeMutableBufferPointer<SplitList>
 
   private let lock = Mutex(())
   private let partition: Partition
@@ -34,13 +41,15 @@ final class PartNumbers {
   private var valueTableCount = 0
   /// By view and part; nil where a view has nothing of a part.
   private let projections: UnsafeMutablePointer<Projection?>
-  private let viewBits: UnsafeMutablePointer<Int>
+  /// By view, the bits of its keys that no part has got yet.
+  private let freeBits: UnsafeMutablePointer<Range<Int>>
   private var records: [PagedMemory] = []
   private var usedBits = 0
+  private let mostBits: Int
   private var split: Int?
   private let group: SmallGroup?
   /// By permutation and part, the part that it becomes.
-  private let imageParts: [[Int]]
+  private let imageParts: [[Int?]]
   /// Some state, so that the other parts have valid values while one part is permuted.
   private let example: [UInt64]
 
@@ -48,33 +57,38 @@ final class PartNumbers {
     throws(OutOfMemory)
   {
     (self.partition, self.thresholds, self.viewCount) = (partition, thresholds, viewCount)
-    (partCount, example) = (partition.owners.count, system.initialStates[0])
+    (partCount, splitLists) = (partition.owners.count, partition.splitLists)
+    (words, stateWords) = (partition.significantBits.count, system.packing.stateWords)
+    example = system.initialStates[0] + Array(repeating: 0, count: words - stateWords)
+    // The keys of such a store have no more bits than its packed states.
+    mostBits = system.packing.bits <= 56 ? system.packing.bits : thresholds.numberBits
     directBits = system.packing.bits <= 56 ? 56 : thresholds.directBits
     let group = system.symmetry.map(SmallGroup.init)
-    (self.group, imageCount) = (group, group?.count ?? 0)
-    imageParts = (0..<imageCount).map { permutation in
+    (self.group, imageCount) = (group, group.map { $0.count + 1 } ?? 0)
+    imageParts = (0..<(group?.count ?? 0)).map { permutation in
       partition.owners.map { owner in
         guard case .identity(let kind, let index) = owner else { return partition.owners.firstIndex(of: owner)! }
-        return partition.owners.firstIndex(of: .identity(kind, group!.image(of: index, kind, under: permutation)))!
+        return partition.owners.firstIndex(of: .identity(kind, group!.image(of: index, kind, under: permutation)))
       }
     }
     (parts, values) = (.allocate(capacity: partCount), .allocate(capacity: partCount))
     projections = .allocate(capacity: viewCount * partCount)
     projections.initialize(repeating: nil, count: viewCount * partCount)
-    viewBits = .allocate(capacity: viewCount)
+    freeBits = .allocate(capacity: viewCount)
     halves.initialize(to: (ce_numbers(), ce_numbers()))
     for part in 0..<partCount {
       let most = thresholds.mostValues
       let views = try PagedMemory.reserve(values: most, bytes: 8 * viewCount)
       records.append(views)
-      let images = try PagedMemory.reserve(values: most, bytes: 16 * imageCount)
+      let images = try PagedMemory.reserve(values: most, bytes: 24 * imageCount)
       records.append(images)
-      let capacity = min(most, views.byteCount / (8 * viewCount), images.byteCount / max(1, 16 * imageCount))
-      (values + part).initialize(to: try ValueTable(bits: partition.bits { $0.part == part }, capacity: capacity))
+      let capacity = min(most, views.byteCount / (8 * viewCount), images.byteCount / max(1, 24 * imageCount))
+      (values + part).initialize(to: try ValueTable(bits: partition.bits(of: part), capacity: capacity))
       valueTableCount += 1
       parts[part] = ce_part(
         bits: ce_numbers(), views: views.base.assumingMemoryBound(to: UInt64.self),
-        images: images.base.assumingMemoryBound(to: ce_numbers.self))
+        images: images.base.assumingMemoryBound(to: ce_numbers.self),
+        ranks: (images.base + 16 * imageCount * capacity).assumingMemoryBound(to: UInt64.self))
     }
   }
 
@@ -85,7 +99,7 @@ final class PartNumbers {
     parts.deallocate()
     values.deallocate()
     projections.deallocate()
-    viewBits.deallocate()
+    freeBits.deallocate()
     halves.deallocate()
   }
 
@@ -93,7 +107,7 @@ final class PartNumbers {
 
   var byteCount: Int {
     locked {
-      (0..<partCount).reduce(0) { $0 + values[$1].byteCount + values[$1].count * (8 * viewCount + 16 * imageCount) }
+      (0..<partCount).reduce(0) { $0 + values[$1].byteCount + values[$1].count * (8 * viewCount + 24 * imageCount) }
         + (0..<viewCount * partCount).reduce(0) { $0 + (projections[$1]?.values.byteCount ?? 0) }
     }
   }
@@ -107,11 +121,57 @@ final class PartNumbers {
     values[part].write(number, to: state)
   }
 
-  // MARK: Under the lock
+  /// Writes the split lists of a state whose parts were written.
+  @inline(__always)
+  func composeLists(in state: UnsafeMutablePointer<UInt64>) { for list in splitLists { list.compose(in: state) } }
+
+  /// Counts the elements of a state's split lists. Returns false if one is unknown, which exhausts the numbers.
+  func countElements(in state: UnsafeMutablePointer<UInt64>) -> Bool {
+    guard words > stateWords else { return true }
+    (state + stateWords).update(repeating: 0, count: words &- stateWords)
+    var areKnown = true
+    for list in splitLists {
+      list.count(in: state) { element in
+        unknownElements.withLock { _ = $0[list.shape.offset, default: []].insert(element) }
+        isExhausted.store(true, ordering: .releasing)
+        areKnown = false
+      }
+    }
+    return areKnown
+  }
 
   /// The number of the value that a part has in a state; nil if it is new and cannot get one.
-  @inline(__always)
   func number(of part: Int, in state: UnsafePointer<UInt64>) -> Int? {
+    if let number = values[part].number(in: state), values[part].isPublished(number) { return number }
+    return locked {
+      guard let number = findOrAdd(of: part, in: state) else { return nil }
+      for part in 0..<partCount { values[part].publish() }
+      return number
+    }
+  }
+
+  /// What a part of a state adds to the key of a view.
+  func key(of view: Int, _ part: Int, in state: UnsafePointer<UInt64>) -> UInt64 {
+    let projection = projections + (view &* partCount &+ part)
+    guard projection.pointee != nil else { return 0 }
+    guard let number = projection.pointee!.values.number(in: state) else {
+      return locked { makeKey(of: view, part, in: state) }
+    }
+    return ce_deposit_number(number.word, projection.pointee!.bits).low
+  }
+
+  // MARK: Under the lock
+
+  /// Finds the unknown elements in the images of a state.
+  func countElements(inImagesOf state: UnsafePointer<UInt64>) {
+    var image = example
+    for permutation in imageParts.indices {
+      group?.permute(state, by: permutation, into: &image)
+      _ = countElements(in: &image)
+    }
+  }
+
+  private func findOrAdd(of part: Int, in state: UnsafePointer<UInt64>) -> Int? {
     // A value may have been left without its images.
     if imageCount > 0 && isExhausted.load(ordering: .relaxed) { return nil }
     return values[part].number(in: state) ?? add(part, state)
@@ -123,15 +183,26 @@ final class PartNumbers {
       return nil
     }
     let number = values[part].add(state)
-    for view in 0..<viewCount { parts[part].views[number * viewCount + view] = key(of: view, part, in: state) }
+    for view in 0..<viewCount { parts[part].views[number * viewCount + view] = makeKey(of: view, part, in: state) }
     guard let group else { return number }
     var (value, image) = (example, example)
     write(number, of: part, to: &value)
-    for permutation in 0..<imageCount {
+    composeLists(in: &value)
+    func note(image index: Int, _ target: Int, _ other: Int) {
+      parts[part].images[number * imageCount + index] = ce_deposit_number(other.word, parts[target].bits)
+      // That sorts the identities by their numbers, so that fewer combinations of values need rows.
+      parts[part].ranks[number * imageCount + index] = other.word << (45 - 15 * (target % 4))
+    }
+    note(image: 0, part, number)
+    for permutation in imageParts.indices {
       group.permute(value, by: permutation, into: &image)
-      let target = imageParts[permutation][part]
-      guard let other = self.number(of: target, in: image) else { return nil }
-      parts[part].images[number * imageCount + permutation] = ce_deposit_number(UInt64(other), parts[target].bits)
+      guard countElements(in: &image), let target = imageParts[permutation][part],
+        let other = findOrAdd(of: target, in: image)
+      else {
+        isExhausted.store(true, ordering: .releasing)
+        return nil
+      }
+      note(image: permutation + 1, target, other)
     }
     return number
   }
@@ -139,10 +210,10 @@ final class PartNumbers {
   /// Gives a part another bit, if its next number needs one.
   private func makeRoom(in part: Int) -> Bool {
     guard values[part].count >> parts[part].bits.count > 0 else { return true }
-    guard usedBits < thresholds.numberBits else { return false }
+    guard usedBits < mostBits else { return false }
     if usedBits >= directBits {
       func imbalance(_ split: Int) -> Int { abs(2 * (0..<split).reduce(0) { $0 + parts[$1].bits.count } - usedBits) }
-      let split = split ?? (1..<partCount).min { imbalance($0) < imbalance($1) }!
+      let split = split ?? (1...partCount).min { imbalance($0) < imbalance($1) }!
       self.split = split
       var groups = [ce_numbers(), ce_numbers()]
       for other in 0..<partCount { groups[other < split ? 0 : 1].formUnion(parts[other].bits) }
@@ -155,22 +226,18 @@ final class PartNumbers {
     return true
   }
 
-  /// What a part of a state adds to the key of a view.
-  func key(of view: Int, _ part: Int, in state: UnsafePointer<UInt64>) -> UInt64 {
+  private func makeKey(of view: Int, _ part: Int, in state: UnsafePointer<UInt64>) -> UInt64 {
     let projection = projections + (view &* partCount &+ part)
     guard projection.pointee != nil else { return 0 }
     var number = projection.pointee!.values.number(in: state)
     if number == nil {
       let count = projection.pointee!.values.count
       let needsBit = count >> projection.pointee!.bits.count > 0
-      guard count < projection.pointee!.values.capacity, !needsBit || viewBits[view] < thresholds.viewBits else {
-        hasWideView.store(true, ordering: .releasing)
+      guard count < projection.pointee!.values.capacity, !needsBit || !freeBits[view].isEmpty else {
+        wideViews.bitwiseOr(1 << view, ordering: .releasing)
         return 0
       }
-      if needsBit {
-        projection.pointee!.bits.insert(bit: viewBits[view])
-        viewBits[view] += 1
-      }
+      if needsBit { projection.pointee!.bits.insert(bit: freeBits[view].removeFirst()) }
       number = projection.pointee!.values.add(state)
     }
     return ce_deposit_number(UInt64(number!), projection.pointee!.bits).low
@@ -179,11 +246,12 @@ final class PartNumbers {
   // MARK: While no worker is at work
 
   /// Says which atoms a view consists of, and computes its keys anew.
-  func define(view: Int, where isInView: (Partition.Atom) -> Bool) throws(OutOfMemory) {
-    viewBits[view] = 0
+  func define(view: Int, atoms: Set<Int>, keyBits: Int) throws(OutOfMemory) {
+    freeBits[view] = 0..<min(keyBits, thresholds.viewBits)
+    wideViews.bitwiseAnd(~(1 << view), ordering: .relaxed)
     var state = example
     for part in 0..<partCount {
-      let (index, bits) = (view * partCount + part, partition.bits { $0.part == part && isInView($0) })
+      let (index, bits) = (view * partCount + part, partition.bits(of: part, where: atoms.contains))
       projections[index]?.values.deallocate()
       projections[index] = nil
       if bits.contains(where: { $0 != 0 }) {
@@ -191,7 +259,7 @@ final class PartNumbers {
       }
       for number in 0..<values[part].count {
         write(number, of: part, to: &state)
-        parts[part].views[number * viewCount + view] = key(of: view, part, in: state)
+        parts[part].views[number * viewCount + view] = makeKey(of: view, part, in: state)
       }
     }
   }
@@ -205,7 +273,4 @@ extension ce_numbers {
 
   @inline(__always)
   package mutating func formUnion(_ other: ce_numbers) { (low, high) = (low | other.low, high | other.high) }
-
-  @inline(__always)
-  static func ^ (left: Self, right: Self) -> Self { Self(low: left.low ^ right.low, high: left.high ^ right.high) }
 }

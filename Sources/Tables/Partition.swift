@@ -1,4 +1,6 @@
+internal import CDistCheckEngine
 import DistCheckCore
+import DistCheckRuntime
 
 /// How the bytes of a state are divided into *parts*, whose values get numbers, and into *fields*, of which views consist.
 ///
@@ -7,62 +9,85 @@ import DistCheckCore
 /// length of a list is a field of its own, since a state constraint often reads nothing else.
 ///
 /// The division decides only how often rows are used again. Any division gives the same results.
-struct Partition {
+final class Partition {
   enum Owner: Hashable {
     case identity(Layout.IdentityKind, Int)
     case variable(offset: Int)
     case rest
     /// What every step looks at and none changes: the transports of networks, and the marks of what is erased.
     case constants
+    /// The elements of a split list that are of one case and name no identity.
+    case elements(offset: Int, case: Int?)
   }
 
   /// The bytes that belong to one part and one field. Its label in a trace is its index plus 1.
   struct Atom: Hashable {
+    /// -1 for the bytes of a split list, which belong to no part.
     var part: Int
     var field: Int
+    /// The offset of an element's count; each is an atom of its own.
+    var element: Int?
   }
 
   static let mostParts = 32
 
-  /// Those of identities come first, and the constants last.
+  /// Those of identities come first.
   let owners: [Owner]
   let atoms: [Atom]
   /// By byte of a state; 0 for one without significant bits.
   let labels: [UInt8]
+  /// Of a state and of the counts behind it.
   let significantBits: [UInt64]
+  let splitLists: UnsafeMutableBufferPointer<SplitList>
+  /// The field of their totals.
+  let totals: Int?
 
   /// Nil where a state has too many parts or fields.
-  init?(_ system: TransitionSystem) {
-    significantBits = Packing.significantBits(system.layout)
-    var places = Places(bytes: Array(repeating: (.rest, ""), count: 8 * significantBits.count))
+  ///
+  /// - Parameter elements: Nil where no list is to be split.
+  init?(_ system: TransitionSystem, _ elements: SplitList.Elements?) {
+    var bits = Packing.significantBits(system.layout).withUnsafeBytes(Array.init)
+    var places = Places(bytes: Array(repeating: (.rest, ""), count: bits.count))
     if system.faultLimits != nil, case .hidden(let counters, let state) = system.layout.kind {
       places.assign(counters.offset, counters.layout.size, .variable(offset: counters.offset), "faults")
       places.visit(state.layout, at: state.offset, owner: nil, field: "")
     } else {
       places.visit(system.layout, at: 0, owner: nil, field: "")
     }
-    let bits = significantBits.withUnsafeBytes(Array.init)
+    var lists = elements.map { places.splitLists($0, example: system.initialStates[0]) } ?? []
+    // The last element of a list is read as a whole word.
+    let padding = lists.isEmpty ? 0 : 8 + -places.bytes.count & 7
+    bits += Array(repeating: 255, count: places.bytes.count - bits.count) + Array(repeating: 0, count: padding)
+    significantBits = bits.withUnsafeBytes { Array($0.bindMemory(to: UInt64.self)) }
     let used = bits.indices.filter { bits[$0] != 0 }.map { places.bytes[$0] }
-    let all = used.map(\.owner).filter { $0 != .constants }.uniqued()
-    owners = all.filter(\.isIdentity) + all.filter { !$0.isIdentity } + [.constants]
-    let fields = used.map(\.field).uniqued()
-    let atomOfByte = bits.indices.map { [owners] byte in
-      bits[byte] == 0
-        ? nil
-        : Atom(
-          part: owners.firstIndex(of: places.bytes[byte].owner)!,
-          field: fields.firstIndex(of: places.bytes[byte].field)!)
+    let (all, fields) = (used.compactMap(\.owner).uniqued(), used.map(\.field).uniqued())
+    let owners = all.filter(\.isIdentity) + all.filter { !$0.isIdentity }
+    let atomOfByte = bits.indices.map { byte -> Atom? in
+      guard bits[byte] != 0 else { return nil }
+      let isElement = lists.contains { (0..<$0.shape.elementCount).contains(byte - $0.shape.counts) }
+      return Atom(
+        part: places.bytes[byte].owner.flatMap(owners.firstIndex) ?? -1,
+        field: fields.firstIndex(of: places.bytes[byte].field)!, element: isElement ? byte : nil)
     }
     let atoms = atomOfByte.compactMap { $0 }.uniqued()
+    (self.owners, self.atoms, totals) = (owners, atoms, fields.firstIndex(of: Places.totals))
+    labels = atomOfByte.map { $0.map { UInt8(clamping: atoms.firstIndex(of: $0)! + 1) } ?? 0 }
+    for k in lists.indices { lists[k].shape.firstAtom = atoms.firstIndex { $0.element == lists[k].shape.counts } ?? 0 }
+    splitLists = .copy(of: lists)
     guard owners.count <= Self.mostParts, atoms.count <= UInt8.max else { return nil }
-    self.atoms = atoms
-    labels = atomOfByte.map { $0.map { UInt8(atoms.firstIndex(of: $0)! + 1) } ?? 0 }
   }
 
+  deinit {
+    for list in splitLists { list.deallocate() }
+    splitLists.deallocate()
+  }
+
+  func atoms(ofField field: Int?) -> Set<Int> { Set(atoms.indices.filter { atoms[$0].field == field }) }
+
   /// The significant bits of some atoms, by word of a state.
-  func bits(where isWanted: (Atom) -> Bool) -> [UInt64] {
+  func bits(of part: Int, where isWanted: (_ atom: Int) -> Bool = { _ in true }) -> [UInt64] {
     var bits = significantBits
-    let wanted = [false] + atoms.map(isWanted)
+    let wanted = [false] + atoms.indices.map { atoms[$0].part == part && isWanted($0) }
     bits.withUnsafeMutableBytes { bytes in
       for byte in bytes.indices where !wanted[Int(labels[byte])] { bytes[byte] = 0 }
     }
@@ -77,7 +102,11 @@ extension Partition.Owner {
 
 /// The owner and the field of each byte.
 private struct Places {
-  var bytes: [(owner: Partition.Owner, field: String)]
+  var bytes: [(owner: Partition.Owner?, field: String)]
+  /// Those without order that are variables of the state itself.
+  var lists: [(list: Layout.List, offset: Int, size: Int)] = []
+
+  static let totals = "totals"
 
   /// A variable with more bits than this has too many values to share a part with others.
   private static let mostSmallBits = 32
@@ -86,8 +115,32 @@ private struct Places {
     layout.feature == .ghost || layout.feature == .processes || hidden.layout.typeName == "Transport"
   }
 
-  mutating func assign(_ offset: Int, _ size: Int, _ owner: Partition.Owner, _ field: String) {
+  mutating func assign(_ offset: Int, _ size: Int, _ owner: Partition.Owner?, _ field: String) {
     for byte in offset..<offset + size { bytes[byte] = (owner, field) }
+  }
+
+  /// Appends the counts and the totals of the lists that can be split. An element belongs to the first identity in it that has
+  /// a part, and its case is its field.
+  mutating func splitLists(_ known: SplitList.Elements, example: [UInt64]) -> [SplitList] {
+    let parts = Set(bytes.compactMap(\.owner))
+    return lists.compactMap { list, offset, size in
+      guard example.withUnsafeBytes({ SplitList.admits(list, size: size, at: $0.baseAddress! + offset) }) else {
+        return nil
+      }
+      assign(offset, size, nil, "list \(offset)")
+      let (elements, first) = (known[offset, default: []].sorted(), bytes.count)
+      for var element in elements {
+        var (identities, firstCase) = ([Partition.Owner](), Int?.none)
+        list.element.survey(&element, &identities, &firstCase)
+        let owner = identities.first(where: parts.contains) ?? .elements(offset: offset, case: firstCase)
+        bytes.append((owner, "element \(offset) \(firstCase ?? -1)"))
+      }
+      let owners = bytes[first...].map(\.owner)
+      let distinct = owners.uniqued()
+      let totals = owners.map { bytes.count + distinct.firstIndex(of: $0)! }
+      bytes += distinct.map { ($0, Self.totals) }
+      return SplitList(list, at: offset, elements: elements, counts: first, totals: totals)
+    }
   }
 
   /// - Parameter owner: Nil as long as no map encloses the value, and no variable with a part of its own.
@@ -97,7 +150,9 @@ private struct Places {
       switch layout.kind {
       case .record where layout.feature != .processes: break
       case .hidden(let hidden, _) where Self.isConstant(hidden, in: layout): break
-      case .list(let list) where !list.isOrdered: owner = .variable(offset: offset)
+      case .list(let list) where !list.isOrdered:
+        owner = .variable(offset: offset)
+        lists.append((list, offset, layout.size))
       default:
         let bits = Packing.significantBits(layout).reduce(0) { $0 + $1.nonzeroBitCount }
         owner = bits > Self.mostSmallBits || layout.feature == .processes ? .variable(offset: offset) : .rest

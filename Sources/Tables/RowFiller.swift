@@ -10,16 +10,21 @@ import DistCheckRuntime
 /// that is decides only how many rows there will be.
 struct RowFiller {
   private enum Task {
-    case fill(edge: UInt32)
+    case fill(edge: UInt32, key: UInt64)
     case evaluate(predicate: Int, outcome: UInt32)
     case number(outcome: UInt32)
     case mayStop
+    case evaluateDirectly
   }
 
   var tracer: Tracer
-  /// Whether the last walk has wished for a view, or has found no room for a row. Its results may be wrong then.
-  private(set) var needsMaintenance = false
+  /// Whether the last walk has wished for a view. Its results may be wrong then.
+  private(set) var wishes = false
   private(set) var hasFailed = false
+  /// Successors in the last walk that violate an invariant or reach a goal.
+  private(set) var findings: [(property: Int, state: [UInt64])] = []
+  /// By predicate, how often its answer was not known.
+  let evaluations = UnsafeMutableBufferPointer<Int>.copy(of: Array(repeating: 0, count: Int(CE_MOST_DIMENSIONS)))
 
   private unowned(unsafe) let tables: TransitionTables
   private unowned(unsafe) let numbers: PartNumbers
@@ -58,6 +63,7 @@ struct RowFiller {
   func deallocate() {
     tracer.deallocate()
     row.deallocate()
+    evaluations.deallocate()
     significantBits.deallocate()
     atoms.deallocate()
     siblings.deallocate()
@@ -69,18 +75,20 @@ struct RowFiller {
 
   static func connect(_ filler: UnsafeMutablePointer<RowFiller>, to walk: UnsafeMutablePointer<ce_walk>) {
     walk.pointee.context = UnsafeMutableRawPointer(filler)
-    walk.pointee.fill = { RowFiller.perform(.fill(edge: $2), $0, $1) }
+    walk.pointee.fill = { RowFiller.perform(.fill(edge: $2, key: $3), $0, $1) }
     walk.pointee.evaluate = { ce_answer(RowFiller.perform(.evaluate(predicate: $3, outcome: $2), $0, $1)) }
     walk.pointee.number = { RowFiller.perform(.number(outcome: $2), $0, $1) != 0 }
+    walk.pointee.mayStop = { RowFiller.perform(.mayStop, $0, $1) != 0 }
   }
 
-  static func mayStop(_ filler: UnsafeMutablePointer<RowFiller>, _ source: Int) -> Bool {
-    perform(.mayStop, filler, source) != 0
+  /// Evaluates the properties that have no view. Returns false if the compiled code has to explore the block.
+  static func evaluateDirectly(_ filler: UnsafeMutablePointer<RowFiller>) -> Bool {
+    perform(.evaluateDirectly, filler, 0) != 0
   }
 
   /// - Parameter isExploring: Whether the tables can be maintained afterwards.
   mutating func beginWalk(isExploring: Bool) {
-    (self.isExploring, needsMaintenance, hasFailed) = (isExploring, false, false)
+    (self.isExploring, wishes, hasFailed, findings) = (isExploring, false, false, [])
     guard generation != tables.generation else { return }
     generation = tables.generation
     tracer.forgetLabels()
@@ -90,33 +98,45 @@ struct RowFiller {
   private static func perform(_ task: Task, _ context: UnsafeMutableRawPointer?, _ source: Int) -> UInt32 {
     let filler = context!.assumingMemoryBound(to: RowFiller.self)
     (filler.pointee.task, filler.pointee.source) = (task, source)
-    let isDone = filler.pointee.tracer.withStates(filler) { context, states in
+    let isDone = filler.pointee.tracer.withStates(filler) { context, trace in
       let filler = context!.assumingMemoryBound(to: RowFiller.self)
-      filler.pointee.result = filler.pointee.performTask(in: states!)
+      filler.pointee.tracer.begin(trace!)
+      filler.pointee.result = filler.pointee.performTask()
     }
     if isDone { return filler.pointee.result }
     if ce_trace_is_incomplete() { filler.pointee.tables.giveUp() } else { filler.pointee.hasFailed = true }
     return 0
   }
 
+  /// The numbers of the source's parts.
   private var dimensions: UnsafeMutablePointer<UInt64> {
-    walk.pointee.dimensions + source &* (partCount &+ numbers.viewCount)
+    walk.pointee.dimensions + source &* (partCount &+ numbers.viewCount) + numbers.viewCount
   }
 
   private var rows: UnsafeMutablePointer<UInt64> { walk.pointee.tables.pointee.rows }
 
-  private mutating func performTask(in states: UnsafeMutablePointer<UInt64>) -> UInt32 {
-    let dimensions = dimensions
-    for part in 0..<partCount where stateNumbers[part] != dimensions[part] {
-      stateNumbers[part] = dimensions[part]
-      numbers.write(Int(dimensions[part]), of: part, to: state)
+  private func load(_ number: (_ part: Int) -> UInt64) {
+    var isChanged = partCount == 0
+    for part in 0..<partCount {
+      let number = number(part)
+      guard stateNumbers[part] != number else { continue }
+      (stateNumbers[part], isChanged) = (number, true)
+      numbers.write(Int(number), of: part, to: state)
     }
-    tracer.begin(in: states, with: state)
+    if isChanged { numbers.composeLists(in: state) }
+    tracer.load(state)
+  }
+
+  private mutating func performTask() -> UInt32 {
+    load { [dimensions] in dimensions[$0] }
     switch task {
-    case .fill(let edge): return fill(edge) ?? 0
+    case .fill(let edge, let key): return fill(edge, key) ?? 0
+    case .evaluateDirectly: return evaluateDirectly() ? 1 : 0
     case .evaluate(let predicate, let outcome): return evaluate(predicate, after: outcome).rawValue
     case .number(let offset):
-      guard take(offset), let change = number(changedDimensions) else { return 0 }
+      guard take(offset), numbers.countElements(in: tracer.successor), let change = number(changedDimensions) else {
+        return 0
+      }
       ce_number_outcome(outcome(at: offset), change)
       return 1
     case .mayStop: return UInt32(evaluating { mayStop.call(UnsafeRawPointer(state).word) } & 1)
@@ -138,38 +158,77 @@ struct RowFiller {
   // MARK: Predicates
 
   private mutating func evaluate(_ predicate: Int, after outcome: UInt32) -> ce_answer {
-    let shared = walk.pointee.tables!
-    // Old rows still ask about a goal that has its witness by now.
-    if predicate > 0 && shared.pointee.openPredicates >> predicate & 1 == 0 { return CE_YES }
     guard outcome == 0 || take(outcome) else { return CE_NO_ANSWER }
+    evaluations[predicate] &+= 1
+    let isStep = predicate >= tables.code.firstStepProperty
     tracer.know(1 << (partCount &+ predicate))
-    let (holds, atom) = tracer.evaluate(predicate, isStep: predicate >= shared.pointee.firstStepProperty)
-    guard let atom else { return holds == tables.code.predicates[predicate].isUsuallyTrue ? CE_YES : CE_NO }
+    var (holds, touched) = tracer.evaluate(predicate, isStep: isStep)
+    guard touched != nil else {
+      if holds == tables.code.predicates[predicate].isUsuallyTrue { return CE_YES }
+      return predicate == 0 || outcome != 0 && noteFinding(predicate) ? CE_NO : CE_NO_ANSWER
+    }
     guard isExploring else { return CE_NO_ANSWER }
+    var wanted = Set<Int>()
+    while let atom = touched, !wanted.contains(atom) {
+      wanted.formUnion(tables.partition.atoms(ofField: atoms[atom].field))
+      if atoms[atom].part < 0 { break }
+      tracer.ignoreAtoms(where: wanted.contains)
+      (holds, touched) = tracer.evaluate(predicate, isStep: isStep)
+    }
+    wish(TransitionTables.Wish(predicate: predicate, atoms: wanted))
     // The walk goes on, so that it makes all its wishes at once. This answer is forgotten when they are granted.
-    wish(TransitionTables.Wish(predicate: predicate, field: atoms[atom].field))
     return holds || predicate > 0 ? CE_YES : CE_NO
   }
 
+  /// Returns false for a step property, whose finding has to name the instance in the canonical form of the source.
+  private mutating func noteFinding(_ predicate: Int) -> Bool {
+    guard predicate < tables.code.firstStepProperty, let property = tables.code.predicates[predicate].property else {
+      return false
+    }
+    findings.append((property, Array(UnsafeBufferPointer(start: tracer.successor, count: packing.stateWords))))
+    return true
+  }
+
+  private mutating func evaluateDirectly() -> Bool {
+    let (all, walk) = (tables.directPredicates, walk.pointee)
+    let steps = all & .max << tables.code.firstStepProperty
+    for k in 0..<walk.freshCount where all != steps {
+      load { [numbers] in ce_extract_number(walk.successors[Int(walk.fresh[k])], numbers.parts[$0].bits) }
+      guard evaluate(directly: all ^ steps) else { return false }
+    }
+    for k in 0..<walk.outcomeCount where steps != 0 || walk.isOutside[k] {
+      source = walk.outcomes[k].source
+      load { [dimensions] in dimensions[$0] }
+      guard take(UInt32(truncatingIfNeeded: walk.outcomes[k])), evaluate(directly: walk.isOutside[k] ? all : steps)
+      else { return false }
+    }
+    return true
+  }
+
+  private mutating func evaluate(directly predicates: UInt64) -> Bool {
+    predicates.bits.allSatisfy { predicate in
+      let holds = tracer.evaluate(predicate, isStep: predicate >= tables.code.firstStepProperty, isTraced: false).holds
+      return holds == tables.code.predicates[predicate].isUsuallyTrue || noteFinding(predicate)
+    }
+  }
+
   private mutating func wish(_ wish: TransitionTables.Wish) {
-    needsMaintenance = true
+    wishes = true
     tables.add(wish)
   }
 
   // MARK: Rows
 
-  private mutating func fill(_ offset: UInt32) -> UInt32? {
-    let edge = UnsafeRawPointer(rows + Int(offset)).load(as: ce_edge.self)
-    let list = rows + Int(edge.instances)
-    let known = list[0] | 1 << edge.dimension
+  private mutating func fill(_ offset: UInt32, _ key: UInt64) -> UInt32? {
+    let list = rows + Int(offset)
+    let known = list[0]
     row.begin()
     for k in 0..<Int(list[1]) { guard run(Instances(word: list[2 &+ k]), known) else { return nil } }
-    guard !row.isTooLarge else {
+    guard !row.isUnfit else {
       tables.giveUp()
       return nil
     }
-    guard let written = row.write(edge: offset, key: dimensions[Int(edge.dimension)], known: known, to: tables) else {
-      needsMaintenance = true
+    guard let written = row.write(edge: offset, key: key, known: known, to: tables) else {
       return nil
     }
     return tables.publish(written)
@@ -182,6 +241,7 @@ struct RowFiller {
     while first >= 0 {
       tracer.know(known)
       let run = tracer.run(action, from: first, to: limit)
+      guard run.ordinal == nil || numbers.countElements(in: tracer.successor) else { return false }
       if let atom = run.unknownAtom {
         if instances.isOpen { return split(action, from: first, known) }
         row.add(instances, toEdge: dimension(for: atom, of: instances, run, known))
@@ -222,20 +282,29 @@ struct RowFiller {
   /// several identities gets a view of that field, since all their parts together would seldom come twice.
   private mutating func dimension(for atom: Int, of instance: Instances, _ run: Tracer.Run, _ known: UInt64) -> Int {
     let (part, field) = (atoms[atom].part, atoms[atom].field)
+    guard part >= 0 else {
+      // It uses a split list as a whole.
+      row.discard()
+      return 0
+    }
     if siblings[part] == 0 || run.ordinal != nil && changedDimensions >> part & 1 == 1 { return part }
-    if siblings[part] & known == 0 {
+    let isElement = atoms[atom].element != nil
+    if !isElement && siblings[part] & known & ~tables.constantParts == 0 {
       // Only the first row is worth a second trace.
-      guard known.nonzeroBitCount == 1 else { return part }
-      tracer.ignoreAtoms { [atoms] in atoms[$0].field != field || atoms[$0].part == part }
+      guard known == tables.constantParts else { return part }
+      tracer.ignoreAtoms { [atoms] in atoms[$0].part >= 0 && (atoms[$0].field != field || atoms[$0].part == part) }
       guard tracer.run(instance.action, from: instance.first, to: instance.first + 1).unknownAtom != nil else {
         return part
       }
     }
     let views = tables.views
-    if let view = views[tables.code.predicates.count...].firstIndex(where: { $0.contains(field) }) {
-      return partCount + view
+    let view = views[tables.code.predicates.count...].firstIndex { $0.contains(atom) }
+    let asked = isElement ? tracer.askedAtoms.filter { atoms[$0].field == field } : []
+    if let view, views[view].isSuperset(of: asked) { return partCount + view }
+    let hasRoom = view != nil || views.count < numbers.viewCount
+    if isExploring && hasRoom && (!isElement || view != nil || asked.contains { atoms[$0].part != part }) {
+      wish(TransitionTables.Wish(atoms: isElement ? Set(asked) : tables.partition.atoms(ofField: field)))
     }
-    if isExploring && views.count < numbers.viewCount { wish(TransitionTables.Wish(predicate: nil, field: field)) }
     return part
   }
 
@@ -259,23 +328,21 @@ struct RowFiller {
     var outcome = ce_outcome()
     (outcome.action, outcome.ordinal) = (UInt16(action), UInt32(truncatingIfNeeded: ordinal))
     packing.clearUnusedPayloads(tracer.successor)
-    let asked = changed >> partCount & (walk.pointee.tables.pointee.openPredicates | 1)
+    let asked = changed >> partCount & (walk.pointee.tables.pointee.askedPredicates | 1)
     for view in asked.bits { row.viewChanges[view] = 0 }
     if changed == 0 || tracer.evaluate(0, isStep: false, isTraced: false).holds {
       guard let change = number(changed, views: asked) else { return false }
       outcome.change = change
-      outcome.kind = UInt16((change.count == 0 ? CE_UNCHANGED : CE_NUMBERED).rawValue)
+      outcome.kind = UInt8(change.low | change.high == 0 ? CE_UNCHANGED : CE_NUMBERED)
     } else {
-      numbers.locked {
-        for part in (changed & (1 << partCount &- 1)).bits {
-          for view in asked.bits {
-            row.viewChanges[view] ^=
-              key(view, part, dimensions[part]) ^ numbers.key(of: view, part, in: tracer.successor)
-          }
+      outcome.kind = UInt8(CE_UNNUMBERED)
+      for part in (changed & (1 << partCount &- 1)).bits {
+        for view in asked.bits {
+          row.viewChanges[view] ^= key(view, part, dimensions[part]) ^ numbers.key(of: view, part, in: tracer.successor)
         }
       }
     }
-    row.add(outcome, views: asked)
+    row.add(outcome, views: asked, firstStepProperty: tables.code.firstStepProperty)
     return true
   }
 
@@ -283,7 +350,7 @@ struct RowFiller {
   private func number(_ changed: UInt64, views: UInt64 = 0) -> ce_numbers? {
     var change = ce_numbers()
     for part in (changed & (1 << partCount &- 1)).bits {
-      guard let number = numbers.locked({ numbers.number(of: part, in: tracer.successor) }) else { return nil }
+      guard let number = numbers.number(of: part, in: tracer.successor) else { return nil }
       change.formUnion(ce_deposit_number(number.word ^ dimensions[part], numbers.parts[part].bits))
       for view in views.bits {
         row.viewChanges[view] ^= key(view, part, dimensions[part]) ^ key(view, part, number.word)

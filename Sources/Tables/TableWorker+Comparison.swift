@@ -34,37 +34,43 @@ private final class Comparison {
 
   func compare() {
     let walk = worker.walk.pointee
-    var state = [UInt64](repeating: 0, count: system.packing.stateWords)
+    var state = [UInt64](repeating: 0, count: worker.numbers.words)
     worker.write(walk.sources[source], to: &state)
-    var outcomes = (0..<walk.outcomeCount).map { walk.outcomes[$0] }.filter { $0 >> 32 == source }
-    let steps = (0..<walk.successorCount).filter { walk.steps[$0] >> 32 == source }
+    state.removeLast(state.count - system.packing.stateWords)
+    var outcomes = (0..<walk.outcomeCount).map { walk.outcomes[$0] }.filter { $0.source == source }
+    let steps = (0..<walk.stepCount).filter { walk.steps[$0].source == source }
     var isSame = true
     scan.forEachSuccessor(of: state) { choice, successor in
       let index = outcomes.firstIndex { item in
         worker.outcome(item).action == choice.action && worker.outcome(item).ordinal == choice.ordinal
       }
-      guard let item = index.map({ outcomes.remove(at: $0) }), isUneventful(state, successor) else {
+      guard let item = index.map({ outcomes.remove(at: $0) }),
+        case let step = steps.first(where: { walk.steps[$0] == item }),
+        isUneventful(state, successor, isStored: step.map { walk.labels[Int(walk.targets[$0])] != 0 } ?? false)
+      else {
         isSame = false
         return false
       }
       var packed = system.packing.pack(state)
       let after = Array(UnsafeBufferPointer(start: successor, count: state.count))
       let isStep = system.packing.pack(after) != packed && evaluating { system.isWithinConstraint(successor) }
-      guard let step = steps.first(where: { walk.steps[$0] == item }) else {
+      guard let step else {
         isSame = !isStep
         return isSame
       }
-      worker.restore(walk.successors[step], into: &packed)
+      worker.restore(walk.successors[Int(walk.targets[step])], into: &packed)
       isSame = isStep && packed == packer.pack(after)
       return isSame
     }
     agrees = isSame && outcomes.isEmpty
   }
 
-  private func isUneventful(_ before: UnsafeRawPointer, _ after: UnsafeRawPointer) -> Bool {
-    let (code, open) = (worker.tables.code, worker.tables.shared.pointee.openPredicates)
-    return code.predicates.indices.allSatisfy { number in
-      guard open >> number & 1 == 1 else { return true }
+  /// - Parameter isStored: Whether another block has found the successor, and all that is to be reported of it.
+  private func isUneventful(_ before: UnsafeRawPointer, _ after: UnsafeRawPointer, isStored: Bool) -> Bool {
+    let code = worker.tables.code
+    return worker.tables.shared.pointee.askedPredicates.bits.allSatisfy { number in
+      if number < code.firstStepProperty && isStored { return true }
+      if worker.findings.contains(where: { $0.property == code.predicates[number].property }) { return true }
       let (predicate, first) = (code.predicates[number], number >= code.firstStepProperty ? before : after)
       return (evaluating { predicate.holds.plain.call(first.word, after.word) } & 1 == 1) == predicate.isUsuallyTrue
     }

@@ -73,14 +73,19 @@ final class TracedSystem {
   /// twin of the action, and says itself what it reads.
   private static func twin(of action: ActionTable, in system: TransitionSystem) -> ActionTable? {
     guard let limits = system.faultLimits else { return Closure(of: action.expand).twin.map { _ in action } }
-    guard let expand = action.withoutBudget.flatMap({ Closure(of: $0).twin }) else { return nil }
+    // `flatMap` would wrap the closure in another one, which has no twin.
+    guard let plain = action.withoutBudget, let expand = Closure(of: plain).twin else { return nil }
     var twin = action
     twin.expand = { Int(truncatingIfNeeded: expand.call($0.word, UnsafeRawPointer($1).word, $2.word, $3.word)) }
     if limits.allowsAnyNumber(of: action.fault) {
       (twin.fault, twin.isFaulty) = (nil, nil)
     } else if let plain = action.isFaulty {
-      guard let isFaulty = Closure(ofInstance: plain).twin else { return nil }
-      twin.isFaulty = { isFaulty.call($0.word, $1.word) & 1 == 1 }
+      if let isFaulty = Closure(ofInstance: plain).twin {
+        twin.isFaulty = { isFaulty.call($0.word, $1.word) & 1 == 1 }
+      } else if action.fault != .duplication || action.messageOffset == nil {
+        // A receipt of a program needs no twin for it: that reads only the transport, as the action itself does.
+        return nil
+      }
     }
     let (offset, count, unlimited) = (system.layout.size - limits.counterCount, limits.counterCount, twin)
     let limited = limits.limiting(twin, offset: offset)

@@ -29,6 +29,8 @@ struct Tracer {
   /// The labels for the sets of dimensions that were known lately, each behind its set.
   private let recent: UnsafeMutablePointer<UInt64>
   private var known: UInt64?
+  private var setting = ce_trace()
+  private var trace: UnsafeMutablePointer<ce_trace>!
 
   private static var recentCount: Int { 64 }
   /// Turns a write below the labels, by an endless recursion, into a fault.
@@ -44,6 +46,9 @@ struct Tracer {
     (actions, predicates, dimensionsOfByte) = (tables.code.actions, tables.code.predicates, tables.dimensionsOfByte)
     atoms = .copy(of: tables.partition.labels)
     recent = .allocate(capacity: Self.recentCount * (words + 1))
+    let splits = UnsafeMutableBufferPointer.copy(of: tables.partition.splitLists.map(\.shape))
+    (setting.splits, setting.splitCount) = (UnsafePointer(splits.baseAddress), splits.count)
+    (setting.labels, setting.size) = (labels, 8 * words)
     forgetLabels()
   }
 
@@ -51,6 +56,7 @@ struct Tracer {
     memory.release()
     atoms.deallocate()
     recent.deallocate()
+    setting.splits?.deallocate()
   }
 
   private var labels: UnsafeMutablePointer<UInt8> {
@@ -61,13 +67,16 @@ struct Tracer {
   /// Calls a function with the states on its stack, and returns false if it has failed. The function calls `begin`.
   func withStates(
     _ context: UnsafeMutableRawPointer,
-    _ body: @convention(c) (UnsafeMutableRawPointer?, UnsafeMutablePointer<UInt64>?) -> Void
+    _ body: @convention(c) (UnsafeMutableRawPointer?, UnsafeMutablePointer<ce_trace>?) -> Void
   ) -> Bool {
-    ce_with_trace(labels, 8 &* words, body, context)
+    withUnsafePointer(to: setting) { ce_with_trace($0, body, context) }
   }
 
-  mutating func begin(in states: UnsafeMutablePointer<UInt64>, with state: UnsafePointer<UInt64>) {
-    source = states
+  mutating func begin(_ trace: UnsafeMutablePointer<ce_trace>) {
+    (self.trace, source) = (trace, UnsafeMutablePointer(bitPattern: trace.pointee.source)!)
+  }
+
+  func load(_ state: UnsafePointer<UInt64>) {
     source.update(from: state, count: words)
     // An action does not write the padding at the end of its successor.
     successor.update(from: state, count: words)
@@ -77,11 +86,11 @@ struct Tracer {
 
   /// The dimensions have changed.
   mutating func forgetLabels() {
-    recent.initialize(repeating: 0, count: Self.recentCount * (words + 1))
+    recent.initialize(repeating: .max, count: Self.recentCount * (words + 1))
     known = nil
   }
 
-  /// Labels the bytes outside some dimensions, of which there is at least one.
+  /// Labels the bytes outside some dimensions.
   mutating func know(_ dimensions: UInt64) {
     guard dimensions != known else { return }
     let entry = recent + slot(hash: hash(dimensions), of: Self.recentCount) &* (words &+ 1)
@@ -104,8 +113,14 @@ struct Tracer {
   }
 
   private func takeAtom() -> Int? {
-    let label = ce_take_touched_label()
-    return label == 0 ? nil : Int(label) &- 1
+    let labels = exchange(&trace.pointee.touched, with: 0)
+    return labels == 0 ? nil : Int(labels &>> (labels.trailingZeroBitCount & 56) & 255) &- 1
+  }
+
+  /// The elements of split lists that the last action has asked for.
+  var askedAtoms: [Int] {
+    let (a, b, c, d) = trace.pointee.askedAtoms
+    return [a, b, c, d].enumerated().flatMap { word, bits in bits.bits.map { 64 * word + $0 } }
   }
 
   // MARK: Running
@@ -115,6 +130,7 @@ struct Tracer {
     running = action
     let function = isTraced ? actions[action].expand.twin : actions[action].expand.plain
     var ordinal: UInt32 = 0
+    trace.pointee.askedAtoms = (0, 0, 0, 0)
     let (next, room) = withUnsafeMutablePointer(to: &ordinal) { [source, successor, words] ordinal in
       var buffer = SuccessorBuffer(next: successor, room: 1, stride: 8 &* words, ordinals: ordinal)
       let next = withUnsafeMutablePointer(to: &buffer) { buffer in

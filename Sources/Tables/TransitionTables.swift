@@ -11,17 +11,14 @@ import Synchronization
 /// field of all identities. A *dimension* is the number of a part or the key of a view. The rows form a decision tree over
 /// dimensions, which `RowFiller` fills on first use and `ce_walk_tables` walks.
 ///
-/// Tables are experimental: no test compares them with an independent search yet. A search has them only where the command runs
-/// with `DISTCHECK_EXPERIMENTAL_TABLES=1`. The hidden options are `--tables auto|always|never` and `--table-rows N`.
-///
 /// (Blom, van de Pol, Weber, "LTSmin: Distributed and Symbolic Reachability", 2010, caches transitions in this way. There a
 /// static matrix says what each step reads; here each row is traced when it is filled.)
 package final class TransitionTables {
-  /// A view that some worker would like to have, or to have widened by a field.
+  /// Atoms that some worker would like to have in one view.
   struct Wish: Hashable {
-    /// Nil for a view of this field alone.
+    /// Nil for a view that instances read.
     var predicate: Int?
-    var field: Int
+    var atoms: Set<Int>
   }
 
   let code: TracedSystem
@@ -32,8 +29,13 @@ package final class TransitionTables {
   package let shared = UnsafeMutablePointer<ce_tables>.allocate(capacity: 1)
   /// By byte of a state, a bit for each dimension that it belongs to: the parts, and behind them the views.
   let dimensionsOfByte: UnsafeMutableBufferPointer<UInt64>
-  /// By view, its fields. Those behind the views of the predicates have one each.
+  /// By view, its atoms. The views of the predicates come first.
   private(set) var views: [Set<Int>]
+  /// A bit for each property that reads so much that its answers are not remembered.
+  private(set) var directPredicates: UInt64 = 0
+  /// A bit for each part that had only one value when the rows were begun. All rows rely on that.
+  private(set) var constantParts: UInt64 = 0
+  private let elements: SplitList.Elements?
   /// Changes whenever the workers have to forget what they know.
   private(set) var generation = 0
   private let wishes = Mutex(Set<Wish>())
@@ -49,7 +51,6 @@ package final class TransitionTables {
   package private(set) var workers: [TableWorker] = []
 
   private static let mostStateBytes = 1 << 13
-  private static let mostPermutations = 24.0
   private static let leastSlots = 1 << 12
 
   /// Nil where the system cannot be traced, or is too large.
@@ -57,15 +58,35 @@ package final class TransitionTables {
   /// - Parameters:
   ///   - goals: The indices of the goals that have no witness yet.
   ///   - mostBytes: What the rows may take.
-  package init?(
+  package convenience init?(
     _ system: TransitionSystem, goals: [Int], workers: Int, mostBytes: Int, _ thresholds: TableThresholds
   ) {
-    guard system.layout.size <= Self.mostStateBytes, system.actions.count <= 1024,
-      system.symmetry?.permutationCount ?? 1 <= Self.mostPermutations, let code = TracedSystem(system, goals: goals),
-      let partition = Partition(system), case let viewCount = (code.predicates.count + 5) / 4 * 4,
-      partition.owners.count + viewCount <= 64,
+    guard system.layout.size <= Self.mostStateBytes, (1...1024).contains(system.actions.count),
+      system.symmetry?.permutationCount ?? 1 <= Double(CE_MOST_IMAGES), let code = TracedSystem(system, goals: goals)
+    else { return nil }
+    self.init(code, [:], workers: workers, mostBytes: mostBytes, thresholds)
+  }
+
+  /// New tables for ones that were given up: with the elements that these have met, or else without split lists. Nil if that
+  /// would not help.
+  package func replacement() -> TransitionTables? {
+    guard let elements, !partition.splitLists.isEmpty else { return nil }
+    let more = numbers.unknownElements.withLock { elements.merging($0) { $0.union($1) } }
+    func tables(_ elements: SplitList.Elements?) -> TransitionTables? {
+      TransitionTables(code, elements, workers: workerCount, mostBytes: 8 * mostWords, thresholds)
+    }
+    return (more == elements ? nil : tables(more)) ?? tables(nil)
+  }
+
+  private init?(
+    _ code: TracedSystem, _ elements: SplitList.Elements?, workers: Int, mostBytes: Int, _ thresholds: TableThresholds
+  ) {
+    let system = code.system
+    guard let partition = Partition(system, elements),
+      case let viewCount = (code.predicates.count + (partition.splitLists.isEmpty ? 5 : 9)) / 4 * 4,
+      partition.owners.count + viewCount < CE_MOST_DIMENSIONS,
       let numbers = try? PartNumbers(partition, system, viewCount: viewCount, thresholds),
-      let rows = PagedMemory.reserve(8 << 32)
+      let rows = PagedMemory.reserve(8 << CE_ROW_OFFSET_BITS)
     else { return nil }
     guard let index = PagedMemory(byteCount: 4 * Self.leastSlots) else {
       rows.release()
@@ -73,13 +94,17 @@ package final class TransitionTables {
     }
     (self.code, self.partition, self.numbers, self.thresholds) = (code, partition, numbers, thresholds)
     (self.rows, self.index, mostWords, workerCount) = (rows, index, mostBytes / 8, workers)
-    views = code.predicates.map { _ in [] }
-    dimensionsOfByte = .copy(of: partition.labels.map { $0 == 0 ? 0 : 1 << partition.atoms[Int($0) - 1].part })
+    (views, self.elements) = (code.predicates.map { _ in [] }, elements)
+    dimensionsOfByte = .copy(of: partition.labels.map { _ in 0 })
     shared.initialize(
       to: ce_tables(
-        parts: numbers.parts, partCount: numbers.partCount, viewCount: viewCount, imageCount: numbers.imageCount,
-        firstStepProperty: code.firstStepProperty, openPredicates: (1 << code.predicates.count - 1) & ~1,
-        rows: rows.base.assumingMemoryBound(to: UInt64.self), index: nil, indexMask: 0))
+        parts: numbers.parts, partCount: numbers.partCount, viewCount: viewCount, usedViewCount: 0,
+        imageCount: numbers.imageCount, rankedPartCount: partition.owners.count(where: \.isIdentity),
+        askedPredicates: (1 << code.predicates.count - 1) & ~1, rows: rows.base.assumingMemoryBound(to: UInt64.self),
+        index: nil, indexSlots: 0))
+    guard (try? grant([Wish(predicate: 0, atoms: partition.atoms(ofField: partition.totals))])) != nil else {
+      return nil
+    }
     clear()
     self.workers = (0..<workers).compactMap { _ in TableWorker(self) }
     guard self.workers.count == workers else { return nil }
@@ -107,7 +132,7 @@ package final class TransitionTables {
 
   /// Whether the tables can give no more successors. States can still be numbered, unless that `isExhausted`.
   package var isGivenUp: Bool {
-    givesUp.load(ordering: .acquiring) || numbers.hasWideView.load(ordering: .acquiring) || isExhausted
+    givesUp.load(ordering: .acquiring) || wideViews & ~(shared.pointee.askedPredicates) != 0 || isExhausted
   }
   package var isExhausted: Bool { numbers.isExhausted.load(ordering: .acquiring) }
 
@@ -117,12 +142,18 @@ package final class TransitionTables {
   package var halves: UnsafePointer<(ce_numbers, ce_numbers)> { UnsafePointer(numbers.halves) }
 
   package var needsMaintenance: Bool {
-    isFull || 4 * rowCount.load(ordering: .relaxed) > shared.pointee.indexMask || isGivenUp
+    isFull || 3 * rowCount.load(ordering: .relaxed) > shared.pointee.indexSlots || isGivenUp
   }
 
   private var isFull: Bool {
-    usedWords.load(ordering: .relaxed) > mostWords || rowCount.load(ordering: .relaxed) > thresholds.mostRows
+    usedWords.load(ordering: .relaxed) > min(mostWords, rows.byteCount / 9)
+      || rowCount.load(ordering: .relaxed) > thresholds.mostRows
   }
+
+  private var wideViews: UInt64 { numbers.wideViews.load(ordering: .acquiring) }
+
+  /// Whether rows or answers can be wrong until the tables are maintained.
+  var isOutdated: Bool { wideViews != 0 || constantParts.bits.contains { numbers.parts[$0].bits.count > 0 } }
 
   // MARK: For the workers
 
@@ -146,7 +177,7 @@ package final class TransitionTables {
   /// - Returns: The row, or an equal one that another worker has published before.
   func publish(_ row: UInt32) -> UInt32 {
     let count = rowCount.add(1, ordering: .relaxed).newValue
-    return count <= min(thresholds.mostRows, shared.pointee.indexMask / 4 * 3) ? ce_publish_row(shared, row) : row
+    return count <= min(thresholds.mostRows, shared.pointee.indexSlots / 4 * 3) ? ce_publish_row(shared, row) : row
   }
 
   // MARK: While no worker is at work
@@ -161,8 +192,9 @@ package final class TransitionTables {
       return wishes
     }
     do throws(OutOfMemory) {
-      if !wishes.isEmpty { try grant(wishes) }
-      if !wishes.isEmpty || isFull { return clear() }
+      let (changesViews, wasOutdated) = (!wishes.isEmpty || wastefulPredicates != 0, isOutdated)
+      if changesViews { try grant(wishes) }
+      if changesViews || wasOutdated || isFull { return clear() }
       if needsMaintenance { try enlargeIndex() }
     } catch { giveUp() }
   }
@@ -178,66 +210,87 @@ package final class TransitionTables {
 
   /// Stops asking about all goals but these.
   package func keep(goals: [Int]) {
-    let before = shared.pointee.openPredicates
-    for (number, predicate) in code.predicates.enumerated() where !predicate.isUsuallyTrue {
-      if !goals.contains(predicate.property ?? -1) { shared.pointee.openPredicates &= ~(1 << number) }
+    for (number, predicate) in code.predicates.enumerated()
+    where !predicate.isUsuallyTrue && !goals.contains(predicate.property ?? -1) {
+      shared.pointee.askedPredicates &= ~(1 << number)
+      directPredicates &= ~(1 << number)
+      guard !views[number].isEmpty else { continue }
+      views[number] = []
+      try? numbers.define(view: number, atoms: [], keyBits: 0)
     }
-    if shared.pointee.openPredicates != before { for worker in workers { worker.forgetAnswers() } }
+  }
+
+  /// The properties whose answers are too many, or are seldom used twice.
+  private var wastefulPredicates: UInt64 {
+    shared.pointee.askedPredicates.bits.reduce(wideViews & shared.pointee.askedPredicates) { all, predicate in
+      let isWasteful = workers.contains { worker in
+        let occasions = predicate < code.firstStepProperty ? worker.occasions.states : worker.occasions.steps
+        return worker.filler.pointee.evaluations[predicate] > 1 << 13 + occasions / 2
+      }
+      return isWasteful ? all | 1 << predicate : all
+    }
   }
 
   private func grant(_ wishes: Set<Wish>) throws(OutOfMemory) {
-    let before = views
-    for wish in wishes.sorted(by: { $0.field < $1.field }) {
+    let (before, first) = (views, code.predicates.count)
+    var direct = wastefulPredicates
+    for wish in wishes {
       if let predicate = wish.predicate {
-        views[predicate].insert(wish.field)
-      } else if views.count < numbers.viewCount {
-        views.append([wish.field])
+        views[predicate].formUnion(wish.atoms)
+        if wish.atoms.contains(where: { partition.atoms[$0].part < 0 }) { direct |= 1 << predicate }
+      } else {
+        let others = views[first...].filter { $0.isDisjoint(with: wish.atoms) }
+        let joined = views[first...].filter { !$0.isDisjoint(with: wish.atoms) }.reduce(wish.atoms) { $0.union($1) }
+        views = views[..<first] + others + [joined]
       }
     }
-    for (view, fields) in views.enumerated() where view >= before.count || fields != before[view] {
-      try numbers.define(view: view) { fields.contains($0.field) }
-      for (byte, label) in partition.labels.enumerated() where label != 0 {
-        if fields.contains(partition.atoms[Int(label) - 1].field) {
-          dimensionsOfByte[byte] |= 1 << (numbers.partCount + view)
-        }
+    guard direct & 1 == 0 else { return giveUp() }
+    views = Array(views.prefix(numbers.viewCount))
+    for predicate in direct.bits { views[predicate] = [] }
+    directPredicates |= direct & shared.pointee.askedPredicates
+    shared.pointee.askedPredicates &= ~direct
+    shared.pointee.usedViewCount = views.count
+    for view in 0..<max(views.count, before.count) where views.dropFirst(view).first != before.dropFirst(view).first {
+      let isStep = (code.firstStepProperty..<first).contains(view)
+      let bits = view == 0 ? CE_CONSTRAINT_VIEW_BITS : isStep ? CE_STEP_VIEW_BITS : CE_PREDICATE_SHIFT
+      try numbers.define(view: view, atoms: views.dropFirst(view).first ?? [], keyBits: Int(bits))
+    }
+    for (byte, label) in partition.labels.enumerated() where label != 0 && partition.atoms[Int(label) - 1].part >= 0 {
+      dimensionsOfByte[byte] = views.indices.reduce(1 << partition.atoms[Int(label) - 1].part) {
+        views[$1].contains(Int(label) - 1) ? $0 | 1 << (numbers.partCount + $1) : $0
       }
     }
     for worker in workers { worker.forgetAnswers() }
   }
 
-  /// Leaves only the first edge, which has all instances of all actions and depends on the constants.
+  /// Leaves only the first edge, which has all instances of all actions.
   private func clear() {
     generation += 1
     clearedRows += rowCount.exchange(0, ordering: .relaxed)
     mostUsedWords = max(mostUsedWords, usedWords.load(ordering: .relaxed))
     index.base.initializeMemory(as: UInt8.self, repeating: 0, count: index.byteCount)
     useIndex()
-    let (words, actionCount) = (shared.pointee.rows!, code.actions.count)
-    UnsafeMutableRawPointer(words + 1).storeBytes(
-      of: ce_edge(dimension: UInt32(numbers.partCount - 1), instances: 2), as: ce_edge.self)
-    (words[2], words[3]) = (0, UInt64(actionCount))
-    for action in 0..<actionCount { words[4 + action] = Instances(action: action, first: 0, isOpen: true).word }
-    usedWords.store(4 + actionCount, ordering: .relaxed)
+    constantParts = (0..<numbers.partCount).reduce(0) { $0 | (numbers.parts[$1].bits.count == 0 ? 1 << $1 : 0) }
+    let (list, actionCount) = (shared.pointee.rows + Int(CE_FIRST_EDGE), code.actions.count)
+    (list[0], list[1]) = (constantParts, actionCount.word)
+    for action in 0..<actionCount { list[2 + action] = Instances(action: action, first: 0, isOpen: true).word }
+    usedWords.store((Int(CE_FIRST_EDGE) + 3 + actionCount) & -2, ordering: .relaxed)
   }
 
   private func enlargeIndex() throws(OutOfMemory) {
     var slots = index.byteCount / 4
-    while slots < 6 * rowCount.load(ordering: .relaxed) { slots *= 2 }
+    while slots < 5 * rowCount.load(ordering: .relaxed) { slots *= 2 }
     guard let larger = PagedMemory(byteCount: 4 * slots) else { throw OutOfMemory() }
     let old = index
     defer { old.release() }
     index = larger
     useIndex()
-    let offsets = UnsafeBufferPointer(start: old.base.assumingMemoryBound(to: UInt32.self), count: old.byteCount / 4)
-    for slot in offsets.indices {
-      if slot + 64 < offsets.count { ce_prefetch(shared.pointee.rows + Int(offsets[slot + 64])) }
-      if offsets[slot] != 0 { ce_publish_row(shared, offsets[slot]) }
-    }
+    ce_publish_rows(shared, old.base.assumingMemoryBound(to: UInt32.self), old.byteCount / 4)
   }
 
   private func useIndex() {
     shared.pointee.index = index.base.assumingMemoryBound(to: UInt32.self)
-    shared.pointee.indexMask = index.byteCount / 4 - 1
+    shared.pointee.indexSlots = index.byteCount / 4
   }
 }
 

@@ -1,8 +1,9 @@
+internal import CDistCheckEngine
 import DistCheckRuntime
 
 /// Numbers for the values that some bits of a state have, in the order in which they come.
 ///
-/// Not for several threads at once, except that any thread can `write` a value whose number it has heard of: values never move.
+/// One thread at a time may add values. Meanwhile others can look up and write values: neither values nor indices ever move.
 struct ValueTable {
   private struct Word {
     var index: Int
@@ -11,39 +12,47 @@ struct ValueTable {
 
   private let words: UnsafeMutableBufferPointer<Word>
   private let memory: PagedMemory
-  private var index: UnsafeMutableBufferPointer<UInt32>
+  /// All indices so far. The one with n slots begins at slot n. Slot 0 has the latest n, and slot 1 the published values.
+  private let indices: PagedMemory
   private(set) var count = 0
   let capacity: Int
 
   private var values: UnsafeMutablePointer<UInt64> { memory.base.assumingMemoryBound(to: UInt64.self) }
 
+  private var slots: UnsafeMutablePointer<UInt32> { indices.base.assumingMemoryBound(to: UInt32.self) }
+
   /// - Parameter bits: By word of a state.
   init(bits: [UInt64], capacity: Int) throws(OutOfMemory) {
     let bytes = 8 * max(1, bits.count { $0 != 0 })
     memory = try PagedMemory.reserve(values: capacity, bytes: bytes)
-    self.capacity = min(capacity, memory.byteCount / bytes)
+    do { indices = try PagedMemory.reserve(values: capacity, bytes: 32) } catch {
+      memory.release()
+      throw error
+    }
+    self.capacity = min(capacity, memory.byteCount / bytes, indices.byteCount / 32)
     words = .copy(of: bits.indices.filter { bits[$0] != 0 }.map { Word(index: $0, mask: bits[$0]) })
-    index = .copy(of: Array(repeating: 0, count: 16))
+    slots[0] = 64
   }
 
   func deallocate() {
     words.deallocate()
     memory.release()
-    index.deallocate()
+    indices.release()
   }
 
-  var byteCount: Int { count * words.count * 8 + index.count * 4 }
+  var byteCount: Int { count * words.count * 8 + Int(slots[0]) * 8 }
 
   /// The number of the value that a state has; nil for a new value.
   @inline(__always)
   func number(in state: UnsafePointer<UInt64>) -> Int? {
-    var slot = home { state[words[$0].index] & words[$0].mask }
-    while index[slot] != 0 {
-      let (number, count) = (Int(index[slot]) &- 1, words.count)
+    let size = Int(ce_load32(slots))
+    var slot = hash { state[words[$0].index] & words[$0].mask }
+    while case let number = Int(ce_load32(slots + (size | slot & (size &- 1)))) &- 1, number >= 0 {
+      let count = words.count
       var difference: UInt64 = 0
       for k in 0..<count { difference |= state[words[k].index] & words[k].mask ^ values[number &* count &+ k] }
       if difference == 0 { return number }
-      slot = (slot &+ 1) & (index.count &- 1)
+      slot &+= 1
     }
     return nil
   }
@@ -52,28 +61,27 @@ struct ValueTable {
   mutating func add(_ state: UnsafePointer<UInt64>) -> Int {
     for k in words.indices { values[count * words.count + k] = state[words[k].index] & words[k].mask }
     count += 1
-    if 2 * count > index.count {
-      let slots = 2 * index.count
-      index.deallocate()
-      index = .allocate(capacity: slots)
-      index.initialize(repeating: 0)
-      for number in 0..<count - 1 { enter(number) }
+    let grows = 2 * count > slots[0]
+    let size = Int(slots[0]) * (grows ? 2 : 1)
+    for number in (grows ? 0 : count - 1)..<count {
+      var slot = hash { values[number * words.count + $0] } & (size - 1)
+      while slots[size + slot] != 0 { slot = (slot + 1) & (size - 1) }
+      ce_store32(slots + size + slot, UInt32(number + 1))
     }
-    enter(count - 1)
+    ce_store32(slots, UInt32(size))
     return count - 1
   }
 
-  private func enter(_ number: Int) {
-    var slot = home { values[number * words.count + $0] }
-    while index[slot] != 0 { slot = (slot + 1) & (index.count - 1) }
-    index[slot] = UInt32(number + 1)
-  }
+  /// Says that all that belongs to the values so far is written.
+  func publish() { ce_store32(slots + 1, UInt32(count)) }
+
+  func isPublished(_ number: Int) -> Bool { number < ce_load32(slots + 1) }
 
   @inline(__always)
-  private func home(_ word: (Int) -> UInt64) -> Int {
+  private func hash(_ word: (Int) -> UInt64) -> Int {
     var hash: UInt64 = 0x9E37_79B9_7F4A_7C15
     for k in 0..<words.count { hash = mix(hash, word(k)) }
-    return Int(truncatingIfNeeded: hash) & (index.count &- 1)
+    return Int(truncatingIfNeeded: hash)
   }
 
   /// Gives these bits of a state a value, and leaves its other bits alone.

@@ -19,10 +19,12 @@ struct Comparison {
   let command: Command
 
   /// The ways to search that have to give the same result.
-  static let runs = [
-    [], ["--storage", "full", "--threads", "1"], ["--storage", "compact", "--threads", "2"],
-    ["--sieve", "always"], ["--strategy", "depth-first"], ["--strategy", "iterative-deepening"],
-  ]
+  static let runs =
+    [
+      [], ["--storage", "full", "--threads", "1"], ["--storage", "compact", "--threads", "2", "--tables", "never"],
+      ["--sieve", "always"], ["--strategy", "depth-first"], ["--strategy", "iterative-deepening"],
+      ["--tables", "always", "--threads", "1"], ["--table-rows", "3", "--threads", "2"],
+    ] + (Scale.factor > 1 ? [["--table-rows", "1", "--threads", "1"], ["--table-rows", "2", "--threads", "3"]] : [])
 
   /// Whether a search is breadth-first: the others stop at the first thing that is wrong, and check nothing temporal.
   private static func isBreadthFirst(_ run: [String]) -> Bool { !run.contains("--strategy") }
@@ -53,6 +55,9 @@ struct Comparison {
       }
       if arguments.contains("--sieve"), batch.count > 2, reports.values.allSatisfy({ $0.sieved == 0 }) {
         found.append(Difference(seed: batch[0].seed, model: "all", run: "--sieve", kind: "no sieve", details: name))
+      }
+      if arguments.contains("--table-rows"), batch.count > 2, reports.values.allSatisfy({ $0.tabled == 0 }) {
+        found.append(Difference(seed: batch[0].seed, model: "all", run: "--tables", kind: "no tables", details: name))
       }
       for (seed, expected) in batch {
         for (model, exploration) in expected.models {

@@ -9,6 +9,7 @@ struct Report {
   var depth = 0
   var outside = 0
   var sieved = 0
+  var tabled = 0
   var enabled: [Int] = []
   var taken: [Int] = []
   var outcomes: [String: (verdict: String, length: Int?)] = [:]
@@ -30,6 +31,7 @@ struct Report {
     func number(_ key: String) -> Int { object[key] as? Int ?? -1 }
     verdict = object["verdict"] as? String ?? "none"
     sieved = number("sievedStates")
+    tabled = (object["tables"] as? [String: Any])?["states"] as? Int ?? 0
     isComplete = object["complete"] as? Bool ?? false
     distinct = number("distinctStates")
     generated = number("generatedStates")

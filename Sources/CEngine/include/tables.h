@@ -1,4 +1,4 @@
-// The inner loop of a search by tables: from numbered states to their successors. TransitionTables.swift has the terms.
+// The inner loop of a search by tables: from numbered states to their successors. Documentation/Tables.md has the terms.
 #pragma once
 
 #include <stdbool.h>
@@ -14,111 +14,141 @@ typedef struct {
 uint64_t ce_extract_number(ce_numbers numbers, ce_numbers bits);
 ce_numbers ce_deposit_number(uint64_t number, ce_numbers bits);
 
+enum { CE_MOST_DIMENSIONS = 64, CE_MOST_IMAGES = 24 };
+
+/// Each array has entries for each value of the part.
 typedef struct {
   ce_numbers bits;     // gains a bit whenever the number of its values has doubled
-  uint64_t *views;     // for each value, what it adds to the key of each view
-  ce_numbers *images;  // for each value, what each permutation but the identity makes of it
+  uint64_t *views;     // what the value adds to the key of each view
+  ce_numbers *images;  // what each permutation makes of it
+  uint64_t *ranks;     // what it adds to the rank of each image of a state
 } ce_part;
 
 // MARK: Rows
 
-// Rows lie in one array of words, and are known by their offsets in it. A row is followed by its edges, its outcomes and its
-// questions.
+// Rows lie in one array of words, and are known by their offsets in it, which are even. A row is followed by its edges, its
+// outcomes and their questions.
+
+enum { CE_ROW_OFFSET_BITS = 27, CE_MOST_OUTCOMES = 4096, CE_FIRST_EDGE = 2 };
 
 typedef struct {
-  uint64_t key;     // the value of the edge's dimension
-  uint32_t edge;    // that leads to it
-  uint32_t counts;  // 6 bits for edges, 12 for outcomes and 14 for questions
+  uint64_t key;   // the value of the edge's dimension
+  uint32_t edge;  // that leads to it
+  uint16_t edgeCount, outcomeCount;
 } ce_row;
 
-/// Some instances need another dimension of the state. A dimension is the number of a part, or the key of a view.
+/// Some instances need another dimension of the state. An edge is known by the offset of their list.
 typedef struct {
-  uint32_t dimension;
-  uint32_t instances;  // the offset of their list
+  uint32_t instances, dimension;
 } ce_edge;
 
-typedef enum {
-  CE_UNNUMBERED,  // it has led out of the state constraint so far, so `change` is not known
+enum {
+  CE_UNCHANGED,
   CE_NUMBERED,
-  CE_UNCHANGED
-} ce_outcome_kind;
+  CE_UNNUMBERED = 3  // it has led out of the state constraint so far, so `change` is not known
+};
 
 /// An enabled instance. A change is the exclusive or of the values before and after it.
 typedef struct {
-  ce_numbers change;
-  uint64_t constraintChange;
-  uint32_t ordinal;
+  uint32_t constraintChange;
   uint16_t action;
-  uint16_t kind;
+  uint16_t questions;         // how many words behind the outcome they begin
+  uint8_t questionCounts[2];  // those of the step properties, which come first; and all
+  uint8_t kind;
+  uint32_t ordinal;
+  ce_numbers change;
 } ce_outcome;
 
-// A question is a word. From the top: the predicate, how many words before it an outcome lies, and that outcome's change to
-// the predicate's view.
-enum { CE_VIEW_BITS = 44, CE_PREDICATE_SHIFT = 58, CE_MOST_ROW_WORDS = 1 << 14 };
+// A question is a word: a predicate above the change to its view. For a step property the change lies above the bits of the
+// key. The offset of an outcome follows its questions.
+enum { CE_PREDICATE_SHIFT = 58, CE_STEP_VIEW_BITS = 29, CE_CONSTRAINT_VIEW_BITS = 32 };
 
 /// What all workers share.
 typedef struct {
   ce_part *parts;
   size_t partCount;
   size_t viewCount;  // a multiple of 4; predicate k has view k, and predicate 0 is the state constraint
-  size_t imageCount;
-  size_t firstStepProperty;
-  uint64_t openPredicates;  // a bit for each that is asked of sources
-  uint64_t *rows;           // the first edge is at offset 1
-  uint32_t *index;          // offsets of rows, with linear probing; never full
-  size_t indexMask;
+  size_t usedViewCount;
+  size_t imageCount;  // 0 without symmetry
+  size_t rankedPartCount;
+  uint64_t askedPredicates;  // a bit for each property that has questions
+  uint64_t *rows;
+  uint32_t *index;  // offsets of rows and bits of their hashes, with linear probing; never full
+  size_t indexSlots;
 } ce_tables;
 
 /// Lets other workers find a row. Returns its offset, or that of an equal row that was there before.
 uint32_t ce_publish_row(const ce_tables *tables, uint32_t row);
 
-/// Replaces a numbered state by the least of its images.
+/// Publishes the rows of an earlier index.
+void ce_publish_rows(const ce_tables *tables, const uint32_t *index, size_t slots);
+
+/// Replaces a numbered state by the image that stands for its orbit.
 void ce_least_image(const ce_tables *tables, ce_numbers *numbers);
 
 // MARK: Walks
 
-typedef enum { CE_NO_ANSWER, CE_YES, CE_NO } ce_answer;
+typedef enum {
+  CE_NO_ANSWER,
+  CE_YES,
+  CE_NO  // of a property: the finding was noted, and the question is to be asked each time
+} ce_answer;
 
-typedef struct {
-  uint64_t key;     // with the predicate
-  uint64_t change;  // of a step property; the answer is in the two highest bits
-} ce_answer_slot;
+enum { CE_WALK_SOURCES = 256, CE_WALK_ITEMS = 1 << 17, CE_WALK_PLACES = 1 << 12, CE_SHORT_CONSTRAINT_KEYS = 1 << 20 };
 
-enum { CE_WALK_SOURCES = 256, CE_WALK_ITEMS = 1 << 18 };
-
-/// What belongs to one worker. An item is a word: a source above the offset of an edge, an outcome or a question. Each list has
-/// room for `CE_WALK_ITEMS + CE_MOST_ROW_WORDS` of them.
+/// What belongs to one worker.
+///
+/// An *item* is a word: 8 bits for a source, 24 for an index into `dimensions`, and 32 for an edge or for the offset of an outcome
+/// or a question. Each list has room for `CE_WALK_ITEMS + 2 * CE_MOST_OUTCOMES` elements.
 typedef struct {
   const ce_tables *tables;
   ce_numbers *sources;
-  uint64_t *dimensions;  // for each source, the numbers of its parts and the keys of its views
-  uint64_t *edges, *outcomes, *questions;
-  uint32_t *slots;
-  size_t outcomeCount, questionCount;
+  size_t sourceCount;
+  uint64_t *dimensions;  // for each source, the keys of its views and the numbers of its parts
+  uint64_t *edges, *questions, *scratch;
+  size_t questionCount;
+  uint16_t *places;
   uint64_t lookups;  // of rows, in all walks
 
-  ce_answer_slot *answers;  // from calloc; the walk enlarges it up to `mostAnswerSlots`
-  size_t answerMask, answerCount, mostAnswerSlots;
+  uint64_t *answers;  // the questions whose answer is known; from calloc, and enlarged up to `mostAnswerSlots`
+  size_t answerSlots, answerCount, mostAnswerSlots;
+  uint8_t *constraintAnswers;  // by key, where that is short
 
-  // The results: successors that are within the constraint and differ from their sources, with the items of their outcomes.
-  ce_numbers *successors;
-  uint64_t *steps;
-  size_t successorCount, outsideCount;
-  size_t actionWords;
-  uint64_t *enabled;   // for each source, a bit for each action
-  uint64_t *coverage;  // for each action, its sources above its outcomes, in 32 bits each
+  uint64_t *outcomes;  // items
+  bool *isOutside;
+  size_t outcomeCount, outsideCount;
+  uint64_t *steps;    // the outcomes that stay within the constraint and change something
+  uint32_t *targets;  // by step, the index of its successor
+  size_t stepCount;
+  ce_numbers *successors;  // without most duplicates
+  uint64_t *keys;          // their lower words, until the store makes its keys of them
+  uint64_t *firstSteps;
+  uint8_t *labels;  // what the store says of them; 0 for a new one
+  size_t successorCount;
+  bool hasLongSuccessor;  // whether one has a bit outside `shortBits`
+  uint64_t shortBits;
+  uint32_t *fresh;  // the indices of the new ones
+  size_t freshCount;
+
+  size_t actionCount;  // a multiple of 16
+  uint16_t *counts;    // of outcomes, by source and action
+  uint16_t *progress;  // by action: all ones if it keeps a state from being a deadlock
+  uint32_t *enabled, *taken, *deeper;  // by action
 
   // What runs the specification. Each returns 0 where the walk cannot go on.
   void *context;
-  uint32_t (*fill)(void *context, size_t source, uint32_t edge);
+  uint32_t (*fill)(void *context, size_t source, uint32_t edge, uint64_t key);
   ce_answer (*evaluate)(void *context, size_t source, uint32_t outcome, size_t predicate);  // outcome 0 is the source itself
   bool (*number)(void *context, size_t source, uint32_t outcome);
+  bool (*mayStop)(void *context, size_t source);
 } ce_walk;
 
-/// Finds the successors of the first sources. Returns false if a function of the walk has failed, or if a list is full.
-///
-/// With `asksProperties` it also returns false unless every property has the answer `CE_YES` for every step.
-bool ce_walk_tables(ce_walk *walk, size_t sourceCount, bool asksProperties);
+/// Finds the successors of the sources. Returns false if a function of the walk has failed, or if a list is full.
+bool ce_find_successors(ce_walk *walk);
+
+/// Once the successors have their labels: moves the new keys to the front, asks the properties, and counts by action. Returns
+/// false in the same cases, and for a deadlock.
+bool ce_check_successors(ce_walk *walk, uint8_t nextLabel);
 
 /// Gives an outcome its change. Other workers may read the outcome meanwhile, or write the same.
 static inline void ce_number_outcome(ce_outcome *outcome, ce_numbers change) {

@@ -2,7 +2,7 @@ import DistCheckReporting
 import Foundation
 
 /// A folder to compile in, on the same file system as the entries of the cache. It becomes an entry, or is removed.
-final class WorkFolder {
+final class WorkFolder: Sendable {
   let url: URL
   static let scratchName = "scratch"
 

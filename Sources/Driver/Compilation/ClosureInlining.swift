@@ -79,7 +79,7 @@ struct ClosureInlining {
   }
 
   /// - Parameter called: How what is called begins, behind the type of the result.
-  private static func inliningCalls(in function: Substring, of called: StaticString) -> String {
+  static func inliningCalls(in function: Substring, of called: StaticString) -> String {
     guard function.has(" call swiftcc ") else { return String(function) }
     return LLVMIR.lines(of: function).map { line in
       // A call with attributes of its own may be one that is not to be inlined.

@@ -11,23 +11,27 @@ extension SpecificationCompiler {
   func optimize(in work: WorkFolder, with optimizer: URL) async throws -> Bool {
     guard let ir = try? String(contentsOf: work.program, encoding: .utf8) else { return false }
     receiveIR(ir)
-    let prepared = ClosureInlining.apply(to: LLVMIR.replacingFunctions(in: ir, by: Self.prepared))
+    var prepared = ClosureInlining.apply(to: LLVMIR.replacingFunctions(in: ir, by: Self.prepared))
+    if !Self.makesTwins { prepared = TracedModule.untraced(prepared) }
     guard let output = try await translate(prepared, by: optimizer, ["-O1", "-S", "-emit-llvm"], in: work),
       let inlined = try? String(contentsOfFile: output, encoding: .utf8)
     else { return false }
-    var (text, twins) = (CopyRemoval.apply(to: inlined), String?.none)
-    if Self.makesTwins {
-      let module = TracedModule(text)
-      text = module.plain
-      twins = try await translate(module.traced, named: "traced", by: optimizer, Self.codeGeneration, in: work)
-    }
-    guard let object = try await translate(text, by: optimizer, Self.lastStage, in: work) else { return false }
-    if let twins, try await link([object, twins], in: work, sharing: nil) { return true }
+    let text = CopyRemoval.apply(to: inlined)
+    let module = Self.makesTwins ? TracedModule(text) : nil
+    async let twins = makeTwins(of: module, by: optimizer, in: work)
+    let plain = module?.plain ?? text
+    guard let object = try await translate(plain, by: optimizer, Self.lastStage, in: work) else { return false }
+    if let twins = try await twins, try await link([object, twins], in: work, sharing: nil) { return true }
     return try await link([object], in: work, sharing: nil)
   }
 
   /// Tables are experimental. A program without traced twins has none.
   static let makesTwins = ProcessInfo.processInfo.environment["DISTCHECK_EXPERIMENTAL_TABLES"] == "1"
+
+  private func makeTwins(of module: TracedModule?, by clang: URL, in work: WorkFolder) async throws -> String? {
+    guard let module else { return nil }
+    return try await translate(module.traced, named: "traced", by: clang, Self.codeGeneration, in: work)
+  }
 
   /// The twins are made of optimised code already.
   private static let codeGeneration = ["-O1", "-c", "-Xclang", "-disable-llvm-passes", "-mllvm", "-fast-isel=false"]

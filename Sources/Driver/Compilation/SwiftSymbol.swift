@@ -22,6 +22,14 @@ struct SwiftSymbol {
 
   var isTypeAccessor: Bool { mangled.hasSuffix("Ma") }
 
+  /// How the names of the library's functions for single elements of a large list begin.
+  static let listFunctions: [StaticString] = [
+    "@\"$s17DistCheckLanguage8ElementsV3has_2in", "@\"$s17DistCheckLanguage8ElementsV3add_2to",
+    "@\"$s17DistCheckLanguage8ElementsV4scan_",
+  ]
+
+  var isScan: Bool { mangled.hasPrefix("$s17DistCheckLanguage8ElementsV4scan_") }
+
   /// Whether it is the library's loop over the instances of an action, or a part of that loop.
   var isLoopOfAction: Bool {
     mangled.has("SuccessorBuffer")

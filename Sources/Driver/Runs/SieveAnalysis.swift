@@ -21,7 +21,8 @@ package final class SieveAnalysis: Sendable {
   private let values: [(name: String, value: String)]
   private let program: URL
   private let subject: Request.Subject
-  private let isPostponed = Atomic(false)
+  /// Until the search reports that it has no tables.
+  private let isPostponed = Atomic(SpecificationCompiler.makesTwins)
 
   package init(
     of model: ModelRunner.Model, _ values: [(name: String, value: String)], _ runner: ModelRunner
@@ -55,8 +56,13 @@ package final class SieveAnalysis: Sendable {
     return try await search()
   }
 
-  private func write(after delay: Duration = .zero) async throws {
-    repeat { try await Task.sleep(for: delay) } while isPostponed.load(ordering: .relaxed)
+  private func write(after delay: Duration) async throws {
+    try await Task.sleep(for: delay)
+    while isPostponed.load(ordering: .relaxed) { try await Task.sleep(for: .milliseconds(100)) }
+    try await write()
+  }
+
+  private func write() async throws {
     let code = try await runner.configure(model, values, .ir, .quiet).program.path
     let process = SpecificationProcess(
       program: program, subject: "\(runner.file.path): \(model.name)", role: .disposable)

@@ -25,7 +25,7 @@ struct TracedFunction {
   private var valueCount = 0
 
   static let declarations = """
-    @ce_tracing = external thread_local(initialexec) global [3 x i64]
+    @ce_tracing = external thread_local(initialexec) global [4 x i64]
     declare void @llvm.memset.p0.i64(ptr, i8, i64, i1)
     declare void @ce_touch(ptr, i64)
     declare void @ce_trace_copy(ptr, ptr, i64)
@@ -81,7 +81,7 @@ struct TracedFunction {
     return "define internal \(rest[..<(ends.compactMap { $0?.lowerBound }.min() ?? rest.dropLast(2).endIndex)]) {"
   }
 
-  // MARK: LLVMInstructions
+  // MARK: Instructions
 
   private mutating func trace(_ index: Int, _ references: inout TracedModule.References) {
     let given = instructions[index]
@@ -143,6 +143,7 @@ struct TracedFunction {
 
   private mutating func store(_ store: LLVMInstruction) {
     let isOnStack = stack.contains(store.address)
+    if !isOnStack { noteWrite() }
     guard let size = Self.size(of: store.type) else {
       if !isOnStack { emit("ce_touch(ptr \(store.address), i64 \(store.typeSize))") }
       return
@@ -163,6 +164,10 @@ struct TracedFunction {
     _ call: LLVMInstruction, fails: Bool, _ references: inout TracedModule.References
   ) -> Substring? {
     flush()
+    // Swift keeps traps apart with it.
+    if call.text.hasPrefix("void asm sideeffect \"\", \"n\"(") { return nil }
+    // In any other function, the variables that a predicate writes could be that function's own.
+    if call.callee == "@ce_begin_scan" && !SwiftSymbol(definedBy: head).isScan { endTrace() }
     guard let callee = call.callee, !call.line.hasSyntax(" byval(") else {
       endTrace()
       return call.callee.map { call.calling("null", for: $0) } ?? call.line
@@ -204,6 +209,7 @@ struct TracedFunction {
   ) -> Substring? {
     func isOne(of names: String...) -> Bool { names.contains { callee.hasPrefix("@llvm.\($0)") } }
     let arguments = call.arguments
+    if isOne(of: "mem") && !stack.contains(arguments[0]) { noteWrite() }
     if isOne(of: "lifetime.start") {
       // Labels that an earlier variable has left there would look like reads.
       if let size = stack.size(at: arguments[arguments.count - 1]) { clear(arguments[arguments.count - 1], size) }
@@ -260,6 +266,11 @@ struct TracedFunction {
     touched = touched.map { firstOf($0, labels) } ?? labels
   }
 
+  /// Only a scan wants to know.
+  private mutating func noteWrite() {
+    if symbols.hasScans { body.append("  store i8 1, ptr getelementptr (i64, ptr @ce_tracing, i64 3)") }
+  }
+
   private mutating func flush() {
     guard let labels = touched else { return }
     touched = nil
@@ -307,7 +318,8 @@ private enum LibraryFunction {
     "swift_setDeallocating", "swift_deallocObject", "swift_deallocClassInstance", "swift_slowAlloc",
     "swift_slowDealloc", "swift_isUniquelyReferenced_nonNull_native", "swift_getWitnessTable",
     "swift_getTypeByMangledNameInContext2", "swift_getTypeByMangledNameInContextInMetadataState2",
-    "malloc_usable_size", "ce_find_displaced_type",
+    "malloc_usable_size", "ce_find_displaced_type", "ce_find_split", "ce_count_element", "ce_add_element",
+    "ce_begin_scan", "ce_end_scan",
   ]
 
   /// The arguments that point to values which a function reads; nil if it might read anything else of a state.

@@ -23,9 +23,9 @@ struct TracedModule {
     // The list also keeps the optimiser from removing a variable that only twins use.
     let list = references.listed + defined
     plain =
-      Self.exporting(defined, in: text, symbols)
+      Self.untraced(Self.exporting(defined, in: text, symbols))
       + "@ce_plain_functions = hidden constant \(Self.array(list))\n"
-    traced =
+    let module =
       (symbols.preamble.map(String.init)
       + references.globals.sorted().map { name in
         symbols.declarations[name].map { String(LLVMIR.withoutMetadata($0)) }
@@ -34,6 +34,24 @@ struct TracedModule {
         "@ce_plain_functions = external hidden constant ptr",
         "@ce_traced_functions = hidden constant \(Self.array(entries + ["null"]))", TracedFunction.declarations, twins,
       ]).joined(separator: "\n")
+    traced = Self.settingFlag(to: 1, in: module)
+  }
+
+  /// A module without the branches that only twins take. The functions of lists that have these branches are inlined.
+  static func untraced(_ text: String) -> String {
+    LLVMIR.replacingFunctions(in: settingFlag(to: 0, in: text)) { function in
+      guard !LLVMIR.head(of: function).hasSyntax(" optnone ") else { return String(function) }
+      return SwiftSymbol.listFunctions.reduce(String(function)) { function, name in
+        function[...].has(name) ? ClosureInlining.inliningCalls(in: function[...], of: name) : function
+      }
+    }
+  }
+
+  /// Gives a module a `ce_is_traced` of its own.
+  private static func settingFlag(to value: Int, in text: String) -> String {
+    guard let name = text[...].first("\n@ce_is_traced = ") else { return text }
+    let end = LLVMIR.head(of: text[name.upperBound...]).endIndex
+    return text[..<name.upperBound] + "internal constant i8 \(value)" + text[end...]
   }
 
   /// What the twins use of the plain module and of libraries.
@@ -89,6 +107,8 @@ struct ModuleSymbols {
   /// Functions whose addresses are taken, and which could be a guard, an effect, a condition or the loop of an action.
   private(set) var closures: [Substring] = []
 
+  var hasScans: Bool { declarations["@ce_begin_scan"] != nil }
+
   init(_ text: String) {
     var (end, addresses) = (text.startIndex, Set<Substring>())
     LLVMIR.forEachFunction(in: text) { function in
@@ -140,7 +160,12 @@ struct ModuleSymbols {
   /// Whether a function can have a twin. Generic code gets none: it leaves the state to functions of Swift's runtime.
   func isTraceable(_ name: Substring) -> Bool {
     guard let function = functions[name] else { return false }
+    // A twin loads the addresses of functions, which it cannot do within a constant.
+    var rest = function
+    while let cast = rest.first("ptrtoint (ptr @") {
+      if functions[LLVMIR.symbols(in: LLVMIR.head(of: rest[cast.lowerBound...]))[0]] != nil { return false }
+      rest = rest[cast.upperBound...]
+    }
     return !LLVMIR.head(of: function).hasSyntax(" personality ") && !function.has(" = alloca i8, i64 %")
-      && !function.has("ptrtoint (ptr @")
   }
 }

@@ -27,9 +27,7 @@ public struct Bag<let capacity: Int, Element: BitwiseCopyable>: BitwiseCopyable 
   public var capacity: Int { Self.capacity }
 
   @inlinable @inline(__always)
-  public func contains(_ element: Element) -> Bool {
-    elements.position(of: UnusedBytes.cleared(element)).isPresent
-  }
+  public func contains(_ element: Element) -> Bool { elements.has(UnusedBytes.cleared(element)) }
 
   /// How often an element is in the bag.
   @inlinable @inline(__always)
@@ -43,8 +41,7 @@ public struct Bag<let capacity: Int, Element: BitwiseCopyable>: BitwiseCopyable 
 
   @inlinable @inline(__always)
   public mutating func insert(_ element: Element) {
-    let element = UnusedBytes.cleared(element)
-    elements.insert(element, at: elements.position(of: element).index, full: "a bag of capacity % is full")
+    elements.add(UnusedBytes.cleared(element), isSet: false, full: "a bag of capacity % is full")
   }
 
   /// Removes one copy of an element; an error of the specification when there is none.

@@ -48,13 +48,13 @@ public struct Network<let capacity: Int, Message: NetworkMessage>: BitwiseCopyab
   public func contains(_ message: Message) -> Bool {
     transport.allowLooking()
     let message = UnusedBytes.cleared(message)
-    return transport.isFIFO ? elements.firstIndex(of: message) != nil : elements.position(of: message).isPresent
+    return transport.isFIFO ? elements.firstIndex(of: message) != nil : elements.has(message)
   }
 
   @inlinable @inline(__always)
   public func contains(where predicate: (Message) -> Bool) -> Bool {
-    for index in 0..<count where predicate(elements[index]) { return true }
-    return false
+    transport.allowLooking()
+    return elements.contains(where: predicate)
   }
 
   @inlinable @inline(__always)
@@ -62,15 +62,18 @@ public struct Network<let capacity: Int, Message: NetworkMessage>: BitwiseCopyab
 
   @inlinable @inline(__always)
   public func count(where predicate: (Message) -> Bool) -> Int {
-    var result = 0
-    for index in 0..<count where predicate(elements[index]) { result += 1 }
-    return result
+    transport.allowLooking()
+    return elements.count(where: predicate)
   }
 
   /// Puts a message on its way.
   @inlinable @inline(__always)
   public mutating func send(_ message: Message) {
     let message = UnusedBytes.cleared(message)
+    let full: StaticString = "a network of capacity % is full"
+    if Elements<capacity, Message>.canBeSplit && transport.isGrowing {
+      return elements.add(message, isSet: true, full: full)
+    }
     var index: Int
     if transport.isFIFO {
       index = elements.count
@@ -80,7 +83,7 @@ public struct Network<let capacity: Int, Message: NetworkMessage>: BitwiseCopyab
       if position.isPresent && transport.isGrowing { return }
       index = position.index
     }
-    elements.insert(message, at: index, full: "a network of capacity % is full")
+    elements.insert(message, at: index, full: full)
   }
 
   /// Takes a message off the network: one copy of it, the oldest on its link.

@@ -27,15 +27,10 @@ public struct ValueSet<let capacity: Int, Element: BitwiseCopyable>: BitwiseCopy
   public var capacity: Int { Self.capacity }
 
   @inlinable @inline(__always)
-  public func contains(_ element: Element) -> Bool {
-    elements.position(of: UnusedBytes.cleared(element)).isPresent
-  }
+  public func contains(_ element: Element) -> Bool { elements.has(UnusedBytes.cleared(element)) }
 
   @inlinable @inline(__always)
-  public func contains(where predicate: (Element) -> Bool) -> Bool {
-    for index in 0..<count where predicate(elements[index]) { return true }
-    return false
-  }
+  public func contains(where predicate: (Element) -> Bool) -> Bool { elements.contains(where: predicate) }
 
   @inlinable @inline(__always)
   public func allSatisfy(_ predicate: (Element) -> Bool) -> Bool { !contains { !predicate($0) } }
@@ -43,9 +38,7 @@ public struct ValueSet<let capacity: Int, Element: BitwiseCopyable>: BitwiseCopy
   /// Adds an element; nothing happens when it is there already.
   @inlinable @inline(__always)
   public mutating func insert(_ element: Element) {
-    let element = UnusedBytes.cleared(element)
-    let position = elements.position(of: element)
-    if !position.isPresent { elements.insert(element, at: position.index, full: "a set of capacity % is full") }
+    elements.add(UnusedBytes.cleared(element), isSet: true, full: "a set of capacity % is full")
   }
 
   /// Removes an element; nothing happens when it is not there.

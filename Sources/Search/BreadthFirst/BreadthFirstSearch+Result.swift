@@ -31,7 +31,7 @@ extension BreadthFirstSearch {
     result.sums = sums
     if let failure = lossy?.log.failure { result.diskFailure = failure }
     var finder = PathFinder(system: system, packing: packing, pool: pool, control: control) { [self] in
-      forEachState(depth: $0, part: $1, of: $2, $3)
+      forEachCandidate(before: $0, depth: $1, part: $2, $3)
     }
     if let rank {
       addOtherRanks(to: &result, rank)

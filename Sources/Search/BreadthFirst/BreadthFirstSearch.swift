@@ -1,6 +1,7 @@
 internal import CDistCheckEngine
 import DistCheckCore
 import DistCheckRuntime
+import DistCheckTables
 
 /// Breadth-first search, level by level, by all workers at once: every counterexample is as short as any, unless the store
 /// is lossy.
@@ -46,7 +47,7 @@ final class BreadthFirstSearch<Store: StateStore> {
   /// Where to look for a sieve; nil once there is one, or if none is wanted.
   var sieveFile: String?
   /// Nil where no tables of transitions are wanted.
-  var tableUse: TableUse?
+  var tableTrial: TableTrial?
   /// Nil unless the search is distributed.
   var rank: Rank?
 
@@ -131,7 +132,7 @@ final class BreadthFirstSearch<Store: StateStore> {
     workerStates = expanders.map(\.workerState)
     liveness = other.liveness
     sieveFile = other.sieveFile
-    tableUse = other.tableUse
+    tableTrial = other.tableTrial
     rank = other.rank
     self.kept = kept
     isFrontierKept = true
@@ -269,7 +270,7 @@ final class BreadthFirstSearch<Store: StateStore> {
         frontier.segment = blocks.rest(after: Int(control.pointee.nextBlock), entryWords: arena.entryWords)
       } while rendezvous()
       workPerState = (workTime - before) / max(1, blocks.states)
-      tableUse?.noteLevel(states: blocks.states, each: workPerState)
+      tableTrial?.note(work: workDone)
       if needsMigration { (frontier.runs, frontier.segment) = (frontier.segment + frontier.runs, []) }
       if isStopped || needsMigration { return }
       if !isFrontierKept { arena.recycle(segment) }

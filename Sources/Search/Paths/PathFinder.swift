@@ -14,8 +14,8 @@ struct PathFinder {
   let control: UnsafeMutablePointer<SearchControl>
   /// In a distributed search, takes the place of `predecessors`.
   var predecessorsOnAllRanks: ((_ targets: [[UInt64]], _ depth: Int) -> [[UInt64]?])?
-  /// Calls a body with the packed form of every state of a part of a level.
-  let forEachState: (_ depth: Int, _ part: Int, _ parts: Int, _ body: (UnsafePointer<UInt64>) -> Void) -> Void
+  /// Calls a body with the packed form of each state in a worker's part of a level that may lead to one of the targets.
+  let forEachCandidate: (_ targets: [[UInt64]], _ depth: Int, _ part: Int, (UnsafePointer<UInt64>) -> Void) -> Void
 
   /// A path to each of the positions; nil where there is none, see `Path.init(through:)`.
   func paths(to positions: [Position]) -> [Path?] {
@@ -55,7 +55,7 @@ struct PathFinder {
     }
     pool.run { part in
       let search = PredecessorSearch(system, packing, symmetry, targets, control)
-      forEachState(depth, part, parts) { search.visit($0) }
+      forEachCandidate(targets, depth, part) { search.visit($0) }
       search.finish()
       results[part] = search.found
       search.deallocate()

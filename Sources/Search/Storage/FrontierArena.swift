@@ -101,7 +101,7 @@ struct FrontierRun {
 /// Where a worker's next frontier entry goes.
 struct FrontierCursor {
   private(set) var address: UnsafeMutablePointer<UInt64>
-  private var room = 0
+  private(set) var room = 0
   /// What was written since the level began, in runs that are complete and in one that is not.
   private var closed: [FrontierRun] = []
   private var first: UnsafeMutablePointer<UInt64>
@@ -144,12 +144,12 @@ struct FrontierCursor {
     return true
   }
 
-  /// Keeps the entry that was written at `address`.
+  /// Keeps the entries that were written at `address`.
   @inline(__always)
-  mutating func commit() {
-    address += entryWords
-    room &-= 1
-    count &+= 1
+  mutating func commit(_ entries: Int = 1) {
+    address += entries &* entryWords
+    room &-= entries
+    count &+= entries
   }
 
   /// All that was written since the level began, if that is one run.

@@ -1,3 +1,5 @@
+internal import CDistCheckEngine
+
 /// A hash of keys that can be inverted: it permutes the numbers of so many bits.
 ///
 /// Twice, it folds the upper half into the lower one and multiplies by an odd number. Folding is its own inverse, and odd
@@ -16,9 +18,7 @@ struct KeyPermutation {
   }
 
   @inline(__always)
-  func hash(_ key: UInt64) -> UInt64 {
-    (fold((fold(key) &* 0xFF51_AFD7_ED55_8CCD) & mask) &* 0xC4CE_B9FE_1A85_EC53) & mask
-  }
+  func hash(_ key: UInt64) -> UInt64 { ce_permute_key(key, mask, half) }
 
   @inline(__always)
   func key(_ hash: UInt64) -> UInt64 {

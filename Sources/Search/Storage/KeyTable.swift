@@ -134,11 +134,41 @@ struct KeyTable {
   @inline(__always)
   func enter(_ entry: UInt64) { _ = insert(entry & Self.keyMask, label: entry &>> 56) }
 
+  // MARK: Many keys
+
+  private var wordTable: ce_key_table { ce_key_table(slots: words.base, count: words.count, keyBits: size.keyBits) }
+
+  /// Gives each key its label. None has too many bits.
+  func find(_ keys: UnsafePointer<UInt64>, count: Int, labels: UnsafeMutablePointer<UInt8>) {
+    guard quotients != nil else { return ce_label_keys(wordTable, keys, count, labels) }
+    for k in 0..<count { prefetch(keys[k]) }
+    for k in 0..<count { labels[k] = UInt8(truncatingIfNeeded: find(keys[k]).label) }
+  }
+
+  /// Inserts keys, copies those that were new, and says how many these are.
+  func insert(_ keys: UnsafePointer<UInt64>, count: Int, label: UInt64, new: UnsafeMutablePointer<UInt64>) -> Int {
+    guard quotients != nil else { return ce_insert_keys(wordTable, keys, count, label, new) }
+    var newCount = 0
+    for k in 0..<count where insert(keys[k], label: label) == 0 { (new[newCount], newCount) = (keys[k], newCount &+ 1) }
+    return newCount
+  }
+
+  /// The keys in some slots that have a label.
+  func keys(in slots: Range<Int>, label: UInt64) -> [UInt64] {
+    guard quotients == nil else { return self[slots].filter { $0 >> 56 == label }.map { $0 & Self.keyMask } }
+    return Array(unsafeUninitializedCapacity: slots.count) { keys, count in
+      count = ce_select_keys(words.base + slots.lowerBound, slots.count, label, keys.baseAddress)
+    }
+  }
+
   // MARK: By slot
 
   /// Enters what some slots of another table hold, whose keys are as long.
   func enter(_ slots: Range<Int>, of other: KeyTable) {
     if let quotients, let others = other.quotients { return quotients.enter(slots, of: others) }
+    if quotients == nil && other.quotients == nil {
+      return ce_enter_slots(wordTable, other.words.base + slots.lowerBound, slots.count)
+    }
     for slot in slots where !other.isFree(slot) { enter(other[slot]) }
   }
 

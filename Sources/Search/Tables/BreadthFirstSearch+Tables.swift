@@ -1,51 +1,6 @@
+internal import CDistCheckEngine
 import DistCheckCore
 import DistCheckTables
-
-/// Whether tables of transitions pay in a search.
-struct TableUse {
-  let thresholds: TableThresholds
-  /// Nil until the search has tried them, which it does once.
-  var statistics: TableStatistics?
-  var isTried = false
-  /// What a state took in the last levels without tables.
-  private var plainTimes: [Duration] = []
-  private var beginning = (time: Duration.zero, states: 0)
-  private var lastReview = (time: Duration.zero, states: 0)
-
-  init(_ thresholds: TableThresholds) { self.thresholds = thresholds }
-
-  mutating func noteLevel(states: Int, each time: Duration) {
-    if !isTried && 2 * states >= thresholds.leastLevel { plainTimes = plainTimes.suffix(2) + [time] }
-  }
-
-  func isDue(storedStates: Int, levelSize: Int) -> Bool {
-    !isTried
-      && (thresholds.use == .always
-        || storedStates >= thresholds.leastStates && levelSize >= thresholds.leastLevel && !plainTimes.isEmpty)
-  }
-
-  /// - Parameters:
-  ///   - time: For which all workers have been at work so far.
-  ///   - states: That they have explored.
-  mutating func begin(time: Duration, states: Int) {
-    isTried = true
-    (beginning, lastReview) = ((time, states), (time, states))
-  }
-
-  /// Tables are slowest at first, when every row is new. So they may lose some time, and are given up if they go on losing.
-  ///
-  /// - Parameter awaitsSieve: Whether the compiled code would get a sieve, which about halves its time in a long search.
-  mutating func areSlow(time: Duration, states: Int, awaitsSieve: Bool) -> Bool {
-    guard thresholds.use == .auto, let plain = plainTimes.min(),
-      time - lastReview.time > max(thresholds.grace / 8, time / 16)
-    else { return false }
-    defer { lastReview = (time, states) }
-    let (recent, recentPlain) = (time - lastReview.time, plain * (states - lastReview.states))
-    if awaitsSieve && time > .seconds(4) && recent > recentPlain * 0.8 { return true }
-    let loss = time - beginning.time - plain * (states - beginning.states)
-    return recent > recentPlain && loss > max(thresholds.grace, time * thresholds.mostLoss)
-  }
-}
 
 /// When a search takes up tables and gives them up. No worker is at work in any of these functions.
 extension BreadthFirstSearch {
@@ -53,47 +8,86 @@ extension BreadthFirstSearch {
 
   var tables: TransitionTables? { compactStore?.shared.pointee.tables }
 
-  /// What the rows may take: less than the states, unless these are few.
-  private var rowBytes: Int { min(bounds.memory / 16, max(48 << 20, (compactStore?.table.byteCount ?? 0) / 2)) }
+  /// What the rows may take: no more than the states, unless these are few.
+  private var rowBytes: Int { min(bounds.memory / 16, max(48 << 20, compactStore?.table.byteCount ?? 0)) }
+
+  /// As `TableTrial` counts it.
+  var workDone: Int { counters.exploredStates + counters.generatedStates }
 
   var tableStatistics: TableStatistics? {
-    guard let tables else { return tableUse?.statistics }
-    var statistics = TableStatistics()
+    guard let tables else { return tableTrial?.statistics }
+    var statistics = tableTrial?.statistics ?? TableStatistics()
     statistics.states = workerStates.reduce(0) { $0 + $1.pointee.tabledStates }
-    statistics.lookups = tables.workers.reduce(0) { $0 + Int($1.walk.pointee.lookups) }
-    (statistics.rows, statistics.values) = (tables.filledRows, tables.valueCount)
+    statistics.lookups += tables.workers.reduce(0) { $0 + Int($1.walk.pointee.lookups) }
+    statistics.rows += tables.filledRows
+    statistics.values = tables.valueCount
     return statistics
   }
 
   /// Before a level.
   func reviewTables(levelSize: Int) {
-    guard let use = tableUse, use.isDue(storedStates: storedStates, levelSize: levelSize), compactStore != nil else {
+    guard let trial = tableTrial, compactStore != nil else { return }
+    // At first, every state is tested for symmetry.
+    let isTypical = !system.isSymmetric || storedStates >= 10_000
+    guard trial.beginLevel(size: levelSize, storedStates: storedStates, work: workDone, isTypical: isTypical) else {
       return maintainTables()
     }
-    // Until then, every state is tested for symmetry, which needs the compiled code.
-    if system.isSymmetric && use.thresholds.use == .auto && storedStates < 10_000 { return }
-    tableUse?.begin(time: workTime, states: counters.exploredStates)
     // The check of temporal properties has to know which permutation leads to a representative.
     guard !(system.isSymmetric && liveness?.isWanted ?? false),
-      let tables = TransitionTables(
-        system, goals: goals.map(\.index), workers: pool.count, mostBytes: rowBytes, use.thresholds),
-      changeKeys(to: tables)
+      adopt(
+        TransitionTables(system, goals: goals.map(\.index), workers: pool.count, mostBytes: rowBytes, trial.thresholds))
     else { return }
     // Tables do not tell how a step changes the bits of a packed state.
     for workerState in workerStates { workerState.pointee.changes = nil }
   }
 
+  /// Numbers all states by some tables, or by their replacement if the states have elements that they do not know.
+  private func adopt(_ tables: TransitionTables?) -> Bool {
+    guard let tables else { return false }
+    guard changeKeys(to: tables) else { return tables.isExhausted && adopt(tables.replacement()) }
+    tables.keep(goals: goals.map(\.index))
+    tables.maintain(mostBytes: rowBytes)
+    return true
+  }
+
   /// At a rendezvous, and between levels.
   func maintainTables() {
-    guard let tables, let store = compactStore else { return }
+    guard let tables, let store = compactStore, let trial = tableTrial else { return }
     store.shared.pointee.largestClaim = workerStates.reduce(SuccessorBlock.capacity) { max($0, $1.pointee.tabledClaim) }
-    let awaitsSieve = sieveFile != nil
-    let areSlow = tableUse?.areSlow(time: workTime, states: counters.exploredStates, awaitsSieve: awaitsSieve) ?? false
-    if tables.isGivenUp || areSlow, tableUse?.statistics == nil {
-      // That is tried once. If there is no memory for it, the states keep their keys.
-      if giveUpTables(areSlow ? .slow : .unfit) { return }
+    let isLost = trial.isLost(work: workDone, awaitsSieve: sieveFile != nil)
+    // That is tried once. If there is no memory for it, the states keep their keys.
+    if tables.isGivenUp || isLost, trial.statistics?.givenUp == nil {
+      let statistics = tableStatistics
+      for expander in expanders { expander.handOverTabledBlock() }
+      if !isLost && adopt(tables.replacement()) { return trial.statistics = statistics }
+      if giveUpTables(isLost ? .slow : .unfit) { return }
     }
     tables.maintain(mostBytes: rowBytes)
+  }
+
+  /// Calls the body with the states in a part of a level that may lead to one of some states. Each worker takes one part.
+  func forEachCandidate(before targets: [[UInt64]], depth: Int, part: Int, _ body: (UnsafePointer<UInt64>) -> Void) {
+    guard let store = compactStore, let keys = store.probe(worker: part).partKeys, !keeps(depth),
+      store.shared.pointee.unmoved == nil
+    else { return forEachState(depth: depth, part: part, of: pool.count, body) }
+    let stored = targets.compactMap { keys.worker.numbers(of: $0) }.filter {
+      keys.table.find(keys.key(of: $0, adds: false)).label != 0
+    }
+    var packed = [UInt64](repeating: 0, count: packing.width)
+    let (stripe, most) = (1 << 14, Int(CE_WALK_SOURCES))
+    for start in stride(from: part * stripe, to: keys.table.count, by: pool.count * stripe) {
+      let slots = start..<min(start + stripe, keys.table.count)
+      let level = keys.table.keys(in: slots, label: DepthLabel.label(depth: depth))
+      for first in stride(from: 0, to: level.count, by: most) where !control.pointee.isLeft {
+        let block = Array(level[first...].prefix(most))
+        keys.load(block, count: block.count)
+        let found = keys.worker.sources(leadingTo: stored, areOutside: stored.count < targets.count)
+        for source in found ?? Set(block.indices) {
+          keys.restore(block[source], into: &packed)
+          body(packed)
+        }
+      }
+    }
   }
 
   /// Where the store could not grow.
@@ -108,7 +102,7 @@ extension BreadthFirstSearch {
   private func giveUpTables(_ reason: TableStatistics.Reason) -> Bool {
     var statistics = tableStatistics
     statistics?.givenUp = reason
-    tableUse?.statistics = statistics
+    tableTrial?.statistics = statistics
     for expander in expanders { expander.handOverTabledBlock() }
     tables?.shrink()
     guard changeKeys(to: nil) else { return false }

@@ -2,8 +2,8 @@ internal import CDistCheckEngine
 import DistCheckCore
 import DistCheckTables
 
-/// Explores a block by `TransitionTables`. They serve only a block in which nothing happens that a report would name. Every
-/// other block goes to the compiled code as a whole, so all findings come from there.
+/// Explores a block by `TransitionTables`. A block with a deadlock, an evaluation error or a violated step property goes to the
+/// compiled code as a whole.
 extension Expander {
   func beginByTables(_ entries: UnsafePointer<UInt64>, count: Int, depth: Int) {
     // These tests need the same sample as without tables.
@@ -40,36 +40,37 @@ extension Expander {
     guard let keys = probe.pointee.partKeys else { return }
     let count = workerState.pointee.tabledCount
     keys.load(workerState.pointee.tabledKeys, count: count)
-    let outcome = keys.worker.explore(count)
-    if keys.tables.needsMaintenance { ce_store(&control.pointee.rendezvous, 1) }
-    if control.pointee.isLeft {
-      workerState.pointee.tabledCount = 0
-      return leaveBlock(unfinished: keys.worker.failedPart.map(number(of:)))
-    }
-    let (walk, isBounded) = (keys.worker.walk, control.pointee.maxStates != UInt64.max)
+    guard goesOn(after: keys.worker.explore(), keys) else { return }
+    let (walk, label) = (keys.worker.walk, DepthLabel.label(depth: workerState.pointee.depth &+ 1))
     let claim = walk.pointee.successorCount
-    switch outcome {
-    case .needsMaintenance: return workerState.pointee.wantsRoom = true
-    case .needsCode: return handOverTabledBlock()
-    case .done: break
-    }
     // The compiled code counts the last states before the bound one by one.
-    if isBounded && ce_load(&control.pointee.takenStates) + UInt64(claim) > control.pointee.maxStates {
+    if ce_load(&control.pointee.takenStates) + UInt64(claim) > control.pointee.maxStates {
       return handOverTabledBlock()
     }
     guard store.claim(claim) else {
       workerState.pointee.tabledClaim = claim
       return workerState.pointee.wantsRoom = true
     }
-    compareWithCode(keys)
-    keys.makeKeys(walk.pointee.successors, count: claim)
-    let inserted = insertSuccessors(keys, isBounded: isBounded)
-    store.settle(claim, inserted: inserted, worker: worker)
-    for action in system.actions.indices {
-      workerState.pointee.coverage[action].enabled &+= Int(walk.pointee.coverage[action] &>> 32)
-      workerState.pointee.coverage[action].taken &+= Int(walk.pointee.coverage[action] & 0xFFFF_FFFF)
+    var inserted = 0
+    defer { store.settle(claim, inserted: inserted, worker: worker) }
+    keys.makeKeys()
+    keys.table.find(walk.pointee.keys, count: claim, labels: walk.pointee.labels)
+    guard goesOn(after: keys.worker.check(nextLabel: label), keys) else { return }
+    for (property, var state) in keys.worker.findings {
+      canonicalizer?.canonicalize(&state)
+      let position = Position.state(packing.pack(state), depth: workerState.pointee.depth + 1, nil)
+      workerState.pointee.findings.note(property: property, position)
     }
-    if walk.pointee.outsideCount > 0 { workerState.pointee.isAcyclicSoFar = false }
+    compareWithCode(keys)
+    inserted = insertSuccessors(keys, label: label)
+    var deeper = 0
+    for action in system.actions.indices {
+      workerState.pointee.coverage[action].enabled &+= Int(walk.pointee.enabled[action])
+      workerState.pointee.coverage[action].taken &+= Int(walk.pointee.taken[action])
+      workerState.pointee.coverage[action].newStates &+= Int(walk.pointee.deeper[action])
+      deeper &+= Int(walk.pointee.deeper[action])
+    }
+    if walk.pointee.outsideCount > 0 || deeper < walk.pointee.stepCount { workerState.pointee.isAcyclicSoFar = false }
     workerState.pointee.storedStates &+= inserted
     workerState.pointee.generatedStates &+= walk.pointee.outcomeCount
     workerState.pointee.statesOutsideConstraint &+= walk.pointee.outsideCount
@@ -79,41 +80,35 @@ extension Expander {
     workerState.pointee.tabledCount = 0
   }
 
-  /// - Returns: How many of the successors were new.
-  private func insertSuccessors(_ keys: PartKeys, isBounded: Bool) -> Int {
-    let (walk, table, coverage) = (keys.worker.walk.pointee, keys.table, workerState.pointee.coverage)
-    let (successors, steps, rows) = (walk.successors!, walk.steps!, walk.tables.pointee.rows!)
-    let label = DepthLabel.label(depth: workerState.pointee.depth &+ 1)
-    var (inserted, deeper) = (0, 0)
-    for first in stride(from: 0, to: walk.successorCount, by: block.capacity) {
-      let count = min(block.capacity, walk.successorCount - first)
-      for k in 0..<count { block.keys[k] = successors[first &+ k].low }
-      let newCount = findNewKeys(count: count)
-      for index in 0..<newCount {
-        let key = block.keys[block.newStates[index]]
-        guard workerState.pointee.cursor.ensureRoom(arena), !isBounded || takeOne() else {
-          control.pointee.request(.memory)
-          workerState.pointee.hasOmitted = true
-          return inserted
-        }
-        // Another worker can have been faster.
-        if table.insert(key, label: label) == 0 {
-          workerState.pointee.cursor.address[0] = key
-          workerState.pointee.cursor.commit()
-          recent.remember(key, label: label)
-          inserted &+= 1
-        } else if isBounded {
-          _ = ce_add(&control.pointee.takenStates, UInt64.max)
-        }
-      }
-      for k in 0..<count {
-        let outcome = UnsafeRawPointer(rows + Int(UInt32(truncatingIfNeeded: steps[first &+ k])))
-        let isDeeper = ce_one_if(block.labels[k] == 0) | ce_one_if(UInt64(block.labels[k]) == label)
-        coverage[Int(outcome.assumingMemoryBound(to: ce_outcome.self).pointee.action)].newStates &+= isDeeper
-        deeper &+= isDeeper
-      }
+  private func goesOn(after outcome: TableWorker.Outcome, _ keys: PartKeys) -> Bool {
+    if keys.tables.needsMaintenance { ce_store(&control.pointee.rendezvous, 1) }
+    if control.pointee.isLeft {
+      workerState.pointee.tabledCount = 0
+      leaveBlock(unfinished: keys.worker.failedPart.map(number(of:)))
+      return false
     }
-    if deeper < walk.successorCount { workerState.pointee.isAcyclicSoFar = false }
+    if outcome == .needsMaintenance { workerState.pointee.wantsRoom = true }
+    if outcome == .needsCode { handOverTabledBlock() }
+    return outcome == .done
+  }
+
+  /// - Returns: How many of the successors were new. Another worker can have been faster.
+  private func insertSuccessors(_ keys: PartKeys, label: UInt64) -> Int {
+    let (walk, isBounded) = (keys.worker.walk, control.pointee.maxStates != UInt64.max)
+    var (first, inserted) = (0, 0)
+    while first < walk.pointee.freshCount {
+      guard workerState.pointee.cursor.ensureRoom(arena), !isBounded || takeOne() else {
+        control.pointee.request(.memory)
+        workerState.pointee.hasOmitted = true
+        break
+      }
+      let count = isBounded ? 1 : min(walk.pointee.freshCount - first, workerState.pointee.cursor.room)
+      let added = keys.table.insert(
+        walk.pointee.keys + first, count: count, label: label, new: workerState.pointee.cursor.address)
+      workerState.pointee.cursor.commit(added)
+      if isBounded && added == 0 { _ = ce_add(&control.pointee.takenStates, UInt64.max) }
+      (first, inserted) = (first + count, inserted + added)
+    }
     return inserted
   }
 

@@ -46,9 +46,11 @@ struct PartKeys {
     worker.numbers(of: packed).map { key(of: $0, adds: adds) } ?? CompactProbe.noKey
   }
 
-  /// Replaces the lower word of each numbered state by its key. Room has been claimed.
-  func makeKeys(_ states: UnsafeMutablePointer<ce_numbers>, count: Int) {
-    guard let nodes, halves.pointee.0.low | halves.pointee.1.low != 0 else { return }
+  /// Gives the successors of the worker's walk their keys. Room has been claimed.
+  func makeKeys() {
+    let walk = worker.walk
+    guard let nodes, walk.pointee.hasLongSuccessor else { return }
+    let (states, count) = (walk.pointee.successors!, walk.pointee.successorCount)
     // The halves of some states at a time wait for memory together.
     let group = 32
     withUnsafeTemporaryAllocation(of: UInt64.self, capacity: 2 * group) { missed in
@@ -62,7 +64,7 @@ struct PartKeys {
         }
         for k in 0..<missedCount { nodes.prefetchSlot(missed[k]) }
         for k in 0..<missedCount { nodes.prefetchCandidate(missed[k]) }
-        for k in first..<min(count, first + group) { states[k].low = key(of: states[k], adds: true) }
+        for k in first..<min(count, first + group) { walk.pointee.keys[k] = key(of: states[k], adds: true) }
       }
     }
   }
@@ -80,6 +82,7 @@ struct PartKeys {
 
   /// Makes some states the sources of the worker's walk.
   func load(_ keys: UnsafePointer<UInt64>, count: Int) {
+    guard worker.load(keys, count: count) & Self.halvedFlag != 0 else { return }
     if let nodes {
       for k in 0..<count where keys[k] & Self.halvedFlag != 0 {
         nodes.prefetchValue(left(of: keys[k]))
@@ -104,7 +107,8 @@ struct PartKeys {
   ) -> Int? {
     let walk = worker.walk
     walk.pointee.sources[0] = state(of: table[slot] & KeyTable.keyMask)
-    guard worker.expand(1), walk.pointee.outcomeCount <= capacity else { return nil }
+    walk.pointee.sourceCount = 1
+    guard worker.expand(), walk.pointee.outcomeCount <= capacity else { return nil }
     let successors = walk.pointee.successors!
     for k in 0..<walk.pointee.successorCount {
       successors[k].low = key(of: successors[k], adds: false)
@@ -113,10 +117,10 @@ struct PartKeys {
     var (count, step) = (0, 0)
     for k in 0..<walk.pointee.outcomeCount {
       let (item, outcome) = (walk.pointee.outcomes[k], worker.outcome(walk.pointee.outcomes[k]))
-      guard outcome.kind != CE_UNCHANGED.rawValue else { continue }
+      guard outcome.kind != CE_UNCHANGED else { continue }
       var slot = -1
-      if step < walk.pointee.successorCount && walk.pointee.steps[step] == item {
-        let found = table.find(successors[step].low)
+      if step < walk.pointee.stepCount && walk.pointee.steps[step] == item {
+        let found = table.find(successors[Int(walk.pointee.targets[step])].low)
         if found.label != 0 { slot = found.slot }
         step &+= 1
       }

@@ -31,14 +31,15 @@ import Testing
   @Test(.needs(.slow)) func searchAgreesWithTheInterpreter() async throws {
     let seeds = Seeds(Self.seeds, time: nil)
     while let batch = await seeds.next(Self.batchSize) {
-      try await compare(batch.map(Programs.Trial.init), optimize: "never")
+      try await compare(batch.map(Programs.Trial.init), [["--optimize", "never"]], Command())
     }
   }
 
   @Test(.needs(.nightly)) func optimisedSearchAgreesWithTheInterpreter() async throws {
     let seeds = Seeds(Self.seeds.prefix(Scale.factor), time: nil)
     while let batch = await seeds.next(Self.batchSize) {
-      try await compare(batch.map(Programs.Trial.init), optimize: "always")
+      let runs = [["--tables", "never"], ["--tables", "always"]] + (1...3).map { ["--table-rows", "\($0)"] }
+      try await compare(batch.map(Programs.Trial.init), runs, Command(hasTables: true))
     }
   }
 
@@ -59,9 +60,13 @@ import Testing
     }
   }
 
-  private func compare(_ trials: [Programs.Trial], optimize: String) async throws {
-    let results = try await results(trials, ["--optimize", optimize], Command())
-    for trial in trials { try record(Programs.Judge(trial: trial).differences(results), of: trial) }
+  private func compare(_ trials: [Programs.Trial], _ runs: [[String]], _ command: Command) async throws {
+    for options in runs {
+      let results = try await results(trials, options, command)
+      for trial in trials {
+        try record(Programs.Judge(trial: trial).differences(results).map { "\(options): \($0)" }, of: trial)
+      }
+    }
   }
 
   private func results(_ trials: [Programs.Trial], _ options: [String], _ command: Command) async throws
@@ -71,6 +76,7 @@ import Testing
     let outcome = try await command.run(["programs.swift", "--json", "--threads", "1"] + options)
     let results = Programs.Result.results(in: outcome.output)
     #expect(!results.isEmpty, "seeds \(trials.map(\.design.seed)): \(outcome.errors)")
+    if options.contains("--table-rows") { #expect(outcome.output.contains(/"tables": ?\{"states": ?[1-9]/)) }
     return results
   }
 

@@ -76,7 +76,7 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited, Shardable 
       valueName: "when"))
   var sieve: SieveUse?
 
-  /// Experimental, see `Sources/Tables/TransitionTables.swift`.
+  /// Experimental, see Documentation/Tables.md.
   @Option(help: .private) var tables: TableThresholds.Use?
 
   /// For tests: the tables hold so many rows, and every state is compared with the compiled code.

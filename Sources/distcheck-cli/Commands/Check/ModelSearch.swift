@@ -33,7 +33,11 @@ struct ModelSearch: Sendable {
     let request = try await withSieve(request, use)
     let analysis = try await sieveAnalysis(use)
     func search() async throws -> Report? {
-      if let rankProcess { return try await rankProcess.nextReport(progress: Self.progress(analysis)) }
+      if let rankProcess {
+        // Ranks have no tables.
+        analysis?.postpone(false)
+        return try await rankProcess.nextReport(progress: Self.progress(analysis))
+      }
       return try await solver.report(on: request) { request in
         try await runner.ask(
           program, .check(subject, request), about: model, deadline: deadline, progress: Self.progress(analysis)

@@ -1,0 +1,107 @@
+import Foundation
+import TestSupport
+import Testing
+
+/// A search with tables says what a search without them says.
+@Suite(.timed, .serialized) struct TableTests {
+  /// Its network only grows, so the tables split it. Each twist is something that they must not miss.
+  private static let votes = """
+    import DistCheck
+
+    struct Votes: Specification {
+      enum Twist: Enumeration { case nothing, invariant, outside, step, deadlock, full, effect, partial, whole, reset }
+      var twist = Twist.nothing
+      typealias Node = ID<Nodes, 3>
+      typealias Round = Bounded<0, 3>
+      enum Message: NetworkMessage {
+        case call(Round)
+        case vote(Round, Node)
+        func isVote(in r: Round) -> Bool { if case .vote(r, _) = self { true } else { false } }
+      }
+      struct State: Variables {
+        var round = Node.Map<Round>(0)
+        var sent = Network<9, Message>(.growing)
+      }
+      var interchangeable: Interchangeable { Node.self }
+      var actions: Actions<State> {
+        Action("Call", for: Round.self) { s, r in
+          r > 0 && r < 3 && !s.sent.contains(.call(r)) && (r == 1 || s.sent.count { $0.isVote(in: 1) } >= 2)
+        } then: { s, r in s.sent.send(.call(r)) }
+        Action("Vote", for: Node.self, Round.self, fairness: .weak.each) { s, n, r in
+          s.round[n] < r && s.sent.contains(.call(r))
+        } then: { s, n, r in
+          s.round[n] = r
+          s.sent.send(.vote(r, n))
+        }
+        Action("Leave", for: Node.self) { s, n in s.round[n] == 2 && twist != .deadlock } then: { s, n in s.round[n] = 3 }
+        Action("Forget", for: Node.self, fault: .crash) { s, n in s.round[n] == 1 } then: { s, n in s.round[n] = 0 }
+        Action("Twist", for: Node.self) { s, n in
+          var seen = 0
+          switch twist {
+          case .full, .reset: return true
+          case .effect: return s.sent.contains { _ in seen += 1; return seen == 7 }
+          case .partial:
+            return s.sent.contains { if case .vote(2, n) = $0 { Round(s.round[n].value - 2) == 1 } else { false } }
+          default: return false
+          }
+        } then: { s, n in
+          if twist == .full { s.sent.send(.vote(0, n)) }
+          if twist == .reset && s.round[n] == 2 { s.sent = Network(.growing) }
+        }
+      }
+      func constraint(_ s: State) -> Bool { s.round.max < 3 }
+      var properties: Properties<State> {
+        Always("invariant") { s in twist != .invariant || s.sent.count { $0.isVote(in: 2) } < 3 }
+        Always("outside") { s in twist != .outside || s.round.max < 3 || s.round.min < 2 }
+        Always("whole") { s in twist != .whole || s.sent.count < 8 }
+        Step("step") { s, t in twist != .step || s.round.min < 2 || t.round.max < 3 }
+        Sometimes("goal") { s in s.sent.contains { $0.isVote(in: 2) } }
+        if twist == .nothing { Eventually("all vote") { s in s.round.min == 2 } }
+      }
+      static var models: Models {
+        for twist in Twist.allCases { Model("\\(twist)", Votes(twist: twist)) }
+      }
+    }
+    """
+
+  private static let workspace = Result {
+    let workspace = try Workspace()
+    try workspace.write("votes.swift", votes)
+    return workspace
+  }
+
+  /// By model: what does not depend on time, and the number of states that the tables have served.
+  private func reports(_ options: String) async throws -> [String: (said: NSDictionary, served: Int)] {
+    let outcome = try await Self.workspace.get().shell(
+      "DISTCHECK_EXPERIMENTAL_TABLES=1 \"$distcheck\" votes.swift --json --optimize always --no-self-check \(options)")
+    var reports: [String: (said: NSDictionary, served: Int)] = [:]
+    for line in outcome.output.split(separator: "\n") {
+      var report = try #require(JSONSerialization.jsonObject(with: Data(line.utf8)) as? [String: Any])
+      let served = (report["tables"] as? [String: Any])?["states"] as? Int ?? 0
+      for key in ["tables", "seconds", "peakMemoryBytes", "searchMemoryBytes", "contention"] { report[key] = nil }
+      reports[try #require(report["model"] as? String)] = (NSDictionary(dictionary: report), served)
+    }
+    return reports
+  }
+
+  @Test(
+    .needs(.slow),
+    arguments: zip(1...3, ["--threads 1", "--threads 2 --symmetry --safety", "--threads 3 --faults crash=1"]))
+  func sameResults(rows: Int, options: String) async throws {
+    let plain = try await reports("--tables never \(options)")
+    let verdicts = plain.filter { $0.key != "nothing" }.mapValues { $0.said["verdict"] as? String }
+    #expect(
+      verdicts == [
+        "invariant": "violated", "outside": "violated", "step": "violated", "deadlock": "violated",
+        "full": "spec-error", "effect": "holds", "partial": "holds", "whole": "violated", "reset": "holds",
+      ])
+    for tables in ["--tables always", "--table-rows \(rows)"] {
+      let tabled = try await reports("\(tables) \(options)")
+      for (model, report) in plain {
+        let other = try #require(tabled[model])
+        #expect(report.served == 0 && other.served > 0, "\(model), \(tables)")
+        #expect(report.said == other.said, "\(model), \(tables)")
+      }
+    }
+  }
+}
