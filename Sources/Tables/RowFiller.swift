@@ -228,10 +228,7 @@ struct RowFiller {
       tables.giveUp()
       return nil
     }
-    guard let written = row.write(edge: offset, key: key, known: known, to: tables) else {
-      return nil
-    }
-    return tables.publish(written)
+    return row.write(edge: offset, key: key, known: known, to: tables).map(tables.publish)
   }
 
   /// Adds some instances to the row: as outcomes, or to its edges.

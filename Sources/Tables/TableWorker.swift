@@ -53,7 +53,8 @@ package final class TableWorker {
 
     var next = lists.base
     func list<Element>(_ count: Int) -> UnsafeMutablePointer<Element> {
-      defer { next += (count * MemoryLayout<Element>.stride + 383) & -64 }  // lists begin in different sets of the cache
+      // The gap lets the lists begin in different sets of the processor's cache.
+      defer { next += (count * MemoryLayout<Element>.stride + 383) & -64 }
       return next.bindMemory(to: Element.self, capacity: count)
     }
     let (sources, actions) = (Int(CE_WALK_SOURCES), (system.actions.count + 15) & -16)

@@ -36,7 +36,7 @@ extension BreadthFirstSearch {
     guard !(system.isSymmetric && liveness?.isWanted ?? false),
       adopt(
         TransitionTables(system, goals: goals.map(\.index), workers: pool.count, mostBytes: rowBytes, trial.thresholds))
-    else { return }
+    else { return tableTrial = nil }
     // Tables do not tell how a step changes the bits of a packed state.
     for workerState in workerStates { workerState.pointee.changes = nil }
   }
