@@ -173,7 +173,7 @@ package final class TableWorker {
 
   /// The sources of `walk` that lead to one of some states; nil if that needs the compiled code.
   ///
-  /// - Parameter areOutside: Whether one of the states lies outside the constraint. Any such step may lead to it.
+  /// - Parameter areOutside: Whether one of the states may lie outside the constraint. Any such step may lead to it.
   package func sources(leadingTo targets: [ce_numbers], areOutside: Bool) -> Set<Int>? {
     guard expand() else { return nil }
     let walk = walk.pointee

@@ -62,6 +62,18 @@ import Testing
         for twist in Twist.allCases { Model("\\(twist)", Votes(twist: twist)) }
       }
     }
+
+    /// Each state is another value of its only part.
+    struct Words: Specification {
+      var longest = 18
+      struct State: Variables { var word = Log<18, Bool>() }
+      var actions: Actions<State> {
+        Action("Append", for: Bool.self) { s, _ in s.word.count < 18 } then: { s, bit in s.word.append(bit) }
+      }
+      func mayStop(_ s: State) -> Bool { true }
+      var properties: Properties<State> { Always("short") { s in s.word.count <= longest } }
+      static var models: Models { Model("words", Words()).nightly() }
+    }
     """
 
   private static let workspace = Result {
@@ -77,6 +89,7 @@ import Testing
     var reports: [String: (said: NSDictionary, served: Int)] = [:]
     for line in outcome.output.split(separator: "\n") {
       var report = try #require(JSONSerialization.jsonObject(with: Data(line.utf8)) as? [String: Any])
+      if report["verdict"] as? String == "not-checked" { continue }
       let served = (report["tables"] as? [String: Any])?["states"] as? Int ?? 0
       for key in ["tables", "seconds", "peakMemoryBytes", "searchMemoryBytes", "contention"] { report[key] = nil }
       reports[try #require(report["model"] as? String)] = (NSDictionary(dictionary: report), served)
@@ -103,5 +116,18 @@ import Testing
         #expect(report.said == other.said, "\(model), \(tables)")
       }
     }
+  }
+
+  /// There are 511 words of up to 8 letters, so the bound keeps every violating state out of the store.
+  @Test(.needs(.slow)) func traceToAStateThatIsNotStored() async throws {
+    let options = "--model words --nightly -D longest=8 --tables always --threads 1 --max-states 511"
+    let report = try #require(try await reports(options)["words"])
+    #expect(report.said["verdict"] as? String == "violated" && report.served > 0)
+  }
+
+  @Test(.needs(.slow)) func tablesLeaveTheMemoryToTheStates() async throws {
+    let report = try #require(try await reports("--model words --nightly --tables always --memory 16M")["words"])
+    #expect(report.said["verdict"] as? String == "holds" && report.served > 0)
+    #expect(report.said["distinctStates"] as? Int == (1 << 19) - 1)
   }
 }

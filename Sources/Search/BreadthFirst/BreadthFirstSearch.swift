@@ -416,7 +416,7 @@ final class BreadthFirstSearch<Store: StateStore> {
     let now = ContinuousClock.now
     if spiller == nil && byteCount > bounds.memory { control.pointee.request(.memory) }
     if spiller?.isNextLevelTooLarge ?? false || checkpointer?.schedule.isDue ?? false
-      || thresholds.rendezvousPerCheckpoint != nil || rebuilder?.wantsRendezvous ?? false
+      || thresholds.rendezvousPerCheckpoint != nil || rebuilder?.wantsRendezvous ?? false || lacksMemoryForTables
     {
       ce_store(&control.pointee.rendezvous, 1)
     }

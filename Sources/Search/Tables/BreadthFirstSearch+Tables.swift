@@ -11,6 +11,11 @@ extension BreadthFirstSearch {
   /// What the rows may take: no more than the states, unless these are few.
   private var rowBytes: Int { min(bounds.memory / 16, max(48 << 20, compactStore?.table.byteCount ?? 0)) }
 
+  /// Tables must not be why a search runs out of memory. To give them up, it needs room for the states in both forms.
+  var lacksMemoryForTables: Bool {
+    tables != nil && tableTrial?.statistics?.givenUp == nil && byteCount > bounds.memory / 3
+  }
+
   /// As `TableTrial` counts it.
   var workDone: Int { counters.exploredStates + counters.generatedStates }
 
@@ -56,10 +61,10 @@ extension BreadthFirstSearch {
     store.shared.pointee.largestClaim = workerStates.reduce(SuccessorBlock.capacity) { max($0, $1.pointee.tabledClaim) }
     let isLost = trial.isLost(work: workDone, awaitsSieve: sieveFile != nil)
     // That is tried once. If there is no memory for it, the states keep their keys.
-    if tables.isGivenUp || isLost, trial.statistics?.givenUp == nil {
+    if tables.isGivenUp || isLost || lacksMemoryForTables, trial.statistics?.givenUp == nil {
       let statistics = tableStatistics
       for expander in expanders { expander.handOverTabledBlock() }
-      if !isLost && adopt(tables.replacement()) { return trial.statistics = statistics }
+      if tables.isGivenUp && !isLost && adopt(tables.replacement()) { return trial.statistics = statistics }
       if giveUpTables(isLost ? .slow : .unfit) { return }
     }
     tables.maintain(mostBytes: rowBytes)
@@ -70,9 +75,9 @@ extension BreadthFirstSearch {
     guard let store = compactStore, let keys = store.probe(worker: part).partKeys, !keeps(depth),
       store.shared.pointee.unmoved == nil
     else { return forEachState(depth: depth, part: part, of: pool.count, body) }
-    let stored = targets.compactMap { keys.worker.numbers(of: $0) }.filter {
-      keys.table.find(keys.key(of: $0, adds: false)).label != 0
-    }
+    // A target that is not stored lies outside the constraint, or a bound has kept it out.
+    let numbered = targets.compactMap { keys.worker.numbers(of: $0) }
+    let storedCount = numbered.count { keys.table.find(keys.key(of: $0, adds: false)).label != 0 }
     var packed = [UInt64](repeating: 0, count: packing.width)
     let (stripe, most) = (1 << 14, Int(CE_WALK_SOURCES))
     for start in stride(from: part * stripe, to: keys.table.count, by: pool.count * stripe) {
@@ -81,7 +86,7 @@ extension BreadthFirstSearch {
       for first in stride(from: 0, to: level.count, by: most) where !control.pointee.isLeft {
         let block = Array(level[first...].prefix(most))
         keys.load(block, count: block.count)
-        let found = keys.worker.sources(leadingTo: stored, areOutside: stored.count < targets.count)
+        let found = keys.worker.sources(leadingTo: numbered, areOutside: storedCount < targets.count)
         for source in found ?? Set(block.indices) {
           keys.restore(block[source], into: &packed)
           body(packed)
