@@ -48,14 +48,17 @@ final class PartNumbers {
   private let mostBits: Int
   private var split: Int?
   private let group: SmallGroup?
+  let counterSets: CounterSets
   /// By permutation and part, the part that it becomes.
   private let imageParts: [[Int?]]
   /// Some state, so that the other parts have valid values while one part is permuted.
   private let example: [UInt64]
 
-  init(_ partition: Partition, _ system: TransitionSystem, viewCount: Int, _ thresholds: TableThresholds)
-    throws(OutOfMemory)
-  {
+  init(
+    _ partition: Partition, _ system: TransitionSystem, _ counterSets: CounterSets, viewCount: Int,
+    _ thresholds: TableThresholds
+  ) throws(OutOfMemory) {
+    self.counterSets = counterSets
     (self.partition, self.thresholds, self.viewCount) = (partition, thresholds, viewCount)
     (partCount, splitLists) = (partition.owners.count, partition.splitLists)
     (words, stateWords) = (partition.significantBits.count, system.packing.stateWords)
@@ -82,13 +85,17 @@ final class PartNumbers {
       records.append(views)
       let images = try PagedMemory.reserve(values: most, bytes: 24 * imageCount)
       records.append(images)
-      let capacity = min(most, views.byteCount / (8 * viewCount), images.byteCount / max(1, 24 * imageCount))
+      let counters = try PagedMemory.reserve(values: most, bytes: 4)
+      records.append(counters)
+      let capacity = min(
+        most, views.byteCount / (8 * viewCount), counters.byteCount / 4, images.byteCount / max(1, 24 * imageCount))
       (values + part).initialize(to: try ValueTable(bits: partition.bits(of: part), capacity: capacity))
       valueTableCount += 1
       parts[part] = ce_part(
         bits: ce_numbers(), views: views.base.assumingMemoryBound(to: UInt64.self),
         images: images.base.assumingMemoryBound(to: ce_numbers.self),
-        ranks: (images.base + 16 * imageCount * capacity).assumingMemoryBound(to: UInt64.self))
+        ranks: (images.base + 16 * imageCount * capacity).assumingMemoryBound(to: UInt64.self),
+        counters: counters.base.assumingMemoryBound(to: UInt32.self))
     }
   }
 
@@ -105,12 +112,8 @@ final class PartNumbers {
 
   var valueCount: Int { locked { (0..<partCount).reduce(0) { $0 + values[$1].count } } }
 
-  var byteCount: Int {
-    locked {
-      (0..<partCount).reduce(0) { $0 + values[$1].byteCount + values[$1].count * (8 * viewCount + 24 * imageCount) }
-        + (0..<viewCount * partCount).reduce(0) { $0 + (projections[$1]?.values.byteCount ?? 0) }
-    }
-  }
+  /// An estimate, which takes no time.
+  let byteCount = Atomic(0)
 
   @inline(__always)
   func locked<Result: Sendable>(_ body: () -> Result) -> Result { lock.withLock { _ in body() } }
@@ -150,6 +153,20 @@ final class PartNumbers {
     }
   }
 
+  /// The numbers of all parts of a state whose elements are counted.
+  func numbers(of state: UnsafePointer<UInt64>) -> ce_numbers? {
+    var result = ce_numbers()
+    for part in 0..<partCount {
+      guard let number = number(of: part, in: state) else { return nil }
+      result.formUnion(ce_deposit_number(number.word, parts[part].bits))
+    }
+    return result
+  }
+
+  /// By view, what the value with a number adds to its key.
+  @inline(__always)
+  func keys(of number: Int, of part: Int) -> UnsafePointer<UInt64> { UnsafePointer(parts[part].views + number &* viewCount) }
+
   /// What a part of a state adds to the key of a view.
   func key(of view: Int, _ part: Int, in state: UnsafePointer<UInt64>) -> UInt64 {
     let projection = projections + (view &* partCount &+ part)
@@ -178,11 +195,15 @@ final class PartNumbers {
   }
 
   private func add(_ part: Int, _ state: UnsafePointer<UInt64>) -> Int? {
-    guard values[part].count < values[part].capacity, makeRoom(in: part) else {
+    guard let counters = counterSets.set(of: part, in: state), values[part].count < values[part].capacity,
+      makeRoom(in: part)
+    else {
       isExhausted.store(true, ordering: .releasing)
       return nil
     }
     let number = values[part].add(state)
+    byteCount.add(values[part].bytesPerValue + 8 * viewCount + 24 * imageCount, ordering: .relaxed)
+    if counters != 0 { parts[part].counters[number] = counters }
     for view in 0..<viewCount { parts[part].views[number * viewCount + view] = makeKey(of: view, part, in: state) }
     guard let group else { return number }
     var (value, image) = (example, example)
@@ -239,6 +260,7 @@ final class PartNumbers {
       }
       if needsBit { projection.pointee!.bits.insert(bit: freeBits[view].removeFirst()) }
       number = projection.pointee!.values.add(state)
+      byteCount.add(projection.pointee!.values.bytesPerValue, ordering: .relaxed)
     }
     return ce_deposit_number(UInt64(number!), projection.pointee!.bits).low
   }
@@ -252,7 +274,10 @@ final class PartNumbers {
     var state = example
     for part in 0..<partCount {
       let (index, bits) = (view * partCount + part, partition.bits(of: part, where: atoms.contains))
-      projections[index]?.values.deallocate()
+      if let old = projections[index]?.values {
+        byteCount.subtract(old.count * old.bytesPerValue, ordering: .relaxed)
+        old.deallocate()
+      }
       projections[index] = nil
       if bits.contains(where: { $0 != 0 }) {
         projections[index] = Projection(values: try ValueTable(bits: bits, capacity: thresholds.mostValues))

@@ -4,8 +4,8 @@ import DistCheckRuntime
 
 /// How the bytes of a state are divided into *parts*, whose values get numbers, and into *fields*, of which views consist.
 ///
-/// All that maps and roles hold for one identity is a part. So is each network, bag or set, and each other large variable. The
-/// small variables that are left form one part. A field is a variable across all keys of its maps: `log` of all servers. The
+/// All that maps and roles hold for one identity is a part. So is each network, bag or set, and each other large variable. Small
+/// variables share a part if one action writes them together. A field is a variable across all keys of its maps: `log` of all servers. The
 /// length of a list is a field of its own, since a state constraint often reads nothing else.
 ///
 /// The division decides only how often rows are used again. Any division gives the same results.
@@ -13,7 +13,8 @@ final class Partition {
   enum Owner: Hashable {
     case identity(Layout.IdentityKind, Int)
     case variable(offset: Int)
-    case rest
+    /// Small variables, by the offset of one of them.
+    case small(offset: Int)
     /// What every step looks at and none changes: the transports of networks, and the marks of what is erased.
     case constants
     /// The elements of a split list that are of one case and name no identity.
@@ -44,16 +45,19 @@ final class Partition {
 
   /// Nil where a state has too many parts or fields.
   ///
-  /// - Parameter elements: Nil where no list is to be split.
-  init?(_ system: TransitionSystem, _ elements: SplitList.Elements?) {
-    var bits = Packing.significantBits(system.layout).withUnsafeBytes(Array.init)
-    var places = Places(bytes: Array(repeating: (.rest, ""), count: bits.count))
+  /// - Parameters:
+  ///   - elements: Nil where no list is to be split.
+  ///   - writes: By action, bytes that it was seen to change.
+  init?(_ system: TransitionSystem, _ elements: SplitList.Elements?, writes: [Set<Int>]) {
+    var bits = Packing.significantBits(system.layout.withFreshCounters).withUnsafeBytes(Array.init)
+    var places = Places(bytes: Array(repeating: (.constants, ""), count: bits.count))
     if system.faultLimits != nil, case .hidden(let counters, let state) = system.layout.kind {
       places.assign(counters.offset, counters.layout.size, .variable(offset: counters.offset), "faults")
       places.visit(state.layout, at: state.offset, owner: nil, field: "")
     } else {
       places.visit(system.layout, at: 0, owner: nil, field: "")
     }
+    places.joinSmallVariables(writes)
     var lists = elements.map { places.splitLists($0, example: system.initialStates[0]) } ?? []
     // The last element of a list is read as a whole word.
     let padding = lists.isEmpty ? 0 : 8 + -places.bytes.count & 7
@@ -110,6 +114,8 @@ private struct Places {
 
   /// A variable with more bits than this has too many values to share a part with others.
   private static let mostSmallBits = 32
+  /// Each part costs a lookup in every state.
+  private static let mostSmallParts = 4
 
   private static func isConstant(_ hidden: Layout.Field, in layout: Layout) -> Bool {
     layout.feature == .ghost || layout.feature == .processes || hidden.layout.typeName == "Transport"
@@ -117,6 +123,20 @@ private struct Places {
 
   mutating func assign(_ offset: Int, _ size: Int, _ owner: Partition.Owner?, _ field: String) {
     for byte in offset..<offset + size { bytes[byte] = (owner, field) }
+  }
+
+  /// Variables that no action was seen to change share a part, too.
+  mutating func joinSmallVariables(_ writes: [Set<Int>]) {
+    func smallOwners(_ offsets: some Sequence<Int>) -> Set<Partition.Owner> {
+      Set(offsets.compactMap { if case .small? = bytes[$0].owner { bytes[$0].owner } else { nil } })
+    }
+    func join(_ owners: Set<Partition.Owner>) {
+      let joined = bytes.indices.filter { bytes[$0].owner.map(owners.contains) ?? false }
+      for byte in joined { bytes[byte].owner = .small(offset: joined[0]) }
+    }
+    join(smallOwners(bytes.indices).subtracting(smallOwners(writes.joined())))
+    for written in writes { join(smallOwners(written)) }
+    if case let all = smallOwners(bytes.indices), all.count > Self.mostSmallParts { join(all) }
   }
 
   /// Appends the counts and the totals of the lists that can be split. An element belongs to the first identity in it that has
@@ -155,7 +175,7 @@ private struct Places {
         lists.append((list, offset, layout.size))
       default:
         let bits = Packing.significantBits(layout).reduce(0) { $0 + $1.nonzeroBitCount }
-        owner = bits > Self.mostSmallBits || layout.feature == .processes ? .variable(offset: offset) : .rest
+        owner = bits > Self.mostSmallBits || layout.feature == .processes ? .variable(offset: offset) : .small(offset: offset)
       }
     }
     switch layout.kind {
@@ -178,9 +198,9 @@ private struct Places {
         visit(value, at: offset + key * value.stride, owner: kind.map { .identity($0, key) } ?? owner, field: field)
       }
     case .list(let list):
-      assign(offset, layout.size, owner ?? .rest, field)
-      assign(offset + list.countOffset, 2, owner ?? .rest, "\(field).count")
-    default: assign(offset, layout.size, owner ?? .rest, field)
+      assign(offset, layout.size, owner, field)
+      assign(offset + list.countOffset, 2, owner, "\(field).count")
+    default: assign(offset, layout.size, owner, field)
     }
   }
 }

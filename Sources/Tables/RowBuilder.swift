@@ -1,35 +1,45 @@
 internal import CDistCheckEngine
+import DistCheckRuntime
 
-/// Gathers the outcomes, questions and edges of a row, and writes the row. For one thread.
+/// Gathers the outcomes, steps and edges of a row, and writes the row as `tables.h` describes it. For one thread.
 struct RowBuilder {
-  /// Of each of its lists.
+  /// Of its outcomes, and of the instances that it passes on.
   static var capacity: Int { Int(CE_MOST_OUTCOMES) }
   /// Words that a worker takes from the tables at a time.
   private static var chunk: Int { 1024 }
+  /// Words of outcomes and their questions.
+  private static var mostWords: Int { 8 * capacity }
+  /// No row has this edge. The index keeps shapes under it, by their hashes.
+  private static var shapeEdge: UInt64 { 1 }
 
   /// By view, what the outcome that is added next does to its key.
-  let viewChanges = UnsafeMutablePointer<UInt64>.allocate(capacity: 64)
+  let questions = UnsafeMutablePointer<ce_question>.allocate(capacity: Int(CE_MOST_DIMENSIONS))
   private(set) var isUnfit = false
-  private let outcomes = UnsafeMutablePointer<ce_outcome>.allocate(capacity: capacity)
-  private let questions = UnsafeMutablePointer<UInt64>.allocate(capacity: capacity)
+  private var header = ce_shape()
+  private let outcomes = UnsafeMutablePointer<UInt64>.allocate(capacity: mostWords)
+  private let steps = UnsafeMutablePointer<ce_step>.allocate(capacity: capacity)
   private let deferred = UnsafeMutablePointer<(instances: Instances, dimension: Int)>.allocate(capacity: capacity)
-  private var (outcomeCount, questionCount, deferredCount) = (0, 0, 0)
+  private var (outcomeWords, deferredCount) = (0, 0)
   /// A bit for the dimension of each edge.
   private var edges: UInt64 = 0
-  /// The lists of instances are seldom read, so they lie apart from the rows.
-  private var free = (rows: 0..<0, lists: 0..<0)
+  /// The shape without its tallies, and where in it the instances of each edge begin.
+  private let shape = UnsafeMutablePointer<UInt64>.allocate(capacity: mostWords + 2 * capacity)
+  private let lists = UnsafeMutablePointer<Int>.allocate(capacity: Int(CE_MOST_DIMENSIONS))
+  private var free = (shapes: 0..<0, bodies: 0..<0)
 
   func deallocate() {
-    viewChanges.deallocate()
-    outcomes.deallocate()
     questions.deallocate()
+    outcomes.deallocate()
+    steps.deallocate()
     deferred.deallocate()
+    shape.deallocate()
+    lists.deallocate()
   }
 
   /// The tables were cleared.
   mutating func forgetMemory() { free = (0..<0, 0..<0) }
 
-  mutating func begin() { (outcomeCount, questionCount, deferredCount, edges, isUnfit) = (0, 0, 0, 0, false) }
+  mutating func begin() { (header, outcomeWords, deferredCount, edges, isUnfit) = (ce_shape(), 0, 0, 0, false) }
 
   mutating func discard() { isUnfit = true }
 
@@ -37,74 +47,102 @@ struct RowBuilder {
     guard deferredCount < Self.capacity else { return isUnfit = true }
     deferred[deferredCount] = (instances, dimension)
     deferredCount &+= 1
-    edges |= 1 << dimension
+    edges |= 1 &<< dimension.word
   }
 
-  /// - Parameter views: Those of `viewChanges` that are valid. The others do not change.
-  mutating func add(_ outcome: ce_outcome, views: UInt64, firstStepProperty: Int) {
-    guard outcomeCount < Self.capacity, questionCount + 64 < Self.capacity else { return isUnfit = true }
-    let (added, first, steps) = (outcomes + outcomeCount, questionCount, UInt64.max << firstStepProperty)
-    added.pointee = outcome
-    added.pointee.constraintChange = views & 1 == 1 ? UInt32(viewChanges[0]) : 0
-    added.pointee.questions = UInt16(first)
-    addQuestions(about: views & steps, shift: Int(CE_STEP_VIEW_BITS))
-    added.pointee.questionCounts.0 = UInt8(questionCount - first)
-    addQuestions(about: views & ~steps & ~1, shift: 0)
-    added.pointee.questionCounts.1 = UInt8(questionCount - first)
-    // The offset of the outcome will stand there.
-    if questionCount > first { questionCount &+= 1 }
-    outcomeCount &+= 1
-  }
-
-  private mutating func addQuestions(about views: UInt64, shift: Int) {
-    for view in views.bits where viewChanges[view] != 0 {
-      questions[questionCount] = view.word << CE_PREDICATE_SHIFT | viewChanges[view] << shift
-      questionCount &+= 1
+  /// - Parameters:
+  ///   - change: Nil for an outcome that leads outside the constraint.
+  ///   - views: Those of `questions` that are valid. The others do not change.
+  mutating func add(_ action: Int, _ ordinal: Int, change: ce_numbers?, views: UInt64, firstStepProperty: Int) {
+    guard header.outcomeCount < Self.capacity, outcomeWords &+ 2 * Int(CE_MOST_DIMENSIONS) < Self.mostWords else {
+      return isUnfit = true
     }
+    if views & 1 == 0 { questions[0] = ce_question() }
+    let kind = change.map { $0.low | $0.high == 0 ? CE_UNCHANGED : CE_STEP } ?? CE_OUTSIDE
+    var outcome = ce_outcome(
+      ordinal: UInt32(truncatingIfNeeded: ordinal), action: UInt16(action), kind: UInt8(kind), questionCount: 0)
+    var next = outcomeWords &+ 1
+    for view in (views | 1).bits where view == 0 ? change == nil : questions[view].change != 0 {
+      let shift = view >= firstStepProperty ? Int(CE_STEP_VIEW_BITS) : 0
+      outcomes[next] = view.word << CE_PREDICATE_SHIFT | questions[view].change &<< shift.word
+      outcomes[next &+ 1] = questions[view].owner
+      next &+= 2
+      outcome.questionCount &+= 1
+    }
+    outcomes[outcomeWords] = unsafeBitCast(outcome, to: UInt64.self)
+    outcomeWords = next
+    header.outcomeCount &+= 1
+    if change == nil { header.outsideCount &+= 1 }
+    guard let change, kind == CE_STEP else { return }
+    steps[Int(header.stepCount)] = ce_step(
+      change: change, constraintChange: UInt32(questions[0].change), action: UInt32(action))
+    header.stepCount &+= 1
+  }
+
+  /// - Returns: The row; nil if the tables have no room.
+  mutating func write(known: UInt64, to tables: TransitionTables) -> UInt64? {
+    header.edgeCount = UInt32(edges.nonzeroBitCount)
+    let (edgeCount, stepWords) = (Int(header.edgeCount), Int(header.stepCount) &* MemoryLayout<ce_step>.size / 8)
+    guard let shape = share(describe(known: known, tables.shared), tables),
+      let body = Self.take(edgeCount &+ stepWords, from: &free.bodies, tables)
+    else { return nil }
+    let words = tables.shared.pointee.rows + body
+    for edge in 0..<edgeCount { words[edge] = (shape &+ lists[edge]).word }
+    UnsafeMutableRawPointer(words + edgeCount).copyMemory(from: steps, byteCount: 8 &* stepWords)
+    return body.word << 32 | shape.word
+  }
+
+  // MARK: Shapes
+
+  /// Writes `shape` and `lists`, and returns the number of words.
+  private func describe(known: UInt64, _ tables: UnsafeMutablePointer<ce_tables>) -> Int {
+    UnsafeMutableRawPointer(shape).storeBytes(of: header, as: ce_shape.self)
+    var next = 2 &+ Int(header.edgeCount)
+    (shape + next).update(from: outcomes, count: outcomeWords)
+    next &+= outcomeWords
+    let (partCount, views) = (tables.pointee.partCount, tables.pointee.tallyCount &* ce_tally.words)
+    for (edge, dimension) in edges.bits.enumerated() {
+      // A record has the views before the parts.
+      let place = views &+ (dimension < partCount ? tables.pointee.viewCount &+ dimension : dimension &- partCount)
+      (shape[2 &+ edge], lists[edge]) = (place.word << 32 | edge.word, next)
+      next &+= 2
+      for k in 0..<deferredCount where deferred[k].dimension == dimension {
+        shape[next] = deferred[k].instances.word
+        next &+= 1
+      }
+      (shape[lists[edge]], shape[lists[edge] &+ 1]) = (known | 1 &<< dimension.word, (next &- lists[edge] &- 2).word)
+    }
+    return next
+  }
+
+  /// The offset of a shape that equals `shape`. Few rows have a new one, so shapes stay in the processor's cache.
+  private mutating func share(_ count: Int, _ tables: TransitionTables) -> Int? {
+    let (rows, tallyCount) = (tables.shared.pointee.rows!, tables.shared.pointee.tallyCount)
+    let tag = Self.shapeEdge << CE_KEY_BITS | hash(shape, width: count) >> CE_OFFSET_BITS
+    let found = Int(ce_find_row(tables.shared, tag))
+    if found != 0 && equal(rows + found, shape, width: count) { return found }
+    let tallyWords = tallyCount * ce_tally.words
+    guard let start = Self.take((tallyWords + count + 7) & -8, from: &free.shapes, tables) else { return nil }
+    (rows + start).update(repeating: 0, count: tallyWords)
+    (rows + start + tallyWords).update(from: shape, count: count)
+    tables.classes.tally(outcomes: UnsafeBufferPointer(start: outcomes, count: outcomeWords), before: rows + start + tallyWords)
+    if found == 0 { tables.publish(ce_slot(tag: tag, row: (start + tallyWords).word)) }
+    return start + tallyWords
   }
 
   private static func take(_ words: Int, from free: inout Range<Int>, _ tables: TransitionTables) -> Int? {
-    let size = (words + 1) & -2
-    if free.count < size {
-      guard let first = tables.allocate(words: max(size, chunk)) else { return nil }
-      free = first..<first + max(size, chunk)
+    if free.count < words {
+      let size = max((words + 7) & -8, chunk)
+      guard let first = tables.allocate(words: size) else { return nil }
+      free = first..<first + size
     }
-    free = free.lowerBound + size..<free.upperBound
-    return free.lowerBound - size
+    free = free.lowerBound + words..<free.upperBound
+    return free.lowerBound - words
   }
+}
 
-  /// - Returns: The offset of the row; nil if the tables have no room.
-  mutating func write(edge: UInt32, key: UInt64, known: UInt64, to tables: TransitionTables) -> UInt32? {
-    let (edgeCount, rows) = (edges.nonzeroBitCount, tables.shared.pointee.rows!)
-    guard let start = Self.take(2 + edgeCount + 4 * outcomeCount + questionCount, from: &free.rows, tables),
-      var next = Self.take(2 * edgeCount + deferredCount, from: &free.lists, tables)
-    else { return nil }
-    let row = ce_row(key: key, edge: edge, edgeCount: UInt16(edgeCount), outcomeCount: UInt16(outcomeCount))
-    UnsafeMutableRawPointer(rows + start).storeBytes(of: row, as: ce_row.self)
-    let firstOutcome = start + 2 + edgeCount
-    for k in 0..<outcomeCount {
-      let count = Int(outcomes[k].questionCounts.1)
-      if count > 0 { questions[Int(outcomes[k].questions) + count] = (firstOutcome + 4 * k).word }
-      outcomes[k].questions += UInt16(4 * (outcomeCount - k))
-    }
-    UnsafeMutableRawPointer(rows + firstOutcome).copyMemory(from: outcomes, byteCount: 32 * outcomeCount)
-    (rows + firstOutcome + 4 * outcomeCount).update(from: questions, count: questionCount)
-    let (partCount, viewCount) = (tables.shared.pointee.partCount, tables.shared.pointee.viewCount)
-    for (number, dimension) in edges.bits.enumerated() {
-      // A walk has the views before the parts.
-      let index = dimension < partCount ? viewCount + dimension : dimension - partCount
-      UnsafeMutableRawPointer(rows + start + 2 + number).storeBytes(
-        of: ce_edge(instances: UInt32(next), dimension: UInt32(index)), as: ce_edge.self)
-      let list = rows + next
-      (list[0], list[1]) = (known | 1 << dimension, 0)
-      for k in 0..<deferredCount where deferred[k].dimension == dimension {
-        list[2 + Int(list[1])] = deferred[k].instances.word
-        list[1] += 1
-      }
-      next += 2 + Int(list[1])
-    }
-    return UInt32(start)
-  }
+extension ce_tally {
+  static var words: Int { MemoryLayout<ce_tally>.size / 8 }
 }
 
 /// The positions of the bits that are set in a word, from the lowest on.

@@ -10,11 +10,13 @@ import DistCheckRuntime
 /// that is decides only how many rows there will be.
 struct RowFiller {
   private enum Task {
-    case fill(edge: UInt32, key: UInt64)
+    case fill(tag: UInt64)
     case evaluate(predicate: Int, outcome: UInt32)
-    case number(outcome: UInt32)
     case mayStop
-    case evaluateDirectly
+    /// In the successor of a step.
+    case evaluateDirectly(step: Int)
+    /// Of all outcomes that the walk has listed.
+    case evaluateListed
   }
 
   var tracer: Tracer
@@ -29,7 +31,9 @@ struct RowFiller {
   private unowned(unsafe) let tables: TransitionTables
   private unowned(unsafe) let numbers: PartNumbers
   private let walk: UnsafeMutablePointer<ce_walk>
+  /// Has room for counters that are not renumbered.
   private let packing: Packing
+  private let renumber: ((UnsafeMutableRawPointer) -> Void)?
   private let mayStop: Closure
   private let significantBits: UnsafeMutableBufferPointer<UInt64>
   private let dimensionsOfByte: UnsafeMutableBufferPointer<UInt64>
@@ -45,11 +49,13 @@ struct RowFiller {
   private var isExploring = true
   private var task = Task.mayStop
   private var source = 0
-  private var result: UInt32 = 0
+  private var result: UInt64 = 0
 
   init(_ tables: TransitionTables, _ tracer: Tracer, _ walk: UnsafeMutablePointer<ce_walk>) {
     (self.tables, numbers, self.tracer, self.walk) = (tables, tables.numbers, tracer, walk)
-    (packing, mayStop) = (tables.code.system.packing, Closure(of: tables.code.system.mayStop))
+    let system = tables.code.system
+    (renumber, mayStop) = (system.renumber, Closure(of: system.mayStop))
+    packing = renumber == nil ? system.packing : Packing(system.layout.withFreshCounters)
     (significantBits, atoms) = (.copy(of: tables.partition.significantBits), .copy(of: tables.partition.atoms))
     (dimensionsOfByte, partCount) = (tables.dimensionsOfByte, numbers.partCount)
     let kinds = tables.partition.owners.map(\.kind)
@@ -75,15 +81,24 @@ struct RowFiller {
 
   static func connect(_ filler: UnsafeMutablePointer<RowFiller>, to walk: UnsafeMutablePointer<ce_walk>) {
     walk.pointee.context = UnsafeMutableRawPointer(filler)
-    walk.pointee.fill = { RowFiller.perform(.fill(edge: $2, key: $3), $0, $1) }
-    walk.pointee.evaluate = { ce_answer(RowFiller.perform(.evaluate(predicate: $3, outcome: $2), $0, $1)) }
-    walk.pointee.number = { RowFiller.perform(.number(outcome: $2), $0, $1) != 0 }
+    walk.pointee.fill = { RowFiller.perform(.fill(tag: $2), $0, $1) }
+    walk.pointee.evaluate = { ce_answer(UInt32(RowFiller.perform(.evaluate(predicate: $3, outcome: $2), $0, $1))) }
+    walk.pointee.renumber = { $0!.assumingMemoryBound(to: RowFiller.self).pointee.renumber(&$1!.pointee) }
     walk.pointee.mayStop = { RowFiller.perform(.mayStop, $0, $1) != 0 }
   }
 
-  /// Evaluates the properties that have no view. Returns false if the compiled code has to explore the block.
+  /// Evaluates the properties that have no view, once the successors have their labels. Returns false if the compiled code has
+  /// to explore the block.
   static func evaluateDirectly(_ filler: UnsafeMutablePointer<RowFiller>) -> Bool {
-    perform(.evaluateDirectly, filler, 0) != 0
+    let (walk, tables) = (filler.pointee.walk, filler.pointee.tables)
+    let steps = tables.directPredicates & .max << tables.code.firstStepProperty
+    for step in 0..<walk.pointee.stepCount where tables.directPredicates != steps && walk.pointee.labels[step] == 0 {
+      guard perform(.evaluateDirectly(step: step), filler, 0) != 0 else { return false }
+    }
+    guard steps != 0 || walk.pointee.outsideCount > 0 else { return true }
+    return (0..<walk.pointee.sourceCount).allSatisfy {
+      ce_list_outcomes(walk, $0) && perform(.evaluateListed, filler, $0) != 0
+    }
   }
 
   /// - Parameter isExploring: Whether the tables can be maintained afterwards.
@@ -95,61 +110,63 @@ struct RowFiller {
     row.forgetMemory()
   }
 
-  private static func perform(_ task: Task, _ context: UnsafeMutableRawPointer?, _ source: Int) -> UInt32 {
+  private static func perform(_ task: Task, _ context: UnsafeMutableRawPointer?, _ source: Int) -> UInt64 {
     let filler = context!.assumingMemoryBound(to: RowFiller.self)
     (filler.pointee.task, filler.pointee.source) = (task, source)
     let isDone = filler.pointee.tracer.withStates(filler) { context, trace in
       let filler = context!.assumingMemoryBound(to: RowFiller.self)
       filler.pointee.tracer.begin(trace!)
-      filler.pointee.result = filler.pointee.performTask()
+      filler.pointee.result = Unmanaged.passUnretained(filler.pointee.tables)._withUnsafeGuaranteedRef {
+        filler.pointee.performTask($0)
+      }
     }
     if isDone { return filler.pointee.result }
     if ce_trace_is_incomplete() { filler.pointee.tables.giveUp() } else { filler.pointee.hasFailed = true }
     return 0
   }
 
-  /// The numbers of the source's parts.
-  private var dimensions: UnsafeMutablePointer<UInt64> {
-    walk.pointee.dimensions + source &* (partCount &+ numbers.viewCount) + numbers.viewCount
-  }
-
   private var rows: UnsafeMutablePointer<UInt64> { walk.pointee.tables.pointee.rows }
 
-  private func load(_ number: (_ part: Int) -> UInt64) {
+  private func restore(_ numbered: ce_numbers, _ numbers: PartNumbers) {
     var isChanged = partCount == 0
     for part in 0..<partCount {
-      let number = number(part)
+      let number = ce_extract_number(numbered, numbers.parts[part].bits)
       guard stateNumbers[part] != number else { continue }
       (stateNumbers[part], isChanged) = (number, true)
-      numbers.write(Int(number), of: part, to: state)
+      numbers.write(Int(truncatingIfNeeded: number), of: part, to: state)
     }
     if isChanged { numbers.composeLists(in: state) }
-    tracer.load(state)
   }
 
-  private mutating func performTask() -> UInt32 {
-    load { [dimensions] in dimensions[$0] }
+  private mutating func performTask(_ tables: TransitionTables) -> UInt64 {
+    if case .evaluateDirectly(let step) = task {
+      restore(walk.pointee.successors[step], tables.numbers)
+    } else {
+      restore(walk.pointee.sources[source], tables.numbers)
+    }
+    tracer.load(state)
     switch task {
-    case .fill(let edge, let key): return fill(edge, key) ?? 0
-    case .evaluateDirectly: return evaluateDirectly() ? 1 : 0
-    case .evaluate(let predicate, let outcome): return evaluate(predicate, after: outcome).rawValue
-    case .number(let offset):
-      guard take(offset), numbers.countElements(in: tracer.successor), let change = number(changedDimensions) else {
-        return 0
-      }
-      ce_number_outcome(outcome(at: offset), change)
-      return 1
-    case .mayStop: return UInt32(evaluating { mayStop.call(UnsafeRawPointer(state).word) } & 1)
+    case .fill(let tag): return fill(tag, tables) ?? 0
+    case .evaluate(let predicate, let outcome): return UInt64(evaluate(predicate, after: outcome).rawValue)
+    case .evaluateDirectly: return evaluate(directly: tables.directPredicates, areOfSteps: false) ? 1 : 0
+    case .evaluateListed: return evaluateListed() ? 1 : 0
+    case .mayStop: return evaluating { mayStop.call(UnsafeRawPointer(state).word) } & 1
     }
   }
 
-  private func outcome(at offset: UInt32) -> UnsafeMutablePointer<ce_outcome> {
-    UnsafeMutableRawPointer(rows + Int(offset)).assumingMemoryBound(to: ce_outcome.self)
+  private func renumber(_ numbered: inout ce_numbers) -> Bool {
+    restore(numbered, numbers)
+    renumber?(state)
+    stateNumbers.update(repeating: .max, count: partCount)
+    guard let result = numbers.numbers(of: state) else { return false }
+    numbered = result
+    return true
   }
 
   /// Computes the successor of an outcome once more. False if the specification is not deterministic.
   private mutating func take(_ offset: UInt32) -> Bool {
-    let (action, ordinal) = (Int(outcome(at: offset).pointee.action), Int(outcome(at: offset).pointee.ordinal))
+    let outcome = walk.pointee.outcome(at: offset)
+    let (action, ordinal) = (Int(outcome.action), Int(outcome.ordinal))
     guard tracer.run(action, from: ordinal, to: ordinal &+ 1, isTraced: false).ordinal != nil else { return false }
     packing.clearUnusedPayloads(tracer.successor)
     return true
@@ -161,6 +178,7 @@ struct RowFiller {
     guard outcome == 0 || take(outcome) else { return CE_NO_ANSWER }
     evaluations[predicate] &+= 1
     let isStep = predicate >= tables.code.firstStepProperty
+    if !isStep { renumber?(tracer.successor) }
     tracer.know(1 << (partCount &+ predicate))
     var (holds, touched) = tracer.evaluate(predicate, isStep: isStep)
     guard touched != nil else {
@@ -189,25 +207,24 @@ struct RowFiller {
     return true
   }
 
-  private mutating func evaluateDirectly() -> Bool {
-    let (all, walk) = (tables.directPredicates, walk.pointee)
-    let steps = all & .max << tables.code.firstStepProperty
-    for k in 0..<walk.freshCount where all != steps {
-      load { [numbers] in ce_extract_number(walk.successors[Int(walk.fresh[k])], numbers.parts[$0].bits) }
-      guard evaluate(directly: all ^ steps) else { return false }
-    }
-    for k in 0..<walk.outcomeCount where steps != 0 || walk.isOutside[k] {
-      source = walk.outcomes[k].source
-      load { [dimensions] in dimensions[$0] }
-      guard take(UInt32(truncatingIfNeeded: walk.outcomes[k])), evaluate(directly: walk.isOutside[k] ? all : steps)
-      else { return false }
+  private mutating func evaluateListed() -> Bool {
+    let all = tables.directPredicates
+    let hasSteps = all >> tables.code.firstStepProperty != 0
+    for listed in UnsafeBufferPointer(start: walk.pointee.listed, count: walk.pointee.listedCount)
+    where hasSteps || listed.kind == CE_OUTSIDE {
+      guard take(listed.outcome), evaluate(directly: all, areOfSteps: true) else { return false }
+      guard listed.kind == CE_OUTSIDE else { continue }
+      renumber?(tracer.successor)
+      guard evaluate(directly: all, areOfSteps: false) else { return false }
     }
     return true
   }
 
-  private mutating func evaluate(directly predicates: UInt64) -> Bool {
-    predicates.bits.allSatisfy { predicate in
-      let holds = tracer.evaluate(predicate, isStep: predicate >= tables.code.firstStepProperty, isTraced: false).holds
+  /// Evaluates the step properties among some predicates, or the others.
+  private mutating func evaluate(directly predicates: UInt64, areOfSteps: Bool) -> Bool {
+    let steps = UInt64.max << tables.code.firstStepProperty
+    return (predicates & (areOfSteps ? steps : ~steps)).bits.allSatisfy { predicate in
+      let holds = tracer.evaluate(predicate, isStep: areOfSteps, isTraced: false).holds
       return holds == tables.code.predicates[predicate].isUsuallyTrue || noteFinding(predicate)
     }
   }
@@ -219,26 +236,28 @@ struct RowFiller {
 
   // MARK: Rows
 
-  private mutating func fill(_ offset: UInt32, _ key: UInt64) -> UInt32? {
-    let list = rows + Int(offset)
+  private mutating func fill(_ tag: UInt64, _ tables: TransitionTables) -> UInt64? {
+    let list = rows + Int(rows[Int(tag >> CE_KEY_BITS)])
     let known = list[0]
     row.begin()
-    for k in 0..<Int(list[1]) { guard run(Instances(word: list[2 &+ k]), known) else { return nil } }
+    for k in 0..<Int(list[1]) { guard run(Instances(word: list[2 &+ k]), known, tables) else { return nil } }
     guard !row.isUnfit else {
       tables.giveUp()
       return nil
     }
-    return row.write(edge: offset, key: key, known: known, to: tables).map(tables.publish)
+    guard let written = row.write(known: known, to: tables) else { return nil }
+    tables.publish(row: written, tag: tag)
+    return written
   }
 
   /// Adds some instances to the row: as outcomes, or to its edges.
-  private mutating func run(_ instances: Instances, _ known: UInt64) -> Bool {
+  private mutating func run(_ instances: Instances, _ known: UInt64, _ tables: TransitionTables) -> Bool {
     let (action, limit) = (instances.action, instances.isOpen ? Int.max : instances.first &+ 1)
     var first = instances.first
     while first >= 0 {
       tracer.know(known)
       let run = tracer.run(action, from: first, to: limit)
-      guard run.ordinal == nil || numbers.countElements(in: tracer.successor) else { return false }
+      guard run.ordinal == nil || tables.numbers.countElements(in: tracer.successor) else { return false }
       if let atom = run.unknownAtom {
         if instances.isOpen { return split(action, from: first, known) }
         row.add(instances, toEdge: dimension(for: atom, of: instances, run, known))
@@ -250,7 +269,7 @@ struct RowFiller {
         let unknownParts = changed & ~known & (1 << partCount &- 1)
         if unknownParts != 0 {
           row.add(Instances(action: action, first: ordinal), toEdge: unknownParts.trailingZeroBitCount)
-        } else if !addOutcome(action, ordinal, changed) {
+        } else if !addOutcome(action, ordinal, changed, tables) {
           return false
         }
       }
@@ -272,7 +291,7 @@ struct RowFiller {
       tables.giveUp()
       return false
     }
-    return (first..<count).allSatisfy { run(Instances(action: action, first: $0), known) }
+    return (first..<count).allSatisfy { run(Instances(action: action, first: $0), known, tables) }
   }
 
   /// The dimension that an instance gets to know next: the part of the atom that it has touched. But one that reads a field of
@@ -321,43 +340,27 @@ struct RowFiller {
   }
 
   /// A successor outside the constraint gets no numbers. Most values would otherwise belong to no state that is stored.
-  private mutating func addOutcome(_ action: Int, _ ordinal: Int, _ changed: UInt64) -> Bool {
-    var outcome = ce_outcome()
-    (outcome.action, outcome.ordinal) = (UInt16(action), UInt32(truncatingIfNeeded: ordinal))
+  private mutating func addOutcome(_ action: Int, _ ordinal: Int, _ changed: UInt64, _ tables: TransitionTables) -> Bool {
     packing.clearUnusedPayloads(tracer.successor)
-    let asked = changed >> partCount & (walk.pointee.tables.pointee.askedPredicates | 1)
-    for view in asked.bits { row.viewChanges[view] = 0 }
-    if changed == 0 || tracer.evaluate(0, isStep: false, isTraced: false).holds {
-      guard let change = number(changed, views: asked) else { return false }
-      outcome.change = change
-      outcome.kind = UInt8(change.low | change.high == 0 ? CE_UNCHANGED : CE_NUMBERED)
-    } else {
-      outcome.kind = UInt8(CE_UNNUMBERED)
-      for part in (changed & (1 << partCount &- 1)).bits {
-        for view in asked.bits {
-          row.viewChanges[view] ^= key(view, part, dimensions[part]) ^ numbers.key(of: view, part, in: tracer.successor)
-        }
-      }
-    }
-    row.add(outcome, views: asked, firstStepProperty: tables.code.firstStepProperty)
-    return true
-  }
-
-  /// Numbers the parts that a step has changed, and adds up what that does to some views.
-  private func number(_ changed: UInt64, views: UInt64 = 0) -> ce_numbers? {
+    let (numbers, questions) = (tables.numbers, row.questions)
+    let asked = changed &>> partCount.word & (walk.pointee.tables.pointee.askedPredicates | 1)
+    for view in asked.bits { questions[view] = ce_question() }
+    let isNumbered = changed == 0 || tables.numbersAll || tracer.evaluate(0, isStep: false, isTraced: false).holds
     var change = ce_numbers()
-    for part in (changed & (1 << partCount &- 1)).bits {
-      guard let number = numbers.number(of: part, in: tracer.successor) else { return nil }
-      change.formUnion(ce_deposit_number(number.word ^ dimensions[part], numbers.parts[part].bits))
-      for view in views.bits {
-        row.viewChanges[view] ^= key(view, part, dimensions[part]) ^ key(view, part, number.word)
+    for part in (changed & (1 &<< partCount.word &- 1)).bits {
+      let before = numbers.keys(of: Int(stateNumbers[part]), of: part)
+      var after: UnsafePointer<UInt64>?
+      if isNumbered {
+        guard let number = numbers.number(of: part, in: tracer.successor) else { return false }
+        change.formUnion(ce_deposit_number(number.word ^ stateNumbers[part], numbers.parts[part].bits))
+        after = numbers.keys(of: number, of: part)
+      }
+      for view in asked.bits {
+        if questions[view].change == 0 { questions[view].owner = part.word << CE_PREDICATE_SHIFT | before[view] }
+        questions[view].change ^= before[view] ^ (after?[view] ?? numbers.key(of: view, part, in: tracer.successor))
       }
     }
-    return change
-  }
-
-  @inline(__always)
-  private func key(_ view: Int, _ part: Int, _ number: UInt64) -> UInt64 {
-    numbers.parts[part].views[Int(truncatingIfNeeded: number) &* numbers.viewCount &+ view]
+    row.add(action, ordinal, change: isNumbered ? change : nil, views: asked, firstStepProperty: tables.code.firstStepProperty)
+    return true
   }
 }

@@ -19,6 +19,7 @@ struct SplitList {
     !list.isOrdered && (Int(CE_LEAST_SPLIT_CAPACITY)...255).contains(list.capacity)
       && (1...8).contains(list.element.size) && list.countOffset == size - 2
       && (list.links == nil || list.isSet(address)) && !Blanks(list.element).isPadded
+      && !list.element.has(\.isCounter)
   }
 
   init(_ list: Layout.List, at offset: Int, elements: [UInt64], counts: Int, totals: [Int]) {

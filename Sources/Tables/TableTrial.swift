@@ -49,7 +49,7 @@ package final class TableTrial {
   /// Tables are slowest at first, when every row is new. So they may lose some time, and are given up if they go on losing.
   ///
   /// - Parameter awaitsSieve: Whether the compiled code would get a sieve, which can halve its time in a long search.
-  package func isLost(work: Int, awaitsSieve: Bool) -> Bool {
+  package func isLost(_ tables: TransitionTables, work: Int, states: Int, awaitsSieve: Bool) -> Bool {
     note(work: work)
     let recent = spent.time - reviewed.time
     guard thresholds.use == .auto, let plain = plainTimes.min(), recent > max(thresholds.grace, spent.time / 4)

@@ -4,10 +4,13 @@ import DistCheckSymmetry
 
 extension TableWorker {
   /// Whether the plain code says the same of a source as the last walk, which was `done`.
-  package func agreesWithCode(at source: Int) -> Bool {
+  ///
+  /// - Returns: Nil if the tables cannot list its outcomes at present.
+  package func agreesWithCode(at source: Int) -> Bool? {
+    guard let outcomes = listOutcomes(of: source) else { return nil }
     let comparison = Comparison(self, source)
     defer { comparison.deallocate() }
-    ignoringFaults { comparison.compare() }
+    ignoringFaults { comparison.compare(Array(outcomes)) }
     return comparison.agrees
   }
 }
@@ -32,37 +35,35 @@ private final class Comparison {
     packer.deallocate()
   }
 
-  func compare() {
+  func compare(_ listed: [ce_listed]) {
     let walk = worker.walk.pointee
     var state = [UInt64](repeating: 0, count: worker.numbers.words)
     worker.write(walk.sources[source], to: &state)
     state.removeLast(state.count - system.packing.stateWords)
-    var outcomes = (0..<walk.outcomeCount).map { walk.outcomes[$0] }.filter { $0.source == source }
-    let steps = (0..<walk.stepCount).filter { walk.steps[$0].source == source }
+    let before = system.packing.pack(state)
+    var outcomes = listed
+    var steps = (0..<walk.stepCount).filter { walk.steps[$0] >> 16 == source }.map { step in
+      var packed = before
+      worker.restore(walk.successors[step], into: &packed)
+      return (action: Int(walk.steps[step] & 0xFFFF), packed: packed, isStored: walk.labels[step] != 0)
+    }
     var isSame = true
     scan.forEachSuccessor(of: state) { choice, successor in
-      let index = outcomes.firstIndex { item in
-        worker.outcome(item).action == choice.action && worker.outcome(item).ordinal == choice.ordinal
-      }
-      guard let item = index.map({ outcomes.remove(at: $0) }),
-        case let step = steps.first(where: { walk.steps[$0] == item }),
-        isUneventful(state, successor, isStored: step.map { walk.labels[Int(walk.targets[$0])] != 0 } ?? false)
-      else {
-        isSame = false
-        return false
-      }
-      var packed = system.packing.pack(state)
       let after = Array(UnsafeBufferPointer(start: successor, count: state.count))
-      let isStep = system.packing.pack(after) != packed && evaluating { system.isWithinConstraint(successor) }
-      guard let step else {
-        isSame = !isStep
-        return isSame
+      let isInside = evaluating { system.isWithinConstraint(successor) }
+      let kind = !isInside ? CE_OUTSIDE : system.packing.pack(after) == before ? CE_UNCHANGED : CE_STEP
+      let index = outcomes.firstIndex {
+        let outcome = walk.outcome(at: $0.outcome)
+        return outcome.action == choice.action && outcome.ordinal == choice.ordinal && $0.kind == kind
       }
-      worker.restore(walk.successors[Int(walk.targets[step])], into: &packed)
-      isSame = isStep && packed == packer.pack(after)
+      let packed = kind == CE_STEP ? packer.pack(after) : nil
+      let step = steps.firstIndex { $0.action == choice.action && $0.packed == packed }.map { steps.remove(at: $0) }
+      isSame =
+        index.map { outcomes.remove(at: $0) } != nil && (step != nil) == (kind == CE_STEP)
+        && isUneventful(state, successor, isStored: step?.isStored ?? false)
       return isSame
     }
-    agrees = isSame && outcomes.isEmpty
+    agrees = isSame && outcomes.isEmpty && steps.isEmpty
   }
 
   /// - Parameter isStored: Whether another block has found the successor, and all that is to be reported of it.
@@ -70,9 +71,14 @@ private final class Comparison {
     let code = worker.tables.code
     return worker.tables.shared.pointee.askedPredicates.bits.allSatisfy { number in
       if number < code.firstStepProperty && isStored { return true }
-      if worker.findings.contains(where: { $0.property == code.predicates[number].property }) { return true }
-      let (predicate, first) = (code.predicates[number], number >= code.firstStepProperty ? before : after)
-      return (evaluating { predicate.holds.plain.call(first.word, after.word) } & 1 == 1) == predicate.isUsuallyTrue
+      guard let property = code.predicates[number].property, !worker.findings.contains(where: { $0.property == property })
+      else { return true }
+      switch system.properties[property].predicate {
+      case .always(let holds): return evaluating { holds(after) }
+      case .sometimes(let holds): return !evaluating { holds(after) }
+      case .step(let holds): return evaluating { holds(before, after) }
+      case .possible, .temporal: return true
+      }
     }
   }
 }

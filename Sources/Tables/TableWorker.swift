@@ -8,7 +8,7 @@ import DistCheckSystem
 package final class TableWorker {
   /// What has become of some sources.
   package enum Outcome {
-    /// `walk` has their successors. After `check`, it is also known that `findings` are all there is to report.
+    /// `walk` has their successors. After `checkDirectly`, it is also known that `findings` are all there is to report.
     case done
     /// They are to be tried again once the tables were maintained.
     case needsMaintenance
@@ -32,7 +32,7 @@ package final class TableWorker {
   private(set) var occasions = (states: 0, steps: 0)
   private let constraintAnswers: Range<Int>
 
-  private static let leastAnswerSlots = 1 << 8
+  private static let leastMemoBits = 8
 
   init?(_ tables: TransitionTables) {
     let items = Int(CE_WALK_ITEMS) + 2 * Int(CE_MOST_OUTCOMES)
@@ -57,19 +57,15 @@ package final class TableWorker {
       defer { next += (count * MemoryLayout<Element>.stride + 383) & -64 }
       return next.bindMemory(to: Element.self, capacity: count)
     }
-    let (sources, actions) = (Int(CE_WALK_SOURCES), (system.actions.count + 15) & -16)
+    let tallyCount = tables.shared.pointee.tallyCount
+    let (actions, recordWords) = (tallyCount * Int(CE_TALLIED_ACTIONS), tallyCount * ce_tally.words + Int(CE_MOST_DIMENSIONS))
     var made = ce_walk()
     made.constraintAnswers = list(constraintAnswers.count)
-    (made.tables, made.actionCount, made.shortBits) = (
-      UnsafePointer(tables.shared), actions, 1 << tables.directBits - 1
-    )
-    (made.sources, made.dimensions) = (list(sources), list(sources * Int(CE_MOST_DIMENSIONS)))
-    (made.places, made.counts, made.progress) = (list(Int(CE_WALK_PLACES)), list(sources * actions), list(actions))
-    (made.enabled, made.taken, made.deeper) = (list(actions), list(actions), list(actions))
-    (made.edges, made.outcomes, made.questions) = (list(items), list(items), list(items))
-    (made.scratch, made.isOutside, made.steps) = (list(items), list(items), list(items))
-    (made.targets, made.successors, made.keys) = (list(items), list(items), list(items))
-    (made.firstSteps, made.labels, made.fresh) = (list(items), list(items), list(items))
+    (made.tables, made.shortBits) = (UnsafePointer(tables.shared), 1 << tables.directBits - 1)
+    (made.sources, made.records) = (list(Int(CE_WALK_SOURCES)), list((Int(CE_WALK_BATCH) + 1) * recordWords))
+    (made.progress, made.enabled, made.taken, made.deeper) = (list(actions), list(actions), list(actions), list(actions))
+    (made.edges, made.stepItems, made.scratch, made.listed) = (list(items), list(items), list(items), list(items))
+    (made.successors, made.steps, made.keys, made.labels) = (list(items), list(items), list(items), list(items))
     for (index, action) in system.actions.enumerated() where !action.isCrash { made.progress[index] = .max }
     walk.initialize(to: made)
     RowFiller.connect(filler, to: walk)
@@ -77,7 +73,7 @@ package final class TableWorker {
   }
 
   deinit {
-    free(walk.pointee.answers)
+    free(walk.pointee.memo.slots)
     walk.deallocate()
     filler.pointee.deallocate()
     filler.deinitialize(count: 1)
@@ -87,13 +83,13 @@ package final class TableWorker {
     scratch.deallocate()
   }
 
-  var byteCount: Int { 8 * walk.pointee.answerSlots }
+  var byteCount: Int { MemoryLayout<ce_slot>.size << walk.pointee.memo.bits }
 
   func forgetAnswers(shrinking: Bool = false) {
-    let slots = shrinking ? Self.leastAnswerSlots : walk.pointee.answerSlots
-    free(walk.pointee.answers)
-    walk.pointee.answers = calloc(slots, 8)!.assumingMemoryBound(to: UInt64.self)
-    (walk.pointee.answerSlots, walk.pointee.answerCount, occasions) = (slots, 0, (0, 0))
+    let bits = shrinking ? Self.leastMemoBits : walk.pointee.memo.bits
+    free(walk.pointee.memo.slots)
+    let slots = calloc(1 << bits, MemoryLayout<ce_slot>.size)!.assumingMemoryBound(to: ce_slot.self)
+    (walk.pointee.memo, occasions) = (ce_memo(slots: slots, bits: bits, count: 0, mostSlots: 0), (0, 0))
     filler.pointee.evaluations.update(repeating: 0)
     lists.clear(constraintAnswers)
   }
@@ -107,12 +103,8 @@ package final class TableWorker {
       if numbers.imageCount > 0 { numbers.locked { numbers.countElements(inImagesOf: scratch) } }
       return nil
     }
-    var result = ce_numbers()
-    for part in 0..<numbers.partCount {
-      guard let number = numbers.number(of: part, in: scratch) else { return nil }
-      result.formUnion(ce_deposit_number(number.word, numbers.parts[part].bits))
-    }
-    if numbers.imageCount > 0 { ce_least_image(tables.shared, &result) }
+    guard var result = numbers.numbers(of: scratch) else { return nil }
+    ce_least_images(tables.shared, &result, 1)
     return result
   }
 
@@ -140,23 +132,33 @@ package final class TableWorker {
     return UnsafeBufferPointer(start: states, count: count).reduce(0, |)
   }
 
-  /// Finds the successors of the sources of `walk` for a search, which then labels them and calls `check`.
-  package func explore() -> Outcome { outcome(run(isExploring: true)) }
-
-  /// Asks the properties, and looks for deadlocks.
-  package func check(nextLabel: UInt64) -> Outcome {
+  /// Finds the successors of the sources of `walk`, asks the properties, and looks for deadlocks. A search then labels the
+  /// successors, and calls `checkDirectly`.
+  package func explore() -> Outcome {
+    let isDone = begin(isExploring: true) && ce_find_successors(walk, true)
     occasions.states += walk.pointee.sourceCount + walk.pointee.outsideCount
     occasions.steps += walk.pointee.outcomeCount
-    return outcome(
-      ce_check_successors(walk, UInt8(nextLabel))
-        && (tables.directPredicates == 0 || RowFiller.evaluateDirectly(filler)))
+    // With a view that lacks something, or has run out of bits, the answers mean nothing.
+    if walk.pointee.isMisjudged && !filler.pointee.wishes && !tables.isOutdated { tables.numberAllSuccessors() }
+    return outcome(isDone)
   }
+
+  /// Evaluates the properties whose answers are not remembered.
+  package func checkDirectly() -> Outcome { outcome(tables.directPredicates == 0 || RowFiller.evaluateDirectly(filler)) }
 
   /// The successors that violate an invariant or reach a goal, in no canonical form.
   package var findings: [(property: Int, state: [UInt64])] { filler.pointee.findings }
 
-  /// Finds the successors of the sources of `walk`, and asks no property. Returns false if that needs the compiled code.
-  package func expand() -> Bool { run(isExploring: false) }
+  /// The outcomes of a state; nil if that needs the compiled code. It asks no property.
+  package func outcomes(of state: ce_numbers) -> UnsafeBufferPointer<ce_listed>? {
+    walk.pointee.sources[0] = state
+    return begin(isExploring: false) ? listOutcomes(of: 0) : nil
+  }
+
+  func listOutcomes(of source: Int) -> UnsafeBufferPointer<ce_listed>? {
+    guard ce_list_outcomes(walk, source), isReliable else { return nil }
+    return UnsafeBufferPointer(start: walk.pointee.listed, count: walk.pointee.listedCount)
+  }
 
   private func outcome(_ isDone: Bool) -> Outcome {
     if tables.isGivenUp { return .needsCode }
@@ -164,27 +166,30 @@ package final class TableWorker {
     return isDone ? .done : .needsCode
   }
 
-  private func run(isExploring: Bool) -> Bool {
+  /// That can change in the midst of a walk: a view can run out of bits, and a part can get its second value.
+  private var isReliable: Bool { !tables.isGivenUp && !tables.isOutdated }
+
+  private func begin(isExploring: Bool) -> Bool {
     filler.pointee.beginWalk(isExploring: isExploring)
-    walk.pointee.mostAnswerSlots = tables.mostAnswerSlots
-    // A view can run out of bits in the midst of the walk.
-    return !tables.isGivenUp && !tables.isOutdated && ce_find_successors(walk) && !tables.isGivenUp
+    (walk.pointee.memo.mostSlots, walk.pointee.isMisjudged) = (tables.mostMemoSlots, false)
+    return isReliable
   }
 
   /// The sources of `walk` that lead to one of some states; nil if that needs the compiled code.
   ///
   /// - Parameter areOutside: Whether one of the states may lie outside the constraint. Any such step may lead to it.
   package func sources(leadingTo targets: [ce_numbers], areOutside: Bool) -> Set<Int>? {
-    guard expand() else { return nil }
-    let walk = walk.pointee
+    guard begin(isExploring: false), ce_find_successors(walk, false), isReliable else { return nil }
+    let (successors, steps) = (walk.pointee.successors!, walk.pointee.steps!)
     var found = Set<Int>()
     for target in targets {
-      for k in 0..<walk.stepCount {
-        let successor = walk.successors[Int(walk.targets[k])]
-        if successor.low == target.low && successor.high == target.high { found.insert(walk.steps[k].source) }
+      for k in 0..<walk.pointee.stepCount where successors[k].low == target.low && successors[k].high == target.high {
+        found.insert(Int(steps[k] >> 16))
       }
     }
-    for k in 0..<walk.outcomeCount where areOutside && walk.isOutside[k] { found.insert(walk.outcomes[k].source) }
+    withUnsafeBytes(of: &walk.pointee.leadsOutside) { leadsOutside in
+      for source in 0..<walk.pointee.sourceCount where areOutside && leadsOutside[source] != 0 { found.insert(source) }
+    }
     return found
   }
 
@@ -195,15 +200,11 @@ package final class TableWorker {
     guard running >= actionCount else { return .action(running) }
     return tables.code.predicates[running - actionCount].property.map { .property($0) } ?? .constraint
   }
-
-  /// The outcome that an item of `walk` stands for.
-  @inline(__always)
-  package func outcome(_ item: UInt64) -> ce_outcome {
-    UnsafeRawPointer(walk.pointee.tables.pointee.rows + Int(UInt32(truncatingIfNeeded: item))).load(as: ce_outcome.self)
-  }
 }
 
-extension UInt64 {
-  /// Of an item of a walk.
-  var source: Int { Int(self >> 56) }
+extension ce_walk {
+  @inline(__always)
+  package func outcome(at offset: UInt32) -> ce_outcome {
+    UnsafeRawPointer(tables.pointee.rows + Int(offset)).load(as: ce_outcome.self)
+  }
 }

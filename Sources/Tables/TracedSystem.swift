@@ -4,6 +4,8 @@ import DistCheckRuntime
 
 /// The actions and predicates of a system by the addresses of their code, each with its traced twin.
 ///
+/// Counters are not renumbered after these actions, and a step property sees the successor in that form.
+///
 /// Calls by address count no references, so the workers do not hold each other up.
 final class TracedSystem {
   struct Function {
@@ -39,6 +41,12 @@ final class TracedSystem {
   init?(_ system: TransitionSystem, goals: [Int]) {
     let checks = PropertyChecks(system)
     var predicates: [Predicate] = []
+    let steps = checks.steps.map { check -> (holds: Closure, index: Int) in
+      guard case .step(let written)? = system.properties[check.index].writtenPredicate else {
+        return (Closure(ofStep: check.holds), check.index)
+      }
+      return (Closure(ofStep: written), check.index)
+    }
     func add(_ plain: Closure, _ property: Int?, isUsuallyTrue: Bool = true) -> Bool {
       guard let twin = plain.twin else { return false }
       predicates.append(
@@ -50,18 +58,38 @@ final class TracedSystem {
     guard wrappers.count == system.actions.count, add(Closure(of: system.isWithinConstraint), nil),
       checks.invariants.allSatisfy({ add(Closure(of: $0.holds), $0.index) }),
       open.allSatisfy({ add(Closure(of: $0.holds), $0.index, isUsuallyTrue: false) }),
-      checks.steps.allSatisfy({ add(Closure(ofStep: $0.holds), $0.index) })
+      steps.allSatisfy({ add($0.holds, $0.index) })
     else { return nil }
     (self.system, self.wrappers) = (system, wrappers)
     self.predicates = .copy(of: predicates)
     firstStepProperty = predicates.count - checks.steps.count
     actions = .copy(
       of: zip(system.actions, wrappers).map { action, wrapper in
-        let plain = Closure(of: action.expand)
+        let plain = system.renumber == nil ? Closure(of: action.expand) : Closure(of: action.unnumbered!)
         return Action(
           expand: Function(plain: plain, twin: plain.twin ?? Closure(of: wrapper.expand)),
           instanceCount: Closure(ofCount: action.instanceCount))
       })
+  }
+
+  /// By action, the bytes that it changes in some states.
+  func writes(in states: [[UInt64]]) -> [Set<Int>] {
+    let (scan, packing) = (SuccessorScan(system), system.packing)
+    defer { scan.deallocate() }
+    let changes = UnsafeMutableBufferPointer.copy(of: Array(repeating: 0 as UInt64, count: actions.count * packing.stateWords))
+    defer { changes.deallocate() }
+    for state in states {
+      // What fails here fails where it is explored, too, and is reported there.
+      ignoringFaults {
+        scan.forEachSuccessor(of: state) { choice, successor in
+          for word in state.indices { changes[choice.action * state.count + word] |= state[word] ^ successor[word] }
+          return true
+        }
+      }
+    }
+    packing.clearPadding(changes.baseAddress!, count: actions.count)
+    let (bytes, size) = (UnsafeRawBufferPointer(changes), 8 * packing.stateWords)
+    return actions.indices.map { action in Set((0..<size).filter { bytes[action * size + $0] != 0 }) }
   }
 
   deinit {
@@ -72,7 +100,11 @@ final class TracedSystem {
   /// An action that can be traced. The code of a budget for faults is the engine's, and has no twin. So it is put around the
   /// twin of the action, and says itself what it reads.
   private static func twin(of action: ActionTable, in system: TransitionSystem) -> ActionTable? {
-    guard let limits = system.faultLimits else { return Closure(of: action.expand).twin.map { _ in action } }
+    guard system.renumber == nil || action.unnumbered != nil && action.withoutBudget != nil else { return nil }
+    guard let limits = system.faultLimits else {
+      if let bare = action.withoutBudget { return Closure(of: bare).twin.map { _ in action } }
+      return Closure(of: action.expand).twin.map { _ in action }
+    }
     // `flatMap` would wrap the closure in another one, which has no twin.
     guard let plain = action.withoutBudget, let expand = Closure(of: plain).twin else { return nil }
     var twin = action

@@ -9,7 +9,7 @@ import Synchronization
 ///
 /// `Partition` divides a state into parts, and `PartNumbers` numbers their values. A *view* is what one predicate reads, or one
 /// field of all identities. A *dimension* is the number of a part or the key of a view. The rows form a decision tree over
-/// dimensions, which `RowFiller` fills on first use and `ce_walk_tables` walks.
+/// dimensions, which `RowFiller` fills on first use and `ce_find_successors` walks.
 ///
 /// (Blom, van de Pol, Weber, "LTSmin: Distributed and Symbolic Reachability", 2010, caches transitions in this way. There a
 /// static matrix says what each step reads; here each row is traced when it is filled.)
@@ -24,6 +24,7 @@ package final class TransitionTables {
   let code: TracedSystem
   let partition: Partition
   let numbers: PartNumbers
+  let classes = ChangeClasses()
   let thresholds: TableThresholds
   /// What the inner loop reads.
   package let shared = UnsafeMutablePointer<ce_tables>.allocate(capacity: 1)
@@ -36,6 +37,10 @@ package final class TransitionTables {
   /// A bit for each part that had only one value when the rows were begun. All rows rely on that.
   private(set) var constantParts: UInt64 = 0
   private let elements: SplitList.Elements?
+  private let writes: [Set<Int>]
+  /// Whether successors outside the constraint get numbers, too. They have to if the constraint weighs parts against each other.
+  private(set) var numbersAll = false
+  private let wantsAllNumbered = Atomic(false)
   /// Changes whenever the workers have to forget what they know.
   private(set) var generation = 0
   private let wishes = Mutex(Set<Wish>())
@@ -43,6 +48,8 @@ package final class TransitionTables {
   private var index: PagedMemory
   private let usedWords = Atomic(0)
   private let rowCount = Atomic(0)
+  /// Of the index: rows and shapes.
+  private let entryCount = Atomic(0)
   private var mostUsedWords = 0
   private var mostWords: Int
   private var clearedRows = 0
@@ -51,20 +58,22 @@ package final class TransitionTables {
   package private(set) var workers: [TableWorker] = []
 
   private static let mostStateBytes = 1 << 13
-  private static let leastSlots = 1 << 12
+  private static let leastIndexBytes = 1 << 17
 
   /// Nil where the system cannot be traced, or is too large.
   ///
   /// - Parameters:
   ///   - goals: The indices of the goals that have no witness yet.
+  ///   - sample: States that are about to be explored.
   ///   - mostBytes: What the rows may take.
   package convenience init?(
-    _ system: TransitionSystem, goals: [Int], workers: Int, mostBytes: Int, _ thresholds: TableThresholds
+    _ system: TransitionSystem, goals: [Int], sample: [[UInt64]], workers: Int, mostBytes: Int,
+    _ thresholds: TableThresholds
   ) {
     guard system.layout.size <= Self.mostStateBytes, (1...1024).contains(system.actions.count),
       system.symmetry?.permutationCount ?? 1 <= Double(CE_MOST_IMAGES), let code = TracedSystem(system, goals: goals)
     else { return nil }
-    self.init(code, [:], workers: workers, mostBytes: mostBytes, thresholds)
+    self.init(code, [:], code.writes(in: sample), workers: workers, mostBytes: mostBytes, thresholds)
   }
 
   /// New tables for ones that were given up: with the elements that these have met, or else without split lists. Nil if that
@@ -73,35 +82,42 @@ package final class TransitionTables {
     guard let elements, !partition.splitLists.isEmpty else { return nil }
     let more = numbers.unknownElements.withLock { elements.merging($0) { $0.union($1) } }
     func tables(_ elements: SplitList.Elements?) -> TransitionTables? {
-      TransitionTables(code, elements, workers: workerCount, mostBytes: 8 * mostWords, thresholds)
+      TransitionTables(code, elements, writes, workers: workerCount, mostBytes: 8 * mostWords, thresholds)
     }
     return (more == elements ? nil : tables(more)) ?? tables(nil)
   }
 
   private init?(
-    _ code: TracedSystem, _ elements: SplitList.Elements?, workers: Int, mostBytes: Int, _ thresholds: TableThresholds
+    _ code: TracedSystem, _ elements: SplitList.Elements?, _ writes: [Set<Int>], workers: Int, mostBytes: Int,
+    _ thresholds: TableThresholds
   ) {
     let system = code.system
-    guard let partition = Partition(system, elements),
-      case let viewCount = (code.predicates.count + (partition.splitLists.isEmpty ? 5 : 9)) / 4 * 4,
+    func groups(_ count: Int, of size: some BinaryInteger) -> Int { (count + Int(size) - 1) / Int(size) }
+    guard let partition = Partition(system, elements, writes: writes),
+      let counters = CounterSets(system.layout, partition),
+      case let wantedViews = code.predicates.count + (partition.splitLists.isEmpty ? 2 : 4),
+      case let viewCount = groups(wantedViews, of: CE_VIEW_GROUP) * Int(CE_VIEW_GROUP),
       partition.owners.count + viewCount < CE_MOST_DIMENSIONS,
-      let numbers = try? PartNumbers(partition, system, viewCount: viewCount, thresholds),
-      let rows = PagedMemory.reserve(8 << CE_ROW_OFFSET_BITS)
+      let numbers = try? PartNumbers(partition, system, counters, viewCount: viewCount, thresholds),
+      let rows = PagedMemory.reserve(8 << CE_OFFSET_BITS)
     else { return nil }
-    guard let index = PagedMemory(byteCount: 4 * Self.leastSlots) else {
+    guard let index = PagedMemory(byteCount: Self.leastIndexBytes) else {
       rows.release()
       return nil
     }
     (self.code, self.partition, self.numbers, self.thresholds) = (code, partition, numbers, thresholds)
     (self.rows, self.index, mostWords, workerCount) = (rows, index, mostBytes / 8, workers)
-    (views, self.elements) = (code.predicates.map { _ in [] }, elements)
+    (views, self.elements, self.writes) = (code.predicates.map { _ in [] }, elements, writes)
     dimensionsOfByte = .copy(of: partition.labels.map { _ in 0 })
     shared.initialize(
       to: ce_tables(
         parts: numbers.parts, partCount: numbers.partCount, viewCount: viewCount, usedViewCount: 0,
+        tallyCount: max(
+          groups(code.predicates.count, of: CE_TALLIED_PREDICATES), groups(code.actions.count, of: CE_TALLIED_ACTIONS)),
         imageCount: numbers.imageCount, rankedPartCount: partition.owners.count(where: \.isIdentity),
+        counterParts: counters.parts, leastCounters: counters.least, freshCounters: counters.fresh,
         askedPredicates: (1 << code.predicates.count - 1) & ~1, rows: rows.base.assumingMemoryBound(to: UInt64.self),
-        index: nil, indexSlots: 0))
+        index: nil, indexBits: 0))
     guard (try? grant([Wish(predicate: 0, atoms: partition.atoms(ofField: partition.totals))])) != nil else {
       return nil
     }
@@ -121,8 +137,8 @@ package final class TransitionTables {
   // MARK: What the search wants to know
 
   package var byteCount: Int {
-    8 * max(mostUsedWords, usedWords.load(ordering: .relaxed)) + index.byteCount + numbers.byteCount
-      + workers.reduce(0) { $0 + $1.byteCount }
+    8 * max(mostUsedWords, usedWords.load(ordering: .relaxed)) + index.byteCount
+      + numbers.byteCount.load(ordering: .relaxed) + classes.byteCount + workers.reduce(0) { $0 + $1.byteCount }
   }
 
   /// Rows that were ever filled.
@@ -142,25 +158,33 @@ package final class TransitionTables {
   package var halves: UnsafePointer<(ce_numbers, ce_numbers)> { UnsafePointer(numbers.halves) }
 
   package var needsMaintenance: Bool {
-    isFull || 3 * rowCount.load(ordering: .relaxed) > shared.pointee.indexSlots || isGivenUp
+    isFull || 5 * entryCount.load(ordering: .relaxed) > 2 * indexSlots || isGivenUp
   }
 
+  private var indexSlots: Int { 1 << shared.pointee.indexBits }
+
   private var isFull: Bool {
-    usedWords.load(ordering: .relaxed) > min(mostWords, rows.byteCount / 9)
+    // The index takes at least five words an entry.
+    usedWords.load(ordering: .relaxed) + 5 * entryCount.load(ordering: .relaxed) > min(mostWords, rows.byteCount / 9)
       || rowCount.load(ordering: .relaxed) > thresholds.mostRows
   }
 
   private var wideViews: UInt64 { numbers.wideViews.load(ordering: .acquiring) }
 
   /// Whether rows or answers can be wrong until the tables are maintained.
-  var isOutdated: Bool { wideViews != 0 || constantParts.bits.contains { numbers.parts[$0].bits.count > 0 } }
+  var isOutdated: Bool {
+    wideViews != 0 || constantParts.bits.contains { numbers.parts[$0].bits.count > 0 }
+      || wantsAllNumbered.load(ordering: .relaxed) != numbersAll
+  }
 
   // MARK: For the workers
 
   /// Of each worker. All together take at most a quarter of what the rows may take.
-  var mostAnswerSlots: Int { mostWords / 8 / workerCount }
+  var mostMemoSlots: Int { mostWords / 8 / workerCount }
 
   func giveUp() { givesUp.store(true, ordering: .releasing) }
+
+  func numberAllSuccessors() { wantsAllNumbered.store(true, ordering: .relaxed) }
 
   func add(_ wish: Wish) { wishes.withLock { _ = $0.insert(wish) } }
 
@@ -172,12 +196,13 @@ package final class TransitionTables {
     return end + 64 < rows.byteCount / 8 ? end - words : nil
   }
 
-  /// Lets others find a row, if there is room in the index.
-  ///
-  /// - Returns: The row, or an equal one that another worker has published before.
-  func publish(_ row: UInt32) -> UInt32 {
-    let count = rowCount.add(1, ordering: .relaxed).newValue
-    return count <= min(thresholds.mostRows, shared.pointee.indexSlots / 4 * 3) ? ce_publish_row(shared, row) : row
+  /// Lets others find a row or a shape, if there is room in the index.
+  func publish(_ slot: ce_slot) {
+    if entryCount.add(1, ordering: .relaxed).newValue <= indexSlots / 4 * 3 { ce_publish_row(shared, slot) }
+  }
+
+  func publish(row: UInt64, tag: UInt64) {
+    if rowCount.add(1, ordering: .relaxed).newValue <= thresholds.mostRows { publish(ce_slot(tag: tag, row: row)) }
   }
 
   // MARK: While no worker is at work
@@ -202,7 +227,7 @@ package final class TransitionTables {
   /// Forgets all rows, and gives their memory back.
   package func shrink() {
     rows.clear(0..<8 * min(rows.byteCount / 8, max(mostUsedWords, usedWords.load(ordering: .relaxed))))
-    _ = index.replace(byteCount: 4 * Self.leastSlots)
+    _ = index.replace(byteCount: Self.leastIndexBytes)
     clear()
     mostUsedWords = 0
     for worker in workers { worker.forgetAnswers(shrinking: true) }
@@ -252,7 +277,9 @@ package final class TransitionTables {
     shared.pointee.usedViewCount = views.count
     for view in 0..<max(views.count, before.count) where views.dropFirst(view).first != before.dropFirst(view).first {
       let isStep = (code.firstStepProperty..<first).contains(view)
-      let bits = view == 0 ? CE_CONSTRAINT_VIEW_BITS : isStep ? CE_STEP_VIEW_BITS : CE_PREDICATE_SHIFT
+      let bits =
+        view == 0
+        ? CE_CONSTRAINT_VIEW_BITS : isStep ? CE_STEP_VIEW_BITS : view < first ? CE_PREDICATE_SHIFT : CE_KEY_BITS
       try numbers.define(view: view, atoms: views.dropFirst(view).first ?? [], keyBits: Int(bits))
     }
     for (byte, label) in partition.labels.enumerated() where label != 0 && partition.atoms[Int(label) - 1].part >= 0 {
@@ -260,37 +287,42 @@ package final class TransitionTables {
         views[$1].contains(Int(label) - 1) ? $0 | 1 << (numbers.partCount + $1) : $0
       }
     }
+    classes.reset(parts: views.map { $0.reduce(0) { $0 | 1 << partition.atoms[$1].part } })
     for worker in workers { worker.forgetAnswers() }
   }
 
   /// Leaves only the first edge, which has all instances of all actions.
   private func clear() {
     generation += 1
+    numbersAll = wantsAllNumbered.load(ordering: .relaxed)
+    entryCount.store(0, ordering: .relaxed)
     clearedRows += rowCount.exchange(0, ordering: .relaxed)
     mostUsedWords = max(mostUsedWords, usedWords.load(ordering: .relaxed))
     index.base.initializeMemory(as: UInt8.self, repeating: 0, count: index.byteCount)
     useIndex()
     constantParts = (0..<numbers.partCount).reduce(0) { $0 | (numbers.parts[$1].bits.count == 0 ? 1 << $1 : 0) }
-    let (list, actionCount) = (shared.pointee.rows + Int(CE_FIRST_EDGE), code.actions.count)
-    (list[0], list[1]) = (constantParts, actionCount.word)
-    for action in 0..<actionCount { list[2 + action] = Instances(action: action, first: 0, isOpen: true).word }
-    usedWords.store((Int(CE_FIRST_EDGE) + 3 + actionCount) & -2, ordering: .relaxed)
+    let (first, actionCount) = (Int(CE_FIRST_EDGE), code.actions.count)
+    let edge = shared.pointee.rows + first
+    (edge[0], edge[1], edge[2]) = ((first + 1).word, constantParts, actionCount.word)
+    for action in 0..<actionCount { edge[3 + action] = Instances(action: action, first: 0, isOpen: true).word }
+    usedWords.store((first + 3 + actionCount + 7) & -8, ordering: .relaxed)
   }
 
   private func enlargeIndex() throws(OutOfMemory) {
-    var slots = index.byteCount / 4
-    while slots < 5 * rowCount.load(ordering: .relaxed) { slots *= 2 }
-    guard let larger = PagedMemory(byteCount: 4 * slots) else { throw OutOfMemory() }
-    let old = index
+    var slots = indexSlots
+    // Moving the entries takes time, so a small index grows fast.
+    while slots < (slots < 1 << 17 ? 6 : 4) * entryCount.load(ordering: .relaxed) { slots *= 2 }
+    guard let larger = PagedMemory(byteCount: slots * MemoryLayout<ce_slot>.size) else { throw OutOfMemory() }
+    let (old, oldSlots) = (index, indexSlots)
     defer { old.release() }
     index = larger
     useIndex()
-    ce_publish_rows(shared, old.base.assumingMemoryBound(to: UInt32.self), old.byteCount / 4)
+    ce_publish_rows(shared, old.base.assumingMemoryBound(to: ce_slot.self), oldSlots)
   }
 
   private func useIndex() {
-    shared.pointee.index = index.base.assumingMemoryBound(to: UInt32.self)
-    shared.pointee.indexSlots = index.byteCount / 4
+    shared.pointee.index = index.base.assumingMemoryBound(to: ce_slot.self)
+    shared.pointee.indexBits = (index.byteCount / MemoryLayout<ce_slot>.size).trailingZeroBitCount
   }
 }
 

@@ -40,7 +40,8 @@ struct ValueTable {
     indices.release()
   }
 
-  var byteCount: Int { count * words.count * 8 + Int(slots[0]) * 8 }
+  /// With its slots in all indices, on average.
+  var bytesPerValue: Int { 8 * words.count + 24 }
 
   /// The number of the value that a state has; nil for a new value.
   @inline(__always)

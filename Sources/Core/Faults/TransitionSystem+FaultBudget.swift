@@ -31,7 +31,11 @@ extension TransitionSystem {
       whole, initialStates: initialStates.map { $0 + [UInt64](repeating: 0, count: whole.words - layout.words) })
     for (index, action) in actions.enumerated() {
       system.actions[index].expand = limits.limiting(action, offset: offset)
-      system.actions[index].withoutBudget = action.expand
+      if faultLimits == nil, let bare = action.withoutBudget {
+        system.actions[index].withoutBudget = bare
+      } else if action.unnumbered == nil {
+        system.actions[index].withoutBudget = action.expand
+      }
       guard let expand = action.unnumbered else { continue }
       var unnumbered = action
       unnumbered.expand = expand

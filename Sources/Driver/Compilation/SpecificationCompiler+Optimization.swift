@@ -11,26 +11,15 @@ extension SpecificationCompiler {
   func optimize(in work: WorkFolder, with optimizer: URL) async throws -> Bool {
     guard let ir = try? String(contentsOf: work.program, encoding: .utf8) else { return false }
     receiveIR(ir)
-    var prepared = ClosureInlining.apply(to: LLVMIR.replacingFunctions(in: ir, by: Self.prepared))
-    if !Self.makesTwins { prepared = TracedModule.untraced(prepared) }
+    let prepared = ClosureInlining.apply(to: LLVMIR.replacingFunctions(in: ir, by: Self.prepared))
     guard let output = try await translate(prepared, by: optimizer, ["-O1", "-S", "-emit-llvm"], in: work),
       let inlined = try? String(contentsOfFile: output, encoding: .utf8)
     else { return false }
-    let text = CopyRemoval.apply(to: inlined)
-    let module = Self.makesTwins ? TracedModule(text) : nil
-    async let twins = makeTwins(of: module, by: optimizer, in: work)
-    let plain = module?.plain ?? text
-    guard let object = try await translate(plain, by: optimizer, Self.lastStage, in: work) else { return false }
+    let module = TracedModule(CopyRemoval.apply(to: inlined))
+    async let twins = translate(module.traced, named: "traced", by: optimizer, Self.codeGeneration, in: work)
+    guard let object = try await translate(module.plain, by: optimizer, Self.lastStage, in: work) else { return false }
     if let twins = try await twins, try await link([object, twins], in: work, sharing: nil) { return true }
     return try await link([object], in: work, sharing: nil)
-  }
-
-  /// Tables are experimental. A program without traced twins has none.
-  static let makesTwins = ProcessInfo.processInfo.environment["DISTCHECK_EXPERIMENTAL_TABLES"] == "1"
-
-  private func makeTwins(of module: TracedModule?, by clang: URL, in work: WorkFolder) async throws -> String? {
-    guard let module else { return nil }
-    return try await translate(module.traced, named: "traced", by: clang, Self.codeGeneration, in: work)
   }
 
   /// The twins are made of optimised code already.

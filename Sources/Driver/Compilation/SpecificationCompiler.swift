@@ -100,7 +100,7 @@ struct SpecificationCompiler: Sendable {
     // A program names the shared library by its path.
     let kind = sharesLibrary(build) ? "\(build.kind) in \(cache.folder.path)" : "\(build.kind)"
     return
-      ([identity, Machine.processorIdentity, kind + (Self.makesTwins ? " with twins" : ""), main]
+      ([identity, Machine.processorIdentity, kind, main]
       + file.sources.flatMap { [$0.knowsItsPath ? $0.original.standardizedFileURL.path : $0.name, $0.source] })
       .joined(separator: "\n--\n")
   }

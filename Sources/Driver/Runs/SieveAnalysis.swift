@@ -22,7 +22,7 @@ package final class SieveAnalysis: Sendable {
   private let program: URL
   private let subject: Request.Subject
   /// Until the search reports that it has no tables.
-  private let isPostponed = Atomic(SpecificationCompiler.makesTwins)
+  private let isPostponed = Atomic(true)
 
   package init(
     of model: ModelRunner.Model, _ values: [(name: String, value: String)], _ runner: ModelRunner

@@ -38,7 +38,7 @@ struct TracedModule {
   }
 
   /// A module without the branches that only twins take. The functions of lists that have these branches are inlined.
-  static func untraced(_ text: String) -> String {
+  private static func untraced(_ text: String) -> String {
     LLVMIR.replacingFunctions(in: settingFlag(to: 0, in: text)) { function in
       guard !LLVMIR.head(of: function).hasSyntax(" optnone ") else { return String(function) }
       return SwiftSymbol.listFunctions.reduce(String(function)) { function, name in
@@ -127,9 +127,7 @@ struct ModuleSymbols {
     note(text[end..<(text[end...].first("\n!")?.lowerBound ?? text.endIndex)])
     closures = addresses.filter { name in
       guard let head = functions[name].map(LLVMIR.head), head.hasSyntax(" swiftcc ") else { return false }
-      return head.hasSyntax(" i1 @") || head.hasSyntax(" i64 @")
-        || head.hasSyntax(" void @")
-          && SwiftSymbol(name).isForwarder
+      return head.hasSyntax(" i1 @") || head.hasSyntax(" i64 @") || head.hasSyntax(" void @")
     }.sorted()
   }
 

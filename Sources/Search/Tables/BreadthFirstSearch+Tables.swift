@@ -40,10 +40,25 @@ extension BreadthFirstSearch {
     // The check of temporal properties has to know which permutation leads to a representative.
     guard !(system.isSymmetric && liveness?.isWanted ?? false),
       adopt(
-        TransitionTables(system, goals: goals.map(\.index), workers: pool.count, mostBytes: rowBytes, trial.thresholds))
+        TransitionTables(
+          system, goals: goals.map(\.index), sample: sampleOfLevel, workers: pool.count, mostBytes: rowBytes,
+          trial.thresholds))
     else { return tableTrial = nil }
     // Tables do not tell how a step changes the bits of a packed state.
     for workerState in workerStates { workerState.pointee.changes = nil }
+  }
+
+  private var sampleOfLevel: [[UInt64]] {
+    let (count, level) = (48, frontier.segment)
+    let distance = max(1, level.reduce(0) { $0 + $1.count } / count)
+    let runs = level.flatMap { run in
+      stride(from: 0, to: run.count, by: distance).map { FrontierRun(entries: run.entries + $0, count: 1, depth: run.depth) }
+    }
+    var sample: [[UInt64]] = []
+    forEachState(of: Frontier(runs: Array(runs.prefix(count))), part: 0, of: 1) {
+      sample.append(packing.unpack(Array(UnsafeBufferPointer(start: $0, count: packing.width))))
+    }
+    return sample
   }
 
   /// Numbers all states by some tables, or by their replacement if the states have elements that they do not know.
@@ -59,7 +74,7 @@ extension BreadthFirstSearch {
   func maintainTables() {
     guard let tables, let store = compactStore, let trial = tableTrial else { return }
     store.shared.pointee.largestClaim = workerStates.reduce(SuccessorBlock.capacity) { max($0, $1.pointee.tabledClaim) }
-    let isLost = trial.isLost(work: workDone, awaitsSieve: sieveFile != nil)
+    let isLost = trial.isLost(tables, work: workDone, states: counters.exploredStates, awaitsSieve: sieveFile != nil)
     // That is tried once. If there is no memory for it, the states keep their keys.
     if tables.isGivenUp || isLost || lacksMemoryForTables, trial.statistics?.givenUp == nil {
       let statistics = tableStatistics

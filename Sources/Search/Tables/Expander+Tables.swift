@@ -42,7 +42,7 @@ extension Expander {
     keys.load(workerState.pointee.tabledKeys, count: count)
     guard goesOn(after: keys.worker.explore(), keys) else { return }
     let (walk, label) = (keys.worker.walk, DepthLabel.label(depth: workerState.pointee.depth &+ 1))
-    let claim = walk.pointee.successorCount
+    let claim = walk.pointee.stepCount
     // The compiled code counts the last states before the bound one by one.
     if ce_load(&control.pointee.takenStates) + UInt64(claim) > control.pointee.maxStates {
       return handOverTabledBlock()
@@ -55,7 +55,7 @@ extension Expander {
     defer { store.settle(claim, inserted: inserted, worker: worker) }
     keys.makeKeys()
     keys.table.find(walk.pointee.keys, count: claim, labels: walk.pointee.labels)
-    guard goesOn(after: keys.worker.check(nextLabel: label), keys) else { return }
+    guard goesOn(after: keys.worker.checkDirectly(), keys) else { return }
     for (property, var state) in keys.worker.findings {
       canonicalizer?.canonicalize(&state)
       let position = Position.state(packing.pack(state), depth: workerState.pointee.depth + 1, nil)
@@ -96,13 +96,14 @@ extension Expander {
   private func insertSuccessors(_ keys: PartKeys, label: UInt64) -> Int {
     let (walk, isBounded) = (keys.worker.walk, control.pointee.maxStates != UInt64.max)
     var (first, inserted) = (0, 0)
-    while first < walk.pointee.freshCount {
+    let newCount = ce_select_new_keys(walk, UInt8(label))
+    while first < newCount {
       guard workerState.pointee.cursor.ensureRoom(arena), !isBounded || takeOne() else {
         control.pointee.request(.memory)
         workerState.pointee.hasOmitted = true
         break
       }
-      let count = isBounded ? 1 : min(walk.pointee.freshCount - first, workerState.pointee.cursor.room)
+      let count = isBounded ? 1 : min(newCount - first, workerState.pointee.cursor.room)
       let added = keys.table.insert(
         walk.pointee.keys + first, count: count, label: label, new: workerState.pointee.cursor.address)
       workerState.pointee.cursor.commit(added)
@@ -123,7 +124,7 @@ extension Expander {
       checkCanonical(source: 0)
       // A specification that is not deterministic disagrees with any table, and is to hear the real reason.
       var flaw = determinism.examine(block.packedSources, position(ofSource: 0))
-      if flaw == nil && !keys.worker.agreesWithCode(at: source) && !control.pointee.isStopped {
+      if flaw == nil && keys.worker.agreesWithCode(at: source) == false && !control.pointee.isStopped {
         flaw = asymmetry(of: 0, isThorough: true, seed: 0) ?? .tablesDisagree
       }
       if let flaw { workerState.pointee.findings.note(flaw, at: position(ofSource: 0)) }

@@ -50,7 +50,7 @@ struct PartKeys {
   func makeKeys() {
     let walk = worker.walk
     guard let nodes, walk.pointee.hasLongSuccessor else { return }
-    let (states, count) = (walk.pointee.successors!, walk.pointee.successorCount)
+    let (states, count) = (walk.pointee.successors!, walk.pointee.stepCount)
     // The halves of some states at a time wait for memory together.
     let group = 32
     withUnsafeTemporaryAllocation(of: UInt64.self, capacity: 2 * group) { missed in
@@ -105,32 +105,24 @@ struct PartKeys {
     ofSlot slot: Int, atMost capacity: Int, actions: UnsafeMutablePointer<Int32>,
     ordinals: UnsafeMutablePointer<UInt32>, slots: UnsafeMutablePointer<Int>
   ) -> Int? {
-    let walk = worker.walk
-    walk.pointee.sources[0] = state(of: table[slot] & KeyTable.keyMask)
-    walk.pointee.sourceCount = 1
-    guard worker.expand(), walk.pointee.outcomeCount <= capacity else { return nil }
-    let successors = walk.pointee.successors!
-    for k in 0..<walk.pointee.successorCount {
-      successors[k].low = key(of: successors[k], adds: false)
-      table.prefetch(successors[k].low)
-    }
-    var (count, step) = (0, 0)
-    for k in 0..<walk.pointee.outcomeCount {
-      let (item, outcome) = (walk.pointee.outcomes[k], worker.outcome(walk.pointee.outcomes[k]))
-      guard outcome.kind != CE_UNCHANGED else { continue }
-      var slot = -1
-      if step < walk.pointee.stepCount && walk.pointee.steps[step] == item {
-        let found = table.find(successors[Int(walk.pointee.targets[step])].low)
-        if found.label != 0 { slot = found.slot }
-        step &+= 1
-      }
+    guard let outcomes = worker.outcomes(of: state(of: table[slot] & KeyTable.keyMask)), outcomes.count <= capacity
+    else { return nil }
+    var count = 0
+    for listed in outcomes where listed.kind != CE_UNCHANGED {
+      let outcome = worker.walk.pointee.outcome(at: listed.outcome)
+      let key = listed.kind == CE_STEP ? key(of: listed.successor, adds: false) : CompactProbe.noKey
+      table.prefetch(key)
       var index = count
       while index > 0, (actions[index - 1], ordinals[index - 1]) > (Int32(outcome.action), outcome.ordinal) {
         (actions[index], ordinals[index], slots[index]) = (actions[index - 1], ordinals[index - 1], slots[index - 1])
         index &-= 1
       }
-      (actions[index], ordinals[index], slots[index]) = (Int32(outcome.action), outcome.ordinal, slot)
+      (actions[index], ordinals[index], slots[index]) = (Int32(outcome.action), outcome.ordinal, Int(truncatingIfNeeded: key))
       count &+= 1
+    }
+    for k in 0..<count {
+      let found = table.find(UInt64(truncatingIfNeeded: slots[k]))
+      slots[k] = found.label == 0 ? -1 : found.slot
     }
     return count
   }

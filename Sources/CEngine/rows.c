@@ -1,0 +1,194 @@
+// The index of rows, and what the walk does for one source at a time: it lists outcomes, and asks what is not known yet.
+#include "walk.h"
+#include <stdlib.h>
+#include <string.h>
+
+// MARK: The index
+
+// A worker claims a slot by its row, and writes the tag afterwards. So two workers can enter the same tag, which does no harm.
+
+uint64_t ce_find_row(const ce_tables *tables, uint64_t tag) {
+  for (size_t k = home(tag, tables->indexBits);; k = (k + 1) & (((size_t)1 << tables->indexBits) - 1)) {
+    const uint64_t found = ce_load(&tables->index[k].tag), row = ce_load(&tables->index[k].row);
+    if (found == tag || row == 0) return row;
+  }
+}
+
+void ce_publish_row(const ce_tables *tables, ce_slot slot) {
+  size_t k = home(slot.tag, tables->indexBits);
+  while (ce_load(&tables->index[k].row) != 0 || ce_compare_exchange(&tables->index[k].row, 0, slot.row) != 0)
+    k = (k + 1) & (((size_t)1 << tables->indexBits) - 1);
+  ce_store(&tables->index[k].tag, slot.tag);
+}
+
+void ce_publish_rows(const ce_tables *tables, const ce_slot *index, size_t slots) {
+  for (size_t k = 0; k < slots; k++)
+    if (index[k].tag != 0) ce_publish_row(tables, index[k]);
+}
+
+uint64_t ce_find_or_fill(ce_walk *walk, size_t source, uint64_t tag) {
+  const uint64_t row = ce_find_row(walk->tables, tag);
+  return row != 0 ? row : walk->fill(walk->context, source, tag);
+}
+
+// MARK: The memo
+
+/// A memo that gets full doubles, or is emptied where it may not grow.
+static void make_room(ce_memo *memo) {
+  ce_slot *old = memo->slots;
+  const size_t slots = (size_t)1 << memo->bits;
+  ce_slot *larger = 2 * slots <= memo->mostSlots ? calloc(2 * slots, sizeof *old) : NULL;
+  if (larger == NULL) {
+    memset(old, 0, slots * sizeof *old);
+    memo->count = 0;
+    return;
+  }
+  memo->slots = larger;
+  memo->bits++;
+  for (size_t k = 0; k < slots; k++)
+    if (old[k].tag != 0) *recall(memo, ~old[k].tag) = old[k];
+  free(old);
+}
+
+ce_slot *ce_remember(ce_memo *memo, uint64_t key) {
+  if (5 * memo->count > (size_t)2 << memo->bits) make_room(memo);
+  ce_slot *slot = recall(memo, key);
+  memo->count += slot->tag == 0;
+  slot->tag = ~key;
+  return slot;
+}
+
+// MARK: Outcomes
+
+INLINE const ce_outcome *outcome_at(const ce_walk *walk, uint32_t offset) { return (const ce_outcome *)(walk->tables->rows + offset); }
+INLINE const ce_question *questions_of(const ce_outcome *outcome) { return (const ce_question *)(outcome + 1); }
+INLINE const uint64_t *views_in(const ce_walk *walk, const uint64_t *record) { return record + TALLY_WORDS * walk->tables->tallyCount; }
+
+/// Lists the outcomes of a source in `scratch`: the offset of each, below that of its step if it has one. Returns how many there
+/// are, or -1.
+static ptrdiff_t gather(ce_walk *walk, size_t source, const uint64_t *record) {
+  const uint64_t *rows = walk->tables->rows;
+  // Each row on a path has fewer edges than the one before.
+  uint64_t tags[CE_MOST_DIMENSIONS * CE_MOST_DIMENSIONS];
+  size_t tagCount = 1, count = 0;
+  tags[0] = (uint64_t)CE_FIRST_EDGE << CE_KEY_BITS;
+  while (tagCount > 0) {
+    const uint64_t row = ce_find_or_fill(walk, source, tags[--tagCount]), body = row >> 32;
+    if (row == 0 || count > CE_WALK_ITEMS) return -1;
+    const ce_shape *shape = (const ce_shape *)(rows + (uint32_t)row);
+    uint64_t offset = (uint32_t)row + SHAPE_WORDS, step = body + shape->edgeCount;
+    for (uint64_t edge = body; edge < step; edge++) tags[tagCount++] = edge << CE_KEY_BITS | record[rows[offset++] >> 32];
+    for (size_t k = 0; k < shape->outcomeCount; k++) {
+      const ce_outcome *outcome = outcome_at(walk, (uint32_t)offset);
+      const uint64_t isStep = outcome->kind == CE_STEP;
+      walk->scratch[count++] = isStep * step << 32 | offset;
+      step += isStep * STEP_WORDS;
+      offset += 1 + 2 * outcome->questionCount;
+    }
+  }
+  return (ptrdiff_t)count;
+}
+
+INLINE const ce_step *step_of(const ce_walk *walk, uint64_t gathered) { return (const ce_step *)(walk->tables->rows + (gathered >> 32)); }
+
+// MARK: Answers
+
+// The memo has the key of a property's view once the property is known to hold for it. Its value is the classes of changes after
+// which the property holds, too. For the constraint, these are the classes that lead outside.
+
+static ce_answer known_constraint(const ce_walk *walk, uint64_t key) {
+  if (key < CE_SHORT_CONSTRAINT_KEYS) return walk->constraintAnswers[key];
+  return (ce_answer)recall(&walk->memo, 1ull << CE_CONSTRAINT_VIEW_BITS | key)->row;
+}
+
+static ce_answer ask_constraint(ce_walk *walk, size_t source, uint32_t outcome, uint64_t key) {
+  ce_answer answer = known_constraint(walk, key);
+  if (answer != CE_NO_ANSWER) return answer;
+  answer = walk->evaluate(walk->context, source, outcome, 0);
+  if (key < CE_SHORT_CONSTRAINT_KEYS) walk->constraintAnswers[key] = (uint8_t)answer;
+  else ce_remember(&walk->memo, 1ull << CE_CONSTRAINT_VIEW_BITS | key)->row = answer;
+  return answer;
+}
+
+ce_answer ce_ask_step(ce_walk *walk, size_t source, const uint64_t *record, uint32_t change) {
+  const uint64_t key = views_in(walk, record)[0] ^ change;
+  const ce_answer answer = known_constraint(walk, key);
+  if (answer != CE_NO_ANSWER) return answer;
+  for (ptrdiff_t k = gather(walk, source, record); k-- > 0;) {
+    const uint64_t gathered = walk->scratch[k];
+    if (gathered >> 32 != 0 && step_of(walk, gathered)->constraintChange == change)
+      return ask_constraint(walk, source, (uint32_t)gathered, key);
+  }
+  return CE_NO_ANSWER;
+}
+
+/// `CE_YES` if there is nothing to report.
+static ce_answer ask(ce_walk *walk, size_t source, uint32_t outcome, uint64_t question) {
+  const size_t predicate = question >> CE_PREDICATE_SHIFT;
+  if (predicate == 0) {
+    const ce_answer answer = ask_constraint(walk, source, outcome, question);
+    walk->isMisjudged |= answer == CE_YES;
+    return answer == CE_NO_ANSWER ? answer : answer == CE_YES ? CE_NO : CE_YES;
+  }
+  if (recall(&walk->memo, question)->tag != 0) return CE_YES;
+  const ce_answer answer = walk->evaluate(walk->context, source, outcome, predicate);
+  if (answer == CE_YES) ce_remember(&walk->memo, question);
+  return answer;
+}
+
+bool ce_ask_predicates(ce_walk *walk, size_t source, const uint64_t *record, uint64_t predicates) {
+  const uint64_t *views = views_in(walk, record);
+  // A step that changes nothing of a view has no question about it. So the source itself is asked, which also shows that the
+  // property reads nothing outside its view there.
+  for (uint64_t rest = predicates & ~1ull; rest != 0; rest &= rest - 1) {
+    const uint64_t predicate = (uint64_t)__builtin_ctzll(rest);
+    if (ask(walk, source, 0, predicate << CE_PREDICATE_SHIFT | views[predicate]) != CE_YES) return false;
+  }
+  const ptrdiff_t count = gather(walk, source, record);
+  if (count < 0) return false;
+  uint64_t settled = predicates;
+  for (ptrdiff_t k = 0; k < count; k++) {
+    const ce_outcome *outcome = outcome_at(walk, (uint32_t)walk->scratch[k]);
+    for (size_t q = 0; q < outcome->questionCount; q++) {
+      const uint64_t change = questions_of(outcome)[q].change, predicate = change >> CE_PREDICATE_SHIFT;
+      if ((predicates >> predicate & 1) == 0) continue;
+      const ce_answer answer = ask(walk, source, (uint32_t)walk->scratch[k], change ^ views[predicate]);
+      if (answer == CE_NO_ANSWER) return false;
+      if (answer == CE_NO) settled &= ~(1ull << predicate);
+    }
+  }
+  for (; settled != 0; settled &= settled - 1) {
+    const uint64_t predicate = (uint64_t)__builtin_ctzll(settled);
+    const uint64_t classes = ((const ce_tally *)record)[predicate / CE_TALLIED_PREDICATES].classes[predicate % CE_TALLIED_PREDICATES];
+    ce_remember(&walk->memo, predicate << CE_PREDICATE_SHIFT | views[predicate])->row |= classes & INT64_MAX;
+  }
+  return true;
+}
+
+// MARK: Lists
+
+bool ce_list_outcomes(ce_walk *walk, size_t source) {
+  uint64_t *record = walk->records + CE_WALK_BATCH * record_words(walk->tables);
+  const ce_numbers state = walk->sources[source];
+  find_dimensions(walk->tables, &state, 1, record, ce_has_fast_bmi2());
+  const uint64_t key = views_in(walk, record)[0];
+  const ptrdiff_t count = gather(walk, source, record);
+  if (count < 0) return false;
+  for (ptrdiff_t k = 0; k < count; k++) {
+    const uint32_t offset = (uint32_t)walk->scratch[k];
+    const ce_outcome *outcome = outcome_at(walk, offset);
+    ce_listed *listed = walk->listed + k;
+    *listed = (ce_listed){state, offset, outcome->kind};
+    if (outcome->kind == CE_OUTSIDE && ask_constraint(walk, source, offset, key ^ questions_of(outcome)->change) != CE_NO) return false;
+    if (outcome->kind != CE_STEP) continue;
+    const ce_step *step = step_of(walk, walk->scratch[k]);
+    const ce_answer answer = ask_constraint(walk, source, offset, key ^ step->constraintChange);
+    listed->successor = (ce_numbers){state.low ^ step->change.low, state.high ^ step->change.high};
+    if (answer == CE_NO_ANSWER || (answer == CE_YES && walk->tables->counterParts != 0 && !ce_renumber(walk, &listed->successor)))
+      return false;
+    const bool isSame = listed->successor.low == state.low && listed->successor.high == state.high;
+    listed->kind = answer == CE_NO ? CE_OUTSIDE : isSame ? CE_UNCHANGED : CE_STEP;
+  }
+  walk->listedCount = (size_t)count;
+  return true;
+}
