@@ -13,20 +13,6 @@ INLINE size_t home(ce_key_table table, uint64_t key) {
   return (size_t)((__uint128_t)hash * table.count >> 64) & ~(size_t)(LINE - 1);
 }
 
-void ce_label_keys(ce_key_table table, const uint64_t *keys, size_t count, uint8_t *labels) {
-  size_t which[GROUP], homes[GROUP];
-  uint64_t entries[GROUP];
-  for (size_t first = 0; first < count; first += GROUP) {
-    const size_t size = count - first < GROUP ? count - first : GROUP;
-    for (size_t k = 0; k < size; k++) {
-      which[k] = first + k;
-      homes[k] = home(table, keys[first + k]);
-    }
-    ce_find_entries(table.slots, table.count, KEY_MASK, keys, which, homes, size, entries);
-    for (size_t k = 0; k < size; k++) labels[first + k] = (uint8_t)(entries[k] >> 56);
-  }
-}
-
 /// The first slot of a line that is free or has a key; `LINE` if there is none. The memory of a table ends with a whole line.
 INLINE size_t seek(const uint64_t *line, uint64_t key) {
   typedef uint64_t slots __attribute__((ext_vector_type(LINE)));
@@ -37,49 +23,105 @@ INLINE size_t seek(const uint64_t *line, uint64_t key) {
   return (size_t)__builtin_ctz(__builtin_bit_cast(uint8_t, stops) | 1u << LINE);
 }
 
-INLINE size_t insert_keys(ce_key_table table, const uint64_t *keys, size_t count, uint64_t label, uint64_t *inserted) {
-  size_t insertedCount = 0;
-  for (size_t k = 0; k < count; k++) {
-    const uint64_t entry = keys[k] | label << 56, key = entry & KEY_MASK;
-    for (size_t line = home(table, key);;) {
-      const size_t offset = seek(table.slots + line, key);
-      if (offset == LINE || line + offset >= table.count) {
-        line = line + LINE < table.count ? line + LINE : 0;
-        continue;
+INLINE size_t next_line(ce_key_table table, size_t slot) {
+  const size_t line = (slot | (LINE - 1)) + 1;
+  return line < table.count ? line : 0;
+}
+
+/// Inserts an entry from a slot on. Returns 0, or the entry that has its key already.
+static uint64_t insert_from(ce_key_table table, size_t slot, uint64_t entry) {
+  for (;; slot = slot + 1 < table.count ? slot + 1 : 0) {
+    uint64_t found = ce_load(table.slots + slot);
+    if (found == 0) found = ce_compare_exchange(table.slots + slot, 0, entry);
+    if (found == 0 || ((found ^ entry) & KEY_MASK) == 0) return found;
+  }
+}
+
+/// Whether a key is new, and where in its line it lies, cannot be foretold. So the keys are sorted into lists without a branch.
+///
+/// - Parameter label: 0 where nothing is to be inserted.
+INLINE size_t look_up(ce_key_table table, const uint64_t *keys, size_t count, uint8_t *labels, uint64_t label, uint64_t *inserted) {
+  enum { DISTANCE = 16 };
+  size_t slots[GROUP + DISTANCE], insertedCount = 0;
+  uint16_t missing[GROUP], open[GROUP];
+  for (size_t size = 0; count > 0; keys += size, labels += size, count -= size) {
+    size = count < GROUP ? count : GROUP;
+    size_t missingCount = 0, openCount = 0;
+#define LOOK(k)                                                                          \
+  {                                                                                      \
+    const size_t line = slots[k], offset = seek(table.slots + line, keys[k]);            \
+    const bool isFull = (offset == LINE) | (line + offset >= table.count);               \
+    const uint64_t found = ce_load(table.slots + line + offset % LINE);                  \
+    const bool isThere = (found != 0) & ((found & KEY_MASK) == keys[k]);                 \
+    labels[k] = (uint8_t)(found >> 56) & -isThere;                                       \
+    slots[k] = ce_choose(isFull, next_line(table, line), line + offset);                 \
+    missing[missingCount] = open[openCount] = (uint16_t)(k);                             \
+    missingCount += !isFull & !isThere;                                                  \
+    openCount += isFull;                                                                 \
+  }
+    for (size_t k = 0; k < size + DISTANCE; k++) {
+      if (k < size) __builtin_prefetch(table.slots + (slots[k] = home(table, keys[k])));
+      if (k >= DISTANCE) LOOK(k - DISTANCE)
+    }
+    while (openCount > 0) {
+      const size_t end = openCount;
+      for (size_t n = 0; n < end; n++) __builtin_prefetch(table.slots + slots[open[n]]);
+      openCount = 0;
+      for (size_t n = 0; n < end; n++) {
+        const size_t k = open[n];
+        LOOK(k)
       }
-      uint64_t found = ce_load(table.slots + line + offset);
-      if (found == 0) found = ce_compare_exchange(table.slots + line + offset, 0, entry);
-      if (found == 0) inserted[insertedCount++] = key;
-      if (found == 0 || (found & KEY_MASK) == key) break;
+    }
+#undef LOOK
+    for (size_t n = 0; label != 0 && n < missingCount; n++) {
+      const size_t k = missing[n];
+      const uint64_t key = keys[k], entry = key | label << 56;
+      uint64_t found = ce_compare_exchange(table.slots + slots[k], 0, entry);
+      if (__builtin_expect(ce_choose(found == 0, key, found & KEY_MASK) != key, false)) found = insert_from(table, slots[k], entry);
+      labels[k] = (uint8_t)(found >> 56);
+      // The caller has room for all keys.
+      inserted[insertedCount] = key;
+      insertedCount += found == 0;
     }
   }
   return insertedCount;
 }
 
 #if defined(__x86_64__)
-__attribute__((target("avx2")))
+__attribute__((target("avx2,bmi,bmi2")))
 #endif
-static size_t insert_keys_fast(ce_key_table table, const uint64_t *keys, size_t count, uint64_t label, uint64_t *inserted) {
-  return insert_keys(table, keys, count, label, inserted);
+static size_t look_up_fast(ce_key_table table, const uint64_t *keys, size_t count, uint8_t *labels, uint64_t label, uint64_t *inserted) {
+  return look_up(table, keys, count, labels, label, inserted);
 }
 
-size_t ce_insert_keys(ce_key_table table, const uint64_t *keys, size_t count, uint64_t label, uint64_t *inserted) {
-  return ce_has_avx2() ? insert_keys_fast(table, keys, count, label, inserted) : insert_keys(table, keys, count, label, inserted);
+size_t ce_insert_keys(ce_key_table table, const uint64_t *keys, size_t count, uint8_t *labels, uint64_t label, uint64_t *inserted) {
+  if (ce_has_avx2() && ce_has_fast_bmi2()) return look_up_fast(table, keys, count, labels, label, inserted);
+  return look_up(table, keys, count, labels, label, inserted);
+}
+
+void ce_label_keys(ce_key_table table, const uint64_t *keys, size_t count, uint8_t *labels) {
+  ce_insert_keys(table, keys, count, labels, 0, NULL);
 }
 
 void ce_enter_slots(ce_key_table table, const uint64_t *slots, size_t count) {
+  // Entries come nearly in the order of their lines. So a few counts tell the next free slot of a line without a look at it.
+  enum { RECENT = 256 };
+  size_t lines[RECENT] = {0}, nextSlots[RECENT] = {0};
   uint64_t entries[GROUP];
   for (size_t first = 0; first < count; first += GROUP) {
-    const size_t end = count - first < GROUP ? count : first + GROUP;
     size_t size = 0;
-    // First slots first. Neighbours would go to the same line, and wait for each other.
-    for (size_t offset = 0; offset < LINE; offset++) {
-      for (size_t slot = first + offset; slot < end; slot += LINE) {
-        entries[size] = slots[slot];
-        size += slots[slot] != 0;
-      }
+    for (size_t slot = first; slot < count && slot < first + GROUP; slot++) {
+      entries[size] = slots[slot];
+      size += slots[slot] != 0;
     }
-    ce_insert_keys(table, entries, size, 0, entries);
+    for (size_t k = 0; k < size; k++) {
+      const size_t line = home(table, entries[k] & KEY_MASK), recent = line / LINE % RECENT;
+      // All slots from the line up to this one are taken.
+      const size_t slot = ce_choose(lines[recent] == line, nextSlots[recent], line);
+      lines[recent] = line;
+      nextSlots[recent] = slot + (slot + 1 < table.count);
+      if (__builtin_expect(ce_compare_exchange(table.slots + slot, 0, entries[k]) != 0, false)) insert_from(table, slot, entries[k]);
+    }
   }
 }
 

@@ -3,17 +3,26 @@
 
 uint64_t ce_extract_number(ce_numbers numbers, ce_numbers bits) { return number_in(numbers, bits, ce_has_fast_bmi2()); }
 
-ce_numbers ce_deposit_number(uint64_t number, ce_numbers bits) {
-  const bool isFast = ce_has_fast_bmi2();
+INLINE ce_numbers deposited(uint64_t number, ce_numbers bits, bool isFast) {
   const uint64_t high = bits.high == 0 ? 0 : deposit_word(number >> __builtin_popcountll(bits.low), bits.high, isFast);
   return (ce_numbers){deposit_word(number, bits.low, isFast), high};
+}
+
+ce_numbers ce_deposit_number(uint64_t number, ce_numbers bits) { return deposited(number, bits, ce_has_fast_bmi2()); }
+
+void ce_extract_halves(const ce_numbers *states, size_t count, ce_numbers first, ce_numbers second, uint64_t *halves) {
+  const bool isFast = ce_has_fast_bmi2();
+  for (size_t k = 0; k < count; k++) {
+    halves[2 * k] = number_in(states[k], first, isFast);
+    halves[2 * k + 1] = number_in(states[k], second, isFast);
+  }
 }
 
 // MARK: Symmetry
 
 /// Of the images with the least rank it takes the least. Mostly there is one, and the others are never put together.
 INLINE void least_images(const ce_tables *tables, ce_numbers *states, size_t count, size_t imageCount, bool isFast) {
-  enum { GROUP = 32 };
+  enum { GROUP = 64 };
   const size_t partCount = tables->partCount;
   size_t firsts[CE_MOST_DIMENSIONS][GROUP];
   uint32_t choices[GROUP];
@@ -21,7 +30,12 @@ INLINE void least_images(const ce_tables *tables, ce_numbers *states, size_t cou
     size = count < GROUP ? count : GROUP;
     for (size_t p = 0; p < partCount; p++) {
       const ce_numbers bits = tables->parts[p].bits;
-      for (size_t s = 0; s < size; s++) firsts[p][s] = number_in(states[s], bits, isFast) * imageCount;
+      const uint64_t *ranks = tables->parts[p].ranks;
+      const bool isRanked = p < tables->rankedPartCount;
+      for (size_t s = 0; s < size; s++) {
+        firsts[p][s] = number_in(states[s], bits, isFast) * imageCount;
+        if (isRanked) __builtin_prefetch(ranks + firsts[p][s]), __builtin_prefetch(ranks + firsts[p][s] + imageCount - 1);
+      }
     }
     for (size_t s = 0; s < size; s++) {
       uint64_t ranks[CE_MOST_IMAGES], least = UINT64_MAX;
@@ -32,9 +46,18 @@ INLINE void least_images(const ce_tables *tables, ce_numbers *states, size_t cou
       choices[s] = 0;
       for (size_t k = 0; k < imageCount; k++) choices[s] |= (uint32_t)(ranks[k] == least) << k;
     }
+    // Most steps leave the order as it is.
+    uint8_t moved[GROUP];
+    size_t movedCount = 0;
     for (size_t s = 0; s < size; s++) {
-      // Most steps leave the order as it is.
-      if (choices[s] == 1) continue;
+      moved[movedCount] = (uint8_t)s;
+      movedCount += choices[s] != 1;
+    }
+    for (size_t p = 0; p < partCount; p++)
+      for (size_t n = 0; n < movedCount; n++)
+        __builtin_prefetch(tables->parts[p].images + firsts[p][moved[n]] + __builtin_ctz(choices[moved[n]]));
+    for (size_t n = 0; n < movedCount; n++) {
+      const size_t s = moved[n];
       ce_numbers least = {UINT64_MAX, UINT64_MAX};
       for (uint32_t rest = choices[s]; rest != 0; rest &= rest - 1) {
         two_words image = 0;
@@ -67,34 +90,54 @@ INLINE uint64_t renumbering(uint64_t part, uint64_t number, uint64_t counters) {
   return 63ull << CE_PREDICATE_SHIFT | part << 52 | number << CE_COUNTER_BITS | counters;
 }
 
-bool ce_renumber(ce_walk *walk, ce_numbers *state) {
-  const ce_tables *tables = walk->tables;
-  const bool isFast = ce_has_fast_bmi2();
-  uint64_t numbers[CE_MOST_DIMENSIONS], parts = 0;
-  uint32_t all = 0;
-  for (uint64_t rest = tables->counterParts; rest != 0; rest &= rest - 1) {
-    const int p = __builtin_ctzll(rest);
-    numbers[p] = number_in(*state, tables->parts[p].bits, isFast);
-    const uint32_t counters = tables->parts[p].counters[numbers[p]];
-    all |= counters;
-    parts |= (uint64_t)(counters != 0) << p;
-  }
-  // Ranks have no gaps.
-  if ((all & (tables->freshCounters | (all + tables->leastCounters))) == 0) return true;
-  ce_numbers result = *state;
-  uint64_t rest = parts;
+/// Takes what becomes of the values from the memo, or else from the specification's code.
+INLINE bool renumber(ce_walk *walk, ce_numbers *state, uint32_t all, bool isFast) {
+  const ce_part *parts = walk->tables->parts;
+  const ce_numbers before = *state;
+  uint64_t rest = walk->tables->counterParts;
   for (; rest != 0; rest &= rest - 1) {
     const int p = __builtin_ctzll(rest);
-    const ce_slot *slot = recall(&walk->memo, renumbering(p, numbers[p], all));
+    const ce_slot *slot = recall(&walk->memo, renumbering(p, number_in(before, parts[p].bits, isFast), all));
     if (slot->tag == 0) break;
-    const ce_numbers change = ce_deposit_number(slot->row ^ numbers[p], tables->parts[p].bits);
-    result = (ce_numbers){result.low ^ change.low, result.high ^ change.high};
+    const ce_numbers change = deposited(slot->row, parts[p].bits, isFast);
+    *state = (ce_numbers){state->low ^ change.low, state->high ^ change.high};
   }
-  if (rest == 0) return *state = result, true;
+  if (rest == 0) return true;
+  *state = before;
   if (!walk->renumber(walk->context, state)) return false;
   for (; rest != 0; rest &= rest - 1) {
     const int p = __builtin_ctzll(rest);
-    ce_remember(&walk->memo, renumbering(p, numbers[p], all))->row = number_in(*state, tables->parts[p].bits, isFast);
+    const uint64_t number = number_in(before, parts[p].bits, isFast);
+    ce_remember(&walk->memo, renumbering(p, number, all))->row = number ^ number_in(*state, parts[p].bits, isFast);
   }
   return true;
+}
+
+INLINE bool renumber_all(ce_walk *walk, ce_numbers *states, size_t count, bool isFast) {
+  enum { GROUP = 256 };
+  const ce_tables *tables = walk->tables;
+  for (size_t size = 0; count > 0; states += size, count -= size) {
+    size = count < GROUP ? count : GROUP;
+    uint32_t sets[GROUP];
+    for (size_t s = 0; s < size; s++) sets[s] = 0;
+    for (uint64_t rest = tables->counterParts; rest != 0; rest &= rest - 1) {
+      const ce_part part = tables->parts[__builtin_ctzll(rest)];
+      for (size_t s = 0; s < size; s++) sets[s] |= part.counters[number_in(states[s], part.bits, isFast)];
+    }
+    uint8_t gaps[GROUP];
+    size_t gapCount = 0;
+    for (size_t s = 0; s < size; s++) {
+      gaps[gapCount] = (uint8_t)s;
+      gapCount += (sets[s] & (tables->freshCounters | (sets[s] + tables->leastCounters))) != 0;
+    }
+    for (size_t n = 0; n < gapCount; n++)
+      if (!renumber(walk, states + gaps[n], sets[gaps[n]], isFast)) return false;
+  }
+  return true;
+}
+
+FAST static bool renumber_fast(ce_walk *walk, ce_numbers *states, size_t count) { return renumber_all(walk, states, count, true); }
+
+bool ce_renumber(ce_walk *walk, ce_numbers *states, size_t count) {
+  return walk->tables->counterParts == 0 || (is_fast() ? renumber_fast(walk, states, count) : renumber_all(walk, states, count, false));
 }

@@ -184,8 +184,7 @@ bool ce_list_outcomes(ce_walk *walk, size_t source) {
     const ce_step *step = step_of(walk, walk->scratch[k]);
     const ce_answer answer = ask_constraint(walk, source, offset, key ^ step->constraintChange);
     listed->successor = (ce_numbers){state.low ^ step->change.low, state.high ^ step->change.high};
-    if (answer == CE_NO_ANSWER || (answer == CE_YES && walk->tables->counterParts != 0 && !ce_renumber(walk, &listed->successor)))
-      return false;
+    if (answer == CE_NO_ANSWER || (answer == CE_YES && !ce_renumber(walk, &listed->successor, 1))) return false;
     const bool isSame = listed->successor.low == state.low && listed->successor.high == state.high;
     listed->kind = answer == CE_NO ? CE_OUTSIDE : isSame ? CE_UNCHANGED : CE_STEP;
   }

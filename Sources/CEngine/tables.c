@@ -94,20 +94,33 @@ INLINE ptrdiff_t find_rows(ce_walk *walk, size_t first, size_t sourceCount, size
   return (uint32_t)ends.totals <= UINT16_MAX ? ends.steps - walk->stepItems : -1;
 }
 
-/// Most sources have only classes of changes that were asked about before, for the same keys.
-INLINE bool ask_predicates(ce_walk *walk, size_t first, size_t sourceCount, uint64_t predicates) {
-  const size_t stride = record_words(walk->tables), views = TALLY_WORDS * walk->tables->tallyCount, bits = walk->memo.bits;
+/// Fetches the slots of the memo where the keys of some predicates are looked for first.
+INLINE void find_homes(const ce_walk *walk, size_t sourceCount, uint64_t predicates, const ce_slot **homes) {
+  const size_t stride = record_words(walk->tables), bits = walk->memo.bits;
   const ce_slot *slots = walk->memo.slots;
+  for (; predicates != 0; predicates &= predicates - 1) {
+    const uint64_t predicate = (uint64_t)__builtin_ctzll(predicates);
+    const uint64_t *keys = walk->records + TALLY_WORDS * walk->tables->tallyCount + predicate;
+#pragma clang loop vectorize(disable)
+    for (size_t s = 0; s < sourceCount; s++, homes++) {
+      *homes = slots + home(~(predicate << CE_PREDICATE_SHIFT) ^ keys[s * stride], bits);
+      __builtin_prefetch(*homes);
+    }
+  }
+}
+
+/// Most sources have only classes of changes that were asked about before, for the same keys.
+INLINE bool ask_predicates(ce_walk *walk, size_t first, size_t sourceCount, uint64_t predicates, const ce_slot **homes) {
+  const size_t stride = record_words(walk->tables), views = TALLY_WORDS * walk->tables->tallyCount;
   uint16_t doubts[CE_WALK_BATCH * CE_MOST_DIMENSIONS];
   size_t doubtCount = 0;
   for (; predicates != 0; predicates &= predicates - 1) {
     const uint64_t predicate = (uint64_t)__builtin_ctzll(predicates), *keys = walk->records + views + predicate;
     const uint64_t *classes = walk->records + predicate / CE_TALLIED_PREDICATES * TALLY_WORDS + predicate % CE_TALLIED_PREDICATES;
 #pragma clang loop vectorize(disable)
-    for (size_t s = 0; s < sourceCount; s++) {
+    for (size_t s = 0; s < sourceCount; s++, homes++) {
       const uint64_t tag = ~(predicate << CE_PREDICATE_SHIFT) ^ keys[s * stride];
-      const ce_slot *slot = slots + home(tag, bits);
-      slot += slot->tag != tag;
+      const ce_slot *slot = *homes + ((*homes)->tag != tag);
       doubts[doubtCount] = (uint16_t)(predicate << 8 | s);
       doubtCount += ((slot->tag ^ tag) | (classes[s * stride] & ~slot->row)) != 0;
     }
@@ -182,14 +195,14 @@ INLINE bool count_by_action(ce_walk *walk, size_t first, size_t sourceCount, boo
 
 /// A step that only changes the numbers of counters leads back to its source, and is dropped.
 static bool renumber_successors(ce_walk *walk) {
+  if (!ce_renumber(walk, walk->successors, walk->stepCount)) return false;
   size_t count = 0;
   for (size_t k = 0; k < walk->stepCount; k++) {
-    ce_numbers state = walk->successors[k];
-    if (!ce_renumber(walk, &state)) return false;
+    const ce_numbers state = walk->successors[k];
     const ce_numbers source = walk->sources[walk->steps[k] >> 16];
     walk->successors[count] = state;
     walk->steps[count] = walk->steps[k];
-    count += state.low != source.low || state.high != source.high;
+    count += ((state.low ^ source.low) | (state.high ^ source.high)) != 0;
   }
   walk->stepCount = count;
   return true;
@@ -205,9 +218,13 @@ INLINE bool find_successors(ce_walk *walk, bool checks, bool isFast) {
   for (size_t first = 0; first < walk->sourceCount; first += CE_WALK_BATCH) {
     const size_t count = __builtin_elementwise_min(walk->sourceCount - first, (size_t)CE_WALK_BATCH);
     find_dimensions(tables, walk->sources + first, count, walk->records, isFast);
+    const uint64_t predicates = checks ? tables->askedPredicates | 1 : 1;
+    const ce_slot *homes[CE_WALK_BATCH * CE_MOST_DIMENSIONS];
+    find_homes(walk, count, predicates, homes);
     const ptrdiff_t items = tables->tallyCount == 1 ? find_rows(walk, first, count, 1) : find_rows(walk, first, count, tables->tallyCount);
-    if (items < 0 || !ask_predicates(walk, first, count, checks ? tables->askedPredicates | 1 : 1) ||
-        !take_steps(walk, first, (size_t)items) || !count_by_action(walk, first, count, checks))
+    for (ptrdiff_t k = 0; k < items; k++) __builtin_prefetch(tables->rows + (uint32_t)walk->stepItems[k] + 1);
+    if (items < 0 || !ask_predicates(walk, first, count, predicates, homes) || !count_by_action(walk, first, count, checks) ||
+        !take_steps(walk, first, (size_t)items))
       return false;
   }
   if (walk->isMisjudged || (tables->counterParts != 0 && !renumber_successors(walk))) return false;
@@ -229,18 +246,10 @@ bool ce_find_successors(ce_walk *walk, bool checks) {
   return is_fast() ? find_successors_fast(walk, checks) : find_successors(walk, checks, false);
 }
 
-size_t ce_select_new_keys(ce_walk *walk, uint8_t nextLabel) {
+void ce_count_deeper_steps(ce_walk *walk, uint8_t nextLabel) {
   const uint8_t *labels = walk->labels;
   const uint32_t *steps = walk->steps;
   uint32_t *deeper = walk->deeper;
-  uint64_t *keys = walk->keys;
   memset(deeper, 0, walk->tables->tallyCount * sizeof(action_sums));
-  size_t count = 0;
-  for (size_t k = 0, end = walk->stepCount; k < end; k++) {
-    const uint8_t label = labels[k];
-    deeper[(uint16_t)steps[k]] += (label == 0) | (label == nextLabel);
-    keys[count] = keys[k];
-    count += label == 0;
-  }
-  return count;
+  for (size_t k = 0, end = walk->stepCount; k < end; k++) deeper[(uint16_t)steps[k]] += (labels[k] == 0) | (labels[k] == nextLabel);
 }

@@ -28,7 +28,7 @@ INLINE uint64_t number_in(ce_numbers numbers, ce_numbers bits, bool isFast) {
 }
 
 /// The first of the two slots where a search for a tag begins.
-INLINE size_t home(uint64_t tag, size_t bits) { return (tag ^ tag >> 31) * 0x9E3779B97F4A7C15ull >> (64 - bits) & ~(size_t)1; }
+INLINE size_t home(uint64_t tag, size_t bits) { return tag * 0x9E3779B97F4A7C15ull >> (64 - bits) & ~(size_t)1; }
 
 /// The slot of a memo that has a key, or the free one where it belongs. A tag is the complement of a key.
 INLINE ce_slot *recall(const ce_memo *memo, uint64_t key) {
@@ -40,8 +40,8 @@ INLINE ce_slot *recall(const ce_memo *memo, uint64_t key) {
 /// The slot of a key, which is entered with the value 0 if it is new. That can move or remove all others.
 ce_slot *ce_remember(ce_memo *memo, uint64_t key);
 
-/// Gives the counters of a successor their ranks.
-bool ce_renumber(ce_walk *walk, ce_numbers *state);
+/// Gives the counters of some successors their ranks.
+bool ce_renumber(ce_walk *walk, ce_numbers *states, size_t count);
 
 // MARK: Single sources
 
@@ -55,7 +55,8 @@ INLINE size_t record_words(const ce_tables *tables) {
 INLINE void find_dimensions(const ce_tables *tables, const ce_numbers *states, size_t count, uint64_t *records, bool isFast) {
   const size_t stride = record_words(tables), viewCount = tables->viewCount;
   uint64_t *first = records + TALLY_WORDS * tables->tallyCount;
-  // The first value of a part adds nothing to any key. Parts gain bits at any time, but these states have none of them.
+  // The first value of a part adds nothing to any key, and its number stays 0 in the records. Parts gain bits at any time, but
+  // these states have none of them.
   struct {
     ce_numbers bits;
     const uint64_t *views;
@@ -64,8 +65,14 @@ INLINE void find_dimensions(const ce_tables *tables, const ce_numbers *states, s
   for (size_t p = 0; p < tables->partCount; p++) {
     *end = (typeof(*end)){tables->parts[p].bits, tables->parts[p].views, viewCount + p};
     if ((end->bits.low | end->bits.high) != 0) end++;
-    else for (size_t s = 0; s < count; s++) first[s * stride + viewCount + p] = 0;
   }
+  // The keys of a part with thousands of values are seldom in the processor's cache.
+  for (typeof(end) part = varied; part < end; part++)
+    for (size_t s = 0; s < count && __builtin_popcountll(part->bits.low) + __builtin_popcountll(part->bits.high) > 9; s++) {
+      const uint64_t *keys = part->views + number_in(states[s], part->bits, isFast) * viewCount;
+      __builtin_prefetch(keys);
+      __builtin_prefetch(keys + CE_VIEW_GROUP - 1);
+    }
   for (size_t view = 0; view < tables->usedViewCount; view += CE_VIEW_GROUP) {
     uint64_t *dimensions = first;
     for (const ce_numbers *state = states; state < states + count; state++, dimensions += stride) {

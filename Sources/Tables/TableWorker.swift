@@ -144,7 +144,7 @@ package final class TableWorker {
   }
 
   /// Evaluates the properties whose answers are not remembered.
-  package func checkDirectly() -> Outcome { outcome(tables.directPredicates == 0 || RowFiller.evaluateDirectly(filler)) }
+  package func checkDirectly() -> Outcome { outcome(RowFiller.evaluateDirectly(filler)) }
 
   /// The successors that violate an invariant or reach a goal, in no canonical form.
   package var findings: [(property: Int, state: [UInt64])] { filler.pointee.findings }

@@ -144,6 +144,7 @@ package final class TransitionTables {
   /// Rows that were ever filled.
   package var filledRows: Int { clearedRows + rowCount.load(ordering: .relaxed) }
   package var comparisonInterval: Int { thresholds.comparisonInterval }
+  package var hasDirectPredicates: Bool { directPredicates != 0 }
   package var valueCount: Int { numbers.valueCount }
 
   /// Whether the tables can give no more successors. States can still be numbered, unless that `isExhausted`.

@@ -18,8 +18,8 @@ typedef struct {
 /// Gives each key its label; 0 if the table does not have it.
 void ce_label_keys(ce_key_table table, const uint64_t *keys, size_t count, uint8_t *labels);
 
-/// Inserts keys, and copies those that were new. Returns how many these are.
-size_t ce_insert_keys(ce_key_table table, const uint64_t *keys, size_t count, uint64_t label, uint64_t *inserted);
+/// The same, and inserts the keys that it does not have, with a label. Copies these, and returns how many they are.
+size_t ce_insert_keys(ce_key_table table, const uint64_t *keys, size_t count, uint8_t *labels, uint64_t label, uint64_t *inserted);
 
 /// Enters what some slots of another table hold.
 void ce_enter_slots(ce_key_table table, const uint64_t *slots, size_t count);

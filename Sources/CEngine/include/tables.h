@@ -16,6 +16,9 @@ typedef struct {
 uint64_t ce_extract_number(ce_numbers numbers, ce_numbers bits);
 ce_numbers ce_deposit_number(uint64_t number, ce_numbers bits);
 
+/// For each state, writes the numbers in the bits of two halves.
+void ce_extract_halves(const ce_numbers *states, size_t count, ce_numbers first, ce_numbers second, uint64_t *halves);
+
 enum { CE_MOST_DIMENSIONS = 64, CE_MOST_IMAGES = 24, CE_VIEW_GROUP = 12, CE_COUNTER_BITS = 28 };
 
 /// Each array has entries for each value of the part.
@@ -176,9 +179,8 @@ typedef struct {
 /// deadlocks. Returns false for a deadlock, if a function of the walk has failed, or if a list is full.
 bool ce_find_successors(ce_walk *walk, bool checks);
 
-/// Once the successors have their labels: counts the steps to the next level, and moves the new keys to the front. Returns how
-/// many these are.
-size_t ce_select_new_keys(ce_walk *walk, uint8_t nextLabel);
+/// Once the successors have their labels: counts the steps that lead to the next level.
+void ce_count_deeper_steps(ce_walk *walk, uint8_t nextLabel);
 
 /// Lists the outcomes of one source, and leaves what `ce_find_successors` has found alone. Returns false where that would.
 bool ce_list_outcomes(ce_walk *walk, size_t source);

@@ -122,10 +122,11 @@ struct CompactStore: NumberedStore, RestorableStore {
     let wanted = shared.pointee.claims.count + workers * shared.pointee.largestClaim
     let old = table
     guard wanted > old.size.capacity else { return }
-    // With tables, moving the entries takes a good part of the time, so a small table at least doubles.
-    let isSmall = shared.pointee.tables != nil && old.byteCount < min(12 << 20, mostBytes / 16)
+    // With tables, moving the entries takes a good part of the time. So the table grows faster while memory is plentiful.
+    let isAmple = shared.pointee.tables != nil && old.byteCount < mostBytes / 16
+    let room = !isAmple ? 0 : old.byteCount < 8 << 20 ? wanted : wanted / 2
     // The last step takes what is left.
-    let size = old.size.holding(isSmall ? 2 * wanted : wanted).limited(
+    let size = old.size.holding(wanted + room).limited(
       toBytes: mostBytes - (nodes?.byteCount ?? 0), slots: thresholds.mostTableSlots)
     guard size.capacity >= wanted else { throw OutOfMemory() }
     let larger = try KeyTable(size, thresholds)

@@ -145,11 +145,37 @@ struct KeyTable {
     for k in 0..<count { labels[k] = UInt8(truncatingIfNeeded: find(keys[k]).label) }
   }
 
-  /// Inserts keys, copies those that were new, and says how many these are.
-  func insert(_ keys: UnsafePointer<UInt64>, count: Int, label: UInt64, new: UnsafeMutablePointer<UInt64>) -> Int {
-    guard quotients != nil else { return ce_insert_keys(wordTable, keys, count, label, new) }
+  /// The same, and inserts those that are not there. It copies these, and says how many they are.
+  ///
+  /// - Parameter new: Has room for all keys.
+  func insert(
+    _ keys: UnsafePointer<UInt64>, count: Int, labels: UnsafeMutablePointer<UInt8>, label: UInt64,
+    new: UnsafeMutablePointer<UInt64>
+  ) -> Int {
+    guard let quotients else { return ce_insert_keys(wordTable, keys, count, labels, label, new) }
+    let (group, permutation) = (256, permutation)
     var newCount = 0
-    for k in 0..<count where insert(keys[k], label: label) == 0 { (new[newCount], newCount) = (keys[k], newCount &+ 1) }
+    withUnsafeTemporaryAllocation(of: (home: QuotientSlots.LinePosition, index: Int).self, capacity: group) { open in
+      for first in stride(from: 0, to: count, by: group) {
+        let size = Swift.min(group, count &- first)
+        for k in 0..<size {
+          open[k] = (quotients.home(permutation.hash(keys[first &+ k])), first &+ k)
+          quotients.prefetch(open[k].home)
+        }
+        // Whether a key is new cannot be foretold, so that decides no branch.
+        var openCount = 0
+        for k in 0..<size {
+          let known = quotients.labelInFirstLine(open[k].home)
+          (labels[first &+ k], open[openCount]) = (UInt8(truncatingIfNeeded: known), open[k])
+          openCount &+= ce_one_if(known == 0)
+        }
+        for k in 0..<openCount {
+          let known = quotients.insert(at: open[k].home, label: label)
+          (labels[open[k].index], new[newCount]) = (UInt8(truncatingIfNeeded: known), keys[open[k].index])
+          newCount &+= ce_one_if(known == 0)
+        }
+      }
+    }
     return newCount
   }
 

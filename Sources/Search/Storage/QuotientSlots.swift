@@ -137,6 +137,13 @@ struct QuotientSlots {
     return nil
   }
 
+  /// The same label if the hash is in its first line, and otherwise 0.
+  @inline(__always)
+  func labelInFirstLine(_ home: LinePosition) -> UInt64 {
+    let first = home.line &* Self.lineSlots
+    return label(in: first &+ ce_seek_in_line(base + first, home.tag, Self.tagMask) & (Self.lineSlots - 1), ifAt: home)
+  }
+
   /// If the slot was free, another worker may have filled it by now.
   @inline(__always)
   private func label(in slot: Int, ifAt position: LinePosition) -> UInt64 {
@@ -146,8 +153,11 @@ struct QuotientSlots {
 
   /// - Returns: 0, or the label that the hash has if it is there already.
   @inline(__always)
-  func insert(_ hash: UInt64, label: UInt64) -> UInt64 {
-    var position = home(hash)
+  func insert(_ hash: UInt64, label: UInt64) -> UInt64 { insert(at: home(hash), label: label) }
+
+  @inline(__always)
+  func insert(at home: LinePosition, label: UInt64) -> UInt64 {
+    var position = home
     while let slot = seek(&position) {
       var entry = ce_load32(base + slot)
       if entry == 0 {
@@ -155,7 +165,7 @@ struct QuotientSlots {
       }
       if entry == 0 || entry & Self.tagMask == position.tag { return UInt64(entry &>> 24) }
     }
-    return insertInList(hash, label: label)
+    return insertInList(hash(at: home), label: label)
   }
 
   /// What a slot holds; the label is 0 if it is free.

@@ -54,15 +54,18 @@ extension Expander {
     var inserted = 0
     defer { store.settle(claim, inserted: inserted, worker: worker) }
     keys.makeKeys()
-    keys.table.find(walk.pointee.keys, count: claim, labels: walk.pointee.labels)
-    guard goesOn(after: keys.worker.checkDirectly(), keys) else { return }
+    if keys.tables.hasDirectPredicates {
+      keys.table.find(walk.pointee.keys, count: claim, labels: walk.pointee.labels)
+      guard goesOn(after: keys.worker.checkDirectly(), keys) else { return }
+    }
     for (property, var state) in keys.worker.findings {
       canonicalizer?.canonicalize(&state)
       let position = Position.state(packing.pack(state), depth: workerState.pointee.depth + 1, nil)
       workerState.pointee.findings.note(property: property, position)
     }
-    compareWithCode(keys)
     inserted = insertSuccessors(keys, label: label)
+    ce_count_deeper_steps(walk, UInt8(label))
+    compareWithCode(keys)
     var deeper = 0
     for action in system.actions.indices {
       workerState.pointee.coverage[action].enabled &+= Int(walk.pointee.enabled[action])
@@ -95,20 +98,28 @@ extension Expander {
   /// - Returns: How many of the successors were new. Another worker can have been faster.
   private func insertSuccessors(_ keys: PartKeys, label: UInt64) -> Int {
     let (walk, isBounded) = (keys.worker.walk, control.pointee.maxStates != UInt64.max)
+    let (count, labels) = (walk.pointee.stepCount, walk.pointee.labels!)
+    if isBounded { keys.table.find(walk.pointee.keys, count: count, labels: labels) }
     var (first, inserted) = (0, 0)
-    let newCount = ce_select_new_keys(walk, UInt8(label))
-    while first < newCount {
+    while first < count {
+      // Under a bound, new states are counted one by one.
+      if isBounded && labels[first] != 0 {
+        first += 1
+        continue
+      }
       guard workerState.pointee.cursor.ensureRoom(arena), !isBounded || takeOne() else {
         control.pointee.request(.memory)
         workerState.pointee.hasOmitted = true
+        (labels + first).update(repeating: 0, count: count - first)
         break
       }
-      let count = isBounded ? 1 : min(newCount - first, workerState.pointee.cursor.room)
+      let size = isBounded ? 1 : min(count - first, workerState.pointee.cursor.room)
       let added = keys.table.insert(
-        walk.pointee.keys + first, count: count, label: label, new: workerState.pointee.cursor.address)
+        walk.pointee.keys + first, count: size, labels: labels + first, label: label,
+        new: workerState.pointee.cursor.address)
       workerState.pointee.cursor.commit(added)
       if isBounded && added == 0 { _ = ce_add(&control.pointee.takenStates, UInt64.max) }
-      (first, inserted) = (first + count, inserted + added)
+      (first, inserted) = (first + size, inserted + added)
     }
     return inserted
   }

@@ -31,6 +31,11 @@ struct PartKeys {
   func key(of state: ce_numbers, adds: Bool) -> UInt64 {
     guard !isDirect(state), let nodes else { return state.low }
     let (first, second) = (ce_extract_number(state, halves.pointee.0), ce_extract_number(state, halves.pointee.1))
+    return key(ofHalves: first, second, nodes, adds: adds)
+  }
+
+  @inline(__always)
+  private func key(ofHalves first: UInt64, _ second: UInt64, _ nodes: NodeTable.Probe, adds: Bool) -> UInt64 {
     @inline(__always)
     func id(_ half: UInt64) -> UInt32 {
       var id = nodes.recentID(half)
@@ -52,19 +57,23 @@ struct PartKeys {
     guard let nodes, walk.pointee.hasLongSuccessor else { return }
     let (states, count) = (walk.pointee.successors!, walk.pointee.stepCount)
     // The halves of some states at a time wait for memory together.
-    let group = 32
-    withUnsafeTemporaryAllocation(of: UInt64.self, capacity: 2 * group) { missed in
+    let group = 64
+    withUnsafeTemporaryAllocation(of: UInt64.self, capacity: 4 * group) { memory in
+      let (all, missed) = (memory.baseAddress!, memory.baseAddress! + 2 * group)
       for first in stride(from: 0, to: count, by: group) {
+        let size = min(group, count - first)
+        ce_extract_halves(states + first, size, halves.pointee.0, halves.pointee.1, all)
         var missedCount = 0
-        for k in first..<min(count, first + group) {
-          for half in 0..<2 {
-            missed[missedCount] = ce_extract_number(states[k], half == 0 ? halves.pointee.0 : halves.pointee.1)
-            missedCount &+= ce_one_if(nodes.recentID(missed[missedCount]) == NodeTable.Probe.none)
-          }
+        for k in 0..<2 * size {
+          missed[missedCount] = all[k]
+          missedCount &+= ce_one_if(nodes.recentID(all[k]) == NodeTable.Probe.none && !isDirect(states[first &+ k >> 1]))
         }
         for k in 0..<missedCount { nodes.prefetchSlot(missed[k]) }
         for k in 0..<missedCount { nodes.prefetchCandidate(missed[k]) }
-        for k in first..<min(count, first + group) { walk.pointee.keys[k] = key(of: states[k], adds: true) }
+        for k in 0..<missedCount { _ = nodes.findAndRemember(missed[k]) }
+        for k in 0..<size where !isDirect(states[first &+ k]) {
+          walk.pointee.keys[first &+ k] = key(ofHalves: all[2 &* k], all[2 &* k &+ 1], nodes, adds: true)
+        }
       }
     }
   }
