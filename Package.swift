@@ -147,10 +147,11 @@ let package = Package(
   swiftLanguageModes: [.v6]
 )
 
-// The inner loop of a search is optimised in the build of `swift run`, too. An evaluation error leaves the code of the tables
+// The inner loops of a search are optimised in the build of `swift run`, too. An evaluation error leaves the code of the tables
 // by a jump, which must not strand a record of an exclusive access.
 for target in package.targets {
   if target.name == "CDistCheckEngine" { target.cSettings = [.unsafeFlags(["-O2"])] }
+  if target.name == "DistCheckSymmetry" { target.swiftSettings = [.unsafeFlags(["-O"])] }
   if target.name == "DistCheckTables" {
     target.swiftSettings = [.unsafeFlags(["-O", "-enforce-exclusivity=unchecked"])]
   }

@@ -165,7 +165,9 @@ final class PartNumbers {
 
   /// By view, what the value with a number adds to its key.
   @inline(__always)
-  func keys(of number: Int, of part: Int) -> UnsafePointer<UInt64> { UnsafePointer(parts[part].views + number &* viewCount) }
+  func keys(of number: Int, of part: Int) -> UnsafePointer<UInt64> {
+    UnsafePointer(parts[part].views + number &* viewCount)
+  }
 
   /// What a part of a state adds to the key of a view.
   func key(of view: Int, _ part: Int, in state: UnsafePointer<UInt64>) -> UInt64 {

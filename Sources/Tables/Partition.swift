@@ -175,7 +175,8 @@ private struct Places {
         lists.append((list, offset, layout.size))
       default:
         let bits = Packing.significantBits(layout).reduce(0) { $0 + $1.nonzeroBitCount }
-        owner = bits > Self.mostSmallBits || layout.feature == .processes ? .variable(offset: offset) : .small(offset: offset)
+        owner =
+          bits > Self.mostSmallBits || layout.feature == .processes ? .variable(offset: offset) : .small(offset: offset)
       }
     }
     switch layout.kind {

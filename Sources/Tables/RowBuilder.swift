@@ -125,7 +125,8 @@ struct RowBuilder {
     guard let start = Self.take((tallyWords + count + 7) & -8, from: &free.shapes, tables) else { return nil }
     (rows + start).update(repeating: 0, count: tallyWords)
     (rows + start + tallyWords).update(from: shape, count: count)
-    tables.classes.tally(outcomes: UnsafeBufferPointer(start: outcomes, count: outcomeWords), before: rows + start + tallyWords)
+    tables.classes.tally(
+      outcomes: UnsafeBufferPointer(start: outcomes, count: outcomeWords), before: rows + start + tallyWords)
     if found == 0 { tables.publish(ce_slot(tag: tag, row: (start + tallyWords).word)) }
     return start + tallyWords
   }

@@ -340,7 +340,8 @@ struct RowFiller {
   }
 
   /// A successor outside the constraint gets no numbers. Most values would otherwise belong to no state that is stored.
-  private mutating func addOutcome(_ action: Int, _ ordinal: Int, _ changed: UInt64, _ tables: TransitionTables) -> Bool {
+  private mutating func addOutcome(_ action: Int, _ ordinal: Int, _ changed: UInt64, _ tables: TransitionTables) -> Bool
+  {
     packing.clearUnusedPayloads(tracer.successor)
     let (numbers, questions) = (tables.numbers, row.questions)
     let asked = changed &>> partCount.word & (walk.pointee.tables.pointee.askedPredicates | 1)
@@ -360,7 +361,9 @@ struct RowFiller {
         questions[view].change ^= before[view] ^ (after?[view] ?? numbers.key(of: view, part, in: tracer.successor))
       }
     }
-    row.add(action, ordinal, change: isNumbered ? change : nil, views: asked, firstStepProperty: tables.code.firstStepProperty)
+    row.add(
+      action, ordinal, change: isNumbered ? change : nil, views: asked, firstStepProperty: tables.code.firstStepProperty
+    )
     return true
   }
 }

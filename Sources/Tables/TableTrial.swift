@@ -16,8 +16,6 @@ package final class TableTrial {
   private var spent = (time: Duration.zero, work: 0)
   private var reviewed = (time: Duration.zero, work: 0)
   private var levelSize = 1
-  /// About how many times as much work as so far the whole search will be.
-  private var outlook = 1.0
 
   package init(_ thresholds: TableThresholds) { self.thresholds = thresholds }
 
@@ -25,8 +23,7 @@ package final class TableTrial {
   ///
   /// - Parameter isTypical: Whether the time of this level says anything about later ones.
   package func beginLevel(size: Int, storedStates: Int, work: Int, isTypical: Bool) -> Bool {
-    let growth = min(3, max(1, Double(size) / Double(levelSize)))
-    (outlook, levelSize, mark) = (4 * growth * growth * growth * growth, max(1, size), (Self.now, work))
+    (levelSize, mark) = (size, (Self.now, work))
     if !isTypical { mark.work = .max }
     let isLarge = storedStates >= thresholds.leastStates && size >= thresholds.leastLevel && !plainTimes.isEmpty
     guard !isBegun, thresholds.use == .always || isLarge else { return false }
@@ -47,20 +44,17 @@ package final class TableTrial {
   }
 
   /// Tables are slowest at first, when every row is new. So they may lose some time, and are given up if they go on losing.
-  ///
-  /// - Parameter awaitsSieve: Whether the compiled code would get a sieve, which can halve its time in a long search.
-  package func isLost(_ tables: TransitionTables, work: Int, states: Int, awaitsSieve: Bool) -> Bool {
+  package func isLost(work: Int) -> Bool {
     note(work: work)
     let recent = spent.time - reviewed.time
-    guard thresholds.use == .auto, let plain = plainTimes.min(), recent > max(thresholds.grace, spent.time / 4)
+    guard thresholds.use == .auto, var plain = plainTimes.min(), recent > max(thresholds.grace, spent.time) / 8
     else { return false }
     defer { reviewed = spent }
-    let (recentPlain, wholePlain) = (plain * (spent.work - reviewed.work), plain * spent.work)
-    if awaitsSieve && spent.time > .seconds(4) && recent > recentPlain * 0.8 && spent.time > wholePlain * 0.8 {
-      return true
-    }
-    let allowed = max(thresholds.grace * 16, plain * work * (outlook * thresholds.mostLoss))
-    return recent > recentPlain && spent.time - wholePlain > allowed
+    // A long search without tables is faster than its first levels, and may get a sieve.
+    if spent.time > thresholds.grace * 16 { plain = plain * 4 / 5 }
+    let loss = spent.time - plain * spent.work
+    return recent > plain * (spent.work - reviewed.work)
+      && loss > max(thresholds.grace, plain * work * thresholds.mostLoss)
   }
 
   private static var now: Duration {

@@ -71,7 +71,8 @@ private final class Comparison {
     let code = worker.tables.code
     return worker.tables.shared.pointee.askedPredicates.bits.allSatisfy { number in
       if number < code.firstStepProperty && isStored { return true }
-      guard let property = code.predicates[number].property, !worker.findings.contains(where: { $0.property == property })
+      guard let property = code.predicates[number].property,
+        !worker.findings.contains(where: { $0.property == property })
       else { return true }
       switch system.properties[property].predicate {
       case .always(let holds): return evaluating { holds(after) }

@@ -58,12 +58,16 @@ package final class TableWorker {
       return next.bindMemory(to: Element.self, capacity: count)
     }
     let tallyCount = tables.shared.pointee.tallyCount
-    let (actions, recordWords) = (tallyCount * Int(CE_TALLIED_ACTIONS), tallyCount * ce_tally.words + Int(CE_MOST_DIMENSIONS))
+    let (actions, recordWords) = (
+      tallyCount * Int(CE_TALLIED_ACTIONS), tallyCount * ce_tally.words + Int(CE_MOST_DIMENSIONS)
+    )
     var made = ce_walk()
     made.constraintAnswers = list(constraintAnswers.count)
     (made.tables, made.shortBits) = (UnsafePointer(tables.shared), 1 << tables.directBits - 1)
     (made.sources, made.records) = (list(Int(CE_WALK_SOURCES)), list((Int(CE_WALK_BATCH) + 1) * recordWords))
-    (made.progress, made.enabled, made.taken, made.deeper) = (list(actions), list(actions), list(actions), list(actions))
+    (made.progress, made.enabled, made.taken, made.deeper) = (
+      list(actions), list(actions), list(actions), list(actions)
+    )
     (made.edges, made.stepItems, made.scratch, made.listed) = (list(items), list(items), list(items), list(items))
     (made.successors, made.steps, made.keys, made.labels) = (list(items), list(items), list(items), list(items))
     for (index, action) in system.actions.enumerated() where !action.isCrash { made.progress[index] = .max }

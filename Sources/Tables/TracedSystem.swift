@@ -76,11 +76,12 @@ final class TracedSystem {
   func writes(in states: [[UInt64]]) -> [Set<Int>] {
     let (scan, packing) = (SuccessorScan(system), system.packing)
     defer { scan.deallocate() }
-    let changes = UnsafeMutableBufferPointer.copy(of: Array(repeating: 0 as UInt64, count: actions.count * packing.stateWords))
+    let changes = UnsafeMutableBufferPointer.copy(
+      of: Array(repeating: 0 as UInt64, count: actions.count * packing.stateWords))
     defer { changes.deallocate() }
-    for state in states {
-      // What fails here fails where it is explored, too, and is reported there.
-      ignoringFaults {
+    // What fails here fails where it is explored, too, and is reported there.
+    ignoringFaults {
+      for state in states {
         scan.forEachSuccessor(of: state) { choice, successor in
           for word in state.indices { changes[choice.action * state.count + word] |= state[word] ^ successor[word] }
           return true
@@ -100,13 +101,13 @@ final class TracedSystem {
   /// An action that can be traced. The code of a budget for faults is the engine's, and has no twin. So it is put around the
   /// twin of the action, and says itself what it reads.
   private static func twin(of action: ActionTable, in system: TransitionSystem) -> ActionTable? {
-    guard system.renumber == nil || action.unnumbered != nil && action.withoutBudget != nil else { return nil }
+    guard system.renumber == nil || action.unnumbered != nil && action.bare != nil else { return nil }
     guard let limits = system.faultLimits else {
-      if let bare = action.withoutBudget { return Closure(of: bare).twin.map { _ in action } }
+      if let bare = action.bare { return Closure(of: bare).twin.map { _ in action } }
       return Closure(of: action.expand).twin.map { _ in action }
     }
     // `flatMap` would wrap the closure in another one, which has no twin.
-    guard let plain = action.withoutBudget, let expand = Closure(of: plain).twin else { return nil }
+    guard let plain = action.bare, let expand = Closure(of: plain).twin else { return nil }
     var twin = action
     twin.expand = { Int(truncatingIfNeeded: expand.call($0.word, UnsafeRawPointer($1).word, $2.word, $3.word)) }
     if limits.allowsAnyNumber(of: action.fault) {

@@ -63,6 +63,78 @@ import Testing
       }
     }
 
+    /// Counters of two kinds, in a role with a call, and properties that see a counter in the step that makes it.
+    struct Tokens: Specification {
+      enum Twist: Enumeration { case sound, stale, overtaken, largest }
+      var twist = Twist.sound
+      typealias Client = ID<Clients, 2>
+      enum Epochs {}
+      struct Locals: Variables { var token = Counter() }
+      struct State: Variables {
+        var client = Client.Processes<Locals>()
+        var store = Service<Client, 4, Counter, Bool>(.unordered)
+        var latest = Counter(), newest = Counter(), epoch = CounterOf<Epochs>(), seen = Client.Map(CounterOf<Epochs>())
+      }
+      var interchangeable: Interchangeable { Client.self }
+      var actions: Actions<State> {
+        Role(\\.client, crashes: .anywhere, daemon: true) {
+          Loop {
+            Line("take") { s, me in s.latest.makeLargest(); me.token = s.latest }
+            Call("write", to: \\.store) { s, me in me.token } reply: { s, me, ok in if ok { s.seen[me.id] = s.epoch } }
+          }
+        }
+        Serve("store", \\.store) { s, _, token in
+          if token < s.newest && twist != .overtaken { return false }
+          s.newest = token
+          return true
+        }
+        Action("Elect") { s in s.epoch.makeLargest() }
+      }
+      var properties: Properties<State> {
+        Always("fresh") { s in twist != .stale || s.seen.contains { $0 == s.epoch } || s.seen[0] == s.seen[1] }
+        Step("monotonic") { s, t in s.newest <= t.newest && s.latest <= t.latest }
+        Always("largest") { s in
+          var next = s.newest
+          next.makeLargest()
+          return twist != .largest || s.latest < next
+        }
+      }
+      static var models: Models {
+        for twist in Twist.allCases { Model("\\(twist)", Tokens(twist: twist)) }
+      }
+    }
+
+    /// Its constraint weighs the nodes against each other, and a value can change in more ways than there are classes. It has more
+    /// actions and predicates than one tally holds, a set and a bag.
+    struct Loads: Specification {
+      var forbidden = -1
+      typealias Node = ID<Nodes, 3>
+      typealias Load = Bounded<0, 24>
+      struct State: Variables {
+        var load = Node.Map<Load>(0)
+        var used = ValueSet<9, Node>(), ones = Bag<9, Node>()
+      }
+      var interchangeable: Interchangeable { Node.self }
+      var actions: Actions<State> {
+        for value in 1...24 {
+          Action("Set\\(value)", for: Node.self) { s, n in value > 1 || !s.ones.contains(n) } then: { s, n in
+            s.load[n] = Load(value)
+            s.used.insert(n)
+            if value == 1 { s.ones.insert(n) }
+          }
+        }
+      }
+      func constraint(_ s: State) -> Bool { s.load[0].value + s.load[1].value + s.load[2].value <= 5 }
+      var properties: Properties<State> {
+        for k in 0..<8 { Always("used \\(k)") { s in Node.all.allSatisfy { s.load[$0] <= k || s.used.contains($0) } } }
+        Always("allowed") { s in !s.load.contains { $0 == forbidden } || !s.load.contains { $0 == 4 } }
+      }
+      static var models: Models {
+        Model("loads", Loads())
+        Model("overload", Loads(forbidden: 24))
+      }
+    }
+
     /// Each state is another value of its only part.
     struct Words: Specification {
       var longest = 18
@@ -85,7 +157,7 @@ import Testing
   /// By model: what does not depend on time, and the number of states that the tables have served.
   private func reports(_ options: String) async throws -> [String: (said: NSDictionary, served: Int)] {
     let outcome = try await Self.workspace.get().shell(
-      "DISTCHECK_EXPERIMENTAL_TABLES=1 \"$distcheck\" votes.swift --json --optimize always --no-self-check \(options)")
+      "\"$distcheck\" votes.swift --json --optimize always --no-self-check \(options)")
     var reports: [String: (said: NSDictionary, served: Int)] = [:]
     for line in outcome.output.split(separator: "\n") {
       var report = try #require(JSONSerialization.jsonObject(with: Data(line.utf8)) as? [String: Any])
@@ -107,12 +179,17 @@ import Testing
       verdicts == [
         "invariant": "violated", "outside": "violated", "step": "violated", "deadlock": "violated",
         "full": "spec-error", "effect": "holds", "partial": "holds", "whole": "violated", "reset": "holds",
+        "sound": "holds", "stale": "violated", "overtaken": "violated", "largest": "holds", "loads": "holds",
+        "overload": "violated",
       ])
     for tables in ["--tables always", "--table-rows \(rows)"] {
       let tabled = try await reports("\(tables) \(options)")
       for (model, report) in plain {
         let other = try #require(tabled[model])
         #expect(report.served == 0 && other.served > 0, "\(model), \(tables)")
+        if ["sound", "loads"].contains(model) {
+          #expect(other.served == other.said["distinctStates"] as? Int, "\(model), \(tables)")
+        }
         #expect(report.said == other.said, "\(model), \(tables)")
       }
     }

@@ -4,13 +4,11 @@ import TestSupport
 /// Runs the executable that was built together with these tests, or the one that `DISTCHECK_RANDOM_EXECUTABLE` names.
 struct Command {
   let executable: URL
-  private let hasTables: Bool
   private let workspace: Workspace
   var folder: URL { workspace.folder }
 
   /// - Parameter executable: nil for the one that is named, or else the one beside the test bundle.
-  init(executable: URL? = nil, hasTables: Bool = false) throws {
-    self.hasTables = hasTables
+  init(executable: URL? = nil) throws {
     let named = ProcessInfo.processInfo.environment["DISTCHECK_RANDOM_EXECUTABLE"].map { URL(fileURLWithPath: $0) }
     self.executable = executable ?? named ?? Executable.url
     workspace = try Workspace()
@@ -25,7 +23,6 @@ struct Command {
       environment: [
         "DISTCHECK_CACHE": ProcessInfo.processInfo.environment["DISTCHECK_RANDOM_CACHE"]
           ?? folder.appending(path: "cache").path, "NO_COLOR": "1", "DISTCHECK_OPTIMIZE": "always",
-        "DISTCHECK_EXPERIMENTAL_TABLES": hasTables ? "1" : "0",
       ],
       limit: .seconds(Self.mostSeconds))
   }

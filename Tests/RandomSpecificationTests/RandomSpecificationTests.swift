@@ -37,7 +37,7 @@ import Testing
     try await withThrowingTaskGroup(of: Void.self) { group in
       for _ in 0..<2 {
         group.addTask {
-          let command = try Command(hasTables: true)
+          let command = try Command()
           while let batch = await seeds.next(Self.batchSize) {
             let expected = batch.map { (seed: $0, expected: Expected(seed: $0)) }
             var told: Set<Int> = []
@@ -62,7 +62,7 @@ import Testing
 
   @Test(.enabled(if: isShrinking)) func shrunk() async throws {
     let seed = Self.variable("SHRINK") ?? 0
-    let command = try Command(hasTables: true)
+    let command = try Command()
     let comparison = Comparison(command: command)
     let expected = Expected(seed: seed)
     guard let difference = try await comparison.differences([(seed, expected)], stopsEarly: true).first else {

@@ -31,10 +31,10 @@ extension TransitionSystem {
       whole, initialStates: initialStates.map { $0 + [UInt64](repeating: 0, count: whole.words - layout.words) })
     for (index, action) in actions.enumerated() {
       system.actions[index].expand = limits.limiting(action, offset: offset)
-      if faultLimits == nil, let bare = action.withoutBudget {
-        system.actions[index].withoutBudget = bare
+      if faultLimits == nil, let bare = action.bare {
+        system.actions[index].bare = bare
       } else if action.unnumbered == nil {
-        system.actions[index].withoutBudget = action.expand
+        system.actions[index].bare = action.expand
       }
       guard let expand = action.unnumbered else { continue }
       var unnumbered = action

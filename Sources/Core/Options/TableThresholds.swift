@@ -13,8 +13,8 @@ package struct TableThresholds: Equatable, Sendable {
   package var leastStates = 2048
   package var leastLevel = 192
   /// The time that tables may lose in any case before they are given up, and their share of a search's time.
-  package var grace = Duration.milliseconds(15)
-  package var mostLoss = 0.04
+  package var grace = Duration.milliseconds(30)
+  package var mostLoss = 0.03
   /// The tables are cleared when they have more rows.
   package var mostRows = Int.max
   /// Values of one part.

@@ -147,9 +147,9 @@ public struct ActionTable {
   public var name: String
   /// Where the specification declares it.
   public var location: SourceLocation
-  public var expand: Expand { didSet { withoutBudget = nil } }
-  /// What `expand` calls, if all that it adds to that is a budget for faults.
-  package var withoutBudget: Expand?
+  public var expand: Expand { didSet { bare = nil } }
+  /// What `expand` calls, if all that it adds to that is a budget for faults and the renumbering of counters.
+  package var bare: Expand?
   /// How many instances there are to try in a state, enabled or not.
   public var instanceCount: (UnsafeRawPointer) -> Int
   /// The arguments of one instance.

@@ -100,7 +100,7 @@ extension Program {
   func show(_ progress: Progress) { channel.send(.searched(Event.SearchProgress(progress))) }
 
   /// Shows the execution that a token stands for. It may have been found with more faults than the model allows.
-  func replay(_ text: String, _ system: TransitionSystem, withoutBudget: TransitionSystem?) throws(Event.Failure) {
+  func replay(_ text: String, _ system: TransitionSystem, bare: TransitionSystem?) throws(Event.Failure) {
     guard let token = ReplayToken(text) else {
       throw Event.Failure(status: .usage, message: "--replay: \"\(text)\" is no token")
     }
@@ -109,8 +109,8 @@ extension Program {
       do throws(ReplayFailure) {
         replay = try Checker(system).replay(token)
       } catch {
-        guard case .notEnabled = error, let withoutBudget else { throw error }
-        replay = try Checker(withoutBudget).replay(token)
+        guard case .notEnabled = error, let bare else { throw error }
+        replay = try Checker(bare).replay(token)
       }
     } catch {
       switch error {

@@ -100,7 +100,7 @@ struct Program {
       }
       let system = try lower(model, of: entry)
       try replay(
-        token, system, withoutBudget: system.faultLimits == nil ? nil : try lower(model.faults(.unlimited), of: entry))
+        token, system, bare: system.faultLimits == nil ? nil : try lower(model.faults(.unlimited), of: entry))
     case .simulate(let subject, let options):
       let (entry, model) = try find(subject, in: all)
       let system = try lower(model, of: entry)

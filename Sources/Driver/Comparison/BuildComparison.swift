@@ -17,8 +17,23 @@ package struct BuildComparison: Sendable {
   package init(
     of model: ModelRunner.Model, _ values: [(name: String, value: String)], _ runner: ModelRunner
   ) async throws {
-    (self.runner, self.model, self.values) = (runner, model, values)
-    (program, subject) = try await runner.configure(model, values, .optimized)
+    self.init(model, values, runner, try await runner.configure(model, values, .optimized))
+  }
+
+  private init(
+    _ model: ModelRunner.Model, _ values: [(name: String, value: String)], _ runner: ModelRunner,
+    _ configured: (program: URL, subject: Request.Subject)
+  ) {
+    (self.runner, self.model, self.values, program, subject) = (
+      runner, model, values, configured.program, configured.subject
+    )
+  }
+
+  /// Does the unoptimised build's share for a model with its own constants, which needs no optimised build.
+  static func prepare(_ model: ModelRunner.Model, _ runner: ModelRunner) async throws {
+    let early = Self(model, [], runner, try await runner.configure(model, [], .unoptimized, .background))
+    runner.builds[earlyBlocksOf: model.index] = try await early.blocks(
+      early.program, .timed(milliseconds: milliseconds))
   }
 
   /// How long the unoptimised build explores.
@@ -43,7 +58,9 @@ package struct BuildComparison: Sendable {
   /// In what the builds differ, in one line; nil where they agree.
   func difference() async throws -> String? {
     let other = try await runner.configure(model, values, .unoptimized, .background).program
-    guard let right = try await blocks(other, .timed(milliseconds: Self.milliseconds)) else {
+    var found = values.isEmpty ? runner.builds[earlyBlocksOf: model.index] : nil
+    if found == nil { found = try await blocks(other, .timed(milliseconds: Self.milliseconds)) }
+    guard let right = found else {
       // What is wrong there, the search says, unless it is wrong in one build only.
       guard try await blocks(program, .blocks(states: 0)) == nil else { return failsAtOnce("an unoptimized") }
       return nil
@@ -58,7 +75,7 @@ package struct BuildComparison: Sendable {
 
   private func failsAtOnce(_ build: String) -> String { "the model fails before its first step in \(build) build only" }
 
-  private typealias Blocks = (states: Int, hashes: [UInt64], endless: Int?)
+  typealias Blocks = (states: Int, hashes: [UInt64], endless: Int?)
   private typealias Details = Event.Comparison.Details
 
   private func difference(_ left: Blocks, _ right: Blocks, _ other: URL) async throws -> String? {

@@ -21,6 +21,8 @@ package final class Builds: Sendable {
     var pendingIR: String?
     /// Of the latest optimised build, so that a sieve or a proof need not wait for Swift again.
     var lastIR: (build: Build, text: String)?
+    /// By model, what the unoptimised build has found for a comparison before the optimised one was ready.
+    var earlyBlocks: [Int: BuildComparison.Blocks] = [:]
   }
 
   let compiler: SpecificationCompiler
@@ -32,6 +34,11 @@ package final class Builds: Sendable {
 
   /// The LLVM IR of the optimised build, while LLVM works on it.
   var pendingIR: String? { state.withLock { $0.pendingIR } }
+
+  subscript(earlyBlocksOf model: Int) -> BuildComparison.Blocks? {
+    get { state.withLock { $0.earlyBlocks[model] } }
+    set { state.withLock { $0.earlyBlocks[model] = newValue } }
+  }
 
   package func isCached(_ build: Build) -> Bool { compiler.cached(build) != nil }
 

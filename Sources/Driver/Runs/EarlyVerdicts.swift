@@ -26,7 +26,8 @@ package final class EarlyVerdicts: Sendable {
     /// Until the optimised build is ready, which is begun at once on another core.
     ///
     /// A draft is a program that Swift has optimised and LLVM has not. It is ready some seconds before the optimised build.
-    case untilOptimized(usesDraft: Bool)
+    /// If the builds are to be compared, the time that is left goes into the unoptimised build's share of that.
+    case untilOptimized(usesDraft: Bool, comparesBuilds: Bool)
     /// This long in all, where the other cores have better things to do.
     case limited(Duration)
   }
@@ -52,6 +53,8 @@ package final class EarlyVerdicts: Sendable {
 
   /// A draft takes about this long to make, so a search that has been shorter is not given up for one.
   private static let draftTime = Duration.milliseconds(700)
+  /// A search that has taken this long by the time that Swift has done its part seldom ends before LLVM has done the rest.
+  private static let hopelessTime = Duration.milliseconds(2_500)
 
   package init(_ runner: ModelRunner, patience: Patience, manner: Builds.Manner, solver: QuantitySolver) {
     (self.runner, self.solver) = (runner, solver)
@@ -73,15 +76,20 @@ package final class EarlyVerdicts: Sendable {
       }
       let left = await search(plan)
       sender.finish()
-      if let left { _ = try? await runner.configure(left.model, left.values, .optimized, manner) }
+      if case .untilOptimized(_, comparesBuilds: true) = patience {
+        for search in left where !isOvertaken.load(ordering: .relaxed) {
+          try? await BuildComparison.prepare(search.model, runner)
+        }
+      }
+      if let first = left.first { _ = try? await runner.configure(first.model, first.values, .optimized, manner) }
     }
   }
 
-  /// - Returns: The first search that is not finished.
-  private func search(_ plan: ([ModelRunner.Model]) -> [Search]) async -> Search? {
+  /// - Returns: The searches that the unoptimised build has not finished.
+  private func search(_ plan: ([ModelRunner.Model]) -> [Search]) async -> ArraySlice<Search> {
     guard let program = try? await runner.builds.program(Build(.unoptimized), manner),
       let models = await models(of: program)
-    else { return nil }
+    else { return [] }
     sender.yield(.models(models))
     var searches = plan(models)[...]
     while let search = searches.first,
@@ -90,7 +98,7 @@ package final class EarlyVerdicts: Sendable {
     {
       searches.removeFirst()
     }
-    if !searches.isEmpty, case .untilOptimized(usesDraft: true) = patience, let ir = await nextIR() {
+    if !searches.isEmpty, case .untilOptimized(usesDraft: true, _) = patience, let ir = await nextIR() {
       await cancelling(once: { [self] in isOvertaken.load(ordering: .relaxed) }) { [self, searches] in
         try? await runner.builds.compiler.withDraft(of: ir) { draft in
           for search in searches {
@@ -99,7 +107,7 @@ package final class EarlyVerdicts: Sendable {
         }
       }
     }
-    return searches.first
+    return searches
   }
 
   private func models(of program: URL) async -> [ModelRunner.Model]? {
@@ -144,8 +152,9 @@ package final class EarlyVerdicts: Sendable {
   private func isOver(after time: Duration) -> Bool {
     switch patience {
     case .limited(let limit): spent.withLock { $0 } + time > limit
-    case .untilOptimized(let usesDraft):
-      isOvertaken.load(ordering: .relaxed) || usesDraft && time > Self.draftTime && runner.builds.pendingIR != nil
+    case .untilOptimized(let usesDraft, _):
+      isOvertaken.load(ordering: .relaxed)
+        || time > (usesDraft ? Self.draftTime : Self.hopelessTime) && runner.builds.pendingIR != nil
     }
   }
 

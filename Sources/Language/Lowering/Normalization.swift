@@ -84,7 +84,7 @@ struct Normalization {
       var action = action
       if hasCounters { action.unnumbered = wrap(action.expand, ghostsAlone) }
       action.expand = wrap(action.expand, normalizer)
-      action.withoutBudget = action.unnumbered
+      action.bare = action.unnumbered
       return action
     }
   }

@@ -52,7 +52,9 @@ extension BreadthFirstSearch {
     let (count, level) = (48, frontier.segment)
     let distance = max(1, level.reduce(0) { $0 + $1.count } / count)
     let runs = level.flatMap { run in
-      stride(from: 0, to: run.count, by: distance).map { FrontierRun(entries: run.entries + $0, count: 1, depth: run.depth) }
+      stride(from: 0, to: run.count, by: distance).map {
+        FrontierRun(entries: run.entries + $0, count: 1, depth: run.depth)
+      }
     }
     var sample: [[UInt64]] = []
     forEachState(of: Frontier(runs: Array(runs.prefix(count))), part: 0, of: 1) {
@@ -74,7 +76,7 @@ extension BreadthFirstSearch {
   func maintainTables() {
     guard let tables, let store = compactStore, let trial = tableTrial else { return }
     store.shared.pointee.largestClaim = workerStates.reduce(SuccessorBlock.capacity) { max($0, $1.pointee.tabledClaim) }
-    let isLost = trial.isLost(tables, work: workDone, states: counters.exploredStates, awaitsSieve: sieveFile != nil)
+    let isLost = trial.isLost(work: workDone)
     // That is tried once. If there is no memory for it, the states keep their keys.
     if tables.isGivenUp || isLost || lacksMemoryForTables, trial.statistics?.givenUp == nil {
       let statistics = tableStatistics

@@ -66,7 +66,8 @@ struct PartKeys {
         var missedCount = 0
         for k in 0..<2 * size {
           missed[missedCount] = all[k]
-          missedCount &+= ce_one_if(nodes.recentID(all[k]) == NodeTable.Probe.none && !isDirect(states[first &+ k >> 1]))
+          missedCount &+= ce_one_if(
+            nodes.recentID(all[k]) == NodeTable.Probe.none && !isDirect(states[first &+ k >> 1]))
         }
         for k in 0..<missedCount { nodes.prefetchSlot(missed[k]) }
         for k in 0..<missedCount { nodes.prefetchCandidate(missed[k]) }
@@ -126,7 +127,9 @@ struct PartKeys {
         (actions[index], ordinals[index], slots[index]) = (actions[index - 1], ordinals[index - 1], slots[index - 1])
         index &-= 1
       }
-      (actions[index], ordinals[index], slots[index]) = (Int32(outcome.action), outcome.ordinal, Int(truncatingIfNeeded: key))
+      (actions[index], ordinals[index], slots[index]) = (
+        Int32(outcome.action), outcome.ordinal, Int(truncatingIfNeeded: key)
+      )
       count &+= 1
     }
     for k in 0..<count {

@@ -39,7 +39,7 @@ import Testing
     let seeds = Seeds(Self.seeds.prefix(Scale.factor), time: nil)
     while let batch = await seeds.next(Self.batchSize) {
       let runs = [["--tables", "never"], ["--tables", "always"]] + (1...3).map { ["--table-rows", "\($0)"] }
-      try await compare(batch.map(Programs.Trial.init), runs, Command(hasTables: true))
+      try await compare(batch.map(Programs.Trial.init), runs, Command())
     }
   }
 

@@ -76,8 +76,11 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited, Shardable 
       valueName: "when"))
   var sieve: SieveUse?
 
-  /// Experimental, see Documentation/Tables.md.
-  @Option(help: .private) var tables: TableThresholds.Use?
+  @Option(
+    help: ArgumentHelp(
+      "When to look steps up in tables, instead of computing them again: auto (as long as that saves time), always, never. The results are the same.",
+      valueName: "when"))
+  var tables: TableThresholds.Use?
 
   /// For tests: the tables hold so many rows, and every state is compared with the compiled code.
   @Option(help: .private) var tableRows: Int?

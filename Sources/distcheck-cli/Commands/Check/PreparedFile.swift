@@ -48,7 +48,9 @@ struct PreparedFile {
     let early = EarlyVerdicts(
       runner,
       patience: races
-        ? .untilOptimized(usesDraft: Terminal.showsResults && !options.json.isSet) : .limited(Self.patience),
+        ? .untilOptimized(
+          usesDraft: Terminal.showsResults && !options.json.isSet, comparesBuilds: options.comparesBuilds)
+        : .limited(Self.patience),
       manner: manner, solver: options.solver)
     self.early = early
     work = Task {
