@@ -84,7 +84,7 @@ import Testing
       ]))
   func sameResults(options: String) async throws {
     let (plain, sieved) = (
-      try await reports("--sieve never \(options)"), try await reports("--sieve always \(options)")
+      try await reports("--sieve never --tables never \(options)"), try await reports("--sieve always \(options)")
     )
     try #require(!plain.isEmpty && Set(plain.keys) == Set(sieved.keys))
     for (model, report) in plain {

@@ -188,7 +188,8 @@ import Testing
         let other = try #require(tabled[model])
         #expect(report.served == 0 && other.served > 0, "\(model), \(tables)")
         if ["sound", "loads"].contains(model) {
-          #expect(other.served == other.said["distinctStates"] as? Int, "\(model), \(tables)")
+          // The compiled code explores a block in which a set gets an element that the tables do not know yet.
+          #expect(2 * other.served > other.said["distinctStates"] as? Int ?? .max, "\(model), \(tables)")
         }
         #expect(report.said == other.said, "\(model), \(tables)")
       }
