@@ -87,6 +87,11 @@ void ce_touch(const void *bytes, size_t count) {
   for (size_t k = 0; labels != NULL && k < count && ce_tracing.touched == 0; k++) ce_tracing.touched = labels[k];
 }
 
+void ce_clear_labels(const void *bytes, size_t count) {
+  uint8_t *labels = labels_of(bytes, count);
+  if (labels != NULL) memset(labels, 0, count);
+}
+
 /// Whether bytes of the source go to the same place in the successor. Every step begins with such a copy.
 static bool changes_nothing(const void *target, const void *source) {
   return (uintptr_t)target - (uintptr_t)source == ce_tracing.size && (uintptr_t)source - ce_tracing.source < ce_tracing.size;

@@ -22,6 +22,8 @@ struct RowBuilder {
   private var (outcomeWords, deferredCount) = (0, 0)
   /// A bit for the dimension of each edge.
   private var edges: UInt64 = 0
+  /// The same for the dimensions on the path to the row.
+  private var known: UInt64 = 0
   /// The shape without its tallies, and where in it the instances of each edge begin.
   private let shape = UnsafeMutablePointer<UInt64>.allocate(capacity: mostWords + 2 * capacity)
   private let lists = UnsafeMutablePointer<Int>.allocate(capacity: Int(CE_MOST_DIMENSIONS))
@@ -39,12 +41,15 @@ struct RowBuilder {
   /// The tables were cleared.
   mutating func forgetMemory() { free = (0..<0, 0..<0) }
 
-  mutating func begin() { (header, outcomeWords, deferredCount, edges, isUnfit) = (ce_shape(), 0, 0, 0, false) }
+  mutating func begin(known: UInt64) {
+    (self.known, header, outcomeWords, deferredCount, edges, isUnfit) = (known, ce_shape(), 0, 0, 0, false)
+  }
 
   mutating func discard() { isUnfit = true }
 
   mutating func add(_ instances: Instances, toEdge dimension: Int) {
-    guard deferredCount < Self.capacity else { return isUnfit = true }
+    // A path with the same dimension twice would have no end.
+    guard deferredCount < Self.capacity, known &>> dimension.word & 1 == 0 else { return isUnfit = true }
     deferred[deferredCount] = (instances, dimension)
     deferredCount &+= 1
     edges |= 1 &<< dimension.word
@@ -80,10 +85,10 @@ struct RowBuilder {
   }
 
   /// - Returns: The row; nil if the tables have no room.
-  mutating func write(known: UInt64, to tables: TransitionTables) -> UInt64? {
+  mutating func write(to tables: TransitionTables) -> UInt64? {
     header.edgeCount = UInt32(edges.nonzeroBitCount)
     let (edgeCount, stepWords) = (Int(header.edgeCount), Int(header.stepCount) &* MemoryLayout<ce_step>.size / 8)
-    guard let shape = share(describe(known: known, tables.shared), tables),
+    guard let shape = share(describe(tables.shared), tables),
       let body = Self.take(edgeCount &+ stepWords, from: &free.bodies, tables)
     else { return nil }
     let words = tables.shared.pointee.rows + body
@@ -95,7 +100,7 @@ struct RowBuilder {
   // MARK: Shapes
 
   /// Writes `shape` and `lists`, and returns the number of words.
-  private func describe(known: UInt64, _ tables: UnsafeMutablePointer<ce_tables>) -> Int {
+  private func describe(_ tables: UnsafeMutablePointer<ce_tables>) -> Int {
     UnsafeMutableRawPointer(shape).storeBytes(of: header, as: ce_shape.self)
     var next = 2 &+ Int(header.edgeCount)
     (shape + next).update(from: outcomes, count: outcomeWords)

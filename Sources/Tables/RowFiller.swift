@@ -193,6 +193,8 @@ struct RowFiller {
       tracer.ignoreAtoms(where: wanted.contains)
       (holds, touched) = tracer.evaluate(predicate, isStep: isStep)
     }
+    // A wish that adds nothing would be made for ever.
+    if wanted.isSubset(of: tables.views[predicate]) { tables.giveUp() }
     wish(TransitionTables.Wish(predicate: predicate, atoms: wanted))
     // The walk goes on, so that it makes all its wishes at once. This answer is forgotten when they are granted.
     return holds || predicate > 0 ? CE_YES : CE_NO
@@ -239,13 +241,13 @@ struct RowFiller {
   private mutating func fill(_ tag: UInt64, _ tables: TransitionTables) -> UInt64? {
     let list = rows + Int(rows[Int(tag >> CE_KEY_BITS)])
     let known = list[0]
-    row.begin()
+    row.begin(known: known)
     for k in 0..<Int(list[1]) { guard run(Instances(word: list[2 &+ k]), known, tables) else { return nil } }
     guard !row.isUnfit else {
       tables.giveUp()
       return nil
     }
-    guard let written = row.write(known: known, to: tables) else { return nil }
+    guard let written = row.write(to: tables) else { return nil }
     tables.publish(row: written, tag: tag)
     return written
   }

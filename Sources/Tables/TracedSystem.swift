@@ -109,7 +109,7 @@ final class TracedSystem {
     // `flatMap` would wrap the closure in another one, which has no twin.
     guard let plain = action.bare, let expand = Closure(of: plain).twin else { return nil }
     var twin = action
-    twin.expand = { Int(truncatingIfNeeded: expand.call($0.word, UnsafeRawPointer($1).word, $2.word, $3.word)) }
+    twin.expand = { expand.expand($0, $1, $2, $3) }
     if limits.allowsAnyNumber(of: action.fault) {
       (twin.fault, twin.isFaulty) = (nil, nil)
     } else if let plain = action.isFaulty {
@@ -142,6 +142,16 @@ final class TracedSystem {
 extension Closure {
   fileprivate var twin: Closure? {
     ce_twin(UnsafeRawPointer(bitPattern: code)).map { Closure(code: UInt(bitPattern: $0), context: context) }
+  }
+
+  /// Calls an action. The buffer lies on the stack, where a twin would take old labels for reads of the state.
+  @inline(__always)
+  func expand(_ state: UnsafeRawPointer, _ buffer: UnsafeMutablePointer<SuccessorBuffer>, _ first: Int, _ limit: Int)
+    -> Int
+  {
+    ce_clear_labels(buffer, MemoryLayout<SuccessorBuffer>.size)
+    ce_clear_labels(buffer.pointee.ordinals, MemoryLayout<UInt32>.size)
+    return Int(truncatingIfNeeded: call(state.word, UnsafeRawPointer(buffer).word, first.word, limit.word))
   }
 
   /// Calls a closure of up to four words.

@@ -134,11 +134,9 @@ struct Tracer {
     let (next, room) = withUnsafeMutablePointer(to: &ordinal) { [source, successor, words] ordinal in
       var buffer = SuccessorBuffer(next: successor, room: 1, stride: 8 &* words, ordinals: ordinal)
       let next = withUnsafeMutablePointer(to: &buffer) { buffer in
-        evaluating {
-          function.call(UnsafeRawPointer(source).word, UnsafeRawPointer(buffer).word, first.word, limit.word)
-        }
+        evaluating { function.expand(source, buffer, first, limit) }
       }
-      return (Int(truncatingIfNeeded: next), buffer.room)
+      return (next, buffer.room)
     }
     return Run(ordinal: room == 0 ? Int(ordinal) : nil, next: next, unknownAtom: takeAtom())
   }

@@ -123,6 +123,7 @@ import Testing
             if value == 1 { s.ones.insert(n) }
           }
         }
+        Action("Drop", for: Node.self, fault: .crash) { s, n in s.load[n] > 0 } then: { s, n in s.load[n] = 0 }
       }
       func constraint(_ s: State) -> Bool { s.load[0].value + s.load[1].value + s.load[2].value <= 5 }
       var properties: Properties<State> {
@@ -155,9 +156,11 @@ import Testing
   }
 
   /// By model: what does not depend on time, and the number of states that the tables have served.
-  private func reports(_ options: String) async throws -> [String: (said: NSDictionary, served: Int)] {
+  private func reports(_ options: String, of file: String = "votes.swift") async throws -> [String: (
+    said: NSDictionary, served: Int
+  )] {
     let outcome = try await Self.workspace.get().shell(
-      "\"$distcheck\" votes.swift --json --optimize always --no-self-check \(options)")
+      "\"$distcheck\" \(file) --json --optimize always --no-self-check \(options)")
     var reports: [String: (said: NSDictionary, served: Int)] = [:]
     for line in outcome.output.split(separator: "\n") {
       var report = try #require(JSONSerialization.jsonObject(with: Data(line.utf8)) as? [String: Any])
@@ -194,6 +197,19 @@ import Testing
         #expect(report.said == other.said, "\(model), \(tables)")
       }
     }
+  }
+
+  /// The twin of this property copies whole processes to the stack. Their labels must not count as reads of later actions.
+  @Test(.needs(.slow)) func labelsThatAPropertyLeavesBehind() async throws {
+    let incident = try String(
+      contentsOf: Repository.root.appending(path: "Examples/Incidents/lost-lease.swift"), encoding: .utf8)
+    let step = #"Step("token") { a, b in Client.all.allSatisfy { a.client[$0].token <= b.client[$0].token } }"#
+    let lines = incident.split(separator: "\n").map { $0.contains("Always(") || $0.contains("Sometimes(") ? "" : $0 }
+    let changed = lines.joined(separator: "\n").replacing("Properties<State> {", with: "Properties<State> { \(step)")
+    try Self.workspace.get().write("lease.swift", changed)
+    let plain = try #require(try await reports("--model fix --tables never", of: "lease.swift")["fix"])
+    let tabled = try #require(try await reports("--model fix --tables always", of: "lease.swift")["fix"])
+    #expect(tabled.said == plain.said && tabled.served == plain.said["distinctStates"] as? Int)
   }
 
   /// There are 511 words of up to 8 letters, so the bound keeps every violating state out of the store.

@@ -56,6 +56,9 @@ const void *ce_twin(const void *function);
 /// Notes that something depends on these bytes.
 void ce_touch(const void *bytes, size_t count);
 
+/// Takes away the labels that earlier twins have left where these bytes lie now.
+void ce_clear_labels(const void *bytes, size_t count);
+
 // For the twins alone.
 
 void ce_trace_copy(const void *target, const void *source, size_t count);
