@@ -208,7 +208,9 @@ public struct Checker {
       report: onProgress)
     search.check(Liveness(system, options))
     if system.admitsSieve && !options.checksItself && !options.sumsSteps { search.sieveFile = options.sieveFile }
-    if allowsTables && Store.self == CompactStore.self { search.tableTrial = TableTrial(options.tables) }
+    if allowsTables && Store.self == CompactStore.self {
+      search.tableTrial = TableTrial(options.tables, workers: workers)
+    }
     let before = ce_work_for(search.watchdog.identity)
     defer { _ = ce_work_for(before) }
     // Of an orbit's representatives it is not known who acts.

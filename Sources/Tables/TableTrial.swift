@@ -17,7 +17,13 @@ package final class TableTrial {
   private var reviewed = (time: Duration.zero, work: 0)
   private var levelSize = 1
 
-  package init(_ thresholds: TableThresholds) { self.thresholds = thresholds }
+  /// The processor time that tables may lose in any case.
+  private var grace: Duration
+
+  /// - Parameter workers: They take processor time while they wait for each other, too.
+  package init(_ thresholds: TableThresholds, workers: Int) {
+    (self.thresholds, grace) = (thresholds, thresholds.grace * workers)
+  }
 
   /// Before a level. Returns true once, when tables are to be tried.
   ///
@@ -28,6 +34,8 @@ package final class TableTrial {
     let isLarge = storedStates >= thresholds.leastStates && size >= thresholds.leastLevel && !plainTimes.isEmpty
     guard !isBegun, thresholds.use == .always || isLarge else { return false }
     isBegun = true
+    // The costlier a step is, the longer the first rows take, and the more there is to gain.
+    grace = max(grace, (plainTimes.min() ?? .zero) * work * 4)
     return true
   }
 
@@ -47,14 +55,15 @@ package final class TableTrial {
   package func isLost(work: Int) -> Bool {
     note(work: work)
     let recent = spent.time - reviewed.time
-    guard thresholds.use == .auto, var plain = plainTimes.min(), recent > max(thresholds.grace, spent.time) / 8
+    guard thresholds.use == .auto, var plain = plainTimes.min(), recent > max(grace, spent.time) / 8
     else { return false }
     defer { reviewed = spent }
     // A long search without tables is faster than its first levels, and may get a sieve.
-    if spent.time > thresholds.grace * 16 { plain = plain * 4 / 5 }
-    let loss = spent.time - plain * spent.work
-    return recent > plain * (spent.work - reviewed.work)
-      && loss > max(thresholds.grace, plain * work * thresholds.mostLoss)
+    if spent.time > grace * 16 { plain = plain * 4 / 5 }
+    let (loss, allowed) = (spent.time - plain * spent.work, max(grace, plain * work * thresholds.mostLoss))
+    let recentPlain = plain * (spent.work - reviewed.work)
+    // Tables that are nearly as fast as the compiled code by now are about to overtake it.
+    return recent > recentPlain * 1.5 ? loss > allowed : recent > recentPlain && loss > allowed * 2
   }
 
   private static var now: Duration {

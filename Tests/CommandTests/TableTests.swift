@@ -202,7 +202,7 @@ import Testing
   /// The twin of this property copies whole processes to the stack. Their labels must not count as reads of later actions.
   @Test(.needs(.slow)) func labelsThatAPropertyLeavesBehind() async throws {
     let incident = try String(
-      contentsOf: Repository.root.appending(path: "Examples/Incidents/lost-lease.swift"), encoding: .utf8)
+      contentsOf: Checkout.root.appending(path: "Examples/Incidents/lost-lease.swift"), encoding: .utf8)
     let step = #"Step("token") { a, b in Client.all.allSatisfy { a.client[$0].token <= b.client[$0].token } }"#
     let lines = incident.split(separator: "\n").map { $0.contains("Always(") || $0.contains("Sometimes(") ? "" : $0 }
     let changed = lines.joined(separator: "\n").replacing("Properties<State> {", with: "Properties<State> { \(step)")

@@ -112,6 +112,16 @@ extension BreadthFirstSearch {
     }
   }
 
+  /// The check of temporal properties takes one state at a time, and needs its successors as the specification sees them. The
+  /// compiled code does that faster than the tables. Without cycles, the check is too short to pay for the change of keys.
+  func leaveTablesForLiveness() {
+    guard tables != nil, isExplored, !isAcyclic, liveness?.isWanted ?? false, tableTrial?.thresholds.use == .auto else {
+      return
+    }
+    let statistics = tableStatistics
+    if changeKeys(to: nil) { tableTrial?.statistics = statistics }
+  }
+
   /// Where the store could not grow.
   func makeRoomWithoutTables() -> Bool {
     guard let tables, !isStopped else { return false }
