@@ -220,7 +220,6 @@ final class BreadthFirstSearch<Store: StateStore> {
     if isStopped { endEarly() }
     // What is wrong with single states and steps comes first; under a bound, a violation may still be there.
     if findings.endSearch(system) || liveness?.isViolated ?? false || stopReason == .disk { return }
-    leaveTablesForLiveness()
     checkLiveness(isFinal: isExplored)
     if isExplored && isStopped && !(liveness?.isViolated ?? false) { writeCheckpoint() }
   }

@@ -37,8 +37,10 @@ extension BreadthFirstSearch {
     guard trial.beginLevel(size: levelSize, storedStates: storedStates, work: workDone, isTypical: isTypical) else {
       return maintainTables()
     }
-    // The check of temporal properties has to know which permutation leads to a representative.
-    guard !(system.isSymmetric && liveness?.isWanted ?? false),
+    // The check of temporal properties has to know which permutation leads to a representative. And where there are cycles, it
+    // gains more from knowing which bits change only one way than the search gains from tables.
+    let needsBitChanges = trial.thresholds.use == .auto && workerStates[0].pointee.changes != nil && !isAcyclicSoFar
+    guard !(system.isSymmetric && liveness?.isWanted ?? false), !needsBitChanges,
       adopt(
         TransitionTables(
           system, goals: goals.map(\.index), sample: sampleOfLevel, workers: pool.count, mostBytes: rowBytes,
@@ -110,16 +112,6 @@ extension BreadthFirstSearch {
         }
       }
     }
-  }
-
-  /// The check of temporal properties takes one state at a time, and needs its successors as the specification sees them. The
-  /// compiled code does that faster than the tables. Without cycles, the check is too short to pay for the change of keys.
-  func leaveTablesForLiveness() {
-    guard tables != nil, isExplored, !isAcyclic, liveness?.isWanted ?? false, tableTrial?.thresholds.use == .auto else {
-      return
-    }
-    let statistics = tableStatistics
-    if changeKeys(to: nil) { tableTrial?.statistics = statistics }
   }
 
   /// Where the store could not grow.
