@@ -7,8 +7,7 @@ import DistCheckRuntime
 /// Renumbering reads every counter of a state, so rows hold steps without it. The walk renumbers a successor afterwards, if the
 /// union of these sets has a gap. Predicates only compare counters, so the views of such a step decide their answers all the same.
 struct CounterSets {
-  /// What `Counter.makeLargest` gives a counter first, and how many later values there are bits for.
-  private static let firstFresh = 192
+  /// How many fresh counters of a step there are bits for.
   private static let freshCount = 3
 
   private var sites: [(part: Int, kind: Int, site: Layout.Site)] = []
@@ -37,8 +36,8 @@ struct CounterSets {
     var set: UInt32 = 0
     for (owner, kind, site) in sites where owner == part && site.tests?.allSatisfy({ $0.passes(state) }) ?? true {
       let (value, ranks) = (Int(state.load(fromByteOffset: site.offset, as: UInt8.self)), width - Self.freshCount)
-      guard value <= ranks || (0..<Self.freshCount).contains(value - Self.firstFresh) else { return nil }
-      if value > 0 { set |= 1 << (kind * width + (value <= ranks ? value - 1 : ranks + value - Self.firstFresh)) }
+      guard value <= ranks || (0..<Self.freshCount).contains(value - firstFreshCounter) else { return nil }
+      if value > 0 { set |= 1 << (kind * width + (value <= ranks ? value - 1 : ranks + value - firstFreshCounter)) }
     }
     return set
   }

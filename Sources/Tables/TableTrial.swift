@@ -16,6 +16,7 @@ package final class TableTrial {
   private var spent = (time: Duration.zero, work: 0)
   private var reviewed = (time: Duration.zero, work: 0)
   private var levelSize = 1
+  private var workBefore = 0
 
   /// The processor time that tables may lose in any case.
   private var grace: Duration
@@ -33,7 +34,7 @@ package final class TableTrial {
     if !isTypical { mark.work = .max }
     let isLarge = storedStates >= thresholds.leastStates && size >= thresholds.leastLevel && !plainTimes.isEmpty
     guard !isBegun, thresholds.use == .always || isLarge else { return false }
-    isBegun = true
+    (isBegun, workBefore) = (true, work)
     // The costlier a step is, the longer the first rows take, and the more there is to gain.
     grace = max(grace, (plainTimes.min() ?? .zero) * work * 4)
     return true
@@ -62,8 +63,10 @@ package final class TableTrial {
     if spent.time > grace * 16 { plain = plain * 4 / 5 }
     let (loss, allowed) = (spent.time - plain * spent.work, max(grace, plain * work * thresholds.mostLoss))
     let recentPlain = plain * (spent.work - reviewed.work)
-    // Tables that are nearly as fast as the compiled code by now are about to overtake it.
-    return recent > recentPlain * 1.5 ? loss > allowed : recent > recentPlain && loss > allowed * 2
+    // Tables that are nearly as fast as the compiled code by now are about to overtake it. And the first few levels show
+    // little but the cost of setting them up.
+    let isPromising = recent <= recentPlain * 1.5 || spent.work < workBefore * 4
+    return recent > recentPlain && loss > allowed * (isPromising ? 2 : 1)
   }
 
   private static var now: Duration {

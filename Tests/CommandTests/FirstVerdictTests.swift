@@ -9,8 +9,8 @@ import Testing
 
     init() throws {
       workspace = try Workspace()
-      // The second model has 4⁸ states. Only the unoptimised build evaluates `assert`, and so takes hours for them
-      // as long as no draft has been begun.
+      // The second model has 4⁸ states. Its property sleeps, so that the unoptimised build takes minutes for them. No tables
+      // serve it, so a draft takes as long, until the file "optimized" is there.
       try workspace.write(
         "counters.swift",
         """
@@ -28,7 +28,7 @@ import Testing
           }
           var properties: Properties<State> {
             Always("low") { s in
-              assert(usleep(top == 1 || access("drafted", F_OK) == 0 ? 300 : 200_000) <= 0)
+              if top > 1 && access("optimized", F_OK) != 0 { usleep(2_000) }
               return s.counts.allSatisfy { $0 <= top }
             }
           }
@@ -56,26 +56,21 @@ import Testing
       return outcome
     }
 
-    /// Checks the file, and expects each verdict once.
-    ///
-    /// - Parameters:
-    ///   - draft: What a shell does before clang makes the draft.
-    ///   - optimized: The same for the optimised build. It can read the terminal in the file `shown`.
-    private func check(draft: String, optimized: String) async throws {
-      let outcome = try await run(clang: "-O0) \(draft);; -O2) \(optimized)")
-      #expect(outcome.code == 0)
-      #expect(outcome.output.matches(of: /([\d,]+) distinct/).map(\.1) == ["256", "65,536"])
-      #expect(workspace.names().contains("drafted"))
+    /// The second command finds the draft in the cache, and compiles nothing.
+    @Test(.needs(.slow)) func draftIsEnoughWithTables() async throws {
+      let source = try workspace.read("counters.swift")
+      try workspace.write("counters.swift", source.replacing(/if top > 1 && .*/, with: "").replacing("8>", with: "9>"))
+      for swiftc in ["", "-O|-Onone) exit 1"] {
+        let outcome = try await run(swiftc: swiftc, clang: "-O2) touch optimized", "--model medium --json | cat")
+        #expect(outcome.code == 0 && outcome.output.contains(#""distinctStates":262144"#))
+      }
+      #expect(!workspace.names().contains("optimized"))
     }
 
-    @Test(.needs(.nightly)) func draftComesFirst() async throws {
-      try await check(draft: "touch drafted", optimized: "until grep -q '65,536 distinct' shown; do sleep 0.2; done")
-    }
-
-    @Test(.needs(.nightly), arguments: ["sleep 1000", "exit 1"]) func draftNeverComes(because script: String)
-      async throws
-    {
-      try await check(draft: "touch drafted; \(script)", optimized: "until [ -e drafted ]; do sleep 0.2; done")
+    @Test(.needs(.slow)) func optimizedBuildOvertakesADraftWithoutTables() async throws {
+      let outcome = try await run(clang: "-O2) touch optimized", "--json | cat")
+      #expect(outcome.code == 0 && workspace.names().contains("optimized"))
+      #expect(outcome.output.matches(of: /"distinctStates":(\d+)/).map(\.1) == ["256", "65536"])
     }
 
     /// The optimised build never comes, and nobody waits for it.

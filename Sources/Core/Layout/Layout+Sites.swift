@@ -166,3 +166,7 @@ extension Layout.Enumeration {
     }
   }
 }
+
+/// A counter from this number on was made in the step that is being taken.
+@inlinable @inline(__always)
+package var firstFreshCounter: Int { 192 }

@@ -175,6 +175,6 @@ extension Event.SearchProgress {
       distinctStates: progress.distinctStates, generatedStates: progress.generatedStates, depth: progress.depth,
       queued: progress.queued, seconds: Double(progress.elapsed / .microseconds(1)) / 1e6, memory: progress.memory,
       property: progress.property, activity: progress.activity?.rawValue)
-    (statesOfRanks, usesTables) = (progress.statesOfRanks, progress.usesTables)
+    (statesOfRanks, usesTables, runsCode) = (progress.statesOfRanks, progress.usesTables, progress.runsCode)
   }
 }

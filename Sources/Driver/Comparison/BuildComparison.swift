@@ -13,25 +13,17 @@ package struct BuildComparison: Sendable {
   let program: URL
   let subject: Request.Subject
 
-  /// Makes the optimised build, if that is not there yet.
+  /// Makes the runner's build, if that is not there yet.
   package init(
     of model: ModelRunner.Model, _ values: [(name: String, value: String)], _ runner: ModelRunner
   ) async throws {
-    self.init(model, values, runner, try await runner.configure(model, values, .optimized))
-  }
-
-  private init(
-    _ model: ModelRunner.Model, _ values: [(name: String, value: String)], _ runner: ModelRunner,
-    _ configured: (program: URL, subject: Request.Subject)
-  ) {
-    (self.runner, self.model, self.values, program, subject) = (
-      runner, model, values, configured.program, configured.subject
-    )
+    (self.runner, self.model, self.values) = (runner, model, values)
+    (program, subject) = try await runner.configure(model, values)
   }
 
   /// Does the unoptimised build's share for a model with its own constants, which needs no optimised build.
   static func prepare(_ model: ModelRunner.Model, _ runner: ModelRunner) async throws {
-    let early = Self(model, [], runner, try await runner.configure(model, [], .unoptimized, .background))
+    let early = try await Self(of: model, [], runner.with(.unoptimized))
     runner.builds[earlyBlocksOf: model.index] = try await early.blocks(
       early.program, .timed(milliseconds: milliseconds))
   }

@@ -18,7 +18,8 @@ package final class Builds: Sendable {
     var tasks: [Build: Task<SpecificationCompiler.Outcome?, Never>] = [:]
     var printed: Set<String> = []
     var usesEarlierOperators = false
-    var pendingIR: String?
+    /// Of the latest draft, so that the optimised build needs only its last stage.
+    var lastModule: (build: Build, module: TracedModule)?
     /// Of the latest optimised build, so that a sieve or a proof need not wait for Swift again.
     var lastIR: (build: Build, text: String)?
     /// By model, what the unoptimised build has found for a comparison before the optimised one was ready.
@@ -32,13 +33,15 @@ package final class Builds: Sendable {
 
   package var file: SpecificationFile { compiler.file }
 
-  /// The LLVM IR of the optimised build, while LLVM works on it.
-  var pendingIR: String? { state.withLock { $0.pendingIR } }
+  /// Whether Swift has done its part of a draft or of the optimised build.
+  var hasIR: Bool { state.withLock { $0.lastIR != nil } }
 
   subscript(earlyBlocksOf model: Int) -> BuildComparison.Blocks? {
     get { state.withLock { $0.earlyBlocks[model] } }
     set { state.withLock { $0.earlyBlocks[model] = newValue } }
   }
+
+  package var canMakeDrafts: Bool { compiler.toolchain.optimizer != nil }
 
   package func isCached(_ build: Build) -> Bool { compiler.cached(build) != nil }
 
@@ -78,12 +81,15 @@ package final class Builds: Sendable {
   private func make(_ build: Build, role: ChildProcess.Role) async -> SpecificationCompiler.Outcome? {
     var compiler = compiler
     compiler.role = role
-    compiler.receiveIR = { [self] ir in
-      state.withLock { ($0.pendingIR, $0.lastIR) = (ir, (Build(.ir, sizes: build.sizes), ir)) }
+    compiler.receiveIR = { [self] ir in state.withLock { $0.lastIR = (Build(.ir, sizes: build.sizes), ir) } }
+    compiler.receiveModule = { [self] module in
+      state.withLock { $0.lastModule = build.kind == .draft ? (Build(.optimized, sizes: build.sizes), module) : nil }
+    }
+    compiler.knownModule = state.withLock {
+      $0.lastModule?.build == build && !$0.usesEarlierOperators ? $0.lastModule?.module : nil
     }
     compiler.knownIR = state.withLock { $0.lastIR?.build == build && !$0.usesEarlierOperators ? $0.lastIR?.text : nil }
     let outcome = await compiler.make(build)
-    if build.kind == .optimized { state.withLock { $0.pendingIR = nil } }
     return Task.isCancelled ? nil : outcome
   }
 

@@ -8,7 +8,7 @@ extension SpecificationCompiler {
   ///
   /// - Parameter work: Its program is the IR, and then the program.
   /// - Returns: Whether that was possible.
-  func optimize(in work: WorkFolder, with optimizer: URL) async throws -> Bool {
+  func optimize(_ build: Build, in work: WorkFolder, with optimizer: URL) async throws -> Bool {
     guard let ir = try? String(contentsOf: work.program, encoding: .utf8) else { return false }
     receiveIR(ir)
     let prepared = ClosureInlining.apply(to: LLVMIR.replacingFunctions(in: ir, by: Self.prepared))
@@ -16,35 +16,31 @@ extension SpecificationCompiler {
       let inlined = try? String(contentsOfFile: output, encoding: .utf8)
     else { return false }
     let module = TracedModule(CopyRemoval.apply(to: inlined))
-    async let twins = translate(module.traced, named: "traced", by: optimizer, Self.codeGeneration, in: work)
-    guard let object = try await translate(module.plain, by: optimizer, Self.lastStage, in: work) else { return false }
-    if let twins = try await twins, try await link([object, twins], in: work, sharing: nil) { return true }
-    return try await link([object], in: work, sharing: nil)
+    receiveModule(module)
+    return try await finish(module, as: build, in: work, with: optimizer)
   }
 
-  /// The twins are made of optimised code already.
-  private static let codeGeneration = ["-O1", "-c", "-Xclang", "-disable-llvm-passes", "-mllvm", "-fast-isel=false"]
+  /// The last stage: machine code, and the linker.
+  func finish(_ module: TracedModule, as build: Build, in work: WorkFolder, with clang: URL) async throws -> Bool {
+    let options =
+      build.kind == .draft
+      ? (plain: Self.codeGeneration("-O0"), traced: Self.codeGeneration("-O0"))
+      : (plain: Self.lastStage, traced: Self.codeGeneration("-O1"))
+    async let twins = translate(module.traced, named: "traced", by: clang, options.traced, in: work)
+    guard let object = try await translate(module.plain, by: clang, options.plain, in: work) else { return false }
+    if let twins = try await twins, try await link([object, twins], in: work) { return true }
+    return try await link([object], in: work)
+  }
+
+  /// For code that the first stage has optimised.
+  private static func codeGeneration(_ level: String) -> [String] {
+    [level, "-c", "-Xclang", "-disable-llvm-passes", "-mllvm", "-fast-isel=false"]
+  }
 
   /// For a function that is marked `optnone`, LLVM 21 would use its fast instruction selector. That one folds a load of
   /// Swift's error register into a comparison, as if the register were an address. Swift itself never writes such a load,
   /// but the first stage leaves one where it has inlined the call of a function with typed throws.
   private static let lastStage = ["-O2", "-c", "-mllvm", "-fast-isel=false"]
-
-  /// Lends a program that Swift has optimised and LLVM has not. It is ready several seconds before the optimised one, and
-  /// takes about ten times as long to search; the unoptimised one takes some hundred times as long.
-  ///
-  /// - Parameter body: Is not called where the program could not be made.
-  func withDraft(of ir: String, _ body: (URL) async -> Void) async throws {
-    guard let optimizer = toolchain.optimizer else { return }
-    var compiler = self
-    compiler.role = .background
-    let work = try cache.workFolder()
-    defer { withExtendedLifetime(work) {} }
-    guard let object = try await compiler.translate(ir, by: optimizer, ["-O0", "-c"], in: work),
-      try await compiler.link([object], in: work, sharing: sharedLibrary())
-    else { return }
-    await body(work.program)
-  }
 
   /// - Returns: The path of what clang has made of the IR; nil where it has failed.
   private func translate(
@@ -55,8 +51,8 @@ extension SpecificationCompiler {
     return try await run(clang, options + ["-x", "ir", input, "-o", output], in: work).isSuccess ? output : nil
   }
 
-  private func link(_ objects: [String], in work: WorkFolder, sharing library: URL?) async throws -> Bool {
-    let arguments = objects + linkArguments(sharing: library) + ["-o", work.program.path]
+  private func link(_ objects: [String], in work: WorkFolder) async throws -> Bool {
+    let arguments = objects + linkArguments() + ["-o", work.program.path]
     return try await run(toolchain.compiler, arguments, in: work).isSuccess
   }
 

@@ -8,10 +8,14 @@ struct SpecificationCompiler: Sendable {
   var toolchain: Toolchain
   let cache: SpecificationCache
   var role = ChildProcess.Role.disposable
-  /// Is given the LLVM IR of an optimised build before LLVM works on it. `withDraft` makes a program of that.
+  /// Is given the LLVM IR of an optimised build before LLVM works on it.
   var receiveIR: @Sendable (String) -> Void = { _ in }
   /// The IR that is asked for, if an optimised build has just had it.
   var knownIR: String?
+  /// Is given what LLVM's last stage is about to get.
+  var receiveModule: @Sendable (TracedModule) -> Void = { _ in }
+  /// The same for the optimised build that is asked for, if a draft has just had it.
+  var knownModule: TracedModule?
   private let identity: String
 
   /// What has come of a build.
@@ -120,12 +124,16 @@ struct SpecificationCompiler: Sendable {
   }
 
   private func compile(_ build: Build, main: String, in work: WorkFolder, _ diagnostics: inout String) async throws {
+    if let knownModule, let clang = toolchain.optimizer, try await finish(knownModule, as: build, in: work, with: clang)
+    {
+      return
+    }
     let generated = try work.write(main, to: GeneratedSource.mainName)
     // Copies, so that the program is made of the text that the cache knows it by, even if a file is saved meanwhile.
     let sources = try file.sources.map {
       (path: $0.path, compiled: $0.knowsItsPath ? $0.url.path : try work.write($0.source, to: $0.name))
     }
-    let optimizer = build.kind == .optimized ? toolchain.optimizer : nil
+    let optimizer = [.optimized, .draft].contains(build.kind) ? toolchain.optimizer : nil
     let product =
       optimizer != nil || build.kind == .ir
       ? ["-emit-irgen"]
@@ -163,7 +171,7 @@ struct SpecificationCompiler: Sendable {
         ? "" : "; a specification is a struct at the top level of its file, and not private"
       throw CommandError(.notASpecification, "\(file.path): does not compile\(reason)")
     }
-    if let optimizer, try await !optimize(in: work, with: optimizer) {
+    if let optimizer, try await !optimize(build, in: work, with: optimizer) {
       plain.toolchain.optimizer = nil
       try await plain.compile(build, main: main, in: work, &diagnostics)
     }

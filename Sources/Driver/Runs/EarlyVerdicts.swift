@@ -25,9 +25,8 @@ package final class EarlyVerdicts: Sendable {
   package enum Patience: Sendable {
     /// Until the optimised build is ready, which is begun at once on another core.
     ///
-    /// A draft is a program that Swift has optimised and LLVM has not. It is ready some seconds before the optimised build.
     /// If the builds are to be compared, the time that is left goes into the unoptimised build's share of that.
-    case untilOptimized(usesDraft: Bool, comparesBuilds: Bool)
+    case untilOptimized(comparesBuilds: Bool)
     /// This long in all, where the other cores have better things to do.
     case limited(Duration)
   }
@@ -35,10 +34,8 @@ package final class EarlyVerdicts: Sendable {
   package enum Finding: Sendable {
     /// Comes first, if anything does.
     case models([ModelRunner.Model])
-    /// - Parameters:
-    ///   - printed: What the specification has printed.
-    ///   - isOfDraft: Whether the optimiser has had a hand in it, so that the builds have to be compared.
-    case report(Report, printed: String, isOfDraft: Bool)
+    /// - Parameter printed: What the specification has printed.
+    case report(Report, printed: String)
   }
 
   private let runner: ModelRunner
@@ -51,8 +48,6 @@ package final class EarlyVerdicts: Sendable {
   /// How long the unoptimised build has run.
   private let spent = Mutex(Duration.zero)
 
-  /// A draft takes about this long to make, so a search that has been shorter is not given up for one.
-  private static let draftTime = Duration.milliseconds(700)
   /// A search that has taken this long by the time that Swift has done its part seldom ends before LLVM has done the rest.
   private static let hopelessTime = Duration.milliseconds(2_500)
 
@@ -70,18 +65,18 @@ package final class EarlyVerdicts: Sendable {
     await withDiscardingTaskGroup { group in
       if case .untilOptimized = patience {
         group.addTask { [self] in
-          _ = try? await runner.builds.program(Build(.optimized), manner)
+          _ = try? await runner.builds.program(Build(runner.kind), manner)
           isOvertaken.store(true, ordering: .relaxed)
         }
       }
       let left = await search(plan)
       sender.finish()
-      if case .untilOptimized(_, comparesBuilds: true) = patience {
+      if case .untilOptimized(comparesBuilds: true) = patience {
         for search in left where !isOvertaken.load(ordering: .relaxed) {
           try? await BuildComparison.prepare(search.model, runner)
         }
       }
-      if let first = left.first { _ = try? await runner.configure(first.model, first.values, .optimized, manner) }
+      if let first = left.first { _ = try? await runner.configure(first.model, first.values, runner.kind, manner) }
     }
   }
 
@@ -94,35 +89,26 @@ package final class EarlyVerdicts: Sendable {
     var searches = plan(models)[...]
     while let search = searches.first,
       let (program, subject) = try? await runner.configure(search.model, search.values, .unoptimized, manner),
-      await finish(search, subject, program, isDraft: false)
+      await finish(search, subject, program)
     {
       searches.removeFirst()
-    }
-    if !searches.isEmpty, case .untilOptimized(usesDraft: true, _) = patience, let ir = await nextIR() {
-      await cancelling(once: { [self] in isOvertaken.load(ordering: .relaxed) }) { [self, searches] in
-        try? await runner.builds.compiler.withDraft(of: ir) { draft in
-          for search in searches {
-            guard await finish(search, runner.subject(search.model), draft, isDraft: true) else { return }
-          }
-        }
-      }
     }
     return searches
   }
 
   private func models(of program: URL) async -> [ModelRunner.Model]? {
     let models = await ModelRunner.models(of: program) {
-      guard let answer = await answer(of: program, to: .list, isDraft: false), answer.printed.isEmpty else { return [] }
+      guard let answer = await answer(of: program, to: .list), answer.printed.isEmpty else { return [] }
       return answer.events
     }
     return ModelRunner.isFlawless(models) ? models : nil
   }
 
   /// - Returns: False where the search has not finished, or has something else to report than the verdicts on properties.
-  private func finish(_ search: Search, _ subject: Request.Subject, _ program: URL, isDraft: Bool) async -> Bool {
+  private func finish(_ search: Search, _ subject: Request.Subject, _ program: URL) async -> Bool {
     var printed: String?
     let found = try? await solver.report(on: search.request) { request in
-      let answer = await answer(of: program, to: .check(subject, request), isDraft: isDraft)
+      let answer = await answer(of: program, to: .check(subject, request))
       printed = printed ?? answer?.printed
       guard let report = answer?.events.report else { throw CancellationError() }
       guard request.schedules == nil else { return report }
@@ -133,17 +119,17 @@ package final class EarlyVerdicts: Sendable {
     }
     guard var report = found else { return false }
     report.allocations = []  // without the optimiser everything allocates
-    sender.yield(.report(report, printed: printed ?? "", isOfDraft: isDraft))
+    sender.yield(.report(report, printed: printed ?? ""))
     return true
   }
 
   /// Nil where anything goes wrong: the optimised build will tell.
-  private func answer(of program: URL, to task: Request.Task, isDraft: Bool) async -> SpecificationProcess.Answer? {
+  private func answer(of program: URL, to task: Request.Task) async -> SpecificationProcess.Answer? {
     let start = ContinuousClock.now
     defer { spent.withLock { $0 += .now - start } }
     let role: ChildProcess.Role = if case .limited = patience { .disposable } else { .background }
     let process = SpecificationProcess(program: program, subject: "", role: role)
-    let answer = await cancelling(once: { [self] in !isDraft && isOver(after: .now - start) }) { [runner] in
+    let answer = await cancelling(once: { [self] in isOver(after: .now - start) }) { [runner] in
       try? await process.run(runner.file.path, task)
     }
     return answer?.ending == .done ? answer : nil
@@ -152,26 +138,14 @@ package final class EarlyVerdicts: Sendable {
   private func isOver(after time: Duration) -> Bool {
     switch patience {
     case .limited(let limit): spent.withLock { $0 } + time > limit
-    case .untilOptimized(let usesDraft, _):
-      isOvertaken.load(ordering: .relaxed)
-        || time > (usesDraft ? Self.draftTime : Self.hopelessTime) && runner.builds.pendingIR != nil
+    case .untilOptimized: isOvertaken.load(ordering: .relaxed) || time > Self.hopelessTime && runner.builds.hasIR
     }
-  }
-
-  /// Nil where the optimised build ends without any.
-  private func nextIR() async -> String? {
-    while !isOvertaken.load(ordering: .relaxed) {
-      if let ir = runner.builds.pendingIR { return ir }
-      guard (try? await Task.sleep(for: pollingInterval)) != nil else { break }
-    }
-    return nil
   }
 }
 
 private let pollingInterval = Duration.milliseconds(10)
 
 /// Does some work, and cancels it once a condition holds.
-@discardableResult
 private func cancelling<Value: Sendable>(
   once condition: @escaping @Sendable () -> Bool, _ work: @escaping @Sendable () async -> Value?
 ) async -> Value? {

@@ -7,7 +7,7 @@ import Foundation
 package struct ModelRunner: Sendable {
   package let builds: Builds
   /// The build that answers, unless another one is asked for.
-  package let kind: Build.Kind
+  package private(set) var kind: Build.Kind
   /// How often faults may happen, in place of what the models say.
   private let faults: String?
   /// The only ones that traces show of the values that are declared with `Show`; empty for all.
@@ -28,6 +28,12 @@ package struct ModelRunner: Sendable {
     self.shownValues = shownValues
   }
 
+  package func with(_ kind: Build.Kind) -> Self {
+    var runner = self
+    runner.kind = kind
+    return runner
+  }
+
   package var file: SpecificationFile { builds.file }
 
   /// - Parameter limit: The time that the specification has to list them.
@@ -45,8 +51,10 @@ package struct ModelRunner: Sendable {
 
   /// The models, if the cache has them without any compiling.
   package var cachedModels: [Model]? {
-    [Build.Kind.optimized, .unoptimized].lazy.compactMap { try? builds.compiler.cached(Build($0))?.program.get() }
-      .compactMap(CacheEntry.models).first
+    [Build.Kind.optimized, .draft, .unoptimized].lazy.compactMap {
+      try? builds.compiler.cached(Build($0))?.program.get()
+    }
+    .compactMap(CacheEntry.models).first
   }
 
   /// The models that the cache holds for a program, or else those that `list` reports. The cache keeps a flawless list.
@@ -87,6 +95,18 @@ package struct ModelRunner: Sendable {
     _ model: Model, _ values: [(name: String, value: String)], _ kind: Build.Kind? = nil,
     _ manner: Builds.Manner = .shown
   ) async throws -> (program: URL, subject: Request.Subject) {
+    let (build, subject) = try plan(model, values, kind ?? self.kind)
+    return (try await builds.program(build, manner), subject)
+  }
+
+  /// Whether the cache has this runner's build for a model with other constants.
+  package func isCompiled(_ model: Model, _ values: [(name: String, value: String)]) throws -> Bool {
+    builds.isCached(try plan(model, values, kind).build)
+  }
+
+  private func plan(_ model: Model, _ values: [(name: String, value: String)], _ kind: Build.Kind) throws -> (
+    build: Build, subject: Request.Subject
+  ) {
     var sizes = model.sizes.members.compactMap(\.value.integer)
     var subject = subject(model, isChanged: !values.isEmpty)
     for (name, value) in values {
@@ -99,8 +119,7 @@ package struct ModelRunner: Sendable {
       }
     }
     let isResized = sizes != model.sizes.members.compactMap(\.value.integer)
-    let build = Build(kind ?? self.kind, sizes: isResized ? Build.Sizes(of: model.specification, sizes) : nil)
-    return (try await builds.program(build, manner), subject)
+    return (Build(kind, sizes: isResized ? Build.Sizes(of: model.specification, sizes) : nil), subject)
   }
 
   /// What a program answers, less its progress, which is shown.
@@ -167,7 +186,7 @@ package struct ModelRunner: Sendable {
 
   /// The allocations of an optimised build with their lines. Without the optimiser everything allocates, so there are none.
   package func locate(_ allocations: [Report.Allocation], in program: URL) async -> [Report.Allocation] {
-    kind == .optimized ? await symbolizer.locate(allocations, in: program, of: file) : []
+    kind == .unoptimized ? [] : await symbolizer.locate(allocations, in: program, of: file)
   }
 
   private var symbolizer: Symbolizer { Symbolizer(toolchain: builds.compiler.toolchain) }

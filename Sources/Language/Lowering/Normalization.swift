@@ -19,7 +19,7 @@ struct Normalization {
     rawActions = hasChance ? programs.actions.map { $0.withOutcomes(words: programs.layout.words) } : programs.actions
     initialStates = programs.initialStates
     layout = programs.layout.changingFeatures { part, _ in
-      if part.feature?.isCounter ?? false { part.kind = .ordinal((0..<Counter.firstFresh).map { .integer($0) }) }
+      if part.feature?.isCounter ?? false { part.kind = .ordinal((0..<firstFreshCounter).map { .integer($0) }) }
     }
     let ghosts = try Self.ghosts(in: layout)
     let counters = try Self.counters(in: layout)
@@ -66,8 +66,8 @@ struct Normalization {
       let index = types.firstIndex(of: site.layout.feature) ?? 0
       counters[index].append(Normalizer.CounterSite(offset: site.offset, tests: UnsafeBufferPointer(lasting: tests)))
       // Places in different cases of an enum share their bytes.
-      if Set(counters[index].map(\.offset)).count >= Counter.firstFresh {
-        throw refusal("a state has room for more than \(Counter.firstFresh - 1) counters of one type", at: site)
+      if Set(counters[index].map(\.offset)).count >= firstFreshCounter {
+        throw refusal("a state has room for more than \(firstFreshCounter - 1) counters of one type", at: site)
       }
     }
     return counters
@@ -115,13 +115,13 @@ struct Normalization {
         state.withUnsafeMutableBytes { normalizer.pointee.inherit($0.baseAddress!, from: before) }
         for (type, sites) in counters.enumerated() {
           let values = sites.map { $0.value(in: state) }
-          let fresh = Set(values.filter { $0 >= Counter.firstFresh }).sorted()
+          let fresh = Set(values.filter { $0 >= firstFreshCounter }).sorted()
           for (site, value) in zip(sites, values) {
             guard let rank = fresh.firstIndex(of: value) else { continue }
             state.withUnsafeMutableBytes { $0[site.offset] = UInt8(truncatingIfNeeded: greatest[type] + 1 + rank) }
           }
           greatest[type] += fresh.count
-          if greatest[type] >= Counter.firstFresh { return nil }
+          if greatest[type] >= firstFreshCounter { return nil }
         }
         packing.clearUnusedPayloads(&state)
         states.append(state)

@@ -18,10 +18,6 @@ public typealias Counter = CounterOf<Void>
 public struct CounterOf<Kind>: BitwiseCopyable, Comparable {
   @usableFromInline let raw: UInt8
 
-  /// A number from this one on was made in the step that is being taken.
-  @inlinable @inline(__always)
-  static var firstFresh: Int { 192 }
-
   /// The smallest counter, which traces show as 0.
   @inlinable @inline(__always)
   public init() { raw = 0 }
@@ -35,7 +31,7 @@ public struct CounterOf<Kind>: BitwiseCopyable, Comparable {
   @inlinable @inline(__always)
   public mutating func makeLargest() {
     if raw == .max { specificationFailure("one step makes more than 64 counters, each larger than the one before") }
-    self = Self(raw: Int(raw) < Self.firstFresh ? UInt8(truncatingIfNeeded: Self.firstFresh) : raw &+ 1)
+    self = Self(raw: Int(raw) < firstFreshCounter ? UInt8(truncatingIfNeeded: firstFreshCounter) : raw &+ 1)
   }
 
   // There is no "plus 1", also not as a name for `makeLargest`: it would hide every race for the same number.

@@ -30,12 +30,14 @@ extension BreadthFirstSearch where Store: NumberedStore {
     if let obstacle = livenessObstacle { return liveness.refuse(obstacle) }
     let initial = initialNumbers
     let oneWayBits = isFinal ? BitChanges.oneWayBits(workerStates.map(\.pointee.changes)) : []
+    let partComponents = isFinal && isExplored && !isAcyclic && liveness.entersCycles ? findPartComponents() : nil
     var round = LivenessRound(
       liveness: liveness, isFinal: isFinal, isClosed: isExplored && counters.statesOutsideConstraint == initial.outside,
       initial: initial.numbers, frontierRuns: store.keepsFrontiers ? (kept + [next]).flatMap(\.runs) : [],
       expansions: (0..<min(pool.count, NodeOrder.mostSearches)).map { worker in
         NumberedExpansion(
-          system.copy(), packing, store, worker: worker, excludesMany: excludesMany, oneWayBits: oneWayBits)
+          system.copy(), packing, store, worker: worker, excludesMany: excludesMany, oneWayBits: oneWayBits,
+          partComponents: partComponents)
       }, results: LivenessResults(count: liveness.properties.count, workers: pool.count))
     defer { round.results.deallocate() }
     if isFinal && !isAcyclic && !system.hasFairnessWithinOrbits {

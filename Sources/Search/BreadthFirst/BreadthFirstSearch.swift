@@ -161,9 +161,7 @@ final class BreadthFirstSearch<Store: StateStore> {
     guard let liveness, liveness.isWanted else { return }
     for workerState in workerStates {
       workerState.pointee.isAcyclicSoFar = true
-      if liveness.properties.contains(where: { $0.beginsWithEnding(isClosed: true) }) {
-        workerState.pointee.changes = BitChanges(width: packing.width)
-      }
+      if liveness.entersCycles { workerState.pointee.changes = BitChanges(width: packing.width) }
     }
   }
 
@@ -427,6 +425,7 @@ final class BreadthFirstSearch<Store: StateStore> {
         queued: storedStates - counters.exploredStates, elapsed: elapsed,
         property: liveness?.current.map { system.properties[$0].name }, activity: activity, memory: MachineMemory.peak)
       progress.usesTables = tables != nil
+      progress.runsCode = tables?.hasDirectPredicates ?? true || progress.property != nil
       report(progress)
     }
   }

@@ -39,6 +39,8 @@ final class Liveness {
   var current: Int?
   /// Whether to check them at all.
   let isWanted: Bool
+  /// Whether some check may look at cycles alone, so that it pays to know steps that lie on none.
+  var entersCycles: Bool { properties.contains { $0.beginsWithEnding(isClosed: true) } }
   /// Whether to say which fairness each property needs, whatever that costs.
   let explains: Bool
   /// Whether nothing is to be said of a property that is not violated.

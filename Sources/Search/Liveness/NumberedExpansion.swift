@@ -26,6 +26,7 @@ final class NumberedExpansion<Store: NumberedStore> {
   private let isSymmetric: Bool
   private let asksConstraint: Bool
   private let oneWayBits: [UInt64]
+  private let partComponents: PartComponents?
   /// Which of the states that were written are not to be looked up.
   private let isExcluded: UnsafeMutablePointer<Bool>
   private let scratch: UnsafeMutablePointer<UInt64>
@@ -67,7 +68,7 @@ final class NumberedExpansion<Store: NumberedStore> {
   ///   - oneWayBits: See `BitChanges`.
   init(
     _ system: TransitionSystem, _ packing: Packing, _ store: Store, worker: Int = 0, excludesMany: Bool = false,
-    oneWayBits: [UInt64] = []
+    oneWayBits: [UInt64] = [], partComponents: PartComponents? = nil
   ) {
     self.system = system
     functions = system.actions.map { .passRetained(ActionFunction($0.expand)) }
@@ -77,7 +78,7 @@ final class NumberedExpansion<Store: NumberedStore> {
     canonicalizer = system.symmetry.map { Canonicalizer($0) }
     isSymmetric = canonicalizer != nil
     asksConstraint = excludesMany && !system.isSymmetric
-    self.oneWayBits = oneWayBits
+    (self.oneWayBits, self.partComponents) = (oneWayBits, partComponents)
     isExcluded = .allocate(capacity: Self.capacity)
     words = packing.stateWords
     numberLimit = store.numberLimit
@@ -203,9 +204,12 @@ final class NumberedExpansion<Store: NumberedStore> {
   /// - Parameter automaton: Where only cycles of the product with it matter. A successor is then not looked up if the step is
   ///   known to lie on none.
   func advance(onCyclesOf automaton: ProductAutomaton? = nil) -> Int {
+    // Atoms about steps can fail. Whether that is found must not depend on what is known of cycles.
+    let needsCyclesOnly = automaton?.hasSteps == false
     if let partKeys = probe.partKeys, cursor.pointee.action == 0, cursor.pointee.ordinal == 0,
       let count = partKeys.steps(
-        ofSlot: cursor.pointee.state, atMost: Self.capacity, actions: actions, ordinals: ordinals, slots: numbers)
+        ofSlot: cursor.pointee.state, within: needsCyclesOnly ? partComponents : nil, atMost: Self.capacity,
+        actions: actions, ordinals: ordinals, slots: numbers)
     {
       origins.update(repeating: -1, count: count)
       cursor.pointee.action = system.actions.count
@@ -215,8 +219,7 @@ final class NumberedExpansion<Store: NumberedStore> {
     if written == 0 { return 0 }
     exclude(written, automaton)
     let count = packChanged(written)
-    // Atoms about steps can fail. Whether that is found must not depend on what is known of bits.
-    if let automaton, !automaton.hasSteps, !oneWayBits.isEmpty { excludeOneWaySteps(count) }
+    if needsCyclesOnly && !oneWayBits.isEmpty { excludeOneWaySteps(count) }
     run.pointee = SuccessorRun(end: count, source: 0, action: 0)
     encode(count, excluded: isExcluded)
     var wantedCount = 0

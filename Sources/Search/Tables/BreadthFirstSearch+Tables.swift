@@ -37,17 +37,29 @@ extension BreadthFirstSearch {
     guard trial.beginLevel(size: levelSize, storedStates: storedStates, work: workDone, isTypical: isTypical) else {
       return maintainTables()
     }
-    // The check of temporal properties has to know which permutation leads to a representative. And where there are cycles, it
-    // gains more from knowing which bits change only one way than the search gains from tables.
-    let needsBitChanges = trial.thresholds.use == .auto && workerStates[0].pointee.changes != nil && !isAcyclicSoFar
-    guard !(system.isSymmetric && liveness?.isWanted ?? false), !needsBitChanges,
+    // The check of temporal properties has to know which permutation leads to a representative. And a search for cycles
+    // visits states in an order in which few rows are in the processor's cache, so it is faster without tables.
+    let seeksCycles = trial.thresholds.use == .auto && workerStates[0].pointee.changes != nil && !isAcyclicSoFar
+    guard !(system.isSymmetric && liveness?.isWanted ?? false), !seeksCycles,
       adopt(
         TransitionTables(
           system, goals: goals.map(\.index), sample: sampleOfLevel, workers: pool.count, mostBytes: rowBytes,
           trial.thresholds))
     else { return tableTrial = nil }
-    // Tables do not tell how a step changes the bits of a packed state.
+    // Tables do not tell how a step changes the bits of a packed state. `PartComponents` takes their place.
     for workerState in workerStates { workerState.pointee.changes = nil }
+  }
+
+  /// Once all states are stored.
+  func findPartComponents() -> PartComponents? {
+    var asked = 0
+    return compactStore?.probe(worker: 0).partKeys.flatMap { keys in
+      PartComponents(keys) {
+        asked += 1
+        if asked % 4096 == 0 { pause() }
+        return control.pointee.isStopped
+      }
+    }
   }
 
   private var sampleOfLevel: [[UInt64]] {

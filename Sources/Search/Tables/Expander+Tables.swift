@@ -135,7 +135,10 @@ extension Expander {
       checkCanonical(source: 0)
       // A specification that is not deterministic disagrees with any table, and is to hear the real reason.
       var flaw = determinism.examine(block.packedSources, position(ofSource: 0))
-      if flaw == nil && keys.worker.agreesWithCode(at: source) == false && !control.pointee.isStopped {
+      let agrees = flaw == nil ? keys.worker.agreesWithCode(at: source) : true
+      // Where the tables cannot list the outcomes at present, the next state takes the place of this one.
+      if agrees == nil { workerState.pointee.nextComparison = first + source + 1 }
+      if agrees == false && !control.pointee.isStopped {
         flaw = asymmetry(of: 0, isThorough: true, seed: 0) ?? .tablesDisagree
       }
       if let flaw { workerState.pointee.findings.note(flaw, at: position(ofSource: 0)) }

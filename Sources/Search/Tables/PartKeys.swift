@@ -110,17 +110,19 @@ struct PartKeys {
   /// Lists the steps of a stored state that change something, in the order of exploration, with the slots of their successors.
   /// The slot of a state that is not stored is -1. Not for a search under symmetry.
   ///
+  /// - Parameter components: Where only cycles matter. A step that lies on none gets the slot -1, too.
   /// - Returns: How many there are; nil if the tables cannot tell, or if there may be more than there is room for.
   func steps(
-    ofSlot slot: Int, atMost capacity: Int, actions: UnsafeMutablePointer<Int32>,
+    ofSlot slot: Int, within components: PartComponents?, atMost capacity: Int, actions: UnsafeMutablePointer<Int32>,
     ordinals: UnsafeMutablePointer<UInt32>, slots: UnsafeMutablePointer<Int>
   ) -> Int? {
-    guard let outcomes = worker.outcomes(of: state(of: table[slot] & KeyTable.keyMask)), outcomes.count <= capacity
-    else { return nil }
+    let source = state(of: table[slot] & KeyTable.keyMask)
+    guard let outcomes = worker.outcomes(of: source), outcomes.count <= capacity else { return nil }
     var count = 0
     for listed in outcomes where listed.kind != CE_UNCHANGED {
       let outcome = worker.walk.pointee.outcome(at: listed.outcome)
-      let key = listed.kind == CE_STEP ? key(of: listed.successor, adds: false) : CompactProbe.noKey
+      let isWanted = listed.kind == CE_STEP && components?.mayLieOnCycle(from: source, to: listed.successor) ?? true
+      let key = isWanted ? key(of: listed.successor, adds: false) : CompactProbe.noKey
       table.prefetch(key)
       var index = count
       while index > 0, (actions[index - 1], ordinals[index - 1]) > (Int32(outcome.action), outcome.ordinal) {

@@ -14,6 +14,11 @@ extension CheckCommand {
     selfCheck || strategy ?? "breadth-first" != "breadth-first" ? .never : sieve ?? .auto
   }
 
+  /// Whether a search can have tables, and can begin again in another build without changing what its time limit means.
+  var suitsDraft: Bool {
+    tables != .never && strategy ?? "breadth-first" == "breadth-first" && storage != "full" && timeout.limit == nil
+  }
+
   /// The models that are to be checked.
   func choose(from all: [ModelRunner.Model], _ runner: ModelRunner) throws -> [ModelRunner.Model] {
     // A token can be of any model, also with -D.

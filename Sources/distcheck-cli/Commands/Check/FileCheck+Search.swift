@@ -11,13 +11,34 @@ extension FileCheck {
   func check(
     _ model: ModelRunner.Model, _ values: [(name: String, value: String)]
   ) async throws -> (Report, Comparisons.Entry?) {
+    guard runner.kind == .draft else { return try await check(model, values, by: runner) }
+    let optimized = runner.with(.optimized)
+    if try !optimized.isCompiled(model, values) {
+      let draft = DraftSearch()
+      do {
+        let found = try await draft.run {
+          try await check(model, values, by: runner, draft: draft)
+        } optimize: { [optimized] in
+          _ = try await optimized.configure(model, values, nil, .quiet)
+        }
+        // A draft needs more stack, so only the optimised build can tell whether the specification fails.
+        if let found, found.0.fault == nil || Interrupts.count > 0 { return found }
+      } catch let error as CommandError where error.status == .internalFault && Interrupts.count == 0 {}
+    }
+    return try await check(model, values, by: optimized)
+  }
+
+  private func check(
+    _ model: ModelRunner.Model, _ values: [(name: String, value: String)], by runner: ModelRunner,
+    draft: DraftSearch? = nil
+  ) async throws -> (Report, Comparisons.Entry?) {
     let (program, subject) = try await runner.configure(model, values)
     func search() async throws -> Report {
-      var report = try await check(model, values, program, subject)
+      var report = try await check(model, values, program, subject, by: runner, draft: draft)
       report.allocations = await runner.locate(report.allocations, in: program)
       return report
     }
-    if options.comparesBuilds && runner.kind == .optimized {
+    if options.comparesBuilds && runner.kind != .unoptimized {
       let comparison = comparisons.begin(try await BuildComparison(of: model, values, runner))
       guard let comparison else { return (try await search(), nil) }
       var report: Report
@@ -37,13 +58,14 @@ extension FileCheck {
     var report = try await search()
     guard options.selfCheck, report.verdict != .inconclusive else { return (report, nil) }
     let (other, otherSubject) = try await runner.configure(model, values, .unoptimized)
-    let unoptimized = try await check(model, values, other, otherSubject)
+    let unoptimized = try await check(model, values, other, otherSubject, by: runner)
     if let difference = report.difference(to: unoptimized) { report.differ(difference) }
     return (report, nil)
   }
 
   private func check(
-    _ model: ModelRunner.Model, _ values: [(name: String, value: String)], _ program: URL, _ subject: Request.Subject
+    _ model: ModelRunner.Model, _ values: [(name: String, value: String)], _ program: URL, _ subject: Request.Subject,
+    by runner: ModelRunner, draft: DraftSearch? = nil
   ) async throws -> Report {
     var request = options.request(model, of: file)
     if options.coverage.isSet && rankProcess == nil {
@@ -51,7 +73,7 @@ extension FileCheck {
     }
     let search = ModelSearch(
       model: model, values: values, program: program, subject: subject, runner: runner, solver: options.solver,
-      deadline: options.timeout.deadline, rankProcess: rankProcess)
+      deadline: options.timeout.deadline, rankProcess: rankProcess, draft: draft)
     let found =
       try await options.reduce
       ? search.reduced(request, options.sieveUse, waits: options.analyzeFirst) : search.run(request, options.sieveUse)

@@ -42,11 +42,8 @@ struct FileCheck {
   }
 
   func run(_ models: [ModelRunner.Model], _ findings: Findings? = nil) async throws {
-    var (findings, drafts) = (findings, [(ModelRunner.Model, Report)]())
-    for (index, model) in models.enumerated() { try await sweep(model, index: index, &findings, &drafts) }
-    for (model, report) in drafts where options.comparesBuilds {
-      comparisons.begin(try await BuildComparison(of: model, [], runner))?.shown = report
-    }
+    var findings = findings
+    for (index, model) in models.enumerated() { try await sweep(model, index: index, &findings) }
   }
 
   /// The models as the unoptimised build lists them. Nil where that build is not tried, or leaves it to the optimised one.
@@ -100,12 +97,8 @@ struct FileCheck {
 
   /// One model under every combination of constants; without -D there is one, which is empty.
   ///
-  /// - Parameters:
-  ///   - index: Among the chosen models.
-  ///   - drafts: Gets the reports that have come from a draft, whose builds are still to be compared.
-  private func sweep(
-    _ model: ModelRunner.Model, index: Int, _ findings: inout Findings?, _ drafts: inout [(ModelRunner.Model, Report)]
-  ) async throws {
+  /// - Parameter index: Among the chosen models.
+  private func sweep(_ model: ModelRunner.Model, index: Int, _ findings: inout Findings?) async throws {
     let combinations = ConstantSetting.combinations(prepared.settings)
     let isChosen = !options.models.names.isEmpty || !prepared.settings.isEmpty
     if combinations.count > 1 {
@@ -120,11 +113,10 @@ struct FileCheck {
         continue
       }
       if findings != nil { Terminal.showProgress("checking \(file.path): \(model.name) …") }
-      if case .report(let report, let printed, let isOfDraft)? = await findings?.next() {
+      if case .report(let report, let printed)? = await findings?.next() {
         try validateNames(report, of: model)
         Terminal.passOn(printed)
         show(report, combination, isChosen: isChosen)
-        if isOfDraft { drafts.append((model, report)) }
         continue
       }
       findings = nil

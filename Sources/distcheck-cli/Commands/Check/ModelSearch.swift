@@ -14,6 +14,8 @@ struct ModelSearch: Sendable {
   var deadline: SpecificationProcess.Deadline?
   /// In a distributed search. It has got its request already.
   var rankProcess: RankProcess?
+  /// If the program is a draft.
+  var draft: DraftSearch?
 
   private func sieveAnalysis(_ use: SieveUse) async throws -> SieveAnalysis? {
     use == .never || runner.kind != .optimized ? nil : try await SieveAnalysis(of: model, values, runner)
@@ -36,11 +38,11 @@ struct ModelSearch: Sendable {
       if let rankProcess {
         // Ranks have no tables.
         analysis?.postpone(false)
-        return try await rankProcess.nextReport(progress: Self.progress(analysis))
+        return try await rankProcess.nextReport(progress: progress(analysis))
       }
       return try await solver.report(on: request) { request in
         try await runner.ask(
-          program, .check(subject, request), about: model, deadline: deadline, progress: Self.progress(analysis)
+          program, .check(subject, request), about: model, deadline: deadline, progress: progress(analysis)
         ).report
       }
     }
@@ -81,16 +83,17 @@ struct ModelSearch: Sendable {
     return ", \(states.count) ranks with \(shares[0]) to \(shares[1]) % each"
   }
 
-  private static func progress(_ analysis: SieveAnalysis?) -> (Event) -> String {
+  private func progress(_ analysis: SieveAnalysis?) -> (Event) -> String {
     let rate = Rate()
     return { event in
       guard case .searched(let progress) = event else { return "" }
+      draft?.note(progress)
       analysis?.postpone(progress.usesTables)
       return [
         "\(grouped(progress.distinctStates)) states",
         "\(grouped(rate.note(progress.distinctStates, at: progress.seconds)))/s", "depth \(progress.depth)",
         "\(grouped(progress.queued)) queued", formatted(bytes: progress.memory), formatted(seconds: progress.seconds),
-      ].joined(separator: ", ") + balance(progress.statesOfRanks)
+      ].joined(separator: ", ") + Self.balance(progress.statesOfRanks)
         + (progress.property.map { ", checking \"\($0)\"" } ?? "")
         + (progress.activity.map { ", \($0)" } ?? "")
     }

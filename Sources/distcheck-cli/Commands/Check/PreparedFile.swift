@@ -23,16 +23,20 @@ struct PreparedFile {
     isAhead: Bool
   ) throws(CommandError) {
     let settings = try ConstantSetting.all(options.constants.settings)
-    let runner = try ModelRunner(
+    let plain = try ModelRunner(
       file, optimization: optimization, faults: options.environment.faults, shownValues: options.show.names,
       start: options.start.name)
-    (self.runner, self.settings, self.share) = (runner, settings, share)
     let manner: Builds.Manner = isAhead ? .background : .quiet
     // A search that writes files must not be begun twice, and a lossy or distributed one is meant for large models.
     let mayRepeat =
       options.checkpoint == nil && options.spill == nil && options.lossy == nil && !options.distributed.isSet
-    let isCompiled = runner.builds.isCached(Build(runner.kind))
     let searches = !options.list && options.replay == nil
+    let isOptimized = plain.builds.isCached(Build(plain.kind))
+    let usesDraft =
+      optimization == .auto && mayRepeat && searches && !isOptimized && options.suitsDraft && plain.builds.canMakeDrafts
+    let runner = usesDraft ? plain.with(.draft) : plain
+    (self.runner, self.settings, self.share) = (runner, settings, share)
+    let isCompiled = isOptimized || usesDraft && runner.builds.isCached(Build(.draft))
     guard optimization == .auto, mayRepeat, !isCompiled else {
       early = nil
       let willCompare =
@@ -47,10 +51,7 @@ struct PreparedFile {
     let races = isAlone && searches && settings.isEmpty && Machine.processors > 1
     let early = EarlyVerdicts(
       runner,
-      patience: races
-        ? .untilOptimized(
-          usesDraft: Terminal.showsResults && !options.json.isSet, comparesBuilds: options.comparesBuilds)
-        : .limited(Self.patience),
+      patience: races ? .untilOptimized(comparesBuilds: options.comparesBuilds) : .limited(Self.patience),
       manner: manner, solver: options.solver)
     self.early = early
     work = Task {
