@@ -36,7 +36,7 @@ let package = Package(
     .package(url: "https://github.com/attaswift/BigInt", from: "6.0.1"),
   ],
   targets: [
-    // The library. Documentation/Engine.md says what each module is for.
+    // The library. Documentation/Engine/Engine.md says what each module is for.
     .target(name: "CDistCheckEngine", path: "Sources/CEngine"),
     .module("System", uses: ["CEngine"]),
     .module("Runtime", uses: ["CEngine", "System"]),

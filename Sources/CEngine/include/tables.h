@@ -1,4 +1,4 @@
-// The inner loop of a search by tables: from numbered states to their successors. Documentation/Tables.md has the terms.
+// The inner loop of a search by tables: from numbered states to their successors. Documentation/Engine/Tables.md has the terms.
 #pragma once
 
 #include <stdbool.h>

@@ -8,7 +8,7 @@ import DistCheckCore
 /// Action("Tick", ticking: \.clocks, drift: 1)   // no two are further apart than 1
 /// Action("Jump", settingBack: \.clocks)
 /// ```
-/// Time is what the clocks show, and nothing else: see Documentation/Time.md. Takes two bytes a node.
+/// Time is what the clocks show, and nothing else: see Documentation/Faults.md. Takes two bytes a node.
 @frozen
 public struct Clocks<Kind, let size: Int, let end: Int>: BitwiseCopyable, Equatable {
   public typealias Node = ID<Kind, size>
