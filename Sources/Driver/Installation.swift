@@ -9,7 +9,7 @@ package enum Installation {
   /// A build folder can lie anywhere, so only the path of this file leads to the checkout.
   static let checkout = URL(fileURLWithPath: #filePath).appending(path: "../../..").standardized
 
-  /// A folder of the checkout that is installed too: `Documentation` or `Specs`.
+  /// A part of the checkout that is installed too: `Documentation`, `Specs` or `README.md`.
   package static func shared(_ name: String) throws(CommandError) -> URL {
     let installed = folder?.appending(path: "../../share/distcheck").standardized
     let candidates = [installed, checkout].compactMap { $0?.appending(path: name) }

@@ -6,8 +6,6 @@ package enum Terminal {
   package static let outputStyle = Style(isColored: isatty(1) == 1 && allowsColor)
   package static let errorStyle = Style(isColored: isatty(2) == 1 && allowsColor)
   package static let showsProgress = isatty(2) == 1
-  /// Whether a person reads the results as they come.
-  package static let showsResults = isatty(1) == 1
 
   private static var allowsColor: Bool {
     let environment = ProcessInfo.processInfo.environment
@@ -33,13 +31,20 @@ package enum Terminal {
     writesJSON ? [JSONRecorder { print($0) }] : [TextRecorder(style: outputStyle, options: options) { print($0) }]
   }
 
+  /// The same for searches of whole files, of which text gives a summary.
+  package static func recorders(writesJSON: Bool, _ options: TextRecorder.Options, summarizing paths: [String]?)
+    -> [any Recorder]
+  {
+    guard let paths, !writesJSON else { return recorders(writesJSON: writesJSON, options) }
+    return [SummaryRecorder(paths: paths, style: outputStyle, options: options) { print($0) }]
+  }
+
   private static func put(_ line: String) { put(text: line + "\n") }
 
   /// Text for standard output as it is, one line or many.
   package static func put(text: String, isJSON: Bool = false) {
-    clearProgress()
-    guard !writeAll(harmless(text, isJSON: isJSON), to: 1) else { return }
-    let reason = errno
+    let failure = ProgressLine.hidden { writeAll(harmless(text, isJSON: isJSON), to: 1) ? nil : errno }
+    guard let reason = failure else { return }
     // Whoever stopped reading, such as `head`, has seen enough and knows it.
     if reason != EPIPE { complain("standard output: \(String(cString: strerror(reason)))") }
     PrivateFolder.removeAll()
@@ -54,14 +59,13 @@ package enum Terminal {
 
   /// The same for what is no error.
   package static func inform(_ message: String) {
-    clearProgress()
-    writeAll(harmless("distcheck: \(message.visible())\n"), to: 2)
+    _ = ProgressLine.hidden { writeAll(harmless("distcheck: \(message.visible())\n"), to: 2) }
   }
 
   /// Text of another tool on standard error, as it is.
   package static func passOn(_ text: String) {
-    clearProgress()
-    writeAll(harmless(text.hasSuffix("\n") || text.isEmpty ? text : text + "\n"), to: 2)
+    guard !text.isEmpty else { return }
+    _ = ProgressLine.hidden { writeAll(harmless(text.hasSuffix("\n") ? text : text + "\n"), to: 2) }
   }
 
   // MARK: GitHub Actions
@@ -75,42 +79,22 @@ package enum Terminal {
     isInGitHubActions ? text.withoutWorkflowCommands(isJSON: isJSON) : text
   }
 
-  // MARK: Progress
-
-  nonisolated(unsafe) private static var isProgressShown = false
-
-  /// Replaces the line of progress, on a terminal. What it has no room for is left out: a line that wraps could not be
-  /// cleared.
-  package static func showProgress(_ line: String) {
-    guard showsProgress, !line.isEmpty else { return }
-    let (line, room) = (line.visible(), width - 1)
-    writeAll("\r\u{1B}[K\(line.count <= room ? line : line.prefix(room - 1) + "…")", to: 2)
-    isProgressShown = true
-  }
-
-  /// Columns of the terminal that standard error is.
-  private static var width: Int { width(of: 2) ?? 80 }
+  // MARK: Writing
 
   /// Columns that results may take; where they go to a file, as many as `COLUMNS` says, or 100.
   package static var columns: Int {
     width(of: 1) ?? ProcessInfo.processInfo.environment["COLUMNS"].flatMap { Int($0) }.map { max(20, $0) } ?? 100
   }
 
-  private static func width(of descriptor: Int32) -> Int? {
+  static func width(of descriptor: Int32) -> Int? {
     var size = winsize()
     guard ioctl(descriptor, UInt(TIOCGWINSZ), &size) == 0, size.ws_col > 2 else { return nil }
     return Int(size.ws_col)
   }
 
-  package static func clearProgress() {
-    guard isProgressShown else { return }
-    writeAll("\r\u{1B}[K", to: 2)
-    isProgressShown = false
-  }
-
   /// - Returns: Whether all was written. For what cannot be said on standard error there is no other place.
   @discardableResult
-  private static func writeAll(_ text: String, to descriptor: Int32) -> Bool {
+  static func writeAll(_ text: String, to descriptor: Int32) -> Bool {
     var text = text
     return isMuted || text.withUTF8 { writeAll(UnsafeRawBufferPointer($0), to: descriptor) }
   }

@@ -1,9 +1,9 @@
 import DistCheckReporting
 
 extension Run {
-  /// A table of all models, followed by each problem with its trace: for a comment, a wiki, or the summary of a job.
+  /// A table of properties by models for each file, a table of all models, and each problem with its trace: for a comment, a wiki, or the summary of a job.
   ///
-  /// - Parameter limit: The greatest size in bytes. Rows and traces that do not fit are left out, passed models first.
+  /// - Parameter limit: The greatest size in bytes. What does not fit is left out, the tables of properties first.
   public func markdown(limit: Int = .max) -> String {
     let head = "| model | result | states | time |\n|---|---|--:|--:|\n"
     // The rest is for the last line.
@@ -17,7 +17,9 @@ extension Run {
     var rows = models.map { $0.status == .passed ? "" : fitting(Self.row($0)) }
     for index in models.indices where models[index].status == .passed { rows[index] = fitting(Self.row(models[index])) }
     let details = failures.flatMap { model in model.findings.map { fitting(Self.details($0, model)) } }
-    return head + (rows + details).joined() + (leftOut > 0 ? "\n\(leftOut) more left out, for want of room.\n" : "")
+    let properties = PropertyTable.all(of: self).map { fitting($0.markdown) }
+    return properties.joined() + head + (rows + details).joined()
+      + (leftOut > 0 ? "\n\(leftOut) more left out, for want of room.\n" : "")
   }
 
   private static func row(_ model: ModelRun) -> String {

@@ -59,6 +59,8 @@ public struct ModelRun {
   /// The same, each by itself.
   var settings: [(name: String, value: String)] = []
   var quantities: [Quantity] = []
+  /// For the table of properties. Only a search has it.
+  var result: FileResults.Model?
   public var status: Status
   /// Whether it has passed by a violation that it expects. A tick beside that would read as "holds".
   var failsAsExpected = false

@@ -13,6 +13,7 @@ public final class RunRecorder: Recorder {
     case .checked(let report, let context):
       var model = ModelRun(report, replayCommand: context.replayCommand, resumeCommand: context.resumeCommand)
       model.addPaths(replayedBy: context.replayPrefix)
+      model.result = FileResults.Model(report, context)
       add(model, context.values)
     case .simulated(let report, let context):
       add(ModelRun(report, replayCommand: context.replayCommand), context.values)
@@ -25,9 +26,10 @@ public final class RunRecorder: Recorder {
         $0.specification == revised.specification && $0.model == revised.model && $0.constants == revised.constants
       }
       if let index {
-        let variation = run.models[index].variation
+        let earlier = run.models[index]
         run.models[index] = revised
-        run.models[index].variation = variation
+        (run.models[index].variation, run.models[index].result) = (earlier.variation, earlier.result)
+        run.models[index].result?.report = report
       }
     case .listed, .beganSweep, .endedSweep, .verified, .outcomes, .proved, .agreement, .explained, .fallacies, .ended:
       break

@@ -59,6 +59,8 @@ public enum Event: Codable, Sendable {
     public var isNightly: Bool
     /// Whether it is a scenario, which needs no search.
     package var isScenario: Bool?
+    /// The constants with their defaults.
+    package var defaults: JSON?
     /// Why its constants are not known.
     public var failure: Failure?
 

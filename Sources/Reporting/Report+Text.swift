@@ -165,10 +165,7 @@ extension Report {
     if isDepthFirst && counterexample != nil {
       remarks.append(style.dim("a path that was taken depth-first; there can be a shorter one"))
     }
-    for allocation in allocations {
-      let line = allocation.line.map { " (\(specification):\($0))" } ?? ""
-      remarks.append(style.dim("slow: \(allocation.place) allocates memory each time it is evaluated\(line)"))
-    }
+    remarks += allocationNotes.map(style.dim)
     guard isComplete || verdict == .inconclusive else { return remarks }
     if isComplete && (verdict != .violated || !expectation.isMet) {
       for action in actions where action.coverage.enabled == 0 && !action.isOptional && action.fault == nil {
@@ -192,6 +189,29 @@ extension Report {
       }
     }
     return remarks
+  }
+
+  var allocationNotes: [String] {
+    allocations.map { allocation in
+      let line = allocation.line.map { " (\(specification):\($0))" } ?? ""
+      return "slow: \(allocation.place) allocates memory each time it is evaluated\(line)"
+    }
+  }
+
+  /// For which constants the verdict is, and the properties by their verdicts.
+  func scope(_ style: Style) -> [String] {
+    let sizes = constants.isEmpty ? [] : [style.dim("for " + constants.map(\.setting).joined(separator: " "))]
+    guard scenario == nil else { return sizes }
+    func line(_ title: String, _ isListed: (Property) -> Bool) -> [String] {
+      let names = properties.filter(isListed).map { $0.kind == .deadlock ? $0.title : $0.name.quoted }
+      return names.isEmpty ? [] : ["\(title): \(names.joined(separator: ", "))"]
+    }
+    // The headline has the violation that is shown, and a remark each goal that is missed.
+    let shown = violatedProperty?.name
+    return sizes + line("holds") { $0.verdict == .holds && $0.kind != .sometimes }
+      + line("reached") { $0.verdict == .holds && $0.kind == .sometimes }
+      + line("also violated") { $0.verdict == .violated && $0.kind != .sometimes && $0.name != shown }
+      + line("not settled") { $0.verdict == .inconclusive } + line("left out") { $0.verdict == .leftOut }
   }
 
   /// Remarks on temporal properties. Properties with the same remark share a line.

@@ -8,30 +8,28 @@ struct Command: AsyncParsableCommand {
     commandName: "distcheck",
     abstract: "Checks specifications of distributed protocols, and shows how to break them.",
     discussion: """
-      "distcheck help language" prints the language of specifications on one page, and "distcheck help topics" lists the \
-      other pages of the manual.
+        distcheck new lock          writes a specification to start from
+        distcheck lock.swift        checks all its models
+        distcheck lock.swift --model "careless server" --lanes
+                                    draws the counterexample of one
 
-      Exit codes:
-        0   every expectation is met
-        1   with distcheck mutate --strict: no property notices some change
-        10  an assumption of a specification is false, or an expected violation or count did not occur
-        11  a deadlock
-        12  a safety property is violated, a log is rejected, or a history violates a model that was asked for
-        13  a liveness property is violated
-        20  inconclusive: a bound, a budget or a signal stopped the search
-        64  wrong usage
-        65  a file does not compile or is not a specification; a log or a history cannot be read
-        70  distcheck itself failed, or its surroundings did: no compiler, a full disk
-        75  a specification failed while running: overflow, capacity, index; it is not deterministic; two builds differ
-      With several models, the most serious result decides: 70, 65, 64, 75, 12, 13, 11, 10, 20.
+      "distcheck help language" prints the language on one page, "distcheck help topics" lists the other pages of the \
+      manual, and "distcheck help exit-codes" says what each exit code means.
       """,
-    version: Product.version,
-    subcommands: [
-      CheckCommand.self, SimulateCommand.self, VerifyCommand.self, OutcomesCommand.self, FallaciesCommand.self,
-      ProveCommand.self, HistoryCommand.self,
-      ExploreCommand.self, WatchCommand.self, GraphCommand.self, DiffCommand.self, MutateCommand.self, LogCommand.self,
-      ServeCommand.self,
-      ResumeCommand.self, MergeCommand.self, NewCommand.self, DoctorCommand.self,
+    version: Product.description,
+    groupedSubcommands: [
+      CommandGroup(
+        name: "Design",
+        subcommands: [CheckCommand.self, NewCommand.self, WatchCommand.self, SimulateCommand.self, ProveCommand.self]),
+      CommandGroup(
+        name: "Insight",
+        subcommands: [
+          ExploreCommand.self, GraphCommand.self, DiffCommand.self, OutcomesCommand.self, FallaciesCommand.self,
+          MutateCommand.self,
+        ]),
+      CommandGroup(
+        name: "Real system", subcommands: [VerifyCommand.self, HistoryCommand.self, LogCommand.self, ServeCommand.self]),
+      CommandGroup(name: "Operation", subcommands: [ResumeCommand.self, MergeCommand.self, DoctorCommand.self]),
     ],
     defaultSubcommand: CheckCommand.self)
 
@@ -72,7 +70,10 @@ enum Main {
     } catch let code as ExitCode {
       return code
     } catch  where Command.exitCode(for: error) == .success {
-      return error  // --help and --version
+      // --help and --version
+      guard let help = OptionGroups.sorted(Command.fullMessage(for: error)) else { return error }
+      Terminal.put(text: help)
+      return nil
     } catch {
       Terminal.complain(message(for: error) + " (see distcheck --help)")
       return ExitCode(.usage)

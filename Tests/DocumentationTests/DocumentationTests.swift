@@ -14,7 +14,7 @@ import Testing
 /// - `json` after a `console` block: the object that the command printed, but for time and memory.
 /// - Any language, `of=FILE`: lines that stand in this file of the package, one after the other.
 ///
-/// All other blocks are left alone. A file that no command names is checked by itself, and has to end with 0.
+/// `ShellBlockTests` runs the `sh` blocks. A file that no command names is checked by itself, and has to end with 0.
 @Suite(.timed) struct DocumentationTests {
   @Test(arguments: try Document.all())
   func saysWhatHappens(_ document: Document) async throws {
@@ -77,10 +77,9 @@ import Testing
 /// A reader can get from the README to every page, and no link leads nowhere.
 @Suite(.timed) struct LinkTests {
   @Test func readmeListsEveryPage() throws {
-    let rows = try prose(of: Package.root.appending(path: "README.md")).filter { $0.hasPrefix("|") }
-    let listed = rows.flatMap(links).filter { $0.hasPrefix("Documentation/") }
-    let pages = try Document.all().map(\.name).filter { $0 != "README.md" }.map { "Documentation/\($0)" }
-    #expect(listed.sorted() == pages.sorted())
+    let rows = try prose(of: Package.root.appending(path: "README.md")).drop { $0 != "## Documentation" }
+    let listed = rows.filter { $0.hasPrefix("- ") }.flatMap(links).filter { $0.hasPrefix("Documentation/") }
+    #expect(listed.sorted() == (try Document.all().map(\.name).filter { $0 != "README.md" }))
   }
 
   @Test(arguments: try Package.markdownFiles())
@@ -204,13 +203,10 @@ struct Document: CustomTestStringConvertible, Sendable {
 
   /// README.md and the pages in Documentation.
   static func all() throws -> [Document] {
-    let folder = Package.root.appending(path: "Documentation")
-    let pages = try FileManager.default.contentsOfDirectory(atPath: folder.path).filter { $0.hasSuffix(".md") }.sorted()
-    return try ([Package.root.appending(path: "README.md")] + pages.map { folder.appending(path: $0) })
-      .map { Document(name: $0.lastPathComponent, blocks: blocks(of: try String(contentsOf: $0, encoding: .utf8))) }
+    try Package.markdownFiles().filter { $0 == "README.md" || $0.hasPrefix("Documentation/") }.map(Document.init)
   }
 
-  private static func blocks(of markdown: String) -> [Block] {
+  fileprivate static func blocks(of markdown: String) -> [Block] {
     var blocks: [Block] = []
     var open: Block?
     for (index, line) in markdown.split(separator: "\n", omittingEmptySubsequences: false).enumerated() {
@@ -226,6 +222,14 @@ struct Document: CustomTestStringConvertible, Sendable {
       }
     }
     return blocks
+  }
+}
+
+extension Document {
+  /// - Parameter name: Its path from the root of the package.
+  init(_ name: String) throws {
+    let text = try String(contentsOf: Package.root.appending(path: name), encoding: .utf8)
+    self.init(name: name, blocks: Self.blocks(of: text))
   }
 }
 
@@ -256,7 +260,7 @@ enum Package {
 
 extension Workspace {
   /// A folder in which a document can say `distcheck Specs/raft.swift`, or name a file of `Examples`.
-  fileprivate static func forDocuments() throws -> Workspace {
+  static func forDocuments() throws -> Workspace {
     let workspace = try Workspace()
     for name in ["Specs", "Examples"] {
       try FileManager.default.createSymbolicLink(

@@ -22,7 +22,7 @@ extension Model {
       + (faultBudget == .unlimited ? [] : [".faults(\(budget))"]) + (mayStop ? [".mayStopAnywhere()"] : [])
   }
 
-  private var defaultConstants: [(name: String, value: Value)] {
+  var defaultConstants: [(name: String, value: Value)] {
     var constants: [(name: String, value: Value)] = []
     defaults { given in constants = Constant.all(of: type).map { ($0.name, $0.value(in: given)) } }
     return constants

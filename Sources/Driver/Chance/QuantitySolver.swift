@@ -99,8 +99,8 @@ package struct QuantitySolver: Sendable {
     let tasks = order.flatMap { index in
       questions[index].schedulers.prefix(loaded.hasChoices ? 2 : 1).map { (index: index, scheduler: $0) }
     }
-    Terminal.showProgress("solving \(grouped(loaded.model.stateCount)) states …")
-    defer { Terminal.clearProgress() }
+    ProgressLine.show("solving \(grouped(loaded.model.stateCount)) states …")
+    defer { ProgressLine.clear() }
     var answers = [Answer?](repeating: nil, count: tasks.count)
     let next = Atomic(0)
     answers.withUnsafeMutableBufferPointer { answers in

@@ -102,7 +102,7 @@ package final class RankProcess: @unchecked Sendable {
   /// The report on the next search; nil on all ranks but the first.
   package func nextReport(progress: (Event) -> String) async throws -> Report? {
     let log = ProgressLog()
-    defer { Terminal.clearProgress() }
+    defer { ProgressLine.clear() }
     switch try await nextEvent(progress: { log.show(progress($0)) }) {
     case .report(let report): return report
     case .followed: return nil
@@ -181,7 +181,7 @@ private final class ProgressLog {
   private var next = ContinuousClock.now + .seconds(5)
 
   func show(_ line: String) {
-    guard !Terminal.showsProgress else { return Terminal.showProgress(line) }
+    guard !Terminal.showsProgress else { return ProgressLine.show(line) }
     guard !line.isEmpty, ContinuousClock.now >= next else { return }
     Terminal.passOn(line.visible())
     interval = min(interval * 2, .seconds(60))

@@ -47,7 +47,7 @@ package final class Builds: Sendable {
 
   /// The program, from the cache or newly compiled. Cancelling the caller kills the compiler.
   package func program(_ build: Build, _ manner: Manner = .shown) async throws -> URL {
-    if manner == .shown, Terminal.showsProgress, !isCached(build) { Terminal.showProgress("compiling \(file.path) …") }
+    if manner == .shown, Terminal.showsProgress, !isCached(build) { ProgressLine.show("compiling \(file.path) …") }
     let outcome = try await outcome(build, role: manner == .background ? .background : .disposable)
     if outcome.usesEarlierOperators { state.withLock { $0.usesEarlierOperators = true } }
     if manner == .shown { show(outcome) }
@@ -96,7 +96,7 @@ package final class Builds: Sendable {
   /// Two builds of a file have the same warnings, which are printed once.
   private func show(_ outcome: SpecificationCompiler.Outcome) {
     func isNew(_ text: String) -> Bool { !text.isEmpty && state.withLock { $0.printed.insert(text).inserted } }
-    Terminal.clearProgress()
+    ProgressLine.clear()
     if isNew(outcome.diagnostics) {
       Terminal.passOn(outcome.diagnostics)
       if case .failure = outcome.program { CompilerAdvice.lines(for: outcome.diagnostics).forEach(Terminal.complain) }

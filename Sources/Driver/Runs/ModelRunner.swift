@@ -132,9 +132,9 @@ package struct ModelRunner: Sendable {
     let subject = "\(file.path)\(model.map { ": \($0.name)" } ?? "")"
     let process = SpecificationProcess(program: program, subject: subject)
     let answer = try await process.run(file.path, task, deadline: deadline) { event in
-      Terminal.showProgress(progress(event))
+      ProgressLine.show(progress(event))
     }
-    Terminal.clearProgress()
+    ProgressLine.clear()
     for case .failed(let failure) in answer.events { throw await error(failure, program) }
     switch answer.ending {
     case .done: return answer.events

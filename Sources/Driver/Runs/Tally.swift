@@ -75,6 +75,7 @@ package final class Tally {
 
   /// Nothing more comes: names the models that could not be checked for a reason that was told of another one.
   package func finish() {
+    for case let summary as SummaryRecorder in recorders { summary.endFile() }
     for (_, models) in reasons where models.count > 1 {
       let names = models.dropFirst().map { "\"\($0)\"" }.joined(separator: ", ")
       Terminal.complain("\(path): the same error in \(models.count == 2 ? "model" : "models") \(names)")

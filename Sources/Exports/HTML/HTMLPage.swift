@@ -12,10 +12,15 @@ public struct HTMLPage {
   public init(_ run: Run) { self.run = run }
 
   public var text: String {
-    let models = run.models.indices
+    let (models, tables) = (run.models.indices, PropertyTable.all(of: run).map(\.html))
+    // With one model, its own section says it all.
+    let overview = models.count > 1 && !tables.isEmpty
     return Self.template.filled(with: [
       "summary": escaped(summary), "style": Self.style, "script": Self.script, "scriptHash": Self.scriptHash,
-      "entries": models.map { entry($0) }.joined(separator: "\n"),
+      "entries":
+        ((overview ? ["<a href=\"#properties\"><span class=\"mark\"></span><b>Properties</b></a>"] : [])
+        + models.map { entry($0) }).joined(separator: "\n"),
+      "overview": overview ? "<div id=\"properties\">\n\(tables.joined(separator: "\n"))\n</div>" : "",
       "sections": (models.map { section($0) } + [plot]).joined(separator: "\n"), "data": data,
     ])
   }

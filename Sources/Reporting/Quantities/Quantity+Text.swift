@@ -104,13 +104,29 @@ extension [Quantity] {
   package func text(_ style: Style) -> [String] {
     let known = filter { $0.verdict != .leftOut }
     let common = known.count > 1 ? known[0].notes.filter { note in known.allSatisfy { $0.notes.contains(note) } } : []
-    let width = Swift.min(40, known.map(\.name.count).max() ?? 0)
     var lines = known.flatMap { quantity in
-      quantity.lines(style, width: width) + quantity.notes.filter { !common.contains($0) }.map { style.dim("  \($0)") }
+      quantity.lines(style, width: nameWidth)
+        + quantity.notes.filter { !common.contains($0) }.map { style.dim("  \($0)") }
     }
     lines += common.map { style.dim($0) }
     return lines + (schedulerNote.map { [style.dim($0)] } ?? [])
   }
+
+  /// The same without the notes.
+  func valueLines(_ style: Style) -> [String] {
+    filter { $0.verdict != .leftOut }.flatMap { $0.lines(style, width: nameWidth) }
+  }
+
+  /// The notes alone.
+  var notes: [String] {
+    let known = filter { $0.verdict != .leftOut }
+    let notes = known.flatMap { quantity in
+      quantity.notes.map { note in known.allSatisfy { $0.notes.contains(note) } ? note : "\(quantity.name): \(note)" }
+    }
+    return notes + (schedulerNote.map { [$0] } ?? [])
+  }
+
+  private var nameWidth: Int { Swift.min(40, filter { $0.verdict != .leftOut }.map(\.name.count).max() ?? 0) }
 
   fileprivate var schedulerNote: String? {
     let chosen = filter { $0.hasChoices && $0.runs == nil }

@@ -28,12 +28,11 @@ extension Report {
   }
 
   /// The quantities, and what the verdicts on the other properties mean beside them.
-  package func quantityLines(_ style: Style) -> [String] {
-    guard hasChance, scenario == nil, !properties.allSatisfy({ $0.kind == .deadlock && $0.verdict != .violated }) else {
-      return quantities.text(style)
-    }
-    return quantities.text(style) + [
-      style.dim("safety and liveness treat a draw as a choice, and ignore how likely it is")
-    ]
+  package func quantityLines(_ style: Style) -> [String] { quantities.text(style) + chanceNotes.map(style.dim) }
+
+  var chanceNotes: [String] {
+    let saysMore = !properties.allSatisfy { $0.kind == .deadlock && $0.verdict != .violated }
+    return hasChance && scenario == nil && saysMore
+      ? ["safety and liveness treat a draw as a choice, and ignore how likely it is"] : []
   }
 }

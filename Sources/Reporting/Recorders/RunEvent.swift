@@ -57,6 +57,8 @@ public enum RunEvent {
     public var resumeCommand: String?
     /// The command that replays an execution, if its token follows.
     package var replayPrefix = ""
+    /// The defaults of the constants, if they are known. Sizes have none.
+    package var defaults: [JSON.Member]?
 
     public init(
       values: [(name: String, value: String)], isChosen: Bool, replayCommand: String? = nil,

@@ -10,7 +10,7 @@ public final class TextRecorder: Recorder {
     public var witnesses: [String] = []
     /// Draws a trace, given its indentation; nil for a list of steps.
     public var drawing: ((Report.Trace, _ indent: Int) -> [String])?
-    /// The width for lines of states.
+    /// The width that lines should fit.
     public var columns = 100
     /// Whether the output ends with the number of models.
     public var countsModels = true
@@ -66,7 +66,7 @@ public final class TextRecorder: Recorder {
     case .revised(let report):
       file = nil
       head(report.specification)
-      write("  \(report.headline(style))")
+      say([report.headline(style)], indent: 2)
     case .ended(let passed, let failed, let leftOut):
       guard options.countsModels && passed + failed + leftOut > 1 else { break }
       let nightly = leftOut > 0 ? style.dim("; \(leftOut) left out, which --nightly adds") : ""
@@ -83,12 +83,20 @@ public final class TextRecorder: Recorder {
     for line in lines { write(String(repeating: " ", count: indent) + line) }
   }
 
+  /// Sentences, which can go on in the next line.
+  private func say(_ lines: [String], indent: Int) {
+    for line in lines {
+      let text = String(repeating: " ", count: indent) + line.visible(keepsColors: style.isColored)
+      text.wrapped(to: options.columns).forEach(write)
+    }
+  }
+
   // MARK: Models
 
   private func list(_ models: [RunEvent.Listing], _ file: String) {
     head(file)
     for model in models {
-      let constants = model.constants.map { "\($0.key)=\($0.value.string ?? $0.value.description)" }
+      let constants = model.constants.map(\.setting)
       let values = constants.isEmpty ? "" : "  " + constants.joined(separator: " ")
       let remarks = (model.isSymmetric ? ", under symmetry" : "") + (model.isNightly ? ", nightly" : "")
       write("  \(model.model): \(model.expectation)\(remarks)\(values)")
@@ -97,8 +105,8 @@ public final class TextRecorder: Recorder {
 
   private func show(_ report: Report, _ context: RunEvent.Context) {
     head(report.specification)
-    write("  \(report.headline(style))")
-    write([report.counts()] + report.quantityLines(style) + report.remarks(style), indent: 4)
+    say([report.headline(style)], indent: 2)
+    say([report.counts()] + report.scope(style) + report.quantityLines(style) + report.remarks(style), indent: 4)
     for quantity in report.quantities { showSchedules(of: quantity, context) }
     write(report.size?.text(style) ?? [], indent: 4)
     if let command = context.resumeCommand { write("    continue with: \(command)") }
@@ -121,10 +129,8 @@ public final class TextRecorder: Recorder {
     remarks: [String] = []
   ) {
     write(lines(of: trace), indent: 6)
-    if let fault { write("    \(fault.text(in: file))") }
-    write(trace.reasons, indent: 4)
-    if let simplicity = trace.simplicity { write("    " + style.dim(simplicity.text)) }
-    write(remarks, indent: 4)
+    if let fault { say([fault.text(in: file)], indent: 4) }
+    say(trace.reasons + (trace.simplicity.map { [style.dim($0.text)] } ?? []) + remarks, indent: 4)
     if let command = context.replayCommand { write("    \(trace.replayLine(command))") }
   }
 

@@ -39,6 +39,14 @@ package struct MergedShards {
   package var status: Status { Status.mostSerious(statuses + [otherStatus]) }
   package var isStrict: Bool { job.options.contains("--strict") }
 
+  /// The files, if the job has searched all their models, and no option asks for details.
+  package var wholeFiles: [String]? {
+    let detailed = ["--model", "-D", "--witness", "--explain", "--why-large", "--fewest-faults", "--scheduler"]
+    guard job.command == .check, !job.options.contains(where: { detailed.contains(String($0.prefix { $0 != " " })) })
+    else { return nil }
+    return Array(Set(events.compactMap { describe($0)?.file }))
+  }
+
   private func describe(_ event: RunEvent) -> (file: String, model: String?, names: [String], status: Status)? {
     switch event {
     case .checked(let report, let context):

@@ -42,7 +42,7 @@ struct DoctorCommand: AsyncParsableCommand {
     do {
       _ = try Toolchain.shared.get()
       let advice = Product.isOptimized ? "" : ": built without optimisation; ./install makes it several times as fast"
-      return Finding(name: "distcheck", text: "\(Product.version), \(path)\(advice)")
+      return Finding(name: "distcheck", text: "\(Product.description), \(path)\(advice)")
     } catch { return Finding(name: "distcheck", text: error.message, isMissing: true) }
   }
 

@@ -10,7 +10,7 @@ struct MergeCommand: ParsableCommand {
     commandName: "merge", abstract: "Join the results of all shards of a job into one verdict and report.",
     discussion: """
       The files hold what check, simulate or mutate has printed with --shard and --json. Shards that are missing, doubled, \
-      unfinished or of another job are refused (distcheck help cluster).
+      unfinished or of another job are refused (distcheck help LargeSearches).
       """)
 
   @Argument(help: "The JSON of the shards.", completion: .file())
@@ -19,6 +19,8 @@ struct MergeCommand: ParsableCommand {
   @OptionGroup var json: JSONFlag
 
   @OptionGroup(title: "Reports") var exports: ExportOptions
+
+  @OptionGroup var verbose: VerboseFlag
 
   @OptionGroup var full: FullFlag
 
@@ -38,7 +40,9 @@ struct MergeCommand: ParsableCommand {
     (options.drawing, options.columns) = (exports.drawing, Terminal.columns)
     let collector = RunRecorder()
     collector.failsUnnoticedMutants = merged.isStrict
-    let recorders = [collector] + (exports.takesOutput ? [] : Terminal.recorders(writesJSON: json.isSet, options))
+    let paths = verbose.isSet || coverage.isSet ? nil : merged.wholeFiles
+    let printers = Terminal.recorders(writesJSON: json.isSet, options, summarizing: paths)
+    let recorders = [collector] + (exports.takesOutput ? [] : printers)
     for event in merged.events {
       if case .notChecked(let model) = event { Terminal.complain(model.message) }
       recorders.record(event)

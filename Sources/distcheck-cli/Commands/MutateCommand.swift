@@ -59,7 +59,7 @@ struct MutateCommand: AsyncParsableCommand, TimeLimited, Shardable {
       models: trial.models.map { .init(name: $0.model.name, distinctStates: $0.report.distinctStates) }, mutants: [])
     report.notCompiled = wanted.count - ofAllShards.count
     for (index, (number, mutant)) in mutants.enumerated() {
-      Terminal.showProgress("mutant \(index + 1) of \(mutants.count), \(report.count("unnoticed")) unnoticed")
+      ProgressLine.show("mutant \(index + 1) of \(mutants.count), \(report.count("unnoticed")) unnoticed")
       report.mutants.append(mutant.reported(try await trial.outcome(of: number), in: tree.text))
     }
     let job = ShardedJob(

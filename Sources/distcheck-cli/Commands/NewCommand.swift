@@ -17,7 +17,7 @@ struct NewCommand: ParsableCommand {
   enum Style: String, ExpressibleByArgument, CaseIterable { case actions, program }
 
   @Option(
-    help: "Guarded actions, as papers describe protocols, or sequential programs that call a server. (default: actions)"
+    help: "Sequential programs that call a server, or guarded actions as in papers. (default: program)"
   )
   var style: Style?
 
@@ -45,7 +45,7 @@ struct NewCommand: ParsableCommand {
     let type = try typeName(of: path)
     let url = URL(fileURLWithPath: path)
     let sources = try from.map(Self.catalogued)?.sources ?? []
-    var files = [(path: path, text: sources.first?.source ?? (style ?? .actions).template(type: type))]
+    var files = [(path: path, text: sources.first?.source ?? (style ?? .program).template(type: type))]
     // The files that it is compiled with go beside it, unless they are there already.
     for companion in sources.dropFirst() {
       let other = String(path.lastIndex(of: "/").map { path[...$0] } ?? "") + companion.url.lastPathComponent

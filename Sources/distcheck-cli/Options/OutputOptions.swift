@@ -5,6 +5,13 @@ struct JSONFlag: ParsableArguments {
   var isSet = false
 }
 
+struct VerboseFlag: ParsableArguments {
+  @Flag(
+    name: .customLong("verbose"),
+    help: "Report on each model by itself, with its counts and all remarks, instead of a summary.")
+  var isSet = false
+}
+
 struct FullFlag: ParsableArguments {
   @Flag(name: .customLong("full"), help: "Show whole states in traces, not only what changed.")
   var isSet = false

@@ -6,6 +6,7 @@
 
 const data = JSON.parse(document.getElementById("data").textContent);
 const sections = [...document.querySelectorAll("section")];
+const overview = document.getElementById("properties");
 const links = [...document.querySelectorAll("nav a")];
 const height = 30, viewers = new Map();
 let current = null;
@@ -28,12 +29,18 @@ function viewersOf(section) {
 function show() {
   const selection = read();
   const failed = sections.findIndex(section => !section.classList.contains("passed"));
-  const index = selection.model >= 1 && selection.model <= sections.length ? selection.model - 1 : Math.max(0, failed);
-  if (!sections[index]) return;
+  const isChosen = selection.model >= 1 && selection.model <= sections.length;
+  // The page opens with what has gone wrong, or else with the properties, whose index is -1.
+  const first = overview ? (location.hash === "#properties" ? -1 : failed) : Math.max(0, failed);
+  const index = isChosen ? selection.model - 1 : first, link = links[overview ? index + 1 : index];
+  if (!link) return;
+  overview?.classList.toggle("chosen", index < 0);
   sections.forEach((section, k) => section.classList.toggle("chosen", k === index));
-  links.forEach(link => link.removeAttribute("aria-current"));
-  links[index].setAttribute("aria-current", "true");
-  links[index].scrollIntoView({ block: "nearest" });
+  links.forEach(other => other.removeAttribute("aria-current"));
+  link.setAttribute("aria-current", "true");
+  link.scrollIntoView({ block: "nearest" });
+  current = null;
+  if (index < 0) return;
   const own = viewersOf(sections[index]);
   own.forEach((viewer, k) => viewer.show(k === selection.trace - 1 ? selection.step - 1 : Math.max(0, viewer.step)));
   current = own[selection.trace - 1] ?? own[0] ?? null;

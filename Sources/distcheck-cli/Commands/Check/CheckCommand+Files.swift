@@ -8,8 +8,10 @@ extension CheckCommand {
   /// A compiler takes some hundred megabytes, so not every core of a large machine gets one.
   private static var filesAhead: Int { min(8, Machine.processors) }
 
-  func checkFiles(_ comparisons: Comparisons, _ recorders: [any Recorder]) async throws -> [Tally] {
-    let files = filesOfShard()
+  func check(
+    _ files: [(path: String, file: Result<SpecificationFile, CommandError>, share: FileShare)],
+    _ comparisons: Comparisons, _ recorders: [any Recorder]
+  ) async throws -> [Tally] {
     let optimization = try optimization
     var ahead: [Int: Result<PreparedFile, CommandError>] = [:]
     func prepared(_ index: Int, isAhead: Bool) -> Result<PreparedFile, CommandError> {

@@ -146,9 +146,11 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited, Shardable 
 
   @OptionGroup var json: JSONFlag
 
-  @OptionGroup(title: "Quantities") var quantities: QuantityOptions
+  @OptionGroup var quantities: QuantityOptions
 
-  @OptionGroup(title: "Reports") var exports: ExportOptions
+  @OptionGroup var exports: ExportOptions
+
+  @OptionGroup var verbose: VerboseFlag
 
   @OptionGroup var full: FullFlag
 
@@ -201,9 +203,12 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited, Shardable 
     let comparisons = Comparisons()
     let collector = RunRecorder()
     let shards = json.isSet ? shard.value.map { ShardRecorder($0, job) { Terminal.print($0) } } : nil
-    let printers = shards.map { [$0] } ?? Terminal.recorders(writesJSON: json.isSet, textOptions)
+    let files = filesOfShard()
+    let printers =
+      shards.map { [$0] }
+      ?? Terminal.recorders(writesJSON: json.isSet, textOptions, summarizing: wantsDetails ? nil : files.map(\.path))
     let recorders = [collector] + (exports.takesOutput ? [] : printers)
-    let tallies = try await checkFiles(comparisons, recorders)
+    let tallies = try await check(files, comparisons, recorders)
     var statuses = tallies.flatMap(\.statuses)
     var passed = tallies.reduce(0) { $0 + $1.passed }
     var failed = tallies.reduce(0) { $0 + $1.failed }
@@ -215,6 +220,13 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited, Shardable 
     recorders.record(.ended(passed: passed, failed: failed, leftOut: tallies.reduce(0) { $0 + $1.leftOut }))
     if Launch.current.rank == 0 || !distributed.isSet { statuses += exports.write(collector.run) }
     return (collector.run, Status.mostSerious(statuses))
+  }
+
+  /// Whether the options ask about single models, or for what a summary has no room for.
+  private var wantsDetails: Bool {
+    verbose.isSet || !models.names.isEmpty || !constants.settings.isEmpty || coverage.isSet || !witness.isEmpty
+      || explain
+      || whyLarge || fewestFaults != nil || !quantities.scheduler.isEmpty || checkpoint != nil || distributed.isSet
   }
 
   private var textOptions: TextRecorder.Options {

@@ -3,9 +3,12 @@ import DistCheckReporting
 
 // What people and scripts are told of a search.
 extension FileCheck {
-  func show(_ report: Report, _ values: [(name: String, value: String)] = [], isChosen: Bool) {
+  func show(
+    _ report: Report, _ values: [(name: String, value: String)], isChosen: Bool, defaults: JSON? = nil
+  ) {
     tally.count(Status(of: report), passes: report.expectation.isMet)
     var context = RunEvent.Context(values: values, isChosen: isChosen)
+    context.defaults = defaults?.members
     if let folder = options.checkpoint, report.checkpoint?.isWritten ?? false, report.verdict == .inconclusive,
       !options.continues
     {

@@ -43,7 +43,8 @@ struct FileCheck {
 
   func run(_ models: [ModelRunner.Model], _ findings: Findings? = nil) async throws {
     var findings = findings
-    for (index, model) in models.enumerated() { try await sweep(model, index: index, &findings) }
+    defer { ProgressLine.end() }
+    for (index, model) in models.enumerated() { try await sweep(model, index: index, of: models.count, &findings) }
   }
 
   /// The models as the unoptimised build lists them. Nil where that build is not tried, or leaves it to the optimised one.
@@ -98,7 +99,7 @@ struct FileCheck {
   /// One model under every combination of constants; without -D there is one, which is empty.
   ///
   /// - Parameter index: Among the chosen models.
-  private func sweep(_ model: ModelRunner.Model, index: Int, _ findings: inout Findings?) async throws {
+  private func sweep(_ model: ModelRunner.Model, index: Int, of count: Int, _ findings: inout Findings?) async throws {
     let combinations = ConstantSetting.combinations(prepared.settings)
     let isChosen = !options.models.names.isEmpty || !prepared.settings.isEmpty
     if combinations.count > 1 {
@@ -112,17 +113,20 @@ struct FileCheck {
         tally.noteInterruption(before: model, combination)
         continue
       }
-      if findings != nil { Terminal.showProgress("checking \(file.path): \(model.name) …") }
+      let failed = tally.failed > 0 ? ", \(tally.failed) failed" : ""
+      ProgressLine.begin(
+        (prepared.isAlone ? "" : "\(file.path): ") + model.name,
+        count: "\(search)/\(count * combinations.count) done\(failed)")
       if case .report(let report, let printed)? = await findings?.next() {
         try validateNames(report, of: model)
         Terminal.passOn(printed)
-        show(report, combination, isChosen: isChosen)
+        show(report, combination, isChosen: isChosen, defaults: model.defaults)
         continue
       }
       findings = nil
       try await tally.attempt(model, combination) {
         let (report, comparison) = try await check(model, combination)
-        show(report, combination, isChosen: isChosen)
+        show(report, combination, isChosen: isChosen, defaults: model.defaults)
         comparison?.shown = report
       }
     }

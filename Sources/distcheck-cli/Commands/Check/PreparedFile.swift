@@ -8,6 +8,7 @@ struct PreparedFile {
   let runner: ModelRunner
   let settings: [ConstantSetting]
   let share: FileShare
+  let isAlone: Bool
   /// Nil where the unoptimised build is not tried first.
   let early: EarlyVerdicts?
   private let work: Task<Void, Never>
@@ -35,7 +36,7 @@ struct PreparedFile {
     let usesDraft =
       optimization == .auto && mayRepeat && searches && !isOptimized && options.suitsDraft && plain.builds.canMakeDrafts
     let runner = usesDraft ? plain.with(.draft) : plain
-    (self.runner, self.settings, self.share) = (runner, settings, share)
+    (self.runner, self.settings, self.share, self.isAlone) = (runner, settings, share, isAlone)
     let isCompiled = isOptimized || usesDraft && runner.builds.isCached(Build(.draft))
     guard optimization == .auto, mayRepeat, !isCompiled else {
       early = nil

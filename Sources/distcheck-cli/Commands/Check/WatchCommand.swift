@@ -23,11 +23,11 @@ struct WatchCommand: AsyncParsableCommand {
         tell(changesOf(run, since: verdicts))
       }
       for model in run.models { verdicts[model.title] = model.verdict }
-      Terminal.showProgress("waiting for a change, Ctrl-C ends this")
+      ProgressLine.show("waiting for a change, Ctrl-C ends this")
       while Interrupts.count == 0, saved == SavedFiles(at: command.paths, with: command.compilation.companions) {
         try? await Task.sleep(for: .milliseconds(150))
       }
-      Terminal.clearProgress()
+      ProgressLine.clear()
     }
     if status != .success { throw ExitCode(status) }
   }

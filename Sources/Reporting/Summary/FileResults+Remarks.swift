@@ -1,0 +1,78 @@
+extension Report {
+  /// What a "holds" of this search rests on, beside the sizes of its model.
+  var limits: [String] {
+    guard scenario == nil else { return [] }
+    var limits = statesOutsideConstraint > 0 ? [Self.constraintLimit] : []
+    if faults != nil { limits.append("within a budget for faults") }
+    if let view { limits.append("if the view \(view.quoted) is right") }
+    if let start { limits.append("from \(start.quoted) on") }
+    if reductions.contains("partial-order") || !deadMessages.isEmpty {
+      limits.append("if no container overflows, which a reduced search does not check")
+    }
+    if !unvalidatedParts.isEmpty { limits.append("if the formulas are right that Z3 could not compare with the code") }
+    return limits
+  }
+
+  fileprivate static let constraintLimit = "within the state constraint"
+}
+
+extension FileResults {
+  /// What the star behind "holds" stands for, and what was left out.
+  package var footnotes: [String] {
+    let limits = collect { $0.properties.contains { $0.verdict == .holds && $0.kind != .sometimes } ? $0.limits : [] }
+    let cut = collect { report in
+      report.properties.filter { $0.verdict == .holds && $0.temporal?.isCut ?? false }.map(\.name)
+    }
+    let beyond =
+      cut.isEmpty
+      ? ""
+      : "; what leaves it could violate \(cut.count == 1 ? cut[0].text.quoted : "\(cut.count) temporal properties")"
+    let leftOut = collect { report in
+      report.properties.filter { $0.verdict == .leftOut }.map(\.name)
+        + report.quantities.filter { $0.verdict == .leftOut }.map(\.name)
+    }
+    let listed = leftOut.prefix(6).map(\.text.quoted).joined(separator: ", ")
+    return limits.map {
+      "* only \($0.text)\($0.text == Report.constraintLimit ? beyond : "")\(place($0.models, among: limits.count))"
+    }
+      + (leftOut.isEmpty ? [] : ["left out: \(listed)\(leftOut.count > 6 ? " and \(leftOut.count - 6) more" : "")"])
+  }
+
+  /// With only one limit, the stars say which models have it.
+  private func place(_ indices: [Int], among limitCount: Int) -> String {
+    limitCount == 1 ? "" : " (\(names(indices, room: 40)))"
+  }
+
+  /// Actions that no model enables. Only a complete search can tell.
+  var idleActions: [String] {
+    let reports = models.compactMap(\.report)
+    let enabled = Set(reports.flatMap(\.actions).filter { $0.coverage.enabled > 0 }.map(subject))
+    return collect { report in
+      guard report.isComplete && report.scenario == nil else { return [] }
+      return report.actions.filter { !$0.isOptional && $0.fault == nil }.map(subject).filter { !enabled.contains($0) }
+    }.map { "never enabled in any model: \($0.text)" }
+  }
+
+  private func subject(_ action: Report.Action) -> String { "\(action.name) (guard at \(path):\(action.line))" }
+
+  /// What numbers rest on, and why searches are slow.
+  var notes: [String] {
+    collect { $0.expectation.isMet ? $0.quantities.notes + $0.chanceNotes + $0.allocationNotes : [] }.map {
+      text, found in
+      let isCommon = found.count == models.count { $0.report?.quantities.isEmpty == false } || text.hasPrefix("slow: ")
+      return isCommon ? text : "\(text) (\(names(found, room: 40)))"
+    }
+  }
+
+  /// Each text that some reports have, with their models.
+  private func collect(_ texts: (Report) -> [String]) -> [(text: String, models: [Int])] {
+    var (order, found) = ([String](), [String: [Int]]())
+    for (index, model) in models.enumerated() {
+      for text in model.report.map(texts) ?? [] where found[text]?.last != index {
+        if found[text] == nil { order.append(text) }
+        found[text, default: []].append(index)
+      }
+    }
+    return order.map { ($0, found[$0]!) }
+  }
+}

@@ -1,0 +1,131 @@
+extension FileResults {
+  /// The answer first: a line for each property, then one for each model, then what limits the verdicts.
+  func text(_ style: Style, columns: Int) -> [String] {
+    let remarks =
+      footnotes.map { ($0, style.yellow) } + idleActions.map { ($0, style.yellow) } + notes.map { ($0, style.dim) }
+    return "\(path.visible()): \(outcome)".wrapped(to: columns).map(style.heading) + propertyLines(style, columns)
+      + modelLines(style, columns)
+      + remarks.flatMap { text, color in text.visible().wrapped(to: columns - 2).map { "  " + color($0) } }
+  }
+
+  /// `24 models as expected`
+  var outcome: String {
+    let (all, unexpected) = (counted(models.count, "model"), models.count { !$0.isAsExpected })
+    return unexpected == 0 ? "\(all) as expected" : "\(unexpected) of \(all) not as expected"
+  }
+
+  /// For a file among several, if it has passed.
+  func line(_ style: Style, pathWidth: Int, columns: Int) -> String {
+    let (all, broken) = (properties, models.count { $0.mark == .failsOnPurpose })
+    let holding = all.filter { $0.mark == .holds }
+    let star = holding.contains { $0.isLimited && $0.kind != .sometimes } ? "*" : ""
+    let vacuous = holding.count { $0.vacuousCount == $0.models(.holds).count }
+    let open = all.count { $0.mark == .unsettled }
+    let parts: [(count: Int, text: String)] = [
+      (holding.count, "\(counted(holding.count, "property holds", "properties hold"))\(star)"),
+      (vacuous, "\(vacuous) vacuously"), (open, "\(open) left open"),
+      (idleActions.count, "\(counted(idleActions.count, "action")) never enabled"), (1, counted(models.count, "model")),
+      (broken, "\(broken) broken on purpose"),
+    ]
+    let text = parts.filter { $0.count > 0 }.map(\.text).joined(separator: ", ")
+    let name = path.visible().fitted(to: columns / 2).padded(to: min(pathWidth, columns / 2))
+    return "\(style.green(Mark.holds.rawValue)) \(name)  \(text.fitted(to: columns - name.width - 4))"
+  }
+
+  // MARK: Properties
+
+  private func propertyLines(_ style: Style, _ columns: Int) -> [String] {
+    var properties = groupedProperties
+    // A goal that is reached only shows that the models do something, so these share a line.
+    let reached = properties.filter {
+      $0.kind == .sometimes && $0.marks.allSatisfy { $0 != .fails && $0 != .failsOnPurpose } && $0.mark == .holds
+    }
+    properties.removeAll { property in property.kind == .sometimes && reached.contains { $0.name == property.name } }
+    let width = properties.map(\.name.width).filter { $0 <= columns / 4 }.max() ?? 0
+    let lines = properties.flatMap { self.lines(for: $0, nameWidth: width, style, columns) }
+    guard !reached.isEmpty else { return lines }
+    let goals = ("reached: " + reached.map { "\"\($0.name)\"" }.joined(separator: ", ")).wrapped(to: columns - 4)
+    return lines + goals.enumerated().map { ($0 == 0 ? "  \(style.green(Mark.holds.rawValue)) " : "    ") + $1 }
+  }
+
+  private func lines(for property: PropertyResult, nameWidth: Int, _ style: Style, _ columns: Int) -> [String] {
+    let name = property.name.fitted(to: columns - 4).padded(to: nameWidth)
+    var head = "  \(property.mark.colored(property.mark.rawValue, style)) \(style.bold(name))"
+    var (lines, room) = ([String](), columns - 6 - name.width)
+    let indent = String(repeating: " ", count: 4 + nameWidth)
+    // A long name keeps its line if not even the verdict and the name of a model fit behind it.
+    if name.width > nameWidth && phrases(for: property, room: room)[0].text.width > room {
+      (lines, head, room) = ([head], indent, columns - 6 - nameWidth)
+    }
+    let rest = phrases(for: property, room: columns - 6 - nameWidth).dropFirst()
+    for (index, phrase) in ([phrases(for: property, room: room)[0]] + rest).enumerated() {
+      let text = phrase.text.fitted(to: index == 0 ? room : columns - 6 - nameWidth)
+      lines.append("\(index == 0 ? head : indent)  \(phrase.mark == .holds ? text : phrase.mark.colored(text, style))")
+    }
+    return lines
+  }
+
+  // MARK: Models
+
+  private func modelLines(_ style: Style, _ columns: Int) -> [String] {
+    let cells = models.map { (name: $0.name.visible().fitted(to: columns * 2 / 5), verdict: $0.verdict, size: $0.size) }
+    let widths = (
+      name: cells.map(\.name.width).max() ?? 0, verdict: cells.map(\.verdict.width).max() ?? 0,
+      size: cells.map(\.size.width).max() ?? 0
+    )
+    let room = columns - widths.name - widths.verdict - widths.size - 9
+    var all = models.map { settings(of: $0).filter { $0.importance > .usual } }
+    // The heading has the usual sizes, so they need not crowd out what differs.
+    if all.contains(where: { $0.text(in: .max).width > room }) {
+      all = all.map { $0.filter { $0.importance > .usualSize } }
+    }
+    var (lines, usual) = ([String](), [JSON.Member]?.none)
+    for (index, model) in models.enumerated() {
+      if usual != usualConstants(of: model) {
+        usual = usualConstants(of: model)
+        lines.append(style.dim(heading(usual ?? [], columns)))
+      }
+      let (name, verdict, size) = cells[index]
+      let row =
+        "  \(model.mark.colored(model.mark.rawValue, style)) \(name.padded(to: widths.name))  "
+        + model.mark.colored(verdict.padded(to: widths.verdict), style)
+        + String(repeating: " ", count: widths.size - size.width + 1) + size
+      let settings = all[index].text(in: room)
+      lines.append(settings.isEmpty || room < 1 ? row : "\(row)  \(settings)")
+      guard model.isAsExpected else { continue }
+      lines += (model.report?.quantities.valueLines(style) ?? []).flatMap { "      \($0)".wrapped(to: columns) }
+    }
+    return lines
+  }
+
+  private func heading(_ usual: [JSON.Member], _ columns: Int) -> String {
+    let head = "models and their states"
+    let settings = usual.map { Setting(text: $0.setting, importance: $0.value.integer == nil ? .other : .changed) }
+    return usual.isEmpty ? head : "\(head); usually \(settings.text(in: columns - head.width - 10))".fitted(to: columns)
+  }
+}
+
+extension FileResults.Model {
+  fileprivate var verdict: String {
+    guard let report else { return "error" }
+    return switch report.verdict {
+    case .holds: report.scenario != nil ? "occurs" : report.limits.isEmpty ? "holds" : "holds*"
+    case .violated: "fails"
+    case .specificationError: "error"
+    case .inconclusive: "open"
+    }
+  }
+
+  /// Its states, in at most four columns: 942, 4.2k, 170k, 1.7M.
+  fileprivate var size: String {
+    guard let report, report.scenario == nil else { return "–" }
+    var (number, units) = (Double(report.distinctStates), ["", "k", "M", "G", "T"][...])
+    while number >= 999.5 && units.count > 1 { (number, units) = (number / 1000, units.dropFirst()) }
+    return (number < 9.95 && units.first != "" ? fixed(number, digits: 1) : "\(Int(number.rounded()))") + units.first!
+  }
+}
+
+/// `1 model`, `3 models`
+func counted(_ count: Int, _ one: String, _ many: String? = nil) -> String {
+  "\(grouped(count)) \(count == 1 ? one : many ?? one + "s")"
+}

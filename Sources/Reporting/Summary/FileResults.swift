@@ -1,0 +1,125 @@
+/// The results of all models of one file, for a report that says each thing once.
+package struct FileResults {
+  /// What a model, or a property in a model, has come to.
+  package enum Mark: String {
+    case holds = "✓"
+    case failsOnPurpose = "◆"
+    case fails = "✗"
+    case unsettled = "?"
+    case notChecked = "!"
+
+    func colored(_ text: String, _ style: Style) -> String {
+      switch self {
+      case .holds: style.green(text)
+      case .failsOnPurpose: style.cyan(text)
+      case .fails, .notChecked: style.red(text)
+      case .unsettled: style.yellow(text)
+      }
+    }
+  }
+
+  package struct Model {
+    package var name: String
+    /// Nil if it could not be checked.
+    package var report: Report?
+    package var context: RunEvent.Context
+    var constants: [JSON.Member]
+
+    package init(_ report: Report, _ context: RunEvent.Context) {
+      (name, self.report, self.context, constants) = (report.model, report, context, report.constants)
+    }
+
+    package init(notChecked name: String, constants: [JSON.Member]) {
+      (self.name, self.constants, context) = (name, constants, RunEvent.Context(values: [], isChosen: false))
+    }
+
+    package var mark: Mark {
+      guard let report else { return .notChecked }
+      if report.expectation.isMet && report.verdict != .inconclusive {
+        return report.verdict == .holds ? .holds : .failsOnPurpose
+      }
+      return report.verdict == .inconclusive ? .unsettled : .fails
+    }
+
+    var isAsExpected: Bool { report?.expectation.isMet ?? false }
+  }
+
+  package var path: String
+  package var models: [Model]
+
+  package init(path: String, models: [Model] = []) { (self.path, self.models) = (path, models) }
+
+  var isAsExpected: Bool { models.allSatisfy(\.isAsExpected) }
+
+  // MARK: What sets a model apart
+
+  /// A constant with its value, or something else that a model says.
+  struct Setting {
+    /// Where a line has no room for all settings, the least important go first.
+    enum Importance: Comparable {
+      case usual
+      /// A size that most models of the file have.
+      case usualSize
+      /// A changed value that is neither a number nor a truth value. Such values are long.
+      case other
+      case changed
+      /// No model that holds has it, so it is probably why this one does not.
+      case culprit
+    }
+
+    var text: String
+    var importance: Importance
+    var isNumber = false
+  }
+
+  /// What the models with the same constants as this one have, unless they say otherwise: the defaults, and the most common
+  /// sizes. The reports of shards tell no defaults, so there the most common values take their place.
+  func usualConstants(of model: Model) -> [JSON.Member] {
+    let alike = models.filter {
+      $0.constants.map(\.key) == model.constants.map(\.key) && $0.context.defaults == model.context.defaults
+    }
+    return model.constants.enumerated().map { index, constant in
+      if let usual = model.context.defaults?.first(where: { $0.key == constant.key }) { return usual }
+      let values = alike.map { $0.constants[index] }
+      let counts = Dictionary(values.map { ($0.value.description, 1) }, uniquingKeysWith: +)
+      return values.first { counts[$0.value.description] == counts.values.max() } ?? constant
+    }
+  }
+
+  func settings(of model: Model) -> [Setting] {
+    let holding = models.filter { $0.mark == .holds }
+    let constants = zip(model.constants, usualConstants(of: model)).map { constant, usual in
+      let isNumber = constant.value.integer != nil
+      let isSize = model.context.defaults?.allSatisfy { $0.key != constant.key } ?? false
+      let importance: Setting.Importance =
+        if constant == usual {
+          isSize ? .usualSize : .usual
+        } else if model.mark != .holds && !holding.contains(where: { $0.constants.contains(constant) }) {
+          .culprit
+        } else {
+          isNumber || constant.value.boolean != nil ? .changed : .other
+        }
+      return Setting(text: constant.setting, importance: importance, isNumber: isNumber)
+    }
+    let budget = model.report?.faults.map { Setting(text: "faults=\($0.budget)", importance: .changed) }
+    return constants + (budget.map { [$0] } ?? [])
+  }
+}
+
+extension [FileResults.Setting] {
+  /// As many as there is room for. `…` stands for the others, unless they have their usual values.
+  func text(in room: Int) -> String {
+    var (kept, isCut) = (self, false)
+    while true {
+      let text = (kept.map(\.text) + (isCut ? ["…"] : [])).joined(separator: " ")
+      guard text.width > room, let least = kept.map(\.importance).min() else { return text }
+      kept.remove(at: kept.lastIndex { $0.importance == least }!)
+      isCut = isCut || least > .usualSize
+    }
+  }
+}
+
+extension JSON.Member {
+  /// As `-D` takes it: `maxTerm=4`.
+  var setting: String { "\(key)=\(value.string ?? value.description)".visible() }
+}
