@@ -61,6 +61,8 @@ public enum Event: Codable, Sendable {
     package var isScenario: Bool?
     /// The constants with their defaults.
     package var defaults: JSON?
+    /// What else sets it apart, in a few words each.
+    package var modifiers: [String]?
     /// Why its constants are not known.
     public var failure: Failure?
 

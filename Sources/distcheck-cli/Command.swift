@@ -29,7 +29,7 @@ struct Command: AsyncParsableCommand {
         ]),
       CommandGroup(
         name: "Real system", subcommands: [VerifyCommand.self, HistoryCommand.self, LogCommand.self, ServeCommand.self]),
-      CommandGroup(name: "Operation", subcommands: [ResumeCommand.self, MergeCommand.self, DoctorCommand.self]),
+      CommandGroup(name: "Other", subcommands: [ResumeCommand.self, MergeCommand.self, DoctorCommand.self]),
     ],
     defaultSubcommand: CheckCommand.self)
 

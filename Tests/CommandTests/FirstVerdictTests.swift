@@ -58,7 +58,7 @@ import Testing
 
     /// The second command finds the draft in the cache, and compiles nothing.
     @Test(.needs(.slow)) func draftIsEnoughWithTables() async throws {
-      let source = try workspace.read("counters.swift")
+      let source = try workspace.contents(of: "counters.swift")
       try workspace.write("counters.swift", source.replacing(/if top > 1 && .*/, with: "").replacing("8>", with: "9>"))
       for swiftc in ["", "-O|-Onone) exit 1"] {
         let outcome = try await run(swiftc: swiftc, clang: "-O2) touch optimized", "--model medium --json | cat")

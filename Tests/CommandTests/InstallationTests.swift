@@ -39,20 +39,6 @@ import Testing
     }
   }
 
-  /// Each page that some help names can be shown.
-  @Test func manual() async throws {
-    let help = try await workspace.shell("\"$distcheck\" --experimental-dump-help").output
-    let topics = Set(help.matches(of: /distcheck help (\w+)/).map { String($0.1) })
-    #expect(topics.count > 5 && !help.contains("Documentation/"))
-    for topic in topics.union(["Outcomes", "Proofs.md"]).subtracting(["topics"]) {
-      #expect(try await workspace.run("help", topic).output.hasPrefix("# "), "\(topic)")
-    }
-    #expect(try await workspace.run("help", "topics").output.contains(/\n  CI +In CI\n/))
-    #expect(try await workspace.run("help", "outcomes").output.hasPrefix("OVERVIEW"))
-    let unknown = try await workspace.run("help", "../README")
-    #expect(unknown.code == 64 && unknown.errors.contains("help topics"))
-  }
-
   @Test(.needs(.tool("sourcekit-lsp"), .python, .deep)) func editor() async throws {
     let outcome = try await workspace.shell(
       "\"$distcheck\" new lease && python3 '\(Checkout.script("edit.py"))' lease.swift")

@@ -259,6 +259,8 @@ enum Package {
 // MARK: Running
 
 extension Workspace {
+  static let documentCache = Executable.url.deletingLastPathComponent().appending(path: "test-cache")
+
   /// A folder in which a document can say `distcheck Specs/raft.swift`, or name a file of `Examples`.
   static func forDocuments() throws -> Workspace {
     let workspace = try Workspace()
@@ -276,7 +278,7 @@ extension Workspace {
     let outcome = try await Outcome.of(
       Executable.url, arguments, in: folder,
       environment: [
-        "DISTCHECK_CACHE": Executable.url.deletingLastPathComponent().appending(path: "test-cache").path,
+        "DISTCHECK_CACHE": Self.documentCache.path,
         "DISTCHECK_LIBRARY": isSmall ? nil : ProcessInfo.processInfo.environment["DISTCHECK_LIBRARY"],
         "DISTCHECK_OPTIMIZE": isSmall ? "never" : nil,
       ],

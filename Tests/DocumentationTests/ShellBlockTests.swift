@@ -31,8 +31,9 @@ import Testing
       """
     for block in document.blocks {
       let outcome = try await Outcome.of(
-        URL(fileURLWithPath: "/bin/sh"), ["-c", start + block.text], in: folder,
-        environment: ["program": Executable.url.path, "DISTCHECK_CACHE": Library.cache.path], limit: .seconds(1_800))
+        URL(fileURLWithPath: "/bin/sh"), ["-c", start + block.text], in: folder.folder,
+        environment: ["program": Executable.url.path, "DISTCHECK_CACHE": Workspace.documentCache.path],
+        limit: .seconds(1_800))
       #expect(outcome.code == 0, "\(document.name):\(block.line)\n\(outcome.errors)")
       if let text = block["prints"] { #expect(outcome.output.contains(text), "\(document.name):\(block.line)") }
     }
@@ -49,7 +50,7 @@ import Testing
 
   /// Also of the commands within sentences and tables, and of those that only the night runs.
   @Test func optionsFilesAndModelsExist() async throws {
-    let dump = try await Outcome.of(Executable.url, ["--experimental-dump-help"], in: Workspace()).output
+    let dump = try await Outcome.of(Executable.url, ["--experimental-dump-help"], in: Package.root).output
     let options = Set(dump.matches(of: /"name" : "([a-z0-9-]+)"/).map { "--\($0.1)" })
     for name in try Package.markdownFiles() where name != "CHANGELOG.md" && !name.hasPrefix("Tests/PromiseTests") {
       let text = try String(contentsOf: Package.root.appending(path: name), encoding: .utf8)

@@ -22,6 +22,12 @@ extension Model {
       + (faultBudget == .unlimited ? [] : [".faults(\(budget))"]) + (mayStop ? [".mayStopAnywhere()"] : [])
   }
 
+  /// What neither its constants nor its report show, for its line in a summary.
+  var briefModifiers: [String] {
+    (checked.isEmpty ? [] : ["\(checked.count) \(checked.count == 1 ? "property" : "properties")"])
+      + (fairness.isEmpty ? [] : ["other fairness"]) + (mayStop ? ["may stop"] : [])
+  }
+
   var defaultConstants: [(name: String, value: Value)] {
     var constants: [(name: String, value: Value)] = []
     defaults { given in constants = Constant.all(of: type).map { ($0.name, $0.value(in: given)) } }

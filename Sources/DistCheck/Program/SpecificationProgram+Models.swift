@@ -66,6 +66,7 @@ extension Program {
             model.defaultConstants.map { JSON.Member(key: $0.name, value: JSON($0.value)) })
         }
       }
+      description.modifiers = model.briefModifiers
       description.isScenario = model.script != nil
       channel.send(.model(description))
     }

@@ -17,7 +17,7 @@ public struct Model {
   /// Whether it takes too long for every day, and is checked only on request.
   public private(set) var isNightly = false
   /// Fairness that is assumed instead of what the actions say; the last one that names an action counts.
-  private(set) var fairness: [(actions: [String], fairness: Fairness)] = []
+  package private(set) var fairness: [(actions: [String], fairness: Fairness)] = []
   /// How often faults may happen.
   package private(set) var faultBudget = FaultBudget.unlimited
   /// The properties that are checked; all where there are none.

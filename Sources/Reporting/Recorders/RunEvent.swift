@@ -59,6 +59,8 @@ public enum RunEvent {
     package var replayPrefix = ""
     /// The defaults of the constants, if they are known. Sizes have none.
     package var defaults: [JSON.Member]?
+    /// What else sets the model apart, in a few words each.
+    package var modifiers: [String] = []
 
     public init(
       values: [(name: String, value: String)], isChosen: Bool, replayCommand: String? = nil,

@@ -7,7 +7,7 @@ extension FileResults {
     var kind: CheckResult.Property.Kind
     /// By model; nil where the model does not check it.
     package var marks: [Mark?]
-    /// Whether each model in which it holds says so without a limit, and without fairness.
+    /// Whether it holds only within a limit in some model, and whether only under fairness.
     var isLimited = false
     var needsFairness = false
     var vacuousCount = 0
@@ -21,8 +21,7 @@ extension FileResults {
     func models(_ mark: Mark) -> [Int] { marks.indices.filter { marks[$0] == mark } }
 
     fileprivate func hasResults(of other: Self) -> Bool {
-      (kind, marks, isLimited, needsFairness, vacuousCount)
-        == (other.kind, other.marks, other.isLimited, other.needsFairness, other.vacuousCount)
+      (kind, marks, isLimited, needsFairness) == (other.kind, other.marks, other.isLimited, other.needsFairness)
     }
   }
 
@@ -81,6 +80,7 @@ extension FileResults {
       }
       let numbers = open.numbers.lowerBound...run.1.upperBound
       groups[groups.count - 1].run?.numbers = numbers
+      groups[groups.count - 1].result.vacuousCount = max(last.result.vacuousCount, result.vacuousCount)
       groups[groups.count - 1].result.name = "\(open.before)\(numbers.lowerBound)…\(numbers.upperBound)\(open.after)"
     }
     return groups.map(\.result)
@@ -98,13 +98,13 @@ extension FileResults {
       guard mark == .holds else {
         let head = "\(verb.fails)\(mark == .fails ? "" : " on purpose") in "
         guard found.count == 1 else { return (mark, head + names(found, room: room - head.width)) }
-        let changed = settings(of: models[first]).filter { $0.importance > .usualSize }
+        let changed = settings(of: models[first]).filter { $0.importance == .culprit }
         return (mark, phrase(head + models[first].name.quoted, with: changed, room: room))
       }
       let largest = models[property.largest ?? first]
       let vacuous =
         property.vacuousCount == 0
-        ? "" : property.vacuousCount == found.count ? " (vacuously)" : " (\(property.vacuousCount) vacuously)"
+        ? "" : property.vacuousCount == found.count ? ", vacuously" : ", \(property.vacuousCount) vacuous"
       let head =
         verb.holds + (property.isLimited && property.kind != .sometimes ? "*" : "")
         + (property.needsFairness ? " if fair" : "") + " in "

@@ -27,9 +27,9 @@ extension FileResults {
       cut.isEmpty
       ? ""
       : "; what leaves it could violate \(cut.count == 1 ? cut[0].text.quoted : "\(cut.count) temporal properties")"
-    let leftOut = collect { report in
-      report.properties.filter { $0.verdict == .leftOut }.map(\.name)
-        + report.quantities.filter { $0.verdict == .leftOut }.map(\.name)
+    // A property that was left out has a line that says so.
+    let leftOut = collect { $0.quantities.filter { $0.verdict == .leftOut }.map(\.name) }.filter { name, _ in
+      !models.contains { $0.report?.quantities.contains { $0.name == name && $0.verdict != .leftOut } ?? false }
     }
     let listed = leftOut.prefix(6).map(\.text.quoted).joined(separator: ", ")
     return limits.map {

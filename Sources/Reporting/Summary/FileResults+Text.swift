@@ -9,9 +9,10 @@ extension FileResults {
   }
 
   /// `24 models as expected`
-  var outcome: String {
+  private var outcome: String {
     let (all, unexpected) = (counted(models.count, "model"), models.count { !$0.isAsExpected })
-    return unexpected == 0 ? "\(all) as expected" : "\(unexpected) of \(all) not as expected"
+    return (unexpected == 0 ? "\(all) as expected" : "\(unexpected) of \(all) not as expected")
+      + (models.allSatisfy(\.constants.isEmpty) ? "" : "; verdicts are only for the sizes below")
   }
 
   /// For a file among several, if it has passed.
@@ -41,7 +42,9 @@ extension FileResults {
       $0.kind == .sometimes && $0.marks.allSatisfy { $0 != .fails && $0 != .failsOnPurpose } && $0.mark == .holds
     }
     properties.removeAll { property in property.kind == .sometimes && reached.contains { $0.name == property.name } }
-    let width = properties.map(\.name.width).filter { $0 <= columns / 4 }.max() ?? 0
+    // A few long names must not take the room of all verdicts.
+    let widths = properties.map(\.name.width)
+    let width = widths.filter { $0 <= columns / (widths.allSatisfy { $0 <= columns / 3 } ? 3 : 4) }.max() ?? 0
     let lines = properties.flatMap { self.lines(for: $0, nameWidth: width, style, columns) }
     guard !reached.isEmpty else { return lines }
     let goals = ("reached: " + reached.map { "\"\($0.name)\"" }.joined(separator: ", ")).wrapped(to: columns - 4)
@@ -74,10 +77,13 @@ extension FileResults {
       size: cells.map(\.size.width).max() ?? 0
     )
     let room = columns - widths.name - widths.verdict - widths.size - 9
-    var all = models.map { settings(of: $0).filter { $0.importance > .usual } }
+    var all = models.map { model in
+      settings(of: model).filter { $0.importance > .usual }
+        + model.context.modifiers.map { Setting(text: "(\($0))", importance: .culprit) }
+    }
     // The heading has the usual sizes, so they need not crowd out what differs.
     if all.contains(where: { $0.text(in: .max).width > room }) {
-      all = all.map { $0.filter { $0.importance > .usualSize } }
+      all = all.map { $0.filter { !$0.isUsual } }
     }
     var (lines, usual) = ([String](), [JSON.Member]?.none)
     for (index, model) in models.enumerated() {
@@ -101,7 +107,8 @@ extension FileResults {
   private func heading(_ usual: [JSON.Member], _ columns: Int) -> String {
     let head = "models and their states"
     let settings = usual.map { Setting(text: $0.setting, importance: $0.value.integer == nil ? .other : .changed) }
-    return usual.isEmpty ? head : "\(head); usually \(settings.text(in: columns - head.width - 10))".fitted(to: columns)
+    return usual.isEmpty
+      ? head : "\(head), by default \(settings.text(in: columns - head.width - 13))".fitted(to: columns)
   }
 }
 

@@ -58,10 +58,10 @@ package struct FileResults {
     /// Where a line has no room for all settings, the least important go first.
     enum Importance: Comparable {
       case usual
-      /// A size that most models of the file have.
-      case usualSize
       /// A changed value that is neither a number nor a truth value. Such values are long.
       case other
+      /// A size that most models of the file have.
+      case usualSize
       case changed
       /// No model that holds has it, so it is probably why this one does not.
       case culprit
@@ -70,19 +70,19 @@ package struct FileResults {
     var text: String
     var importance: Importance
     var isNumber = false
+
+    var isUsual: Bool { importance == .usual || importance == .usualSize }
   }
 
-  /// What the models with the same constants as this one have, unless they say otherwise: the defaults, and the most common
-  /// sizes. The reports of shards tell no defaults, so there the most common values take their place.
+  /// What the models with the same constants as this one have, unless they say otherwise: the most common sizes, and the
+  /// defaults, which can depend on these. The reports of shards tell no defaults, so there the values take their place.
   func usualConstants(of model: Model) -> [JSON.Member] {
-    let alike = models.filter {
-      $0.constants.map(\.key) == model.constants.map(\.key) && $0.context.defaults == model.context.defaults
-    }
+    let alike = models.filter { $0.constants.map(\.key) == model.constants.map(\.key) }
     return model.constants.enumerated().map { index, constant in
-      if let usual = model.context.defaults?.first(where: { $0.key == constant.key }) { return usual }
-      let values = alike.map { $0.constants[index] }
+      let values = alike.map { $0.context.defaults?.first { $0.key == constant.key } ?? $0.constants[index] }
       let counts = Dictionary(values.map { ($0.value.description, 1) }, uniquingKeysWith: +)
-      return values.first { counts[$0.value.description] == counts.values.max() } ?? constant
+      let most = counts.values.max()
+      return values.first { counts[$0.value.description] == most } ?? constant
     }
   }
 
@@ -113,8 +113,8 @@ extension [FileResults.Setting] {
     while true {
       let text = (kept.map(\.text) + (isCut ? ["…"] : [])).joined(separator: " ")
       guard text.width > room, let least = kept.map(\.importance).min() else { return text }
-      kept.remove(at: kept.lastIndex { $0.importance == least }!)
-      isCut = isCut || least > .usualSize
+      let dropped = kept.remove(at: kept.lastIndex { $0.importance == least }!)
+      isCut = isCut || !dropped.isUsual
     }
   }
 }

@@ -9,7 +9,7 @@ import Foundation
 /// `distcheck check`, the default: explores the models of specifications.
 struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited, Shardable {
   static let configuration = CommandConfiguration(
-    commandName: "check", abstract: "Check the models of specifications (the default).")
+    commandName: "check", abstract: "Check the models of specifications.")
 
   @Argument(help: "Specification files, or folders of them.", completion: .swiftFile)
   var paths: [String]

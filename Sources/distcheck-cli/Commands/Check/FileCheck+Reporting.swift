@@ -4,11 +4,11 @@ import DistCheckReporting
 // What people and scripts are told of a search.
 extension FileCheck {
   func show(
-    _ report: Report, _ values: [(name: String, value: String)], isChosen: Bool, defaults: JSON? = nil
+    _ report: Report, _ values: [(name: String, value: String)], isChosen: Bool, model: ModelRunner.Model? = nil
   ) {
     tally.count(Status(of: report), passes: report.expectation.isMet)
     var context = RunEvent.Context(values: values, isChosen: isChosen)
-    context.defaults = defaults?.members
+    (context.defaults, context.modifiers) = (model?.defaults?.members, model?.modifiers ?? [])
     if let folder = options.checkpoint, report.checkpoint?.isWritten ?? false, report.verdict == .inconclusive,
       !options.continues
     {

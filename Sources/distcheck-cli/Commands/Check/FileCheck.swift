@@ -120,13 +120,13 @@ struct FileCheck {
       if case .report(let report, let printed)? = await findings?.next() {
         try validateNames(report, of: model)
         Terminal.passOn(printed)
-        show(report, combination, isChosen: isChosen, defaults: model.defaults)
+        show(report, combination, isChosen: isChosen, model: model)
         continue
       }
       findings = nil
       try await tally.attempt(model, combination) {
         let (report, comparison) = try await check(model, combination)
-        show(report, combination, isChosen: isChosen, defaults: model.defaults)
+        show(report, combination, isChosen: isChosen, model: model)
         comparison?.shown = report
       }
     }

@@ -1,0 +1,54 @@
+import Foundation
+import TestSupport
+import Testing
+
+/// `--help`, `help TOPIC` and `--version`.
+@Suite(.timed) struct HelpTests {
+  private let workspace: Workspace
+
+  init() throws { workspace = try Workspace() }
+
+  @Test func examplesOfTheFirstPageRun() async throws {
+    let help = try await workspace.run("--help").output
+    let examples = help.matches(of: /\n  distcheck (\S+(?: \S+)*)/).map(\.1)
+    #expect(examples.count == 3)
+    for example in examples { #expect(try await workspace.shell("\"$distcheck\" \(example)").code == 0, "\(example)") }
+  }
+
+  @Test(arguments: ["help check", "check --help", "x.swift -h", "help watch"])
+  func everyOptionOfCheckIsInAGroup(line: String) async throws {
+    let sections = try await workspace.shell("\"$distcheck\" \(line)").output.components(separatedBy: "\n\n").dropFirst(
+      3)
+    let groups = sections.map { section in section.matches(of: /\n  (-[\w-]+)/).map(\.1) }
+    #expect(sections.first?.hasPrefix("MOST USED:") == true && groups.first?.count == 10)
+    #expect(groups.last == ["--version", "-h"] && !groups.contains([]))
+  }
+
+  /// Each page that some help names, and each topic of the releases.
+  @Test func topics() async throws {
+    let help = try await workspace.run("--experimental-dump-help").output
+    let named = Set(help.matches(of: /distcheck help ([\w-]+)/).map { String($0.1) }).subtracting(["topics"])
+    #expect(named.count > 5 && !help.contains("Documentation/"))
+    let released = """
+      Abstraction CI Chance Checkpoints Cluster Commands Compilation Consistency Engine Explanations Exploring Faults FirstSpec \
+      Histories HistoryFormats HistoryObjects Idioms Installing JSON Language Limits Liveness LogFormats Logs Mutation Outcomes \
+      Programs Proofs.md Reduction Reference Refinement Reports Representation Scenarios Search SelfCheck Sieve Simulation Specs \
+      Speed Storage Symmetry Testing Time
+      """
+    for topic in named.union(released.components(separatedBy: " ")) {
+      #expect(try await workspace.run("help", topic).output.hasPrefix("# "), "\(topic)")
+    }
+    #expect(try await workspace.run("help", "exit-codes").output.hasPrefix("# Exit codes\n"))
+    #expect(try await workspace.run("help", "symmetry").output.hasPrefix("# Symmetry\n"))
+    #expect(try await workspace.run("help", "topics").output.contains(/\nBegin\n  Installing +archives/))
+    #expect(try await workspace.run("help", "outcomes").output.hasPrefix("OVERVIEW"))
+    let unknown = try await workspace.run("help", "../README")
+    #expect(unknown.code == 64 && unknown.errors.contains("help topics"))
+  }
+
+  @Test func versionIsThatOfTheChangelog() async throws {
+    let changelog = try String(contentsOf: Checkout.root.appending(path: "CHANGELOG.md"), encoding: .utf8)
+    let newest = try #require(changelog.firstMatch(of: /\n## (.*)/)).1
+    #expect(try await workspace.run("--version").output == "\(newest)\n")
+  }
+}

@@ -1,0 +1,143 @@
+import Foundation
+import TestSupport
+import Testing
+
+/// What a check of whole files prints: each thing once, and every limit of a verdict.
+@Suite(.timed) struct SummaryTests {
+  /// A model has (top + 1)^nodes states.
+  private static let counters = """
+    import DistCheck
+
+    struct Counters<let nodes: Int>: Specification {
+      var top = 1
+      var overshoots = false
+      var ceiling = 9
+      typealias Node = ID<Nodes, nodes>
+      struct State: Variables { var count = Node.Map<Bounded<0, 9>>(0) }
+      var actions: Actions<State> {
+        Action("Up", for: Node.self, fairness: .weak.each) { s, n in s.count[n] < top } then: { s, n in s.count[n] += 1 }
+        Action("Over", for: Node.self) { s, n in overshoots && s.count[n] == top } then: { s, n in s.count[n] += 1 }
+        Action("Idle") { s in top > 9 } then: { s in }
+      }
+      func constraint(_ s: State) -> Bool { s.count.max <= ceiling }
+      func mayStop(_ s: State) -> Bool { true }
+      var properties: Properties<State> {
+        Always("bounded") { s in s.count.max <= top }
+        for k in 0...1 { Eventually("node \\(k) counts") { s in s.count[Node(k)] > 0 } }
+        Sometimes("moves") { s in s.count.max > 0 }
+      }
+      static var models: Models {
+        Model("small", Counters<2>())
+        Model("large", Counters<3>(top: 3))
+        Model("cut", Counters<2>(top: 5, ceiling: 2)).checking("bounded")
+        Model("careless", Counters<2>(overshoots: true)).expects(.violates("bounded"))
+        Model("huge", Counters<9>(top: 9)).nightly()
+      }
+    }
+
+    """
+
+  private static let workspace = Result {
+    let workspace = try Workspace()
+    try workspace.write("good.swift", counters)
+    try workspace.write(
+      "bad.swift",
+      counters.replacing(#".expects(.violates("bounded"))"#, with: "").replacing("cut", with: "切断された、とても長い名前のモデル"))
+    return workspace
+  }
+
+  private func run(_ arguments: String, columns: Int? = nil) async throws -> Outcome {
+    try await Self.workspace.get().shell(
+      "\"$distcheck\" \(arguments)", environment: ["COLUMNS": columns.map { "\($0)" }])
+  }
+
+  @Test func propertiesComeFirst() async throws {
+    let outcome = try await run("good.swift")
+    #expect(outcome.code == 0)
+    #expect(
+      outcome.output == """
+        good.swift: 4 models as expected; verdicts are only for the sizes below
+          ✓ bounded          holds* in 3 models; largest "large": nodes=3 top=3 ceiling=9
+                             fails on purpose in "careless": overshoots=true
+          ✓ node 0…1 counts  holds if fair in 2 models; largest "large": nodes=3 top=3 ceiling=9
+          ✓ no deadlock      holds* in 3 models; largest "large": nodes=3 top=3 ceiling=9
+          ✓ reached: "moves"
+        models and their states, by default nodes=2 top=1 overshoots=false ceiling=9
+          ✓ small     holds   4  nodes=2
+          ✓ large     holds  64  nodes=3 top=3
+          ✓ cut       holds*  9  nodes=2 top=5 ceiling=2 (1 property)
+          ◆ careless  fails   8  nodes=2 overshoots=true
+          * only within the state constraint
+          never enabled in any model: Idle (guard at good.swift:12)
+        models: 4 passed, 0 failed; 1 left out, which --nightly adds
+
+        """)
+  }
+
+  @Test func whatWasLeftOutIsNotSaidToHold() async throws {
+    let output = try await run("good.swift --safety").output
+    #expect(output.contains(/\n  \? node 0…1 counts +was left out\n/))
+    let stopped = try await run("good.swift --max-states 2")
+    #expect(stopped.code == 20 && stopped.output.contains(/\n  \? no deadlock +is not settled in any model\n/))
+  }
+
+  @Test(arguments: [60, 80, 120]) func theUnexpectedComesLastAndInFull(columns: Int) async throws {
+    let outcome = try await run("bad.swift", columns: columns)
+    #expect(outcome.code == 12)
+    let lines = outcome.output.split(separator: "\n")
+    #expect(lines[0].hasPrefix("bad.swift: 1 of 4 models not as expected"))
+    #expect(outcome.output.contains(/\n  ✗ bounded +fails in "careless"/))
+    #expect(outcome.output.contains(/(?s)\n\nbad.swift\n  careless: violates "bounded"\n.*3\. Over\(n0\)/))
+    #expect(lines[lines.count - 2].hasPrefix("    replay: distcheck bad.swift --replay "))
+    // A Japanese character takes two columns.
+    for line in lines.dropLast(2) { #expect(line.count + line.count { $0 >= "、" } <= columns, "\(line)") }
+  }
+
+  @Test func aFileThatPassesTakesOneLine() async throws {
+    let lines = try await run(".", columns: 120).output.split(separator: "\n")
+    #expect(
+      lines.filter { $0.contains("good.swift") } == [
+        "✓ ./good.swift  5 properties hold*, 1 action never enabled, 4 models, 1 broken on purpose"
+      ])
+    #expect(lines[0].hasPrefix("./bad.swift: 1 of 4") && lines[lines.count - 2].hasPrefix("    replay: "))
+  }
+
+  @Test(arguments: ["--model large", "--verbose"]) func oneModelListsItsProperties(option: String) async throws {
+    let output = try await run("good.swift \(option)").output
+    let lines = """
+          for nodes=3 top=3 overshoots=false ceiling=9
+          holds: "bounded", "node 0 counts", "node 1 counts", no deadlock
+          reached: "moves"
+
+      """
+    #expect(output.contains("  large: holds\n    64 distinct") && output.contains(lines))
+    #expect(output.contains("never enabled: Over"))
+  }
+
+  @Test func markdownAndPageHaveTheTable() async throws {
+    _ = try await run("good.swift --markdown table.md --html table.html")
+    let markdown = try Self.workspace.get().contents(of: "table.md")
+    #expect(markdown.contains(/\n\| bounded \| holds\\\* in 3 models; .*"careless".* \| ✓ \| ✓ \| ✓ \| ◆ \|\n/))
+    #expect(markdown.contains(/\n\| node 1 counts \| .* \| ✓ \| ✓ \|  \| \? \|\n/))
+    let row = try #require(Self.workspace.get().contents(of: "table.html").firstMatch(of: /<th scope="row">bounded<.*/))
+      .0
+    #expect(row.filter { "✓◆".contains($0) } == "✓✓✓◆")
+  }
+
+  @Test(.needs(.terminal)) func progressNamesTheModel() async throws {
+    let outcome = try await Self.workspace.get().shell(
+      #"exec script -qec '"$distcheck" good.swift --nightly --timeout 2500ms --threads 1 > /dev/null' /dev/null"#)
+    #expect(outcome.output.contains(/\[1\/5 done, \d+ s\] large/))
+    #expect(Set(outcome.output.matches(of: /\[4\/5 done, (\d+) s\] huge/).map(\.1)).count > 1)
+    #expect(outcome.output.hasSuffix("\r\u{1B}[K"))
+  }
+
+  @Test(.needs(.nightly)) func raftFitsOneScreen() async throws {
+    let path = Checkout.root.appending(path: "Specs/raft.swift").path
+    let outcome = try await Workspace().shell(
+      "cp '\(path)' . && \"$distcheck\" raft.swift", environment: Workspace.optimized)
+    let lines = outcome.output.split(separator: "\n", omittingEmptySubsequences: false).dropLast()
+    #expect(outcome.code == 0 && lines.count <= 50 && lines.allSatisfy { $0.count <= 100 })
+    #expect(lines.prefix(10).contains { $0.contains(/log matching +holds.*servers=3 maxTerm=4/) })
+  }
+}
