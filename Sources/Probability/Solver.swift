@@ -20,6 +20,8 @@ package struct Solver: Sendable {
     case undefinedRatio
     /// Rewards have both signs, and there are choices.
     case mixedSigns
+    /// The least sum of a negative reward is asked for, and only some schedulers are sure to reach the goal.
+    case lossesBesideMisses
     /// A bound on time needs a chain.
     case choicesInContinuousTime
     /// The value in a goal is asked for, and the goal can be missed.

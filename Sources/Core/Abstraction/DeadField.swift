@@ -13,6 +13,11 @@ package struct DeadField: Codable, Sendable {
   package var change: Change
   package var isLive: BitCondition
 
+  /// Those of a state that it changes.
+  package var bytes: Range<Int> {
+    if case .reset(let value) = change { offset..<offset + value.count } else { offset..<offset + 1 }
+  }
+
   package init(name: String, offset: Int, change: Change, isLive: BitCondition) {
     (self.name, self.offset, self.change, self.isLive) = (name, offset, change, isLive)
   }

@@ -4,6 +4,9 @@
 /// as is not known to be read. Whatever reads an erased value fails at once, the failure teaches what has to be kept, and the
 /// search begins again. So a search that ends without such a failure has never depended on what it left out.
 package protocol Erasure: AnyObject {
+  /// The bytes that actions read and that it may reset: those of the locals.
+  var resettableBytes: Set<Int> { get }
+
   /// The system without what is not known to be read. Its steps have the same numbers and ordinals.
   func erasing(_ system: TransitionSystem) -> TransitionSystem
 

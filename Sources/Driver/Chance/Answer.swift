@@ -44,6 +44,7 @@ struct Answer: Sendable {
     case .undefinedRatio: "a run can go on for ever while no time passes or `per:` earns nothing, or `per:` is negative"
     case .mixedSigns:
       "its reward has both signs, which needs a finite sum and a model without choices; ask for each sign by itself"
+    case .lossesBesideMisses: "its reward can be negative, and only some schedulers are sure to reach its goal"
     case .choicesInContinuousTime: "a bound on time needs a rate on every action"
     case .uncertainGoal: "its goal is not reached with probability 1, so there may be no state to take the value of"
     }
@@ -168,8 +169,7 @@ struct Answer: Sendable {
   private func mayLeave(_ unknown: [Bool]) throws(Solver.Refusal) -> Bool {
     guard isCut else { return false }
     if loaded.isContinuous { return try solver.probability(of: unknown, within: bound, .greatest) != Enclosure(0) }
-    let chances = solver.distribution(ofStepsTo: unknown, upTo: steps, .greatest) { $0 != Enclosure(0) }
-    return chances.count <= steps || chances[steps] != Enclosure(0)
+    return solver.canReach(unknown, withinSteps: steps)
   }
 
   private mutating func longRun() throws(Solver.Refusal) -> Enclosure {

@@ -61,6 +61,15 @@ package struct QuantitySolver: Sendable {
     return report
   }
 
+  /// The report of a distributed search, which computes no quantities. Only the user can leave them out.
+  package func withoutQuantities(_ given: Report, on request: Request.Check) -> Report {
+    guard !request.leavesTemporalOut, given.fault == nil, !given.quantities.isEmpty else { return given }
+    var report = given
+    let reason = "--distributed computes no quantities; --safety leaves them out"
+    report.settle(report.quantities.map { $0.unsettled(reason) }, stopReason: report.stopReason)
+    return report
+  }
+
   private func load(_ path: String, _ report: Report, _ markov: MarkovSummary) throws(CommandError) -> LoadedModel {
     do { return try LoadedModel(path, quantities: report.quantities.count, isContinuous: markov.isContinuous) } catch {
       throw CommandError(.internalFault, "\(error)")

@@ -87,6 +87,17 @@ final class StateErasure: Erasure {
     return anywhere.reduce(.max, &) != 0
   }
 
+  var resettableBytes: Set<Int> {
+    var bytes: Set<Int> = []
+    for declaration in roles.map(\.declaration) {
+      for process in 0..<declaration.count {
+        let entry = declaration.offset + process * declaration.entryStride
+        bytes.formUnion(entry..<entry + declaration.localBytes)
+      }
+    }
+    return bytes
+  }
+
   // MARK: Erasing
 
   func erasing(_ system: TransitionSystem) -> TransitionSystem {

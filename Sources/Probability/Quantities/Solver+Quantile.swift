@@ -8,8 +8,10 @@ extension Solver {
     let likeliest = optimum.opposite
     let ever = probability(of: goal, likeliest).value
     if ever.isBelow(level) { return .infinite }
-    // A probability that is only approached is not attained after as many steps as there are states, or later.
-    let most = ever.exact == level ? model.stateCount : 1 << 24
+    // A probability that is only approached is not attained after as many steps as there are states, or later. That does not
+    // hold for the worst of several schedulers: one that ends with a higher probability can be slower.
+    let isDecidedSoon = ever.exact == level && (model.isChain || likeliest == .greatest)
+    let most = isDecidedSoon ? model.stateCount : 1 << 24
     var (limit, found): (Int, [Enclosure]) = (counted == nil ? most : min(8, most), [])
     while true {
       if let counted {
@@ -31,7 +33,7 @@ extension Solver {
     }
     let first = found.firstIndex { !$0.isBelow(level) } ?? found.count
     guard let last = found.firstIndex(where: { $0.isAtLeast(level) }) else {
-      return first > most && ever.exact == level ? .infinite : Enclosure(lower: Double(first), upper: .infinity)
+      return first > most && isDecidedSoon ? .infinite : Enclosure(lower: Double(first), upper: .infinity)
     }
     return first == last ? Enclosure(Rational(first)) : Enclosure(lower: Double(first), upper: Double(last))
   }

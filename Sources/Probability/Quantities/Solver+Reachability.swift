@@ -74,6 +74,14 @@ extension Solver {
   /// The expected sum of rewards until the goal. It is infinite under a scheduler that may miss the goal.
   package func expected(_ rewards: Rewards, until goal: [Bool], _ optimum: Optimum) throws(Refusal) -> Solution {
     let attractors = attractors
+    // Losses are solved as gains, whose infinity would get the wrong sign.
+    if rewards.values.contains(where: { $0 < 0 }), case let canMiss = attractors.canMiss(goal).contains,
+      starts.contains(where: { canMiss[$0] })
+    {
+      let unpaid = try expected(rewards.map { _ in 0 }, until: goal, optimum)
+      guard unpaid.value.isInfinite else { throw .lossesBesideMisses }
+      return unpaid
+    }
     return try bySign(rewards, optimum) { rewards, optimum in
       let isChoosing = optimum == .least && !model.isChain
       let region = isChoosing ? attractors.canAlmostSurelyReach(goal) : attractors.canMiss(goal)

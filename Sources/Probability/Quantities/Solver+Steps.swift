@@ -27,6 +27,23 @@ extension Solver {
     return found
   }
 
+  /// Whether some run comes to the goal within so many steps. The graph tells that, so no rounding blurs it.
+  package func canReach(_ goal: [Bool], withinSteps limit: Int) -> Bool {
+    var (level, isSeen, steps) = (starts, goal.map { _ in false }, 0)
+    while !level.isEmpty && steps <= limit {
+      if level.contains(where: { goal[$0] }) { return true }
+      let targets = level.flatMap { model.choices(of: $0) }.flatMap { model.branchIndices(of: $0) }.map(
+        model.target(ofEdge:))
+      level = []
+      for target in targets where !isSeen[target] {
+        isSeen[target] = true
+        level.append(target)
+      }
+      steps += 1
+    }
+    return false
+  }
+
   /// From here on it pays to ask whether a probability has come close to its limit.
   static let manySteps = 10_000
 

@@ -41,7 +41,7 @@ struct NetworkFormulas {
     if let reader { throw .isRead(by: reader) }
   }
 
-  /// A part of the specification that looks into the network. That fails if the transport is sealed, so only a part that
+  /// A part of the specification that looks into the network, or replaces it. That fails if the transport is sealed, so only a part that
   /// does not has the same formulas either way.
   ///
   /// `mayStop` is free to look, as nobody asks it while a message can be received.
@@ -78,8 +78,12 @@ struct NetworkFormulas {
     for instance in translation.instances {
       let isReader = try looks { state, _ throws(Untranslatable) in
         var step = try formulas.step(system.actions[instance.action], instance.ordinal, from: state)
+        // A step that replaces the network drops the other messages, and the seal with them.
+        let seal = terms.constant(UInt64(Layout.NetworkSite.seal), 8)
+        let transport = step.successorIfEnabled(terms)[network.transport]
+        let replaces = terms.difference(of: transport, to: state[network.transport], under: seal)
         step.successor.remove(at: network.transport)
-        return step.successor + [step.isEnabled]
+        return step.successor + [step.isEnabled, replaces]
       }
       if isReader { return translation.name(of: .action(instance.action)) }
     }

@@ -16,23 +16,31 @@ package struct Reduction {
     of system: TransitionSystem, _ program: ProgramCode, mayStopAnywhere: Bool, isStopped: @escaping () -> Bool
   ) throws(StepAnalysis.Obstacle) {
     var analysis = StepAnalysis(system, program, isStopped)
-    relation = try analysis.findRelation()
-    (shortfalls, hasSolver) = (analysis.shortfalls, analysis.translation.formulas.solver.isAvailable)
+    var (dead, obstacles) = (DeadValues(), [String]())
+    relation = try analysis.findRelation { translation throws(StepAnalysis.Obstacle) in
+      if let obstacle = Self.obstacleToDeadValues(in: translation, mayStopAnywhere: mayStopAnywhere) {
+        obstacles = [obstacle]
+        return []
+      }
+      let found = try DeadValueAnalysis(translation, isStopped: isStopped)
+      if isStopped() { throw .stopped }
+      (dead, obstacles) = (found.values, found.shortfalls)
+      return Set(dead.fields.flatMap(\.bytes))
+    }
+    (deadValues, shortfalls) = (dead, analysis.shortfalls + obstacles)
+    hasSolver = analysis.translation.formulas.solver.isAvailable
+  }
+
+  private static func obstacleToDeadValues(in translation: Translation, mayStopAnywhere: Bool) -> String? {
+    let system = translation.system
     // Roles reset their own locals. Counters and views change a state after each step, which no formula says.
     guard !system.layout.has({ $0.isCounter || $0 == .processes || $0 == .service }), system.abstractView == nil else {
-      shortfalls.append("nothing is taken for dead in a specification with roles, services, counters or a view")
-      return
+      return "nothing is taken for dead in a specification with roles, services, counters or a view"
     }
     if let property = system.properties.first(where: { $0.refinement != nil }) {
-      shortfalls.append("nothing is taken for dead beside the Refines property \"\(property.name)\"")
-      return
+      return "nothing is taken for dead beside the Refines property \"\(property.name)\""
     }
-    if let gap = analysis.translation.gaps.first(where: { $0.part != .mayStop || !mayStopAnywhere })?.gap {
-      shortfalls.append("nothing is taken for dead: \(gap.name) has no translation: \(gap.reason)")
-      return
-    }
-    let dead = try DeadValueAnalysis(analysis.translation, isStopped: isStopped)
-    if isStopped() { throw .stopped }
-    (deadValues, shortfalls) = (dead.values, shortfalls + dead.shortfalls)
+    let gap = translation.gaps.first { $0.part != .mayStop || !mayStopAnywhere }?.gap
+    return gap.map { "nothing is taken for dead: \($0.name) has no translation: \($0.reason)" }
   }
 }

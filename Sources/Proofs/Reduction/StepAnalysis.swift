@@ -41,12 +41,17 @@ public struct StepAnalysis {
     of system: TransitionSystem, _ program: ProgramCode, isStopped: @escaping () -> Bool
   ) throws(Obstacle) -> StepRelation {
     var analysis = StepAnalysis(system, program, isStopped)
-    return try analysis.findRelation()
+    return try analysis.findRelation { _ in [] }
   }
 
-  mutating func findRelation() throws(Obstacle) -> StepRelation {
+  /// A search chooses its steps in the states that it stores, and no execution need have these. So the relation has to hold for
+  /// any values of what the search resets or replaces.
+  ///
+  /// - Parameter deadBytes: Those of the dead fields, given a translation that was validated.
+  mutating func findRelation(deadBytes: (Translation) throws(Obstacle) -> Set<Int>) throws(Obstacle) -> StepRelation {
     let unvalidated = try validate()
-    try findUses()
+    let replaced = system.abstractView == nil ? system.erasure?.resettableBytes ?? [] : Set(0..<system.layout.size)
+    try findUses(unknown: replaced.union(try deadBytes(translation)))
     relation.unvalidatedParts = unvalidated
     let count = min(5_000, 500 + 200_000 / max(1, steps.count))
     let reached = NativeCode(system).reachedStates(atMost: count, isStopped: isStopped)
@@ -114,7 +119,7 @@ public struct StepAnalysis {
 
   // MARK: Single steps
 
-  private mutating func findUses() throws(Obstacle) {
+  private mutating func findUses(unknown: Set<Int>) throws(Obstacle) {
     var actions: [StepRelation.Action] = []
     for (number, action) in system.actions.enumerated() {
       actions.append(StepRelation.Action(first: steps.count, .instances))
@@ -138,7 +143,7 @@ public struct StepAnalysis {
     relation.groups = stepSet
     for step in steps.indices where steps[step].isGroup { relation.groups.insert(step) }
     probe = StepProbe(system, finder.parts, steps.flatMap { [$0.reads, $0.writes] })
-    probe.findValues(steps, isStopped: isStopped)
+    probe.findValues(steps, unknown: unknown, isStopped: isStopped)
     if isStopped() { throw .stopped }
   }
 

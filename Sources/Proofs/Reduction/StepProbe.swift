@@ -139,7 +139,13 @@ final class StepProbe {
   // MARK: States that can be reached
 
   /// Finds out which values occur together, from the initial states on, until no step adds any.
-  func findValues(_ steps: [StepUses], isStopped: () -> Bool) {
+  ///
+  /// - Parameter unknown: Bytes that the search changes between steps. They can have any value.
+  func findValues(_ steps: [StepUses], unknown: Set<Int>, isStopped: () -> Bool) {
+    for (number, atom) in values.atoms.enumerated()
+    where atom.isTracked && !unknown.isDisjoint(with: values.parts.parts[atom.part].bytes) {
+      values.forget(number)
+    }
     for initial in system.initialStates {
       let found = initial.withUnsafeBytes { state in
         values.atoms.indices.map { values.atoms[$0].isTracked ? values.value(of: $0, in: state.baseAddress!) : nil }

@@ -259,7 +259,8 @@ final class LassoFinder<Store: NumberedStore> {
     }
     var (loop, node, set) = ([Edge](), start, MarkSets.identity)
     while true {
-      let lacking = search.sets.lacking(search.sets.union(set, expand(node).set), of: whole)
+      set = search.sets.union(set, expand(node).set)
+      let lacking = search.sets.lacking(set, of: whole)
       if lacking == 0 && node == start { return loop }
       let path = self.path(from: node, within: component) { edge in
         if lacking == 0 { return edge.target == start }

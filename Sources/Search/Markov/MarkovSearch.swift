@@ -22,6 +22,8 @@ package final class MarkovSearch {
 
   /// The most states that a thread expands between two rendezvous.
   private static let statesAtOnce = 2048
+  /// Of a state whose symmetry is tested. That is enough for a draw among all identities of a kind.
+  private static let mostComparedSuccessors = 256
 
   package init(
     _ given: TransitionSystem, bounds: Bounds, threads: Int?,
@@ -170,7 +172,7 @@ package final class MarkovSearch {
         let (first, second) = (signature(of: own, recorder), signature(of: representative, recorder))
         isAlike = first.count == second.count && zip(first, second).allSatisfy { abs($0 - $1) <= 1e-11 * abs($0) }
         pairs += 1
-        return isAlike && pairs < 3
+        return isAlike && pairs < Self.mostComparedSuccessors
       }
       return !isAlike
     }.get()

@@ -38,7 +38,9 @@ struct ModelSearch: Sendable {
       if let rankProcess {
         // Ranks have no tables.
         analysis?.postpone(false)
-        return try await rankProcess.nextReport(progress: progress(analysis))
+        return try await rankProcess.nextReport(progress: progress(analysis)).map {
+          solver.withoutQuantities($0, on: request)
+        }
       }
       return try await solver.report(on: request) { request in
         try await runner.ask(
