@@ -6,7 +6,7 @@ struct PropertyTable {
   /// By column, the index of its model in the run.
   private let indices: [Int]
 
-  private static let legend = "✓ holds · ◆ fails on purpose · ✗ fails · ? not settled"
+  private static let legend = "✓ holds · ◆ fails on purpose · ✗ fails · ? not settled · empty: not checked"
 
   /// One for each file of which some model was searched.
   static func all(of run: Run) -> [PropertyTable] {
@@ -27,6 +27,11 @@ struct PropertyTable {
     results.phrases(for: property, room: 140).map(\.text)
   }
 
+  /// With a star where the verdict of the model has a limit.
+  private func sign(_ mark: FileResults.Mark, model: Int) -> String {
+    mark.rawValue + (mark == .holds && results.models[model].report?.limits.isEmpty == false ? "*" : "")
+  }
+
   /// Columns have numbers, because names would make them too wide.
   var markdown: String {
     let numbers = indices.indices.map { "\($0 + 1)" }
@@ -34,9 +39,11 @@ struct PropertyTable {
       [["property", "result"] + numbers, ["---", "---"] + numbers.map { _ in ":-:" }]
       + results.properties.map { property in
         [property.name.markdown, phrases(property).map(\.markdown).joined(separator: "<br>")]
-          + property.marks.map { $0?.rawValue ?? "" }
+          + property.marks.enumerated().map { model, mark in mark.map { sign($0, model: model).markdown } ?? "" }
       }
-    let names = zip(numbers, results.models).map { "**\($0)** \($1.name.markdown)" }.joined(separator: " · ")
+    let names = zip(numbers, results.models).map {
+      "**\($0)** \(([$1.name] + $1.notes).joined(separator: " ").markdown)"
+    }.joined(separator: " · ")
     let table = rows.map { "| \($0.joined(separator: " | ")) |" }.joined(separator: "\n")
     return (["### \(results.path.markdown)", table, names, Self.legend] + results.footnotes.map(\.markdown))
       .map { $0 + "\n\n" }.joined()
@@ -47,8 +54,9 @@ struct PropertyTable {
       "<th scope=\"col\" class=\"model\"><a href=\"#model=\(index + 1)\">\(model.name.escapedForMarkup)</a></th>"
     }
     let rows = results.properties.map { property in
-      let marks = property.marks.map { mark in
-        mark.map { "<td class=\"\($0.cssClass)\"><span class=\"mark\">\($0.rawValue)</span></td>" } ?? "<td></td>"
+      let marks = property.marks.enumerated().map { model, mark in
+        mark.map { "<td class=\"\($0.cssClass)\"><span class=\"mark\">\(sign($0, model: model))</span></td>" }
+          ?? "<td></td>"
       }
       return "<tr><th scope=\"row\">\(property.name.escapedForMarkup)</th>"
         + "<td class=\"result\">\(phrases(property).map(\.escapedForMarkup).joined(separator: "<br>"))</td>\(marks.joined())</tr>"

@@ -59,10 +59,7 @@ public enum Event: Codable, Sendable {
     public var isNightly: Bool
     /// Whether it is a scenario, which needs no search.
     package var isScenario: Bool?
-    /// The constants with their defaults.
-    package var defaults: JSON?
-    /// What else sets it apart, in a few words each.
-    package var modifiers: [String]?
+    package var traits: ModelTraits?
     /// Why its constants are not known.
     public var failure: Failure?
 

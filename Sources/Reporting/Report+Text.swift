@@ -178,7 +178,7 @@ extension Report {
     }
     if statesOutsideConstraint > 0 {
       remarks.append(
-        style.dim("within the state constraint, which cut off \(grouped(statesOutsideConstraint)) transitions"))
+        style.dim("within the state constraint, which cut off \(counted(statesOutsideConstraint, "transition"))"))
       let hidden =
         verdict != .holds ? [] : properties.filter { $0.verdict != .leftOut && $0.temporal?.isCut ?? false }
       if !hidden.isEmpty {
@@ -199,11 +199,15 @@ extension Report {
   }
 
   /// For which constants the verdict is, and the properties by their verdicts.
-  func scope(_ style: Style) -> [String] {
+  ///
+  /// - Parameter mayStop: Whether the model does not look for deadlocks.
+  func scope(_ style: Style, mayStop: Bool) -> [String] {
     let sizes = constants.isEmpty ? [] : [style.dim("for " + constants.map(\.setting).joined(separator: " "))]
     guard scenario == nil else { return sizes }
     func line(_ title: String, _ isListed: (Property) -> Bool) -> [String] {
-      let names = properties.filter(isListed).map { $0.kind == .deadlock ? $0.title : $0.name.quoted }
+      let names = properties.filter { isListed($0) && !(mayStop && $0.kind == .deadlock) }.map {
+        $0.kind == .deadlock ? "no deadlock" : $0.name.quoted
+      }
       return names.isEmpty ? [] : ["\(title): \(names.joined(separator: ", "))"]
     }
     // The headline has the violation that is shown, and a remark each goal that is missed.

@@ -32,12 +32,32 @@ import Testing
 
   @Test func allModelsOfAFileHaveTheReportsOfOneMachine() async throws {
     let (alone, together) = (
-      try await shell("\"$distcheck\" verdicts.swift"), try await shell("ranks 3 verdicts.swift")
+      try await shell("\"$distcheck\" verdicts.swift --verbose"), try await shell("ranks 3 verdicts.swift")
     )
     #expect(together.output.contains(" on 3 ranks\n"))
     #expect(together.stableOutput.replacing(" on 3 ranks", with: "") == alone.stableOutput)
     #expect(together.errors == alone.errors)
     #expect(together.code == 12)
+  }
+
+  /// One machine refutes the claim.
+  @Test func aQuantityThatIsNotComputedDoesNotHold() async throws {
+    try workspace.write(
+      "coin.swift",
+      """
+      import DistCheck
+      struct Coin: Specification {
+        struct State: Variables {
+          var chance = Chance()
+          var isHeads = false
+        }
+        var actions: Actions<State> { Action("Flip") { s in s.isHeads = s.chance.flip() } }
+        var properties: Properties<State> { Probability("heads") { s in s.isHeads }.atMost(0.5) }
+        static var models: Models { Model("coin", Coin()) }
+      }
+      """)
+    #expect(try await shell("ranks 2 coin.swift").code == 20)
+    #expect(try await shell("ranks 2 coin.swift --safety").code == 0)
   }
 
   /// One process runs all models of a rank, where one machine has a process for each.
@@ -67,7 +87,9 @@ import Testing
         }
       }
       """)
-    let (alone, together) = (try await shell("\"$distcheck\" shop.swift"), try await shell("ranks 2 shop.swift"))
+    let (alone, together) = (
+      try await shell("\"$distcheck\" shop.swift --verbose"), try await shell("ranks 2 shop.swift")
+    )
     #expect(alone.output.ranges(of: "--replay").count == 2, "\(alone.errors)")
     #expect(together.stableOutput.replacing(" on 2 ranks", with: "") == alone.stableOutput)
   }

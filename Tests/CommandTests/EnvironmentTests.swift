@@ -51,7 +51,7 @@ import Testing
   }
 
   @Test func budgets() async throws {
-    let all = try await workspace.shell("\"$distcheck\" pair.swift")
+    let all = try await workspace.shell("\"$distcheck\" pair.swift --verbose")
     #expect(all.code == 0, "\(all.output)")
     #expect(all.output.contains("one loss: holds with at most one loss\n"))
     #expect(all.output.contains("crashes alone: violates \"whole\" (as expected)"))

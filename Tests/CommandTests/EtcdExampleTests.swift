@@ -44,7 +44,7 @@ import Testing
   }
 
   @Test func models() async throws {
-    let outcome = try await workspace.run("\(Self.example)/election.swift")
+    let outcome = try await workspace.run("\(Self.example)/election.swift", "--verbose")
     #expect(outcome.code == 0 && outcome.output.contains("two elections: holds\n"), "\(outcome.output)")
   }
 

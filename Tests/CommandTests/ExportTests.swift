@@ -14,7 +14,7 @@ import Testing
     let outcome = try await Library.run(
       .verdicts, "--html", "\(name).html", "--junit", "\(name).xml", "--sarif", "\(name).sarif", "--markdown",
       "\(name).md", "--code-quality", "\(name).json", "--trace-to", "\(name).txt", "--max-depth", "9")
-    #expect(outcome.output.hasPrefix("verdicts.swift\n"))
+    #expect(outcome.output.hasPrefix("verdicts.swift: 11 models"))
     #expect(try contents("html").contains("<title>11 models: 3 as expected, 7 failed, 1 not checked"))
     #expect(try contents("xml").contains(#"<testsuites name="distcheck" tests="11" failures="7" errors="1""#))
     #expect(try contents("md").contains("| verdicts.swift: holds | ✅ holds |"))
@@ -89,7 +89,7 @@ import Testing
       .values, environment: ["GITHUB_ACTIONS": "true", "GITHUB_STEP_SUMMARY": summary.path])
     let annotation = /^::error file=values\.swift,line=\d+,title=values::violates "unfinished" because step = 5%0A/
     #expect(outcome.errors.contains(annotation))
-    #expect(try contents("summary").hasPrefix("before\n| model | result | states | time |\n"))
+    #expect(try contents("summary").hasPrefix("before\n### values.swift\n\n| property | result | 1 |\n"))
   }
 
   // MARK: What cannot be written

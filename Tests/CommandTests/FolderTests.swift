@@ -13,7 +13,7 @@ import Testing
     try workspace.write("specs/notes.md", "struct A: Specification {}\n")
     try workspace.write("specs/deeper/c.swift", Fixture.counter())
     for path in ["specs", "specs/"] {
-      let outcome = try await workspace.run(path)
+      let outcome = try await workspace.run(path, "--verbose")
       #expect(outcome.code == 11)
       #expect(outcome.errors.isEmpty)
       let lines = outcome.output.split(separator: "\n").filter { $0.hasPrefix("specs") || $0.hasPrefix("models") }
@@ -26,7 +26,7 @@ import Testing
     let names = ["a", "b", "c", "d"].map { "specs/\($0).swift" }
     for name in names { try workspace.write(name, Fixture.counter()) }
     try workspace.write(names[2], Fixture.counter().replacing("s.n += 1", with: "s.m += 1"))
-    let outcome = try await workspace.shell("exec \"$distcheck\" specs --optimize auto 2>&1")
+    let outcome = try await workspace.shell("exec \"$distcheck\" specs --optimize auto --verbose 2>&1")
     #expect(outcome.code == 65)
     #expect(outcome.output.matches(of: /(?m)^specs\/\w\.swift/).map { String($0.0) } == names)
     #expect(outcome.output.hasSuffix("models: 3 passed, 1 failed\n"))
@@ -50,7 +50,7 @@ import Testing
     #expect(
       outcome.errors.hasSuffix(
         "distcheck: bad.swift: does not compile\ndistcheck: missing.swift: no such file or folder\n"))
-    #expect(outcome.output.contains("good.swift\n  counter: holds\n"))
+    #expect(outcome.output.contains(/✓ good.swift +\d propert/))
     #expect(outcome.output.hasSuffix("models: 1 passed, 2 failed\n"))
   }
 
@@ -83,7 +83,7 @@ import Testing
     let other = Fixture.counter(mayStop: "false")
       .replacing("import DistCheck", with: "").replacing("Counter", with: "Other")
     try workspace.write("two.swift", Fixture.counter() + other)
-    let outcome = try await workspace.run("two.swift")
+    let outcome = try await workspace.run("two.swift", "--verbose")
     #expect(outcome.code == 11)
     #expect(outcome.output.contains("  counter: holds\n"))
     #expect(outcome.output.contains("  counter: deadlock\n"))

@@ -5,7 +5,7 @@ import Testing
 /// Temporal properties through the real executable: what is printed, with what it ends.
 @Suite(.timed) struct LivenessTests {
   @Test func verdicts() async throws {
-    let outcome = try await Library.run(.lock)
+    let outcome = try await Library.run(.lock, "--verbose")
     #expect(outcome.code == 0)
     #expect(outcome.errors.isEmpty)
     #expect(
@@ -123,7 +123,7 @@ import Testing
 
   /// The verdict says what was left out, and an expectation of that is not judged.
   @Test func safety() async throws {
-    let outcome = try await Library.run(.lock, "--safety")
+    let outcome = try await Library.run(.lock, "--safety", "--verbose")
     #expect(outcome.code == 0)
     #expect(
       outcome.stableOutput == """
@@ -353,7 +353,7 @@ import Testing
       }
 
       """)
-    let outcome = try await workspace.run("group.swift")
+    let outcome = try await workspace.run("group.swift", "--verbose")
     #expect(outcome.code == 65)
     #expect(outcome.output.contains("  one: holds\n"))
     #expect(

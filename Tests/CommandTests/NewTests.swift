@@ -14,19 +14,19 @@ import Testing
     let source = try workspace.contents(of: "leader-lease.swift")
     #expect(source.contains("struct LeaderLease<let clients: Int>: Specification {"))
 
-    let checked = try await workspace.run("leader-lease.swift")
+    let checked = try await workspace.run("leader-lease.swift", "--verbose")
     #expect(checked.code == 0)
     #expect(checked.errors.isEmpty)
-    #expect(checked.output.contains("  forgetful server: violates \"mutual exclusion\" (as expected)\n"))
+    #expect(checked.output.contains("  careless server: violates \"mutual exclusion\" (as expected)\n"))
     #expect(checked.output.hasSuffix("models: 2 passed, 0 failed\n"))
     #expect(!checked.output.contains("never enabled"))
   }
 
-  @Test func writesAProgram() async throws {
-    #expect(try await workspace.run("new", "lock", "--style", "program").code == 0)
-    #expect(try workspace.contents(of: "lock.swift").contains("Role(\\.client"))
-    let checked = try await workspace.run("lock.swift")
-    #expect(checked.output.contains("  careless server: violates \"mutual exclusion\" (as expected)\n"))
+  @Test func writesActions() async throws {
+    #expect(try await workspace.run("new", "lock", "--style", "actions").code == 0)
+    #expect(try workspace.contents(of: "lock.swift").contains("On(\"Grant\""))
+    let checked = try await workspace.run("lock.swift", "--verbose")
+    #expect(checked.output.contains("  forgetful server: violates \"mutual exclusion\" (as expected)\n"))
     #expect(checked.code == 0 && !checked.output.contains("never enabled"))
   }
 

@@ -19,7 +19,7 @@ import Testing
       "static var models: Models {\n",
       with: "static var models: Models {\n    Model(\"first\", Verdicts(limit: 0))\n")
     try workspace.write("verdicts.swift", source)
-    let outcome = try await workspace.run("verdicts.swift")
+    let outcome = try await workspace.run("verdicts.swift", "--verbose")
     #expect(outcome.code == 12)
     #expect(outcome.output.contains("  holds: holds\n"))
   }

@@ -57,7 +57,7 @@ import Testing
       "lock.swift", "--model", "careful", "-D", "waits=false", "--trace-format", "scenario")
     #expect(printed.output.hasPrefix("Scenario(\"careful, step by step\", Lock<2>(waits: false)) {\n"))
     try workspace.write("lock.swift", Self.lock.replacing("// pasted", with: printed.output))
-    let checked = try await workspace.run("lock.swift")
+    let checked = try await workspace.run("lock.swift", "--verbose")
     #expect(checked.output.contains("careful, step by step: violates \"alone\" (as expected)\n    a scenario, 4 steps"))
     #expect(checked.code == 0)
   }
@@ -200,7 +200,8 @@ import Testing
 
   @Test(.needs(.slow), arguments: ["table-commit", "applied-index", "stale-read", "late-reply", "lost-lease"])
   func anIncidentIsFoundAndMended(_ name: String) async throws {
-    let outcome = try await workspace.run(Self.root.appending(path: "Examples/Incidents/\(name).swift").path)
+    let outcome = try await workspace.run(
+      Self.root.appending(path: "Examples/Incidents/\(name).swift").path, "--verbose")
     #expect(outcome.code == 0, "\(outcome.output)\(outcome.errors)")
     for verdict in ["bug: violates", "half a fix: violates", "fix: holds"] {
       #expect(outcome.output.contains("  \(verdict)"))

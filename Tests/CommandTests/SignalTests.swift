@@ -180,7 +180,7 @@ import Testing
   /// A verdict is not lost because nobody reads the errors.
   @Test func errorsGoNowhere() async throws {
     try await Library.compiled.wait(for: .counter)
-    let outcome = try await Library.workspace.shell("\"$distcheck\" counter.swift missing.swift <&- 2>&-")
+    let outcome = try await Library.workspace.shell("\"$distcheck\" counter.swift missing.swift --verbose <&- 2>&-")
     #expect(outcome.code == 64)
     #expect(outcome.output.hasPrefix("counter.swift\n  counter: holds\n"))
   }

@@ -60,7 +60,7 @@ import Testing
 
   @Test func interruptionSkipsTheOtherFiles() async throws {
     try await Library.compiled.wait(for: .large)
-    let outcome = try await workspace.interrupt("../large.swift ../counter.swift", with: SIGINT)
+    let outcome = try await workspace.interrupt("../large.swift ../counter.swift --verbose", with: SIGINT)
     #expect(outcome.code == 20)
     #expect(!outcome.output.contains("counter"))
   }

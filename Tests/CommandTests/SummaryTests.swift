@@ -66,7 +66,7 @@ import Testing
           ✓ small     holds   4  nodes=2
           ✓ large     holds  64  nodes=3 top=3
           ✓ cut       holds*  9  nodes=2 top=5 ceiling=2 (1 property)
-          ◆ careless  fails   8  nodes=2 overshoots=true
+          ◆ careless  fails   6  nodes=2 overshoots=true
           * only within the state constraint
           never enabled in any model: Idle (guard at good.swift:12)
         models: 4 passed, 0 failed; 1 left out, which --nightly adds
@@ -77,6 +77,7 @@ import Testing
   @Test func whatWasLeftOutIsNotSaidToHold() async throws {
     let output = try await run("good.swift --safety").output
     #expect(output.contains(/\n  \? node 0…1 counts +was left out\n/))
+    #expect(output.contains(/\n  ✓ small +holds\*/) && output.contains("\n  * only for safety: "))
     let stopped = try await run("good.swift --max-states 2")
     #expect(stopped.code == 20 && stopped.output.contains(/\n  \? no deadlock +is not settled in any model\n/))
   }
@@ -85,12 +86,58 @@ import Testing
     let outcome = try await run("bad.swift", columns: columns)
     #expect(outcome.code == 12)
     let lines = outcome.output.split(separator: "\n")
-    #expect(lines[0].hasPrefix("bad.swift: 1 of 4 models not as expected"))
+    #expect(lines[0].hasPrefix("bad.swift: 4 models, 1 not as expected"))
     #expect(outcome.output.contains(/\n  ✗ bounded +fails in "careless"/))
     #expect(outcome.output.contains(/(?s)\n\nbad.swift\n  careless: violates "bounded"\n.*3\. Over\(n0\)/))
     #expect(lines[lines.count - 2].hasPrefix("    replay: distcheck bad.swift --replay "))
     // A Japanese character takes two columns.
     for line in lines.dropLast(2) { #expect(line.count + line.count { $0 >= "、" } <= columns, "\(line)") }
+  }
+
+  /// Each line would otherwise claim more than was checked. The shards have to tell as much.
+  @Test func namesakesQuantitiesAndModelsThatCheckLess() async throws {
+    let workspace = try Workspace()
+    try workspace.write(
+      "two.swift",
+      """
+      import DistCheck
+
+      struct Stairs: Specification {
+        struct State: Variables { var step: Bounded<0, 2> = 0 }
+        var actions: Actions<State> { Action("Up") { s in s.step < 2 } then: { s in s.step += 1 } }
+        var properties: Properties<State> {
+          Always("safe") { s in s.step <= 2 }
+          Eventually("top") { s in s.step == 2 }
+          Eventually("off the floor") { s in s.step > 0 }
+        }
+        static var models: Models { Model("lazy", Stairs()).mayStopAnywhere().expects(.violates("top")) }
+      }
+
+      struct Coin: Specification {
+        struct State: Variables {
+          var chance = Chance()
+          var side: Bool?
+        }
+        var actions: Actions<State> { Action("Flip") { s in s.side == nil } then: { s in s.side = s.chance.flip() } }
+        var properties: Properties<State> {
+          Always("safe") { _ in true }
+          Probability("heads") { s in s.side == true }.atMost(0.1)
+        }
+        static var models: Models { Model("fair", Coin()).mayStopAnywhere().expects(.violates("heads")) }
+      }
+
+      """)
+    let output = try await workspace.run("two.swift").output
+    #expect(
+      output.contains(/safe \(Stairs\) +holds in "lazy"\n/) && output.contains(/safe \(Coin\) +holds in "fair"\n/))
+    #expect(
+      output.contains(/◆ heads +fails on purpose in "fair"/)
+        && output.contains(/◆ off the floor +fails as well in "lazy"/))
+    #expect(!output.contains("no deadlock") && output.contains("(may stop)"))
+    #expect(try await workspace.run("two.swift", "--safety").output.contains(/\n  \? lazy +holds\*/))
+    let merged = try await workspace.shell(
+      #"for n in 1 2; do "$distcheck" two.swift --shard $n/2 --json > $n.json; done; "$distcheck" merge 1.json 2.json"#)
+    #expect(merged.output == output)
   }
 
   @Test func aFileThatPassesTakesOneLine() async throws {
@@ -99,7 +146,7 @@ import Testing
       lines.filter { $0.contains("good.swift") } == [
         "✓ ./good.swift  5 properties hold*, 1 action never enabled, 4 models, 1 broken on purpose"
       ])
-    #expect(lines[0].hasPrefix("./bad.swift: 1 of 4") && lines[lines.count - 2].hasPrefix("    replay: "))
+    #expect(lines[0].hasPrefix("./bad.swift: 4 models, 1 not") && lines[lines.count - 2].hasPrefix("    replay: "))
   }
 
   @Test(arguments: ["--model large", "--verbose"]) func oneModelListsItsProperties(option: String) async throws {
@@ -117,7 +164,7 @@ import Testing
   @Test func markdownAndPageHaveTheTable() async throws {
     _ = try await run("good.swift --markdown table.md --html table.html")
     let markdown = try Self.workspace.get().contents(of: "table.md")
-    #expect(markdown.contains(/\n\| bounded \| holds\\\* in 3 models; .*"careless".* \| ✓ \| ✓ \| ✓ \| ◆ \|\n/))
+    #expect(markdown.contains(/\n\| bounded \| holds\\\* in 3 models; .*"careless".* \| ✓ \| ✓ \| ✓\\\* \| ◆ \|\n/))
     #expect(markdown.contains(/\n\| node 1 counts \| .* \| ✓ \| ✓ \|  \| \? \|\n/))
     let row = try #require(Self.workspace.get().contents(of: "table.html").firstMatch(of: /<th scope="row">bounded<.*/))
       .0
@@ -135,7 +182,7 @@ import Testing
   @Test(.needs(.nightly)) func raftFitsOneScreen() async throws {
     let path = Checkout.root.appending(path: "Specs/raft.swift").path
     let outcome = try await Workspace().shell(
-      "cp '\(path)' . && \"$distcheck\" raft.swift", environment: Workspace.optimized)
+      "cp '\(path)' . && \"$distcheck\" raft.swift", environment: Workspace.optimized + ["COLUMNS": nil])
     let lines = outcome.output.split(separator: "\n", omittingEmptySubsequences: false).dropLast()
     #expect(outcome.code == 0 && lines.count <= 50 && lines.allSatisfy { $0.count <= 100 })
     #expect(lines.prefix(10).contains { $0.contains(/log matching +holds.*servers=3 maxTerm=4/) })

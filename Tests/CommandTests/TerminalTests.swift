@@ -30,7 +30,7 @@ import Testing
   @Test(.needs(.terminal), arguments: [["NO_COLOR": "1"], ["TERM": "dumb"]])
   func colorIsDeclined(environment: [String: String?]) async throws {
     try await Library.compiled.wait(for: .verdicts)
-    let outcome = try await onTerminal("verdicts.swift --model always", environment: environment)
+    let outcome = try await onTerminal("verdicts.swift --model always 2> /dev/null", environment: environment)
     #expect(outcome.code == 12)
     #expect(outcome.output.contains("  always: violates \"below\"\r\n"))
     #expect(!outcome.output.contains("\u{1B}"))
@@ -69,7 +69,7 @@ import Testing
       exit $code
       """)
     #expect(outcome.code == 20)
-    let line = /\r\x{1B}\[K[\d,]+ states, [\d,]+\/s, depth \d+, [\d,]+ queued, \d+\.\d MB, (\d+\.\d+) s/
+    let line = /\r\x{1B}\[K\[0\/1 done, (\d+) s\] large: [\d,]+ states, [\d,]+\/s, depth \d+, [\d,]+ queued/
     let times = outcome.output.matches(of: line).compactMap { Double($0.output.1) }
     #expect(times.count >= 3)
     #expect(times == times.sorted())

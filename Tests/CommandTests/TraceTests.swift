@@ -186,7 +186,7 @@ import Testing
 
   /// What is expected is only counted, unless it is asked for by name.
   @Test func expectedCounterexample() async throws {
-    let all = try await Library.run(.verdicts)
+    let all = try await Library.run(.verdicts, "--verbose")
     #expect(
       all.stableOutput.contains(
         """

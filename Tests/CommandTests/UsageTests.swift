@@ -175,7 +175,8 @@ import Testing
     let help = try await Library.workspace.run("--help")
     #expect(help.code == 0)
     #expect(help.errors.isEmpty)
-    for code in [0, 10, 11, 12, 13, 20, 64, 65, 70, 75] { #expect(help.output.contains("\n  \(code) ")) }
+    let codes = try await Library.workspace.run("help", "exit-codes").output
+    for code in [0, 10, 11, 12, 13, 20, 64, 65, 70, 75] { #expect(codes.contains("\n| \(code) |")) }
     let version = try await Library.workspace.run("--version")
     #expect(version.code == 0)
     #expect(version.output.wholeMatch(of: /\d+\.\d+\.\d+\n/) != nil)

@@ -39,10 +39,10 @@ extension Workspace {
     let turnstile = mostlyWaits ? Turnstile.sleepers : Turnstile.workers
     await turnstile.enter()
     defer { Task { await turnstile.leave() } }
-    // Under GitHub Actions the command has more to say.
+    // Under GitHub Actions the command has more to say. With so many columns, no sentence is wrapped.
     let usual: [String: String?] = [
       "DISTCHECK_CACHE": Library.cache.path, "DISTCHECK_OPTIMIZE": "never", "NO_COLOR": nil, "TERM": "xterm",
-      "GITHUB_ACTIONS": nil, "COLUMNS": nil,
+      "GITHUB_ACTIONS": nil, "COLUMNS": "400",
     ]
     return try await Outcome.of(program, arguments, in: folder, environment: usual + environment, limit: limit)
   }
@@ -54,9 +54,11 @@ extension [String: String?] {
 }
 
 extension Outcome {
-  /// Standard output without what differs from run to run.
+  /// Standard output without what differs from run to run, and without the lists of constants and properties, which
+  /// `SummaryTests` covers.
   var stableOutput: String {
-    output.replacing(/\d+\.\d+ s, +\d+\.\d+ MB/, with: "TIME, MEMORY")
+    output.replacing(/\n    (for \w+=|holds: |reached: |also violated: |not settled: |left out: ).*/, with: "")
+      .replacing(/\d+\.\d+ s, +\d+\.\d+ MB/, with: "TIME, MEMORY")
       .replacing(/--replay [0-9a-z]+/, with: "--replay TOKEN")
   }
 

@@ -51,17 +51,22 @@ import Testing
   /// Also of the commands within sentences and tables, and of those that only the night runs.
   @Test func optionsFilesAndModelsExist() async throws {
     let dump = try await Outcome.of(Executable.url, ["--experimental-dump-help"], in: Package.root).output
-    let options = Set(dump.matches(of: /"name" : "([a-z0-9-]+)"/).map { "--\($0.1)" })
+    let options = Set(
+      dump.matches(of: /"name" : "([a-z0-9-]+)"/).map { "--\($0.1)" } + ["--generate-completion-script"])
     for name in try Package.markdownFiles() where name != "CHANGELOG.md" && !name.hasPrefix("Tests/PromiseTests") {
       let text = try String(contentsOf: Package.root.appending(path: name), encoding: .utf8)
       for command in text.matches(of: /(?m)(?:^|`|\$ |run |-n \d+ )distcheck ([^`#|\n]*)/).map(\.1) {
         for option in command.matches(of: /(?:^| )(--[a-z-]+)/).map({ String($0.1) }) {
           #expect(options.contains(option), "\(name): distcheck \(command)")
         }
-        guard let path = command.firstMatch(of: /(?:^| )((?:Specs|Examples)\/[\w\/-]+\.swift)/)?.1 else { continue }
+        guard let path = command.firstMatch(of: /(?:^| )((?:Specs|Examples)\/(?:\w+\/)?[a-z0-9-]+\.swift)/)?.1 else {
+          continue
+        }
         let source = try? String(contentsOf: Package.root.appending(path: path), encoding: .utf8)
         #expect(source != nil, "\(name): \(path)")
-        if let source, let model = command.firstMatch(of: /--model (?:"([^"]+)"|([a-z]\w*))/) {
+        if let source, !command.hasPrefix("history"),
+          let model = command.firstMatch(of: /--model (?:"([^"]+)"|([a-z]\w*))/)
+        {
           let wanted = try #require(model.1 ?? model.2)
           #expect(
             try SpecificationIndexTests.models(in: source).contains { wanted.wholeMatch(of: $0.name) != nil },

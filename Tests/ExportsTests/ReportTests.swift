@@ -112,7 +112,7 @@ import Testing
 
   @Test func markdown() {
     let text = run.markdown()
-    let rows = text.split(separator: "\n").filter { $0.hasPrefix("| ") }
+    let rows = Array(text.split(separator: "\n").filter { $0.hasPrefix("| ") }.drop { !$0.hasPrefix("| model |") })
     #expect(rows.count == Fixture.names.count + 2)
     #expect(rows[1].hasSuffix("| ❌ violates \"plain\" | 10 | 0.25 s |"))
     #expect(rows[4].contains("\\<script\\>alert(1)\\</script\\>"))

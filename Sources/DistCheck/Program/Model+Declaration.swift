@@ -1,5 +1,6 @@
 import DistCheckCore
 import DistCheckLanguage
+import DistCheckReporting
 
 extension Model {
   /// The specification as Swift source, with the constants that differ from their defaults: `Raft<3>(maxTerm: 2)`.
@@ -22,13 +23,14 @@ extension Model {
       + (faultBudget == .unlimited ? [] : [".faults(\(budget))"]) + (mayStop ? [".mayStopAnywhere()"] : [])
   }
 
-  /// What neither its constants nor its report show, for its line in a summary.
-  var briefModifiers: [String] {
-    (checked.isEmpty ? [] : ["\(checked.count) \(checked.count == 1 ? "property" : "properties")"])
-      + (fairness.isEmpty ? [] : ["other fairness"]) + (mayStop ? ["may stop"] : [])
+  func traits(specification: String) -> ModelTraits {
+    ModelTraits(
+      specification: specification,
+      defaults: .object(defaultConstants.map { JSON.Member(key: $0.name, value: JSON($0.value)) }),
+      checkedCount: checked.count, hasOtherFairness: !fairness.isEmpty, mayStop: mayStop)
   }
 
-  var defaultConstants: [(name: String, value: Value)] {
+  private var defaultConstants: [(name: String, value: Value)] {
     var constants: [(name: String, value: Value)] = []
     defaults { given in constants = Constant.all(of: type).map { ($0.name, $0.value(in: given)) } }
     return constants

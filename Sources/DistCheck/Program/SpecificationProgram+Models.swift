@@ -60,13 +60,7 @@ extension Program {
         constants: .object(constants.map { JSON.Member(key: $0.name, value: JSON($0.value)) }),
         expectation: model.expectation.outcome.description, isSymmetric: model.isSymmetric,
         isNightly: model.isNightly, failure: failure)
-      if failure == nil {
-        ignoringFaults {
-          description.defaults = .object(
-            model.defaultConstants.map { JSON.Member(key: $0.name, value: JSON($0.value)) })
-        }
-      }
-      description.modifiers = model.briefModifiers
+      if failure == nil { ignoringFaults { description.traits = model.traits(specification: entry.name) } }
       description.isScenario = model.script != nil
       channel.send(.model(description))
     }

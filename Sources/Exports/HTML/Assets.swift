@@ -14,7 +14,7 @@ extension HTMLPage {
 
   /// The hash of `script`, which the content security policy allows to run. When a script changes, `HTMLTests` fails and
   /// prints the new hash.
-  static let scriptHash = "sha256-wEhKAIRWXPCWhB0lmLDkjsJPI06bqdOsezQVLnOuJpg="
+  static let scriptHash = "sha256-benRAyprB/WvcDU21Y4mRsaVz72WYQIUfxgklRaRFCc="
 }
 
 /// The files that `distcheck explore` serves, beside `HTMLPage.viewer`.

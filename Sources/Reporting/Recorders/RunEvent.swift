@@ -57,10 +57,8 @@ public enum RunEvent {
     public var resumeCommand: String?
     /// The command that replays an execution, if its token follows.
     package var replayPrefix = ""
-    /// The defaults of the constants, if they are known. Sizes have none.
-    package var defaults: [JSON.Member]?
-    /// What else sets the model apart, in a few words each.
-    package var modifiers: [String] = []
+    /// Nil in the shards of earlier releases.
+    package var traits: ModelTraits?
 
     public init(
       values: [(name: String, value: String)], isChosen: Bool, replayCommand: String? = nil,

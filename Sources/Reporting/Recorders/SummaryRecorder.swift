@@ -21,7 +21,7 @@ package final class SummaryRecorder: Recorder {
     switch event {
     case .checked(let report, let context): add(FileResults.Model(report, context), to: report.specification)
     case .notChecked(let model):
-      add(FileResults.Model(notChecked: model.model ?? "", constants: model.constants), to: model.specification)
+      add(FileResults.Model(model), to: model.specification)
     case .revised(let report):
       guard file?.path == report.specification,
         let index = file?.models.lastIndex(where: { $0.name == report.model && $0.constants == report.constants })
@@ -63,7 +63,7 @@ package final class SummaryRecorder: Recorder {
     }
     if isOnlyModel, let event = events[0] { return details.record(event) }
     if let pathWidth, file.isAsExpected {
-      needsFootnote = needsFootnote || file.properties.contains { $0.isLimited && $0.kind != .sometimes }
+      needsFootnote = needsFootnote || file.properties.contains { $0.isLimited && !$0.isGoal }
       return write(file.line(style, pathWidth: pathWidth, columns: options.columns))
     }
     file.text(style, columns: options.columns).forEach(write)

@@ -99,16 +99,18 @@ public final class TextRecorder: Recorder {
       let constants = model.constants.map(\.setting)
       let values = constants.isEmpty ? "" : "  " + constants.joined(separator: " ")
       let remarks = (model.isSymmetric ? ", under symmetry" : "") + (model.isNightly ? ", nightly" : "")
-      write("  \(model.model): \(model.expectation)\(remarks)\(values)")
+      say(["\(model.model): \(model.expectation)\(remarks)\(values)"], indent: 2)
     }
   }
 
   private func show(_ report: Report, _ context: RunEvent.Context) {
     head(report.specification)
     say([report.headline(style)], indent: 2)
-    say([report.counts()] + report.scope(style) + report.quantityLines(style) + report.remarks(style), indent: 4)
+    say(
+      [report.counts()] + report.scope(style, mayStop: context.traits?.mayStop ?? false) + report.quantityLines(style)
+        + report.remarks(style), indent: 4)
     for quantity in report.quantities { showSchedules(of: quantity, context) }
-    write(report.size?.text(style) ?? [], indent: 4)
+    say(report.size?.text(style) ?? [], indent: 4)
     if let command = context.resumeCommand { write("    continue with: \(command)") }
     if options.showsCoverage { write(report.coverageTable() + report.conditionList(style), indent: 4) }
     showWitnesses(report)

@@ -121,6 +121,7 @@ extension ShardReader.Result {
       values: notes["values"].members.map { ($0.key, $0.value.string ?? "") }, isChosen: notes["chosen"] == true,
       replayCommand: notes["replay"].string)
     context.replayPrefix = notes["replayPrefix"].string ?? ""
+    context.traits = try? notes["traits"].decoded(as: ModelTraits.self)
     if json["verdict"] == "not-checked" {
       guard let code = json["exitCode"].integer, Status(rawValue: code) ?? .success != .success else { return nil }
       event = .notChecked(

@@ -44,6 +44,7 @@ package final class ShardRecorder: Recorder {
       "values": .object(context.values.map { JSON.Member(key: $0.name, value: .string($0.value)) }),
       "chosen": .boolean(context.isChosen), "replay": JSON(context.replayCommand),
       "replayPrefix": .string(context.replayPrefix),
+      "traits": context.traits.flatMap { try? JSON(encoding: $0) } ?? .null,
     ])
     write(result.with("shard", .object(JSON.object(position).members + more.members)))
   }

@@ -4,7 +4,8 @@ extension FileResults {
   /// What the models of a file say of one property.
   package struct PropertyResult {
     package var name: String
-    var kind: CheckResult.Property.Kind
+    /// Whether it is a `Sometimes`.
+    var isGoal: Bool
     /// By model; nil where the model does not check it.
     package var marks: [Mark?]
     /// Whether it holds only within a limit in some model, and whether only under fairness.
@@ -13,6 +14,8 @@ extension FileResults {
     var vacuousCount = 0
     /// The model with the most states among those in which it holds.
     var largest: Int?
+    /// The models that are there to break it. Others may break it on the way to their own property.
+    var breakers: [Int] = []
 
     package var mark: Mark {
       [.fails, .holds, .failsOnPurpose].first { marks.contains($0) } ?? .unsettled
@@ -21,44 +24,57 @@ extension FileResults {
     func models(_ mark: Mark) -> [Int] { marks.indices.filter { marks[$0] == mark } }
 
     fileprivate func hasResults(of other: Self) -> Bool {
-      (kind, marks, isLimited, needsFairness) == (other.kind, other.marks, other.isLimited, other.needsFairness)
+      (isGoal, marks, isLimited, needsFairness) == (other.isGoal, other.marks, other.isLimited, other.needsFairness)
     }
   }
 
-  /// In the order of their declaration. Goals come after the other properties.
+  /// In the order of their declaration, with the quantities of which something is claimed. Goals come last.
   package var properties: [PropertyResult] {
-    var results: [PropertyResult] = []
-    var places: [[String]: Int] = [:]
+    var results: [(specification: String?, result: PropertyResult)] = []
+    var places: [[String?]: Int] = [:]
     for (index, model) in models.enumerated() {
-      guard let report = model.report else { continue }
-      for property in report.properties where report.scenario == nil || property.verdict == .violated {
-        let key = [property.kind.rawValue, property.name]
+      for claim in model.claims {
+        let specification = claim.kind == .deadlock ? nil : model.context.traits?.specification
+        let key = [specification, claim.kind?.rawValue, claim.name]
         if places[key] == nil {
           places[key] = results.count
-          results.append(PropertyResult(name: property.title, kind: property.kind, marks: models.map { _ in nil }))
+          let title = claim.kind == .deadlock ? "no deadlock" : claim.name.visible()
+          results.append(
+            (
+              specification,
+              PropertyResult(name: title, isGoal: claim.kind == .sometimes, marks: models.map { _ in nil })
+            ))
         }
-        note(property, of: report, model: index, in: &results[places[key]!])
+        note(claim, model: index, in: &results[places[key]!].result)
       }
     }
-    return results.filter { $0.kind != .sometimes } + results.filter { $0.kind == .sometimes }
+    // Two specifications may mean different things by one name.
+    let owners = Dictionary(grouping: results, by: \.result.name).mapValues { Set($0.map(\.specification)).count }
+    let named = results.map { specification, result in
+      var result = result
+      if let specification, owners[result.name]! > 1 { result.name += " (\(specification))" }
+      return result
+    }
+    return named.filter { !$0.isGoal } + named.filter(\.isGoal)
   }
 
-  private func note(_ property: Report.Property, of report: Report, model: Int, in result: inout PropertyResult) {
-    switch property.verdict {
+  private func note(_ claim: Claim, model: Int, in result: inout PropertyResult) {
+    let report = models[model].report!
+    switch claim.verdict {
     case .leftOut: break
     case .inconclusive: result.marks[model] = .unsettled
-    case .violated: result.marks[model] = report.expectation.isMet ? .failsOnPurpose : .fails
+    case .violated:
+      result.marks[model] = report.expectation.isMet ? .failsOnPurpose : .fails
+      let outcome = claim.kind == .deadlock ? "deadlocks" : "violates \"\(claim.name)\""
+      if report.expectation.isMet && report.expectation.outcome == outcome { result.breakers.append(model) }
     case .holds:
       result.marks[model] = .holds
       result.isLimited = result.isLimited || !report.limits.isEmpty
-      if let temporal = property.temporal {
-        if temporal.isVacuous { result.vacuousCount += 1 }
-        if temporal.needs?.isEmpty != true && !temporal.isVacuous { result.needsFairness = true }
-      }
+      if claim.isVacuous { result.vacuousCount += 1 } else if claim.needsFairness { result.needsFairness = true }
       // A model that breaks another property on purpose is not the design, however large it is.
       func size(_ index: Int) -> (Int, Int, Int) {
         let report = models[index].report!
-        let isVacuous = report.properties.contains { $0.name == property.name && $0.temporal?.isVacuous ?? false }
+        let isVacuous = report.properties.contains { $0.name == claim.name && $0.temporal?.isVacuous ?? false }
         return (isVacuous ? 0 : 1, report.verdict == .holds ? 1 : 0, report.distinctStates)
       }
       if result.largest.map({ size($0) < size(model) }) ?? true { result.largest = model }
@@ -91,12 +107,15 @@ extension FileResults {
   /// - Parameter room: The columns that a phrase should fit.
   package func phrases(for property: PropertyResult, room: Int = .max) -> [(mark: Mark, text: String)] {
     let verb =
-      property.kind == .sometimes ? (holds: "reached", fails: "never reached") : (holds: "holds", fails: "fails")
+      property.isGoal ? (holds: "reached", fails: "never reached") : (holds: "holds", fails: "fails")
     let phrases = [Mark.fails, .holds, .failsOnPurpose].compactMap { mark -> (Mark, String)? in
-      let found = property.models(mark)
+      let isOnPurpose = mark == .failsOnPurpose && !property.breakers.isEmpty
+      let found = isOnPurpose ? property.breakers : property.models(mark)
+      // What a broken model breaks besides says little about a property that holds in the others.
+      if mark == .failsOnPurpose && !isOnPurpose && property.marks.contains(.holds) { return nil }
       guard let first = found.first else { return nil }
       guard mark == .holds else {
-        let head = "\(verb.fails)\(mark == .fails ? "" : " on purpose") in "
+        let head = "\(verb.fails)\(mark == .fails ? "" : isOnPurpose ? " on purpose" : " as well") in "
         guard found.count == 1 else { return (mark, head + names(found, room: room - head.width)) }
         let changed = settings(of: models[first]).filter { $0.importance == .culprit }
         return (mark, phrase(head + models[first].name.quoted, with: changed, room: room))
@@ -106,10 +125,10 @@ extension FileResults {
         property.vacuousCount == 0
         ? "" : property.vacuousCount == found.count ? ", vacuously" : ", \(property.vacuousCount) vacuous"
       let head =
-        verb.holds + (property.isLimited && property.kind != .sometimes ? "*" : "")
+        verb.holds + (property.isLimited && !property.isGoal ? "*" : "")
         + (property.needsFairness ? " if fair" : "") + " in "
         + (found.count == 1 ? largest.name.quoted : "\(found.count) models") + vacuous
-      guard property.kind != .sometimes else { return (mark, head) }
+      guard !property.isGoal else { return (mark, head) }
       let sizes = settings(of: largest).filter { $0.isNumber || $0.importance > .usual }
       return (
         mark, phrase(head + (found.count == 1 ? "" : "; largest \(largest.name.quoted)"), with: sizes, room: room)
@@ -137,7 +156,32 @@ extension FileResults {
   }
 }
 
-extension Report.Property {
-  /// What a list of properties calls it.
-  var title: String { kind == .deadlock ? "no deadlock" : name.visible() }
+/// What one model says of a property, or of a quantity with a bound.
+private struct Claim {
+  var name: String
+  /// Nil for a quantity.
+  var kind: CheckResult.Property.Kind?
+  var verdict: CheckResult.Property.Verdict
+  var isVacuous = false
+  var needsFairness = false
+}
+
+extension FileResults.Model {
+  fileprivate var claims: [Claim] {
+    // A scenario is one execution, which shows that a property fails, but not that it holds.
+    guard let report, report.scenario?.trace != nil || report.scenario == nil else { return [] }
+    let properties = report.properties.filter { property in
+      (report.scenario == nil || property.verdict == .violated) && !(property.kind == .deadlock && mayStop)
+    }
+    return properties.map {
+      Claim(
+        name: $0.name, kind: $0.kind, verdict: $0.verdict, isVacuous: $0.temporal?.isVacuous ?? false,
+        needsFairness: $0.temporal.map { $0.needs?.isEmpty != true } ?? false)
+    }
+      + report.quantities.filter { !$0.question.claims.isEmpty }.map {
+        Claim(name: $0.name, kind: nil, verdict: $0.verdict, needsFairness: $0.assumesFairness)
+      }
+  }
+
+  private var mayStop: Bool { context.traits?.mayStop ?? false }
 }

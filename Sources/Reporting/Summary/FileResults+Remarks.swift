@@ -1,6 +1,6 @@
 extension Report {
   /// What a "holds" of this search rests on, beside the sizes of its model.
-  var limits: [String] {
+  package var limits: [String] {
     guard scenario == nil else { return [] }
     var limits = statesOutsideConstraint > 0 ? [Self.constraintLimit] : []
     if faults != nil { limits.append("within a budget for faults") }
@@ -11,6 +11,13 @@ extension Report {
     }
     if !unvalidatedParts.isEmpty { limits.append("if the formulas are right that Z3 could not compare with the code") }
     return limits
+  }
+
+  /// Whether an option has left out temporal properties or quantities.
+  var isOfSafetyOnly: Bool {
+    scenario == nil
+      && (properties.contains { $0.kind == .temporal && $0.verdict == .leftOut }
+        || quantities.contains { $0.verdict == .leftOut })
   }
 
   fileprivate static let constraintLimit = "within the state constraint"
@@ -27,15 +34,11 @@ extension FileResults {
       cut.isEmpty
       ? ""
       : "; what leaves it could violate \(cut.count == 1 ? cut[0].text.quoted : "\(cut.count) temporal properties")"
-    // A property that was left out has a line that says so.
-    let leftOut = collect { $0.quantities.filter { $0.verdict == .leftOut }.map(\.name) }.filter { name, _ in
-      !models.contains { $0.report?.quantities.contains { $0.name == name && $0.verdict != .leftOut } ?? false }
-    }
-    let listed = leftOut.prefix(6).map(\.text.quoted).joined(separator: ", ")
+    let isPartial = models.contains { $0.report?.verdict == .holds && $0.report?.isOfSafetyOnly ?? false }
     return limits.map {
       "* only \($0.text)\($0.text == Report.constraintLimit ? beyond : "")\(place($0.models, among: limits.count))"
     }
-      + (leftOut.isEmpty ? [] : ["left out: \(listed)\(leftOut.count > 6 ? " and \(leftOut.count - 6) more" : "")"])
+      + (isPartial ? ["* only for safety: temporal properties and quantities were left out"] : [])
   }
 
   /// With only one limit, the stars say which models have it.

@@ -10,8 +10,10 @@ extension FileResults {
 
   /// `24 models as expected`
   private var outcome: String {
-    let (all, unexpected) = (counted(models.count, "model"), models.count { !$0.isAsExpected })
-    return (unexpected == 0 ? "\(all) as expected" : "\(unexpected) of \(all) not as expected")
+    let (all, open) = (counted(models.count, "model"), models.count { $0.mark == .unsettled })
+    let unexpected = models.count { $0.mark == .fails || $0.mark == .notChecked }
+    let others = [(unexpected, "not as expected"), (open, "open")].filter { $0.0 > 0 }.map { "\($0) \($1)" }
+    return (others.isEmpty ? "\(all) as expected" : "\(all), \(others.joined(separator: ", "))")
       + (models.allSatisfy(\.constants.isEmpty) ? "" : "; verdicts are only for the sizes below")
   }
 
@@ -19,12 +21,12 @@ extension FileResults {
   func line(_ style: Style, pathWidth: Int, columns: Int) -> String {
     let (all, broken) = (properties, models.count { $0.mark == .failsOnPurpose })
     let holding = all.filter { $0.mark == .holds }
-    let star = holding.contains { $0.isLimited && $0.kind != .sometimes } ? "*" : ""
+    let star = holding.contains { $0.isLimited && !$0.isGoal } ? "*" : ""
     let vacuous = holding.count { $0.vacuousCount == $0.models(.holds).count }
     let open = all.count { $0.mark == .unsettled }
     let parts: [(count: Int, text: String)] = [
       (holding.count, "\(counted(holding.count, "property holds", "properties hold"))\(star)"),
-      (vacuous, "\(vacuous) vacuously"), (open, "\(open) left open"),
+      (vacuous, "\(vacuous) vacuously"), (open, "\(open) unchecked"),
       (idleActions.count, "\(counted(idleActions.count, "action")) never enabled"), (1, counted(models.count, "model")),
       (broken, "\(broken) broken on purpose"),
     ]
@@ -39,9 +41,9 @@ extension FileResults {
     var properties = groupedProperties
     // A goal that is reached only shows that the models do something, so these share a line.
     let reached = properties.filter {
-      $0.kind == .sometimes && $0.marks.allSatisfy { $0 != .fails && $0 != .failsOnPurpose } && $0.mark == .holds
+      $0.isGoal && $0.marks.allSatisfy { $0 != .fails && $0 != .failsOnPurpose } && $0.mark == .holds
     }
-    properties.removeAll { property in property.kind == .sometimes && reached.contains { $0.name == property.name } }
+    properties.removeAll { property in property.isGoal && reached.contains { $0.name == property.name } }
     // A few long names must not take the room of all verdicts.
     let widths = properties.map(\.name.width)
     let width = widths.filter { $0 <= columns / (widths.allSatisfy { $0 <= columns / 3 } ? 3 : 4) }.max() ?? 0
@@ -71,7 +73,7 @@ extension FileResults {
   // MARK: Models
 
   private func modelLines(_ style: Style, _ columns: Int) -> [String] {
-    let cells = models.map { (name: $0.name.visible().fitted(to: columns * 2 / 5), verdict: $0.verdict, size: $0.size) }
+    let cells = models.map { (name: $0.name.visible().fitted(to: columns / 2), verdict: $0.verdict, size: $0.size) }
     let widths = (
       name: cells.map(\.name.width).max() ?? 0, verdict: cells.map(\.verdict.width).max() ?? 0,
       size: cells.map(\.size.width).max() ?? 0
@@ -79,17 +81,20 @@ extension FileResults {
     let room = columns - widths.name - widths.verdict - widths.size - 9
     var all = models.map { model in
       settings(of: model).filter { $0.importance > .usual }
-        + model.context.modifiers.map { Setting(text: "(\($0))", importance: .culprit) }
+        + (model.report?.reductions.contains("symmetry") ?? false
+          ? [Setting(text: "(orbits)", importance: .changed)] : [])
+        + model.notes.map { Setting(text: $0, importance: .note) }
     }
     // The heading has the usual sizes, so they need not crowd out what differs.
     if all.contains(where: { $0.text(in: .max).width > room }) {
       all = all.map { $0.filter { !$0.isUsual } }
     }
-    var (lines, usual) = ([String](), [JSON.Member]?.none)
+    var (lines, lastHeading) = ([String](), [String]())
     for (index, model) in models.enumerated() {
-      if usual != usualConstants(of: model) {
-        usual = usualConstants(of: model)
-        lines.append(style.dim(heading(usual ?? [], columns)))
+      let heading = heading(of: model, columns)
+      if heading != lastHeading && (model.report != nil || index == 0) {
+        lines += heading.map(style.dim)
+        lastHeading = heading
       }
       let (name, verdict, size) = cells[index]
       let row =
@@ -104,19 +109,28 @@ extension FileResults {
     return lines
   }
 
-  private func heading(_ usual: [JSON.Member], _ columns: Int) -> String {
-    let head = "models and their states"
-    let settings = usual.map { Setting(text: $0.setting, importance: $0.value.integer == nil ? .other : .changed) }
-    return usual.isEmpty
-      ? head : "\(head), by default \(settings.text(in: columns - head.width - 13))".fitted(to: columns)
+  /// Up to two lines. A truth value matters least: a model that changes it shows what it was.
+  private func heading(of model: Model, _ columns: Int) -> [String] {
+    let owner = hasSeveralSpecifications ? model.context.traits.map { " of \($0.specification)" } ?? "" : ""
+    let head = "models\(owner) and their states"
+    let usual = usualConstants(of: model).map {
+      Setting(
+        text: $0.setting, importance: $0.value.boolean != nil ? .usual : $0.value.integer == nil ? .other : .changed)
+    }
+    guard !usual.isEmpty else { return [head.fitted(to: columns)] }
+    let wanted = usual.text(in: .max).width + head.width + 13 > columns ? usual.filter { !$0.isUsual } : usual
+    let lines = "\(head), by default \(wanted.isEmpty ? "…" : wanted.text(in: 2 * columns - head.width - 30))".wrapped(
+      to: columns)
+    return lines.map { $0.fitted(to: columns) }
   }
 }
 
 extension FileResults.Model {
   fileprivate var verdict: String {
-    guard let report else { return "error" }
+    guard let report else { return mark == .unsettled ? "open" : "error" }
     return switch report.verdict {
-    case .holds: report.scenario != nil ? "occurs" : report.limits.isEmpty ? "holds" : "holds*"
+    case .holds:
+      report.scenario != nil ? "occurs" : report.limits.isEmpty && !report.isOfSafetyOnly ? "holds" : "holds*"
     case .violated: "fails"
     case .specificationError: "error"
     case .inconclusive: "open"

@@ -24,24 +24,30 @@ package struct FileResults {
     package var report: Report?
     package var context: RunEvent.Context
     var constants: [JSON.Member]
+    private var isInterrupted = false
 
     package init(_ report: Report, _ context: RunEvent.Context) {
       (name, self.report, self.context, constants) = (report.model, report, context, report.constants)
     }
 
-    package init(notChecked name: String, constants: [JSON.Member]) {
-      (self.name, self.constants, context) = (name, constants, RunEvent.Context(values: [], isChosen: false))
+    package init(_ model: RunEvent.NotChecked) {
+      (name, constants, context) = (model.model ?? "", model.constants, RunEvent.Context(values: [], isChosen: false))
+      isInterrupted = model.exitCode == Status.inconclusive.rawValue
     }
 
     package var mark: Mark {
-      guard let report else { return .notChecked }
-      if report.expectation.isMet && report.verdict != .inconclusive {
-        return report.verdict == .holds ? .holds : .failsOnPurpose
-      }
-      return report.verdict == .inconclusive ? .unsettled : .fails
+      guard let report else { return isInterrupted ? .unsettled : .notChecked }
+      guard report.verdict != .inconclusive else { return .unsettled }
+      guard report.expectation.isMet else { return .fails }
+      // It passes if the property that it is to break was left out, but that is no "holds".
+      return report.verdict != .holds ? .failsOnPurpose : report.expectation.outcome == "holds" ? .holds : .unsettled
     }
 
     var isAsExpected: Bool { report?.expectation.isMet ?? false }
+    fileprivate var defaults: [JSON.Member]? { context.traits?.defaults.members }
+
+    /// What else its verdict depends on, in brackets.
+    package var notes: [String] { (context.traits?.notes ?? []).map { "(\($0))" } }
   }
 
   package var path: String
@@ -50,6 +56,7 @@ package struct FileResults {
   package init(path: String, models: [Model] = []) { (self.path, self.models) = (path, models) }
 
   var isAsExpected: Bool { models.allSatisfy(\.isAsExpected) }
+  var hasSeveralSpecifications: Bool { Set(models.compactMap(\.context.traits?.specification)).count > 1 }
 
   // MARK: What sets a model apart
 
@@ -65,6 +72,8 @@ package struct FileResults {
       case changed
       /// No model that holds has it, so it is probably why this one does not.
       case culprit
+      /// It checks less than the others.
+      case note
     }
 
     var text: String
@@ -75,11 +84,14 @@ package struct FileResults {
   }
 
   /// What the models with the same constants as this one have, unless they say otherwise: the most common sizes, and the
-  /// defaults, which can depend on these. The reports of shards tell no defaults, so there the values take their place.
+  /// defaults, which can depend on these. Shards of earlier releases tell no defaults, so there the values take their place.
   func usualConstants(of model: Model) -> [JSON.Member] {
-    let alike = models.filter { $0.constants.map(\.key) == model.constants.map(\.key) }
+    let alike = models.filter {
+      $0.constants.map(\.key) == model.constants.map(\.key)
+        && [nil, model.context.traits?.specification].contains($0.context.traits?.specification)
+    }
     return model.constants.enumerated().map { index, constant in
-      let values = alike.map { $0.context.defaults?.first { $0.key == constant.key } ?? $0.constants[index] }
+      let values = alike.map { $0.defaults?.first { $0.key == constant.key } ?? $0.constants[index] }
       let counts = Dictionary(values.map { ($0.value.description, 1) }, uniquingKeysWith: +)
       let most = counts.values.max()
       return values.first { counts[$0.value.description] == most } ?? constant
@@ -90,7 +102,7 @@ package struct FileResults {
     let holding = models.filter { $0.mark == .holds }
     let constants = zip(model.constants, usualConstants(of: model)).map { constant, usual in
       let isNumber = constant.value.integer != nil
-      let isSize = model.context.defaults?.allSatisfy { $0.key != constant.key } ?? false
+      let isSize = model.defaults?.allSatisfy { $0.key != constant.key } ?? false
       let importance: Setting.Importance =
         if constant == usual {
           isSize ? .usualSize : .usual

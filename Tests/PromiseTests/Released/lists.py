@@ -103,7 +103,7 @@ def offered(kind: str, release: Path, build: Path) -> set[str]:
     if kind == "options":
         return set(options(json.loads(output(build, "--experimental-dump-help"))["command"]))
     if kind == "exit-codes":
-        return set(re.findall(r"^  (\d+)  ", output(build, "--help"), re.MULTILINE))
+        return set(re.findall(r"^\| (\d+) \|", output(build, "help", "exit-codes"), re.MULTILINE))
     return set(routes(release, build))
 
 

@@ -8,7 +8,7 @@ extension FileCheck {
   ) {
     tally.count(Status(of: report), passes: report.expectation.isMet)
     var context = RunEvent.Context(values: values, isChosen: isChosen)
-    (context.defaults, context.modifiers) = (model?.defaults?.members, model?.modifiers ?? [])
+    context.traits = model?.traits
     if let folder = options.checkpoint, report.checkpoint?.isWritten ?? false, report.verdict == .inconclusive,
       !options.continues
     {
