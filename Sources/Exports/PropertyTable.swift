@@ -24,7 +24,7 @@ struct PropertyTable {
   }
 
   private func phrases(_ property: FileResults.PropertyResult) -> [String] {
-    results.phrases(for: property, room: 140).map(\.text)
+    results.phrases(for: property, room: 100).map(\.text)
   }
 
   /// With a star where the verdict of the model has a limit.

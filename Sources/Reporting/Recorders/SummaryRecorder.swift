@@ -14,7 +14,10 @@ package final class SummaryRecorder: Recorder {
   package init(paths: [String], style: Style, options: TextRecorder.Options, write: @escaping (String) -> Void) {
     (self.style, self.options, self.write) = (style, options, write)
     pathWidth = paths.count > 1 ? paths.map { $0.visible().width }.max() : nil
-    details = TextRecorder(style: style, options: options, write: write)
+    var detailed = options
+    // For a person at a terminal, not for a log.
+    if style.isColored && paths.count == 1 { detailed.hint = "; --model NAME says more" }
+    details = TextRecorder(style: style, options: detailed, write: write)
   }
 
   package func record(_ event: RunEvent) {

@@ -14,6 +14,8 @@ public final class TextRecorder: Recorder {
     public var columns = 100
     /// Whether the output ends with the number of models.
     public var countsModels = true
+    /// Ends that line, if there is room.
+    var hint = ""
 
     public init() {}
   }
@@ -70,7 +72,10 @@ public final class TextRecorder: Recorder {
     case .ended(let passed, let failed, let leftOut):
       guard options.countsModels && passed + failed + leftOut > 1 else { break }
       let nightly = leftOut > 0 ? style.dim("; \(leftOut) left out, which --nightly adds") : ""
-      write("models: \(passed) passed, \(failed) failed\(nightly)")
+      let line = "models: \(passed) passed, \(failed) failed\(nightly)"
+      write(
+        options.hint.isEmpty || line.width + options.hint.width > options.columns
+          ? line : line + style.dim(options.hint))
     }
   }
 

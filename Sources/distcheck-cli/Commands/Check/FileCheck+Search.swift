@@ -15,15 +15,13 @@ extension FileCheck {
     let optimized = runner.with(.optimized)
     if try !optimized.isCompiled(model, values) {
       let draft = DraftSearch()
-      do {
-        let found = try await draft.run {
-          try await check(model, values, by: runner, draft: draft)
-        } optimize: { [optimized] in
-          _ = try await optimized.configure(model, values, nil, .quiet)
-        }
-        // A draft needs more stack, so only the optimised build can tell whether the specification fails.
-        if let found, found.0.fault == nil || Interrupts.count > 0 { return found }
-      } catch let error as CommandError where error.status == .internalFault && Interrupts.count == 0 {}
+      let found = try await draft.run {
+        try await check(model, values, by: runner, draft: draft)
+      } optimize: { [optimized] in
+        _ = try await optimized.configure(model, values, nil, .quiet)
+      }
+      // A draft needs more stack, so only the optimised build can tell whether the specification fails.
+      if let found, found.0.fault == nil || Interrupts.count > 0 { return found }
     }
     return try await check(model, values, by: optimized)
   }
