@@ -6,7 +6,8 @@ struct PropertyTable {
   /// By column, the index of its model in the run.
   private let indices: [Int]
 
-  private static let legend = "✓ holds · ◆ fails on purpose · ✗ fails · ? not settled · empty: not checked"
+  private static let legend =
+    "✓ holds · ◆ fails in a model that is meant to fail · ✗ fails · ? not settled · empty: not checked"
 
   /// One for each file of which some model was searched.
   static func all(of run: Run) -> [PropertyTable] {

@@ -36,12 +36,12 @@ struct NetworkFormulas {
     let reader: String?
     do throws(Untranslatable) {
       reader = try Self.reader(of: network, translation)
-      isIdle = reader == nil ? try Self.isIdle(single, without: empty, translation) : terms.isFalse
+      isIdle = reader == nil ? try Self.isIdle(single, without: empty, network, translation) : terms.isFalse
     } catch { throw .untranslatable(error) }
     if let reader { throw .isRead(by: reader) }
   }
 
-  /// A part of the specification that looks into the network, or replaces it. That fails if the transport is sealed, so only a part that
+  /// A part of the specification that looks into the network. That fails if the transport is sealed, so only a part that
   /// does not has the same formulas either way.
   ///
   /// `mayStop` is free to look, as nobody asks it while a message can be received.
@@ -78,26 +78,25 @@ struct NetworkFormulas {
     for instance in translation.instances {
       let isReader = try looks { state, _ throws(Untranslatable) in
         var step = try formulas.step(system.actions[instance.action], instance.ordinal, from: state)
-        // A step that replaces the network drops the other messages, and the seal with them.
-        let seal = terms.constant(UInt64(Layout.NetworkSite.seal), 8)
-        let transport = step.successorIfEnabled(terms)[network.transport]
-        let replaces = terms.difference(of: transport, to: state[network.transport], under: seal)
         step.successor.remove(at: network.transport)
-        return step.successor + [step.isEnabled, replaces]
+        return step.successor + [step.isEnabled]
       }
       if isReader { return translation.name(of: .action(instance.action)) }
     }
     return nil
   }
 
-  private static func isIdle(_ single: [Term], without empty: [Term], _ translation: Translation) throws(Untranslatable)
-    -> Term
-  {
+  private static func isIdle(
+    _ single: [Term], without empty: [Term], _ network: Layout.NetworkSite, _ translation: Translation
+  ) throws(Untranslatable) -> Term {
     let (formulas, terms, system) = (translation.formulas, translation.terms, translation.system)
     let masks = StateWires.masks(system.layout).map { terms.constant(UInt64($0), 8) }
     func areSame(_ first: [Term], _ second: [Term]) -> Term {
       terms.not(terms.any(masks.indices.map { terms.difference(of: first[$0], to: second[$0], under: masks[$0]) }))
     }
+    let seal = terms.constant(UInt64(Layout.NetworkSite.seal), 8)
+    var sealed = single
+    sealed[network.transport] = terms.or(single[network.transport], seal)
     var (conditions, receipts) = ([Term](), [Term]())
     for instance in translation.instances {
       let (action, ordinal) = (system.actions[instance.action], instance.ordinal)
@@ -111,6 +110,11 @@ struct NetworkFormulas {
       let takes = areSame(successor, empty)
       conditions.append(terms.not(terms.any((step.failures + step.strays).map(\.condition))))
       conditions.append(terms.any([terms.not(step.isEnabled), takes, areSame(successor, single)]))
+      // A step that replaces the network drops the other messages, which are not here. It drops the seal with them.
+      let marked = try formulas.step(action, ordinal, from: sealed)
+      let replaces = terms.difference(
+        of: marked.successor[network.transport], to: sealed[network.transport], under: seal)
+      conditions.append(terms.not(terms.and(marked.isEnabled, replaces)))
       if action.takesMessage != nil && !action.isAlwaysFault { receipts.append(terms.and(step.isEnabled, takes)) }
     }
     for case .step(let holds) in system.properties.map(\.predicate) {

@@ -179,7 +179,9 @@ extension FileResults.Model {
         needsFairness: $0.temporal.map { $0.needs?.isEmpty != true } ?? false)
     }
       + report.quantities.filter { !$0.question.claims.isEmpty }.map {
-        Claim(name: $0.name, kind: nil, verdict: $0.verdict, needsFairness: $0.assumesFairness)
+        Claim(
+          name: $0.name, kind: nil, verdict: report.fault == nil ? $0.verdict : .inconclusive,
+          needsFairness: $0.assumesFairness)
       }
   }
 

@@ -82,7 +82,7 @@ extension FileResults {
     var all = models.map { model in
       settings(of: model).filter { $0.importance > .usual }
         + (model.report?.reductions.contains("symmetry") ?? false
-          ? [Setting(text: "(orbits)", importance: .changed)] : [])
+          ? [Setting(text: "(orbits)", importance: .note)] : [])
         + model.notes.map { Setting(text: $0, importance: .note) }
     }
     // The heading has the usual sizes, so they need not crowd out what differs.
