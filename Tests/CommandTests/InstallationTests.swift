@@ -41,7 +41,7 @@ import Testing
 
   @Test(.needs(.tool("sourcekit-lsp"), .python, .deep)) func editor() async throws {
     let outcome = try await workspace.shell(
-      "\"$distcheck\" new lease && python3 '\(Checkout.script("edit.py"))' lease.swift")
+      "\"$distcheck\" new lease --style actions && python3 '\(Checkout.script("edit.py"))' lease.swift")
     #expect(outcome.output.contains(/errors: \["Cannot convert value of type 'ID<Clients, 2>'[^"]*"\]/), "\(outcome)")
     #expect(outcome.output.contains(/completion: .*'send\(/))
     // The declaration, and then its documentation.
