@@ -93,7 +93,9 @@ def output_of_tests(copy: Path, pattern: str, variables: dict[str, str]) -> Iter
 
 def documented(what: str) -> str | None:
     """What Documentation/Engine/Testing.md says notices a fault. That is tried first."""
-    row = re.search(rf"^\| {re.escape(what)} \| `?([^|`]*)`? \|", (ROOT / "Documentation/Engine/Testing.md").read_text(), re.M)
+    row = re.search(
+        rf"^\| {re.escape(what)} \| `?([^|`]*)`? \|", (ROOT / "Documentation/Engine/Testing.md").read_text(), re.M
+    )
     return row[1] if row else None
 
 
