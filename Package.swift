@@ -157,9 +157,37 @@ for target in package.targets {
   }
 }
 
-if Context.environment["CI"] != nil {
+// Each batch of files reads its whole module again, so a first debug build is faster without batches. That ends incremental
+// builds, and the compiler says so for each module. So outside CI only the large modules are compiled as a whole.
+let isCI = Context.environment["CI"] != nil
+let largeModules =
+  ["", "Core", "Driver", "Histories", "Language", "Proofs", "Reporting", "Search", "Symmetry", "Tables"].map { "DistCheck\($0)" }
+for target in package.targets where !target.name.hasPrefix("CDistCheck") {
+  let isWhole = isCI || largeModules.contains(target.name) && Context.environment["DISTCHECK_INCREMENTAL"] == nil
+  let batches =
+    isWhole
+    ? ["-wmo", "-num-threads", "2", "-disable-batch-mode", "-no-emit-module-separately-wmo"]
+    : ["-driver-batch-size-limit", "200"]
+  let flags = SwiftSetting.unsafeFlags(batches + ["-index-ignore-system-modules"], .when(configuration: .debug))
+  target.swiftSettings = (target.swiftSettings ?? []) + [flags]
+}
+
+if isCI {
   // Not the tests: what Swift 6.3's own testing macros expand to has warnings.
   for target in package.targets where target.type != .test {
     target.swiftSettings = (target.swiftSettings ?? []) + [.treatAllWarnings(as: .error)]
   }
+}
+
+// `swift test` builds all tests, whatever its filter. This leaves one test target, and what that needs.
+if let only = Context.environment["DISTCHECK_ONLY_TESTS"] {
+  var needed: Set = [only]
+  for _ in package.targets {
+    for dependency in package.targets.filter({ needed.contains($0.name) }).flatMap(\.dependencies) {
+      if case .targetItem(let name, _) = dependency { needed.insert(name) }
+      if case .byNameItem(let name, _) = dependency { needed.insert(name) }
+    }
+  }
+  package.targets.removeAll { !needed.contains($0.name) }
+  if !needed.contains("distcheck-cli") { (package.products, package.dependencies) = ([], []) }
 }

@@ -1,20 +1,23 @@
 """What Tests/seed-faults and Tests/seed-engine-faults have in common.
 
 All faults are compiled into one copy of the checkout, and the environment variable DISTCHECK_FAULT chooses one of them.
-The copy is built and tested as CI does it: without the optimiser, and at scale 1.
+The copy is built and tested as CI does it: without the optimiser, and at scale 1. It stays in .build-seeded, so
+that both scripts share one build. `python3 Tests/seeding.py` only builds it.
 """
 
 import contextlib
 import os
 import re
+import runpy
+import shutil
 import signal
 import subprocess
 import sys
-import tempfile
 from collections.abc import Callable, Iterator, Sequence
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parent.parent
+COPY = ROOT / ".build-seeded"
 
 # Name, what is wrong, file, text, and its replacement, in which FAULT says whether the fault is there.
 Fault = tuple[str, str, str, str, str]
@@ -30,43 +33,45 @@ SWITCH = """
 @usableFromInline let seededFault = getenv("DISTCHECK_FAULT").map { strtol($0, nil, 10) } ?? 0
 """
 
-# The package without the targets that the given ones do not need.
-PRUNING = """
-var needed = Set(%s)
-for _ in package.targets {
-  for target in package.targets where needed.contains(target.name) {
-    for dependency in target.dependencies {
-      if case .targetItem(let name, _) = dependency { needed.insert(name) }
-      if case .byNameItem(let name, _) = dependency { needed.insert(name) }
-    }
-  }
-}
-package.targets.removeAll { !needed.contains($0.name) }
-if !needed.contains("distcheck-cli") { (package.products, package.dependencies) = ([], []) }
-"""
+
+def all_faults() -> list[Fault]:
+    """Those of both scripts. The number of a fault is its place here, from 1."""
+    scripts = [runpy.run_path(str(ROOT / "Tests" / name)) for name in ("seed-engine-faults", "seed-faults")]
+    return [fault for script in scripts for fault in script["FAULTS"]]
 
 
-def seed(copy: Path, faults: Sequence[Fault]) -> None:
-    for number, (name, _, path, text, replacement) in enumerate(faults, 1):
-        file = copy / path
-        before = file.read_text()
+def seeded_files() -> dict[str, str]:
+    files: dict[str, str] = {}
+    for number, (name, _, path, text, replacement) in enumerate(all_faults(), 1):
+        before = files.get(path) or (ROOT / path).read_text()
         if before.count(text) != 1:
             sys.exit(f'{name}: {path} has "{text}" {before.count(text)} times')
-        file.write_text(before.replace(text, replacement.replace("FAULT", f"(seededFault == {number})")))
-        copy.joinpath(*Path(path).parts[:2], "SeededFault.swift").write_text(SWITCH)
+        files[path] = before.replace(text, replacement.replace("FAULT", f"(seededFault == {number})"))
+        files[str(Path(*Path(path).parts[:2], "SeededFault.swift"))] = SWITCH
+    return files
 
 
-def build(copy: Path, targets: Sequence[str]) -> None:
-    with (copy / "Package.swift").open("a") as manifest:
-        manifest.write(PRUNING % str(list(targets)).replace("'", '"'))
-    environment = {name: value for name, value in os.environ.items() if name != "CI"}
-    command = ["swift", "build", "--build-tests"]
-    built = subprocess.run(command, cwd=copy, env=environment, text=True, capture_output=True, check=False)
+def build() -> None:
+    """Writes only the files that have changed, so that a second call compiles nothing."""
+    seeded = {name: text.encode() for name, text in seeded_files().items()}
+    tracked = subprocess.check_output(["git", "ls-files", "-z"], cwd=ROOT, text=True).split("\0")
+    files = {name: (ROOT / name).read_bytes() for name in tracked if (ROOT / name).is_file()} | seeded
+    for file in COPY.glob("[A-Z]*/**/*"):
+        if file.is_file() and str(file.relative_to(COPY)) not in files:
+            file.unlink()
+    for name, content in files.items():
+        file = COPY / name
+        if not file.exists() or file.read_bytes() != content:
+            file.parent.mkdir(parents=True, exist_ok=True)
+            file.write_bytes(content)
+            file.chmod(0o755 if os.access(ROOT / name, os.X_OK) else 0o644)
+    command = ["swift", "build", "--build-tests", "--disable-index-store"]
+    built = subprocess.run(command, cwd=COPY, env=os.environ | SETTINGS, text=True, capture_output=True, check=False)
     if built.returncode != 0:
         sys.exit((built.stdout + built.stderr)[-3000:])
 
 
-SETTINGS = {"CI": "true", "DISTCHECK_TEST_DEEP": "1", "DISTCHECK_TEST_SCALE": "1", "NO_COLOR": "1"}
+SETTINGS = {"CI": "true", "DISTCHECK_TEST_SCALE": "1", "NO_COLOR": "1"}
 
 
 @contextlib.contextmanager
@@ -99,26 +104,33 @@ def documented(what: str) -> str | None:
     return row[1] if row else None
 
 
-def run(
-    all_faults: Sequence[Fault],
-    targets: Sequence[str],
-    noticed: Callable[[Path, dict[str, str], str | None], str | None],
-) -> None:
-    """Prints the rows of a table in Markdown, for the faults that the command line names, or for all."""
-    faults = [fault for fault in all_faults if fault[0] in sys.argv[1:] or len(sys.argv) == 1]
+def run(own_faults: Sequence[Fault], noticed: Callable[[Path, dict[str, str], str | None], str | None]) -> None:
+    """Prints the rows of a table in Markdown, for the faults that the command line names, or for all.
+
+    `noticed` runs the given test, or all for None, and says what has failed.
+    """
+    faults = [fault for fault in own_faults if fault[0] in sys.argv[1:] or len(sys.argv) == 1]
     if unknown := set(sys.argv[1:]) - {fault[0] for fault in faults}:
         sys.exit(f"there is no fault {', '.join(sorted(unknown))}")
-    with tempfile.TemporaryDirectory(prefix="seeded-") as folder:
-        copy = Path(folder) / "checkout"
-        subprocess.run(["git", "clone", "--quiet", "--local", str(ROOT), str(copy)], check=True)
-        seed(copy, faults)
-        build(copy, targets)
-        if found := noticed(copy, {}, None):
+    build()
+    shutil.rmtree(COPY / "cache", ignore_errors=True)
+    passing: set[str | None] = set()
+
+    def attempt(fault: Fault, test: str | None) -> str | None:
+        if test not in passing and (found := noticed(COPY, {}, test)):
             sys.exit(f"without any fault, {found} fails")
-        unnoticed = []
-        for number, (name, what, *_) in enumerate(faults, 1):
-            found = noticed(copy, {"DISTCHECK_FAULT": str(number)}, documented(what))
-            if not found:
-                unnoticed.append(name)
-            print(f"| {what} | {found or '**nothing**'} |", flush=True)
+        passing.add(test)
+        return noticed(COPY, {"DISTCHECK_FAULT": str(all_faults().index(fault) + 1)}, test)
+
+    unnoticed = []
+    for fault in faults:
+        name, what, *_ = fault
+        found = (documented(what) and attempt(fault, documented(what))) or attempt(fault, None)
+        if not found:
+            unnoticed.append(name)
+        print(f"| {what} | {found or '**nothing**'} |", flush=True)
     sys.exit(f"not noticed: {', '.join(unnoticed)}" if unnoticed else 0)
+
+
+if __name__ == "__main__":
+    build()

@@ -19,12 +19,21 @@ jobs:
       - uses: OWNER/distcheck/.github/actions/check@main
         with:
           arguments: doctor
-      # The merge has the verdict. It also refuses a shard that has not come to its end.
-      - run: distcheck Specs --shard ${{ matrix.shard }}/4 --json > shard-${{ matrix.shard }}.json || true
+      # The merge has the verdict. A shard without its closing line has died, and gets two more attempts. If these die too,
+      # the job fails, so that "Re-run failed jobs" repeats it.
+      - env:
+          SHARD: ${{ matrix.shard }}
+        run: |
+          for _ in 1 2 3; do
+            distcheck Specs --shard "$SHARD/4" --json > "shard-$SHARD.json" || true
+            if tail -n 1 "shard-$SHARD.json" | grep -q '"kind":"shard"'; then exit 0; fi
+          done
+          exit 1
       - uses: actions/upload-artifact@v4
         with:
           name: shard-${{ matrix.shard }}
           path: shard-${{ matrix.shard }}.json
+          overwrite: true
 
   merge:
     needs: shard
@@ -34,6 +43,7 @@ jobs:
     steps:
       - uses: actions/download-artifact@v4
         with:
+          pattern: shard-*
           merge-multiple: true
       - uses: OWNER/distcheck/.github/actions/check@main
         with:
@@ -42,6 +52,7 @@ jobs:
         if: always()
         with:
           name: report
+          overwrite: true
           path: |
             report.html
             results.xml

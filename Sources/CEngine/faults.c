@@ -108,6 +108,7 @@ static void handle(int signal, siginfo_t *info, void *context) {
   }
   ce_fault *fault = here->fault;
   memset(fault, 0, sizeof *fault);
+  fault->isInEvaluation = ce_crossings & 1;
   switch (signal) {
     case SIGILL:
     case SIGTRAP: fault->kind = CE_TRAP; break;

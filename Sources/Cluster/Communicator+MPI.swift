@@ -32,7 +32,8 @@ extension Communicator {
       defer { deadline.cancel() }
       transport = try MPITransport(library)
     }
-    guard transport.rank == launch.rank && transport.size == launch.size ?? transport.size else {
+    // Under the launcher of another MPI, each process is a world of its own.
+    guard transport.size > 1 || launch.rank == 0 && launch.size ?? 1 == 1 else {
       try transport.close()
       throw ClusterError(
         "the launcher has started \(launch.size.map { "\($0)" } ?? "several") ranks, but \(library.version) sees "

@@ -7,7 +7,7 @@ import DistCheckSystem
 /// messages, so that a rank that waits for a dead one notices it: a thread of each rank exchanges heartbeats with rank 0,
 /// whatever the other threads do.
 package final class Communicator {
-  private enum Tag: Int { case collective, search, heartbeat, farewell }
+  private enum Tag: Int { case collective, search, heartbeat, farewell, part }
 
   /// Ends the process, since the search cannot go on without a rank.
   ///
@@ -18,12 +18,16 @@ package final class Communicator {
   package let size: Int
   /// How many ranks run on this machine.
   package private(set) var neighbours = 1
+  package private(set) var host = ""
+  /// MPI counts the bytes of a message in 31 bits, so a longer one travels in parts.
+  private let mostWords: Int
   private let transport: any Transport
   private let abandon: Abandon
   private let lock = ConditionVariable()
 
   /// By source.
   private var contributions: [[[UInt64]]]
+  private var firstParts: [[UInt64]]
   private var searchMessages: [Envelope] = []
   private var latestStatuses: [[UInt64]]
   private var sentWords = 0
@@ -38,10 +42,14 @@ package final class Communicator {
   private static let ticksPerHeartbeat = 5
 
   /// - Parameter patience: How long a rank may be silent before it counts as dead.
-  package init(_ transport: any Transport, patience: Duration = .seconds(60), abandon: @escaping Abandon) {
+  package init(
+    _ transport: any Transport, patience: Duration = .seconds(60), mostWords: Int = 1 << 24, abandon: @escaping Abandon
+  ) {
+    self.mostWords = mostWords
     (self.transport, self.abandon) = (transport, abandon)
     (rank, size) = (transport.rank, transport.size)
     contributions = Array(repeating: [], count: size)
+    firstParts = Array(repeating: [], count: size)
     latestStatuses = Array(repeating: [], count: size)
     silentTicks = Array(repeating: 0, count: size)
     if size > 1 { watcher = SystemThread { self.watch(patience) } }
@@ -73,14 +81,25 @@ package final class Communicator {
 
   private func send(_ words: [UInt64], to destination: Int, _ tag: Tag) {
     sentWords += words.count
-    do { try transport.send(words, to: destination, tag: tag.rawValue) } catch { lose(error) }
+    var rest = words[...]
+    do {
+      while rest.count > mostWords {
+        try transport.send(Array(rest.prefix(mostWords)), to: destination, tag: Tag.part.rawValue)
+        rest = rest.dropFirst(mostWords)
+      }
+      try transport.send(Array(rest), to: destination, tag: tag.rawValue)
+    } catch { lose(error) }
   }
 
   private func poll() {
     do throws(ClusterError) {
-      while let envelope = try transport.receive() {
+      while var envelope = try transport.receive() {
         silentTicks[envelope.source] = 0
+        if envelope.tag != Tag.part.rawValue && !firstParts[envelope.source].isEmpty {
+          envelope.words = exchange(&firstParts[envelope.source], with: []) + envelope.words
+        }
         switch Tag(rawValue: envelope.tag) {
+        case .part: firstParts[envelope.source] += envelope.words
         case .collective: contributions[envelope.source].append(envelope.words)
         case .search: searchMessages.append(envelope)
         case .heartbeat: latestStatuses[envelope.source] = envelope.words
@@ -133,10 +152,12 @@ package final class Communicator {
   /// A collective, and the first one. If the ranks do not fit together, it is the last one too.
   package func introduce(_ own: Introduction) throws(ClusterError) {
     let all = allGather(own.words).map { Introduction($0) }
+    host = own.host
     neighbours = all.count { $0.host == own.host }
     guard var obstacle = Introduction.obstacle(among: all) else { return }
     close()
     obstacle.isKnownToAll = true
+    obstacle.isToldByAnother = rank > 0
     throw obstacle
   }
 

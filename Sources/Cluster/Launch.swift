@@ -1,6 +1,8 @@
 import DistCheckSystem
 
 /// What `mpirun` or `srun` has told this process in its environment, before MPI is loaded.
+///
+/// It only decides who prints until then. The rank and the size of a search come from MPI itself.
 package struct Launch: Equatable, Sendable {
   package var rank = 0
   /// Nil without a launcher, or with one that does not tell.
@@ -17,6 +19,6 @@ package struct Launch: Equatable, Sendable {
     for (rank, size) in variables {
       if let rank = number(rank), let size = number(size) { return Launch(rank: rank, size: size) }
     }
-    return Launch(rank: number("PMIX_RANK") ?? 0)
+    return Launch(rank: number("PMIX_RANK") ?? number("PMI_ID") ?? 0)
   }()
 }

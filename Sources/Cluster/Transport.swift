@@ -29,6 +29,7 @@ package struct ClusterError: Error, Equatable {
   package var code: Int?
   /// Whether all ranks have learned of it, so that rank 0 can speak for the others.
   package var isKnownToAll = false
+  package var isToldByAnother = false
 
   package init(_ message: String, code: Int? = nil) { (self.message, self.code) = (message, code) }
 }

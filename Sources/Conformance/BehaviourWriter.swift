@@ -31,7 +31,7 @@ public final class BehaviourWriter {
 
   private func successors(of state: [UInt64]) throws(SpecificationFault) -> [(choice: Path.Choice, state: [UInt64])] {
     let found = Choices()
-    try catchingFaults { [scan] in
+    try catchingEvaluationErrors { [scan] in
       scan.forEachSuccessor(of: state) { choice, successor in
         found.list.append((choice, Array(UnsafeBufferPointer(start: successor, count: state.count))))
         return true

@@ -27,7 +27,7 @@ extension LogTracker {
       if workerState.pointee.broken >= 0 { limits.isBroken = true; continue }
       matcher.wantsMore = true
       do {
-        try catchingFaults { [self] in
+        try catchingEvaluationErrors { [self] in
           matcher.forEachMatch(from: sources[index], observation) { [self] after in
             keep(after, from: sources[index], target, prefix, limits, body)
           }

@@ -6,7 +6,9 @@ package func catchingFaults(
   with context: UnsafeMutableRawPointer, _ body: @convention(c) (UnsafeMutableRawPointer?) -> Void
 ) throws(SpecificationFault) {
   var fault = ce_fault()
-  if ce_guard(body, context, &fault, true) != CE_OK { throw SpecificationFault(fault) }
+  guard ce_guard(body, context, &fault, true) != CE_OK else { return }
+  EngineBug.endProcess(ifItCaused: fault)
+  throw SpecificationFault(fault)
 }
 
 /// The same without the frames of the fault, which take long to find. Most faults of a log's steps are never reported.

@@ -62,7 +62,7 @@ extension LogTracker {
   private func refusal(_ field: StateField, _ before: [UInt64], _ after: [UInt64]) -> Rejection.Reason? {
     let result = Found<Rejection.Reason?>(nil)
     do {
-      try catchingFaults {
+      try catchingEvaluationErrors {
         if !field.agrees(before, after) {
           result.value = .field(name: field.name, logged: field.logged(), specified: field.specified(before, after))
         }
@@ -85,7 +85,7 @@ extension LogTracker {
       found.value.append((agreement, .init(title: title, reason: reason, location: action.location)))
     }
     do {
-      try catchingFaults { [matcher] in
+      try catchingEvaluationErrors { [matcher] in
         matcher.forEachOrdinal(of: pattern, action: number, in: state) { ordinals.value.append($0) }
       }
     } catch {
@@ -94,7 +94,7 @@ extension LogTracker {
     for ordinal in ordinals.value.prefix(10_000) {
       let choice = Path.Choice(action: number, ordinal: ordinal)
       do {
-        try catchingFaults { [self] in
+        try catchingEvaluationErrors { [self] in
           let agreement = matcher.agreement(observation.parameters, action: number, ordinal, state)
           guard agreement == observation.parameters.count else {
             let field = observation.parameters[agreement]

@@ -224,7 +224,7 @@ public final class LogTracker {
   /// - Throws: `SpecificationFault` where a property cannot be evaluated in one.
   public func begin() throws(SpecificationFault) -> Outcome {
     let set = current
-    try catchingFaults { [self] in
+    try catchingEvaluationErrors { [self] in
       for (number, state) in system.initialStates.enumerated() {
         workerState.pointee = WorkerState()
         workerState.pointee.broken = state.withUnsafeBufferPointer { brokenInvariant($0.baseAddress!) }
@@ -490,7 +490,7 @@ public final class LogTracker {
         // The set may move while it grows.
         let origin = Array(UnsafeBufferPointer(start: set[source.index], count: set.words))
         do {
-          try catchingFaults { [self] in
+          try catchingEvaluationErrors { [self] in
             matcher.forEachStep(from: origin, actions: options.hidden.actions) { [self] state in
               origin.withUnsafeBufferPointer { reach(state, from: $0.baseAddress!, set) }
             }

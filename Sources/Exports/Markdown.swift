@@ -24,7 +24,7 @@ extension Run {
 
   private static func row(_ model: ModelRun) -> String {
     let sign =
-      switch model.status {
+      switch model.isOpen ? .inconclusive : model.status {
       case .passed: model.failsAsExpected ? "🔹" : "✅"
       case .failed, .notChecked: "❌"
       case .inconclusive: "⚠️"

@@ -9,6 +9,7 @@ extension ModelRun {
     constants = report.constants
     status =
       report.expectation.isMet ? .passed : report.verdict == .inconclusive ? .inconclusive : .failed
+    isOpen = status == .passed && report.verdict == .holds && report.expectation.outcome != "holds"
     failsAsExpected = status == .passed && [.violated, .specificationError].contains(report.verdict)
     verdict = Self.verdict(report.headline(.plain), of: report.model)
     remarks = [report.counts()] + report.quantityLines(.plain) + report.remarks(.plain)
@@ -154,6 +155,7 @@ extension ModelRun {
     self.model = model.model
     constants = model.constants
     status = .notChecked
+    isOpen = FileResults.Model(model).mark == .unsettled
     verdict = "not checked: \(model.message)"
     // The message begins with the file, and with the line where that is known.
     var message = model.message[...]

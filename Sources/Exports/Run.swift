@@ -64,6 +64,8 @@ public struct ModelRun {
   public var status: Status
   /// Whether it has passed by a violation that it expects. A tick beside that would read as "holds".
   var failsAsExpected = false
+  /// Whether a signal has skipped it, or an option has left out the violation that it expects.
+  var isOpen = false
   /// `violates "consistent" (as expected)`
   public var verdict: String
   /// The statistics, and further remarks.

@@ -1,7 +1,7 @@
 extension JSON {
-  /// Parses a JSON text. Returns nil if the text is malformed, or longer than 2 GB.
+  /// Parses a JSON text. Returns nil if the text is malformed, longer than 2 GB, or nested more than 200 deep.
   ///
-  /// It accepts more than `JSONText` does: any depth, duplicate keys, control characters in strings, and numbers such as
+  /// It accepts more than `JSONText` does: duplicate keys, control characters in strings, and numbers such as
   /// `+1`, `01` and `.5`.
   public init?(parsing text: String) {
     var text = text

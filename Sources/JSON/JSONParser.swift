@@ -3,7 +3,7 @@ protocol JSONGrammar {
   static var isStrict: Bool { get }
 }
 
-/// RFC 8259, with unique keys and a limit on nesting. See `JSONText`.
+/// RFC 8259, with unique keys. See `JSONText`.
 enum StrictGrammar: JSONGrammar {
   static var isStrict: Bool { true }
 }
@@ -71,7 +71,7 @@ struct JSONParser<Grammar: JSONGrammar> {
   }
 
   private mutating func open(_ kind: JSONText.Kind, _ tokens: inout [Token], _ level: Int) throws(Failure) -> Int {
-    guard !Grammar.isStrict || level < JSONText.mostLevels else {
+    guard level < JSONText.mostLevels else {
       throw failure("it is nested more than \(JSONText.mostLevels) deep")
     }
     tokens.append(Token(kind: kind, start: Int32(offset), end: 0, next: 0))

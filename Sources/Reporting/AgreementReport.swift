@@ -17,6 +17,12 @@ public struct AgreementReport: Sendable {
   /// Parts without a translation, and why.
   public var gaps: [String]
   public var seconds: Double
+  /// Why fewer states were compared than were asked for.
+  package var stopReason: String?
+
+  package var status: Status {
+    !differences.isEmpty ? .internalFault : gaps.isEmpty && stopReason == nil ? .success : .inconclusive
+  }
 
   public init(
     specification: String, model: String, reachedStates: Int, randomStates: Int, comparisons: Int,
@@ -38,6 +44,7 @@ public struct AgreementReport: Sendable {
       ? style.green("formulas and compiled code agree") : style.red("formulas and compiled code differ")
     let states = "\(grouped(reachedStates)) reached and \(grouped(randomStates)) random states"
     var remarks = chosenStates > 0 ? ["and in \(grouped(chosenStates)) more that Z3 chose to take other branches"] : []
+    if let stopReason { remarks.append(style.yellow("inconclusive: \(stopReason)")) }
     if !incompleteParts.isEmpty {
       remarks.append("Z3 gave no answer for some branches of \(incompleteParts.joined(separator: ", "))")
     }
@@ -54,6 +61,7 @@ public struct AgreementReport: Sendable {
       "comparisons": .integer(comparisons), "differences": .array(differences.map { .string($0) }),
       "untranslated": .array(gaps.map { .string($0) }), "seconds": .number(seconds),
       "chosenStates": .integer(chosenStates), "incomplete": .array(incompleteParts.map { .string($0) }),
+      "stopReason": JSON(stopReason),
     ])
   }
 
@@ -64,6 +72,7 @@ public struct AgreementReport: Sendable {
       reachedStates: json["reachedStates"].integer ?? 0, randomStates: json["randomStates"].integer ?? 0,
       comparisons: json["comparisons"].integer ?? 0, differences: json["differences"].array.compactMap(\.string),
       gaps: json["untranslated"].array.compactMap(\.string), seconds: json["seconds"].number ?? 0)
+    stopReason = json["stopReason"].string
     chosenStates = json["chosenStates"].integer ?? 0
     incompleteParts = json["incomplete"].array.compactMap(\.string)
   }

@@ -40,7 +40,8 @@ package enum Status: Int, Sendable {
   /// - Parameter isStrict: Whether a change that no property notices is a failure.
   package init(of report: MutationReport, isStrict: Bool) {
     self =
-      report.count("untried") > 0 ? .inconclusive : isStrict && report.count("unnoticed") > 0 ? .unnoticed : .success
+      report.count("untried") > 0 || isStrict && report.count("unfinished") > 0 && report.count("unnoticed") == 0
+      ? .inconclusive : isStrict && report.count("unnoticed") > 0 ? .unnoticed : .success
   }
 
   /// What a search means for a script: success if its result is as expected.

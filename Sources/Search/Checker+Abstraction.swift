@@ -116,7 +116,7 @@ extension Checker {
       return system.isSymmetric && fault.fault.frames.isEmpty
     }
     do {
-      try catchingFaults { [system] in _ = try? trace.token.path.states(in: system) }
+      try catchingEvaluationErrors { [system] in _ = try? trace.token.path.states(in: system) }
       return true
     } catch { return false }
   }
@@ -155,7 +155,7 @@ extension Checker {
       let erased = system.erasure?.erasing(system) ?? system
       let searched = view?.applied(to: erased) ?? erased
       do {
-        try catchingFaults { Checker.evaluateAll(along: token.path, in: searched) }
+        try catchingEvaluationErrors { Checker.evaluateAll(along: token.path, in: searched) }
       } catch {
         if case .learned? = system.erasure?.learn(from: error, isOfAction: false) { continue }
       }

@@ -62,6 +62,7 @@ extension Checker {
       if next.isEmpty { break }
     }
     guard var result = found ?? last else { return check() }
+    result.stopReason = last?.stopReason
     var covered = isKindLimited ? budget : .unlimited
     covered.limits = covered.limits.filter { kinds.contains($0.key) }
     covered.total = isTotalLimited ? limit : .max

@@ -16,6 +16,12 @@ public struct Checker {
   public var onProgress: ((Progress) -> Void)?
   /// The ranks that search together, of which this is rank 0. The others call `follow`.
   package var world: Communicator?
+  /// The `behaviour` of the system that a sieve is made of, if that is not the one that is searched.
+  package var behaviourOfSieve: (() -> UInt64)?
+  /// Whether the caller has more to check where the search holds. The caller then removes the checkpoint.
+  package var leavesCheckpoint = false
+  /// Is told how to remove the checkpoint of a search that is over.
+  private var onRemovable: ((@escaping () -> Void) -> Void)?
 
   public init(
     _ system: TransitionSystem, bounds: Bounds = Bounds(), options: SearchOptions = SearchOptions(),
@@ -40,13 +46,21 @@ public struct Checker {
 
   /// - Parameter checkpoints: Of a folder that is taken already.
   private func check(taking checkpoints: CheckpointSchedule?) -> CheckResult {
-    withFaultFindings { abstractly { checker, _ in checker.completed(checker.explore(taking: checkpoints)) } }
+    withFaultFindings { abstractly { checker, _ in checker.completed { $0.explore(taking: checkpoints) } } }
   }
 
-  /// A result of a search, with what needs a search of its own.
-  private func completed(_ result: CheckResult) -> CheckResult {
-    var result = result
+  /// The result of a search, with what needs a search of its own. The checkpoint stays until that has its verdicts too.
+  private func completed<Failure>(_ search: (Checker) throws(Failure) -> CheckResult) throws(Failure) -> CheckResult {
+    var checker = self
+    var removeCheckpoint: (() -> Void)?
+    checker.onRemovable = { removeCheckpoint = $0 }
+    var result = try search(checker)
+    let hasHeld = result.verdict == .holds
     checkPossibilities(&result)
+    let isOpen = result.verdict == .holds ? leavesCheckpoint : hasHeld && result.verdict == .inconclusive
+    if !isOpen { removeCheckpoint?() }
+    // That releases the folder's lock.
+    removeCheckpoint = nil
     minimizeWithoutSymmetry(&result)
     return result
   }
@@ -142,13 +156,17 @@ public struct Checker {
       let world = world ?? .alone()
       (checker.world, checker.options.checkpoint) = (world, options.checkpoint ?? CheckpointOptions(folder: folder))
       return withFaultFindings {
-        checker.abstractly { $0.completed($0.lead(world, resumes: $1, taking: checkpoints)) }
+        checker.abstractly { checker, isFirst in
+          checker.completed { $0.lead(world, resumes: isFirst, taking: checkpoints) }
+        }
       }
     }
     return try withFaultFindings { () throws(FileError) in
       try abstractly { checker, isFirst throws(FileError) in
         // Once more is kept of a state, the stored ones are of no use.
-        checker.completed(isFirst ? try checker.goOn(&reader, checkpoints) : checker.explore(taking: checkpoints))
+        try checker.completed { checker throws(FileError) in
+          isFirst ? try checker.goOn(&reader, checkpoints) : checker.explore(taking: checkpoints)
+        }
       }
     }
   }
@@ -183,6 +201,7 @@ public struct Checker {
       checker.system.properties.removeAll { $0.name != property.name }
       if property.kind != .deadlock { checker.system.mayStop = { _ in true } }
       checker.options.checksLiveness = false
+      checker.options.checkpoint = nil
       checker.bounds.timeout = bounds.timeout.map { max(.milliseconds(1), $0 - result.elapsed) }
       guard let found = checker.explore().properties.first(where: { $0.name == property.name && $0.trace != nil })
       else { continue }
@@ -207,7 +226,10 @@ public struct Checker {
       checksItself: options.checksItself, sumsSteps: options.sumsSteps, thresholds: options.searchThresholds,
       report: onProgress)
     search.check(Liveness(system, options))
-    if system.admitsSieve && !options.checksItself && !options.sumsSteps { search.sieveFile = options.sieveFile }
+    if system.admitsSieve && !options.checksItself && !options.sumsSteps {
+      search.sieveFile = options.sieveFile.map { ($0, behaviourOfSieve ?? { system.behaviour }) }
+    }
+    search.isFollowedByChecks = leavesCheckpoint || system.properties.contains { $0.kind == .possible }
     if allowsTables && Store.self == CompactStore.self {
       search.tableTrial = TableTrial(options.tables, workers: workers)
     }
@@ -215,15 +237,20 @@ public struct Checker {
     defer { _ = ce_work_for(before) }
     // Of an orbit's representatives it is not known who acts.
     let comparedStates = options.minimizes && !system.isSymmetric ? options.comparedStates : nil
+    func result(of search: BreadthFirstSearch<some StateStore>) -> CheckResult {
+      let result = search.result(wantedWitnesses: wantedWitnesses, comparedStates: comparedStates)
+      if let removal = search.checkpointRemoval(after: result) { onRemovable?(removal) }
+      return result
+    }
     try run(search)
     if search.needsMigration, let trees = search as? BreadthFirstSearch<CompactStore> {
       if let uncompressed = trees.withUncompressedStates() {
         uncompressed.goOn()
-        return uncompressed.result(wantedWitnesses: wantedWitnesses, comparedStates: comparedStates)
+        return result(of: uncompressed)
       }
       trees.stayWithTrees()
     }
-    return search.result(wantedWitnesses: wantedWitnesses, comparedStates: comparedStates)
+    return result(of: search)
   }
 
   func fullStore(_ packing: Packing) -> (store: FullStore, arena: FrontierArena)? {
@@ -246,7 +273,7 @@ public struct Checker {
   /// Keys that are made of the numbers of parts mean nothing on a disk or on another rank.
   private var allowsTables: Bool {
     options.tables.use != .never && !options.needsCompactStorage && world == nil && !options.checksItself
-      && !options.sumsSteps && system.relation == nil && system.abstractView == nil
+      && !options.sumsSteps && system.relation == nil && system.deadValues.isEmpty && system.abstractView == nil
   }
 
   func isCompact(_ packing: Packing) -> Bool {
@@ -297,7 +324,7 @@ public struct Checker {
     var outcome: Result<Trace, ReplayFailure>?
     func attempt(_ path: Path, failing: Path.Choice?) -> SpecificationFault? {
       do {
-        try catchingFaults {
+        try catchingEvaluationErrors {
           do throws(ReplayFailure) {
             outcome = .success(try Trace(path, of: system, failing: failing))
           } catch {
@@ -326,7 +353,7 @@ public struct Checker {
   private func replay(_ lasso: Lasso) throws(ReplayFailure) -> Replay {
     var outcome: Result<Replay, ReplayFailure>?
     do {
-      try catchingFaults {
+      try catchingEvaluationErrors {
         do throws(ReplayFailure) {
           let check = try LassoCheck(lasso, of: system, FairnessConditions(system))
           let violated = system.properties.filter {
@@ -349,7 +376,7 @@ public struct Checker {
     for property in system.properties {
       var holds = true
       do {
-        try catchingFaults {
+        try catchingEvaluationErrors {
           switch property.predicate {
           case .always(let predicate): holds = predicate(trace.lastState)
           case .step(let predicate): holds = before.map { predicate($0, trace.lastState) } ?? true

@@ -55,7 +55,7 @@ struct GoalExpansion {
     workerState.pointee.isEnabled = false
     workerState.pointee.site = WalkSite()
     do {
-      try catchingFaults { [self] in generate() }
+      try catchingEvaluationErrors { [self] in generate() }
     } catch {
       guard case .fault(let part?, let sought) = goal, error.message == sought.message,
         workerState.pointee.site.part == part

@@ -40,7 +40,7 @@ final class RandomRun {
 
   func run(_ numbers: Range<Int>, seed: Int, into samples: UnsafeMutablePointer<Sample>) {
     do {
-      try catchingFaults { [self] in
+      try catchingEvaluationErrors { [self] in
         for number in numbers where obstacle == nil && !ce_interrupted() {
           (random, sample) = (RandomSource(seed: seed, walk: number), Sample())
           ce_current_draws().pointee.random = random.next() | 1
@@ -59,7 +59,11 @@ final class RandomRun {
     let countsSteps = quantity.reward != nil && kind != .sum && kind != .longRun
     var (time, earned, per) = (0.0, 0.0, 0.0)
     if quantity.condition != nil { sample.condition = .unknown }
-    for step in 0..<depth where obstacle == nil && !ce_interrupted() {
+    // The beginning of a long run depends on the start, and is left out. With fixed ends, all runs of a periodic chain would
+    // have the same error.
+    let warmUp = kind == .longRun ? depth / 10 + random.below(depth / 5 + 1) : -1
+    let end = kind == .longRun ? depth - random.below(depth / 5 + 1) : depth
+    for step in 0..<end where obstacle == nil && !ce_interrupted() {
       if quantity.condition?(state) == true { sample.condition = .reached }
       if quantity.goal?(state) == true { sample.outcome = .reached }
       sample.value = kind == .sum ? earned : time
@@ -68,8 +72,7 @@ final class RandomRun {
         return
       }
       guard system.isWithinConstraint(state) else { return }
-      // The first tenth of a long run is left out, since it depends on the start.
-      if kind == .longRun && step == depth / 10 { (earned, per) = (0, 0) }
+      if step == warmUp { (earned, per) = (0, 0) }
       let (action, rate) = takeStep()
       let duration = action < 0 ? .infinity : rate > 0 ? -_log(1 - random.fraction()) / rate : isContinuous ? 0 : 1
       let (first, second) = (
@@ -115,6 +118,7 @@ final class RandomRun {
       scan.forEachSuccessor(of: state, action: action) { choice, successor in
         var share = 1.0
         if hasRate {
+          system.actions[action].refuseRatedDuplication(choice.ordinal, in: state)
           let rate = Double(weights[index].numerator) / Double(weights[index].denominator)
           (index, rates, rated) = ((index + 1) % 64, rates + rate, action)
           (ce_current_draws().pointee.weights, share) = (weights, rate / rates)

@@ -109,7 +109,7 @@ struct RandomWalker {
     workerState.pointee.finding = nil
     workerState.pointee.site = WalkSite()
     do {
-      try catchingFaults { [self] in
+      try catchingEvaluationErrors { [self] in
         if let ending = run(number, isOver) { end(ending) }
       }
     } catch {

@@ -93,7 +93,7 @@ struct Execution {
     for ordinal in system.actions[action].ordinals(below: count.pointee, in: state) {
       let choice = Path.Choice(action: action, ordinal: ordinal)
       do {
-        try catchingFaults { _ = scan.successor(of: state, choice) }
+        try catchingEvaluationErrors { _ = scan.successor(of: state, choice) }
       } catch {
         goal = .fault(.action(action), error)
         failing = choice

@@ -36,11 +36,11 @@ package enum Statistics {
   }
 
   /// An interval of 99 % for a mean. The factor is that of Student's law for 30 samples, which is the least that it is for.
-  package static func interval(ofMean values: [Double]) -> (Double, Double) {
+  package static func interval(ofMean values: [Double], countingAtMost most: Int = .max) -> (Double, Double) {
     let count = Double(values.count)
     let mean = values.reduce(0, +) / count
     let variance = values.reduce(0) { $0 + ($1 - mean) * ($1 - mean) } / (count - 1)
-    let distance = 2.76 * (variance / count).squareRoot() + 1e-9 * abs(mean)
+    let distance = 2.76 * (variance / min(count, Double(most))).squareRoot() + 1e-9 * abs(mean)
     return (mean - distance, mean + distance)
   }
 }

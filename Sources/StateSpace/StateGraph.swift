@@ -63,7 +63,7 @@ package final class StateGraph {
       starts.append(edges.count)
       let state = Array(UnsafeBufferPointer(start: states[node], count: states.words))
       do {
-        try catchingFaults { [self] in expand(node, state, scan) }
+        try catchingEvaluationErrors { [self] in expand(node, state, scan) }
       } catch { throw .fault(error) }
       node += 1
     }

@@ -1,4 +1,5 @@
 import DistCheckCore
+import DistCheckRuntime
 
 /// A permutation of the identities of a `Symmetry`. They are numbered across all kinds.
 package struct Permutation: Hashable {
@@ -51,12 +52,19 @@ package final class ValuePermuter {
 
   /// - Parameter value: With its unused payload bytes cleared.
   package func image(of value: [UInt64], under permutation: Permutation) -> [UInt64] {
+    var image = value
+    permute(zip(value, mask).map(&), by: permutation, into: &image)
+    return image
+  }
+
+  /// - Parameter value: With its padding cleared too.
+  package func permute(
+    _ value: UnsafePointer<UInt64>, by permutation: Permutation, into target: UnsafeMutablePointer<UInt64>
+  ) {
     for (identity, image) in permutation.images.enumerated() {
       permuter.images[identity] = UInt8(image - bases[identity])
     }
-    var image = value
-    permuter.permute(zip(value, mask).map(&), into: &image)
-    return image
+    permuter.permute(value, into: target)
   }
 }
 
@@ -81,6 +89,24 @@ extension Symmetry {
     for (base, kind) in zip(bases, kinds) {
       for identity in base..<base + kind.count { images.append(base + Int(canonicalizer.images[identity])) }
     }
+    return Permutation(images: images)
+  }
+}
+
+extension Symmetry {
+  /// Between them, these bring each identity into the place of each other one of its kind.
+  package var rotations: [Permutation] {
+    (1..<(kinds.map(\.count).max() ?? 1)).map { distance in
+      Permutation(
+        images: zip(bases, kinds).flatMap { base, kind in (0..<kind.count).map { base + ($0 + distance) % kind.count } }
+      )
+    }
+  }
+
+  package func shuffle(seed: Int) -> Permutation {
+    var random = RandomSource(seed: 0, walk: seed)
+    var images = Array(baseOfEach.indices)
+    for (index, base) in baseOfEach.enumerated() { images.swapAt(index, base + random.below(index - base + 1)) }
     return Permutation(images: images)
   }
 }

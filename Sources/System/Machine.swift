@@ -7,8 +7,24 @@ package enum Machine {
     min(Int(sysconf(Int32(_SC_PHYS_PAGES))) * Pages.size, ControlGroup.own.memory ?? .max)
   }
 
-  /// How many threads can work at a time, by the process's affinity and by its quota.
-  package static var processors: Int { min(Int(ce_processors()), ControlGroup.own.processors ?? .max) }
+  /// How many threads can work at a time, by the process's affinity, its quota and its job.
+  package static var processors: Int { allocation.threads(among: 1, withAffinity: 1) }
+
+  package static var allocation: ProcessorAllocation {
+    ProcessorAllocation(affinity: Int(ce_processors()), quota: ControlGroup.own.processors) {
+      getenv($0).map { String(cString: $0) }
+    }
+  }
+
+  /// The same for processes that may run on the same processors.
+  package static var affinity: String {
+    lines(ofFile: "/proc/self/status").filter { $0.hasPrefix("Cpus_allowed:") }.joined()
+  }
+
+  /// The name of the processor alone. The features that Linux lists also depend on the kernel, the microcode and the firmware.
+  package static var processorModel: String {
+    processorIdentity.split(separator: "\n").filter { !$0.hasPrefix("flags") && !$0.hasPrefix("Features") }.joined()
+  }
 
   /// The name of the processor and its features; empty where the system does not tell.
   package static let processorIdentity: String = {

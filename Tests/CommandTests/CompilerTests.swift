@@ -13,24 +13,22 @@ import Testing
   }
 
   @Test(
-    .needs(.deep),
-    arguments: Scale.first(
-      5,
-      of: [
-        // Values without information, of which the optimiser of Swift 6.3 gives undefined addresses.
-        ("without-information.swift", 5),
-        // Large enums that change their case in place.
-        ("left-over.swift", 3),
-        // Slots beyond the end of a list.
-        ("truncation.swift", 2),
-        // Fairness of several actions together.
-        ("fairness-groups.swift", 2),
-        ("fair-part.swift", 8),
-        // Crash the optimiser of Swift 6.3 unless it is told to leave arguments whole.
-        ("maps.swift", 28),
-        // The optimiser of Swift 6.3 loses writes of them: other counts.
-        ("inline-arrays.swift", 36),
-      ]))
+    .needs(.slow),
+    arguments: [
+      // Values without information, of which the optimiser of Swift 6.3 gives undefined addresses.
+      ("without-information.swift", 5),
+      // Large enums that change their case in place.
+      ("left-over.swift", 3),
+      // Slots beyond the end of a list.
+      ("truncation.swift", 2),
+      // Fairness of several actions together.
+      ("fairness-groups.swift", 2),
+      ("fair-part.swift", 8),
+      // Crash the optimiser of Swift 6.3 unless it is told to leave arguments whole.
+      ("maps.swift", 28),
+      // The optimiser of Swift 6.3 loses writes of them: other counts.
+      ("inline-arrays.swift", 36),
+    ])
   func shapesAreCheckedRightly(name: String, models: Int) async throws {
     try workspace.write(name, try shapes(name))
     let outcome = try await workspace.run(name, "--no-self-check", environment: Workspace.optimized)

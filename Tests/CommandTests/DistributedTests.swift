@@ -58,6 +58,70 @@ import Testing
       """)
     #expect(try await shell("ranks 2 coin.swift").code == 20)
     #expect(try await shell("ranks 2 coin.swift --safety").code == 0)
+    #expect(try await shell("ranks 2 coin.swift --checkpoint saved; \"$distcheck\" resume saved").code == 12)
+    #expect(workspace.names(in: "saved").isEmpty)
+  }
+
+  @Test func theJSONIsThatOfOneMachine() async throws {
+    func reports(_ command: String) async throws -> [[String: Any]] {
+      try await shell("\(command) verdicts.swift --json").output.split(separator: "\n").map(json)
+    }
+    let (alone, together) = (try await reports("\"$distcheck\""), try await reports("ranks 3"))
+    #expect(alone.count > 2 && alone.count == together.count)
+    let costs = ["seconds", "peakMemoryBytes", "searchMemoryBytes", "threads", "ranks", "contention"]
+    for (one, many) in zip(alone, together) {
+      for key in Set(one.keys).union(many.keys).subtracting(costs) {
+        let texts = try [one, many].map { try JSONSerialization.data(withJSONObject: [$0[key]], options: .sortedKeys) }
+        #expect(texts[0] == texts[1], "\(key): \(texts.map { String(decoding: $0, as: UTF8.self) })")
+      }
+    }
+  }
+
+  @Test func aCheckpointStaysForAlwaysPossible() async throws {
+    try workspace.write(
+      "torus.swift",
+      """
+      import DistCheck
+      struct Torus: Specification {
+        struct State: Variables {
+          var x = 0, y = 0
+          var ballast = InlineArray<200, Int>(repeating: 0)
+        }
+        var actions: Actions<State> {
+          Action("X") { s in s.x = (s.x + 1) % 120 }
+          Action("Y") { s in s.y = (s.y + 1) % 120 }
+        }
+        var properties: Properties<State> { AlwaysPossible("home") { s in s.x == 0 } }
+        static var models: Models { Model("torus", Torus()) }
+      }
+      """)
+    for command in ["ranks 2", "\"$distcheck\""] {
+      let stopped = try await shell("\(command) torus.swift --memory 16M --threads 1 --checkpoint saved --json")
+      #expect(stopped.code == 20 && stopped.output.contains(#""complete":true"#), "\(stopped)")
+      let resumed = try await shell("\"$distcheck\" resume saved --memory 1G")
+      #expect(resumed.code == 0 && resumed.output.contains("14,400 distinct") && workspace.names(in: "saved").isEmpty)
+    }
+  }
+
+  @Test func theRankComesFromMPI() async throws {
+    let outcome = try await shell(
+      "mpirun.mpich -pmi-port -n 2 \"$distcheck\" verdicts.swift --model holds --distributed",
+      environment: ["SLURM_PROCID": "0", "SLURM_STEP_NUM_TASKS": "1"])
+    #expect(outcome.code == 0 && outcome.output.ranges(of: "on 2 ranks").count == 1, "\(outcome)")
+  }
+
+  @Test func theLauncherTellsOfAnInterruption() async throws {
+    let outcome = try await shell(
+      """
+      for attempt in 1 2 3; do
+        mpirun.mpich -n 2 "$distcheck" long.swift \(Long.narrow) --distributed > /dev/null &
+        \(Hooks.until("[ -e waits ]"))
+        kill $!
+        wait $! && exit 1
+        rm waits
+      done
+      """, environment: Hooks.waiting)
+    #expect(outcome.code == 0, "\(outcome)")
   }
 
   /// One process runs all models of a rank, where one machine has a process for each.

@@ -42,7 +42,7 @@ import Testing
 
     """
 
-  @Test(.needs(.deep), arguments: ["", "--spill disk --memory 64M"])
+  @Test(.needs(.slow), arguments: ["", "--spill disk --memory 64M"])
   func killedAgainAndAgain(options: String) async throws {
     let workspace = try Workspace(in: Library.workspace)
     try workspace.write("counters.swift", Self.source)

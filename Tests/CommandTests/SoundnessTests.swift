@@ -77,10 +77,36 @@ import Testing
         static var models: Models { Model("network", HangUp()).expects(.deadlocks) }
       }
 
+      /// The budget rules the time-out out until the connection is closed, which the code of the time-out does not read.
+      struct Impatient: Specification {
+        struct Locals: Variables {}
+        struct State: Variables {
+          var client = Single.Processes<Locals>()
+          var server = Service<Single, 1, Void, Bool>(.unordered)
+          var isCut = false, isClosed = false, isLate = false
+        }
+        var actions: Actions<State> {
+          Role(\\.client) {
+            Call("ask", to: \\.server, attempts: 1) { s, me in } reply: { s, me, _ in } timeout: { s, me in
+              s.isLate = !s.isClosed
+            }
+          }
+          Serve("answer", \\.server) { s, _, _ in true }
+          Action("Close") { s in !s.isClosed } then: { s in s.isClosed = true }
+          Action("Cut") { s in !s.isCut } then: { s in
+            s.isCut = true
+            s.server.disconnect(Single(0))
+          }
+        }
+        func mayStop(_ s: State) -> Bool { true }
+        var properties: Properties<State> { Always("idle") { s in !s.isLate } }
+        static var models: Models { Model("budget", Impatient()).faults(.none).expects(.violates("idle")) }
+      }
+
       """)
     for options in ["", "--reduce --analyze-first"] {
       let outcome = try await workspace.shell("\"$distcheck\" reduced.swift --no-self-check \(options)")
-      #expect(outcome.code == 0 && outcome.output.contains("3 passed"), "\(options): \(outcome)")
+      #expect(outcome.code == 0 && outcome.output.contains("4 passed"), "\(options): \(outcome)")
     }
   }
 
@@ -147,6 +173,36 @@ import Testing
         static var models: Models { Model("lottery", Lottery()).symmetric() }
       }
 
+      /// The favourite can win in one orbit of a thousand, far from the start.
+      struct LateLottery: Specification {
+        typealias Node = ID<Nodes, 3>
+        struct State: Variables {
+          var chance = Chance()
+          var clock = 0
+          var winner: Node?
+        }
+        var actions: Actions<State> {
+          Action("Tick") { s in s.clock < 1_000 } then: { s in
+            s.clock += 1
+            s.winner = s.clock == 901 ? s.chance.pick(Node.self) : nil
+          }
+        }
+        var interchangeable: Interchangeable { Node.self }
+        func mayStop(_ s: State) -> Bool { true }
+        var properties: Properties<State> { Probability("wins") { s in s.winner?.index == 1 }.atMost(0.01) }
+        static var models: Models { Model("late", LateLottery()).symmetric().expects(.fails) }
+      }
+
+      struct Clock: Specification {
+        var period = 7
+        struct State: Variables { var hand = 0 }
+        var actions: Actions<State> { Action("Tick") { s in s.hand = (s.hand + 1) % period } }
+        var properties: Properties<State> {
+          LongRun("noon") { s in s.hand == 0 }.atLeast(Fraction(1, period)).atMost(Fraction(1, period))
+        }
+        static var models: Models { Model("clock", Clock()) }
+      }
+
       /// If the token goes round, no node has to finish. The loop is too long to be found exactly.
       struct Token: Specification {
         typealias Node = ID<Nodes, 20>
@@ -170,8 +226,20 @@ import Testing
     return workspace
   }
 
-  @Test(arguments: ["median", "missed", "far --precision 1e-9"]) func quantity(of model: String) async throws {
+  @Test(arguments: ["median", "missed", "far --precision 1e-9", "late"]) func quantity(of model: String) async throws {
     let outcome = try await Self.workspace.get().shell("\"$distcheck\" numbers.swift --model \(model)")
+    #expect(outcome.code == 0, "\(outcome)")
+  }
+
+  @Test(arguments: [7, 11, 23]) func aPeriodicChainKeepsItsShare(period: Int) async throws {
+    let outcome = try await Self.workspace.get().shell(
+      "\"$distcheck\" simulate numbers.swift --model clock -D period=\(period) --walks 200 --depth 500 --seed 1")
+    #expect(outcome.code == 0 && outcome.output.contains("noon: ["), "\(outcome)")
+  }
+
+  @Test(.needs(.slow, .python)) func quantitiesOfCombinedFeatures() async throws {
+    let outcome = try await Self.workspace.get().shell(
+      "DISTCHECK=\"$distcheck\" '\(Checkout.root.path)/Tests/chance-features' 40 1")
     #expect(outcome.code == 0, "\(outcome)")
   }
 

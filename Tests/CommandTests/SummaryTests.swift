@@ -82,6 +82,15 @@ import Testing
     #expect(stopped.code == 20 && stopped.output.contains(/\n  \? no deadlock +is not settled in any model\n/))
   }
 
+  @Test func aViolationThatWasLeftOutGetsNoTick() async throws {
+    let stuck = #"Model("small", Counters<2>(top: 0)).refutes("node 0 counts")"#
+    try Self.workspace.get().write(
+      "stuck.swift", Self.counters.replacing(#"Model("small", Counters<2>())"#, with: stuck))
+    let output = try await run("good.swift stuck.swift --safety --markdown stuck.md").output
+    #expect(output.contains(/✓ good.swift +safety only/) && output.contains(/\? stuck.swift +safety only/))
+    #expect(try Self.workspace.get().contents(of: "stuck.md").contains("small | ⚠️"))
+  }
+
   @Test(arguments: [60, 80, 120]) func theUnexpectedComesLastAndInFull(columns: Int) async throws {
     let outcome = try await run("bad.swift", columns: columns)
     #expect(outcome.code == 12)

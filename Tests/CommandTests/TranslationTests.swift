@@ -15,7 +15,7 @@ import Testing
       .split(separator: "\n", omittingEmptySubsequences: false)
   }
 
-  @Test(.needs(.deep)) func ordinaryCodeAgreesInAllItsBranches() async throws {
+  @Test(.needs(.slow)) func ordinaryCodeAgreesInAllItsBranches() async throws {
     let outcome = try await run("ordinary.swift", "--self-check 300 --json", in: Workspace())
     #expect(outcome.code == 0, "\(outcome.output)\(outcome.errors)")
     #expect(outcome.output.contains("\"untranslated\":[]"), "\(outcome.output)")

@@ -73,7 +73,7 @@ import Testing
   }
 
   /// Stopped before the late read is known, and after it.
-  @Test(.needs(.deep), arguments: [50, 153])
+  @Test(.needs(.slow), arguments: [50, 153])
   func aCheckpointKeepsWhatWasLearned(depth: Int) throws {
     let workspace = try Workspace()
     let folder = workspace.folder.appending(path: "saved").path

@@ -150,7 +150,7 @@ private func reset(_ node: Place) -> Instance { ({ $0.level[node] != 1 }, { $0.l
   }
 
   /// None of them is true or false throughout.
-  @Test(.needs(.deep)) func differ() throws {
+  @Test(.needs(.slow)) func differ() throws {
     let names = ["Up", "Jump", "Put", "Drop", "Send", "Receive", "Reset"]
     let result = try check(
       specification {

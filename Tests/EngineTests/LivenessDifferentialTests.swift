@@ -263,7 +263,7 @@ import TestSupport
 
   // The ranges begin shortly before seeds that notice faults of Tests/seed-engine-faults.
   @Test func systemsOfOneWord() throws { try compare(Narrow.self, seeds: 25..<625) }
-  @Test(.needs(.deep)) func systemsOfManyWords() throws { try compare(ManyWords.self, seeds: 600..<900) }
+  @Test(.needs(.slow)) func systemsOfManyWords() throws { try compare(ManyWords.self, seeds: 600..<900) }
   @Test(.needs(.slow)) func systemsWithPayloads() throws { try compare(Rich.self, seeds: 900..<1200) }
   @Test(.needs(.slow)) func systemsWithOneWayBits() throws {
     try compare(Narrow.self, seeds: 1230..<1830, hasOneWayBits: true)

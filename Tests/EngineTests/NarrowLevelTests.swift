@@ -64,7 +64,7 @@ extension TableSystem {
   }
 
   /// With a disk, deep levels are kept as copies. These stay in memory, go to disk now and then, or go there at once.
-  @Test(.needs(.deep), arguments: Scale.first(2, of: 0..<12)) func deepGraphsWithDisk(seed: Int) {
+  @Test(.needs(.slow), arguments: Scale.first(2, of: 0..<12)) func deepGraphsWithDisk(seed: Int) {
     var generator = SplitMix64(seed: seed)
     let encoding = RandomEncoding(count: Scale.size(1200, nightly: 4000), fieldCount: 2 + seed % 5, using: &generator)
     let system = TransitionSystem(.deep(stateCount: encoding.words.count, using: &generator), encoding)

@@ -111,7 +111,7 @@ import TestSupport
   }
 
   /// Levels whose labels are used again: a process that goes round for ever, and one that can wait.
-  @Test(.needs(.deep)) func longPaths() {
+  @Test(.needs(.slow)) func longPaths() {
     for (length, back) in [(120, 0), (127, 0), (128, 0), (300, 0), (300, 173), (300, 172), (600, 600 - 254)] {
       let system = counters(length, back: back)
       var reduced = system

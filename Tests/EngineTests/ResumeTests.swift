@@ -55,7 +55,7 @@ import TestSupport
   }
 
   /// Deep levels, new cuts, and items and states on disk, all in one search.
-  @Test(.needs(.deep), arguments: Scale.first(1, of: 0..<4)) func allBordersAtOnce(seed: Int) throws {
+  @Test(.needs(.slow), arguments: Scale.first(1, of: 0..<4)) func allBordersAtOnce(seed: Int) throws {
     var generator = SplitMix64(seed: seed)
     let encoding = RandomEncoding(count: 6000, fieldCount: 2 + seed % 6, using: &generator)
     let table = TableSystem.deep(stateCount: encoding.words.count, using: &generator)
@@ -67,7 +67,7 @@ import TestSupport
   }
 
   /// Trees are cut anew in the deep level in which the search was given up.
-  @Test(.needs(.deep)) func newCutsInDeepLevels() throws {
+  @Test(.needs(.slow)) func newCutsInDeepLevels() throws {
     // A chain of 130 states, then a level of 30, and one of 600.
     let steps: [[Int?]] = (0..<760).map { state in
       let targets =

@@ -21,8 +21,7 @@ struct Command {
     try await Outcome.of(
       executable, arguments, in: folder,
       environment: [
-        "DISTCHECK_CACHE": ProcessInfo.processInfo.environment["DISTCHECK_RANDOM_CACHE"]
-          ?? folder.appending(path: "cache").path, "NO_COLOR": "1", "DISTCHECK_OPTIMIZE": "always",
+        "DISTCHECK_CACHE": folder.appending(path: "cache").path, "NO_COLOR": "1", "DISTCHECK_OPTIMIZE": "always",
       ],
       limit: .seconds(Self.mostSeconds))
   }

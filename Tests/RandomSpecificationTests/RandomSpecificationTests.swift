@@ -8,8 +8,8 @@ import Testing
 /// Variables of the environment say what is run:
 /// - `DISTCHECK_RANDOM_SECONDS`: new specifications are begun for that long. Without it, the test takes the seeds that
 ///   notice the faults of `Tests/seed-faults` (three of them outside CI), and more at a higher `Scale`;
+/// - `DISTCHECK_RANDOM_COUNT`: that many new specifications;
 /// - `DISTCHECK_RANDOM_SEED`: the first seed, by default 1; the others follow it;
-/// - `DISTCHECK_RANDOM_CACHE`: a cache that outlasts the test. `Tests/seed-faults` sets it;
 /// - `DISTCHECK_RANDOM_SHRINK`: a seed whose specification is made as small as it gets while it differs; nothing else is
 ///   run then. `Tests/shrink` sets it;
 /// - `DISTCHECK_RANDOM_FORMULAS`: formulas are compared with compiled code, and nothing else is. `Tests/agreement` sets it.
@@ -33,7 +33,9 @@ import Testing
     let seconds = Self.variable("SECONDS")
     let others = (first...).lazy.filter { !Self.tellingSeeds.contains($0) }.prefix(Self.batchSize * (Scale.factor - 1))
     let telling = await Requirement.slow.isMet() ? Self.tellingSeeds : Array(Self.tellingSeeds.prefix(3))
-    let seeds = seconds.map { Seeds(first..., time: .seconds($0)) } ?? Seeds(telling + others, time: nil)
+    let seeds =
+      seconds.map { Seeds(first..., time: .seconds($0)) }
+      ?? Seeds(Self.variable("COUNT").map { Array(first..<first + $0) } ?? telling + others, time: nil)
     try await withThrowingTaskGroup(of: Void.self) { group in
       for _ in 0..<2 {
         group.addTask {

@@ -270,6 +270,7 @@ typedef struct {
   int32_t valueCount;
   uint64_t frames[CE_FRAMES];  // code addresses, innermost first, relative to the start of the image they are in
   int32_t frameCount;          // 0 where the platform does not tell
+  bool isInEvaluation;         // of a signal: whether it came between ce_enter and ce_leave
 } ce_fault;
 
 /// Calls `body(context)` and returns CE_OK, or, when the body faults, abandons it and describes the fault.

@@ -34,6 +34,7 @@ package struct DeadValues: Codable, Sendable {
   package func applied(to system: TransitionSystem) -> TransitionSystem {
     guard !isEmpty else { return system }
     var reduced = system.changingSuccessors(removal(in: system))
+    reduced.actionsWithDeadValues = system.actions
     reduced.initialStates = DeadValues(fields: fields).images(of: system.initialStates, in: system)
     // An action that only takes dead messages is not seen to happen.
     for (index, action) in system.actions.enumerated() where action.takesMessage != nil && !messages.isEmpty {

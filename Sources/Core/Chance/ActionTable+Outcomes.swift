@@ -33,6 +33,12 @@ package final class OutcomeTable {
   /// The instance as the specification knows it.
   package func instance(of ordinal: Int, in state: UnsafeRawPointer) -> Int { ordinal >> bits(in: state) }
 
+  /// On a growing network every message stays, also that of the first instance.
+  fileprivate func isDuplication(_ ordinal: Int, in state: UnsafeRawPointer) -> Bool {
+    guard let takesMessage = action.takesMessage else { return false }
+    return !takesMessage(state, instance(of: ordinal, in: state)) && takesMessage(state, 0)
+  }
+
   fileprivate func expand(
     _ state: UnsafeRawPointer, _ buffer: UnsafeMutablePointer<SuccessorBuffer>, _ first: Int, _ limit: Int
   ) -> Int {
@@ -150,6 +156,14 @@ extension ActionTable {
     (action.takesMessage, action.messageOffset) = (takesMessage.map(ofInstance), messageOffset.map(ofInstance))
     if let actor { action.actor = { actor($0, table.instance(of: $1, in: $0), $2) } }
     return action
+  }
+
+  /// A receipt after which the message stays is a second instance, and so would double the rate. Nothing says how likely it is.
+  package func refuseRatedDuplication(_ ordinal: Int, in state: UnsafeRawPointer) {
+    guard let outcomes, outcomes.isDuplication(ordinal, in: state) else { return }
+    specificationFailure(
+      "it has a rate, but nothing says how often its transport duplicates; use one that does not, and send the copy by a draw"
+    )
   }
 
   /// The next ordinal that can be enabled.

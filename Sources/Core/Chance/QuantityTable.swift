@@ -99,6 +99,6 @@ extension TransitionSystem {
 
   /// By action, whether a scheduler may leave its faults out, although nothing else is enabled.
   package var avoidableFaults: [Bool] {
-    actions.map { [isInContinuousTime] in !isInContinuousTime && $0.fault != nil && $0.fairness.strength == nil }
+    actions.map { $0.rate == nil && $0.fault != nil && $0.fairness.strength == nil }
   }
 }

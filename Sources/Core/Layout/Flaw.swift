@@ -38,6 +38,13 @@ package struct Flaw: Equatable {
       "a state that is stored is restored as another one; this is a fault of distcheck, not of the specification",
     namesState: true)
 
+  package static func wrongReduction(_ reason: String) -> Flaw {
+    Flaw(
+      place: "distcheck",
+      message: "the analysis for --reduce has missed that \(reason); this is a fault of distcheck, unless the "
+        + "specification differs from run to run; check without --reduce", namesState: true)
+  }
+
   package static let tablesDisagree = Flaw(
     place: "distcheck",
     message: "the tables and the compiled code disagree about a state; this is a fault of distcheck, unless the "

@@ -20,8 +20,8 @@ extension Layout {
 extension Layout {
   /// What is wrong with the value at an address that was made canonical; nil when nothing is.
   ///
-  /// This checks the lists whose order means nothing: they have to lie in the order of their bytes, and their elements have
-  /// to be equal by `==` exactly when their bytes are.
+  /// This checks the lists whose order means nothing: they have to lie in the order of their bytes, a set has no element
+  /// twice, and elements have to be equal by `==` exactly when their bytes are.
   ///
   /// - Parameter path: Where the value is, asked for only when something is wrong.
   package func flaw(at address: UnsafeRawPointer, _ path: () -> String) -> Flaw? {
@@ -72,7 +72,7 @@ extension Layout.List {
     for second in 0..<count {
       for first in 0..<second {
         let order = compare(slot(first), slot(second))
-        if !keepsOrder && order > 0 { return .notCanonical }
+        if !keepsOrder && order > 0 || order == 0 && isSet(address) { return .notCanonical }
         guard let areEqual, areEqual(slot(first), slot(second)) != (order == 0) else { continue }
         let (one, other) = (element.value(at: slot(first)), element.value(at: slot(second)))
         let message =

@@ -40,7 +40,26 @@ package struct SearchThresholds: Equatable, Sendable {
   /// What a rank sends in one round of the check of temporal properties.
   package var roundWords = 1 << 19
 
+  /// States of each level that all ranks evaluate, to see that they behave alike.
+  package var statesOnAllRanks = 128
+
   package init() {}
 
   package func batchStates(width: Int) -> Int { max(1, batchBytes / 8 / width) }
+
+  /// Each worker of the other rank is to find a batch.
+  package func credits(workers: Int, ranks: Int) -> Int { credits ?? max(8, 4 * workers / ranks) }
+
+  /// Makes batches and caches smaller until they fit into some memory, or have one state each.
+  ///
+  /// - Returns: The bytes that they take on one rank if all batches are open and all credits are used.
+  package mutating func fitBatches(into memory: Int, workers: Int, ranks: Int, width: Int) -> Int {
+    // Beside a state, its sender keeps four steps and an index. Under way, there is a copy on each side.
+    let kept = 8 * width + 36
+    let underWay = credits(workers: workers, ranks: ranks) * (kept + 16 * width)
+    let bytesPerState = (ranks - 1) * (workers * (kept + 8 * width) + underWay)
+    sentCacheBytes = min(sentCacheBytes, memory / 2 / workers)
+    batchBytes = min(batchBytes, memory / 2 / max(1, bytesPerState) * 8 * width)
+    return workers * sentCacheBytes + batchStates(width: width) * bytesPerState
+  }
 }

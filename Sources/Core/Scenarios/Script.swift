@@ -8,10 +8,17 @@ package struct Script {
 
   package var items: [(item: Item, location: SourceLocation)]
 
+  /// Whether it had checks that were compiled for other sizes.
+  package private(set) var lacksChecks = false
+
   package init(_ items: [(item: Item, location: SourceLocation)]) { self.items = items }
 
   /// The script for a system whose states are of another type.
-  package var withoutChecks: Script { Script(items.filter { if case .step = $0.item { true } else { false } }) }
+  package var withoutChecks: Script {
+    var script = Script(items.filter { if case .step = $0.item { true } else { false } })
+    script.lacksChecks = lacksChecks || script.items.count < items.count
+    return script
+  }
 }
 
 /// What a step of a scenario asks for.

@@ -30,7 +30,7 @@ package final class ScriptRun {
   package init(_ script: Script, in system: TransitionSystem) {
     self.system = system
     do {
-      try catchingFaults { [self] in follow(script) }
+      try catchingEvaluationErrors { [self] in follow(script) }
     } catch {
       fault = CheckResult.Fault(fault: error, place: part, trace: candidates.first.flatMap { trace($0.execution.path) })
     }
@@ -106,7 +106,7 @@ package final class ScriptRun {
     let scan = SuccessorScan(system)
     defer { scan.deallocate() }
     do {
-      try catchingFaults { _ = scan.successor(of: execution.state, choice) }
+      try catchingEvaluationErrors { _ = scan.successor(of: execution.state, choice) }
     } catch {
       let trace = try? Trace(execution.path, of: system, failing: choice)
       fault = CheckResult.Fault(

@@ -68,30 +68,35 @@ extension TransitionSystem {
 // MARK: In the cache
 
 extension Sieve {
-  /// Nil where there is no such file, or it is damaged. Only the build that wrote it can read it.
-  package init?(contentsOf path: String) {
+  /// Nil where there is no such file, or it is damaged, or it is about a system with another `behaviour`. Only the
+  /// build that wrote it can read it.
+  package init?(contentsOf path: String, behaviour: () -> UInt64) {
     guard let file = try? ArrayFile(path, isNew: false), let head = try? file.read(Int.self), head.count == 4,
       let gates = try? file.read(ce_gate.self), let actions = try? file.read(Action.self),
       let skips = try? file.read(Skip.self)
     else { return nil }
     (inputWords, wireCount, isForeign) = (head[0], head[1], head[2])
     (self.gates, self.actions, self.skips) = (gates, actions, skips)
-    guard checksum == head[3] else { return nil }
+    guard checksum(behaviour()) == head[3] else {
+      // The next search makes a new one.
+      unlink(path)
+      return nil
+    }
   }
 
   /// A search that looks for the file meanwhile finds all of it or nothing.
-  package func write(to path: String) throws(FileError) {
-    let draft = "\(path).\(getpid())"
+  package func write(to path: String, behaviour: UInt64) throws(FileError) {
+    let draft = WholeFile.draftName(for: path)
     defer { unlink(draft) }
     let file = try ArrayFile(draft, isNew: true)
-    try [inputWords, wireCount, isForeign, checksum].withUnsafeBufferPointer(file.write)
+    try [inputWords, wireCount, isForeign, checksum(behaviour)].withUnsafeBufferPointer(file.write)
     try gates.withUnsafeBufferPointer(file.write)
     try actions.withUnsafeBufferPointer(file.write)
     try skips.withUnsafeBufferPointer(file.write)
     guard rename(draft, path) == 0 else { throw FileError(path) }
   }
 
-  private var checksum: Int {
+  private func checksum(_ behaviour: UInt64) -> Int {
     func words(_ bytes: UnsafeRawBufferPointer) -> UInt64 {
       stride(from: 0, to: bytes.count, by: 8).reduce(UInt64(bytes.count)) {
         mix($0 &+ 1, bytes.loadUnaligned(fromByteOffset: $1, as: UInt64.self))
@@ -99,7 +104,7 @@ extension Sieve {
     }
     let parts = [
       [inputWords, wireCount, isForeign].withUnsafeBytes(words), gates.withUnsafeBytes(words),
-      actions.withUnsafeBytes(words), skips.withUnsafeBytes(words),
+      actions.withUnsafeBytes(words), skips.withUnsafeBytes(words), behaviour,
     ]
     return Int(truncatingIfNeeded: hash(parts, width: parts.count))
   }

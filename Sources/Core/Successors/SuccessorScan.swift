@@ -63,6 +63,16 @@ package struct SuccessorScan {
     }
   }
 
+  /// The enabled instances of one action, or of all, with their successors in canonical bytes.
+  package func steps(from state: [UInt64], action: Int? = nil) -> [(choice: Path.Choice, target: [UInt64])] {
+    var steps: [(choice: Path.Choice, target: [UInt64])] = []
+    forEachSuccessor(of: state, action: action) { choice, successor in
+      steps.append((choice, system.canonical(Array(UnsafeBufferPointer(start: successor, count: words)))))
+      return true
+    }
+    return steps
+  }
+
   /// Calls the body with the successor under one instance of one action, if that is enabled.
   @inlinable @inline(__always)
   package func successor(

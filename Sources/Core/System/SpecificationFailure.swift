@@ -55,6 +55,14 @@ public func catchingFaults(_ body: @escaping () -> Void) throws(SpecificationFau
   if fault.kind != CE_OK { throw SpecificationFault(fault) }
 }
 
+/// Runs code of the engine that calls the specification. A trap in the engine's own code is not thrown, but ends the process.
+package func catchingEvaluationErrors(_ body: @escaping () -> Void) throws(SpecificationFault) {
+  let fault = guarded(body, wantsFrames: true)
+  guard fault.kind != CE_OK else { return }
+  EngineBug.endProcess(ifItCaused: fault)
+  throw SpecificationFault(fault)
+}
+
 /// Runs code of the specification that may also throw.
 package func resultCatchingFaults<Success, Failure: Error>(
   _ body: @escaping () throws(Failure) -> Success

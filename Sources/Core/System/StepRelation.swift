@@ -92,3 +92,17 @@ public struct StepRelation: Sendable {
 
   public var count: Int { conflicts.count }
 }
+
+extension StepRelation.Condition {
+  /// The number that its bits make in a state.
+  package func index(in state: UnsafePointer<UInt64>) -> Int {
+    var (index, shift) = (0, 0)
+    for run in bits {
+      index |= Int(state[run.word] >> UInt64(run.first) & (1 << UInt64(run.count) - 1)) << shift
+      shift += run.count
+    }
+    return index
+  }
+
+  package func isTrue(of state: UnsafePointer<UInt64>) -> Bool { values[index(in: state)] }
+}

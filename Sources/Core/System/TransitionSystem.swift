@@ -35,6 +35,8 @@ public struct TransitionSystem {
   public var relation: StepRelation?
   /// What a reduced search takes out of the states that it stores.
   package var deadValues = DeadValues()
+  /// Of a system to which these were applied: its actions as they were before.
+  package var actionsWithDeadValues: [ActionTable]?
   /// What the budget for faults allows, where there is one.
   public internal(set) var faultLimits: FaultLimits?
   /// How the specification's own state is to be read, where something else lies behind it.
@@ -160,6 +162,8 @@ public struct ActionTable {
   public var fairness: Fairness
   /// Of which of these that is said, by state and ordinal; nil for all. Asked of enabled instances only.
   public var isFair: ((UnsafeRawPointer, Int) -> Bool)?
+  /// Whether it is the time-out of a call, and no model has asked for its fairness by name.
+  package var isFairOnlyWithoutFault = false
   /// What goes wrong when it is taken; nil for a step of the protocol.
   public var fault: FaultKind?
   /// Of which instances that is so, by state and ordinal; nil for all.
@@ -216,6 +220,12 @@ public struct ActionTable {
 extension ActionTable {
   /// Whether each of its instances is a fault.
   public var isAlwaysFault: Bool { fault != nil && isFaulty == nil }
+
+  /// The instances that its fairness is about; nil for all.
+  package var fairPart: ((UnsafeRawPointer, Int) -> Bool)? {
+    guard isFairOnlyWithoutFault, let isFaulty else { return isFair }
+    return { [isFair] in !isFaulty($0, $1) && isFair?($0, $1) ?? true }
+  }
 
   /// The first enabled instance among some, or -1. Evaluates no effect.
   package func firstEnabled(in state: UnsafeRawPointer, from first: Int, _ limit: Int) -> Int {

@@ -117,7 +117,7 @@ public struct GuidedExecution {
     let scan = SuccessorScan(system)
     defer { scan.deallocate() }
     do {
-      try catchingFaults { [system, state] in
+      try catchingEvaluationErrors { [system, state] in
         scan.forEachSuccessor(of: state) { choice, next in
           found.add(choice, next, system.layout.words)
           return found.list.count < limit

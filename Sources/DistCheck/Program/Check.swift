@@ -22,11 +22,20 @@ public typealias Trace = DistCheckCore.Trace
 public func check<S: Specification>(
   _ specification: S, bounds: Bounds = Bounds()
 ) throws(SpecificationError) -> CheckResult {
-  Checker(try specification.lowered(), bounds: bounds).check()
+  Checker(try specification.lowered(), bounds: bounds).check().withOpenClaims
 }
 
 /// Checks a model of a specification, or follows a scenario, and ignores what it expects.
 public func check(_ model: Model, bounds: Bounds = Bounds()) throws(SpecificationError) -> CheckResult {
   let system = try model.lowered()
-  return model.script.map { ScriptRun($0, in: system).result } ?? Checker(system, bounds: bounds).check()
+  return model.script.map { ScriptRun($0, in: system).result } ?? Checker(system, bounds: bounds).check().withOpenClaims
+}
+
+extension CheckResult {
+  /// Only the command computes quantities, so a claim about one stays open here.
+  @usableFromInline var withOpenClaims: CheckResult {
+    var result = self
+    if holds && questions.contains(where: { !$0.claims.isEmpty }) { result.verdict = .inconclusive }
+    return result
+  }
 }

@@ -8,7 +8,8 @@ import DistCheckSearch
 extension Program {
   /// Searches a model, as the request says.
   func check(
-    _ model: Model, _ system: TransitionSystem, _ request: Request.Check, isChanged: Bool, reductionNotes: [String]
+    _ model: Model, _ system: TransitionSystem, _ request: Request.Check, isChanged: Bool, reductionNotes: [String],
+    behaviourOfSieve: @escaping () -> UInt64
   ) throws(Event.Failure) {
     if let schedules = request.schedules { return show(schedules, of: model, system, request) }
     let markovFile = system.quantities.isEmpty ? nil : request.markovFile
@@ -27,6 +28,8 @@ extension Program {
       options: options)
     checker.wantedWitnesses = Set(request.witnesses)
     checker.onProgress = show
+    checker.behaviourOfSieve = behaviourOfSieve
+    checker.leavesCheckpoint = !system.quantities.isEmpty && !request.leavesTemporalOut
     if let world, world.rank > 0 { return checker.follow(world) }
     checker.world = world
     var result: CheckResult
@@ -87,6 +90,11 @@ extension Program {
       expectation: Report.Expectation(
         outcome: expectation.outcome.description, mismatches: expectation.mismatches(result)),
       abridgesTraces: request.abridgesTraces ?? false)
+    if request.fewestFaults != nil && result.verdict != .inconclusive && result.stopReason != nil
+      && report.expectation.isMet
+    {
+      throw .specification(.inconclusive, "stopped before all smallest numbers of faults were found", model: model)
+    }
     report.markov = markov
     for index in report.quantities.indices where markov != nil { report.quantities[index].notes = system.rateNotes }
     report.reductionNotes = reductionNotes

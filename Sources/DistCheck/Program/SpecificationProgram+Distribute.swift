@@ -22,7 +22,8 @@ extension Program {
       }
     } catch {
       let failure = Event.Failure(code: error.code ?? Status.internalFault.rawValue, message: error.message)
-      return channel.send(.abandoned(failure, isJoined: false, isKnownToAll: error.isKnownToAll))
+      return channel.send(
+        .abandoned(error.isToldByAnother ? nil : failure, isJoined: false, isKnownToAll: error.isKnownToAll))
     }
     // A rank that a signal had killed would leave the others waiting.
     catchInterrupts()

@@ -1,11 +1,14 @@
 import DistCheckCore
+import DistCheckLanguage
 import DistCheckMessages
 import DistCheckReporting
 import DistCheckSimulation
 
 extension Program {
   /// Estimates the quantities of a system from random runs.
-  func estimates(of system: TransitionSystem, _ request: Request.Simulation, timeout: Duration?) -> [Quantity] {
+  func estimates(of system: TransitionSystem, _ model: Model, _ request: Request.Simulation, timeout: Duration?)
+    throws(Event.Failure) -> [Quantity]
+  {
     var choosesUniformly = false
     if case .uniform = request.strategy { choosesUniformly = true }
     let estimation = Estimation(
@@ -13,7 +16,7 @@ extension Program {
       Estimation.Options(
         seed: request.seed, threads: request.threads, depth: request.runDepth, runs: request.walks, timeout: timeout,
         choosesUniformly: choosesUniformly))
-    return system.quantities.map { table in
+    return try system.quantities.map { table throws(Event.Failure) in
       var quantity = Quantity(table.question)
       quantity.verdict = .inconclusive
       do throws(Estimation.Obstacle) {
@@ -26,9 +29,13 @@ extension Program {
           quantity.notes = [
             "there is a choice between \(between); --strategy uniform makes each choice with even chances"
           ]
-        case .fault(let fault): quantity.notes = ["the specification fails in a run: \(fault.message)"]
+        case .fault(let fault):
+          throw .specification(
+            .specificationFault, "a run for \"\(quantity.name)\" fails: \(fault.message)", model: model)
         case .mixture(let rated, let plain):
-          quantity.notes = ["\(plain) has no rate, and is enabled together with \(rated), which has one"]
+          throw .specification(
+            .specificationFault, "\(plain) has no rate, and is enabled together with \(rated), which has one",
+            model: model)
         }
       }
       quantity.notes += system.rateNotes
@@ -83,7 +90,9 @@ extension Quantity {
     guard samples.count >= 30, unknown == 0 || question.kind == .sum else {
       return notes.append("a mean needs 30 runs, and all have to come to their end")
     }
-    let (lower, upper) = Statistics.interval(ofMean: samples.map(\.value))
+    // The ends of a long run bias it a little, and no number of runs makes up for that.
+    let weight = question.kind == .longRun ? max(30, depth / 10) : .max
+    let (lower, upper) = Statistics.interval(ofMean: samples.map(\.value), countingAtMost: weight)
     let isPositive = samples.allSatisfy { $0.value >= 0 } && (unknown == 0 || !question.mayBeNegative)
     let ceiling = question.isShare ? 1 : Double.infinity
     value = Range(

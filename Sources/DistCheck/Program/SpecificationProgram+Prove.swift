@@ -29,6 +29,7 @@ extension Program {
         randomStates: agreement.randomStates, comparisons: agreement.comparisons, differences: agreement.differences,
         gaps: gaps, seconds: seconds())
       (report.chosenStates, report.incompleteParts) = (agreement.chosenStates, agreement.incompleteParts)
+      report.stopReason = isStopped() ? Self.stopReason : nil
       try refuseAfterCrash()
       return channel.send(.agreement(report))
     }
@@ -43,7 +44,7 @@ extension Program {
     }
     let result: Prover.Result
     do throws(Prover.Stop) {
-      result = try Prover.prove(system, program, proverOptions(options, system), isStopped: isStopped)
+      result = try Prover.prove(system, program, proverOptions(options, system, model), isStopped: isStopped)
     } catch {
       try refuseAfterCrash()
       throw failure(error, model)
@@ -76,6 +77,10 @@ extension Program {
     guard let name = options.property else { return system }
     var chosen = system
     chosen.properties.removeAll { $0.name != name && !$0.isStrengthening }
+    // A lemma that is asked about has to be proved for its own sake.
+    if let index = chosen.properties.firstIndex(where: { $0.name == name }) {
+      chosen.properties[index].isStrengthening = false
+    }
     chosen.assumptions.removeAll { $0 != name }
     if !chosen.assumptions.isEmpty { return chosen }
     guard chosen.properties.contains(where: { $0.name == name }) else {
@@ -93,8 +98,9 @@ extension Program {
         "Z3 \(SolverLibrary.version ?? "") has crashed, so nothing is proved; DISTCHECK_Z3 can name another copy of it")
   }
 
-  private func proverOptions(_ options: Request.Proving, _ system: TransitionSystem) -> Prover.Options {
+  private func proverOptions(_ options: Request.Proving, _ system: TransitionSystem, _ model: Model) -> Prover.Options {
     var result = Prover.Options()
+    result.specification = String("\(model.type)".prefix { $0 != "<" })
     result.bound = options.bound
     result.keepsQuestions = options.questions != nil
     (result.looksForInvariants, result.knownLemmas) = (options.infers, options.knownLemmas)

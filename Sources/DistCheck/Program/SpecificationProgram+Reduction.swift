@@ -36,6 +36,11 @@ extension Program {
       result.deadValues = DeadValues()
       notes.insert(ReductionSummary.symmetryNote, at: 0)
     }
+    // The relation holds for the values that can follow the start. The representative of an orbit can have others.
+    if system.isSymmetric && system.start != nil && result.relation != nil {
+      result.relation = nil
+      notes.insert("a search with symmetry and --from takes all steps", at: 0)
+    }
     // To lose a dead message uses up the budget, and that can be what leads to a deadlock.
     if system.faultLimits != nil && !result.deadValues.messages.isEmpty {
       result.deadValues.messages = []
@@ -106,7 +111,14 @@ extension StepRelation {
     var faults = Steps(of: count)
     for (number, action) in system.actions.enumerated() where action.fault != nil {
       let end = number + 1 < actions.count ? actions[number + 1].first : count
-      for step in actions[number].first..<end { faults.insert(step) }
+      for step in actions[number].first..<end {
+        faults.insert(step)
+        // Whether a time-out is a fault depends on messages that its code does not read. So any step may enable or disable it.
+        guard action.isFaulty != nil, action.fault != .duplication else { continue }
+        result.enablers[step] = Steps(of: count, all: true)
+        result.conflicts[step] = result.enablers[step]
+        for other in 0..<count { result.conflicts[other].insert(step) }
+      }
     }
     for step in 0..<count where faults.contains(step) { result.conflicts[step].formUnion(faults) }
     return result

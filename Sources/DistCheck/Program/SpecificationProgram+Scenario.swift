@@ -5,10 +5,18 @@ import DistCheckReporting
 
 extension Program {
   /// Follows a scenario, and reports on it as on a model.
-  func follow(_ script: Script, _ model: Model, _ system: TransitionSystem) {
+  func follow(_ script: Script, _ model: Model, _ system: TransitionSystem) throws(Event.Failure) {
     channel.beginSearch(timeoutMilliseconds: nil)
     let result = leavingEndlessEvaluations(after: .seconds(60)) { ScriptRun(script, in: system).result }
-    let expectation = model.expectation.withoutCounts
+    if result.holds && script.lacksChecks {
+      throw .specification(
+        .inconclusive, "its steps happen, but its checks are compiled only for its own sizes", model: model)
+    }
+    if model.expectation != model.expectation.withoutCounts || !model.claims.isEmpty {
+      throw .specification(
+        .inconclusive, "a scenario has no counts and no quantities; expect them of a Model", model: model)
+    }
+    let expectation = model.expectation
     var mismatches = expectation.mismatches(result)
     if case .violates = expectation.outcome, mismatches.isEmpty, result.holds {
       mismatches = ["a scenario checks only invariants and step properties"]

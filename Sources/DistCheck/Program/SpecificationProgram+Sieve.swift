@@ -8,7 +8,7 @@ extension Program {
     guard let program = ProgramCode(path: code, specification: request.path) else {
       throw Event.Failure(status: .internalFault, message: "the compiled specification cannot read its own file")
     }
-    do { try SieveBuilder.sieve(of: system, program).write(to: path) } catch {
+    do { try SieveBuilder.sieve(of: system, program).write(to: path, behaviour: system.behaviour) } catch {
       throw Event.Failure(status: .internalFault, message: "\(error)")
     }
   }

@@ -5,7 +5,7 @@ import DistCheckReporting
 
 extension Program {
   /// Random walks, as the request says.
-  func simulate(_ model: Model, _ system: TransitionSystem, _ request: Request.Simulation) {
+  func simulate(_ model: Model, _ system: TransitionSystem, _ request: Request.Simulation) throws(Event.Failure) {
     var expectation = model.expectation
     let refuted = system.quantities.map(\.question.name).first { expectation.outcome == .violates($0) }
     if refuted != nil { expectation.outcome = .holds }
@@ -43,10 +43,19 @@ extension Program {
       result, specification: self.request.path, model: model.name,
       expectation: Report.Expectation(
         outcome: model.expectation.outcome.description, mismatches: expectation.mismatches(result)))
-    if result.fault == nil { report.quantities = estimates(of: system, request, timeout: timeout.map { $0 * 2 / 3 }) }
+    if result.fault == nil {
+      report.quantities = try estimates(of: system, model, request, timeout: timeout.map { $0 * 2 / 3 })
+    }
     for quantity in report.quantities where (quantity.verdict == .violated) != (quantity.name == refuted) {
       let found = quantity.name == refuted ? "does not contradict" : "contradicts"
       report.expectation.mismatches.append("the estimate \(found) what is claimed of \"\(quantity.name)\"")
+    }
+    if report.verdict == .inconclusive && options.checksLiveness {
+      let claims = report.quantities.filter { $0.value == nil && !$0.question.claims.isEmpty }.map(\.name)
+      let properties = system.properties.filter { $0.kind == .possible || $0.isTemporal && !result.checksLiveness }
+      for name in claims + properties.map(\.name) {
+        report.expectation.mismatches.append("\"\(name)\" was not checked; --safety leaves it out")
+      }
     }
     channel.send(.simulationReport(report))
   }

@@ -86,12 +86,14 @@ struct Program {
       try validateExpectation(of: model, subject, system)
       if let script = model.script, subject.start == nil {
         // A scenario is no search, so rank 0 follows it alone.
-        guard let world, world.rank > 0 else { return follow(script, model, system) }
+        guard let world, world.rank > 0 else { return try follow(script, model, system) }
         return Checker.decline(world, because: "has a scenario in place of this model")
       }
       let chosen = options.usesSymmetry ? try symmetric(system, model, of: entry) : system
       let (searched, notes) = try reduced(chosen, model, of: entry, options)
-      try check(model, searched, options, isChanged: subject.isChanged, reductionNotes: notes)
+      try check(model, searched, options, isChanged: subject.isChanged, reductionNotes: notes) {
+        (system.faultLimits == nil ? system : try? lower(model.faults(.unlimited), of: entry))?.behaviour ?? 0
+      }
     case .replay(let subject, let token):
       let (entry, model) = try find(subject, in: all)
       // The model may be one to which the start does not belong.
@@ -105,7 +107,11 @@ struct Program {
       let (entry, model) = try find(subject, in: all)
       let system = try lower(model, of: entry)
       try validateExpectation(of: model, subject, system)
-      simulate(model, system, options)
+      if model.script != nil && subject.start == nil {
+        throw .specification(
+          .usage, "simulate follows no scenario; check it, or begin at its end with --from", model: model)
+      }
+      try simulate(model, system, options)
     case .outcomes(let subject, let goals, let maxStates, let timeout):
       let (entry, model) = try find(subject, in: all)
       try tellOutcomes(try lower(model, of: entry), goals, model, maxStates: maxStates, timeoutMilliseconds: timeout)

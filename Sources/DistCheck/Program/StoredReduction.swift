@@ -16,26 +16,15 @@ struct StoredReduction {
     var deadValues: DeadValues
   }
 
-  /// A specification can take values from elsewhere than its text. So the checksum also covers its constants, and what it
-  /// does on some walks.
   private static func checksum(_ lines: some Sequence<String>, _ system: TransitionSystem) -> String {
-    let texts = Array(lines) + system.constants.map { "\($0.value)" } + system.actions.map(\.name)
-    var sum = (texts + system.properties.map(\.name)).reduce(0, mix)
-    for seed in 0..<8 {
-      let walk = RandomWalk(system, seed: seed)
-      for _ in 0..<32 {
-        ignoringFaults { _ = walk.step() }
-        sum = system.canonical(walk.state).reduce(sum, mix)
-      }
-    }
-    return "\(sum)"
+    "\(lines.reduce(system.behaviour, mix))"
   }
 
   /// A command that looks for the file meanwhile finds all of it or nothing.
   func write(to path: String, for system: TransitionSystem) throws {
     let content = Content(relation: StepRelation.Stored(relation), deadValues: deadValues)
     let lines = try [JSON(encoding: summary), JSON(encoding: content)].map(\.description)
-    let draft = "\(path).\(getpid())"
+    let draft = WholeFile.draftName(for: path)
     defer { unlink(draft) }
     try WholeFile.write((lines + [Self.checksum(lines, system)]).joined(separator: "\n"), to: draft)
     guard rename(draft, path) == 0 else { throw FileError(path) }

@@ -1,5 +1,6 @@
 import DistCheckMessages
 import DistCheckReporting
+import DistCheckSystem
 import Foundation
 
 /// A compiled specification in a cache: a folder with the program, a manifest, and what is known of its models.
@@ -73,17 +74,27 @@ struct CacheEntry {
   }
 
   private func openManifest(lock: Int32) -> Int32? {
-    let descriptor = open(manifest.path, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC)
+    // NFS locks only what is open for writing. A cache can also be read-only.
+    let flags = O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC
+    var descriptor = open(manifest.path, O_RDWR | flags)
+    if descriptor < 0 { descriptor = open(manifest.path, O_RDONLY | flags) }
     guard descriptor >= 0 else { return nil }
     var status = stat()
     // Whoever removes an entry holds the lock until the name is gone.
-    guard flock(descriptor, lock) == 0, fstat(descriptor, &status) == 0, status.st_mode & S_IFMT == S_IFREG,
+    // Where there are no locks, an entry counts as in use for a day.
+    let isFree = flock(descriptor, lock) == 0 || errno != EWOULDBLOCK && (lock & LOCK_SH != 0 || !wasUsedToday)
+    guard isFree, fstat(descriptor, &status) == 0, status.st_mode & S_IFMT == S_IFREG,
       status.st_nlink > 0
     else {
       close(descriptor)
       return nil
     }
     return descriptor
+  }
+
+  private var wasUsedToday: Bool {
+    var status = stat()
+    return lstat(folder.path, &status) == 0 && status.modificationTime.tv_sec > time(nil) - 86_400
   }
 
   private func text(_ descriptor: Int32) -> String? {

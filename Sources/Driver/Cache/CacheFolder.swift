@@ -99,7 +99,7 @@ package enum CacheFolder {
 
   private static func isOurs(_ name: String) -> Bool {
     if CacheEntry.isName(name) || worker(name) != nil || name.hasPrefix(ContentDigest.memoName) { return true }
-    return name.hasPrefix(logPrefix) && name.hasSuffix(".txt") || name.hasPrefix("damaged-")
+    return name.hasPrefix(logPrefix) && name.hasSuffix(".txt") || name.hasPrefix("damaged-") || name.hasPrefix(".nfs")
   }
 
   private static func isEntry(_ name: String, in path: String) -> Bool {

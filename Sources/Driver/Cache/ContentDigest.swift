@@ -1,3 +1,4 @@
+import DistCheckRuntime
 import DistCheckSystem
 import Foundation
 
@@ -20,7 +21,7 @@ enum ContentDigest {
     let digest = String(Checksum.ofFile(sums.withUnsafeBytes { Data($0) }))
     let text = (lines.suffix(memoLines - 1) + ["\(key)\(digest)\n"]).joined(separator: "\n")
     // Under a name of its own first, so that no other distcheck reads half of it.
-    let draft = "\(memo.path)-\(getpid())"
+    let draft = WholeFile.draftName(for: memo.path)
     if (try? Data(text.utf8).write(to: URL(fileURLWithPath: draft))) == nil || rename(draft, memo.path) != 0 {
       unlink(draft)
     }

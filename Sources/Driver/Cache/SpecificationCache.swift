@@ -87,11 +87,13 @@ final class SpecificationCache: @unchecked Sendable {
     Self.removeScratch(in: work.url)
     let (lease, reason) = locked { () -> (CacheEntry.Lease?, String) in
       let entry = CacheEntry(inputs: inputs, in: folder)
-      // Another distcheck may have made the same entry in the meantime, and be running it.
+      // The lock may not reach other machines. But a rename replaces no entry, so whoever comes second uses that of the first.
+      _ = rename(work.url.path, entry.folder.path)
       if let lease = entry.lease(inputs: inputs) { return (lease, "") }
       entry.clear()
-      guard rename(work.url.path, entry.folder.path) == 0 else { return (nil, String(cString: strerror(errno))) }
-      return (entry.lease(inputs: inputs), "it is not what was written")
+      let reason =
+        rename(work.url.path, entry.folder.path) == 0 ? "it is not what was written" : String(cString: strerror(errno))
+      return (entry.lease(inputs: inputs), reason)
     }
     guard let lease else { throw cannotBeKept(reason) }
     defer { locked { evict() } }

@@ -88,5 +88,12 @@ struct LoadedModel: Sendable {
   }
 
   /// The time that each choice takes.
-  var time: Rewards { reward(Rewards(NumberTable.one, in: model), butIn: .instantaneous, NumberTable.zero) }
+  var time: Rewards {
+    var time = reward(Rewards(NumberTable.one, in: model), butIn: .instantaneous, NumberTable.zero)
+    // The last choice of an idle state is to stay there.
+    for state in marks.indices where marks[state].contains(.idle) {
+      time.indices[model.choices(of: state).upperBound - 1] = NumberTable.one
+    }
+    return time
+  }
 }

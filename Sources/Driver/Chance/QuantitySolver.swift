@@ -24,7 +24,9 @@ package struct QuantitySolver: Sendable {
   /// - Parameter ask: Has the program answer a request.
   /// - Returns: Nil where the program has given no report.
   package func report(on given: Request.Check, ask: (Request.Check) async throws -> Report?) async throws -> Report? {
-    if given.leavesTemporalOut || given.fewestFaults != nil { return try await ask(given) }
+    if given.leavesTemporalOut || given.fewestFaults != nil {
+      return try await ask(given).map { withoutQuantities($0, on: given) }
+    }
     let start = ContinuousClock.now
     let path = NSTemporaryDirectory() + "/distcheck-\(UUID().uuidString).markov"
     defer { unlink(path) }
@@ -61,11 +63,12 @@ package struct QuantitySolver: Sendable {
     return report
   }
 
-  /// The report of a distributed search, which computes no quantities. Only the user can leave them out.
+  /// The report of a search on ranks or for the fewest faults, which computes no quantities. Only the user can leave them out.
   package func withoutQuantities(_ given: Report, on request: Request.Check) -> Report {
     guard !request.leavesTemporalOut, given.fault == nil, !given.quantities.isEmpty else { return given }
     var report = given
-    let reason = "--distributed computes no quantities; --safety leaves them out"
+    let reason =
+      "\(request.fewestFaults == nil ? "--distributed" : "--fewest-faults") computes no quantities; --safety leaves them out"
     report.settle(report.quantities.map { $0.unsettled(reason) }, stopReason: report.stopReason)
     return report
   }

@@ -19,18 +19,21 @@ package enum Membership {
 
   static let stage = Mutex(Stage.awaited)
 
+  /// Whether this is rank 0, or no rank at all.
+  nonisolated(unsafe) package internal(set) static var isFirst = true { didSet { Terminal.isMuted = !isFirst } }
+
   /// Before anything is printed.
   package static func begin() {
     // Open MPI gives a rank a terminal, wherever the launcher's own output goes.
     if Launch.current.size != nil { setenv("NO_COLOR", "1", 1) }
-    Terminal.isMuted = Launch.current.rank > 0
+    isFirst = Launch.current.rank == 0
   }
 
   /// If this rank has failed before it has met the others, it meets them now to say why. They would wait for it otherwise.
   ///
   /// - Returns: The exit code of this process.
   package static func end(with code: Int32) async -> Int32 {
-    if stage.withLock({ $0 == .awaited }) && code != 0 && Launch.current.size ?? 1 > 1 && Interrupts.count == 0,
+    if stage.withLock({ $0 == .awaited }) && code != 0 && Launch.current.size != 1 && Interrupts.count == 0,
       let choice = try? await MPIChoice.find()
     {
       let failure = ClusterError(Terminal.firstComplaint ?? "it has failed", code: Int(code))
@@ -38,12 +41,31 @@ package enum Membership {
         _ = try Communicator.join(
           library: choice.library, Introduction(failure: failure), isInterrupted: { Interrupts.count > 0 },
           abandon: { _ in exit(code) })
-      } catch { if error.isKnownToAll { stage.withLock { $0 = .represented } } }
+      } catch {
+        if error.isKnownToAll {
+          stage.withLock { $0 = .represented }
+          isFirst = !error.isToldByAnother
+        }
+      }
     }
-    guard Launch.current.rank > 0, code != 0 else { return code }
+    if isFirst && code != 0 && Interrupts.count > 0 { keepOutputOpen() }
+    guard !isFirst, code != 0 else { return code }
     if stage.withLock({ $0 == .represented }) { return 0 }
     // Rank 0 may be about to say the same.
     try? await Task.sleep(for: .seconds(2))
     return code
   }
+
+  /// After a signal, the launcher of MPICH 4.0 takes 0 for the exit code of a rank, unless it collects the code while some output
+  /// is still open. It looks for codes whenever an output closes. So a shell outlives this process, and closes them one by one.
+  private static func keepOutputOpen() {
+    let shell = Process()
+    shell.executableURL = URL(fileURLWithPath: "/bin/sh")
+    // Its input ends when this process does.
+    shell.arguments = ["-c", "trap '' INT TERM; read -r _; sleep 0.3; exec 2>&-; sleep 0.3"]
+    shell.standardInput = lifeline
+    try? shell.run()
+  }
+
+  private static let lifeline = Pipe()
 }

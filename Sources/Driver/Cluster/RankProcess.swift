@@ -34,7 +34,7 @@ package final class RankProcess: @unchecked Sendable {
     try? input.write(contentsOf: Frame.bytes(of: request, number: 0, key: 0))
     guard case .joined(let rank) = try await nextEvent(progress: { _ in }) else { throw ending() }
     (self.rank, isJoined) = (rank, true)
-    Terminal.isMuted = rank > 0
+    Membership.isFirst = rank == 0
   }
 
   /// What has to be the same on all ranks. Threads, memory and paths may differ.
@@ -46,10 +46,9 @@ package final class RankProcess: @unchecked Sendable {
       ]
       return "\(search.subject) \(flags) \([check.maxDepth, check.maxStates])"
     }
-    let version = ContentDigest.of(
-      try Toolchain.shared.get().files, rememberedIn: try SpecificationCache.shared.get().folder)
     return [
-      .init("versions of distcheck", version), .init("processors", Checksum.name(of: Machine.processorIdentity)),
+      .init("versions of distcheck", try Product.digest),
+      .init("processors", Checksum.name(of: Machine.processorModel)),
       .init("specifications", runner.file.fingerprint), .init("options", Checksum.name(of: options.joined())),
     ]
   }
@@ -129,7 +128,10 @@ package final class RankProcess: @unchecked Sendable {
         // It may still be ending MPI.
         while await events.next() != nil {}
         _ = wait()
-        if isKnownToAll { Membership.stage.withLock { $0 = .represented } }
+        if isKnownToAll {
+          Membership.stage.withLock { $0 = .represented }
+          Membership.isFirst = failure != nil
+        }
         // Of a rank that has died, one of the others speaks.
         if isJoined { Terminal.isMuted = failure == nil }
         throw CommandError(failure.flatMap { Status(rawValue: $0.code) } ?? .internalFault, failure?.message ?? "")

@@ -53,6 +53,7 @@ extension LoweredRole {
           if placed.step.call != nil { action.messageOffset = action.messageOffset ?? { _, _ in nil } }
           // A budget can rule out every reason for a time-out.
           action.isOptional = action.fault == .delay
+          action.isFairOnlyWithoutFault = action.fault == .delay
           add(action, named: placed.name, by: index, flow(of: placed, action: number, thread: index))
         }
       }

@@ -23,7 +23,7 @@ public struct Model {
   /// The properties that are checked; all where there are none.
   package private(set) var checked: [String] = []
   /// What it expects of quantities, by their names.
-  var claims: [(quantity: String, claim: Question.Claim)] = []
+  package var claims: [(quantity: String, claim: Question.Claim)] = []
   /// Whether what only supports a proof is there as well.
   private var hasStrengthenings = false
   /// Whether it may stop in any state: deadlocks are not looked for.
@@ -192,6 +192,7 @@ public struct Model {
       {
         system.actions[index].fairness = fairness
         system.actions[index].isFair = nil
+        if !names.isEmpty { system.actions[index].isFairOnlyWithoutFault = false }
       }
     }
     if !fairness.isEmpty { try system.validateFairness() }
@@ -239,7 +240,9 @@ public struct Expectation: Equatable {
     }
     // A search leaves quantities to the command.
     if case .violates(let name) = outcome, result.holds, result.questions.contains(where: { $0.name == name }) {
-      return []
+      var counts = self
+      counts.outcome = .holds
+      return counts.mismatches(result)
     }
     let found = Self.outcomes(of: result)
     guard found.contains(outcome) else {

@@ -15,10 +15,10 @@ enum UnusedBytes {
   @inlinable @inline(__always)
   static var includePadding: Bool { ce_known_blanks() & 2 != 0 }
 
-  /// Registers a type. A type of one byte is skipped: it has no unused bytes that a comparison would see.
+  /// Registers a type. Even a single byte can be padding: a map gives one to a value of size zero.
   @inlinable @inline(__always)
   static func learn<T: BitwiseCopyable>(_ type: T.Type) {
-    if MemoryLayout<T>.size > 1 { register(type) }
+    if MemoryLayout<T>.size > 0 { register(type) }
   }
 
   @inlinable @inline(never)
@@ -55,7 +55,7 @@ enum UnusedBytes {
   /// Compares two cleared values by their bytes, and skips padding.
   @inlinable @inline(never)
   static func compare<T: BitwiseCopyable>(_ left: T, _ right: T) -> Int {
-    guard MemoryLayout<T>.size > 1, let unusedBytes = unusedBytes(of: T.self), unusedBytes.isPadded else {
+    guard MemoryLayout<T>.size > 0, let unusedBytes = unusedBytes(of: T.self), unusedBytes.isPadded else {
       return compareBytes(left, right)
     }
     return withMemory(of: left) { left in withMemory(of: right) { unusedBytes.compare(left, $0) } }

@@ -10,8 +10,10 @@ struct SourceText {
   /// Properties that a lemma could not name.
   let privateNames: Set<Substring>
 
-  /// - Parameter sizes: The integer generic parameters of the model.
-  init(source: String, sizes: [String: Int]) {
+  /// - Parameters:
+  ///   - sizes: The integer generic parameters of the model.
+  ///   - specification: The name of the type into which lemmas are pasted.
+  init(source: String, sizes: [String: Int], specification: String = "") {
     speaksOfQuorums = ["isMajority", "isQuorum", ".count >", ".count *", "/ 2"].contains { source.contains($0) }
     let words = Self.words(of: source)
     var seen: Set<Int> = [0, 1]
@@ -19,15 +21,16 @@ struct SourceText {
     numbers = Array(all.filter { seen.insert($0).inserted }.prefix(12))
     privateNames = Set(zip(words, words.dropFirst(2)).filter { $0.0 == "private" }.map(\.1))
     var aliases: [(type: String, name: String)] = []
-    for statement in source.split(whereSeparator: { $0.isNewline || $0 == ";" }) {
-      let words = statement.split(separator: " ", maxSplits: 3)
+    for (words, scope) in Self.statements(of: source, in: specification) {
       guard words.count == 4, words[0] == "typealias", words[2] == "=", let end = words[3].firstIndex(of: ">"),
         let start = words[3][..<end].firstIndex(of: "<")
       else { continue }
       let arguments = words[3][start..<end].dropFirst().filter { $0 != " " && $0 != "_" }.split(separator: ",")
       let values = arguments.map { sizes[String($0)].map { "\($0)" } ?? String($0) }
-      aliases.append(("\(words[3][..<start])<\(values.joined(separator: ", "))>", String(words[1])))
+      aliases.append(("\(words[3][..<start])<\(values.joined(separator: ", "))>", scope + words[1]))
     }
+    // Of two aliases of a type, the first that needs no qualification is used.
+    aliases.sort { !$0.name.contains(".") && $1.name.contains(".") }
     // Without an alias, an identity is named as the source spells it, so that a lemma fits every size.
     for part in source.split(separator: "ID<").dropFirst() {
       let arguments = part.prefix { $0 != ">" }.filter { $0 != " " }.split(separator: ",")
@@ -38,6 +41,33 @@ struct SourceText {
       }
     }
     self.aliases = aliases.sorted { $0.type.count > $1.type.count }
+  }
+
+  /// The statements that a property of the specification can see, in up to four words, each with the prefix by which it names
+  /// what they declare: `Cluster.`
+  private static func statements(of source: String, in specification: String) -> [(words: [Substring], scope: String)] {
+    // Nil within a function or a generic type.
+    var scopes: [String?] = [""]
+    var (found, statement) = ([(words: [Substring], scope: String)](), "")
+    let code = source.replacing(
+      /(?s)""".*?"""|"(?:[^"\\\n]|\\.)*"|\/\*.*?\*\/|\/\/[^\r\n]*/.matchingSemantics(.unicodeScalar), with: "")
+    var lastHead = ""
+    for character in code + "\n" {
+      guard character.isNewline || ";{}".contains(character) else {
+        statement.append(character.isWhitespace ? " " : character)
+        continue
+      }
+      if let scope = scopes.last! { found.append((statement.split(separator: " ", maxSplits: 3), scope)) }
+      if statement.contains(where: \.isLetter) { lastHead = statement }
+      if character == "}" && scopes.count > 1 { scopes.removeLast() }
+      if character == "{" {
+        let type = lastHead.firstMatch(of: /(?:^| )(?:struct|enum|class|extension) +([\w.]+)(<)?/)
+        let inner = type.flatMap { type in type.2 == nil ? scopes.last!.map { "\($0)\(type.1)." } : nil }
+        scopes.append(type?.1 == specification[...] ? "" : inner)
+      }
+      statement = ""
+    }
+    return found
   }
 
   /// Without the comments at the ends of lines.

@@ -76,7 +76,7 @@ extension Proof {
   private func inferLemmas(until deadline: ContinuousClock.Instant) {
     var wanted = goals
     guard !wanted.isEmpty else { return }
-    let source = SourceText(source: options.source, sizes: options.sizes)
+    let source = SourceText(source: options.source, sizes: options.sizes, specification: options.specification)
     let samples = Samples(reached.states.map { Array(formulas.values(of: $0)[formulas.state.variables]) }, terms)
     while !wanted.isEmpty, let relation = relation(until: deadline) {
       let inference = Inference(relation, Phrases(system.layout, source, terms), samples, goals: wanted)

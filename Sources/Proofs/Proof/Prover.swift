@@ -19,6 +19,8 @@ public struct Prover {
     /// The text of the specification and its integer generic parameters, for the names of its types.
     package var source = ""
     package var sizes: [String: Int] = [:]
+    /// The name of its type in that text.
+    package var specification = ""
     /// Is told what is being done.
     package var progress: (String) -> Void = { _ in }
 

@@ -371,17 +371,3 @@ public struct StepAnalysis {
     }
   }
 }
-
-extension StepRelation.Condition {
-  /// The number that its bits make in a state.
-  fileprivate func index(in state: UnsafePointer<UInt64>) -> Int {
-    var (index, shift) = (0, 0)
-    for run in bits {
-      index |= Int(state[run.word] >> UInt64(run.first) & (1 << UInt64(run.count) - 1)) << shift
-      shift += run.count
-    }
-    return index
-  }
-
-  func isTrue(of state: UnsafePointer<UInt64>) -> Bool { values[index(in: state)] }
-}

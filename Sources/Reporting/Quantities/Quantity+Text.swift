@@ -113,7 +113,7 @@ extension [Quantity] {
   }
 
   /// The same without the notes.
-  func valueLines(_ style: Style) -> [String] {
+  package func valueLines(_ style: Style) -> [String] {
     filter { $0.verdict != .leftOut }.flatMap { $0.lines(style, width: nameWidth) }
   }
 

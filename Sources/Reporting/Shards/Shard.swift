@@ -39,6 +39,8 @@ package struct ShardedJob: Codable, Equatable, Sendable {
 
   package var command: Kind
   package var version: String
+  /// Tells the builds of one version apart. Shards of 4f62dfaa have none.
+  package var build: String?
   /// A hash of each specification.
   package var specifications: [String]
   /// Those that change what is checked: `--max-depth 20`.

@@ -87,6 +87,8 @@ package struct ShardReader {
         "is of another specification"
       } else if job.command != other.job.command { "is of another command" } else if job.version != other.job.version {
         "is of another version of distcheck"
+      } else if job.build != other.job.build {
+        "is of another build of distcheck"
       } else if shard.count != first.count { "is one of another number of shards" } else {
         option.map { "has run \(job.options.contains($0) ? "with" : "without") \($0), and so with other options" }
       }

@@ -26,7 +26,10 @@ extension Report {
 extension FileResults {
   /// What the star behind "holds" stands for, and what was left out.
   package var footnotes: [String] {
-    let limits = collect { $0.properties.contains { $0.verdict == .holds && $0.kind != .sometimes } ? $0.limits : [] }
+    let limits = collect { report in
+      let holds = report.properties.contains { $0.verdict == .holds && $0.kind != .sometimes }
+      return holds || report.verdict == .holds ? report.limits : []
+    }
     let cut = collect { report in
       report.properties.filter { $0.verdict == .holds && $0.temporal?.isCut ?? false }.map(\.name)
     }
@@ -34,12 +37,13 @@ extension FileResults {
       cut.isEmpty
       ? ""
       : "; what leaves it could violate \(cut.count == 1 ? cut[0].text.quoted : "\(cut.count) temporal properties")"
-    let isPartial = models.contains { $0.report?.verdict == .holds && $0.report?.isOfSafetyOnly ?? false }
     return limits.map {
       "* only \($0.text)\($0.text == Report.constraintLimit ? beyond : "")\(place($0.models, among: limits.count))"
     }
-      + (isPartial ? ["* only for safety: temporal properties and quantities were left out"] : [])
+      + (isOfSafetyOnly ? ["* only for safety: temporal properties and quantities were left out"] : [])
   }
+
+  var isOfSafetyOnly: Bool { models.contains { $0.report?.verdict == .holds && $0.report?.isOfSafetyOnly ?? false } }
 
   /// With only one limit, the stars say which models have it.
   private func place(_ indices: [Int], among limitCount: Int) -> String {

@@ -24,7 +24,9 @@ extension FileResults {
     let star = holding.contains { $0.isLimited && !$0.isGoal } ? "*" : ""
     let vacuous = holding.count { $0.vacuousCount == $0.models(.holds).count }
     let open = all.count { $0.mark == .unsettled }
+    let mark = models.contains { $0.mark == .unsettled } ? Mark.unsettled : .holds
     let parts: [(count: Int, text: String)] = [
+      (isOfSafetyOnly ? 1 : 0, "safety only"),
       (holding.count, "\(counted(holding.count, "property holds", "properties hold"))\(star)"),
       (vacuous, "\(vacuous) vacuously"), (open, "\(open) unchecked"),
       (idleActions.count, "\(counted(idleActions.count, "action")) never enabled"), (1, counted(models.count, "model")),
@@ -32,7 +34,7 @@ extension FileResults {
     ]
     let text = parts.filter { $0.count > 0 }.map(\.text).joined(separator: ", ")
     let name = path.visible().fitted(to: columns / 2).padded(to: min(pathWidth, columns / 2))
-    return "\(style.green(Mark.holds.rawValue)) \(name)  \(text.fitted(to: columns - name.width - 4))"
+    return "\(mark.colored(mark.rawValue, style)) \(name)  \(text.fitted(to: columns - name.width - 4))"
   }
 
   // MARK: Properties

@@ -25,6 +25,9 @@ extension FileError: CustomStringConvertible {
 
 /// Files that are read or written in one piece.
 package enum WholeFile {
+  /// A name under which to write a file before it is renamed. Machines that share a folder can have equal process numbers.
+  package static func draftName(for path: String) -> String { "\(path).\(UInt64.random(in: .min ... .max))" }
+
   /// Nil if it cannot be read.
   package static func read(_ path: String) -> [UInt8]? { contents(ofFile: path) }
 

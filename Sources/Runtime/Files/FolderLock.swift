@@ -3,7 +3,8 @@ import DistCheckSystem
 /// One search at a time writes what it spills, or its checkpoints, in a folder.
 ///
 /// A locked file (`flock`) that holds the number of the process, and is gone with the lock. The system lets go of the lock
-/// when the process dies, however it does; what is left of the file then is taken over by the next.
+/// when the process dies, however it does; what is left of the file then is taken over by the next. On a file system
+/// without locks, as some clusters have, nothing keeps a second search out.
 package final class FolderLock {
   /// What a folder is locked for; one search may use it for both.
   package enum Purpose: String {
@@ -24,7 +25,7 @@ package final class FolderLock {
     var taken: Int32?
     for attempt in 1...Self.attempts where taken == nil {
       let descriptor = try Self.open(path)
-      if flock(descriptor, LOCK_EX | LOCK_NB) == 0 {
+      if flock(descriptor, LOCK_EX | LOCK_NB) == 0 || [ENOLCK, ENOSYS, EOPNOTSUPP].contains(errno) {
         // Whoever had it before removes the name first; then this is not the file that the next one will find.
         if Self.isNamed(descriptor, path) { taken = descriptor } else { close(descriptor) }
         continue

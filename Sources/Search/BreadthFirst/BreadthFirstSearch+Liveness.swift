@@ -140,7 +140,7 @@ extension BreadthFirstSearch where Store: NumberedStore {
       pause: { [self] in livenessPause(results, worker, $0) },
       obstacle: { [self] _ in byteCount + results.byteCount > bounds.memory ? .memory : .stopped })
     do throws(SpecificationFault) {
-      try catchingFaults {
+      try catchingEvaluationErrors {
         results.outcomes[number] = check.check(
           isFinal: round.isFinal && !liveness.seeksLassosOnly, periodicCheck: periodicCheck)
       }

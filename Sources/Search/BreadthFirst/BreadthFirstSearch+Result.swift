@@ -66,15 +66,19 @@ extension BreadthFirstSearch {
     if let failure = rank?.readFailure ?? spiller?.readFailure { result.noteNoTraces(failure, findings) }
     // A signal can come when nothing is left to do.
     if result.verdict == .holds { result.stopReason = nil }
-    // Nothing is left to resume where the search is done, or has found what it was to find.
-    if result.checkpoint != nil && result.diskFailure == nil
-      && (result.stopReason == nil || !isStopped || findings.endSearch(system))
-    {
-      checkpointer?.schedule.remove()
-      rank?.checkpoints?.remove()
-      spiller?.spill.remove()
-    }
     result.peakMemory = result.ranks.dropFirst().reduce(MachineMemory.peak) { $0 + $1.peakMemoryBytes }
     return result
+  }
+
+  /// Removes the checkpoint. Nil unless the search is done, or has found what it was to find.
+  func checkpointRemoval(after result: CheckResult) -> (() -> Void)? {
+    guard result.checkpoint != nil, result.diskFailure == nil,
+      result.stopReason == nil || !isStopped || findings.endSearch(system)
+    else { return nil }
+    return { [schedule = checkpointer?.schedule, parts = rank?.checkpoints, spill = spiller?.spill] in
+      schedule?.remove()
+      parts?.remove()
+      spill?.remove()
+    }
   }
 }

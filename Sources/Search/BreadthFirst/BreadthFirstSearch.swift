@@ -45,9 +45,11 @@ final class BreadthFirstSearch<Store: StateStore> {
   /// The temporal properties, if there are any.
   private(set) var liveness: Liveness?
   /// Where to look for a sieve; nil once there is one, or if none is wanted.
-  var sieveFile: String?
+  var sieveFile: (path: String, behaviour: () -> UInt64)?
   /// Nil where no tables of transitions are wanted.
   var tableTrial: TableTrial?
+  /// Whether verdicts follow the search, so that a complete one needs a checkpoint too.
+  var isFollowedByChecks = false
   /// Nil unless the search is distributed.
   var rank: Rank?
 
@@ -134,6 +136,7 @@ final class BreadthFirstSearch<Store: StateStore> {
     sieveFile = other.sieveFile
     tableTrial = other.tableTrial
     rank = other.rank
+    isFollowedByChecks = other.isFollowedByChecks
     self.kept = kept
     isFrontierKept = true
     self.frontier = frontier
@@ -219,7 +222,11 @@ final class BreadthFirstSearch<Store: StateStore> {
     // What is wrong with single states and steps comes first; under a bound, a violation may still be there.
     if findings.endSearch(system) || liveness?.isViolated ?? false || stopReason == .disk { return }
     checkLiveness(isFinal: isExplored)
-    if isExplored && isStopped && !(liveness?.isViolated ?? false) { writeCheckpoint() }
+    guard isExplored, checkpointer != nil, !(liveness?.isViolated ?? false) else { return }
+    if liveness?.outcomes.values.contains(where: { $0.obstacle == .memory }) ?? false {
+      control.pointee.request(.memory)
+    }
+    if isStopped || isFollowedByChecks { writeCheckpoint() }
   }
 
   /// Goes on with the trees all the same, where there was no memory for uncompressed states beside them.
@@ -324,6 +331,7 @@ final class BreadthFirstSearch<Store: StateStore> {
     frontier = next
     next = Frontier()
     if !frontier.isEmpty { depth += 1 }
+    checkInvariants()
     keepFrontier()
     gatherFindings()
     if rebuilder?.isDue ?? false { rebuild() }

@@ -105,6 +105,7 @@ final class BatchExchange {
       case .answer:
         answers[Int(message.words[1])].append(message.words)
         peers[message.source].answered += 1
+        assert(peers[message.source].answered <= peers[message.source].made, "an answer to no batch")
         peers[message.source].credits += 1
         sendBacklog(to: message.source)
       case .end: peers[message.source].announced = Int(message.words[1])
@@ -148,6 +149,8 @@ final class BatchExchange {
   /// The level is over on this rank.
   func endLevel() {
     locked {
+      assert(isLevelOver && inbox.isEmpty && backlogCount == 0, "a batch is left over")
+      assert(peers.allSatisfy { $0.credits == peers[world.rank].credits }, "a credit was lost")
       hasAnnouncedEnd = false
       peers = peers.map { Peer(credits: $0.credits) }
     }

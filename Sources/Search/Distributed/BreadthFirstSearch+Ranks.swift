@@ -80,6 +80,7 @@ extension BreadthFirstSearch {
     rank.exchange.endLevel()
     if stopReason != .disk && spiller?.failure == nil { _ = settleNextLevel() }
     if !isCut && depth & (depth - 1) == 0 { checkDeterminismAgain() }
+    compareBehaviour(rank)
     let total = exchangeSummaries(rank)
     if total.stopReason != nil {
       if total.hasNextLevel && !findings.endSearch(system) { depth += 1 }
@@ -88,6 +89,8 @@ extension BreadthFirstSearch {
     beginWriting(depth: depth + 2)
     (frontier, next) = (next, Frontier())
     if total.hasNextLevel { depth += 1 }
+    checkInvariants()
+    sampleLevel(for: rank)
     keepFrontier()
     if rebuilder?.isDue ?? false { rebuild() }
     if let restoration = rank.restoration {
@@ -139,7 +142,7 @@ extension BreadthFirstSearch {
     if !isFound && isExplored && obstacles.contains(.memory) && rank.checkpoints != nil {
       control.pointee.request(.memory)
     }
-    if !isFound && (!isExplored || obstacles.contains(.stopped) || obstacles.contains(.memory)) {
+    if !isFound && (!isExplored || isFollowedByChecks || obstacles.contains(.stopped) || obstacles.contains(.memory)) {
       writeCheckpoint(rank)
     }
   }

@@ -42,11 +42,16 @@ extension Checker {
   private func search(in world: Communicator, resumes: Bool, taking taken: CheckpointSchedule?) -> CheckResult {
     var checker = self
     // Ranks on one machine share its processors and its memory.
-    let share = max(1, Int(sysconf(Int32(_SC_NPROCESSORS_ONLN))) / world.neighbours)
-    checker.options.threads = options.threads ?? min(Machine.processors, share)
+    let own = mix(mix(0, world.host), Machine.affinity)
+    let peers = world.allGather([own]).count { $0 == [own] }
+    checker.options.threads =
+      options.threads ?? Machine.allocation.threads(among: world.neighbours, withAffinity: peers)
     if bounds == Bounds(maxDepth: bounds.maxDepth, maxStates: bounds.maxStates, timeout: bounds.timeout) {
       checker.bounds.memory /= world.neighbours
     }
+    let workers = checker.workers
+    checker.bounds.memory -= checker.options.searchThresholds.fitBatches(
+      into: checker.bounds.memory / 8, workers: workers, ranks: world.size, width: system.packing.width)
     checker.onProgress = { [onProgress] progress in
       let total = progress.summed(over: world)
       if world.rank == 0 { onProgress?(total) }

@@ -84,7 +84,7 @@ extension Findings.EvaluationError {
     defer { scan.deallocate() }
     let (state, choice) = (system.packing.unpack(at.parts.state), at.parts.choice)
     do {
-      try catchingFaults { [part] in
+      try catchingEvaluationErrors { [part] in
         switch part {
         case .action: if let choice, choice.ordinal >= 0 { _ = scan.successor(of: state, choice) }
         case .constraint: _ = system.isWithinConstraint(state)

@@ -19,6 +19,8 @@ final class Rank {
   var readFailure: FileError?
   /// Whether a bound on depth or states has ended the search. Unlike the reason for a stop, it is the same on all ranks.
   var isAtBound = false
+  /// Some packed states of the level in work, side by side.
+  var sample: [UInt64] = []
   private let start: (bytesSent: Int, timeWaited: Duration)
 
   init(
@@ -26,8 +28,7 @@ final class Rank {
     _ thresholds: SearchThresholds, checkpoints: DistributedCheckpointer?, restoration: CheckpointRestoration?
   ) {
     (self.world, self.checkpoints, self.restoration) = (world, checkpoints, restoration)
-    // Each worker of the other rank is to find a batch.
-    let credits = thresholds.credits ?? max(8, 4 * workers / world.size)
+    let credits = thresholds.credits(workers: workers, ranks: world.size)
     let exchange = BatchExchange(world, workers: workers, credits: credits, control)
     self.exchange = exchange
     let ownership = Ownership(rank: world.rank, size: world.size)

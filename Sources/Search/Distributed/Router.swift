@@ -117,6 +117,7 @@ final class Router {
 
   @inline(__always)
   private func note(_ action: Int, to state: Int, in batch: UnsafeMutablePointer<Batch>) {
+    assert(state < batch.pointee.count && batch.pointee.stepCount < stepCapacity, "a step lies outside its batch")
     batch.pointee.steps[batch.pointee.stepCount] = Step(
       state: UInt32(truncatingIfNeeded: state), action: UInt32(truncatingIfNeeded: action))
     batch.pointee.stepCount &+= 1
@@ -169,6 +170,7 @@ final class Router {
   /// Counts the steps of a batch that has got its answer.
   func settle(_ answer: [UInt64], depth: Int, coverage: UnsafeMutablePointer<ActionCoverage>) {
     let batch = batches[Int(answer[2])]
+    assert(!free.contains(batch), "a batch has two answers")
     // A rank that was stopped says nothing of the states.
     let missing = BatchExchange.headerWords + (batch.pointee.count + 63) / 64 - answer.count
     (answer + repeatElement(0, count: missing)).withUnsafeBufferPointer { words in

@@ -7,7 +7,7 @@ extension Expander {
     if workerState.pointee.tabledCount > 0 { advanceByTables() }
     while isBusy && !workerState.pointee.wantsRoom {
       do {
-        try catchingFaults { self.advance() }
+        try catchingEvaluationErrors { self.advance() }
       } catch {
         recover(error)
       }
@@ -55,7 +55,7 @@ extension Expander {
     }
     var instances = 0
     do {
-      try catchingFaults { instances = evaluating { action.instanceCount(state) } }
+      try catchingEvaluationErrors { instances = evaluating { action.instanceCount(state) } }
     } catch {
       if error.isEndless { return leaveBlock(unfinished: workerState.pointee.action) }
       note(error, ordinal: -1)  // not even how many instances there are can be told
@@ -68,7 +68,7 @@ extension Expander {
       let choice = Path.Choice(action: workerState.pointee.action, ordinal: ordinal)
       if sieved?.pointee.isSkipped(choice, in: workerState.pointee.source) ?? false { continue }
       do {
-        try catchingFaults { [self] in
+        try catchingEvaluationErrors { [self] in
           // Not captured: a jump would leave Swift's record of exclusive accesses to a captured variable behind.
           var buffer = SuccessorBuffer(
             next: UnsafeMutableRawPointer(block.successors + count * words), room: 1, stride: words * 8,
@@ -126,7 +126,7 @@ extension Expander {
     let value = UnsafeMutablePointer<Bool>.allocate(capacity: 1)
     defer { value.deallocate() }
     do {
-      try catchingFaults { value.initialize(to: evaluating(predicate)) }
+      try catchingEvaluationErrors { value.initialize(to: evaluating(predicate)) }
       return value.pointee
     } catch {
       if error.isEndless { return nil }

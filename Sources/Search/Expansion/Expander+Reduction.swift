@@ -1,5 +1,6 @@
 internal import CDistCheckEngine
 import DistCheckCore
+import DistCheckRuntime
 
 /// Explores only some of the steps of a state where the others can wait.
 ///
@@ -54,6 +55,22 @@ extension Expander {
     workerState.pointee.action = 0
     workerState.pointee.source = 0
     return true
+  }
+
+  /// Tests the reduction on sources of the block: on the first states, on each level that is narrow, and on a sample of the rest.
+  func checkReduction() {
+    guard let reductionCheck else { return }
+    let (stored, count) = (workerState.pointee.storedBefore, workerState.pointee.sourceCount)
+    let isThorough = stored < 64 || count < 8 && stored < 100 * workerState.pointee.depth || sums != nil
+    let rate: UInt64 = stored < 20_000 ? 64 : 1024
+    for source in 0..<count where !control.pointee.isLeft {
+      let seed = hash(block.packedSources + source * packing.width, width: packing.width)
+      guard isThorough || seed % rate == 0 else { continue }
+      let state = UnsafeBufferPointer(start: block.sources + source * packing.stateWords, count: packing.stateWords)
+      if let flaw = reductionCheck.flaw(in: Array(state), most: isThorough ? 16 : 1, seed: Int(seed >> 32)) {
+        workerState.pointee.findings.note(flaw, at: position(ofSource: source))
+      }
+    }
   }
 
   /// False where the store has to grow first, or the block was given up.

@@ -27,6 +27,7 @@ final class Expander<Store: StateStore> {
   let symmetryCheck: SymmetryCheck?
   /// In a reduced search: what chooses the steps of a state.
   let selection: StepSelection?
+  let reductionCheck: ReductionCheck?
   let control: UnsafeMutablePointer<SearchControl>
 
   let invariants: [PropertyChecks.StateCheck]
@@ -150,6 +151,7 @@ final class Expander<Store: StateStore> {
     canonicalizer = symmetry.map { Canonicalizer($0, control: control) }
     symmetryCheck = symmetry.map { SymmetryCheck($0, system) }
     selection = system.relation.map { StepSelection($0) }
+    reductionCheck = ReductionCheck(system, selection?.chooser)
     determinism = DeterminismCheck(system, packing)
     sums = checksItself || sumsSteps ? EvaluationSums(system, packing, isThorough: checksItself) : nil
     block = SuccessorBlock(
@@ -184,6 +186,7 @@ final class Expander<Store: StateStore> {
     canonicalizer = other.canonicalizer
     symmetryCheck = other.symmetryCheck
     selection = other.selection
+    reductionCheck = other.reductionCheck
     control = other.control
     invariants = other.invariants
     stepProperties = other.stepProperties
@@ -223,6 +226,7 @@ final class Expander<Store: StateStore> {
     if probe.pointee.partKeys != nil { return beginByTables(entries, count: count, depth: depth) }
     begin(entries, count: count, depth: depth)
     checkSymmetry()
+    checkReduction()
     checkDeterminism()
   }
 
@@ -497,6 +501,7 @@ final class Expander<Store: StateStore> {
   }
 
   private func prepare() {
+    assert(block.hasRuns(workerState.pointee.runCount, successors: workerState.pointee.count), "runs with a gap")
     block.noteRuns(workerState.pointee.runCount, successors: workerState.pointee.count)
     if !stepProperties.isEmpty { if workerState.pointee.isCareful { checkStepsCarefully() } else { checkSteps() } }
     packing.clearUnusedPayloads(block.successors, count: workerState.pointee.count)

@@ -221,7 +221,7 @@ struct FindingsReport {
         found = CheckResult.Fault(fault: fault, place: place, trace: failed, action: choice.action)
       case .success(let after):
         guard let after else { break }
-        do throws(SpecificationFault) { try catchingFaults { _ = holds(state, after) } } catch {
+        do throws(SpecificationFault) { try catchingEvaluationErrors { _ = holds(state, after) } } catch {
           let failed = trace(Path(initial: path.initial, choices: before.choices + [choice]))
           found = CheckResult.Fault(fault: error, place: "property \"\(property.name)\"", trace: failed, action: nil)
         }
@@ -240,7 +240,7 @@ struct FindingsReport {
     guard let state = trace(path.dropLast())?.lastState else { return nil }
     return instances(of: choice.action, after: path.dropLast()).map { $0.choices.last! }.first { choice in
       do {
-        try catchingFaults { _ = scan.successor(of: state, choice) }
+        try catchingEvaluationErrors { _ = scan.successor(of: state, choice) }
         return false
       } catch { return true }
     }

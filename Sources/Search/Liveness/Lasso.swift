@@ -26,6 +26,8 @@ struct NumberedLasso {
   var initial: Int
   var steps: [Step]
   var loop: Int
+
+  func number(after count: Int) -> Int { count == 0 ? initial : steps[count - 1].number }
 }
 
 extension Lasso {
@@ -39,6 +41,9 @@ extension Lasso {
     _ lasso: NumberedLasso, of system: TransitionSystem, _ packing: Packing, _ automaton: ProductAutomaton,
     _ conditions: FairnessConditions, state: (Int) -> [UInt64]
   ) {
+    assert(
+      state(lasso.number(after: lasso.loop)) == state(lasso.number(after: lasso.steps.count)),
+      "the loop does not end where it begins")
     let packer = StatePacker(packing, system.symmetry)
     defer { packer.deallocate() }
     let scan = SuccessorScan(system)

@@ -184,6 +184,7 @@ struct LassoCheck {
     for action in finest.actions.indices {
       finest.actions[action].fairness = .weak.each
       finest.actions[action].isFair = nil
+      finest.actions[action].isFairOnlyWithoutFault = false
       // Which instances there are becomes known as they are met: there can be millions.
       guard case .ordinals = finest.actions[action].identity else { continue }
       finest.actions[action].identity = .bytes(parameters: 1, limit: 8) { _, ordinal, _, bytes in

@@ -55,7 +55,7 @@ final class LivenessWorkerPool<Store: NumberedStore> {
     pool.run(alone: members.count == 1, whileWaiting: report) { [self] worker in
       guard worker < members.count else { return }
       do throws(SpecificationFault) {
-        try catchingFaults { [self] in
+        try catchingEvaluationErrors { [self] in
           while ce_load(isOver) == 0 {
             let slice = Int(ce_add(next, 1))
             guard slice < Store.numberSlices else { return }

@@ -24,6 +24,9 @@ final class ChoiceRecorder {
   private let system: TransitionSystem
   private let packing: Packing
   private let canonicalizer: Canonicalizer?
+  let orbits: (symmetry: Symmetry, permuter: ValuePermuter)?
+  private let rotations: [Permutation]
+  private let receivesAtRate: [Bool]
   private let expansions: [ActionTable.Expand]
   private let parts: MarkovParts
   private let avoidableFaults: [Bool]
@@ -48,6 +51,9 @@ final class ChoiceRecorder {
     (self.system, self.parts, packing) = (system.copy(), parts, system.packing)
     (expansions, avoidableFaults) = (self.system.actions.map(\.expand), system.avoidableFaults)
     canonicalizer = system.symmetry.map { Canonicalizer($0) }
+    orbits = system.symmetry.map { ($0, ValuePermuter(system.layout, $0)) }
+    rotations = orbits?.symmetry.rotations ?? []
+    receivesAtRate = system.actions.map { $0.rate != nil && $0.takesMessage != nil }
     state = .allocate(capacity: (Self.capacity + 1) * packing.stateWords)
     state.initialize(repeating: 0, count: (Self.capacity + 1) * packing.stateWords)
     successors = state + packing.stateWords
@@ -89,6 +95,7 @@ final class ChoiceRecorder {
       place = (nil, quantity)
       amounts.append(amount(state))
     }
+    for rotation in rotations { compareQuantities(under: rotation) }
     place = (nil, nil)
     let (first, isWithin) = (instances.count, system.isWithinConstraint(state))
     if isWithin { for action in expansions.indices { expand(action) } }
@@ -100,6 +107,18 @@ final class ChoiceRecorder {
     rows.append(
       Row(marks: !isWithin ? .outside : instances.count == first ? .stopped : isIdle ? .idle : [], end: instances.count)
     )
+  }
+
+  /// A goal that names an identity may be true in a single orbit, which a sample would miss. So this is done in every state.
+  private func compareQuantities(under rotation: Permutation) {
+    orbits?.permuter.permute(state, by: rotation, into: successors)
+    let differing =
+      parts.predicates.first { $0.holds(state) != $0.holds(successors) }?.quantity
+      ?? parts.amounts.first { $0.amount(state) != $0.amount(successors) }?.quantity
+    guard let differing else { return }
+    place = (nil, differing)
+    specificationFailure(
+      "it depends on which identity is which; remove that from `interchangeable`, or check without symmetry")
   }
 
   @inline(__always)
@@ -120,6 +139,7 @@ final class ChoiceRecorder {
         var weight = hasWeights ? drawn[k] : ce_weight(numerator: 1, denominator: 1, instance: Int64(ordinals[k]))
         if weight.denominator == 0 { weight.numerator = longWeight(action, Int(ordinals[k])) }
         if weight.instance != last {
+          if receivesAtRate[action] { system.actions[action].refuseRatedDuplication(Int(ordinals[k]), in: state) }
           instances.append(Instance(action: action, ordinal: Int(ordinals[k]), end: 0, changesState: false))
         }
         last = weight.instance

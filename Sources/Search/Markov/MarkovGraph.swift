@@ -131,7 +131,7 @@ final class MarkovGraph {
       } else {
         if fairness != nil { system.packing.unpack(states[marks.count], into: unpacked) }
         for instance in instances { addChoice(instance..<instance &+ 1, of: recorder, isContinuous ? nil : amounts) }
-        if row.marks == .idle { addLoop(amounts) }
+        if row.marks.contains(.idle) { addLoop(amounts) }
       }
       endState(row.marks)
     }

@@ -22,8 +22,8 @@ package final class MarkovSearch {
 
   /// The most states that a thread expands between two rendezvous.
   private static let statesAtOnce = 2048
-  /// Of a state whose symmetry is tested. That is enough for a draw among all identities of a kind.
-  private static let mostComparedSuccessors = 256
+  /// The random permutations under which a state of the sample is compared.
+  private static let shuffles = 24
 
   package init(
     _ given: TransitionSystem, bounds: Bounds, threads: Int?,
@@ -102,7 +102,7 @@ package final class MarkovSearch {
         let recorder = recorders[worker]
         recorder.removeAll()
         do throws(SpecificationFault) {
-          try catchingFaults {
+          try catchingEvaluationErrors {
             for state in first + count * worker / workers..<first + count * (worker + 1) / workers {
               recorder.record(states[state])
             }
@@ -126,8 +126,8 @@ package final class MarkovSearch {
           Self.statesAtOnce, 2 * share,
           8 * Self.statesAtOnce * recorders[0].rows.count / (recorders[0].weights.count + 1)))
       while whole.isSymmetric && nextSample < graph.exploredCount {
-        if let fault = asymmetry(near: nextSample, recorders[0]) { return fault }
-        nextSample += 1 + nextSample / 16
+        if let fault = asymmetry(at: nextSample, recorders[0]) { return fault }
+        nextSample += 1 + nextSample / 64
       }
     }
     return nil
@@ -152,32 +152,23 @@ package final class MarkovSearch {
 
   // MARK: Symmetry
 
-  /// Compares the successors of a state with their representatives. The search has done that for all but weights and
-  /// quantities.
-  private func asymmetry(near state: Int, _ recorder: ChoiceRecorder) -> CheckResult.Fault? {
-    let system = graph.system
-    let (scan, packer) = (SuccessorScan(system), StatePacker(system.packing, system.symmetry))
-    defer {
-      scan.deallocate()
-      packer.deallocate()
-    }
-    let source = system.packing.unpack(
-      Array(UnsafeBufferPointer(start: graph.states[state], count: system.packing.width)))
+  /// Compares a state with others of its orbit. The search has done that for all but weights and quantities.
+  private func asymmetry(at state: Int, _ recorder: ChoiceRecorder) -> CheckResult.Fault? {
+    guard let (symmetry, permuter) = recorder.orbits else { return nil }
+    let packing = graph.system.packing
+    let packed = Array(UnsafeBufferPointer(start: graph.states[state], count: packing.width))
+    let permutations =
+      symmetry.rotations + (0..<Self.shuffles).map { symmetry.shuffle(seed: state * Self.shuffles + $0) }
+    let images = Set(permutations.map { packing.pack(permuter.image(of: packing.unpack(packed), under: $0)) })
     let differs = try? resultCatchingFaults { [self] () throws(Never) in
-      var (pairs, isAlike): (Int, Bool) = (0, true)
-      scan.forEachSuccessor(of: source) { _, words in
-        let successor = Array(UnsafeBufferPointer(start: words, count: source.count))
-        let (own, representative) = (system.packing.pack(successor), packer.pack(successor))
-        if own == representative { return true }
-        let (first, second) = (signature(of: own, recorder), signature(of: representative, recorder))
-        isAlike = first.count == second.count && zip(first, second).allSatisfy { abs($0 - $1) <= 1e-11 * abs($0) }
-        pairs += 1
-        return isAlike && pairs < Self.mostComparedSuccessors
+      let own = signature(of: packed, recorder)
+      return images.subtracting([packed]).contains { image in
+        !own.elementsEqual(signature(of: image, recorder)) { abs($0 - $1) <= 1e-11 * abs($0) }
       }
-      return !isAlike
     }.get()
     recorder.removeAll()
-    guard differs == true else { return nil }
+    // What fails in an image has not failed in the state itself.
+    guard differs ?? true else { return nil }
     let message =
       "a weight, a rate or a quantity depends on which identity is which; remove it from `interchangeable`, or check without symmetry"
     return CheckResult.Fault(fault: SpecificationFault(message: message, frames: [], isTrap: false), place: "symmetry")

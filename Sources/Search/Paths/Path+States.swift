@@ -48,7 +48,7 @@ private final class StepSearch {
   func step(from state: [UInt64], to target: [UInt64]) -> (choice: Path.Choice, state: [UInt64])? {
     found = nil
     do {
-      try catchingFaults { [self] in
+      try catchingEvaluationErrors { [self] in
         scan.forEachSuccessor(of: state) { choice, successor in
           note(choice, successor, target)
           return found == nil

@@ -107,7 +107,7 @@ private final class PredecessorSearch {
     defer { batch.removeAll(keepingCapacity: true) }
     if control.pointee.isLeft { return }
     do {
-      try catchingFaults { [self] in
+      try catchingEvaluationErrors { [self] in
         for state in batch {
           scan.forEachSuccessor(of: packing.unpack(state)) { _, successor in
             note(successor, of: state)

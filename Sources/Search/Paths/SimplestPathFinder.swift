@@ -162,7 +162,7 @@ private final class EdgeSearch {
     if control.pointee.isLeft { return }
     let known = edges.count
     do {
-      try catchingFaults { [self] in
+      try catchingEvaluationErrors { [self] in
         for source in batch {
           let state = packing.unpack(source)
           scan.forEachSuccessor(of: state) { choice, successor in

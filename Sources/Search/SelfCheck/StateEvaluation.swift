@@ -93,7 +93,7 @@ final class StateEvaluation {
     workerState.pointee.part = parts.lowerBound
     while workerState.pointee.part < parts.upperBound {
       do {
-        try catchingFaults { [self] in
+        try catchingEvaluationErrors { [self] in
           while workerState.pointee.part < parts.upperBound {
             workerState.pointee.hash = 0
             evaluatePart(state, found)
@@ -157,7 +157,7 @@ final class StateEvaluation {
   func results(at part: Int, of state: [UInt64]) -> [(title: String, text: String)] {
     let results = Results()
     do {
-      try catchingFaults { [self] in list(part, state, results) }
+      try catchingEvaluationErrors { [self] in list(part, state, results) }
     } catch { results.add("failure", error.message) }
     return results.list
   }

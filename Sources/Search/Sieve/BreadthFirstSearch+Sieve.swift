@@ -5,7 +5,9 @@ extension BreadthFirstSearch {
   ///
   /// - Returns: How many states a block may have.
   func lookForSieve(levelSize: Int) -> Int {
-    if let path = sieveFile, levelSize >= thresholds.leastSieved, var sieve = Sieve(contentsOf: path) {
+    if let (path, behaviour) = sieveFile, levelSize >= thresholds.leastSieved,
+      var sieve = Sieve(contentsOf: path, behaviour: behaviour)
+    {
       sieveFile = nil
       // Whether a fault is a step at all depends on what is left of the budget.
       if system.faultLimits != nil {

@@ -19,5 +19,8 @@ struct Claims {
     return false
   }
 
-  mutating func giveBack(_ unused: Int) { _ = ce_add(&claimed, UInt64(bitPattern: Int64(-unused))) }
+  mutating func giveBack(_ unused: Int) {
+    assert(unused >= 0, "more was inserted than claimed")
+    _ = ce_add(&claimed, UInt64(bitPattern: Int64(-unused)))
+  }
 }

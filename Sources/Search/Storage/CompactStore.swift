@@ -98,6 +98,15 @@ struct CompactStore: NumberedStore, RestorableStore {
       memoWidth: memoWidth, tables: shared.pointee.tables, worker: worker)
   }
 
+  func checkInvariants(states: Int, frontier: [FrontierRun]) {
+    assert(shared.pointee.claims.count == states, "a claim was not settled")
+    assert(states <= table.size.capacity, "the table is fuller than it may be")
+    for run in frontier {
+      let label = probe(worker: 0).find(key: run.entries[0], run.entries)
+      assert(label == DepthLabel.label(depth: run.depth), "a state of the frontier is not stored at its depth")
+    }
+  }
+
   // MARK: Growth
 
   func claim(_ states: Int) -> Bool {

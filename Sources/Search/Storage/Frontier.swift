@@ -10,6 +10,20 @@ struct Frontier {
   var onlyRun: FrontierRun? { runs.count == 1 && segment.isEmpty && spilled.isEmpty ? runs[0] : nil }
   /// The same on disk.
   var onlySpilledRun: SpilledRun? { spilled.count == 1 && segment.isEmpty && runs.isEmpty ? spilled[0] : nil }
+
+  /// At most so many of the states in `runs`, evenly spread.
+  func sample(_ most: Int, entryWords: Int) -> Frontier {
+    let distance = 1 + max(0, runs.reduce(0) { $0 + $1.count } - 1) / most
+    var (sample, index) = (Frontier(), 0)
+    for run in runs {
+      while index < run.count {
+        sample.runs.append(FrontierRun(entries: run.entries + index * entryWords, count: 1, depth: run.depth))
+        index += distance
+      }
+      index -= run.count
+    }
+    return sample
+  }
 }
 
 /// A part of a level cut into blocks: numbers for the workers to take.

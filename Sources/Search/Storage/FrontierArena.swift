@@ -78,6 +78,20 @@ final class FrontierArena {
   /// Whether a run is the first in its chunk.
   func beginsChunk(_ run: FrontierRun) -> Bool { (run.entries - base).isMultiple(of: entriesPerChunk * entryWords) }
 
+  /// No chunk is free twice, and the runs lie apart, in chunks that are handed out.
+  func checkInvariants(inUse runs: [FrontierRun]) {
+    let chunks = chunks.withLock { $0 }
+    let free = Set(chunks.free)
+    assert(free.count == chunks.free.count, "a chunk was given back twice")
+    var end = base
+    for run in runs.sorted(by: { $0.entries < $1.entries }) where run.count > 0 {
+      assert(run.entries >= end, "two runs overlap")
+      assert(!free.contains((run.entries - base) * 8 / chunkBytes), "a run lies in a free chunk")
+      end = run.entries + run.count * entryWords
+    }
+    assert((end - base) * 8 <= chunks.used * chunkBytes, "a run lies behind the last chunk")
+  }
+
   /// Takes chunks back whose entries are not needed any more.
   func recycle(_ runs: [FrontierRun]) {
     var numbers = runs.map { ($0.entries - base) / (entriesPerChunk * entryWords) }
@@ -147,6 +161,7 @@ struct FrontierCursor {
   /// Keeps the entries that were written at `address`.
   @inline(__always)
   mutating func commit(_ entries: Int = 1) {
+    assert(entries <= room, "entries were written behind a chunk")
     address += entries &* entryWords
     room &-= entries
     count &+= entries

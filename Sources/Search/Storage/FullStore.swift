@@ -47,6 +47,15 @@ struct FullStore: NumberedStore {
     FullProbe(states: arena.base, width: width, table: shared.pointee.table)
   }
 
+  func checkInvariants(states: Int, frontier: [FrontierRun]) {
+    assert(shared.pointee.claims.count == states, "a claim was not settled")
+    assert(states * 8 < byteCount, "the table has no free slot")
+    for run in frontier {
+      let label = probe(worker: 0).find(key: hash(run.entries, width: width), run.entries)
+      assert(label == DepthLabel.label(depth: run.depth), "a state of the frontier is not stored at its depth")
+    }
+  }
+
   // MARK: Numbers
 
   /// A state's number is its index in the arena.

@@ -42,11 +42,15 @@ protocol StateStore {
   /// Whether the frontier entries of all levels are kept, because the states themselves are in them.
   var keepsFrontiers: Bool { get }
 
+  /// Asserts that it holds so many states, and those of a frontier at their depth. No worker is at work.
+  func checkInvariants(states: Int, frontier: [FrontierRun])
+
   func deallocate()
 }
 
 extension StateStore {
   static var isLossy: Bool { false }
+  func checkInvariants(states: Int, frontier: [FrontierRun]) {}
 }
 
 /// Looks up and inserts states, for one worker.

@@ -85,6 +85,16 @@ struct SuccessorBlock {
     isOutside = .allocate(capacity: capacity)
   }
 
+  /// Whether the runs are not empty, and cover the successors exactly.
+  func hasRuns(_ runCount: Int, successors count: Int) -> Bool {
+    var (run, end) = (0, 0)
+    while run < runCount && runs[run].end > end {
+      end = runs[run].end
+      run += 1
+    }
+    return run == runCount && end == count && count <= capacity
+  }
+
   /// Fills `runOf`. Runs are short, so the end of a loop over each of them would mostly be foretold wrongly.
   @inline(__always)
   func noteRuns(_ runCount: Int, successors count: Int) {

@@ -15,7 +15,7 @@ struct FallaciesCommand: AsyncParsableCommand, TimeLimited {
       Each fallacy stands for some kinds of faults. These are the actions that the specification marks as such faults and, if the \
       transport is a constant, a network that loses, duplicates and reorders messages. The report also names the fallacies that \
       the specification does not model (distcheck help faults). Without --model, the first model that is expected to hold is \
-      checked. The exit code is 12 if something breaks.
+      checked. The exit code is 12 if something breaks, and 20 if a fallacy stays open.
       """)
 
   @OptionGroup var choice: ModelChoice
@@ -26,6 +26,9 @@ struct FallaciesCommand: AsyncParsableCommand, TimeLimited {
   @OptionGroup var timeout: TimeoutOption<Self>
   static let timeoutHelp = "Give each fallacy this much time: 90, 90s, 5m. (default: 1m)"
   var limit: TimeLimit { timeout.limit ?? TimeLimit(seconds: 60, "1m") }
+
+  @Flag(help: "Leave out temporal properties and quantities.")
+  var safety = false
 
   @OptionGroup var json: JSONFlag
 
@@ -45,6 +48,7 @@ struct FallaciesCommand: AsyncParsableCommand, TimeLimited {
     if rows.contains(where: { if case .breaks = $0.outcome { true } else { false } }) {
       throw ExitCode(.safety)
     }
+    if rows.contains(where: { if case .unknown = $0.outcome { true } else { false } }) { throw ExitCode(.inconclusive) }
   }
 }
 
@@ -64,6 +68,7 @@ private struct FallacyCheck {
     if let transport { subject.constants.append(Request.Constant(name: transport.name, text: transport.value)) }
     var check = Request.Check()
     (check.fewestFaults, check.allowsUnknownFaults) = (options.mostFaults, true)
+    check.leavesTemporalOut = options.safety
     check.timeoutMilliseconds = limit.milliseconds
     let events = try await chosen.runner.ask(
       chosen.program, .check(subject, check), about: chosen.model, deadline: .init(limit: limit.duration))
@@ -79,7 +84,9 @@ private struct FallacyCheck {
         replayCommand: chosen.runner.replayCommand(
           options.choice.constants.settings + changed, options.choice.compilation.companions,
           report.counterexample?.token ?? ""))
-    case .inconclusive: return .unknown("stopped after \(limit.text)")
+    case .inconclusive: return .unknown(report.stopReason == .timeout ? "stopped after \(limit.text)" : report.finding)
+    case .holds where !options.safety && report.quantities.contains { !$0.question.claims.isEmpty }:
+      return .unknown("quantities are not computed; --safety leaves them out")
     case .holds:
       if !faults.occurring.isEmpty {
         let actions = report.actions.filter { $0.fault.map { faults.occurring.contains(FaultKind($0)) } ?? false }

@@ -121,7 +121,7 @@ struct ProveCommand: AsyncParsableCommand, TimeLimited {
     case .agreement(var report)?:
       if !label.isEmpty { report.model += ", \(label)" }
       recorder.record(.agreement(report))
-      return report.differences.isEmpty ? .success : .internalFault
+      return report.status
     default: throw CommandError(.internalFault, "the compiled specification gave no report")
     }
   }

@@ -31,7 +31,7 @@ struct MutantTrial {
     for model in models {
       let report = try await search(model, 0, isChosen ? Budget() : .unasked)
       if isOver { throw CommandError(.inconclusive, "\(runner.file.path): stopped before any change was tried") }
-      guard let report, report.verdict != .inconclusive else { continue }
+      guard let report, report.verdict != .inconclusive || isChosen else { continue }
       guard report.verdict == .holds else {
         throw CommandError(
           Status(of: report),

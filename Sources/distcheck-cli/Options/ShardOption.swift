@@ -41,5 +41,6 @@ extension ShardedJob {
     }
     self.init(
       command: command, version: Product.version, specifications: files.map { $0?.fingerprint ?? "" }, options: given)
+    build = Product.build
   }
 }

@@ -19,6 +19,7 @@ struct Ranks {
     options = SearchOptions(threads: threads, storage: storage)
     options.searchThresholds.credits = credits
     options.searchThresholds.sentCacheBytes = [1, 256, 1 << 14][(size + batch) % 3]
+    options.searchThresholds.statesOnAllRanks = batch
     options.searchThresholds.roundWords = 30 * batch
     options.searchThresholds.successors = [1, 2, 3, 512][(size + credits + threads) % 4]
   }
@@ -46,7 +47,7 @@ struct Ranks {
     _ system: () throws -> TransitionSystem
   ) throws -> CheckResult {
     let worlds = MemoryTransport.world(of: size).map {
-      Communicator($0, patience: .seconds(600)) { fatalError("\($0 as Any)") }
+      Communicator($0, patience: .seconds(600), mostWords: size == 2 ? batch : 1 << 24) { fatalError("\($0 as Any)") }
     }
     var checkers = try (0..<size).map { rank in
       var checker = Checker(try system(), bounds: bounds, options: options)

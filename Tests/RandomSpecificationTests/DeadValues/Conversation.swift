@@ -3,14 +3,10 @@
 /// In its plain form, late messages and several fields are dead. Each twist brings some of them back to life, often only on
 /// a long and rare path.
 struct Conversation {
-  let seed: Int
   let text: String
-
-  var models: [String] { ["goals", "claims", "deadlock"].map { "\($0) \(seed)" } }
 
   init(seed: Int) {
     var random = RandomSource(seed: seed)
-    self.seed = seed
     func sometimes(_ probability: Double, _ text: String) -> String { random.chance(probability) ? text : "" }
     func rarely(_ usual: String, or others: String...) -> String { random.chance(0.7) ? usual : random.pick(others) }
     func condition() -> String {

@@ -5,21 +5,26 @@ import Testing
 /// A search without dead fields and dead messages must agree with the plain one on random protocols, and each of its
 /// counterexamples must replay.
 ///
-/// `DISTCHECK_RANDOM_SEED` is the first seed, and `DISTCHECK_RANDOM_COUNT` the number of protocols.
+/// `DISTCHECK_RANDOM_SEED` is the first seed, and `DISTCHECK_RANDOM_COUNT` the number of protocols. Every tenth seed is a
+/// `Conversation`, and the others are a `Workshop`.
 @Suite(.timed) struct DeadValueTests {
   private static func variable(_ name: String) -> Int? {
     ProcessInfo.processInfo.environment["DISTCHECK_RANDOM_\(name)"].flatMap { Int($0) }
   }
 
-  @Test(.needs(.deep)) func aReducedSearchAgreesWithThePlainOne() async throws {
-    let (first, count) = (Self.variable("SEED") ?? 1, Self.variable("COUNT") ?? 2 * Scale.factor)
-    let seeds = Seeds(first..<first + count, time: nil)
+  /// Each notices a fault of `Tests/seed-faults`; Documentation/Engine/Testing.md says which.
+  private static let tellingSeeds = [1, 2, 3, 4, 5, 6, 7, 8, 9]
+
+  @Test(.needs(.slow)) func aReducedSearchAgreesWithThePlainOne() async throws {
+    let chosen = Self.variable("SEED").map { Array($0..<$0 + (Self.variable("COUNT") ?? 1)) }
+    let all = chosen ?? Self.tellingSeeds + (100..<100 + 10 * (Scale.factor - 1))
+    let (seeds, count) = (Seeds(all, time: nil), all.count)
     async let one = Self.compare(seeds)
     async let other = Self.compare(seeds)
     let counts = Dictionary(try await (one + other).map { ($0, 1) }, uniquingKeysWith: +)
     print("dead values: \(count) seeds; \(counts.map { "\($1) \($0)" }.sorted().joined(separator: ", "))")
     let required =
-      count < 20 ? ["fewer states"] : ["dead-fields", "dead-messages", "holds", "replayed", "fewer states"]
+      chosen != nil && count < 20 ? [] : ["dead-fields", "dead-messages", "holds", "replayed", "fewer states"]
     #expect(required.allSatisfy { counts[$0] != nil }, "\(counts)")
   }
 
@@ -27,21 +32,27 @@ import Testing
   private static func compare(_ seeds: Seeds) async throws -> [String] {
     let command = try Command()
     var events: [String] = []
-    while let conversation = await seeds.next(1)?.first.map(Conversation.init) {
-      let text = "import DistCheck\n\(conversation.text)"
-      try Data(text.utf8).write(to: command.folder.appending(path: "random.swift"))
+    while let batch = await seeds.next(10) {
+      let texts = Dictionary(
+        uniqueKeysWithValues: batch.map { ($0, $0 % 10 == 1 ? Conversation(seed: $0).text : Workshop(seed: $0).text) })
+      let file = "import DistCheck\n" + batch.compactMap { texts[$0] }.joined()
+      try Data(file.utf8).write(to: command.folder.appending(path: "random.swift"))
       func search(_ options: [String]) async throws -> [String: Answer] {
         let outcome = try await command.run(["random.swift", "--json", "--no-self-check"] + options)
         let answers = Answer.all(in: outcome.output)
-        #expect(answers.count == conversation.models.count, "seed \(conversation.seed): \(outcome.errors)\n\(text)")
+        #expect(answers.count == file.ranges(of: "Model(").count, "seeds \(batch): \(outcome.errors)")
         return answers
       }
       let plain = try await search([])
-      let threads = "\(1 + conversation.seed % 2)"
+      let threads = "\(1 + batch[0] / 10 % 2)"
       for (model, given) in try await search(["--reduce", "--analyze-first", "--threads", threads]) {
         let right = try #require(plain[model])
+        let seed = try #require(Int(model.filter(\.isNumber)))
+        let text = try #require(texts[seed])
         // Of a violation and a failure, either can come first.
-        let isEither = text.contains("Overflow") && right.verdict != "holds" && given.verdict != "holds"
+        let isEither =
+          text.contains("Overflow") && [right, given].allSatisfy { ["violated", "spec-error"].contains($0.verdict) }
+        if given.verdict != right.verdict && !isEither { print("differs: seed \(seed): \(given.summary)") }
         #expect(given.verdict == right.verdict || isEither, "\(model): \(given.summary), not \(right.summary)\n\(text)")
         let reductions = (given.json["reductions"] as? [String] ?? []).filter { $0.hasPrefix("dead") }
         events += reductions + (reductions.isEmpty ? [] : [given.verdict])

@@ -11,7 +11,7 @@ import Testing
 /// Without a seed, the tests take `fixedSeeds`, and more at a higher `Scale`.
 @Suite(.timed) struct RandomProgramTests {
   /// Few seeds that have everything between them; see `ProgramCoverageTests`.
-  static let fixedSeeds = [22, 31, 46, 59, 68, 89, 96, 103, 108]
+  static let fixedSeeds = [22, 31, 46, 59, 68, 89, 96, 103, 108, 7012]
 
   /// How many specifications are compiled together.
   private static let batchSize = 10
@@ -44,7 +44,7 @@ import Testing
   }
 
   /// A service takes long to translate, and a reduced search applies no view.
-  @Test(.needs(.nightly, .z3)) func reducedSearchAgreesWithTheInterpreter() async throws {
+  @Test(.needs(.slow, .z3)) func reducedSearchAgreesWithTheInterpreter() async throws {
     let fitting = Self.seeds.lazy.map(Programs.Trial.init).filter {
       $0.design.service == nil && !$0.design.features.contains(.view)
     }

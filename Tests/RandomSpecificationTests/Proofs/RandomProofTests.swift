@@ -23,7 +23,7 @@ import Testing
   /// How many specifications are compiled together.
   private static let batchSize = 4
 
-  @Test(.needs(.deep, .z3)) func commandsAgreeWithThePlainSearch() async throws {
+  @Test(.needs(.slow, .z3)) func commandsAgreeWithThePlainSearch() async throws {
     let (first, seconds) = (Self.variable("SEED").flatMap { Int($0) }, Self.variable("SECONDS").flatMap { Int($0) })
     let wanted = Self.variable("COUNT").flatMap { Int($0) } ?? 1
     let isChosen = first != nil || seconds != nil

@@ -106,7 +106,9 @@ final class ReversedGraph {
 
   private func expand(_ numbers: Range<Int>, depth: Int, _ recorder: StepRecorder) -> Findings.EvaluationError? {
     do {
-      try catchingFaults { [states] in for number in numbers { recorder.expand(states[number], number: number) } }
+      try catchingEvaluationErrors { [states] in
+        for number in numbers { recorder.expand(states[number], number: number) }
+      }
       return nil
     } catch {
       // An evaluation that does not end is left only once the search is stopped, which the next exchange tells.

@@ -3,10 +3,10 @@ import DistCheckMessages
 
 // What the options ask of a compiled specification.
 extension CheckCommand {
-  /// Whether the first states are compared with those of an unoptimised build: in every search that begins at the
-  /// beginning; the thorough self-check compares all of them.
+  /// Whether the first states are compared with those of an unoptimised build. A resumed search does that too, since the
+  /// first run may have been stopped before. The thorough self-check compares all of them.
   var comparesBuilds: Bool {
-    !noSelfCheck && !selfCheck && resumeFrom == nil && !list && replay == nil
+    !noSelfCheck && !selfCheck && !list && replay == nil
   }
 
   /// Only a plain breadth-first search uses a sieve.

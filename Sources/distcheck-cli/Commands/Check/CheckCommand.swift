@@ -1,5 +1,4 @@
 import ArgumentParser
-import DistCheckCluster
 import DistCheckCore
 import DistCheckDriver
 import DistCheckExports
@@ -218,7 +217,13 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited, Shardable 
     failed += late.failed
     shards?.otherStatus = Status.mostSerious(late.statuses)
     recorders.record(.ended(passed: passed, failed: failed, leftOut: tallies.reduce(0) { $0 + $1.leftOut }))
-    if Launch.current.rank == 0 || !distributed.isSet { statuses += exports.write(collector.run) }
+    if statuses.isEmpty && shard.value == nil && tallies.contains(where: { $0.leftOut > 0 }) && textOptions.countsModels
+      && Membership.isFirst
+    {
+      Terminal.complain("nothing was checked: all models are nightly ones, which --nightly adds")
+      statuses.append(.inconclusive)
+    }
+    if Membership.isFirst { statuses += exports.write(collector.run) }
     return (collector.run, Status.mostSerious(statuses))
   }
 

@@ -31,7 +31,7 @@ extension FileCheck {
     }
   }
 
-  private func discardCheckpoint(in folder: String) throws(CommandError) {
+  func discardCheckpoint(in folder: String) throws(CommandError) {
     do { try CheckpointFile.discard(in: folder, spillFolder: options.spill) } catch {
       throw CommandError(error.isRefusal ? .usage : .internalFault, "\(error)")
     }
@@ -59,7 +59,11 @@ extension FileCheck {
       case _ where report.checkpoint?.failure != nil && savedStates <= generatedStates ?? 0:
         "no checkpoint could be written"
       case _ where !FileManager.default.fileExists(atPath: checkpointPath(in: options.checkpoint ?? "")):
-        "it would begin anew; liveness needs all states in memory, and quantities a single run. --safety leaves both out"
+        "it would begin anew; liveness needs all states in memory. --safety leaves it out"
+      case _
+      where report.isComplete && report.quantities.contains { $0.verdict == .inconclusive }
+        && (report.stopReason == nil || report.generatedStates == generatedStates):
+        "quantities need a single run on one machine; --safety leaves them out"
       // A distributed search saves only whole levels.
       case .timeout where report.generatedStates == generatedStates || savedStates == generatedStates:
         "this one has not; give it a longer --timeout"

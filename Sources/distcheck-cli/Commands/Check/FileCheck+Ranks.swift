@@ -69,9 +69,9 @@ extension FileCheck {
         let search = ModelSearch(
           model: model, values: values, program: program, subject: subject, runner: runner, solver: options.solver)
         searches.append(search)
-        requests.append(
-          Request.Search(
-            subject: subject, check: try await search.withSieve(options.request(model, of: file), options.sieveUse)))
+        var request = try await search.withSieve(options.request(model, of: file), options.sieveUse)
+        if options.coverage.isSet { request.coverageCode = try await runner.configure(model, values, .ir).program.path }
+        requests.append(Request.Search(subject: subject, check: request))
       }
     }
     return (searches, requests)

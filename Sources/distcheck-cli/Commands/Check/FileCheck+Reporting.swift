@@ -13,7 +13,7 @@ extension FileCheck {
       !options.continues
     {
       context.resumeCommand =
-        options.distributed.isSet
+        options.distributed.isSet && !(report.isComplete && report.stopReason == nil)
         ? "mpirun -n \(report.ranks.count) distcheck resume \(folder.shellPath) --distributed"
         : "distcheck resume \(folder.shellPath)"
     }

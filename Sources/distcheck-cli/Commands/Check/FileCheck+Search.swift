@@ -66,7 +66,7 @@ extension FileCheck {
     by runner: ModelRunner, draft: DraftSearch? = nil
   ) async throws -> Report {
     var request = options.request(model, of: file)
-    if options.coverage.isSet && rankProcess == nil {
+    if options.coverage.isSet {
       request.coverageCode = try await runner.configure(model, values, .ir).program.path
     }
     let search = ModelSearch(
@@ -76,6 +76,10 @@ extension FileCheck {
       try await options.reduce
       ? search.reduced(request, options.sieveUse, waits: options.analyzeFirst) : search.run(request, options.sieveUse)
     guard var report = found else { throw CommandError(.internalFault, "the compiled specification gave no report") }
+    // The search has left it for the quantities.
+    if let folder = options.checkpoint, !report.quantities.isEmpty, report.verdict != .inconclusive {
+      try discardCheckpoint(in: folder)
+    }
     if let fault = report.fault {
       report.fault = await runner.locate(fault, in: program)
     }

@@ -27,6 +27,9 @@ struct ResumeCommand: AsyncParsableCommand, TimeLimited {
   )
   var trust = false
 
+  @Flag(help: "Do not check whether an unoptimized build of the specification gives the same results.")
+  var noSelfCheck = false
+
   @OptionGroup var json: JSONFlag
 
   @OptionGroup(title: "Reports") var exports: ExportOptions
@@ -48,6 +51,7 @@ struct ResumeCommand: AsyncParsableCommand, TimeLimited {
     (check.threads, check.timeout.limit, check.compilation.optimization) = (threads, timeout.limit, optimization)
     if memory.size != nil { check.memory = memory }
     (check.json, check.full, check.coverage, check.exports) = (json, full, coverage, exports)
+    check.noSelfCheck = noSelfCheck
     try check.validate()
     if checkpoint.isOfFirstFormat {
       Terminal.complain(

@@ -37,6 +37,7 @@ struct DiffCommand: AsyncParsableCommand, TimeLimited {
     for name in models.names where !all.contains(name) {
       throw CommandError(.usage, "--model: neither has a model \"\(name)\"")
     }
+    var isSettled = true
     for name in all where models.names.isEmpty || models.names.contains(name) {
       if Interrupts.count > 0 { throw CommandError(.inconclusive, "interrupted") }
       guard let before = old.models.first(where: { $0.name == name }) else {
@@ -47,13 +48,15 @@ struct DiffCommand: AsyncParsableCommand, TimeLimited {
         Terminal.print("\(name): only in \(old.name)")
         continue
       }
-      try await compare(old, before, new, after)
+      if try await !compare(old, before, new, after) { isSettled = false }
     }
+    if !isSettled { throw ExitCode(.inconclusive) }
   }
 
+  /// - Returns: Whether both versions have a verdict.
   private func compare(
     _ old: SpecificationVersion, _ before: ModelRunner.Model, _ new: SpecificationVersion, _ after: ModelRunner.Model
-  ) async throws {
+  ) async throws -> Bool {
     let milliseconds = limit.milliseconds
     let (first, second) = (
       try await old.check(before, milliseconds: milliseconds), try await new.check(after, milliseconds: milliseconds)
@@ -65,10 +68,12 @@ struct DiffCommand: AsyncParsableCommand, TimeLimited {
     }
     lines += difference("actions", first.actions.map(\.name), second.actions.map(\.name))
     lines += difference("properties", first.properties.map(\.name), second.properties.map(\.name))
+    lines += difference("quantities", first.quantities.valueLines(.plain), second.quantities.valueLines(.plain))
     lines += try await states(old, before, new, after)
     let title = Terminal.outputStyle.bold(after.name)
     Terminal.print(lines.isEmpty ? "\(title): the same, \(second.finding)" : "\(title):")
     for line in lines { Terminal.print("  \(line)") }
+    return first.verdict != .inconclusive && second.verdict != .inconclusive
   }
 
   private func counterexample(of report: Report, in version: SpecificationVersion) -> [String]? {

@@ -51,8 +51,10 @@ struct SpecificationVersion {
     var options = Request.Check()
     options.timeoutMilliseconds = milliseconds
     options.abridgesTraces = true
-    let events = try await runner.ask(program, .check(subject(model), options), about: model)
-    guard case .report(let report)? = events.last(where: { if case .report = $0 { true } else { false } }) else {
+    let found = try await QuantitySolver().report(on: options) {
+      try await runner.ask(program, .check(subject(model), $0), about: model).report
+    }
+    guard let report = found else {
       throw CommandError(.internalFault, "\(name): \(model.name): the compiled specification gave no report")
     }
     return report

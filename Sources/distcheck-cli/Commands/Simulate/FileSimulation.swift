@@ -16,6 +16,9 @@ struct FileSimulation {
     let values = try ConstantSetting.values(options.constants.settings, command: "simulate")
     let all = try await runner.models(limit: limit?.duration)
     let chosen = try runner.choose(from: all, named: options.models.names, setsConstants: !values.isEmpty)
+    if options.models.names.isEmpty && chosen.allSatisfy({ $0.isScenario == true }) {
+      throw CommandError(.inconclusive, "\(runner.file.path): nothing was simulated: there are only scenarios")
+    }
     for model in chosen where model.isScenario != true || !options.models.names.isEmpty {
       tally.place = ShardPlace(file: 0, search: model.index)
       if Interrupts.count > 0 {
