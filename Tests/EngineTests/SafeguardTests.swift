@@ -87,7 +87,8 @@ import Testing
       }
       _ = Checker(system).check()
     }
-    #expect(String(decoding: result?.standardErrorContent ?? [], as: UTF8.self).contains("a bug in the engine"))
+    let errors = String(decoding: result?.standardErrorContent ?? [], as: UTF8.self)
+    #expect(errors.contains("a bug in the engine"))
   }
 
   @Test func aSieveOfAnotherBehaviourIsNotUsed() throws {
