@@ -113,12 +113,12 @@ import Testing
   @Test func theLauncherTellsOfAnInterruption() async throws {
     let outcome = try await shell(
       """
-      for attempt in 1 2 3; do
+      for attempt in 1 2; do
         mpirun.mpich -n 2 "$distcheck" long.swift \(Long.narrow) --distributed > /dev/null &
         \(Hooks.until("[ -e waits ]"))
         kill $!
         wait $! && exit 1
-        rm waits
+        rmdir waits
       done
       """, environment: Hooks.waiting)
     #expect(outcome.code == 0, "\(outcome)")

@@ -84,11 +84,13 @@ import Testing
 
   @Test func aViolationThatWasLeftOutGetsNoTick() async throws {
     let stuck = #"Model("small", Counters<2>(top: 0)).refutes("node 0 counts")"#
-    try Self.workspace.get().write(
+    let workspace = try Workspace()
+    try workspace.write("good.swift", Self.counters)
+    try workspace.write(
       "stuck.swift", Self.counters.replacing(#"Model("small", Counters<2>())"#, with: stuck))
-    let output = try await run("good.swift stuck.swift --safety --markdown stuck.md").output
+    let output = try await workspace.shell("\"$distcheck\" good.swift stuck.swift --safety --markdown stuck.md").output
     #expect(output.contains(/✓ good.swift +safety only/) && output.contains(/\? stuck.swift +safety only/))
-    #expect(try Self.workspace.get().contents(of: "stuck.md").contains("small | ⚠️"))
+    #expect(try workspace.contents(of: "stuck.md").contains("small | ⚠️"))
   }
 
   @Test(arguments: [60, 80, 120]) func theUnexpectedComesLastAndInFull(columns: Int) async throws {

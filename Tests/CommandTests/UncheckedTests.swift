@@ -31,6 +31,7 @@ import Testing
           "Flip"
           Check("undecided") { s in s.side == 0 }
         }.nightly()
+        Scenario("named", Coin<1>()) { "Flip" }.checking("heads").nightly()
         Scenario("counted", Coin<1>()) { "Flip" }.expects("heads", is: 42).nightly()
       }
     }
@@ -52,6 +53,7 @@ import Testing
     ("coin.swift --model miscounted", 12, "expected 4 distinct states, found 3"),
     ("coin.swift --model story -D size=2", 20, "its checks are compiled only for its own sizes"),
     ("coin.swift --model counted", 20, "a scenario has no counts and no quantities"),
+    ("coin.swift --model named", 20, "a scenario cannot check \"heads\""),
     ("fallacies coin.swift --model claim", 20, "quantities are not computed"),
     ("fallacies coin.swift --model claim --safety", 0, "coin.swift"),
     ("diff bent.swift coin.swift --model claim", 0, "holds → violates \"heads\""),

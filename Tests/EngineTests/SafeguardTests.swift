@@ -111,6 +111,35 @@ import Testing
     #expect(result.diskFailure?.reason.contains("action Next behaves differently than on rank 0, at depth 71") == true)
   }
 
+  @Test(arguments: ["action Next", "property \"p\""]) func ranksThatDifferInLivenessAreRefused(part: String) throws {
+    var rank = -1
+    let result = try Ranks(2, batch: 1, credits: 1).check {
+      rank += 1
+      let difference = rank == 1 ? part.prefix(1) : ""
+      return try Sketch(0) {
+        Action<Int>("Next", fairness: .weak) { s in
+          s < 3
+        } then: { s in
+          s += 1
+        }.fair { _ in difference != "a" }
+      } properties: {
+        if difference == "p" {
+          AlwaysEventually("p") { (s: Int) in s == 2 }
+        } else {
+          Eventually("p") { (s: Int) in s == 2 }
+        }
+      }.lowered()
+    }
+    #expect(!result.holds && result.diskFailure?.reason.hasPrefix("\(part) behaves differently") == true)
+  }
+
+  @Test func aBoundCutsTemporalPropertiesOnRanksToo() throws {
+    var ranks = Ranks(2, batch: 1, credits: 1)
+    ranks.bounds = Bounds(maxDepth: 3)
+    let result = try ranks.check { try chain(to: 9) { Eventually("end") { (s: Int) in s == 9 } }.lowered() }
+    #expect(result.properties[0].temporal?.isCut == true)
+  }
+
   @Test(arguments: [1, 5, 40]) func batchesKeepToTheirMemory(width: Int) {
     var thresholds = SearchThresholds()
     let bytes = thresholds.fitBatches(into: 64 << 20, workers: 32, ranks: 64, width: width)

@@ -48,11 +48,10 @@ package enum Membership {
         }
       }
     }
-    if isFirst && code != 0 && Interrupts.count > 0 { keepOutputOpen() }
-    guard !isFirst, code != 0 else { return code }
-    if stage.withLock({ $0 == .represented }) { return 0 }
+    guard code != 0, isFirst || stage.withLock({ $0 != .represented }) else { return 0 }
     // Rank 0 may be about to say the same.
-    try? await Task.sleep(for: .seconds(2))
+    if !isFirst { try? await Task.sleep(for: .seconds(2)) }
+    if Interrupts.count > 0 { keepOutputOpen() }
     return code
   }
 

@@ -17,9 +17,11 @@ extension BreadthFirstSearch {
     guard rank.world.size > 1 else { return }
     let words = Array(rank.world.allGather(rank.sample).joined())
     let evaluation = StateEvaluation(system, packing)
-    var sums = [UInt64](repeating: 0, count: evaluation.count)
+    var sums = system.actions.map { mix(0, $0.fault?.name ?? "") } + system.properties.map(\.form) + [0, 0]
     for first in stride(from: 0, to: words.count, by: packing.width) where !isStopped {
-      evaluation.evaluate(packing.unpack(Array(words[first..<first + packing.width])))
+      let state = packing.unpack(Array(words[first..<first + packing.width]))
+      evaluation.evaluate(state)
+      for action in system.actions.indices { sums[action] &+= fairInstances(of: action, in: state) }
       for part in sums.indices { sums[part] = mix(sums[part] &+ 1, evaluation.hashes[part]) }
     }
     // A specification that is not deterministic has a message of its own.
@@ -31,5 +33,25 @@ extension BreadthFirstSearch {
       reason: "\(part) behaves differently than on rank 0, at depth \(depth); it may read a variable or a file",
       isRefusal: true)
     control.pointee.request(.disk)
+  }
+
+  /// A hash of the enabled instances that satisfy the condition of `fair(where:)`.
+  private func fairInstances(of action: Int, in state: [UInt64]) -> UInt64 {
+    guard let isFair = system.actions[action].isFair else { return 0 }
+    let scan = SuccessorScan(system)
+    defer { scan.deallocate() }
+    var fair: [Int] = []
+    ignoringFaults {
+      let moves = scan.steps(from: state, action: action).filter { $0.target != state }
+      fair = moves.map(\.choice.ordinal).filter { ordinal in evaluating { isFair(state, ordinal) } }
+    }
+    return fair.reduce(0) { mix($0 &+ 1, UInt64($1)) }
+  }
+}
+
+extension PropertyTable {
+  /// A hash of what it says about its conditions.
+  fileprivate var form: UInt64 {
+    if case .temporal(let property) = predicate { mix(0, "\(property.formula)") } else { mix(0, kind.rawValue) }
   }
 }

@@ -61,7 +61,7 @@ extension Expander {
   func checkReduction() {
     guard let reductionCheck else { return }
     let (stored, count) = (workerState.pointee.storedBefore, workerState.pointee.sourceCount)
-    let isThorough = stored < 64 || count < 8 && stored < 100 * workerState.pointee.depth || sums != nil
+    let isThorough = stored < 64 || count < 8 && stored < 100 * workerState.pointee.depth
     let rate: UInt64 = stored < 20_000 ? 64 : 1024
     for source in 0..<count where !control.pointee.isLeft {
       let seed = hash(block.packedSources + source * packing.width, width: packing.width)

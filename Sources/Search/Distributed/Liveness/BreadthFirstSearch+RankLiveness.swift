@@ -63,6 +63,7 @@ extension BreadthFirstSearch {
   ) throws(LivenessOutcome.Obstacle) {
     let (graph, declared) = (product.graph, property.conditions.assumptions.map(\.strength) as [Fairness.Strength?])
     var outcome = LivenessOutcome(productStates: graph.rounds.world.sum(graph.states.count * product.waiting))
+    outcome.isCut = isExplored ? try isCut(product, property.automaton) : true
     if let violation = try DistributedViolation(in: product, assumptions: declared) {
       outcome.isViolated = true
       // The verdict stands, even if the search is stopped before it has a lasso.
@@ -70,7 +71,6 @@ extension BreadthFirstSearch {
       outcome.lasso = try violation.lasso(property.automaton, property.conditions)
       outcome.isNoExecution = outcome.lasso == nil
     } else if isExplored {
-      outcome.isCut = try isCut(product, property.automaton)
       let triggers = property.automaton.property.trigger == nil ? [] : property.automaton.property.triggers
       let letters = graph.valuations.compactMap { $0.letters.dropFirst(product.property).first }
       let triggered = letters.count { letter in triggers.contains { $0.value(letter) } }
