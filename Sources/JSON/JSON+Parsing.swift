@@ -1,5 +1,5 @@
 extension JSON {
-  /// Parses a JSON text. Returns nil if the text is malformed, longer than 2 GB, or nested more than 200 deep.
+  /// Parses a JSON text. Returns nil if the text is malformed, longer than 2 GB, or nested more than 400 deep.
   ///
   /// It accepts more than `JSONText` does: duplicate keys, control characters in strings, and numbers such as
   /// `+1`, `01` and `.5`.

@@ -71,8 +71,10 @@ struct JSONParser<Grammar: JSONGrammar> {
   }
 
   private mutating func open(_ kind: JSONText.Kind, _ tokens: inout [Token], _ level: Int) throws(Failure) -> Int {
-    guard level < JSONText.mostLevels else {
-      throw failure("it is nested more than \(JSONText.mostLevels) deep")
+    // A report wraps the values of a log, so it may be deeper.
+    let mostLevels = JSONText.mostLevels * (Grammar.isStrict ? 1 : 2)
+    guard level < mostLevels else {
+      throw failure("it is nested more than \(mostLevels) deep")
     }
     tokens.append(Token(kind: kind, start: Int32(offset), end: 0, next: 0))
     offset += 1

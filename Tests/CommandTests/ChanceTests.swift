@@ -106,7 +106,7 @@ import Testing
     let start = try await run("chance.swift", "--from", "any outcome")
     #expect(start.code == 64 && start.errors.contains("it can end in 2 states"), "\(start.errors)")
     let fewest = try await run("chance.swift", "-D", "shape=faulty", "--fewest-faults", "1")
-    #expect(fewest.output.contains("3 quantities left out"), "\(fewest.output)")
+    #expect(fewest.code == 20 && fewest.output.contains("--fewest-faults computes no quantities"), "\(fewest.output)")
   }
 
   @Test(arguments: [

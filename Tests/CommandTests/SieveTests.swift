@@ -105,8 +105,28 @@ import Testing
 
   /// The cache has the sieve of another run, in which a guard read another global constant.
   @Test(.needs(.slow)) func sieveThatDisagreesIsNoticed() async throws {
-    let check = "\"$distcheck\" counters.swift --model invariant -D trap=nothing --sieve always --no-self-check"
-    let outcome = try await Self.workspace.get().shell("FLOOR=1 \(check) > /dev/null; exec \(check)")
+    let workspace = try Self.workspace.get()
+    try workspace.write(
+      "grid.swift",
+      """
+      import DistCheck
+      import Foundation
+      let edge = Int(atoi(getenv("EDGE")))
+      struct Grid: Specification {
+        struct State: Variables { var x: Bounded<0, 255> = 0, y: Bounded<0, 255> = 0 }
+        var actions: Actions<State> {
+          Action("X") { s in s.x < 250 } then: { s in s.x += 1 }
+          Action("Y") { s in s.x < edge && s.y < 250 } then: { s in s.y += 1 }
+        }
+        func mayStop(_ s: State) -> Bool { true }
+        static var models: Models { Model("grid", Grid()) }
+      }
+      """)
+    let check = "\"$distcheck\" grid.swift --sieve always --no-self-check"
+    // The walks of the checksum see the first difference. Only the search comes as far as the second.
+    let stale = try await workspace.shell("EDGE=2 \(check) > /dev/null; EDGE=251 \(check)")
+    #expect(stale.code == 0 && stale.output.contains("63,001 distinct, 125,501 generated"), "\(stale)")
+    let outcome = try await workspace.shell("EDGE=40 \(check) > /dev/null; EDGE=251 \(check)")
     #expect(outcome.code == 70)
     #expect(outcome.errors.contains("the sieve leaves out a step that matters"))
   }

@@ -28,6 +28,8 @@ struct DiffCommand: AsyncParsableCommand, TimeLimited {
 
   @OptionGroup var optimization: OptimizationOption
 
+  private static let tooManyStates = "there are too many states to compare them"
+
   func run() async throws {
     let (old, new) = (
       try await SpecificationVersion(old, optimization.value), try await SpecificationVersion(new, optimization.value)
@@ -53,7 +55,7 @@ struct DiffCommand: AsyncParsableCommand, TimeLimited {
     if !isSettled { throw ExitCode(.inconclusive) }
   }
 
-  /// - Returns: Whether both versions have a verdict.
+  /// - Returns: Whether both versions have a verdict, and few enough states.
   private func compare(
     _ old: SpecificationVersion, _ before: ModelRunner.Model, _ new: SpecificationVersion, _ after: ModelRunner.Model
   ) async throws -> Bool {
@@ -73,7 +75,7 @@ struct DiffCommand: AsyncParsableCommand, TimeLimited {
     let title = Terminal.outputStyle.bold(after.name)
     Terminal.print(lines.isEmpty ? "\(title): the same, \(second.finding)" : "\(title):")
     for line in lines { Terminal.print("  \(line)") }
-    return first.verdict != .inconclusive && second.verdict != .inconclusive
+    return first.verdict != .inconclusive && second.verdict != .inconclusive && lines.last != Self.tooManyStates
   }
 
   private func counterexample(of report: Report, in version: SpecificationVersion) -> [String]? {
@@ -91,7 +93,7 @@ struct DiffCommand: AsyncParsableCommand, TimeLimited {
     }
     guard failures.isEmpty else { return failures }
     guard var first = summaries.old, var second = summaries.new else {
-      return ["there are too many states to compare them"]
+      return [Self.tooManyStates]
     }
     var lines = difference("fields", first.fields, second.fields)
     if !lines.isEmpty {
