@@ -12,8 +12,8 @@ import Testing
     ProcessInfo.processInfo.environment["DISTCHECK_RANDOM_\(name)"].flatMap { Int($0) }
   }
 
-  /// Each notices a fault of `Tests/seed-faults`; Documentation/Engine/Testing.md says which.
-  private static let tellingSeeds = [1, 2, 3, 4, 5, 6, 7, 8, 9]
+  /// These notice faults of `Tests/seed-faults`; Documentation/Engine/Testing.md says which.
+  private static let tellingSeeds = [1, 3, 5, 14, 22, 34, 39]
 
   @Test(.needs(.slow)) func aReducedSearchAgreesWithThePlainOne() async throws {
     let chosen = Self.variable("SEED").map { Array($0..<$0 + (Self.variable("COUNT") ?? 1)) }

@@ -27,9 +27,12 @@ struct Workshop {
       let lines = effects.map { ("true", $0) } + [("\(own) && \(condition)", "s.done\(worker) = true")]
       let steps = lines.enumerated().map { number, line in
         let name = "\"step \(worker).\(number)\""
+        // Which fields the analysis finds dead depends on the order of the conditions.
+        var conditions = line.0.split(separator: " && ")
+        conditions.insert("s.line\(worker) == \(number)", at: min(seed % 3, conditions.count))
         return hasRoles
           ? "Line(\(name)) { s, me in \(line.0) } then: { s, me in \(line.1) }"
-          : "Action(\(name)) { s in \(line.0) && s.line\(worker) == \(number) } then: { s in \(line.1); s.line\(worker) = \(number + 1) }"
+          : "Action(\(name)) { s in \(conditions.joined(separator: " && ")) } then: { s in \(line.1); s.line\(worker) = \(number + 1) }"
       }.joined(separator: "\n")
       fields.append(
         hasRoles
