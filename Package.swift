@@ -161,7 +161,9 @@ for target in package.targets {
 // builds, and the compiler says so for each module. So outside CI only the large modules are compiled as a whole.
 let isCI = Context.environment["CI"] != nil
 let largeModules =
-  ["", "Core", "Driver", "Histories", "Language", "Proofs", "Reporting", "Search", "Symmetry", "Tables"].map { "DistCheck\($0)" }
+  ["", "Core", "Driver", "Histories", "Language", "Proofs", "Reporting", "Search", "Symmetry", "Tables"].map {
+    "DistCheck\($0)"
+  }
 for target in package.targets where !target.name.hasPrefix("CDistCheck") {
   let isWhole = isCI || largeModules.contains(target.name) && Context.environment["DISTCHECK_INCREMENTAL"] == nil
   let batches =

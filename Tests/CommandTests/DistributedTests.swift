@@ -103,6 +103,14 @@ import Testing
     }
   }
 
+  /// Only an optimised search of some size tries tables. The count is TLC's.
+  @Test func noRankUsesTables() async throws {
+    let outcome = try await shell(
+      "ranks 3 '\(Checkout.root.path)/Specs/two-phase-commit.swift' --model seven --safety --no-self-check --threads 1",
+      environment: Workspace.optimized)
+    #expect(outcome.code == 0 && outcome.output.contains("296,448 distinct"), "\(outcome)")
+  }
+
   @Test func theRankComesFromMPI() async throws {
     let outcome = try await shell(
       "mpirun.mpich -pmi-port -n 2 \"$distcheck\" verdicts.swift --model holds --distributed",

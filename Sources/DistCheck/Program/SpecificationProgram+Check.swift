@@ -30,8 +30,9 @@ extension Program {
     checker.onProgress = show
     checker.behaviourOfSieve = behaviourOfSieve
     checker.leavesCheckpoint = !system.quantities.isEmpty && !request.leavesTemporalOut
-    if let world, world.rank > 0 { return checker.follow(world) }
+    // On every rank: a checker without a world would use tables, and keep the successors that belong to others.
     checker.world = world
+    if let world, world.rank > 0 { return checker.follow(world) }
     var result: CheckResult
     var markov: MarkovSummary?
     var known: CheckResult?

@@ -1,6 +1,7 @@
 import DistCheckDriver
 import DistCheckMessages
 import DistCheckReporting
+import DistCheckRuntime
 import Foundation
 
 // One search: what is asked of the compiled specification, and what comes of it.
@@ -77,7 +78,9 @@ extension FileCheck {
       ? search.reduced(request, options.sieveUse, waits: options.analyzeFirst) : search.run(request, options.sieveUse)
     guard var report = found else { throw CommandError(.internalFault, "the compiled specification gave no report") }
     // The search has left it for the quantities.
-    if let folder = options.checkpoint, !report.quantities.isEmpty, report.verdict != .inconclusive {
+    if let folder = options.checkpoint, report.markov != nil, report.verdict != .inconclusive,
+      FileManager.default.fileExists(atPath: checkpointPath(in: folder))
+    {
       try discardCheckpoint(in: folder)
     }
     if let fault = report.fault {
