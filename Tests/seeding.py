@@ -71,7 +71,7 @@ def build() -> None:
         sys.exit((built.stdout + built.stderr)[-3000:])
 
 
-SETTINGS = {"CI": "true", "DISTCHECK_TEST_SCALE": "1", "NO_COLOR": "1"}
+SETTINGS = {"CI": "true", "DISTCHECK_TEST_SCALE": "1", "NO_COLOR": "1", "SWIFT_BACKTRACE": "enable=no"}
 
 
 @contextlib.contextmanager
