@@ -237,6 +237,27 @@ import Testing
     #expect(outcome.code == 0 && outcome.output.contains("noon: ["), "\(outcome)")
   }
 
+  /// Of two nodes that fail at the rates 1 and 2, the first fails after 1/3.
+  @Test(.needs(.slow)) func aRateForAParameterAllocatesNothing() async throws {
+    let workspace = try Workspace()
+    try workspace.write(
+      "rates.swift",
+      """
+      import DistCheck
+      struct Pair: Specification {
+        typealias Node = ID<Nodes, 2>
+        struct State: Variables { var isDown = false }
+        var actions: Actions<State> {
+          Action("Fail", for: Node.self) { s, _ in s.isDown = true }.rate(for: Node.self) { _, n in Fraction(n.index + 1) }
+        }
+        var properties: Properties<State> { Expected("life", of: .time) { s in s.isDown } }
+        static var models: Models { Model("pair", Pair()).expects("life", is: 1 / 3) }
+      }
+      """)
+    let outcome = try await workspace.run("rates.swift", "--no-self-check", environment: Workspace.optimized)
+    #expect(outcome.code == 0 && !outcome.output.contains("allocates"), "\(outcome)")
+  }
+
   @Test(.needs(.slow, .python)) func quantitiesOfCombinedFeatures() async throws {
     let outcome = try await Self.workspace.get().shell(
       "DISTCHECK=\"$distcheck\" '\(Checkout.root.path)/Tests/chance-features' 40 1")

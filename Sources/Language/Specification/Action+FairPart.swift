@@ -74,14 +74,18 @@ extension Action {
 /// The values of the parameters of instances, from what tells these apart.
 struct InstanceArguments {
   private let identity: InstanceIdentity
+  /// Of the values of each parameter. To ask for them allocates.
+  private let counts: [Int]
 
-  init(_ identity: InstanceIdentity) { self.identity = identity }
+  init(_ identity: InstanceIdentity) {
+    self.identity = identity
+    counts = if case .ordinals(_, let counts) = identity { counts() } else { [] }
+  }
 
   subscript<T: BitwiseCopyable>(_ parameter: Int, of instance: Int, in state: UnsafeRawPointer) -> T {
     switch identity {
-    case .ordinals(_, let counts):
+    case .ordinals:
       var rest = instance
-      let counts = counts()
       for count in counts[..<parameter] { rest /= count }
       return value(ofOrdinal: rest % counts[parameter])
     case .bytes(_, let limit, let write):
