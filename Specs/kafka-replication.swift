@@ -21,6 +21,9 @@ import DistCheck
 /// that a crash is a delay. Records and epochs are bounded.
 ///
 /// An ISR of f + 1 replicas goes on committing if f of them stop. The models that check this name the `survivors`.
+/// The claim is about the ISR, not about all replicas. Slow survivors can be removed from the ISR before the rest of it
+/// stops. The partition then rightly stays without a leader, since the survivors may lack committed records. Progress is
+/// not required in that case, so two properties restrict whom the leader and the controller may remove.
 struct KafkaReplication<let replicas: Int>: Specification {
   /// How much of its log a replica keeps when it becomes a follower: first Kafka's old rule, then KIP-101 and KIP-279.
   enum Truncation: Enumeration { case toHighWatermark, toLeaderEpoch, toDivergence }
@@ -214,6 +217,12 @@ struct KafkaReplication<let replicas: Int>: Specification {
         before.replicaState[r].leaderEpoch < before.quorumState.leaderEpoch
           || before.log[r].count < before.log[leader].count
       }
+    }
+    Step("a new epoch removes at most one replica, and a change of leader only the old leader") { before, after in
+      let (old, new) = (before.quorumState, after.quorumState)
+      let removed = old.isr.subtracting(new.isr)
+      return old.leaderEpoch == new.leaderEpoch
+        || removed.count <= 1 && (old.leader == new.leader || removed.allSatisfy { $0 == old.leader })
     }
     Step("epochs and a leader's high watermark never fall") { before, after in
       before.quorumState.leaderEpoch <= after.quorumState.leaderEpoch

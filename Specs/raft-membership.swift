@@ -32,6 +32,8 @@ struct RaftMembership<let servers: Int>: Specification {
   var maxEntries = 4
   /// The servers that may stop for ever, at any moment. If there are any, the others have to make progress.
   var failing = Server.Set()
+  /// The servers that are no members at first.
+  var joining = Server.Set()
 
   typealias Server = ID<Servers, servers>
   typealias Term = Bounded<0, 4>
@@ -97,11 +99,11 @@ struct RaftMembership<let servers: Int>: Specification {
 
   var initial: Initial<State> {
     var log = Log<5, Entry>()
-    log.append(Entry(term: 0, configuration: .all))
+    log.append(Entry(term: 0, configuration: joining.complement))
     State(log: Server.Map(log), committed: log)
   }
 
-  var interchangeable: Interchangeable { if failing.isEmpty { Server.self } }
+  var interchangeable: Interchangeable { if failing.isEmpty && joining.isEmpty { Server.self } }
 
   func canChangeConfiguration(_ s: State, _ i: Server) -> Bool {
     s.role[i] == .leader
@@ -145,10 +147,13 @@ struct RaftMembership<let servers: Int>: Specification {
     }
     .fair(for: Server.self) { s, i in survivors.contains(i) && s.log[i].count < maxEntries }
 
-    Action("AddServer", for: Server.self, Server.self) { s, i, new in
+    Action("AddServer", for: Server.self, Server.self, fairness: fairness) { s, i, new in
       canChangeConfiguration(s, i) && !s.configuration(i).contains(new)
     } then: { s, i, new in
       s.append(s.configuration(i).union([new]), i)
+    }
+    .fair(for: Server.self, Server.self) { s, i, new in
+      failing.isDisjoint(with: [i, new]) && s.log[i].count < maxEntries
     }
 
     Action("RemoveServer", for: Server.self, Server.self, fairness: fairness) { s, i, old in
@@ -189,6 +194,13 @@ struct RaftMembership<let servers: Int>: Specification {
 
   func constraint(_ s: State) -> Bool {
     s.currentTerm.allSatisfy { $0 <= maxTerm } && s.log.allSatisfy { $0.count <= maxEntries }
+  }
+
+  /// Whether the removal of a survivor has left the other survivors without a majority of the members that server i knows.
+  func hasShrunkTooFar(_ s: State, _ i: Server) -> Bool {
+    let members = s.configuration(i)
+    return !survivors.subtracting(joining).isSubset(of: members)
+      && 2 * members.intersection(survivors).count <= members.count
   }
 
   var properties: Properties<State> {
@@ -267,6 +279,19 @@ struct RaftMembership<let servers: Int>: Specification {
         let removesSurvivor = Server.all.contains { i in !survivors.isSubset(of: s.configuration(i)) }
         return s.committed.last!.configuration == survivors || isOutOfTerms || removesSurvivor
       }
+
+      /// The last leader commits every change, even its own removal. While its log has room, it goes on adding survivors and
+      /// removing the others. It cannot commit a log that earlier terms have filled.
+      EventuallyAlways("the survivors complete every change") { s in
+        guard let i = Server.all.first(where: { s.role[$0] == .leader && s.currentTerm[$0] == s.currentTerm.max })
+        else { return false }
+        if failing.contains(i) { return s.currentTerm[i] == maxTerm || survivors.contains { hasShrunkTooFar(s, $0) } }
+        if hasShrunkTooFar(s, i) { return true }
+        let isFull = s.log[i].count == maxEntries
+        return s.configuration(i).intersection(survivors).allSatisfy { j in s.log[j] == s.log[i] }
+          && (s.commitIndex[i] == s.log[i].count || isFull && s.lastTerm(i) < s.currentTerm[i])
+          && (s.configuration(i) == survivors || isFull)
+      }
     }
   }
 
@@ -317,9 +342,14 @@ struct RaftMembership<let servers: Int>: Specification {
       Check("a leader with nothing to send is deposed too") { s in s.role[1] == .follower }
     }
 
-    Model("one of three stops", RaftMembership<3>(maxTerm: 2, failing: [0])).faults(.none).checking(
-      "the failing servers are removed")
-    Model("two of three stop", RaftMembership<3>(maxTerm: 2, failing: [0, 1])).faults(.none).refutes(
-      "the failing servers are removed")
+    Model("one of three stops", RaftMembership<3>(maxTerm: 2, failing: [0])).faults(.none)
+      .checking("the failing servers are removed", "the survivors complete every change")
+    Model("two of three stop", RaftMembership<3>(maxTerm: 2, failing: [0, 1])).faults(.none)
+      .refutes("the failing servers are removed")
+    // A majority of four is three, so once a server has stopped, the new one has to acknowledge its own addition.
+    Model("one of three is replaced", RaftMembership<4>(maxTerm: 2, failing: [0], joining: [3])).faults(.none)
+      .checking("the survivors complete every change", "election safety", "leader completeness", "state machine safety")
+    Model("two of three cannot be replaced", RaftMembership<4>(maxTerm: 1, failing: [0, 1], joining: [3])).faults(.none)
+      .refutes("the survivors complete every change")
   }
 }

@@ -326,7 +326,10 @@ struct RaftSnapshots<let servers: Int>: Specification {
     // The bounds allow no successor to the leader of the last term. Nor can it commit a log that earlier terms have filled.
     if !failing.isEmpty {
       EventuallyAlways("the survivors commit the log of the last leader") { s in
-        guard let i = s.leaders.first(where: { s.currentTerm[$0] >= maxTerm }) else { return false }
+        guard let i = s.leaders.first(where: { s.currentTerm[$0] >= maxTerm }) else {
+          // The last leader has restarted.
+          return restarts && s.currentTerm.max >= maxTerm
+        }
         let log = s.wholeLog(i)
         return failing.contains(i)
           || log.count >= maxEntries
@@ -360,5 +363,8 @@ struct RaftSnapshots<let servers: Int>: Specification {
     Model("one of three stops, two entries", RaftSnapshots<3>(maxTerm: 1, failing: [0])).fairness(.weak, of: "Lose")
     Model("two of three stop", RaftSnapshots<3>(maxTerm: 1, maxEntries: 1, failing: [0, 1])).fairness(.weak, of: "Lose")
       .expects(.violates("the survivors commit the log of the last leader"))
+    // A server that restarts has to apply its log again, and can become the leader that sends a snapshot.
+    Model("one of three stops, and one restarts", RaftSnapshots<3>(maxEntries: 1, restarts: true, failing: [0]))
+      .faults([.crash: 1, .loss: .max]).fairness(.weak, of: "Lose").mayStopAnywhere()
   }
 }
