@@ -22,6 +22,8 @@ struct CorrectChord<let nodes: Int>: Specification {
   var asksSuccessor = true
   /// Whether every failure leaves each member a live successor. Otherwise both nodes of a list can fail.
   var keepsSuccessor = true
+  /// Whether a member whose whole list is dead tries one place after the other. A real circle is too large for that.
+  var searchesCircle = true
 
   typealias Node = ID<Nodes, nodes>
   typealias Successors = Queue<2, Node>
@@ -108,7 +110,7 @@ struct CorrectChord<let nodes: Int>: Specification {
       s.prdc[n] = m
     }
     Action("StabilizeFromSuccessor", for: Node.self, fairness: .weak.each) { s, n in
-      s.members.contains(n) && s.saved[n] == nil
+      s.members.contains(n) && s.saved[n] == nil && (searchesCircle || s.bestSucc(n) != nil)
     } then: { s, n in
       let (first, second) = (s.succ[n][0], s.succ[n][1])
       if s.members.contains(first) {
@@ -165,6 +167,11 @@ struct CorrectChord<let nodes: Int>: Specification {
         s.members.allSatisfy { n in s.succ[n][1] != n && between(n, s.succ[n][0], s.succ[n][1]) }
       }
     }
+    // On a small circle, a member that ignores its list would find a successor by luck.
+    Step("a member turns only to a successor that it knows") { s, t in
+      s.members.intersection(t.members).allSatisfy { n in s.succ[n].contains(t.succ[n][0]) || s.saved[n] == t.succ[n][0]
+      }
+    }
     Temporal(
       "once nobody joins or fails, the ring becomes ideal",
       eventually(always(step { before, after in before.members == after.members }))
@@ -185,9 +192,11 @@ struct CorrectChord<let nodes: Int>: Specification {
     // A member's whole list is dead.
     Model("new successors can be dead", CorrectChord<5>(asksSuccessor: false)).expects(.violates("at least one ring"))
 
-    Model("one node of a list fails", CorrectChord<5>(keepsSuccessor: false)).faults([.crash: 1])
+    Model("one node of a list fails", CorrectChord<5>(keepsSuccessor: false, searchesCircle: false)).faults([.crash: 1])
     // The ring breaks. It heals here only because a member tries one place after the other, and the circle is small.
     Model("both nodes of a list fail", CorrectChord<5>(keepsSuccessor: false)).faults([.crash: 2])
       .refutes("at least one ring")
+    Model("both fail, and the ring never heals", CorrectChord<5>(keepsSuccessor: false, searchesCircle: false))
+      .faults([.crash: 2]).refutes("once nobody joins or fails, the ring becomes ideal")
   }
 }
