@@ -60,7 +60,8 @@ let package = Package(
       ]),
     .module("Engine/Markov", uses: ["CEngine", "Kernel", "Runtime", "Search", "Symmetry", "System"]),
     // BigInt needs Foundation, so the solver runs in the command, and no specification links it.
-    .module("Engine/Probability", uses: ["Graphs"], products: [.product(name: "BigInt", package: "BigInt")]),
+    .module(
+      "Engine/Probability", uses: ["CEngine", "Graphs"], products: [.product(name: "BigInt", package: "BigInt")]),
 
     .module("Symbolic/Formulas", uses: ["CEngine", "Kernel", "Runtime", "System"]),
     .module("Symbolic/Prover", uses: ["Formulas", "Kernel"]),

@@ -47,6 +47,10 @@ extension Fixture {
         if shape == .risk { Expected("cost", of: .steps("pay", "dear").plus(.steps("dear", "dear")).plus(.steps("dear"))) { s in s.at == 2 } }
         if shape == .stop { Expected("cost", of: .steps { _, _ in 2 }) }
         if shape == .order { Probability("given") { s in s.at == 2 } given: { s in s.at == 1 } }
+        if shape == .cycle {
+          Expected("cost", of: .steps { _, b in Fraction(b.at) }.plus(.steps("a"))) { s in s.at == 1 } given: { s in s.at == 2 }
+          Probability("away") { s in s.at == 3 }
+        }
         if shape == .losses { Expected("cost", of: .steps { _, _ in -10 }) { s in s.at == 2 } }
         if shape == .waiting { Expected("cost", of: .time(while: { s in s.at == 0 }), within: 0.1) }
         if shape == .refund { Expected("cost", of: .steps { _, b in b.at == 2 ? -2 : 1 }).atMost(0) }

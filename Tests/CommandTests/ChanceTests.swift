@@ -35,7 +35,7 @@ import Testing
     let expected: KeyValuePairs<String, [String: String]> = [
       "loop": ["goal": "0 to 1/2"], "free": ["cost": "1 to ∞"], "risk": ["cost": "3 to ∞"], "stop": ["cost": "2"],
       "order": ["given": "3/10"], "three": ["goal": "0 to 1"], "losses": ["cost": "-100"],
-      "stiff": ["share": "1/3", "time": "2000000001"], "cycle": ["share": "1/8"],
+      "stiff": ["share": "1/3", "time": "2000000001"], "cycle": ["share": "1/8", "cost": "2"],
       "stay": ["time": "2", "p99": "7", "at 2": "3/2", "early": "3/2"],
       "rare": ["goal": "1/1" + String(repeating: "0", count: 36)], "waiting": ["time": "1/6"],
       "refund": ["cost": "0"], "faulty": ["goal": "1/2 to 1"],
@@ -132,6 +132,9 @@ import Testing
     #expect(rows.contains("1/10 holds 2 1 10") && rows.contains("0.25 holds 2 1 4"), "\(outcome.output)")
     let plot = try String(contentsOf: file, encoding: .utf8)
     #expect(plot.contains("time over p") && plot.contains("within over time") && !plot.contains("nan"))
+    let nines = try await run("chance.swift", "-D", "p=0.9999", "--plot", file.path).output
+    #expect(nines.contains("≈ 1 - 1e-8") && nines.contains("≈ 1 - 1e-12"), "\(nines)")
+    #expect(try String(contentsOf: file, encoding: .utf8).contains("within: tail (logarithmic)"))
     let refused = try await run("chance.swift", "-D", "p=1/0")
     #expect(refused.code == 64 && refused.errors.contains("is not a fraction"))
   }
@@ -145,6 +148,10 @@ import Testing
     let timed = try await quantities("simulate", "-D", "shape=waiting", options[0], options[1], options[2], options[3])[
       0]
     #expect(contains(timed["time"], 1 / 6, within: 0.06) && contains(timed["cost"], -expm1(-0.6) / 6, within: 0.02))
+    // A quarter of the runs end in a cycle, where they would otherwise be cut off.
+    let cycling = try await quantities(
+      "simulate", "-D", "shape=cycle", "--depth", "200", options[0], options[1], options[2], options[3])[0]
+    #expect(contains(cycling["away"], 0.75, within: 0.16) && contains(cycling["cost"], 2, within: 0.01))
     let choosing = try await run(["simulate", "chance.swift", "-D", "shape=three"] + options)
     #expect(choosing.output.contains("there is a choice between x and y(1)"), "\(choosing.output)")
   }

@@ -165,7 +165,25 @@ import Testing
     arguments: [
       (["Take a t=1"], ["Open b t=2"], 0, "the times order nothing, since the mapping has no skew"),
       (["Take a receives=x"], ["Open b"], 0, "no line sends 1 of the messages that are received"),
-      (["Take a sends=x"], ["Open b"], 0, "no line receives 1 of the messages that are sent"),
+      (["Take a sends=x"], ["Open b"], 0, "no line receives 1 of the messages that are sent: x at a:1"),
+      (
+        [#"Give a clock={"a":2}"#, #"Take a clock={"a":1}"#], [#"Open b clock={"b":1}"#], 0,
+        "first a:2; their clocks order them"
+      ),
+      ([#"Take a clock={"a":2}"#, #"Give a clock={"a":1}"#], [#"Open b clock={"b":1}"#], 12, "rejected at a:2"),
+      (
+        [#"Take a clock={\"a\":1}"#, #"Take a clock={"a":3}"#], [#"Open b clock={"b":1}"#], 12,
+        "the clock of a jumps from 1 to 3 at a:2"
+      ),
+      (
+        [#"Take a clock={"a":1}"#], [#"Take b clock={"a":2,"b":1}"#], 12,
+        "the clock of a ends at 1, but b:1 knows of its event 2"
+      ),
+      ([#"Take a clock={"a":1}"#], [#"Take b clock={"A":1,"b":1}"#], 12, "processes that no other clock names: a, b"),
+      (
+        [#"Take a clock={"a":1}"#, #"Give a clock={"a":1}"#], [#"Open b clock={"b":1}"#], 65,
+        "a is 1 in another line too"
+      ),
       (
         [#"Take a clock={"a":1,"z":1}"#], [#"Open b clock={"b":1}"#], 0,
         "name no process with a line, and order nothing: z"
@@ -189,6 +207,12 @@ import Testing
     let outcome = try await verify("a b")
     #expect(
       outcome.code == code && (outcome.output + outcome.errors).contains(text), "\(outcome.output)\(outcome.errors)")
+  }
+
+  @Test func onlyTheMappingSkips() async throws {
+    try workspace.write("a", "event=Take node=a\n\nstarting\nevent=Note node=a\n\nevent=Give node=a\n")
+    let output = try await verify("a").output
+    #expect(output.matches(of: #/(\d+) skipped/#).map(\.1) == ["1", "1"], "\(output)")
   }
 
   @Test func timeStepsBackWithinTheSkew() async throws {

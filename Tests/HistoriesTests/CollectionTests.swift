@@ -2,7 +2,7 @@ import DistCheckHistories
 import TestSupport
 import Testing
 
-/// The checks of sets and queues with unique values, against a search that tries every order.
+/// The checks of sets, queues and stacks with unique values, against a search that tries every order.
 @Suite(.timed) struct CollectionTests {
   private struct Operation {
     var process: Int
@@ -12,6 +12,7 @@ import Testing
     var result: [Int] = []
     var begin = 0
     var end = Int.max
+    var isTake: Bool { f == "dequeue" || f == "pop" }
     var isKnown: Bool { end != .max }
   }
 
@@ -23,17 +24,20 @@ import Testing
   @Test(.needs(.slow), arguments: [["enqueue", "dequeue"], ["enqueue", "enqueue", "enqueue", "dequeue", "drain"]])
   func queues(functions: [String]) throws { try compare(functions) }
 
+  @Test(arguments: [15, 40]) func stacks(timeouts: Int) throws { try compare(["push", "pop"], timeouts: timeouts) }
+
   /// These take the general search, but the cheap checks must agree with it.
   @Test(arguments: [["add", "add", "remove", "contains", "read"], ["enqueue", "dequeue"]])
   func repeatedValues(functions: [String]) throws { try compare(functions, mostValues: 2) }
 
-  private func compare(_ functions: [String], mostValues: Int = .max) throws {
+  private func compare(_ functions: [String], mostValues: Int = .max, timeouts: Int = 15) throws {
     var counts = [true: 0, false: 0]
     let seeds = Scale.first(400, of: 0..<100_000)
     for seed in seeds {
       var generator = SplitMix64(seed: seed)
-      let (operations, script) = Self.random(functions, mostValues, &generator)
-      let history = try Script.history(script, ReadingOptions(type: functions[0] == "add" ? .set : .queue))
+      let (operations, script) = Self.random(functions, mostValues, timeouts, &generator)
+      let history = try Script.history(
+        script, ReadingOptions(type: functions[0] == "add" ? .set : functions[0] == "push" ? .stack : .queue))
       var truth: [String: Bool] = [:]
       for model in ["linearizable", "sequential"] {
         truth[model] = Self.canOrder(operations, state: [], inTime: model == "linearizable")
@@ -47,9 +51,11 @@ import Testing
   }
 
   /// A store that is right most of the time. Each value is removed at most once.
-  private static func random(_ functions: [String], _ mostValues: Int, _ generator: inout SplitMix64) -> (
-    [Operation], String
-  ) {
+  private static func random(_ functions: [String], _ mostValues: Int, _ timeouts: Int, _ generator: inout SplitMix64)
+    -> (
+      [Operation], String
+    )
+  {
     func chance(_ percent: Int) -> Bool { Int.random(in: 0..<100, using: &generator) < percent }
     var (operations, steps, state) = ([Operation](), [String](), [Int]())
     var (running, free) = ([Int](), Array(0..<Int.random(in: 1...4, using: &generator)))
@@ -64,7 +70,7 @@ import Testing
           process: free.removeFirst(), f: functions.randomElement(using: &generator)!, begin: steps.count)
         if operation.f == "remove", removable.isEmpty { operation.f = "read" }
         switch operation.f {
-        case "add", "enqueue": (values, operation.argument) = (values + 1, values % mostValues + 1)
+        case "add", "enqueue", "push": (values, operation.argument) = (values + 1, values % mostValues + 1)
         case "remove": operation.argument = removable.removeLast()
         case "contains": operation.argument = Int.random(in: 1...3, using: &generator)
         default: break
@@ -78,7 +84,7 @@ import Testing
       }
       let index = running.remove(at: Int.random(in: running.indices, using: &generator))
       let operation = operations[index]
-      if chance(15) {
+      if chance(timeouts) {
         free.append(10 + index)
         continue
       }
@@ -87,7 +93,7 @@ import Testing
         let some = (0..<values).map { $0 + 1 }.filter { _ in chance(50) }.shuffled(using: &generator)
         operations[index].result =
           operation.f == "contains"
-          ? some.filter { $0 == operation.argument } : operation.f == "dequeue" ? Array(some.prefix(1)) : some
+          ? some.filter { $0 == operation.argument } : operation.isTake ? Array(some.prefix(1)) : some
       }
       operations[index].end = steps.count
       let result = operations[index].result
@@ -95,7 +101,7 @@ import Testing
         switch operation.f {
         case "read", "drain": "\(result)"
         case "contains": "\(!result.isEmpty)"
-        default: result.first.flatMap { operation.f == "dequeue" ? "\($0)" : nil } ?? "nil"
+        default: result.first.flatMap { operation.isTake ? "\($0)" : nil } ?? "nil"
         }
       steps.append("\(operation.process) \(operation.f) \(value) )")
       free.append(operation.process)
@@ -108,12 +114,13 @@ import Testing
     switch operation.f {
     case "add" where !state.contains(operation.argument), "enqueue": state.append(operation.argument)
     case "remove": state.removeAll { $0 == operation.argument }
-    case "dequeue": state = Array(state.dropFirst())
+    case "push": state.insert(operation.argument, at: 0)
+    case "dequeue", "pop": state = Array(state.dropFirst())
     case "drain": state = []
     default: break
     }
     return operation.f == "contains"
-      ? before.filter { $0 == operation.argument } : operation.f == "dequeue" ? Array(before.prefix(1)) : before
+      ? before.filter { $0 == operation.argument } : operation.isTake ? Array(before.prefix(1)) : before
   }
 
   private static func canOrder(_ left: [Operation], state: [Int], inTime: Bool) -> Bool {
@@ -134,7 +141,7 @@ import Testing
           return operation.result.isEmpty && canOrder(rest, state: state, inTime: inTime)
         }
         let result = step(operation, &state)
-        let returns = operation.isKnown && ["read", "contains", "dequeue"].contains(operation.f)
+        let returns = operation.isKnown && ["read", "contains", "dequeue", "pop"].contains(operation.f)
         return (!returns || result.sorted() == operation.result.sorted())
           && canOrder(rest, state: state, inTime: inTime)
       }

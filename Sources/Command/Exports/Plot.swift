@@ -6,9 +6,11 @@ import Foundation
 ///
 /// A band reaches from the least value to the greatest, so it shows both schedulers and wide intervals.
 package struct Plot {
+  private typealias Band = (x: Double, lower: Double, upper: Double)
+
   private struct Curve {
     var label: String
-    var points: [(x: Double, lower: Double, upper: Double)] = []
+    var points: [(x: Double, value: Quantity.Range)] = []
   }
 
   private struct Panel {
@@ -19,10 +21,32 @@ package struct Plot {
     var names: [String] = []
     /// Whether values stay the same from one point to the next.
     var hasSteps = false
+    var isDistribution = false
+    /// Whether it shows 1 minus each value, on a logarithmic axis.
+    var isComplement = false
 
-    mutating func add(_ x: Double, _ value: Quantity.Interval, to label: String) {
+    /// The panels that show it: near 1 its complement, and for a distribution also its tail.
+    var views: [Panel] {
+      var complement = self
+      (complement.isComplement, complement.title) = (true, isDistribution ? "\(title): tail" : "1 - \(title)")
+      let all = curves.flatMap(\.points).map(\.value)
+      if isDistribution { return [self, complement] }
+      guard all.allSatisfy({ $0.least.lower >= 0 && $0.greatest.upper <= 1 }),
+        all.contains(where: { [$0.least, $0.greatest].contains { $0.lower > 0.99 && $0.rest.lower > 0 } })
+      else { return [self] }
+      return all.allSatisfy { $0.least.lower > 0.5 } ? [complement] : [self, complement]
+    }
+
+    func bands(of curve: Curve) -> [Band] {
+      curve.points.sorted { $0.x < $1.x }.map { x, value in
+        isComplement
+          ? (x, value.greatest.rest.lower, value.least.rest.upper) : (x, value.least.lower, value.greatest.upper)
+      }
+    }
+
+    mutating func add(_ x: Double, _ value: Quantity.Range, to label: String) {
       if !curves.contains(where: { $0.label == label }) { curves.append(Curve(label: label)) }
-      curves[curves.firstIndex { $0.label == label } ?? 0].points.append((x, value.lower, value.upper))
+      curves[curves.firstIndex { $0.label == label } ?? 0].points.append((x, value))
     }
   }
 
@@ -53,15 +77,17 @@ package struct Plot {
         for point in quantity.points {
           let panel = index(of: quantity.name, over: "time")
           panels[panel].hasSteps = quantity.points.enumerated().allSatisfy { $1.time.approximate == Double($0) }
-          panels[panel].add(point.time.approximate, point.probability.whole, to: label(without: nil))
+          panels[panel].add(point.time.approximate, point.probability, to: label(without: nil))
+          panels[panel].isDistribution = true
         }
-        guard let value = quantity.value?.whole, let along else { continue }
+        guard let value = quantity.value, let along else { continue }
         let (panel, text) = (index(of: quantity.name, over: model.settings[along].name), model.settings[along].value)
         if number(text) == nil && !panels[panel].names.contains(text) { panels[panel].names.append(text) }
         panels[panel].add(
           number(text) ?? Double(panels[panel].names.firstIndex(of: text) ?? 0), value, to: label(without: along))
       }
     }
+    panels = panels.flatMap(\.views)
   }
 
   private mutating func index(of title: String, over axis: String) -> Int {
@@ -92,9 +118,11 @@ package struct Plot {
   }
 
   private static func elements(of panel: Panel) -> [String] {
-    let points = panel.curves.flatMap(\.points)
+    let points = panel.curves.flatMap(panel.bands)
     let across = PlotAxis(points.map(\.x), from: 74, to: width - 24, names: panel.names)
-    let up = PlotAxis(points.flatMap { [$0.lower, $0.upper] }, from: height - 46, to: 38, beginsAtZero: true)
+    let up = PlotAxis(
+      points.flatMap { [$0.lower, $0.upper] }, from: height - 46, to: 38, beginsAtZero: true,
+      prefersLogarithm: panel.isComplement)
     func text(_ text: String, _ x: Double, _ y: Double, _ anchor: String, _ more: String = "") -> String {
       "<text x=\"\(x)\" y=\"\(y)\" text-anchor=\"\(anchor)\"\(more)>\(text.escapedForXML())</text>"
     }
@@ -107,32 +135,35 @@ package struct Plot {
     for (y, label) in up.ticks {
       elements += ["<path d=\"M74 \(y)H\(width - 24)\" stroke=\"#ddd\"/>", text(label, 68, y + 4, "end")]
     }
+    elements += up.outliers.map { text($0.label, 68, $0.position + 4, "end") }
     for (x, label) in across.ticks {
       elements += ["<path d=\"M\(x) \(height - 46)v4\" stroke=\"#888\"/>", text(label, x, height - 28, "middle")]
     }
     for (index, curve) in panel.curves.enumerated() {
       let (color, dashes) = (colors[index % colors.count], index < colors.count ? "" : " stroke-dasharray=\"5 3\"")
-      let sorted = curve.points.sorted { $0.x < $1.x }
-      func line(_ values: [Double]) -> [String] {
-        sorted.indices.flatMap { index in
-          (panel.hasSteps && index > 0 ? [index - 1, index] : [index]).map {
-            "\(across[sorted[index].x]),\(up[values[$0]])"
+      let sorted = panel.bands(of: curve)
+      func line(_ side: KeyPath<Band, Double>, _ indices: some Collection<Int>) -> [String] {
+        indices.flatMap { index in
+          (panel.hasSteps && index != indices.first ? [index - 1, index] : [index]).map {
+            "\(across[sorted[index].x]),\(up[sorted[$0][keyPath: side]])"
           }
         }
       }
-      let (lower, upper) = (line(sorted.map(\.lower)), line(sorted.map(\.upper)))
+      let (lower, upper) = (line(\.lower, sorted.indices), line(\.upper, sorted.indices))
       elements.append(
         "<polygon points=\"\((lower + upper.reversed()).joined(separator: " "))\" fill=\"\(color)\" opacity=\"0.15\"/>")
-      for side in lower == upper ? [lower] : [lower, upper] {
-        elements.append(
-          "<polyline points=\"\(side.joined(separator: " "))\" fill=\"none\" stroke=\"\(color)\" stroke-width=\"1.5\"\(dashes)/>"
-        )
-      }
-      for point in sorted where sorted.count <= 60 {
-        for value in Set([up[point.lower], up[point.upper]]).sorted() {
-          elements.append("<circle cx=\"\(across[point.x])\" cy=\"\(value)\" r=\"2.5\" fill=\"\(color)\"/>")
+      for side: KeyPath<Band, Double> in lower == upper ? [\.lower] : [\.lower, \.upper] {
+        // No line leads to a value outside the scale, since its slope would mean nothing.
+        for part in sorted.indices.split(whereSeparator: { !up.contains(sorted[$0][keyPath: side]) }) {
+          elements.append(
+            "<polyline points=\"\(line(side, part).joined(separator: " "))\" fill=\"none\" stroke=\"\(color)\" stroke-width=\"1.5\"\(dashes)/>"
+          )
         }
-        if point.upper == .infinity { elements.append(text("∞", across[point.x], 33, "middle")) }
+        for point in sorted where sorted.count <= 60 || !up.contains(point[keyPath: side]) {
+          let (y, fill) = (up[point[keyPath: side]], up.contains(point[keyPath: side]) ? color : "#fff")
+          elements.append(
+            "<circle cx=\"\(across[point.x])\" cy=\"\(y)\" r=\"2.5\" fill=\"\(fill)\" stroke=\"\(color)\"/>")
+        }
       }
       guard panel.curves.count > 1 else { continue }
       let y = height + 4 + 16 * Double(index)

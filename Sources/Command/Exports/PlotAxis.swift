@@ -5,15 +5,25 @@ import Foundation
 struct PlotAxis {
   let isLogarithmic: Bool
   private(set) var ticks: [(position: Double, label: String)] = []
+  /// Where ∞ is drawn, and 0 on a logarithmic axis: apart from the scale, and without a line of the grid.
+  private(set) var outliers: [(position: Double, label: String)] = []
+  private let gap: Double
   private let (start, end): (Double, Double)
   /// The values at both ends; for a logarithmic axis, their exponents.
   private var (first, last): (Double, Double)
 
   /// - Parameter names: Of the numbers 0, 1, 2, …, if they stand for names.
-  init(_ numbers: [Double], from start: Double, to end: Double, names: [String] = [], beginsAtZero: Bool = false) {
-    let finite = numbers.filter(\.isFinite)
+  init(
+    _ numbers: [Double], from start: Double, to end: Double, names: [String] = [], beginsAtZero: Bool = false,
+    prefersLogarithm: Bool = false
+  ) {
+    let finite = numbers.filter { $0.isFinite && (!prefersLogarithm || $0 > 0) }
     var (least, most) = (finite.min() ?? 0, finite.max() ?? 1)
-    (self.start, self.end, isLogarithmic) = (start, end, least > 0 && most >= 1000 * least)
+    (isLogarithmic, gap) = (least > 0 && (prefersLogarithm || most >= 1000 * least), end > start ? 24 : -24)
+    let hasBottom = isLogarithmic ? numbers.contains { $0 <= 0 } : numbers.contains(-.infinity)
+    if hasBottom { outliers.append((start, numbers.contains(-.infinity) ? "-∞" : "0")) }
+    if numbers.contains(.infinity) { outliers.append((end, "∞")) }
+    (self.start, self.end) = (hasBottom ? start + gap : start, numbers.contains(.infinity) ? end - gap : end)
     if isLogarithmic {
       (least, most) = (log10(least), log10(most))
     } else if beginsAtZero || least == most {
@@ -24,7 +34,8 @@ struct PlotAxis {
     var step = [1, 2, 5, 10].map { $0 * power }.first { (most - least) / $0 <= 7 } ?? power
     if isLogarithmic || finite.allSatisfy({ $0 == $0.rounded() }) && !beginsAtZero { step = max(1, step) }
     if !names.isEmpty { step = 1 }
-    let counts = Int((least / step + 1e-6).rounded(.down))...Int((most / step - 1e-6).rounded(.up))
+    let lowest = Int((least / step + 1e-6).rounded(.down))
+    let counts = lowest...max(lowest + 1, Int((most / step - 1e-6).rounded(.up)))
     (first, last) = (Double(counts.lowerBound) * step, Double(counts.upperBound) * step)
     ticks = counts.map { count in
       let value = isLogarithmic ? pow(10, Double(count) * step) : Double(count) * step
@@ -32,8 +43,12 @@ struct PlotAxis {
     }
   }
 
-  /// The coordinate of a number. An infinite one lies at an end.
+  /// Whether a number has a place on the scale.
+  func contains(_ number: Double) -> Bool { number.isFinite && (number > 0 || !isLogarithmic) }
+
+  /// The coordinate of a number.
   subscript(number: Double) -> Double {
+    guard contains(number) else { return number > 0 ? end + gap : start - gap }
     let share = max(0, min(1, ((isLogarithmic ? log10(max(0, number)) : number) - first) / (last - first)))
     return ((start + share * (end - start)) * 10).rounded() / 10
   }

@@ -27,6 +27,8 @@ final class MarkovGraph {
     /// By action, what one of its steps earns.
     var ofAction: [NumberPool.Index]
     let numbers = Column<NumberPool.Index>()
+    /// Under a condition, the rewards of steps are kept by branch, since it matters where they lead.
+    var ofBranch: Column<NumberPool.Index>?
   }
 
   let system: TransitionSystem
@@ -39,6 +41,7 @@ final class MarkovGraph {
   private let truths: [Column<Bool>]
   private let values: [(amount: Int, numbers: Column<NumberPool.Index>)]
   private let rewards: [RewardColumn]
+  private let earnsByBranch: Bool
   private let fairness: FairnessConditions?
   private let conditions = Column<Int32>()
   /// By action.
@@ -73,10 +76,12 @@ final class MarkovGraph {
         rewards.append(
           RewardColumn(
             state: reward.state.map { _ in next(&amounts) }, step: reward.step.map { _ in next(&steps) },
-            ofAction: reward.counts(of: system.actions).map { [pool] in pool.index($0, 1) }))
+            ofAction: reward.counts(of: system.actions).map { [pool] in pool.index($0, 1) },
+            ofBranch: quantity.condition.map { _ in Column() }))
       }
     }
     (self.values, self.rewards) = (values, rewards)
+    earnsByBranch = rewards.contains { $0.step != nil || $0.ofBranch != nil }
     for state in packed where states.number(of: state) == starts.count { starts.append(Int32(starts.count)) }
     for _ in system.actions { coverage.append(Counts()) }
     firstChoices.append(0)
@@ -87,6 +92,7 @@ final class MarkovGraph {
     for column in [firstChoices, firstBranches, lastBranches] + values.map(\.numbers) + rewards.map(\.numbers) {
       column.deallocate()
     }
+    for reward in rewards { reward.ofBranch?.deallocate() }
     for column in truths { column.deallocate() }
     branches.deallocate()
     marks.deallocate()
@@ -196,10 +202,15 @@ final class MarkovGraph {
           add(weight, target, begin)
         }
         if isContinuous && hasRate[instance.action] { total = pool.sum(total, weight) }
-        if !parts.stepAmounts.isEmpty { earn(recorder.stepAmounts.start + branch &* parts.stepAmounts.count, weight) }
+        if earnsByBranch {
+          let own = isAlone ? begin : Int(lastBranches[target])
+          earn(
+            recorder.stepAmounts.start + branch &* parts.stepAmounts.count, weight, action: instance.action, branch: own
+          )
+        }
         branch &+= 1
       }
-      for k in rewards.indices {
+      for k in rewards.indices where rewards[k].ofBranch == nil {
         let numbers = rewards[k].numbers
         numbers[choice] = pool.sum(numbers[choice], pool.product(total, rewards[k].ofAction[instance.action]))
       }
@@ -235,12 +246,20 @@ final class MarkovGraph {
     }
   }
 
-  private func earn(_ amounts: UnsafePointer<Fraction>, _ weight: NumberPool.Index) {
+  private func earn(_ amounts: UnsafePointer<Fraction>, _ weight: NumberPool.Index, action: Int, branch: Int) {
     for reward in rewards {
-      guard let step = reward.step else { continue }
-      let choice = reward.numbers.count - 1
-      reward.numbers[choice] = pool.sum(reward.numbers[choice], pool.product(weight, pool.index(amounts[step])))
+      var amount = reward.step.map { pool.index(amounts[$0]) } ?? NumberPool.zero
+      var (column, index) = (reward.numbers, reward.numbers.count - 1)
+      if let own = reward.ofBranch {
+        fill(own)
+        (column, index, amount) = (own, branch, pool.sum(amount, reward.ofAction[action]))
+      }
+      column[index] = pool.sum(column[index], pool.product(weight, amount))
     }
+  }
+
+  private func fill(_ ofBranch: Column<NumberPool.Index>) {
+    while ofBranch.count < branches.count { ofBranch.append(NumberPool.zero) }
   }
 
   func write(to path: String) throws(FileError) {
@@ -257,11 +276,14 @@ final class MarkovGraph {
     try file.write(conditions.all)
     let isStrong: [Bool] = fairness.map { all in all.owners.map { all.assumptions[$0].strength == .strong } } ?? []
     try isStrong.withUnsafeBufferPointer(file.write)
+    var steps = rewards.compactMap(\.ofBranch)[...]
+    steps.forEach(fill)
     var (truths, values, rewards) = (truths[...], values.map(\.numbers)[...], rewards.map(\.numbers)[...])
     for quantity in system.quantities {
       for holds in [quantity.goal, quantity.condition] { try write(holds != nil, &truths) }
       try write(quantity.value != nil, &values)
       for reward in [quantity.reward, quantity.per] { try write(reward?.isTime == false, &rewards) }
+      try write(quantity.condition != nil && quantity.reward?.isTime == false, &steps)
     }
   }
 }

@@ -11,6 +11,8 @@ package struct Effort: Sendable {
   package var (iterationWork, eliminationWork) = (40_000, 20_000)
   /// The size of the largest model that is made of copies of the given one.
   package var mostBranches = 50_000_000
+  /// Uniformisation is never given up for fewer steps than these.
+  package var fewestStiffSteps: Double = 1000
   /// Asked now and then. Once it is true, every answer is the interval so far.
   package var isStopped: @Sendable () -> Bool = { false }
 

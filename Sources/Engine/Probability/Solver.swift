@@ -26,6 +26,8 @@ package struct Solver: Sendable {
     case choicesInContinuousTime
     /// The value in a goal is asked for, and the goal can be missed.
     case uncertainGoal
+    /// A mean under a condition is asked for, of something that can be negative.
+    case conditionalLosses
   }
 
   let model: MarkovModel
@@ -52,11 +54,15 @@ package struct Solver: Sendable {
     let states = starts.map { Int(problem.states[$0]) }.filter { $0 != PathProblem.infinite }
     let intervals = IntervalSolution(problem, optimum, from: states, ceiling: ceiling, effort)
     let exact = try? ExactSolution(problem, optimum, from: states, guess: intervals.policy, effort)
+    lazy var misses = IntervalSolution(
+      problem, optimum.opposite, from: states, ceiling: 1, effort, worthOne: PathProblem.zero)
+    let isProbability = ceiling == 1 && problem.rewards.indices.allSatisfy { $0 == NumberTable.zero }
     let values = starts.map { start -> Enclosure in
       let state = problem.states[start]
       if state == PathProblem.infinite { return .infinite }
       if state <= PathProblem.one { return Enclosure(Rational(Int(state))) }
-      return exact.map { Enclosure($0[Int(state)]) } ?? intervals[Int(state)]
+      let value = exact.map { Enclosure($0[Int(state)]) } ?? intervals[Int(state)]
+      return isProbability ? value.refined { misses[Int(state)] } : value
     }
     let (value, index) = optimum.best(of: values)
     return Solution(value: value, start: starts[index], scheduler: exact?.policy ?? intervals.policy, values: values)
@@ -91,6 +97,8 @@ extension Optimum {
     let upper = values.map(\.upper).min { prefers($0, to: $1) }!
     // Probability 1 is the greatest, whatever else is only enclosed.
     let isSettled = values[index].lower == upper
-    return (isSettled ? values[index] : Enclosure(lower: values[index].lower, upper: upper), index)
+    let value = isSettled ? values[index] : Enclosure(lower: values[index].lower, upper: upper)
+    guard values.contains(where: \.hasOwnComplement) else { return (value, index) }
+    return (value.refined { opposite.best(of: values.map(\.complement)).value }, index)
   }
 }

@@ -63,15 +63,21 @@ final class QuantitySampler {
     // have the same error.
     let warmUp = kind == .longRun ? depth / 10 + random.below(depth / 5 + 1) : -1
     let end = kind == .longRun ? depth - random.below(depth / 5 + 1) : depth
+    var nextLook = kind == .longRun || quantity.goal == nil && horizon.isFinite ? -1 : 64
     for step in 0..<end where obstacle == nil && !ce_interrupted() {
       if quantity.condition?(state) == true { sample.condition = .reached }
-      if quantity.goal?(state) == true { sample.outcome = .reached }
-      sample.value = kind == .sum ? earned : time
-      if sample.outcome == .reached && sample.condition == .reached {
-        if let value = quantity.value { sample.value = value(state).approximate }
-        return
+      if sample.outcome != .reached {
+        sample.value = kind == .sum ? earned : time
+        if quantity.goal?(state) == true {
+          (sample.outcome, sample.value) = (.reached, quantity.value?(state).approximate ?? sample.value)
+        }
       }
+      if sample.outcome == .reached && sample.condition == .reached { return }
       guard system.isWithinConstraint(state) else { return }
+      if step == nextLook {
+        if isTrapped(looking: step / 2) { return miss() }
+        nextLook *= 4
+      }
       if step == warmUp { (earned, per) = (0, 0) }
       let (action, rate) = takeStep()
       let duration = action < 0 ? .infinity : rate > 0 ? -_log(1 - random.fraction()) / rate : isContinuous ? 0 : 1
@@ -87,8 +93,7 @@ final class QuantitySampler {
           sample.value =
             quantity.value?(state).approximate ?? earned + (horizon.isFinite ? first * (horizon - time) : 0)
         } else {
-          if sample.outcome == .unknown { sample.outcome = .missed }
-          if sample.condition == .unknown { sample.condition = .missed }
+          miss()
         }
         return
       }
@@ -98,6 +103,44 @@ final class QuantitySampler {
       state.update(from: next, count: system.layout.words)
     }
     if kind == .longRun && per > 0 { (sample.outcome, sample.value) = (.reached, earned / per) }
+  }
+
+  private func miss() {
+    if sample.outcome == .unknown { sample.outcome = .missed }
+    if sample.condition == .unknown { sample.condition = .missed }
+  }
+
+  /// Whether the run can reach nothing that it still waits for, whatever it draws or chooses.
+  ///
+  /// - Parameter limit: How many successors may be looked at to show that.
+  private func isTrapped(looking limit: Int) -> Bool {
+    let (draws, words) = (ce_current_draws()!, system.layout.words)
+    let saved = draws.pointee
+    (draws.pointee.random, draws.pointee.weights) = (0, nil)
+    defer { draws.pointee = saved }
+    return unlessFailing { [self] in
+      var (open, left) = ([Array(UnsafeBufferPointer(start: state, count: words))], limit)
+      var seen = Set(open)
+      while let current = open.popLast() {
+        next.update(from: current, count: words)
+        guard system.isWithinConstraint(next), sample.outcome == .reached || quantity.goal?(next) != true,
+          sample.condition == .reached || quantity.condition?(next) != true
+        else { return false }
+        let before = left
+        for action in system.actions.indices where left > 0 {
+          scan.forEachSuccessor(of: next, action: action) { _, successor in
+            let (isNew, found) = seen.insert(
+              system.canonical(Array(UnsafeBufferPointer(start: successor, count: words))))
+            if isNew { open.append(found) }
+            left -= 1
+            return left > 0
+          }
+        }
+        // A sum without a goal waits for a state without steps.
+        if left == 0 || left == before && quantity.goal == nil { return false }
+      }
+      return true
+    } ?? false
   }
 
   private func choose(_ between: @autoclosure () -> String) {

@@ -57,7 +57,7 @@ extension VerificationReport {
 
   private var counts: String {
     var parts = [counted(lines, "line")]
-    let skipped = skippedLines - files.map(\.other).reduce(0, +)
+    let skipped = files.isEmpty ? skippedLines : files.map(\.skipped).reduce(0, +)
     if skipped > 0 { parts.append("\(grouped(skipped)) skipped") }
     if verdict == .accepted || verdict == .inconclusive {
       let isSingle = strategy == "depth" && verdict == .accepted

@@ -24,6 +24,12 @@ struct AnomalyList {
   var notes: [String] = []
   /// Why the list may lack something; nil if it does not.
   var gap: String?
+  /// The same for single models, by their names.
+  var undecided: [String: String] = [:]
+  /// Whether the gap is that nothing was read which could show an anomaly.
+  private(set) var isVacuous = false
+
+  mutating func showsNothing(because reason: String) { (gap, isVacuous) = (reason, true) }
 
   mutating func add(
     _ name: String, witness: String? = nil, count: Int = 1, forbiddenBy models: [String], example: () -> Violation

@@ -3,6 +3,7 @@ final class HistoryChecker {
   private let history: RecordedHistory
   private let lattice: Lattice
   private let rivals: [(checker: HistoryChecker, rival: RecordedHistory.Rival)]
+  private lazy var silence: String? = history.silence
   private var knownRelations: HistoryRelations?
   private var levelVerdicts: [IsolationLevel: Verdict] = [:]
   private(set) var knownAnomalies: AnomalyList?
@@ -25,8 +26,15 @@ final class HistoryChecker {
     let verdict = ownVerdict(for: model, isStopped)
     if case .unknown = verdict { return verdict }
     for (checker, rival) in rivals {
+      if rival.isRelaxation, !verdict.isHolding || ["linearizable", "strict-serializable"].contains(model.name) {
+        continue
+      }
       let other = checker.verdict(for: model, isStopped: isStopped)
       if case .unknown = other, isStopped() { return other }
+      if rival.isRelaxation {
+        if other.isHolding { continue }
+        return other
+      }
       guard other.isHolding != verdict.isHolding || (other.violation == nil) != (verdict.violation == nil) else {
         continue
       }
@@ -34,6 +42,13 @@ final class HistoryChecker {
       return .unknown(rival.question)
     }
     return verdict
+  }
+
+  /// Why the history could not have violated a model, whatever the store did; nil if it could.
+  func vacuity(of model: ConsistencyModel) -> String? {
+    if let silence { return silence }
+    guard Lattice.workloads[model] != nil, case let list = anomalies({ false }), list.isVacuous else { return nil }
+    return list.gap
   }
 
   private func ownVerdict(for model: ConsistencyModel, _ isStopped: () -> Bool) -> Verdict {
@@ -74,12 +89,17 @@ final class HistoryChecker {
     if history.type == .bank || Lattice.workloads[model] != nil {
       return anomalies(isStopped).gap.map(Verdict.unknown) ?? .holds
     }
+    if history.type == .counter, model.name == "eventual" {
+      if history.finalReads > 0 { return anomalies(isStopped).undecided[model.name].map(Verdict.unknown) ?? .holds }
+      openQuestions[model] = (Self.noFinalRead, false)
+      return .unknown(Self.noFinalRead)
+    }
     if history.hasTransactions { return isolation(model, isStopped) }
     let verdict = ObjectChecks().verdict(of: history, for: model, isStopped: isStopped)
     if history.hasUnorderedDrains, verdict.violation != nil {
       return .unknown("a drain returned a set, which does not say in which order it dequeued; record a list")
     }
-    guard model.name == "eventual", verdict.isHolding, history.finalReads == 0,
+    guard model.name == "eventual", silence == nil, verdict.isHolding, history.finalReads == 0,
       !ownVerdict(for: ConsistencyModel("regular"), isStopped).isHolding
     else { return verdict }
     openQuestions[model] = (Self.noFinalRead, false)
@@ -116,6 +136,7 @@ final class HistoryChecker {
     if let objects = ObjectHistory(history) {
       switch (history.workload, history.type) {
       case (.uniqueIDs, _): list = SimpleAnomalies(objects: objects).duplicatedIDs()
+      case (.object, _) where history.service == .echo: list = SimpleAnomalies(objects: objects).wrongEchoes()
       case (.kafka, _): list = KafkaAnomalies(history).list
       case (nil, .set): list = SetAnomalies(objects).list
       case (nil, .queue): list = QueueAnomalies(objects).list
@@ -137,5 +158,26 @@ final class HistoryChecker {
 
 extension RecordedHistory {
   /// How many reads are marked as final, and returned something.
-  var finalReads: Int { (0..<count).count { span($0).isFinal && span($0).outcome == .ok } }
+  var finalReads: Int {
+    guard type == .counter, case .operations(let operations) = content else {
+      return (0..<count).count { span($0).isFinal && span($0).outcome == .ok }
+    }
+    return operations.count { $0.call == .read && $0.span.isFinal && $0.span.outcome == .ok }
+  }
+
+  /// Why it shows nothing of the store; nil if it has a result that could have been wrong.
+  fileprivate var silence: String? {
+    guard (0..<count).contains(where: { span($0).outcome == .ok }) else { return "no operation succeeded" }
+    let hasResult =
+      switch content {
+      case .operations(let operations):
+        workload != nil
+          || operations.contains {
+            $0.span.outcome == .ok && ![.write, .append, .add, .remove, .put, .increment].contains(Effect($0).kind)
+          }
+      case .registerTransactions(let transactions), .listTransactions(let transactions):
+        transactions.contains { $0.span.outcome == .ok && accesses(of: $0).contains { $0.kind == .read } }
+      }
+    return hasResult ? nil : "nothing was read, so no result could have been wrong"
+  }
 }

@@ -39,7 +39,7 @@ extension HistoryReport {
       return verdict
     }
     check.memory = memory
-    var early: HistoryReport? = history.rivals.isEmpty ? self : nil
+    var early: HistoryReport? = history.rivals.allSatisfy(\.isRelaxation) ? self : nil
     func stops() -> Bool {
       if let first, early != nil, ContinuousClock.now - first.time >= Self.patience, var report = early.take() {
         (report.findings, report.isSelective, report.isEarly) = ([first.finding], true, true)
@@ -50,6 +50,14 @@ extension HistoryReport {
     }
     // The list of anomalies keeps a tenth of the time.
     findings = check.findings(limit: limit.map { $0 * 0.9 }, isStopped: stops)
+    if isSelective, !self.isStopped {
+      early = nil
+      settleByRelatives(checker, limit: limit.map { $0 * 0.9 - (.now - start) }, memory: memory, isStopped: isStopped)
+    }
+    for index in findings.indices where findings[index].verdict.isHolding {
+      guard let reason = checker.vacuity(of: findings[index].model) else { continue }
+      findings[index] = HistoryCheck.Finding(model: findings[index].model, verdict: .unknown(reason))
+    }
     var memoryGuard = MemoryGuard(limit: memory)
     func isLate() -> Bool {
       let now = ContinuousClock.now
@@ -62,6 +70,26 @@ extension HistoryReport {
     let questions = findings.undecided.compactMap { checker.openQuestions[$0.model] }
     refusal = questions.first { $0.isEssential || isSelective && summary != .violated }?.question
     seconds = (ContinuousClock.now - start) / .seconds(1)
+  }
+
+  /// Lets stronger and weaker models decide those that are still open, as they would without `--model`.
+  private mutating func settleByRelatives(
+    _ checker: HistoryChecker, limit: Duration?, memory: Int?, isStopped: () -> Bool
+  ) {
+    let (whole, open) = (
+      Lattice.models(of: history), findings.undecided.map(\.model).filter { checker.vacuity(of: $0) == nil }
+    )
+    let related = whole.only { other in
+      open.contains { whole.implies($0, other.model) || whole.implies(other.model, $0) }
+    }
+    var check = HistoryCheck(related, hasRealTime: history.hasRealTime) { [findings] model, isStopped in
+      findings.first { $0.model == model }?.verdict ?? checker.verdict(for: model, isStopped: isStopped)
+    }
+    check.memory = memory
+    for found in check.findings(limit: limit, isStopped: isStopped)
+    where open.contains(found.model) && !found.verdict.isOpen {
+      findings[findings.firstIndex { $0.model == found.model }!] = found
+    }
   }
 
   /// Keeps the anomalies that matter to the models of the report, and lets them settle models that are still open.

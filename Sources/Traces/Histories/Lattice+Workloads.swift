@@ -15,24 +15,26 @@ extension Lattice {
     switch (history.workload, history.type) {
     case (.uniqueIDs, _): Lattice([uniqueIDs])
     case (.kafka, _): Lattice([kafka])
-    case (.object, _): anyObject
+    case (.object, _): history.service == .echo ? Lattice([echo]) : anyObject
     case (nil, .bank): .bank
     case (nil, .set): anyObject(with: setFull)
     case (nil, .queue): anyObject(with: totalQueue)
-    case (nil, .counter): anyObject(with: counterBounds)
+    case (nil, .counter): history.finalReads > 0 ? counter : anyObject(with: counterBounds)
     case (nil, let type): models(for: type)
     }
   }
 
   /// The cheap checks, which weak stores are to pass as well.
-  public static let workloads = Lattice([setFull, totalQueue, counterBounds, uniqueIDs, kafka])
+  public static let workloads = Lattice([setFull, totalQueue, counterBounds, uniqueIDs, kafka, echo])
+
+  static let counter: Lattice = anyObject(with: counterBounds, convergence)
 
   private static let anyObject = objects.only { ["linearizable", "sequential"].contains($0.model.name) }
 
-  private static func anyObject(with check: Entry) -> Lattice {
+  private static func anyObject(with checks: Entry...) -> Lattice {
     var entries = anyObject.entries
-    entries[0].implies.append(check.model)
-    return Lattice(entries + [check])
+    entries[0].implies += checks.map(\.model)
+    return Lattice(entries + checks)
   }
 
   /// A bank's history does not say what a transfer read. So only strict serializability is decided, and of the other
@@ -53,6 +55,11 @@ extension Lattice {
   private static let counterBounds = Entry(
     "counter-bounds", "the counter's bounds", "Jepsen", implies: [], needsRealTime: true,
     "A read has all adds that were over when it began, and none that began after it.")
+  private static let convergence: Entry = Entry(
+    "eventual", "eventual consistency", "Maelstrom", implies: [],
+    "A final read is the sum of all adds that succeeded, and of some whose outcome is unknown.")
+  private static let echo: Entry = Entry(
+    "echo", "the echo", "Maelstrom", implies: [], "Each reply repeats its request.")
   private static let uniqueIDs = Entry(
     "unique-ids", "uniqueness of ids", "Jepsen", implies: [], "No id is returned twice.")
   private static let kafka = Entry(

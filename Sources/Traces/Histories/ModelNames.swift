@@ -21,7 +21,8 @@ extension ConsistencyModel {
     "strong-session-pl-1": "strong-session-read-uncommitted", "strong-pl-2": "strong-read-committed",
     "strong-pl-1": "strong-read-uncommitted", "pl-fcv": "forward-consistent-view", "pl-msr": "monotonic-snapshot-read",
     "pl-2l": "monotonic-view", "rola": "update-atomic", "g-cursor": "lost-update", "gsi": "G-SI", "gsia": "G-SIa",
-    "gsib": "G-SIb", "counter": "counter-bounds",
+    "gsib": "G-SIb", "counter": "counter-bounds", "broadcast": "set-full", "g-set": "set-full", "g-counter": "eventual",
+    "pn-counter": "eventual", "lin-kv": "linearizable",
   ]
 }
 
@@ -143,6 +144,7 @@ extension Lattice {
   public static func models(of history: RecordedHistory, named models: [ConsistencyModel]) -> Lattice {
     let isDerivable = history.hasTransactions && history.type != .bank
     let derived = DerivedModel.all.filter { isDerivable && models.contains(ConsistencyModel($0.name)) }
-    return Lattice(Lattice.models(of: history).only { models.contains($0.model) }.entries + derived.map(\.entry))
+    let all: Lattice = history.type == .counter ? .counter : .models(of: history)
+    return Lattice(all.only { models.contains($0.model) }.entries + derived.map(\.entry))
   }
 }

@@ -92,7 +92,8 @@ extension LogReader {
 
   /// Reads a line that ends with a JSON object; nil if it does not.
   func readPrefixedJSON(_ line: ProgramOutput.Line, into record: LogRecord) throws(LogError) -> Form? {
-    let text = LinePrefix.withoutColours(line.bytes)
+    let plain = LinePrefix.withoutColours(line.bytes)
+    let text = EscapedJSON.unescaping(plain) ?? plain
     var (start, first) = (LinePrefix.objectStart(in: text[...]), (object: [UInt8], failure: LogError)?.none)
     // The message before the fields can have an object too.
     while let offset = start {

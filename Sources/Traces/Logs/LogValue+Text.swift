@@ -23,7 +23,8 @@ extension LogValue {
   public var parsed: LogValue {
     get throws(LogError) {
       let part = LogRecord()
-      let bytes = Array(try string.utf8)
+      var bytes = Array(try string.utf8)
+      if bytes.contains(UInt8(ascii: "\\")) { bytes = EscapedJSON.content(of: bytes) ?? bytes }
       if let failure = bytes.withUnsafeBytes({
         part.parse($0, file: record.file, line: record.line, isTolerant: false)
       }) {

@@ -49,7 +49,7 @@ final class ProcessVerification {
     if pass.request.explains { pass.draft.graph = search.drawing() }
     isFollowing = false
     do { if outcome == .stuck { try events.confirmRejection() } } catch is LogSource.Stopped { outcome = .stopped }
-    noteOrder(of: events)
+    noteOrder(of: events, isRejected: impasse != nil)
     if pass.request.countsCoverage { tracker.noteCoverageOfBehaviour() }
     guard outcome != .accepted else { return pass.report(.accepted) }
     guard var impasse else { return pass.stopped(outcome == .tooMany ? "states" : nil) }
@@ -94,7 +94,7 @@ final class ProcessVerification {
 
   // MARK: Reports
 
-  private func noteOrder(of events: ConcurrentEvents) {
+  private func noteOrder(of events: ConcurrentEvents, isRejected: Bool) {
     var means: [VerificationReport.Ordering.Means] = []
     if events.hasClocks { means.append(.clocks) }
     if events.hasMessages { means.append(hasSpans ? .spans : .messages) }
@@ -107,19 +107,33 @@ final class ProcessVerification {
     }
     if hasSpans { notes.append("the spans of one service count in the order in which they began") }
     defer { pass.draft.notes += notes }
+    if let misplaced = events.firstMisplaced {
+      notes.append(
+        "lines stand behind later events of their process, first \(misplaced.file):\(misplaced.line); their clocks order them"
+          + (pass.follower.interpreter.remembersLines
+            ? ", but the mapping has state, and has read them as they stand" : ""))
+    }
     guard events.isComplete else { return }
+    if isRejected { notes += events.clockGaps.prefix(5).map { "\($0), so a line may be lost or skipped there" } }
     if !events.unknownClockKeys.isEmpty {
       let keys = events.unknownClockKeys.prefix(8).joined(separator: ", ")
       notes.append("keys of clocks that name no process with a line, and order nothing: \(keys)")
+      let processes = events.unmentionedProcesses.prefix(8).joined(separator: ", ")
+      if !processes.isEmpty { notes.append("processes that no other clock names: \(processes)") }
     }
-    let unsent = events.unsentMessages
-    if let first = unsent.first {
+    func examples(_ all: [(id: String, file: String, line: Int)]) -> String {
+      let first = all.prefix(3).map { "\($0.id) at \($0.file):\($0.line)" } + (all.count > 3 ? ["…"] : [])
+      return all.isEmpty ? "" : ": " + first.joined(separator: ", ")
+    }
+    let (unsent, unreceived) = (events.unsentMessages, events.unreceivedMessages)
+    if !unsent.isEmpty {
       notes.append(
-        "no line sends \(grouped(unsent.count)) of the messages that are received, so they order nothing; "
-          + "the first is \(first.id) at \(first.file):\(first.line)")
+        "no line sends \(grouped(unsent.count)) of the messages that are received, so they order nothing"
+          + examples(unsent))
     }
-    if events.unreceivedMessageCount > 0, !hasSpans {
-      notes.append("no line receives \(grouped(events.unreceivedMessageCount)) of the messages that are sent")
+    if unreceived.count > 0, !hasSpans {
+      notes.append(
+        "no line receives \(grouped(unreceived.count)) of the messages that are sent" + examples(unreceived.known))
     }
   }
 

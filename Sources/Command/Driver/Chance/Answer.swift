@@ -11,6 +11,8 @@ struct Answer: Sendable {
   var refusal: String?
   /// Whether unexplored states have widened it.
   var isWidened = false
+  /// Whether it is wide because schedulers change the probability of its condition.
+  var isBoundedByCondition = false
   /// Nil where the scheduler is not known.
   var solution: Solver.Solution?
   /// Where a fair run can stay without reaching the goal.
@@ -46,6 +48,7 @@ struct Answer: Sendable {
       "its reward has both signs, which needs a finite sum and a model without choices; ask for each sign by itself"
     case .lossesBesideMisses: "its reward can be negative, and only some schedulers are sure to reach its goal"
     case .choicesInContinuousTime: "a bound on time needs a rate on every action"
+    case .conditionalLosses: "a mean with `given:` cannot have negative parts; ask for each sign by itself"
     case .uncertainGoal: "its goal is not reached with probability 1, so there may be no state to take the value of"
     }
   }
@@ -53,6 +56,9 @@ struct Answer: Sendable {
   private var bound: Rational { question.bound.flatMap { Rational($0) } ?? 0 }
   /// The bound, where it is a number of steps.
   private var steps: Int { question.bound.flatMap { Int($0) } ?? 0 }
+  private var fairness: FairChoices? { loaded.hasChoices ? loaded.fairness : nil }
+  /// Whether a sum is infinite only because a fair scheduler may wait as long as it likes.
+  var isOnlyDelayed: Bool { question.kind == .sum && fairness.map { solver.isSure(goal, fairness: $0) } == true }
   var isCut: Bool { !loaded.allMarks.isDisjoint(with: LoadedModel.unknown) }
 
   /// The goal; for a sum without one, the states in which the system stops.
@@ -80,6 +86,7 @@ struct Answer: Sendable {
     case .quantile:
       let value = try quantile(goal)
       values = [isCut ? between(try quantile(goalOrUnknown), value) : value]
+    case .sum where labels.condition != nil, .value where labels.condition != nil: values = [try conditionalMean()]
     case .sum where question.bound == nil: values = [try sum()]
     case .sum, .value: values = [try bounded()]
     case .longRun: values = [try longRun()]
@@ -94,7 +101,7 @@ struct Answer: Sendable {
 
   private mutating func probabilities(of goal: [Bool]) throws(Solver.Refusal) -> [Enclosure] {
     guard question.bound != nil else {
-      if let fairness = loaded.fairness, optimum == .least, loaded.hasChoices {
+      if let fairness, optimum == .least {
         (solution, traps) = solver.leastProbability(of: goal, fairness: fairness)
       } else {
         solution = solver.probability(of: goal, optimum)
@@ -103,7 +110,7 @@ struct Answer: Sendable {
     }
     if loaded.isContinuous {
       let wanted = question.kind == .distribution ? times.map { Rational($0.numerator, $0.denominator) } : [bound]
-      return try wanted.map { time throws(Solver.Refusal) in try solver.probability(of: goal, within: time, optimum) }
+      return wanted.map(try solver.distribution(ofTimeTo: goal, optimum))
     }
     if question.kind != .distribution && labels.reward == nil {
       return [solver.probability(of: goal, withinSteps: steps, optimum)]
@@ -134,11 +141,21 @@ struct Answer: Sendable {
 
   private mutating func sum() throws(Solver.Refusal) -> Enclosure {
     let reward = reward
-    let whole = try solver.expected(reward, until: goal, optimum)
+    let whole = try solver.expected(reward, until: goal, optimum, fairness: fairness)
     solution = whole
     guard isCut else { return whole.value }
-    let part = try solver.expected(reward, until: goalOrUnknown, optimum).value
+    let part = try solver.expected(reward, until: goalOrUnknown, optimum, fairness: fairness).value
     return reward.hasLosses && part != whole.value ? atLeast(part, of: reward) : between(part, whole.value)
+  }
+
+  private mutating func conditionalMean() throws(Solver.Refusal) -> Enclosure {
+    if isCut {
+      return atLeast(Enclosure(0), of: labels.values ?? labels.steps.flatMap { $0.hasLosses ? $0 : nil } ?? reward)
+    }
+    let mean = ConditionalMean(solver, until: goal, given: labels.condition ?? [], fairness: fairness)
+    let value = try mean.value(of: labels.values.map { .value($0) } ?? .sum(reward, steps: labels.steps), optimum)
+    isBoundedByCondition = mean.dependsOnScheduler && !value.isNarrow(2 * solver.effort.precision)
+    return value
   }
 
   /// A sum within a time, and a value at a time or in a goal.
@@ -153,7 +170,7 @@ struct Answer: Sendable {
     if question.bound == nil {
       let beforeGoal = zip(goal, unknown).map { !$0 && $1 }
       for state in beforeGoal.indices where beforeGoal[state] { values.indices[state] = NumberTable.zero }
-      let found = try solver.expected(values, in: goalOrUnknown, optimum)
+      let found = try solver.expected(values, in: goalOrUnknown, optimum, fairness: fairness)
       solution = found
       return isCut && solver.probability(of: goal, .least).value != Enclosure(1)
         ? atLeast(found.value, of: values) : found.value
@@ -175,6 +192,10 @@ struct Answer: Sendable {
   private mutating func longRun() throws(Solver.Refusal) -> Enclosure {
     let per = loaded.reward(labels.per ?? loaded.time, butIn: LoadedModel.unknown, NumberTable.one)
     let value = try solver.average(of: reward, per: per, optimum)
+    if question.isShare, !isCut {
+      let rest = Rewards(of: zip(per.indices, reward.indices).map { $0 != $1 })
+      return try value.refined { () throws(Solver.Refusal) in try solver.average(of: rest, per: per, optimum.opposite) }
+    }
     guard isCut else { return value }
     guard question.isShare else { return atLeast(value, of: reward) }
     return between(

@@ -11,6 +11,8 @@ struct LoadedModel: Sendable {
     var values: Rewards?
     var reward: Rewards?
     var per: Rewards?
+    /// By branch.
+    var steps: Rewards?
   }
 
   let model: MarkovModel
@@ -66,7 +68,8 @@ struct LoadedModel: Sendable {
     for _ in 0..<quantities {
       labels.append(
         Labels(
-          goal: try truths(), condition: try truths(), values: try rewards(), reward: try rewards(), per: try rewards())
+          goal: try truths(), condition: try truths(), values: try rewards(), reward: try rewards(), per: try rewards(),
+          steps: try rewards())
       )
     }
   }

@@ -28,7 +28,13 @@ extension Quantity {
     // Two bounds that meet halfway are each within the precision.
     let isNarrow = all.allSatisfy { $0.isNarrow(2 * effort.precision) }
     let isWidened = answers.contains(where: \.isWidened)
-    if all.contains(where: \.isInfinite) { notes.append(reasonForInfinity(isForAll: all.allSatisfy(\.isInfinite))) }
+    if all.contains(where: \.isInfinite), greatest.isOnlyDelayed {
+      notes.append(
+        "without a bound, since a fair scheduler comes to the goal, but may put that off as long as it likes")
+    } else if all.contains(where: \.isInfinite) {
+      notes.append(
+        reasonForInfinity(isForAll: all.allSatisfy(\.isInfinite), isConditional: least.labels.condition != nil))
+    }
     if isWidened && loaded.allMarks.contains(.outside) {
       notes.append("runs can leave the state constraint, so the interval covers whatever follows there")
     }
@@ -41,6 +47,8 @@ extension Quantity {
     }
     if let limit, !isNarrow {
       notes.append("\(limit); this is the interval so far")
+    } else if answers.contains(where: \.isBoundedByCondition) {
+      notes.append("only bounds, since schedulers can change the probability of the condition")
     } else if !isWidened, effort.exactWork > 0, all.contains(where: { $0.exact == nil && !$0.isInfinite }),
       !loaded.isContinuous || question.bound == nil
     {
@@ -59,13 +67,14 @@ extension Quantity {
     }
   }
 
-  private func reasonForInfinity(isForAll: Bool) -> String {
+  private func reasonForInfinity(isForAll: Bool, isConditional: Bool) -> String {
     let who =
       hasChoices
       ? isForAll && question.schedulers != [.greatest] ? " under every scheduler" : " under some scheduler" : ""
     return question.kind == .quantile
       ? "infinite, since the goal does not get that probability in any time\(who)"
       : "infinite, since a run may never come to the goal\(who)"
+        + (isConditional ? "" : "; `given:` can leave such runs out")
   }
 }
 
@@ -74,6 +83,7 @@ extension Quantity.Interval {
     self.init(
       lower: value.lower, upper: value.upper,
       exact: value.isInfinite ? value.lower > 0 ? "∞" : "-∞" : value.exact?.description)
+    if value.isNearOne { complement = value.complement.lower...value.complement.upper }
   }
 }
 

@@ -12,9 +12,9 @@ struct HistoryCommand: AsyncParsableCommand, TimeLimited {
     commandName: "history",
     abstract: "Say which consistency models the recorded history of a store satisfies, and why not others.",
     discussion: """
-      Reads histories of Jepsen, Knossos, Elle, Porcupine, Plume and AWDIT, JSON and CSV (distcheck help histories); the \
+      Reads histories of Jepsen, Maelstrom, Knossos, Elle, Porcupine, etcd, dbcop, Plume and AWDIT, JSON and CSV (distcheck help histories); the \
       content tells the format. Exit code 0: the models that you named hold, or you named none; 12: one of them is violated; \
-      20: there was no answer in time, or the history is empty; 65: it cannot be read, or leaves open how to read it; 75: the \
+      20: there was no answer in time, or the history shows nothing; 65: it cannot be read, or leaves open how to read it; 75: the \
       type of --object failed.
       """)
 
@@ -121,8 +121,10 @@ struct HistoryCommand: AsyncParsableCommand, TimeLimited {
   {
     let isInput = path == "-"
     if !isInput { try requireFile(path) }
+    var options = reading.options
+    options.models = models.compactMap { ConsistencyModel(resolving: $0) }
     do {
-      return try RecordedHistory(reading: isInput ? "/dev/stdin" : path, name: name, options: reading.options) {
+      return try RecordedHistory(reading: isInput ? "/dev/stdin" : path, name: name, options: options) {
         Interrupts.count > 0 || deadline.map { ContinuousClock.now >= $0 } ?? false
       }
     } catch {
@@ -135,7 +137,8 @@ struct HistoryCommand: AsyncParsableCommand, TimeLimited {
     if report.summary == .empty || report.isStopped || report.history.reading.stoppedAtLine != nil {
       return .inconclusive
     }
-    return report.isSelective && report.summary != .holds ? .inconclusive : .success
+    let isSilent = report.findings.undecided.count == report.findings.count
+    return isSilent || report.isSelective && report.summary != .holds ? .inconclusive : .success
   }
 
   private static func color(_ emphasis: HistoryReport.Emphasis, _ text: String) -> String {

@@ -9,6 +9,7 @@
 /// - by choice, its condition of fairness or -1, as `Int32`; and by condition, whether it is strong;
 /// - for each quantity: by state, whether it is a goal, whether it meets the condition, and the number of its value; by
 ///   choice, the numbers of its two rewards. What a quantity does not have is empty, and so is a reward that is time.
+///   Under a condition, the first reward has only what time earns, and one more array has by branch what steps earn.
 package enum MarkovFile {
   /// A fraction, or the sum or product of two earlier numbers, which would not fit one. The first two are 0 and 1.
   package struct Number: BitwiseCopyable, Equatable {

@@ -49,7 +49,7 @@ package struct Question: Codable, Equatable, Sendable {
 
   /// Whether the fairness of actions restricts its schedulers.
   package func heedsFairness(hasCondition: Bool) -> Bool {
-    kind == .almostSurely || kind == .probability && bound == nil && !hasCondition
+    kind == .almostSurely || bound == nil && (kind == .sum || kind == .value || kind == .probability && !hasCondition)
   }
 
   /// The times at which a distribution is given: each step up to the bound, or 21 times in continuous time.

@@ -14,13 +14,17 @@ struct IntervalSolution {
   /// By state, the choice that seems best; -1 where the start does not lead to it.
   private(set) var policy: [Int32]
 
-  init(_ problem: PathProblem, _ optimum: Optimum, from starts: [Int], ceiling: Double, _ effort: Effort) {
+  /// - Parameter worthOne: The final state that has the value 1. The other one gives the complement of a probability.
+  init(
+    _ problem: PathProblem, _ optimum: Optimum, from starts: [Int], ceiling: Double, _ effort: Effort,
+    worthOne: Int32 = PathProblem.one
+  ) {
     (self.problem, self.optimum, self.ceiling, self.effort) = (problem, optimum, ceiling, effort)
     components = OrderedComponents(of: problem.model, from: starts)
     roundings = problem.model.widestChoice + NumberTable.roundings + 2
     precision = effort.precision / 2 / Double(max(1, components.depth))
     lower = Array(repeating: 0, count: problem.model.stateCount)
-    lower[Int(PathProblem.one)] = 1
+    lower[Int(worthOne)] = 1
     upper = lower
     policy = Array(repeating: -1, count: lower.count)
     for component in components.indices {

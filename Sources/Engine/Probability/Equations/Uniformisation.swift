@@ -8,7 +8,7 @@ struct Uniformisation {
   private let probabilities: [Double]
   /// By state, the probability that a step stays there; negative in a state that is never left.
   private let staying: [Double]
-  private let rate: Double
+  let rate: Double
   /// By how many a step can be off.
   private let roundings: Int
 

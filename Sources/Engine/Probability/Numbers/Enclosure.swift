@@ -3,6 +3,8 @@ package struct Enclosure: Equatable, Sendable {
   package var lower: Double
   package var upper: Double
   package var exact: Rational?
+  /// Bounds on 1 minus the number, where they were computed by themselves. Near 1, `lower` and `upper` lack the digits.
+  private var rest: ClosedRange<Double>?
 
   package init(lower: Double, upper: Double) { (self.lower, self.upper) = (lower, upper) }
 
@@ -15,15 +17,47 @@ package struct Enclosure: Equatable, Sendable {
 
   package var isInfinite: Bool { lower == upper && lower.isInfinite }
 
+  /// Whether its complement says more than the number does.
+  package var isNearOne: Bool { lower > 0.9999 && exact.map { $0 < 1 } ?? (upper <= 1) }
+
+  /// 1 minus the number.
+  package var complement: Enclosure {
+    if let exact { return Enclosure(1 - exact) }
+    return Enclosure(
+      lower: rest?.lowerBound ?? max(0, (1 - upper).nextDown), upper: rest?.upperBound ?? (1 - lower).nextUp)
+  }
+
+  /// A probability that is near 1, narrowed by its complement. Other probabilities stay as they are.
+  package func refined<Failure>(byComplement solve: () throws(Failure) -> Enclosure) throws(Failure) -> Enclosure {
+    guard exact == nil, lower > 0.9999 else { return self }
+    let other = complement.intersection(try solve())
+    if let exact = other.exact { return Enclosure(1 - exact) }
+    var refined = Enclosure(lower: max(lower, other.complement.lower), upper: min(1, upper, other.complement.upper))
+    refined.rest = other.lower...other.upper
+    return refined
+  }
+
+  var hasOwnComplement: Bool { rest != nil }
+
   package func contains(_ value: Rational) -> Bool {
     if let exact { return exact == value }
     return lower <= value.bounds.lower && value.bounds.upper <= upper
   }
 
-  package func isBelow(_ value: Rational) -> Bool { exact.map { $0 < value } ?? (upper < value.bounds.upper) }
-  package func isAbove(_ value: Rational) -> Bool { (-self).isBelow(-value) }
-  package func isAtLeast(_ value: Rational) -> Bool { exact.map { $0 >= value } ?? (lower >= value.bounds.upper) }
-  package func isAtMost(_ value: Rational) -> Bool { (-self).isAtLeast(-value) }
+  package func isBelow(_ value: Rational) -> Bool {
+    exact.map { $0 < value } ?? (upper < value.bounds.upper || rest != nil && complement.isAbove(1 - value))
+  }
+
+  package func isAtLeast(_ value: Rational) -> Bool {
+    exact.map { $0 >= value } ?? (lower >= value.bounds.upper || rest != nil && complement.isAtMost(1 - value))
+  }
+
+  package func isAbove(_ value: Rational) -> Bool {
+    (-self).isBelow(-value) || rest != nil && complement.isBelow(1 - value)
+  }
+  package func isAtMost(_ value: Rational) -> Bool {
+    (-self).isAtLeast(-value) || rest != nil && complement.isAtLeast(1 - value)
+  }
 
   /// Whether its width is at most this share of its value.
   package func isNarrow(_ precision: Double) -> Bool {

@@ -42,17 +42,16 @@ extension Solver {
   package func quantile(_ level: Rational, ofTimeTo goal: [Bool], _ optimum: Optimum) throws(Refusal) -> Enclosure {
     var solver = self
     solver.effort.precision /= 1024
-    func chance(_ time: Double) throws(Refusal) -> Enclosure {
-      try solver.probability(of: goal, within: Rational(exactly: time), optimum.opposite)
-    }
-    if try chance(0).isAtLeast(level) { return Enclosure(0) }
+    let distribution = try solver.distribution(ofTimeTo: goal, optimum.opposite)
+    func chance(_ time: Double) -> Enclosure { distribution(Rational(exactly: time)) }
+    if chance(0).isAtLeast(level) { return Enclosure(0) }
     let ever = probability(of: goal, optimum.opposite).value
     if ever.isBelow(level) || ever.exact == level { return .infinite }
     // Begins at the shortest mean time in a state.
-    var (lower, upper) = (0.0, 1 / model.numbers.approximate.max()!)
-    while case let found = try chance(upper), !found.isAtLeast(level) {
+    var (lower, upper) = (0.0, 1 / model.numbers.approximate.max()!.binade)
+    while case let found = chance(upper), !found.isAtLeast(level) {
       if found.isBelow(level) { lower = upper }
-      if effort.isStopped() || found.upper >= ever.lower && !found.isBelow(level) {
+      if effort.isStopped() || upper > 0x1p900 || found.upper >= ever.lower && !found.isBelow(level) {
         return Enclosure(lower: lower, upper: .infinity)
       }
       upper *= 2
@@ -61,7 +60,7 @@ extension Solver {
     search: while upper - lower > effort.precision * lower && !effort.isStopped() {
       for share in [0.5, 0.25, 0.75] {
         let middle = lower + share * (upper - lower)
-        let found = try chance(middle)
+        let found = chance(middle)
         if found.isAtLeast(level) { upper = middle } else if found.isBelow(level) { lower = middle } else { continue }
         continue search
       }

@@ -51,8 +51,10 @@ extension Solver {
   /// The expected value of the first state of a goal.
   ///
   /// - Parameter values: By state.
-  package func expected(_ values: Rewards, in goal: [Bool], _ optimum: Optimum) throws(Refusal) -> Solution {
-    let canMiss = attractors.canMiss(goal).contains
+  package func expected(_ values: Rewards, in goal: [Bool], _ optimum: Optimum, fairness: FairChoices? = nil)
+    throws(Refusal) -> Solution
+  {
+    let canMiss = canMiss(goal, fairness).contains
     if starts.contains(where: { canMiss[$0] }) { throw .uncertainGoal }
     // Each goal earns its value by one more step, into a sink.
     var (longer, rewards) = (MarkovModel(numbers: model.numbers), Rewards([], among: values.numbers))
@@ -68,27 +70,54 @@ extension Solver {
     longer.addSink()
     rewards.indices.append(NumberTable.zero)
     return try Solver(longer, starts: starts, effort: effort).expected(
-      rewards, until: goal.map { _ in false } + [true], optimum)
+      rewards, until: goal.map { _ in false } + [true], optimum,
+      fairness: fairness.map { FairChoices(conditions: $0.conditions + [-1], isStrong: $0.isStrong) })
+  }
+
+  /// The states in which some fair scheduler has a chance to miss the goal.
+  ///
+  /// - Parameter delays: Further states that count as missing it.
+  private func canMiss(_ goal: [Bool], _ fairness: FairChoices?, or delays: [Bool]? = nil) -> Attractors.Region {
+    let attractors = attractors
+    guard let traps = fairness?.canStay(attractors, avoiding: goal) else { return attractors.canMiss(goal) }
+    let (ends, staying) = (zip(traps, delays ?? traps).map { $0 || $1 }, attractors.canAvoid(goal).choices)
+    return attractors.canMiss(goal, avoiding: Attractors.Region(contains: ends, choices: staying))
+  }
+
+  /// Whether every fair scheduler reaches the goal with probability 1.
+  package func isSure(_ goal: [Bool], fairness: FairChoices) -> Bool {
+    let canMiss = canMiss(goal, fairness).contains
+    return !starts.contains { canMiss[$0] }
   }
 
   /// The expected sum of rewards until the goal. It is infinite under a scheduler that may miss the goal.
-  package func expected(_ rewards: Rewards, until goal: [Bool], _ optimum: Optimum) throws(Refusal) -> Solution {
+  ///
+  /// A fair scheduler has to leave an end component that is unfair, but it may stay as long as it likes. So the greatest sum
+  /// has no bound if such a component earns something. Fairness never changes the least sum.
+  package func expected(_ rewards: Rewards, until goal: [Bool], _ optimum: Optimum, fairness: FairChoices? = nil)
+    throws(Refusal) -> Solution
+  {
     let attractors = attractors
     // Losses are solved as gains, whose infinity would get the wrong sign.
-    if rewards.hasLosses, case let canMiss = attractors.canMiss(goal).contains,
+    if rewards.hasLosses, case let canMiss = canMiss(goal, fairness).contains,
       starts.contains(where: { canMiss[$0] })
     {
-      let unpaid = try expected(rewards.map { _ in 0 }, until: goal, optimum)
+      let unpaid = try expected(rewards.map { _ in 0 }, until: goal, optimum, fairness: fairness)
       guard unpaid.value.isInfinite else { throw .lossesBesideMisses }
       return unpaid
     }
     return try bySign(rewards, optimum) { rewards, optimum in
       let isChoosing = optimum == .least && !model.isChain
-      let region = isChoosing ? attractors.canAlmostSurelyReach(goal) : attractors.canMiss(goal)
+      var delays: [Bool]?
+      if fairness != nil, !isChoosing {
+        let isInside = EndComponents(attractors) { !goal[Int(attractors.owners[$0])] }.isInside
+        delays = goal.indices.map { model.choices(of: $0).contains { isInside[$0] && !rewards.isZero($0) } }
+      }
+      let region = isChoosing ? attractors.canAlmostSurelyReach(goal) : canMiss(goal, fairness, or: delays)
       let isInfinite = isChoosing ? region.contains.map { !$0 } : region.contains
       // Staying where nothing is to pay would look cheapest, but never reaches the goal.
       let components =
-        isChoosing
+        isChoosing || fairness != nil
         ? EndComponents(attractors) {
           rewards.isZero($0) && !goal[Int(attractors.owners[$0])] && !isInfinite[Int(attractors.owners[$0])]
         } : EndComponents(noneOf: model)

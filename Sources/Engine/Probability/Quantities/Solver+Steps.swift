@@ -13,7 +13,21 @@ extension Solver {
       found.append(value)
       return found.count <= limit && !isEnough(value)
     }
+    guard let last = found.last, last.exact == nil, last.isNearOne else { return found }
+    forEachMiss(of: goal, upTo: found.count - 1, optimum) { steps, miss in found[steps] = found[steps].refined { miss }
+    }
     return found
+  }
+
+  /// Hands the body the complements of that distribution.
+  private func forEachMiss(of goal: [Bool], upTo limit: Int, _ optimum: Optimum, body: (Int, Enclosure) -> Void) {
+    var (solver, steps) = (self, 0)
+    solver.effort.exactWork = 0
+    solver.iterate(Rewards(of: goal.map { !$0 }), nil, fixed: goal, optimum.opposite, ceiling: 1) { miss in
+      body(steps, miss)
+      steps += 1
+      return steps <= limit
+    }
   }
 
   /// The probability of reaching the goal within so many steps.
@@ -26,6 +40,8 @@ extension Solver {
       steps += 1
       return steps <= limit && !(limit > Self.manySteps && value.exact == nil && found.isNarrow(effort.precision))
     }
+    guard steps > limit, found.exact == nil, found.isNearOne else { return found }
+    forEachMiss(of: goal, upTo: limit, optimum) { steps, miss in if steps == limit { found = found.refined { miss } } }
     return found
   }
 

@@ -1,22 +1,35 @@
 // Questions about a chain in continuous time, up to a given time.
 extension Solver {
   package func probability(of goal: [Bool], within time: Rational, _ optimum: Optimum) throws(Refusal) -> Enclosure {
-    if time.isZero { return optimum.best(of: starts.map { Enclosure(goal[$0] ? 1 : 0) }).value }
+    try distribution(ofTimeTo: goal, optimum)(time)
+  }
+
+  /// The probability of reaching the goal as a function of the time. Its calls share their work.
+  package func distribution(ofTimeTo goal: [Bool], _ optimum: Optimum) throws(Refusal) -> (Rational) -> Enclosure {
+    guard model.isChain else { throw .choicesInContinuousTime }
     let isPossible = attractors.canReach(goal).contains
     let isOver = goal.indices.map { goal[$0] || !isPossible[$0] }
-    if starts.allSatisfy({ isOver[$0] }) { return try probability(of: goal, within: 0, optimum) }
-    func within(_ time: Rational) throws(Refusal) -> Enclosure {
-      try transient(goal.map { $0 ? 1 : 0 }, time, optimum, accumulates: false) { isOver[$0] }
+    let analysis = TransientAnalysis(model, starts: starts, values: goal.map { $0 ? 1 : 0 }, effort) { isOver[$0] }
+    func within(_ time: Rational) -> Enclosure {
+      optimum.best(
+        of: starts.map { isOver[$0] || time.isZero ? Enclosure(goal[$0] ? 1 : 0) : analysis.value(from: $0, at: time) }
+      ).value
     }
-    // A much shorter time may already give all that any time can.
-    var (shorter, ever): (Double, Double?) = (Double(Self.manySteps) / model.numbers.approximate.max()!, nil)
-    while 16 * shorter < time.bounds.lower {
-      let upper = ever ?? probability(of: goal, optimum).value.upper
-      let found = Enclosure(lower: try within(Rational(exactly: shorter)).lower, upper: upper)
-      if found.isNarrow(2 * effort.precision) || effort.isStopped() { return found }
-      (shorter, ever) = (16 * shorter, upper)
+    if analysis.isSmall { return within }
+    var ever: Enclosure?
+    return { time in
+      // A much shorter time may already give all that any time can.
+      var shorter = Double(Self.manySteps) / model.numbers.approximate.max()!
+      while 16 * shorter < time.bounds.lower {
+        let (early, limit) = (within(Rational(exactly: shorter)), ever ?? probability(of: goal, optimum).value)
+        let found = Enclosure(lower: early.lower, upper: limit.upper).refined {
+          Enclosure(lower: limit.complement.lower, upper: early.complement.upper)
+        }
+        if found.isNarrow(2 * effort.precision) || effort.isStopped() { return found }
+        (shorter, ever) = (16 * shorter, limit)
+      }
+      return within(time)
     }
-    return try within(time)
   }
 
   /// The expected reward of the state in which the chain is at that time.
@@ -37,20 +50,15 @@ extension Solver {
         let value = optimum.best(of: starts.map { Enclosure(accumulates ? 0 : rewards[$0]) }).value
         return Solution(value: value, start: starts[0], scheduler: [])
       }
+      guard model.isChain else { throw .choicesInContinuousTime }
       let values = rewards.indices.indices.map(rewards.approximate)
-      let value = try transient(values, time, optimum, accumulates: accumulates) { _ in false }
-      return Solution(value: value, start: starts[0], scheduler: [])
+      if values.allSatisfy({ $0 == 0 }) { return Solution(value: Enclosure(0), start: starts[0], scheduler: []) }
+      let analysis = TransientAnalysis(model, starts: starts, values: values, effort) { _ in false }
+      let isTruth = rewards.values.allSatisfy { $0 == 0 || $0 == 1 }
+      let found = starts.map {
+        accumulates ? analysis.sum(from: $0, until: time) : analysis.value(from: $0, at: time, isProbability: isTruth)
+      }
+      return Solution(value: optimum.best(of: found).value, start: starts[0], scheduler: [])
     }.value
-  }
-
-  private func transient(
-    _ values: [Double], _ time: Rational, _ optimum: Optimum, accumulates: Bool, isAbsorbing: (Int) -> Bool
-  ) throws(Refusal) -> Enclosure {
-    guard model.isChain else { throw .choicesInContinuousTime }
-    if values.allSatisfy({ $0 == 0 }) { return Enclosure(0) }
-    let chain = Uniformisation(model, isAbsorbing: isAbsorbing)
-    return optimum.best(
-      of: starts.map { chain.expected(values, from: $0, time: time, accumulates: accumulates, effort) }
-    ).value
   }
 }

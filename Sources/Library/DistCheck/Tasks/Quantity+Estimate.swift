@@ -13,10 +13,11 @@ extension Quantity {
     let (count, error) = (Double(samples.count), 1 - Self.confidence)
     func share(within time: Double) -> Range {
       let reached = samples.count { $0.outcome == .reached && $0.condition == .reached && $0.value <= time }
-      return Range(
-        Interval(
-          lower: Statistics.limit(of: Double(reached) / count, toward: 0, count, error),
-          upper: Statistics.limit(of: Double(reached + unknown) / count, toward: 1, count, error)))
+      var share = Interval(
+        lower: Statistics.limit(of: Double(reached) / count, toward: 0, count, error),
+        upper: Statistics.limit(of: Double(reached + unknown) / count, toward: 1, count, error))
+      if share.lower > 0.9999 { share.complement = share.rest.lower...share.rest.upper }
+      return Range(share)
     }
     let bound = question.bound.flatMap { Fraction(text: $0) } ?? 0
     notes = ["\(Int(Self.confidence * 100)) % confidence"]
@@ -41,11 +42,12 @@ extension Quantity {
   }
 
   private mutating func estimateMean(_ samples: [Sample], unknown: Int, depth: Int) {
-    if samples.contains(where: { $0.outcome == .missed }) {
+    if samples.contains(where: { $0.outcome == .missed && $0.condition == .reached }) {
       if question.kind == .sum { value = Range(Interval(lower: .infinity, upper: .infinity, exact: "∞")) }
-      return notes.append("a run has stopped without reaching the goal")
+      return notes.append("a run has stopped without reaching the goal, or cannot reach it any more")
     }
-    guard samples.count >= 30, unknown == 0 || question.kind == .sum else {
+    guard samples.count >= 30, unknown == 0 || question.kind == .sum && samples.allSatisfy({ $0.condition == .reached })
+    else {
       return notes.append("a mean needs 30 runs, and all have to come to their end")
     }
     // The ends of a long run bias it a little, and no number of runs makes up for that.

@@ -59,6 +59,19 @@ public func Expected<State: BitwiseCopyable>(
   Property(name, file, line, .sum, goal: erased(goal), reward: reward)
 }
 
+/// The expected sum of a reward until a goal, among the runs that reach a condition, before or after the goal.
+///
+/// ```swift
+/// Expected("latency", of: .time) { s in s.isAnswered } given: { s in s.isAnswered }
+/// ```
+@inlinable @inline(__always)
+public func Expected<State: BitwiseCopyable>(
+  _ name: String, of reward: Reward<State>, file: String = #fileID, line: Int = #line,
+  until goal: @escaping (borrowing State) -> Bool, given condition: @escaping (borrowing State) -> Bool
+) -> Property<State> {
+  Property(name, file, line, .sum, goal: erased(goal), condition: erased(condition), reward: reward)
+}
+
 /// The expected sum of a reward within a time. Without a time, it is the sum until no action is enabled.
 public func Expected<State: BitwiseCopyable>(
   _ name: String, of reward: Reward<State>, within time: Fraction? = nil, file: String = #fileID, line: Int = #line
@@ -86,6 +99,15 @@ public func Expected<State: BitwiseCopyable>(
   when goal: @escaping (borrowing State) -> Bool
 ) -> Property<State> {
   Property(name, file, line, .value, goal: erased(goal), value: erased(value))
+}
+
+/// The expected value of the first state in which a goal is true, among the runs that reach a condition.
+@inlinable @inline(__always)
+public func Expected<State: BitwiseCopyable>(
+  _ name: String, file: String = #fileID, line: Int = #line, value: @escaping (borrowing State) -> Fraction,
+  when goal: @escaping (borrowing State) -> Bool, given condition: @escaping (borrowing State) -> Bool
+) -> Property<State> {
+  Property(name, file, line, .value, goal: erased(goal), condition: erased(condition), value: erased(value))
 }
 
 /// The amount of one reward that a run earns for each unit of another, in the long run.

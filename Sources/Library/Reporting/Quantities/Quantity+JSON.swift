@@ -38,13 +38,21 @@ extension Double {
 }
 
 extension Quantity.Interval: JSONRepresentable {
-  package var json: JSON { .object(["lower": lower.finite.json, "upper": upper.finite.json, "exact": exact.json]) }
+  package var json: JSON {
+    let ends: [(String, JSON)] = [("lower", lower.finite.json), ("upper", upper.finite.json), ("exact", exact.json)]
+    let more: [(String, JSON)] =
+      complement == nil ? [] : [("complement", .object(["lower": rest.lower.json, "upper": rest.upper.json]))]
+    return .object((ends + more).map { JSON.Member(key: $0, value: $1) })
+  }
 
   package init(json: JSON) {
     let exact = json["exact"].string
     self.init(
       lower: json["lower"].number ?? (exact == "∞" ? .infinity : -.infinity),
       upper: json["upper"].number ?? (exact == "-∞" ? -.infinity : .infinity), exact: exact)
+    if let least = json["complement"]["lower"].number, let most = json["complement"]["upper"].number, least <= most {
+      complement = least...most
+    }
   }
 }
 

@@ -35,10 +35,14 @@ extension Quantity.Interval {
   /// Longer fractions are left to JSON.
   private static let longest = 40
 
-  /// `48/7 ≈ 6.857143`, or `[255.828, 255.8283]`.
+  /// `48/7 ≈ 6.857143`, `[255.828, 255.8283]`, or `≈ 1 - 9.5e-10`.
   ///
   /// - Parameter isBrief: Whether a number is to stand without its fraction.
   package func text(digits: Int = 7, isBrief: Bool = false) -> String {
+    if complement != nil {
+      guard let exact, rest.lower.isNormal else { return "1 - \(rest.text(digits: digits))" }
+      return "\(isBrief || exact.count > Self.longest ? "" : "\(exact) ")≈ 1 - \(decimal(rest.lower, digits: digits))"
+    }
     guard let exact else { return "[\(decimal(lower, digits: digits, .down)), \(decimal(upper, digits: digits, .up))]" }
     if !exact.contains("/") && exact.count <= Self.longest { return exact }
     // A number outside the range of Double has only bounds.

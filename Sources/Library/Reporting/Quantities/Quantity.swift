@@ -8,6 +8,13 @@ package struct Quantity: Equatable, Sendable {
     package var upper: Double
     /// `48/7` or `∞`.
     package var exact: String?
+    /// For a number just below 1, bounds on what it lacks.
+    package var complement: ClosedRange<Double>?
+
+    /// Bounds on 1 minus any number.
+    package var rest: Interval {
+      Interval(lower: complement?.lowerBound ?? 1 - upper, upper: complement?.upperBound ?? 1 - lower)
+    }
 
     package init(lower: Double, upper: Double, exact: String? = nil) {
       (self.lower, self.upper, self.exact) = (lower, upper, exact)
@@ -24,12 +31,18 @@ package struct Quantity: Equatable, Sendable {
 
     /// The interval that contains it under all schedulers.
     package var whole: Interval {
-      Interval(lower: least.lower, upper: greatest.upper, exact: least.exact == greatest.exact ? least.exact : nil)
+      var whole = Interval(
+        lower: least.lower, upper: greatest.upper, exact: least.exact == greatest.exact ? least.exact : nil)
+      if greatest.upper <= 1 {
+        whole.complement = least.complement.map { min(greatest.rest.lower, $0.lowerBound)...$0.upperBound }
+      }
+      return whole
     }
 
     /// Whether it is proved that schedulers make a difference.
     package var isSpread: Bool {
-      least.upper < greatest.lower || least.exact != nil && greatest.exact != nil && least.exact != greatest.exact
+      least.upper < greatest.lower || least.complement != nil && least.rest.lower > greatest.rest.upper
+        || least.exact != nil && greatest.exact != nil && least.exact != greatest.exact
     }
   }
 

@@ -91,6 +91,26 @@ extension ConcurrentEvents {
   package var hasMessages: Bool { !messages.isEmpty }
   /// The keys of clocks that name no process.
   package var unknownClockKeys: [String] { names.filter { $0.process == nil }.map(\.text).sorted() }
+  /// The processes of which no other clock knows.
+  package var unmentionedProcesses: [String] {
+    names.filter { $0.process != nil && $0.mention == nil }.map(\.text).sorted()
+  }
   package var unsentMessages: [(id: String, file: String, line: Int)] { messages.unsent }
-  package var unreceivedMessageCount: Int { messages.unreceivedCount }
+  package var unreceivedMessages: (count: Int, known: [(id: String, file: String, line: Int)]) { messages.unreceived }
+
+  /// For each process, the last place up to where the search has come at which its clock counts events without a line.
+  package var clockGaps: [String] {
+    names.compactMap { name in
+      guard let process = name.process.map({ processes[$0] }) else { return nil }
+      if let (tick, file, line) = name.mention, let last = process.lastClock?[name.text], tick > last,
+        process.followed == process.count
+      {
+        return "the clock of \(name.text) ends at \(last), but \(file):\(line) knows of its event \(tick)"
+      }
+      let next = process[process.followed].flatMap { $0.followsGap ? $0 : nil }
+      return (next ?? process.lastGap).map {
+        "the clock of \(name.text) jumps from \($0.previousTick) to \($0.tick) at \($0.file):\($0.line)"
+      }
+    }
+  }
 }

@@ -15,6 +15,10 @@ package final class ConcurrentEvents {
     @exclusivity(unchecked) var followed = 0
     @exclusivity(unchecked) var latestTime = -Double.infinity
     @exclusivity(unchecked) var lastClock: [String: Int]?
+    /// Its own entry in the last clock that was read, also of a skipped line.
+    @exclusivity(unchecked) var lastTick = Int.min
+    /// The last event that was followed, and before which its own clock has a gap.
+    var lastGap: LoggedEvent?
 
     init(name: String, source: Int) { (self.name, self.source) = (name, source) }
 
@@ -32,10 +36,12 @@ package final class ConcurrentEvents {
     var process: Int?
     /// The highest entry for it in the clock of an event that was followed.
     var followedTick = Int.min
+    /// The highest entry for it in the clock of another process, and the first line that has it.
+    var mention: (tick: Int, file: String, line: Int)?
   }
 
   private struct Source {
-    let next: () throws -> LoggedEvent?
+    var next: () throws -> LoggedEvent?
     var count = 0
     var isFinished = false
     /// That of the process of its last event, which is mostly that of the next.
@@ -68,6 +74,8 @@ package final class ConcurrentEvents {
   @exclusivity(unchecked) package private(set) var hasTimes = false
   @exclusivity(unchecked) package private(set) var hasClocks = false
   @exclusivity(unchecked) private var firstWithoutClock: LoggedEvent?
+  /// The first line that stands behind a later event of its process.
+  package private(set) var firstMisplaced: LoggedEvent?
 
   /// - Parameters:
   ///   - sources: For each log, a function that reads its next event.
@@ -79,6 +87,7 @@ package final class ConcurrentEvents {
     self.sources = sources.map { Source(next: $0) }
     (self.skew, self.dependsOnOrder) = (skew, dependsOnOrder)
     self.lookahead = lookahead.map { max(min($0, 64), $0 / sources.count) } ?? .max
+    if lookahead == nil { try sortByClocks() }
     for source in sources.indices {
       try read(source, upTo: self.lookahead)
       if sources.count > 1, !self.sources[source].isFinished { isInterleaved = true }
@@ -88,6 +97,27 @@ package final class ConcurrentEvents {
   }
 
   // MARK: Reading
+
+  /// Reads all events, and lets those of each process trade places until they stand in the order of their clocks.
+  private func sortByClocks() throws {
+    var logs: [[LoggedEvent]] = sources.map { _ in [] }
+    var own: [String: [(tick: Int, event: LoggedEvent)]] = [:]
+    for source in sources.indices {
+      while let event = try sources[source].next() {
+        // A skipped line without a clock stays behind the line before it.
+        let last = own[event.processName]?.last?.tick ?? .min
+        let tick = event.given.clock?[event.processName] ?? last
+        if tick < last { firstMisplaced = firstMisplaced ?? event }
+        own[event.processName, default: []].append((tick, event))
+        logs[source].append(event)
+      }
+    }
+    var sorted = own.mapValues { $0.sorted { $0.tick < $1.tick }[...] }
+    for source in sources.indices {
+      var rest = Array(logs[source].map { sorted[$0.processName]!.removeFirst().event }.reversed())
+      sources[source].next = { rest.popLast() }
+    }
+  }
 
   private func read(_ source: Int, upTo limit: Int) throws {
     while !sources[source].isFinished, sources[source].count < limit {
@@ -126,8 +156,8 @@ package final class ConcurrentEvents {
       process.source = source
     }
     (event.index, event.number, event.position) = (process.count, count, sources[source].count)
-    try addTime(event, to: process)
     try addClock(event, to: process, name: name)
+    try addTime(event, to: process)
     if !event.sent.isEmpty || !event.given.received.isEmpty { try messages.add(event) }
     event.given = (nil, [])
     sources[source].latestTime = max(sources[source].latestTime, event.time ?? -.infinity)
@@ -167,27 +197,37 @@ package final class ConcurrentEvents {
   }
 
   private func addClock(_ event: LoggedEvent, to process: Process, name: Int) throws {
+    if lookahead != .max, let tick = event.given.clock?[process.name] {
+      if tick < process.lastTick { throw NeedsWholeLog() }
+      process.lastTick = tick
+    }
     // The next clock of its process knows all that the clock of a skipped line knows.
     if event.isSkipped { return }
     if event.given.clock == nil { firstWithoutClock = firstWithoutClock ?? event } else { hasClocks = true }
     if hasClocks, let firstWithoutClock { throw firstWithoutClock.error("it has no clock, and other lines have one") }
     guard let clock = event.given.clock else { return }
-    for (name, count) in process.lastClock ?? [:] where clock[name, default: 0] < count {
-      throw event.error("the clock runs backwards: \(name) is \(clock[name, default: 0]) after \(count)")
-    }
     guard let tick = clock[process.name] else {
       throw event.error("the clock has no entry of its own process, \(process.name)")
     }
     if let last = process.lastClock?[process.name], tick <= last {
-      throw event.error("the clock stands still: \(process.name) is \(tick) after \(last)")
+      throw event.error(
+        "the clock stands still: \(process.name) is \(tick) in another line too; if the log has several runs, split it")
     }
+    for (name, count) in process.lastClock ?? [:] where clock[name, default: 0] < count {
+      throw event.error("the clock runs backwards: \(name) is \(clock[name, default: 0]) after \(count)")
+    }
+    event.previousTick = process.lastClock?[process.name] ?? 0
     if tick <= names[name].followedTick { throw NeedsWholeLog() }
     (process.lastClock, event.tick) = (clock, tick)
     for earlier in process.events.reversed() {
       guard earlier.tick == .max else { break }
       earlier.tick = tick
     }
-    for (other, tick) in clock where other != process.name { event.clock.append((number(of: other), tick)) }
+    for (other, tick) in clock where other != process.name {
+      let other = number(of: other)
+      event.clock.append((other, tick))
+      if tick > names[other].mention?.tick ?? 0 { names[other].mention = (tick, event.file, event.line) }
+    }
   }
 
   // MARK: The search's progress
@@ -197,6 +237,7 @@ package final class ConcurrentEvents {
     let process = processes[event.process]
     guard event.index == process.followed else { return }
     process.followed += 1
+    if event.followsGap { process.lastGap = event }
     followedTime = max(followedTime, event.time ?? -.infinity)
     for (name, tick) in event.clock { names[name].followedTick = max(names[name].followedTick, tick) }
     for message in event.received where message.sender == nil { message.wasTakenAsUnsent = true }

@@ -51,29 +51,34 @@ extension CutSearch {
       shown.append(next)
       cut[next.process] += 1
     }
-    let rest = events.processes.indices.compactMap { events.processes[$0][Int(bestCut[$0])] }
-    shown += rest.sorted { $0.rank < $1.rank }
+    var rest = events.processes.indices.compactMap { events.processes[$0][Int(bestCut[$0])] }.sorted {
+      $0.rank < $1.rank
+    }
+    // No arrow is to point up.
+    while !rest.isEmpty {
+      let first = rest.firstIndex { event in !rest.contains { $0 !== event && events.isAfter(event, $0) } }
+      shown.append(rest.remove(at: first ?? 0))
+    }
     return shown.map { event in
-      let causes = shown.indices.filter { isCause(shown[$0], of: event) }
-      // A clock learns of many events at once. Those that another of them knows need no arrow.
-      let direct = causes.filter { cause in
-        !events.messages.isEmpty || !causes.contains { knows(shown[$0], of: shown[cause]) }
+      let causes = event.received.compactMap { $0.sender.map { ($0.process, $0.index) } } + causesByClock(of: event)
+      let indices = shown.indices.filter { other in causes.contains { $0 == (shown[other].process, shown[other].index) }
       }
-      return (event, levels[event.number], isPassed(event), direct)
+      return (event, levels[event.number], isPassed(event), indices)
     }
   }
 
-  private func knows(_ event: LoggedEvent?, of other: LoggedEvent) -> Bool {
-    event?.clock.contains { events.names[$0.name].process == other.process && $0.tick >= other.tick } ?? false
+  private func knows(_ event: LoggedEvent, of other: LoggedEvent) -> Bool {
+    event.clock.contains { events.names[$0.name].process == other.process && $0.tick >= other.tick }
   }
 
-  private func isCause(_ other: LoggedEvent, of event: LoggedEvent) -> Bool {
-    if event.received.contains(where: { $0.sender?.process == other.process && $0.sender?.index == other.index }) {
-      return true
+  /// The events of other processes that come directly before an event: no third one lies between, whether it is shown or not.
+  private func causesByClock(of event: LoggedEvent) -> [(process: Int, index: Int)] {
+    let latest = events.processes.compactMap { process in
+      process.events.last {
+        !$0.isSkipped && ($0.process == event.process ? $0.index < event.index : knows(event, of: $0))
+      }
     }
-    // With clocks alone, an arrow comes from the last event of a process that a clock has learnt of.
-    let (own, theirs) = (events.processes[event.process], events.processes[other.process])
-    guard events.messages.isEmpty, event.index > own.first, knows(event, of: other) else { return false }
-    return !knows(own[event.index - 1], of: other) && theirs[other.index + 1].map { !knows(event, of: $0) } ?? true
+    return latest.filter { cause in cause.process != event.process && !latest.contains { knows($0, of: cause) } }
+      .map { ($0.process, $0.index) }
   }
 }

@@ -22,6 +22,8 @@ package final class LoggedEvent {
   @exclusivity(unchecked) var earliest = Double.infinity
   /// Its process's own entry in its clock, or in that of the next event with a clock.
   @exclusivity(unchecked) var tick = Int.max
+  /// That of the event before it.
+  @exclusivity(unchecked) var previousTick = Int.max
   /// The entries of other processes, by the numbers of their names.
   @exclusivity(unchecked) var clock: [(name: Int, tick: Int)] = []
   @exclusivity(unchecked) var received: [Message] = []
@@ -39,6 +41,8 @@ package final class LoggedEvent {
 
   /// Events of a lower rank are tried first.
   var rank: Double { isSkipped ? -.infinity : time ?? Double(position) }
+
+  var followsGap: Bool { tick > previousTick && tick - 1 > previousTick }
 
   func error(_ reason: String) -> ImpossibleOrder { ImpossibleOrder(reason: reason, file: file, line: line) }
 }

@@ -16,6 +16,8 @@ struct MessageTable {
   private var open: [String: Message] = [:]
   /// Of messages whose senders every behaviour has passed, only a hash of the id is kept, and whether they were received.
   private var passed: [Int: Bool] = [:]
+  /// The first thousand of these that no line had received when they were passed.
+  private var passedUnreceived: [(id: String, file: String, line: Int)] = []
 
   var isEmpty: Bool { open.isEmpty && passed.isEmpty }
 
@@ -54,7 +56,11 @@ struct MessageTable {
 
   /// Forgets the messages that an event has sent.
   mutating func pass(_ event: LoggedEvent) {
-    for id in event.sent { passed[id.hashValue] = open.removeValue(forKey: id)?.receiver != nil }
+    for id in event.sent {
+      let isReceived = open.removeValue(forKey: id)?.receiver != nil
+      passed[id.hashValue] = isReceived
+      if !isReceived, passedUnreceived.count < 1000 { passedUnreceived.append((id, event.file, event.line)) }
+    }
   }
 
   /// Messages that lines receive and no line sends, by the order of their first receipts.
@@ -63,7 +69,14 @@ struct MessageTable {
       .sorted { ($0.1, $0.2, $0.0) < ($1.1, $1.2, $1.0) }
   }
 
-  var unreceivedCount: Int { open.values.count { $0.receiver == nil } + passed.values.count { !$0 } }
+  /// How many messages lines send and no line receives, and those whose ids are still known.
+  var unreceived: (count: Int, known: [(id: String, file: String, line: Int)]) {
+    let kept = open.compactMap { id, message in
+      message.receiver == nil ? message.sender.map { (id, $0.file, $0.line) } : nil
+    }
+    let known = kept + passedUnreceived.filter { passed[$0.id.hashValue] == false }
+    return (kept.count + passed.values.count { !$0 }, known.sorted { ($0.1, $0.2, $0.0) < ($1.1, $1.2, $1.0) })
+  }
 
   var wasWaitedForInVain: Bool { open.values.contains { $0.wasWaitedFor && $0.sender == nil } }
 }

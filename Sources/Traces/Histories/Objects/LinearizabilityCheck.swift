@@ -1,7 +1,7 @@
 /// Whether the operations can be ordered, each at a moment within its time, so that all results are right.
 ///
 /// Herlihy and Wing 1990. Where values are written once, registers take O(n log n) (``ValueZones``) and so do queues
-/// (``QueueOrder``). Sets have ``SetOrder``. All else is searched (``LinearizationSearch``).
+/// (``QueueOrder``). Stacks have ``StackOrder``, and sets ``SetOrder``. All else is searched (``LinearizationSearch``).
 struct LinearizabilityCheck {
   let objects: ObjectHistory
 
@@ -70,6 +70,11 @@ struct LinearizabilityCheck {
     switch objects.type {
     case .register where objects.history.object == nil: ValueZones(part).map { $0.conflict() ?? [] }
     case .queue: QueueOrder(part).map { $0.conflict() ?? [] }
+    case .stack:
+      StackOrder(part).flatMap { order in
+        var order = order
+        return order.conflict()
+      }
     default: nil
     }
   }

@@ -23,7 +23,12 @@ struct LinearizabilityExplainer {
     if let last, isFirst {
       summary += "; all that was over before \(objects.history.label(last)) ended can be explained"
     }
-    if unknown > 0 { summary += "; older values account for \(counted(unknown, "dequeue")) with unknown outcome" }
+    if unknown > 0 {
+      summary +=
+        objects.type == .stack
+        ? "; \(counted(unknown, "pop")) with unknown outcome cannot take all that is in the way in time"
+        : "; older values account for \(counted(unknown, "dequeue")) with unknown outcome"
+    }
     var violation = Violation(core: historyIndices, summary: summary + least.caveat)
     violation.breaksAt = isFirst ? last : nil
     let shown = Set(historyIndices)

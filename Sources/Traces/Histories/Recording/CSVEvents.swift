@@ -7,18 +7,16 @@ import DistCheckLogs
 /// others are texts.
 struct CSVEvents {
   private let table: CSV
-  private let names: [String]
+  private var names: [String] { table.names }
   /// A row whose quotes are not closed yet, and its first line.
   private var open: (text: [UInt8], line: Int)?
 
   init?(header: UnsafeRawBufferPointer) {
     guard let table = CSV(header: Array(header), allowsOneColumn: false) else { return nil }
     self.table = table
-    // Spreadsheets capitalise their headers.
-    names = table.names.map { ReadingOptions.Field(rawValue: $0.lowercased())?.rawValue ?? $0 }
   }
 
-  var hasTypeColumn: Bool { names.contains("type") }
+  var hasTypeColumn: Bool { names.contains { ["type", "call"].contains($0.lowercased()) } }
 
   mutating func take(_ line: UnsafeRawBufferPointer, _ number: Int, _ events: inout EventParser) throws(LogError) {
     let (row, first) = open.take().map { ($0.text + [10] + line, $0.line) } ?? (Array(line), number)

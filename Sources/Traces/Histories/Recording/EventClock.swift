@@ -33,7 +33,7 @@ struct EventClock {
   }
 
   /// Reads seconds with a fraction, or a date.
-  private static func nanoseconds(_ value: EventText.Value, _ event: EventText) -> Int64? {
+  static func nanoseconds(_ value: EventText.Value, _ event: EventText) -> Int64? {
     let record = LogRecord()
     try? record.read(Array(event.json(value).utf8), file: "", line: 0)
     return (try? record.root.time(in: .seconds)).flatMap { Int64(exactly: ($0 * 1e9).rounded()) }

@@ -13,27 +13,34 @@ struct EventFields {
   var index: Value?
 
   /// - Parameter renamed: The fields that the file calls by other names.
-  init(_ event: EventText, renamed: [(field: ReadingOptions.Field, name: [UInt8])]) {
-    for (name, value) in event.members(0) {
-      let name = event.text(name)
+  init(_ event: EventText, renamed: [(field: ReadingOptions.Field, name: String)]) {
+    for (token, value) in event.members(0) {
+      let name = event.text(token)
+      // Beside `type`, a field `Type` is another one.
+      func hasTwin(_ wanted: String) -> Bool {
+        event.members(0).contains { $0.name != token && event.string($0.name) == wanted }
+      }
       if let field = Self.standardField(name), !renamed.contains(where: { $0.field == field }) {
-        set(field, value, event)
-      } else if isEqual(name, "index") {
+        if name[0] & 0x20 != 0 || !hasTwin(field.rawValue) { set(field, value, event) }
+      } else if isEqualIgnoringCase(name, "index") {
         index = value
       }
-      for (field, own) in renamed where own.elementsEqual(name) { set(field, value, event) }
+      for (field, own) in renamed
+      where own.utf8.elementsEqual(name) || own.lowercased() == event.string(token).lowercased() && !hasTwin(own) {
+        set(field, value, event)
+      }
     }
   }
 
   static func standardField(_ name: UnsafeRawBufferPointer) -> ReadingOptions.Field? {
-    switch name.first {
-    case UInt8(ascii: "p") where isEqual(name, "process"): .process
-    case UInt8(ascii: "t") where isEqual(name, "type"): .type
-    case UInt8(ascii: "t") where isEqual(name, "time"): .time
+    switch (name.first ?? 0) | 0x20 {
+    case UInt8(ascii: "p") where isEqualIgnoringCase(name, "process"): .process
+    case UInt8(ascii: "t") where isEqualIgnoringCase(name, "type"): .type
+    case UInt8(ascii: "t") where isEqualIgnoringCase(name, "time"): .time
     case UInt8(ascii: "f") where name.count == 1: .f
-    case UInt8(ascii: "f") where isEqual(name, "final") || isEqual(name, "final?"): .final
-    case UInt8(ascii: "k") where isEqual(name, "key"): .key
-    case UInt8(ascii: "v") where isEqual(name, "value"): .value
+    case UInt8(ascii: "f") where isEqualIgnoringCase(name, "final") || isEqualIgnoringCase(name, "final?"): .final
+    case UInt8(ascii: "k") where isEqualIgnoringCase(name, "key"): .key
+    case UInt8(ascii: "v") where isEqualIgnoringCase(name, "value"): .value
     default: nil
     }
   }
@@ -71,7 +78,10 @@ struct UnusedFields {
     guard eventCount <= Self.sampledEvents else { return }
     for (name, _) in event.members(0) where EventFields.standardField(event.text(name)) == nil && names.count < 10 {
       let name = event.shown(name)
-      if !(names + ["index", "error"] + options.fields.values).contains(name) { names.append(name) }
+      if !(names + ["index", "error"] + options.fields.values).contains(where: { $0.lowercased() == name.lowercased() })
+      {
+        names.append(name)
+      }
     }
   }
 

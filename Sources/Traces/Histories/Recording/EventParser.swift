@@ -9,6 +9,9 @@ struct EventParser {
   var builder: HistoryBuilder
   /// The builder that takes pairs for keys, while `builder` does not.
   private var keyed: HistoryBuilder?
+  /// Set if the file has one record for each operation.
+  private var records: OperationRecords?
+  private var isFirst = true
   private var json = JSONText()
   private var edn = EDNText()
 
@@ -37,6 +40,8 @@ struct EventParser {
   }
 
   private mutating func add(_ event: EventText) throws(LogError) {
+    if isFirst { (isFirst, records) = (false, OperationRecords(first: event, &builder)) }
+    if try records?.take(event, builder) != nil { return }
     let fields = try builder.fields(event)
     if builder.arePairs == nil, let fields, let value = fields.value, event.kind(value) != .null {
       let isList = builder.isTransaction(event, value) || builder.isKafkaTransaction(event, value)
@@ -56,10 +61,16 @@ struct EventParser {
   }
 
   mutating func finish() throws(LogError) -> RecordedHistory {
+    if let records = records.take() {
+      for (text, line) in records.events(&builder) { try take(ArraySlice(text.utf8), line, isJSON: true) }
+      var history = try finish()
+      history.reading.processField = records.clientField
+      return history
+    }
     guard var other = keyed.take(), let withKeys = try? other.finish() else { return try builder.finish() }
     guard let plain = try? builder.finish() else { return withKeys }
     var (history, rival) = other.areAllPairs && !other.isStrict ? (withKeys, plain) : (plain, withKeys)
-    rival.rivals = []
+    rival.rivals.removeAll { !$0.isRelaxation }
     let question = "each value is a pair, which may or may not begin with a key; say --keys pairs or --keys none"
     history.rivals.append(RecordedHistory.Rival(history: rival, question: question, isEssential: true))
     return history

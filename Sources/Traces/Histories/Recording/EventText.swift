@@ -156,3 +156,10 @@ func isEqual(_ text: UnsafeRawBufferPointer, _ expected: StaticString) -> Bool {
   for offset in 0..<text.count where text[offset] != expected.utf8Start[offset] { return false }
   return true
 }
+
+/// - Parameter expected: In lower case.
+func isEqualIgnoringCase(_ text: UnsafeRawBufferPointer, _ expected: StaticString) -> Bool {
+  guard text.count == expected.utf8CodeUnitCount else { return false }
+  for offset in 0..<text.count where text[offset] | 0x20 != expected.utf8Start[offset] { return false }
+  return true
+}

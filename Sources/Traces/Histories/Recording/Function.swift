@@ -1,7 +1,7 @@
 /// The kind of an operation, as the field `f` of an event names it.
 enum Function: UInt8, CaseIterable {
   case read, write, cas, add, remove, contains, enqueue, dequeue, push, pop, acquire, release, append, get, put, txn
-  case transfer, delete, drain, finalRead, generate, send, poll, assign, subscribe, crash
+  case transfer, delete, drain, finalRead, generate, send, poll, assign, subscribe, crash, echo
 
   init?(named name: String) {
     var name = name
@@ -10,7 +10,10 @@ enum Function: UInt8, CaseIterable {
   }
 
   init?(_ text: UnsafeRawBufferPointer) {
-    guard let found = Self.allCases.first(where: { isEqual(text, $0.name) }) else { return nil }
+    guard
+      let found = Self.allCases.first(where: { isEqual(text, $0.name) })
+        ?? (isEqualIgnoringCase(text, "broadcast") ? .add : Self.allCases.first { isEqualIgnoringCase(text, $0.name) })
+    else { return nil }
     self = found
   }
 
@@ -42,6 +45,7 @@ enum Function: UInt8, CaseIterable {
     case .assign: "assign"
     case .subscribe: "subscribe"
     case .crash: "crash"
+    case .echo: "echo"
     }
   }
 
@@ -60,12 +64,14 @@ enum Function: UInt8, CaseIterable {
     case .acquire, .release: [.mutex]
     case .txn: [.listAppend, .rwRegister]
     case .transfer: [.bank]
-    case .generate, .send, .poll, .assign, .subscribe, .crash: []
+    case .generate, .send, .poll, .assign, .subscribe, .crash, .echo: []
     }
   }
 
   /// The workload that has this function, if no type of object has it.
-  var workload: RecordedHistory.Workload? { self == .generate ? .uniqueIDs : types.isEmpty ? .kafka : nil }
+  var workload: RecordedHistory.Workload? {
+    self == .generate ? .uniqueIDs : self == .echo ? .object : types.isEmpty ? .kafka : nil
+  }
 
   /// Whether its value is what it returned, and not an argument.
   var returnsValue: Bool {

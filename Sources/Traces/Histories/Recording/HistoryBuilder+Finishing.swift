@@ -30,11 +30,18 @@ extension HistoryBuilder {
             "the events name no process; \(processAdvice), or --field process=none if each operation has its own",
           isEssential: !unused.names.isEmpty))
     }
+    // The check of a log follows a client through its unknown outcomes.
+    if workload != .kafka { history.separate(abandoned) }
+    history.service = service
+    if service == .etcd { try history.useEtcd(file: file) }
     return history
   }
 
   private var allRemarks: [String] {
-    var all = remarks + unused.remarks + [clock.remark].compactMap { $0 }
+    var all = remarks + unused.remarks + [clock.remark, valueKinds.remark].compactMap { $0 }
+    if let text = keys.respelled ?? names.respelled ?? processes.respelled {
+      all.append("Composed and decomposed accents count as the same, as in \(text.prefix(40)).")
+    }
     if arePairs == true { all.append("Values are pairs of a key and a value, as jepsen.independent writes them.") }
     if !transactionNames.isEmpty {
       all.append("The values of \(enumerated(transactionNames)) are read as transactions.")
@@ -53,18 +60,45 @@ extension RecordedHistory {
   /// The same operations by a single client, which takes a new number only after an unknown outcome.
   fileprivate var inOneProcess: RecordedHistory {
     var (history, process) = (self, Int32(0))
-    func assign(_ span: inout Span) {
+    history.changeSpans { _, span in
       span.process = min(process, Int32(processes.count - 1))
       if span.outcome == .unknown { process += 1 }
     }
+    return history
+  }
+
+  /// An operation that timed out follows the earlier ones of its client, but need not come before the later ones. A process
+  /// cannot have that fork. So one reading takes the operation out of its process, and another one the later operations.
+  fileprivate mutating func separate(_ abandoned: [Int]) {
+    var changing = Set(abandoned)
+    if case .operations(let operations) = content, workload == nil {
+      changing = changing.filter { !Effect(operations[$0]).isQuery }
+    }
+    guard let first = changing.min() else { return }
+    remarks.append(
+      "Clients go on after unknown outcomes, first after line \(span(first).line). Such an operation counts as a process of its own."
+    )
+    var (other, names, renamed) = (self, processes, [Int32: Int32]())
+    changeSpans { index, span in
+      if changing.contains(index) { span.process = names.number(of: "\(names[span.process]) (\(other.label(index)))") }
+    }
+    other.changeSpans { index, own in
+      let client = own.process
+      own.process = renamed[client] ?? client
+      if changing.contains(index) { renamed[client] = span(index).process }
+    }
+    (processes, other.processes) = (names, names)
+    rivals.append(Rival(history: other, question: "", isEssential: false, isRelaxation: true))
+  }
+
+  private mutating func changeSpans(_ change: (Int, inout Span) -> Void) {
     switch content {
     case .operations(var operations):
-      for index in operations.indices { assign(&operations[index].span) }
-      history.content = .operations(operations)
+      for index in operations.indices { change(index, &operations[index].span) }
+      content = .operations(operations)
     case .registerTransactions(var transactions), .listTransactions(var transactions):
-      for index in transactions.indices { assign(&transactions[index].span) }
-      history.content = type == .listAppend ? .listTransactions(transactions) : .registerTransactions(transactions)
+      for index in transactions.indices { change(index, &transactions[index].span) }
+      content = type == .listAppend ? .listTransactions(transactions) : .registerTransactions(transactions)
     }
-    return history
   }
 }

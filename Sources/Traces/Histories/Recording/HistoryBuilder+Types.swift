@@ -4,23 +4,26 @@ import DistCheckLogs
 extension HistoryBuilder {
   mutating func function(_ event: Event, _ fields: EventFields) throws(LogError) -> Function {
     // Only the user's type knows its functions.
-    if workload == .object {
+    if workload == .object, service != .echo {
       guard fields.f != nil else { throw error(Self.noFunction, event.line) }
       return .read
     }
     let function = try declaredFunction(event, fields)
     if seen.isEmpty, workload == nil, options.type == nil {
       workload = function == .txn && isKafkaTransaction(event, fields.value) ? .kafka : function.workload
+      if function == .echo { service = .echo }
     }
     guard seen.insert(function).inserted else { return function }
     if let workload {
       guard function.workload == workload || function == .txn && workload == .kafka else {
         throw error(
-          "the operation \(function.name) does not belong to \(workload.rawValue); \(Self.ignore(function))", event.line
+          "the operation \(function.name) does not belong to \(service?.rawValue ?? workload.rawValue); \(Self.ignore(function))",
+          event.line
         )
       }
     } else {
-      try narrow(to: function.types, "the operation \(function.name)", event.line)
+      let isBroadcast = function == .add && fields.f.map { event.isText($0, "broadcast") } == true
+      try narrow(to: isBroadcast ? [.set] : function.types, "the operation \(function.name)", event.line)
     }
     return function
   }
@@ -90,14 +93,40 @@ extension HistoryBuilder {
   /// The type, once all operations are known.
   func inferredType() throws(LogError) -> ObjectType {
     if types.count == 1, let type = types.first { return type }
-    if types.contains(.kv), seen.contains(.get) || seen.contains(.put), options.initial == nil { return .kv }
-    if types.contains(.counter), seen.contains(.add) {
-      return earlyReads.isEmpty && earlySimpleRead != nil ? .counter : .set
+    let (fitting, differ) = try fittingTypes()
+    let asked = fitting.filter { type in
+      let lattice = Lattice.models(
+        of: RecordedHistory(type, type == .bank ? .registerTransactions([]) : .operations([])), named: options.models)
+      return options.models.allSatisfy { lattice[$0] != nil }
     }
-    if types.contains(.bank), let (_, saved, value) = earlyReads.first {
-      let shape: ObjectType? = try saved.withText { $0.kind(value) == .object ? .bank : $0.isSet(value) ? .set : nil }
-      if let shape { return shape }
+    guard asked.count > 1, differ, operations.contains(where: { $0.span.outcome == .ok }) else {
+      return asked.first ?? fitting[0]
     }
-    return ObjectType.allCases.first(where: types.contains) ?? .register
+    let names = asked.map(\.rawValue)
+    throw LogError(
+      "the operations fit a \(names.joined(separator: " and a ")); say --type \(names.joined(separator: " or --type "))",
+      file: file)
+  }
+
+  /// The types that the functions and the values allow, the usual one first, and whether they understand the file differently.
+  private func fittingTypes() throws(LogError) -> ([ObjectType], differ: Bool) {
+    let areIntegers = (0..<Int32(names.count)).allSatisfy { Int64(names[$0]) != nil }
+    guard types.contains(.counter) else {
+      let isStore = types.contains(.kv) && !seen.isDisjoint(with: [.get, .put]) && options.initial == nil
+      return ((isStore ? [.kv] : []) + ObjectType.allCases.filter(types.contains), false)
+    }
+    if seen.contains(.add) {
+      if earlyReads.isEmpty, earlySimpleRead != nil || options.initial != nil { return ([.counter], false) }
+      return (earlyReads.isEmpty && areIntegers ? [.set, .counter] : [.set], true)
+    }
+    // There are only reads.
+    if let (_, saved, value) = earlyReads.first {
+      return (
+        try saved.withText { $0.kind(value) == .object ? [.bank] : $0.isSet(value) ? [.set] : [.register, .set] }, true
+      )
+    }
+    guard earlySimpleRead != nil else { return ([.register, .set, .counter, .bank], false) }
+    let readsOnlyZero = operations.allSatisfy { $0.span.outcome != .ok || names[$0.result] == "0" }
+    return (areIntegers ? [.register, .counter] : [.register], readsOnlyZero && options.initial == nil)
   }
 }

@@ -7,12 +7,13 @@ extension HistoryBuilder {
   mutating func number(_ event: Event, _ value: Value, _ key: Int32) throws(LogError) -> Int32 {
     let kind = event.kind(value)
     if kind == .null { return Names.none }
-    if let other = valueKinds.note(kind, key) {
-      let name = key == Self.openKey ? "the object" : keys[key]
+    let number = names.number(of: value, in: event)
+    if let other = valueKinds.note(kind, of: number, key, line: event.line) {
       throw error(
-        "\(event.shown(value).prefix(60)) is \(ValueKinds.name(kind)), and \(name) had \(other) before", event.line)
+        "\(event.shown(value).prefix(60)) is \(ValueKinds.name(kind)) here, and was \(other) before; write it in one way, or use another value",
+        event.line)
     }
-    return names.number(of: value, in: event)
+    return number
   }
 
   mutating func numbers(_ event: Event, _ list: Value, _ key: Int32) throws(LogError) -> [Int32] {
@@ -42,20 +43,24 @@ extension Names {
   }
 }
 
-/// The kind of value of each key. Two kinds for one key are a mistake in the file, since no store answers that way.
+/// The kinds of values. A key may have several, but `1` beside `"1"` may or may not be meant as the same value.
 struct ValueKinds {
-  private var kinds: [JSONText.Kind?] = []
+  private var ofKey: [(kind: JSONText.Kind?, isMixed: Bool)] = []
+  private var ofValue: [JSONText.Kind?] = []
+  private(set) var remark: String?
 
-  /// - Returns: The name of the key's earlier kind, if that differs.
-  mutating func note(_ kind: JSONText.Kind, _ key: Int32) -> String? {
+  /// - Returns: The name of the value's earlier kind, if that differs and its key has several.
+  mutating func note(_ kind: JSONText.Kind, of value: Int32, _ key: Int32, line: Int) -> String? {
     let kind: JSONText.Kind = kind == .escapedString ? .string : kind == .integer ? .number : kind
     let slot = Int(key - HistoryBuilder.openKey)
-    while kinds.count <= slot { kinds.append(nil) }
-    guard let known = kinds[slot] else {
-      kinds[slot] = kind
-      return nil
+    while ofKey.count <= slot { ofKey.append((nil, false)) }
+    while ofValue.count <= value { ofValue.append(nil) }
+    if let known = ofKey[slot].kind, known != kind {
+      ofKey[slot].isMixed = true
+      remark = remark ?? "Values are of several kinds: line \(line) has \(Self.name(kind)) after \(Self.name(known))."
     }
-    return known == kind ? nil : Self.name(known)
+    defer { (ofKey[slot].kind, ofValue[Int(value)]) = (kind, kind) }
+    return ofValue[Int(value)].flatMap { ofKey[slot].isMixed && $0 != kind ? Self.name($0) : nil }
   }
 
   static func name(_ kind: JSONText.Kind) -> String {

@@ -22,6 +22,8 @@ enum KafkaStep: Sendable {
   case poll([Record])
   /// The consumer goes on with these keys where it was, and may be anywhere in the others.
   case assign(keeping: [Int32])
+  /// The consumer reads these keys from their beginnings, as at the end of Jepsen's test.
+  case rewind([Int32])
   /// The consumer joins a group, which may move it at any time.
   case subscribe
 }
@@ -46,6 +48,9 @@ extension HistoryBuilder {
     let isKnown = operations[index].span.outcome == .ok
     let value = isKnown && fields.value.flatMap(event.pair) != nil ? try keyAndValue(event, fields).value : fields.value
     if isKnown { calls[index].result = value.map(event.json) ?? "null" }
+    if service == .echo, isKnown, let reply = value.flatMap({ event.member("echo", of: $0) }) {
+      calls[index].result = event.json(reply)
+    }
     if workload == .uniqueIDs, isKnown {
       guard let value, event.kind(value) != .null else { throw error("generate returned no id", event.line) }
       operations[index].result = names.number(of: value, in: event)
@@ -69,8 +74,8 @@ extension HistoryBuilder {
     case .crash: return [.assign(keeping: [])]
     case .assign:
       let rewinds = event.member("seek-to-beginning?", of: 0).map { event.shown($0) == "true" } ?? false
-      guard let value, !rewinds else { return [.assign(keeping: [])] }
-      return [.assign(keeping: event.elements(value).map { number(ofKey: $0, event) })]
+      let keys = value.map { event.elements($0).map { number(ofKey: $0, event) } } ?? []
+      return rewinds ? [.assign(keeping: []), .rewind(keys)] : [.assign(keeping: keys)]
     default: break
     }
     let wrong = error(

@@ -10,7 +10,7 @@ struct HistoryBuilder {
   /// The name of the file in errors.
   let file: String
   let options: ReadingOptions
-  private let renamedFields: [(field: ReadingOptions.Field, name: [UInt8])]
+  var renamedFields: [(field: ReadingOptions.Field, name: String)]
   /// Whether the file is in distcheck's own format, in which a doubtful event is an error. Other formats have quirks.
   var isStrict = false
 
@@ -28,6 +28,7 @@ struct HistoryBuilder {
   /// The types of object that the user and the operations so far allow.
   var types: Set<ObjectType>
   var workload: RecordedHistory.Workload?
+  var service: RecordedHistory.Service?
   var seen: Set<Function> = []
   /// Functions with other names than `txn` whose values are transactions.
   var transactionNames: [String] = []
@@ -46,6 +47,8 @@ struct HistoryBuilder {
   var hasKeyField = false
 
   var processes = Names()
+  /// The operations with unknown outcome after which their process went on.
+  private(set) var abandoned: [Int] = []
   private var running: [Running] = []
   /// Whether events name their process; nil before the first one.
   private(set) var namesProcesses: Bool?
@@ -62,13 +65,13 @@ struct HistoryBuilder {
   private enum Running {
     case idle
     /// Its last operation has an unknown outcome.
-    case gone
+    case gone(index: Int)
     case busy(index: Int, Function)
   }
 
   init(file: String, options: ReadingOptions) {
     (self.file, self.options, workload) = (file, options, options.workload)
-    renamedFields = options.fields.map { ($0, $1 == ReadingOptions.absent ? [0] : Array($1.utf8)) }
+    renamedFields = options.fields.map { ($0, $1 == ReadingOptions.absent ? "\0" : $1) }
     types = options.type.map { [$0] } ?? Set(ObjectType.allCases)
     arePairs = options.keys.map { $0 == .pairs } ?? (workload == nil ? nil : false)
   }
@@ -99,12 +102,13 @@ struct HistoryBuilder {
     }
     unused.note(event, fields, options)
     let kind = event.text(type)
-    if isEqual(kind, "invoke") {
+    if isEqualIgnoringCase(kind, "invoke") {
       if let firstCompletion { throw firstCompletion }
       return try begin(event, fields)
     }
     let outcome: RecordedHistory.Outcome? =
-      isEqual(kind, "ok") ? .ok : isEqual(kind, "fail") ? .failed : isEqual(kind, "info") ? .unknown : nil
+      isEqualIgnoringCase(kind, "ok")
+      ? .ok : isEqualIgnoringCase(kind, "fail") ? .failed : isEqualIgnoringCase(kind, "info") ? .unknown : nil
     guard let outcome else {
       throw error("the type \"\(event.string(type))\" is not one of invoke, ok, fail and info", event.line)
     }
@@ -137,10 +141,7 @@ struct HistoryBuilder {
     let process = try process(event, fields, begins: true)
     switch running[Int(process)] {
     case .idle: break
-    case .gone:
-      let name = processes[process]
-      throw error(
-        "process \(name) goes on after an operation with unknown outcome: give such a client a new number", event.line)
+    case .gone(let index): abandoned.append(index)
     case .busy(let index, _):
       throw error(
         "process \(processes[process]) begins an operation while that of line \(line(of: index)) is not over",
@@ -167,7 +168,7 @@ struct HistoryBuilder {
     guard case .busy(let index, let function) = running[Int(process)] else {
       throw notRunning(processes[process], event.line)
     }
-    running[Int(process)] = outcome == .unknown ? .gone : .idle
+    running[Int(process)] = outcome == .unknown ? .gone(index: index) : .idle
     let end = try tick(event, fields)
     func close(_ span: inout RecordedHistory.Span) {
       (span.end, span.outcome) = (outcome == .unknown ? .max : end, outcome)

@@ -21,9 +21,15 @@ extension RecordedHistory {
       return wasStopped
     }
     let input = try LogInput(path: path, name: name, isStopped: stops)
+    do {
+      if let history = try DbcopFile(input)?.history(options: options, isStopped: stops) {
+        self = history
+        return
+      }
+    } catch { if !wasStopped { throw error } }
     var reader = HistoryReader(file: name, options: options)
     var unpolledBytes = 0
-    while let line = try input.nextBytes() {
+    while !wasStopped, let line = try input.nextBytes() {
       try reader.take(line, input.line)
       unpolledBytes += line.count + 1
       guard unpolledBytes >= 1 << 16 else { continue }

@@ -17,6 +17,10 @@ public struct Names: Sendable {
   private var slots = [Int32](repeating: -1, count: 64)
   private var used = 0
   private var integers = IntegerTable()
+  /// Texts beyond ASCII. Swift compares them so that é equals e with a combining accent.
+  private var accented: [String: Int32] = [:]
+  /// The first text that was written in both ways.
+  private(set) var respelled: String?
 
   /// How ``none`` is shown. It stands for the initial value, whatever that is.
   var initialText = "nil"
@@ -41,6 +45,13 @@ public struct Names: Sendable {
     while slots[slot] >= 0 {
       if isEqual(slots[slot], text) { return slots[slot] }
       slot = (slot + 1) & (slots.count - 1)
+    }
+    if text.contains(where: { $0 >= 0x80 }), let string = String(validating: text, as: UTF8.self) {
+      if let known = accented[string] {
+        respelled = respelled ?? string
+        return known
+      }
+      accented[string] = Int32(count)
     }
     let number = append(text)
     slots[slot] = number

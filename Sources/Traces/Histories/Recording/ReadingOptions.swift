@@ -19,6 +19,8 @@ public struct ReadingOptions: Sendable {
   public var ignored: Set<String> = []
   /// Whether a bank lets its accounts be overdrawn.
   public var allowsNegativeBalances = false
+  /// The models that will be checked. They decide between types that fit the file equally well.
+  public var models: [ConsistencyModel] = []
 
   public static let absent = "none"
   public static let functionNames = Function.allCases.map { "\($0.name)" }
@@ -35,6 +37,9 @@ extension RecordedHistory {
     /// A type that the user has written.
     case object
   }
+
+  /// The types that are read like a user's own, but are built in.
+  enum Service: String { case echo, etcd }
 
   /// How the reader understood a file.
   public struct Reading: Sendable {
@@ -55,5 +60,7 @@ extension RecordedHistory {
     var question: String
     /// Whether the question makes the whole report worthless, and not only some of its verdicts.
     var isEssential: Bool
+    /// Whether both ways only leave something out, so that a violation of either counts.
+    var isRelaxation = false
   }
 }

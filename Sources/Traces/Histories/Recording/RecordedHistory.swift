@@ -142,10 +142,11 @@ public struct RecordedHistory: Sendable {
   /// Kafka only: what each operation did.
   var kafkaSteps: [[KafkaStep]] = []
   var object: (any ExternalObject)?
+  var service: Service?
   var rivals: [Rival] = []
 
   /// The type as `--type` and the report name it.
-  public var typeName: String { workload?.rawValue ?? type.rawValue }
+  public var typeName: String { service?.rawValue ?? workload?.rawValue ?? type.rawValue }
 
   public init(_ type: ObjectType, _ content: Content) { (self.type, self.content) = (type, content) }
 

@@ -49,7 +49,9 @@ extension HistoryReport {
       let sentence =
         "\(special)\(example.summaryBesideEdges) (line\(places.count == 1 ? "" : "s") \(places.joined(separator: ", ")))"
       var edges = example.edges.prefix(8).map { "\(label($0.from)) → \(label($0.to)): \($0.reason)" }
-      if example.edges.count > 8 { edges.append("… and \(example.edges.count - 8) more; --json has all") }
+      if example.edges.count > 8 {
+        edges.append("… \(counted(example.edges.count - 8, "more edge")) left out; --json has all")
+      }
       lines += (wrapped(sentence) + edges).map { "      " + $0 }
     }
     return lines
@@ -169,7 +171,12 @@ extension HistoryReport {
     let omitted = rows.count - shownRows
     rows = rows.prefix(shownRows).sorted { (history.span($0.0).begin, $0.0) < (history.span($1.0).begin, $1.0) }
     let leftForEdges = max(0, most - rows.count - (omitted > 0 ? 1 : 0))
-    if edges.count > leftForEdges { edges = Array(edges.prefix(leftForEdges)) }
+    if violation.edges.count > max(1, leftForEdges) {
+      edges = Array(edges.prefix(max(0, leftForEdges - 1)))
+      edges.append("… \(counted(violation.edges.count - edges.count, "more edge")) left out; --json has all")
+    } else {
+      edges = Array(edges.prefix(max(violation.edges.count, leftForEdges)))
+    }
     let width = min(rows.map { $0.1.count }.max() ?? 0, 100)
     for (operation, text) in rows {
       let padding = String(repeating: " ", count: max(0, width - text.count))

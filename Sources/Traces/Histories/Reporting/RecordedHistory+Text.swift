@@ -31,6 +31,7 @@ extension RecordedHistory {
     let transaction: Transaction
     let read: (Int32) -> String
     switch content {
+    case .operations where service == .etcd: return [EtcdStore.text(of: calls[index])]
     case .operations where workload != nil: return [text(calls[index], span(index).outcome)]
     case .operations(let operations): return [text(operations[index], elements: keys)]
     case .registerTransactions(let transactions): (transaction, read) = (transactions[index], { names[$0] })

@@ -43,7 +43,7 @@ struct SetAnomalies {
     for (key, some) in reads.sorted(by: { $0.key < $1.key }) { take(reads: some, of: key) }
     judge(reads)
     if !operations.contains(where: { $0.span.outcome == .ok && Effect($0).isQuery }) {
-      list.gap = "the set was never read"
+      list.showsNothing(because: "the set was never read")
     }
   }
 
@@ -116,6 +116,9 @@ struct SetAnomalies {
           summary: "\(history.label(absent)) lacks \(name), though \(shown) it before"
             + (isLost ? ", and no later read has it" : "; later reads have it"))
       }
+    }
+    if list.all.isEmpty, !elements.contains(where: { $0.state.lastPresent != nil }) {
+      list.showsNothing(because: "no read shows an element, and none had to")
     }
     list.notes += latencies.note("an element was in every read")
     if unread > 0, !reads.isEmpty { list.notes.append("No read began after the add of \(counted(unread, "element")).") }

@@ -1,4 +1,4 @@
-/// The checks of counters and of unique ids, which take one pass each.
+/// The checks of counters, unique ids and echoes.
 struct SimpleAnomalies {
   let objects: ObjectHistory
 
@@ -39,7 +39,68 @@ struct SimpleAnomalies {
         }
       }
     }
-    if !hasReads { list.gap = "the counter was never read" }
+    if !hasReads { list.showsNothing(because: "the counter was never read") }
+    addFinalReads(to: &list)
+    return list
+  }
+
+  /// A final read has all adds that were over when it began, and each other one either wholly or not at all.
+  private func addFinalReads(to list: inout AnomalyList) {
+    let (history, operations) = (objects.history, objects.operations)
+    let adds = Dictionary(grouping: operations.filter { $0.call != .read && $0.span.outcome != .failed }, by: \.key)
+    for (index, read) in operations.enumerated()
+    where read.call == .read && read.span.isFinal && read.span.outcome == .ok {
+      var (sum, doubtful) = (Int128(history.initialCount), [Int128]())
+      for add in adds[read.key] ?? [] where add.span.begin < read.span.end {
+        if add.span.end < read.span.begin {
+          sum += Int128(Effect(add).amount)
+        } else {
+          doubtful.append(Int128(Effect(add).amount))
+        }
+      }
+      let found = history.names[read.result]
+      switch Int128(found).map({ Self.isSum($0 - sum, ofSome: doubtful) }) ?? false {
+      case true?: break
+      case nil: list.undecided["eventual"] = "the adds with unknown outcome have too many sums"
+      case false?:
+        list.add("diverged", witness: history.label(index), forbiddenBy: ["eventual"]) {
+          let rest =
+            doubtful.isEmpty
+            ? "" : "; no choice among \(counted(doubtful.count, "doubtful add")) makes up the difference"
+          return Violation(
+            core: [index],
+            summary: "the final read \(history.label(index)) returned \(found), and the adds sum to \(sum)\(rest)")
+        }
+      }
+    }
+  }
+
+  /// Subset sum, with the sums so far as ranges. Nil if there are too many.
+  private static func isSum(_ wanted: Int128, ofSome amounts: [Int128]) -> Bool? {
+    var (sums, work): ([ClosedRange<Int128>], Int) = ([0...0], 0)
+    if wanted == amounts.reduce(0, +) { return true }
+    for amount in amounts.sorted(by: { $0.magnitude < $1.magnitude }) where !sums.contains(where: { $0 ~= wanted }) {
+      work += sums.count
+      guard work < 2_000_000 else { return nil }
+      let all = sums + sums.map { $0.lowerBound + amount...$0.upperBound + amount }
+      sums = all.sorted { $0.lowerBound < $1.lowerBound }.reduce(into: []) { merged, range in
+        guard let last = merged.last, last.upperBound + 1 >= range.lowerBound else { return merged.append(range) }
+        merged[merged.count - 1] = last.lowerBound...max(last.upperBound, range.upperBound)
+      }
+    }
+    return sums.contains { $0 ~= wanted }
+  }
+
+  func wrongEchoes() -> AnomalyList {
+    var list = AnomalyList()
+    for (index, call) in objects.history.calls.enumerated() where call.result != nil && call.result != call.argument {
+      let label = objects.history.label(index)
+      list.add("wrong-echo", witness: label, forbiddenBy: ["echo"]) {
+        Violation(core: [index], summary: "the reply to \(label) does not repeat its request")
+      }
+    }
+    let unanswered = objects.history.calls.count { $0.result == nil }
+    if unanswered > 0 { list.notes.append("\(counted(unanswered, "request")) got no reply.") }
     return list
   }
 

@@ -73,6 +73,14 @@ public final class LogInput {
     }
   }
 
+  /// The next bytes of a binary file; fewer at its end, or if reading was stopped. They are valid until the next call.
+  package func bytes(_ count: Int, advances: Bool = true) throws(LogError) -> UnsafeRawBufferPointer {
+    do { while end - first < count, !isAtEnd, try fill() {} } catch { throw LogError(error.reason, file: name) }
+    let bytes = UnsafeRawBufferPointer(start: buffer.baseAddress! + first, count: min(count, end - first))
+    if advances { (first, searched) = (first + bytes.count, first + bytes.count) }
+    return bytes
+  }
+
   private func take(upTo lineEnd: Int, next: Int) -> UnsafeRawBufferPointer {
     var (start, stop) = (first, lineEnd)
     // Files that were joined have a byte order mark in any line.

@@ -1,0 +1,25 @@
+// Dense stochastic matrices, row after row. Their size is a multiple of CE_MATRIX_STEP.
+#pragma once
+#include <stdint.h>
+
+#define CE_MATRIX_STEP 12
+
+/// An entry of a sparse matrix.
+typedef struct {
+  int32_t row, column;
+  double value;
+} ce_matrix_entry;
+
+/// Adds the square of a matrix to `sum`.
+void ce_matrix_add_square(long size, const double *matrix, double *sum);
+
+/// Multiplies a matrix with a column.
+void ce_matrix_apply(long size, const double *matrix, const double *column, double *product);
+
+/// Replaces CE_MATRIX_STEP columns, whose rows are `stride` apart, by their product with the first terms of the series of
+/// exp(factor * sparse). The entries are sorted by row. `scratch` has room for twice as many columns.
+void ce_matrix_apply_series(long size, const ce_matrix_entry *sparse, long count, double factor, long terms,
+                            double *columns, long stride, double *scratch);
+
+/// Divides each row by its sum, and drops entries below 2^-500, whose products would underflow.
+void ce_matrix_normalise(long size, double *matrix);

@@ -1,0 +1,122 @@
+internal import CDistCheckEngine
+import Foundation
+
+/// The transition probabilities of a chain in continuous time, by scaling and squaring. The work grows with the cube of the
+/// number of states, but only with the logarithm of the time.
+///
+/// Nothing is subtracted, and each square is made stochastic again. So rounding only changes the chain into another one, whose
+/// steps have likelihood ratios within a factor e^w of each other. Over n steps, the Rényi divergence of order α of the two is at
+/// most αnw²/8 (Cesar and Rogers 2021). By Hölder's inequality, √(−ln p) then differs by at most w√(n/8) for every probability p.
+/// That is why the error grows only with the square root of the time.
+final class MatrixExponential {
+  typealias Row = [(target: Int, rate: Rational)]
+
+  /// The values of the states after some time, with bounds on their errors.
+  struct Column {
+    fileprivate var values: [Double]
+    /// The bound on the change of √(−ln p).
+    fileprivate var drift = 0.0
+    /// The bound on the probability that was cut off.
+    fileprivate var loss = 0.0
+    /// Of the products with columns.
+    fileprivate var rounding: Rounding = Rounding(count: 0)
+
+    subscript(state: Int) -> Enclosure {
+      func moved(_ p: Double, by shift: Double) -> Double {
+        exp(-pow(max(0, (-log(min(1, p))).squareRoot() + shift), 2))
+      }
+      // The exponential multiplies the few roundings of its argument by up to 750.
+      let slack = Rounding(count: 8192)
+      return Enclosure(
+        lower: max(0, slack.down(moved(max(0, rounding.down(values[state]) - loss), by: drift)) - loss),
+        upper: min(1, slack.up(moved(rounding.up(values[state]) + loss, by: -drift) + loss)))
+    }
+  }
+
+  /// The time of the first matrix. It is a power of two, so that every time splits exactly.
+  let step: Double
+  private let size: Int
+  /// The uniformised chain, and the mean number of its steps in the time `step`.
+  private var entries: [ce_matrix_entry] = []
+  private let mean: Double
+  private let terms: Int
+  /// By how many roundings an entry of the first matrix can be off.
+  private let roundings: Int
+  /// For the times `step`, twice that, and so on.
+  private var powers: [[Double]] = []
+  private static let width: Int = Int(CE_MATRIX_STEP)
+
+  /// - Parameter rows: By state, its rates to other states. At least one state has some.
+  init(_ rows: [Row]) {
+    size = (rows.count + Self.width - 1) / Self.width * Self.width
+    let totals: [Rational] = rows.map { $0.reduce(0) { $0 + $1.rate } }
+    let fastest = totals.map(\.bounds.upper).max()!
+    step = 4 / fastest.binade
+    mean = (fastest * step).rounded(.up)
+    let rate = Rational(exactly: mean / step)
+    for (state, row) in rows.enumerated() {
+      for (target, own) in row + [(state, rate - totals[state])] {
+        entries.append(ce_matrix_entry(row: Int32(state), column: Int32(target), value: own.bounds.upper * step / mean))
+      }
+    }
+    terms = max(80, min(200, 200_000_000 / (entries.count * size)))
+    roundings = terms * (rows.map(\.count).max()! + 10)
+  }
+
+  /// The time of the last matrix; 0 before the first.
+  var longest: Double { powers.isEmpty ? 0 : scalbn(step, powers.count - 1) }
+
+  /// Adds the matrix for twice that time.
+  func double() {
+    var matrix = [Double](repeating: 0, count: size * size)
+    if let last = powers.last {
+      ce_matrix_add_square(size, last, &matrix)
+    } else {
+      for state in 0..<size { matrix[state * size + state] = 1 }
+      applySeries(to: &matrix, columns: size, time: step)
+    }
+    ce_matrix_normalise(size, &matrix)
+    powers.append(matrix)
+  }
+
+  /// - Parameter time: At most `step`.
+  private func applySeries(to matrix: inout [Double], columns: Int, time: Double) {
+    var scratch = [Double](repeating: 0, count: 2 * size * Self.width)
+    matrix.withUnsafeMutableBufferPointer { matrix in
+      for first in stride(from: 0, to: columns, by: Self.width) {
+        ce_matrix_apply_series(
+          size, entries, entries.count, mean * (time / step), terms, matrix.baseAddress! + first, columns, &scratch)
+      }
+    }
+  }
+
+  /// For each state, the expected value of the state that follows after a time. The time may be off by a rounding.
+  ///
+  /// - Parameter values: By state, from 0 to 1.
+  /// - Complexity: One product with a column for each matrix, and for each `longest` in the time.
+  func column(_ values: [Double], after time: Double) -> Column {
+    var column = Column(values: values + repeatElement(0, count: size - values.count))
+    var (rest, next, products) = (time, column.values, 0)
+    for (level, matrix) in powers.enumerated().reversed() {
+      let length = scalbn(step, level)
+      while rest >= length {
+        ce_matrix_apply(size, matrix, column.values, &next)
+        swap(&column.values, &next)
+        (rest, products) = (rest - length, products + 1)
+      }
+      // A square has the roundings of its sums, and those of the sums of its factor's rows.
+      let spread = Double(level == 0 ? roundings : 2 * size + 8) * 0x1.1p-52
+      column.drift += spread * ((time / length).rounded(.down) / 8).squareRoot()
+    }
+    if rest > 0 {
+      var wide = [Double](repeating: 0, count: size * Self.width)
+      for state in 0..<size { (wide[state * Self.width], wide[state * Self.width + 1]) = (column.values[state], 1) }
+      applySeries(to: &wide, columns: Self.width, time: rest)
+      for state in 0..<size { column.values[state] = wide[state * Self.width] / wide[state * Self.width + 1] }
+    }
+    column.rounding = Rounding(count: (products + 1) * (2 * size + 8) + 2 * roundings)
+    let tail = (1...terms).reduce(2.0) { $0 * mean / Double($1) }
+    column.loss = 4 * (time / step + 1) * (tail + Double(size) * 0x1p-499)
+    return column
+  }
+}

@@ -1,0 +1,67 @@
+/// The expected value of a chain in continuous time at given times. Each time gets the cheaper of two methods.
+final class TransientAnalysis {
+  private let model: MarkovModel
+  private let values: [Double]
+  private let greatest: Double
+  private let effort: Effort
+  private let uniformised: Uniformisation
+  /// The states that the starts lead to and that are not absorbing, up to one more than a `StiffChain` can have.
+  private var transient: [Int] = []
+  private var stiff: StiffChain?
+  /// The work that uniformisation has taken so far.
+  private var spent = 0.0
+
+  /// - Parameter values: By state, none negative.
+  init(_ model: MarkovModel, starts: [Int], values: [Double], _ effort: Effort, isAbsorbing: (Int) -> Bool) {
+    (self.model, self.values, greatest, self.effort) = (model, values, values.max()!, effort)
+    uniformised = Uniformisation(model, isAbsorbing: isAbsorbing)
+    var (seen, open) = (Set(starts), starts[...])
+    while transient.count <= StiffChain.mostStates, let state = open.popFirst() {
+      guard !isAbsorbing(state) else { continue }
+      transient.append(state)
+      open += model.edgeIndices(from: state).map(model.target(ofEdge:)).filter { seen.insert($0).inserted }
+    }
+  }
+
+  var isSmall: Bool { transient.count <= StiffChain.mostStates }
+
+  private func prefersSquaring(for time: Double) -> Bool {
+    let (steps, count) = (uniformised.rate * time, Double(transient.count))
+    spent += steps * Double(model.branchCount + model.stateCount)
+    return isSmall && steps > effort.fewestStiffSteps && (stiff != nil || spent > count * count * count / 8)
+      && transient.contains { state in model.edgeIndices(from: state).contains { model.target(ofEdge: $0) != state } }
+  }
+
+  /// - Parameter start: A state that is not absorbing.
+  func value(from start: Int, at time: Rational, isProbability: Bool = true) -> Enclosure {
+    let isStiff = prefersSquaring(for: time.bounds.upper)
+    func solve(isComplement: Bool) -> Enclosure {
+      guard isStiff else {
+        return uniformised.expected(
+          isComplement ? values.map { 1 - $0 } : values, from: start, time: time, accumulates: false, effort)
+      }
+      stiff = stiff ?? StiffChain(model, transient: transient, values: values.map { $0 / greatest })
+      return scaled(
+        stiff!.expected(from: start, time: time.bounds.upper, isComplement: isComplement, effort), by: greatest)
+    }
+    let found = solve(isComplement: false)
+    return isProbability ? found.refined { solve(isComplement: true) } : found
+  }
+
+  /// The integral of the value up to a time.
+  func sum(from start: Int, until time: Rational) -> Enclosure {
+    let end = time.bounds.upper
+    guard prefersSquaring(for: end) else {
+      return uniformised.expected(values, from: start, time: time, accumulates: true, effort)
+    }
+    // A leak that is this slow changes the chain by less than 2⁻⁴⁰, and takes up the integral.
+    let leak = 0x1p-41 / end.binade
+    let chain = StiffChain(model, transient: transient, values: values.map { $0 / greatest }, leak: leak)
+    return scaled(chain.expected(from: start, time: end, isComplement: false, effort), by: greatest / leak)
+  }
+
+  private func scaled(_ value: Enclosure, by factor: Double) -> Enclosure {
+    let rounding = Rounding(count: 8192)
+    return Enclosure(lower: rounding.down(value.lower * factor), upper: rounding.up(value.upper * factor))
+  }
+}

@@ -1,0 +1,83 @@
+/// Gives the pops with unknown outcome, which are numbered as they begin, to the values that no pop returned.
+///
+/// A value with the limit k needs one of the first k pops. By Hall's theorem all get one if, for each k, at most k values have a
+/// limit of k or less. Where a demand has alternatives, a search with conflict-directed backjumping picks one (Prosser 1993).
+struct PopAssignment {
+  /// One of these values is to have at most its limit.
+  typealias Demand = [(orphan: Int, limit: Int)]
+
+  /// A value that needs no pop has the limit `slack.count`.
+  private var limits: [Int]
+  /// By k, how many more values can have a limit of k or less.
+  private var slack: [Int]
+  private var demands: [Demand] = []
+  /// For the first demands: how many alternatives were tried, what the last one changed, and which earlier choices the others
+  /// failed for.
+  private var choices: [(tried: Int, change: (orphan: Int, range: Range<Int>)?, culprits: Set<Int>)] = []
+  private var workLeft = 2_000_000_000
+
+  init(pops: Int, limits: [Int?]) {
+    self.limits = limits.map { $0 ?? pops + 1 }
+    slack = [0] + Array(repeating: 1, count: pops)
+    for case let limit? in limits { slack[limit] -= 1 }
+    for k in slack.indices.dropFirst() { slack[k] += slack[k - 1] }
+  }
+
+  /// By value, its pop. The lowest limit comes first.
+  var pops: [Int?] {
+    var pops = [Int?](repeating: nil, count: limits.count)
+    for (pop, orphan) in limits.indices.sorted(by: { limits[$0] < limits[$1] }).prefix(slack.count - 1).enumerated() {
+      pops[orphan] = pop
+    }
+    return pops
+  }
+
+  /// - Returns: Whether these and all earlier demands can be met; nil if that takes too much work.
+  mutating func meet(_ more: [Demand]) -> Bool? {
+    undo(from: 0)
+    for demand in more {
+      if demand.count == 1 { lower(demand[0].orphan, to: demand[0].limit) } else { demands.append(demand) }
+    }
+    guard slack.allSatisfy({ $0 >= 0 }) else { return false }
+    demands = demands.map { $0.sorted { limits[$0.orphan] - $0.limit < limits[$1.orphan] - $1.limit } }
+      .sorted { $0.map(\.limit).max() ?? 0 < $1.map(\.limit).max() ?? 0 }
+    var (tried, culprits) = (0, Set<Int>())
+    while choices.count < demands.count {
+      workLeft -= 100 + slack.count + choices.count
+      guard workLeft > 0 else { return nil }
+      let demand = demands[choices.count]
+      if demand.contains(where: { limits[$0.orphan] <= $0.limit }) {
+        choices.append((0, nil, []))
+      } else if tried < demand.count {
+        let (orphan, limit) = demand[tried]
+        tried += 1
+        if let full = slack[limit..<limits[orphan]].firstIndex(of: 0) {
+          culprits.formUnion(choices.indices.filter { choices[$0].change?.range.contains(full) == true })
+          continue
+        }
+        choices.append((tried, (orphan, limit..<limits[orphan]), culprits))
+        lower(orphan, to: limit)
+        (tried, culprits) = (0, [])
+      } else {
+        guard let last = culprits.max() else { return false }
+        (tried, culprits) = (choices[last].tried, choices[last].culprits.union(culprits).subtracting([last]))
+        undo(from: last)
+      }
+    }
+    return true
+  }
+
+  private mutating func lower(_ orphan: Int, to limit: Int) {
+    guard limit < limits[orphan] else { return }
+    for k in limit..<limits[orphan] { slack[k] -= 1 }
+    limits[orphan] = limit
+  }
+
+  private mutating func undo(from first: Int) {
+    while choices.count > first {
+      guard let (orphan, range) = choices.removeLast().change else { continue }
+      for k in range { slack[k] += 1 }
+      limits[orphan] = range.upperBound
+    }
+  }
+}

@@ -1,0 +1,62 @@
+import DistCheckLogs
+
+/// The binary histories of dbcop (Biswas and Enea 2019), which PolySI reads too.
+///
+/// Numbers have eight bytes, the lowest first, and a list or a text begins with its length. The file has five numbers, three
+/// texts, and a list of sessions. A session is a list of transactions, each a list of events and a byte for its commit. An event
+/// is a byte for a write, a key, a value, and a byte for its success. Every key begins with 0.
+struct DbcopFile {
+  private let input: LogInput
+
+  /// Nil for another file. The format has no signature, but no text has four zero bytes in a row.
+  init?(_ input: LogInput) throws(LogError) {
+    let header = try input.bytes(48, advances: false)
+    guard header.count == 48, (8..<48).allSatisfy({ $0 % 8 < 4 || header[$0] == 0 }) else { return nil }
+    self.input = input
+  }
+
+  func history(options: ReadingOptions, isStopped: () -> Bool) throws(LogError) -> RecordedHistory {
+    var builder = HistoryBuilder(file: input.name, options: options)
+    func damaged(_ reason: String) -> LogError {
+      LogError(
+        "as a history of dbcop, it \(reason) after \(counted(builder.transactions.count, "transaction"))",
+        file: input.name)
+    }
+    func number(size: Int = 8) throws(LogError) -> UInt64 {
+      let bytes = try input.bytes(size)
+      guard bytes.count == size else { throw damaged("is cut off") }
+      return bytes.reversed().reduce(0) { $0 << 8 | UInt64($1) }
+    }
+    func flag() throws(LogError) -> Bool {
+      guard case let byte = try number(size: 1), byte <= 1 else { throw damaged("is damaged") }
+      return byte == 1
+    }
+    _ = try input.bytes(40)
+    for _ in 0..<3 { for _ in 0..<(try number()) { _ = try number(size: 1) } }
+    for session in 0..<(try number()) {
+      for _ in 0..<(try number()) {
+        var accesses: [RecordedHistory.Access] = []
+        for _ in 0..<(try number()) {
+          let (isWrite, key, value) = (try flag(), try number(), try number())
+          guard try flag() else { continue }
+          accesses.append(
+            RecordedHistory.Access(
+              kind: isWrite ? .write : .read, key: builder.keys.number(of: String(key)),
+              value: builder.names.number(of: String(value))))
+        }
+        let outcome: RecordedHistory.Outcome = try flag() ? .ok : .failed
+        try builder.add(
+          transaction: accesses, process: String(session), line: builder.transactions.count + 1, outcome: outcome)
+        if builder.transactions.count % 1024 == 0, isStopped() { throw damaged("was stopped") }
+      }
+    }
+    guard try input.bytes(1).isEmpty else { throw damaged("has more bytes") }
+    builder.remarks.append("The file is binary, so each transaction counts as a line.")
+    var history = try builder.finish()
+    if options.initial == nil {
+      history.begin(with: "0")
+      history.reading.initial = "0"
+    }
+    return history
+  }
+}

@@ -1,0 +1,181 @@
+import DistCheckJSON
+import DistCheckLogs
+
+/// Files with one record for each operation, which has the times of its call and its return. Porcupine and etcd write them.
+///
+/// The records may stand in any order. They become events, sorted by time. As in Porcupine, operations that touch overlap.
+struct OperationRecords {
+  private struct Record {
+    var client: String?
+    var line: Int
+    /// No return is `Int128.max`.
+    var (call, end): (Int128, Int128)
+    var outcome: String
+    /// The members of its two events, in JSON.
+    var (invocation, completion): (String, String)
+  }
+
+  /// The members of an object by their names, in lower case and without `_` and `-`.
+  private struct Members {
+    private var all: [String: (name: String, value: EventText.Value?)] = [:]
+
+    init(_ event: EventText, _ object: EventText.Value?) {
+      guard let object else { return }
+      for (name, value) in event.members(object) {
+        all[Self.plain(event.string(name))] = (event.string(name), event.kind(value) == .null ? nil : value)
+      }
+    }
+
+    static func plain(_ name: String) -> String {
+      String(decoding: name.lowercased().utf8.filter { !"_- ".utf8.contains($0) }, as: UTF8.self)
+    }
+    func name(_ names: [String]) -> String? { names.lazy.compactMap { all[$0]?.name }.first }
+    subscript(names: [String]) -> EventText.Value? { names.lazy.compactMap { all[$0]?.value }.first }
+    func others(than names: [String]) -> [String] { all.filter { !names.contains($0.key) }.map(\.value.name) }
+  }
+
+  private static let suffixes: [String] = ["", "time", "at", "ts", "ns", "us", "ms"]
+  private static let calls: [String] = ["call", "start", "invoke", "begin"].flatMap { stem in suffixes.map { stem + $0 }
+  }
+  private static let returns: [String] = ["return", "end", "complete", "finish", "ret"].flatMap { stem in
+    suffixes.map { stem + $0 }
+  }
+  private static let outcomes: [String: String] = [
+    "ok": "ok", "success": "ok", "fail": "fail", "info": "info", "unknown": "info", "timeout": "info", "error": "info",
+  ]
+
+  private var names: [ReadingOptions.Field: [String]] = [
+    .process: ["clientid", "client", "process", "thread"], .f: ["f", "op", "operation", "method", "kind", "type"],
+    .key: ["key"], .value: ["value", "val", "arg"], .type: ["status", "outcome"], .final: ["final", "final?"],
+  ]
+  private var records: [Record] = []
+  private var unused: Set<String> = []
+  let clientField: String?
+
+  /// Nil unless the event is such a record.
+  init?(first event: EventText, _ builder: inout HistoryBuilder) {
+    let record = Members(event, 0)
+    let type = EventFields(event, renamed: builder.renamedFields).type.map { event.string($0).lowercased() }
+    guard record[Self.calls] != nil, record.name(Self.returns + ["input"]) != nil, type != "invoke" else { return nil }
+    if type.flatMap({ Self.outcomes[$0] }) != nil { names[.type] = ["type"] }
+    for (field, name) in builder.options.fields { names[field] = [Members.plain(name)] }
+    clientField = record.name(names[.process]!)
+    let input = Members(event, record[["input"]])
+    if builder.workload == nil, input[["type"]] != nil,
+      input[["txn", "range", "leasegrant", "leaserevoke", "compact", "defragment"]] != nil
+    {
+      (builder.workload, builder.service, builder.arePairs) = (.object, .etcd, false)
+    }
+  }
+
+  mutating func take(_ event: EventText, _ builder: HistoryBuilder) throws(LogError) {
+    let record = Members(event, 0)
+    let (request, reply) = (record[["input"]], record[["output", "result"]])
+    let (input, output) = (Members(event, request), Members(event, reply))
+    func field(_ field: ReadingOptions.Field) -> EventText.Value? { input[names[field]!] ?? record[names[field]!] }
+    func fail(_ reason: String) -> LogError { builder.error(reason, event.line) }
+    guard let call = try time(record[Self.calls], event, builder) else {
+      throw fail("the record has no time of its call")
+    }
+    let end = try time(record[Self.returns], event, builder) ?? .max
+    guard call <= end else { throw fail("the operation returns before it is called") }
+    let isWhole = builder.workload == .object
+    guard field(.f) != nil || isWhole else { throw fail("the record does not name its function; say --field f=NAME") }
+    let name = field(.f).map(event.shown) ?? "call"
+    let function = isWhole ? nil : Function(named: builder.options.functions[name] ?? name)
+
+    let status = (output[names[.type]!] ?? record[names[.type]!]).map { event.shown($0).lowercased() } ?? "ok"
+    guard var outcome = Self.outcomes[status] ?? (isWhole ? "ok" : nil) else {
+      throw fail(
+        "the status \"\(status.prefix(40))\" is not one of \(Self.outcomes.keys.sorted().joined(separator: ", "))")
+    }
+    let doubts = ["error", "err", "unknown", "timeout", "timedout", "persisted"]
+    let isDoubtful = doubts.contains {
+      (output[[$0]] ?? record[[$0]]).map { !["", "false", "ok"].contains(event.shown($0).lowercased()) } ?? false
+    }
+    let isRefused = !isWhole && (output[["ok", "success"]] ?? record[["ok", "success"]]).map(event.isFalse) == true
+    // A bare false does not say whether the operation may still take effect.
+    if outcome == "ok", end == .max || isDoubtful || isRefused { outcome = "info" }
+
+    var argument =
+      isWhole ? request ?? field(.value) : field(.value) ?? request.flatMap { event.kind($0) == .object ? nil : $0 }
+    var result =
+      reply
+      ?? (isWhole || function?.returnsValue == true && record.name(["input", "output", "result"]) != nil
+        ? nil : argument)
+    if !isWhole, let reply, event.kind(reply) == .object {
+      let known = names[.value]! + names[.type]! + doubts + ["ok", "success", "exists", "found", "key"]
+      result = output[["exists", "found"]].map(event.isFalse) == true ? nil : output[names[.value]!]
+      if function?.returnsValue == true, outcome == "ok", output.name(names[.value]!) == nil,
+        let other = output.others(than: known).min()
+      {
+        throw fail("the output has no value; if that is its field \(other), rename it or say --field value=\(other)")
+      }
+      unused.formUnion(output.others(than: known))
+    }
+    // Go writes the zero of each field that a request does not use.
+    if function?.returnsValue == true { argument = nil }
+    if records.count < 100 {
+      let known =
+        names.values.joined() + Self.calls + Self.returns + doubts + ["input", "output", "result", "ok", "success"]
+      unused.formUnion(record.others(than: known) + (isWhole ? [] : input.others(than: known)))
+    }
+    func member(_ name: String, _ value: EventText.Value?) -> String {
+      value.map { ",\"\(name)\":\(event.json($0))" } ?? ""
+    }
+    let common = "\"f\":\(JSON.string(name))" + member("key", field(.key)) + member("final", field(.final))
+    records.append(
+      Record(
+        client: record[names[.process]!].map(event.shown), line: event.line, call: call, end: end, outcome: outcome,
+        invocation: common + member("value", argument), completion: common + member("value", result)))
+  }
+
+  /// In billionths of the file's unit. Writers mark a missing return by -1, or by the greatest integer.
+  private mutating func time(_ value: EventText.Value?, _ event: EventText, _ builder: HistoryBuilder) throws(LogError)
+    -> Int128?
+  {
+    guard let value else { return nil }
+    if let whole = event.integer(value) { return whole == -1 || whole == .max ? nil : Int128(whole) * 1_000_000_000 }
+    guard let time = EventClock.nanoseconds(value, event) else {
+      throw builder.error("the time \(event.shown(value).prefix(40)) is neither a number nor a date", event.line)
+    }
+    return Int128(time)
+  }
+
+  /// The events in the order of their times, as JSON.
+  func events(_ builder: inout HistoryBuilder) -> [(text: String, line: Int)] {
+    let moments = records.indices.flatMap {
+      [(time: records[$0].call, isEnd: 0, index: $0), (time: records[$0].end, isEnd: 1, index: $0)]
+    }
+    // By client: the process that stands for it, and its last record.
+    var (current, processes, overlap) = ([String: (name: String, last: Int)](), records.map { _ in "" }, Int?.none)
+    let events = moments.sorted { $0 < $1 }.map { _, isEnd, index in
+      let record = records[index]
+      if isEnd == 0 {
+        let client = record.client ?? "\(index)"
+        processes[index] = current[client]?.name ?? client
+        if let last = current[client]?.last, records[last].end >= record.call {
+          (processes[index], overlap) = ("\(client) (from record \(index + 1))", overlap ?? record.line)
+        }
+        current[client] = (processes[index], index)
+      }
+      let (type, rest) = isEnd == 0 ? ("invoke", record.invocation) : (record.outcome, record.completion)
+      return (text: "{\"process\":\(JSON.string(processes[index])),\"type\":\"\(type)\",\(rest)}", line: record.line)
+    }
+    builder.renamedFields = []
+    let unknown = counted(records.count { $0.outcome == "info" }, "unknown outcome")
+    builder.remarks.append("Each record is an operation, ordered by the times of its call and its return; \(unknown).")
+    if let overlap {
+      builder.remarks.append(
+        "Where operations of a client touch or overlap, first in line \(overlap), it goes on as a new process.")
+    }
+    if clientField == nil {
+      builder.remarks.append("The records name no client, so each operation has a process of its own.")
+    }
+    if !unused.isEmpty {
+      builder.remarks.append(
+        "Fields that are not used: \(unused.sorted().prefix(10).joined(separator: ", ")). See --field.")
+    }
+    return events
+  }
+}

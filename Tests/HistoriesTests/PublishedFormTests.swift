@@ -1,0 +1,63 @@
+import DistCheckHistories
+import DistCheckLogs
+import Foundation
+import TestSupport
+import Testing
+
+/// The forms in which other tools write histories.
+@Suite(.timed) struct PublishedFormTests {
+  /// A read that misses a write, which returns at time 20.
+  @Test(arguments: [(20, "", "holds"), (21, "", "violated"), (21, "timed out", "holds")])
+  func oneRecordForEachOperation(call: Int, error: String, answer: String) throws {
+    for text in [
+      """
+      {"ClientId":1,"Input":{"Op":"Get","Key":"x","Value":""},"Call":\(call),"Output":{"Value":""},"Return":40}
+      {"ClientId":1,"Input":{"Op":"Put","Key":"x","Value":"a"},"Call":10,"Output":{"Error":"\(error)"},"Return":20}
+      """, "Client,F,Value,Start_Time,End_Time,Error\n0,write,1,9.5,20,\(error)\n1,read,,\(call),40,",
+    ] { #expect(try RecordedHistory(parsing: text).answer("linearizable") == answer, "\(text)") }
+  }
+
+  @Test func headersInAnyCase() throws {
+    var options = ReadingOptions()
+    options.fields[.process] = "employ\u{E9}"
+    let text = "EMPLOYE\u{301},TYPE,F,Value\n0,Invoke,Write,1\n0,OK,Write,1\n0,Invoke,Read,\n0,OK,Read,"
+    #expect(try RecordedHistory(parsing: text, options: options).answer("sequential") == "violated")
+  }
+
+  @Test(arguments: [("a", 2, "holds"), ("b", 3, "holds"), ("a", 3, "violated"), ("b", 2, "violated")])
+  func etcd(value: String, revision: Int, answer: String) throws {
+    func put(_ value: String) -> String {
+      #"{"Type":"txn","Txn":{"OperationsOnSuccess":[{"Type":"put-operation","Put":{"Key":"k","Value":{"Value":"\#(value)"}}}]}}"#
+    }
+    let text = """
+      {"ClientId":0,"Input":\(put("a")),"Call":1,"Output":{"Txn":{"Results":[{}]},"Revision":2},"Return":4}
+      {"ClientId":1,"Input":\(put("b")),"Call":2,"Output":{"Error":"deadline exceeded"},"Return":3}
+      {"ClientId":0,"Input":{"Type":"range","Range":{"Start":"k"}},"Call":5,"Output":{"Range":{"Count":1,\
+      "KVs":[{"Key":"k","Value":{"Value":"\(value)"},"ModRevision":\(revision)}]},"Revision":\(revision)},"Return":6}
+      """
+    #expect(try RecordedHistory(parsing: text).answer("linearizable") == answer)
+  }
+
+  @Test func dbcop() throws {
+    func words(_ numbers: UInt8...) -> [UInt8] { numbers.flatMap { [$0, 0, 0, 0, 0, 0, 0, 0] } }
+    func session(reads: UInt8, writes: UInt8) -> [UInt8] {
+      [words(1, 2), [0], words(reads, 0), [1, 1], words(writes, 10), [1, 1]].flatMap { $0 }
+    }
+    let bytes = words(0, 2, 2, 1, 2, 0, 0, 0, 2) + session(reads: 1, writes: 2) + session(reads: 2, writes: 1)
+    let workspace = try Workspace()
+    func read(_ bytes: [UInt8]) throws -> RecordedHistory {
+      try Data(bytes).write(to: workspace.folder.appending(path: "h"))
+      return try RecordedHistory(reading: workspace.folder.appending(path: "h").path)
+    }
+    #expect(try read(bytes).answer("snapshot-isolation") == "holds" && read(bytes).answer("serializable") == "violated")
+    for length in 48..<bytes.count { #expect(throws: LogError.self) { try read(Array(bytes.prefix(length))) } }
+  }
+
+  @Test func aRecordThatTheFinalPollsMiss() throws {
+    let text = Script.edn("0 send [[:send 1 5]] -> [[:send 1 [0 5]]]; 1 assign [1]; 1 poll [[:poll]] -> [[:poll {}]]")
+    #expect(try RecordedHistory(parsing: text).answer("kafka") == "inconclusive")
+    #expect(
+      try RecordedHistory(parsing: text.replacing(":assign", with: ":assign, :seek-to-beginning? true")).report().listed
+        == ["unseen 1: 5 of 1"])
+  }
+}
