@@ -61,7 +61,7 @@ let package = Package(
     .module("Engine/Markov", uses: ["CEngine", "Kernel", "Runtime", "Search", "Symmetry", "System"]),
     // BigInt needs Foundation, so the solver runs in the command, and no specification links it.
     .module(
-      "Engine/Probability", uses: ["CEngine", "Graphs"], products: [.product(name: "BigInt", package: "BigInt")]),
+      "Engine/Probability", uses: ["CEngine", "Graphs", "Runtime", "System"], products: [.product(name: "BigInt", package: "BigInt")]),
 
     .module("Symbolic/Formulas", uses: ["CEngine", "Kernel", "Runtime", "System"]),
     .module("Symbolic/Prover", uses: ["Formulas", "Kernel"]),
@@ -74,6 +74,11 @@ let package = Package(
       "Traces/Mappings",
       uses: ["CEngine", "Conformance", "Kernel", "Language", "Logs", "Messages", "Reporting", "Runtime"]),
     .module(
+      "Traces/Driving",
+      uses: [
+        "Conformance", "JSON", "Kernel", "Logs", "Mappings", "Messages", "Reporting", "Runtime", "StateSpace", "System",
+      ]),
+    .module(
       "Traces/Histories", uses: ["Graphs", "JSON", "Logs", "Runtime", "System", "XML"],
       resources: [.embedInCode("Reporting/Resources/history.css")]),
 
@@ -84,7 +89,8 @@ let package = Package(
     .target(
       name: "DistCheck",
       dependencies: modules([
-        "CEngine", "Cluster", "Conformance", "Engine", "Explanations", "Formulas", "JSON", "Kernel", "Language", "Logs",
+        "CEngine", "Cluster", "Conformance", "Driving", "Engine", "Explanations", "Formulas", "JSON", "Kernel",
+        "Language", "Logs",
         "Mappings", "Markov", "Messages", "Prover", "Reductions", "Reporting", "Runtime", "Scenarios", "Search",
         "Simulation", "StateSpace", "Symbolic", "System",
       ]), path: "Sources/Library/DistCheck"),
@@ -97,11 +103,12 @@ let package = Package(
 
     .target(name: "CDistCheckCommand", path: "Sources/Command/CCommand"),
     .module(
-      "Command/Exports", uses: ["Kernel", "Reporting", "Runtime", "XML"],
+      "Command/Exports", uses: ["Kernel", "Messages", "Reporting", "Runtime", "XML"],
       resources: [
         "report.html", "report.css", "report.js", "tables.js", "viewer.js", "explorer.html", "explorer.css",
         "explorer.js", "timeline.html", "timeline.css",
-      ].map { .embedInCode("HTML/Resources/\($0)") }),
+      ].map { .embedInCode("HTML/Resources/\($0)") }
+        + ["python", "go", "rust", "java", "javascript", "swift"].map { .embedInCode("Stubs/\($0).stub") }),
     .module(
       "Command/Driver",
       uses: ["CCommand", "Cluster", "Kernel", "Messages", "Probability", "Reporting", "Runtime", "System"],
@@ -185,7 +192,8 @@ for target in package.targets where ["distcheck-cli", "DistCheckExports"].contai
 // Each batch of files reads its whole module again, so a first debug build is faster without batches. That ends incremental
 // builds, and the compiler says so for each module. So outside CI only the large modules are compiled as a whole.
 let largeModules =
-  ["", "Driver", "Formulas", "Histories", "Kernel", "Language", "Reporting", "Search", "Symmetry", "Tables"].map {
+  ["", "Driver", "Driving", "Formulas", "Histories", "Kernel", "Language", "Reporting", "Search", "Symmetry", "Tables"]
+  .map {
     "DistCheck\($0)"
   }
 for target in package.targets where !target.name.hasPrefix("CDistCheck") {

@@ -41,7 +41,7 @@ struct Raft<let nodes: Int>: Specification {
     }
   }
 
-  var actions: Actions<State> {}
+  var actions: Actions<State> { DriverSteps() }
 
   func mayStop(_ s: State) -> Bool { true }
 

@@ -72,7 +72,7 @@ import Testing
 
   @Test(.needs(.slow)) func tourOfALargeModel() async throws {
     let specification = Self.specification("two-phase-commit")
-    let large = try await shell("\"$distcheck\" log '\(specification)' --model seven --tour")
+    let large = try await shell("\"$distcheck\" log '\(specification)' --model seven --tour --max-states 10000")
     #expect(large.code == 20)
     #expect(large.errors.contains("--tour: the model has more than 10,000 states"))
   }

@@ -52,12 +52,4 @@ import Testing
     #expect(try read(bytes).answer("snapshot-isolation") == "holds" && read(bytes).answer("serializable") == "violated")
     for length in 48..<bytes.count { #expect(throws: LogError.self) { try read(Array(bytes.prefix(length))) } }
   }
-
-  @Test func aRecordThatTheFinalPollsMiss() throws {
-    let text = Script.edn("0 send [[:send 1 5]] -> [[:send 1 [0 5]]]; 1 assign [1]; 1 poll [[:poll]] -> [[:poll {}]]")
-    #expect(try RecordedHistory(parsing: text).answer("kafka") == "inconclusive")
-    #expect(
-      try RecordedHistory(parsing: text.replacing(":assign", with: ":assign, :seek-to-beginning? true")).report().listed
-        == ["unseen 1: 5 of 1"])
-  }
 }

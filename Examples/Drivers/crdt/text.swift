@@ -31,7 +31,7 @@ struct SharedText<let replicas: Int>: Specification {
     func all(_ holds: (Copy) -> Bool) -> Bool { Replica.all.allSatisfy { holds(replica[$0]) } }
   }
 
-  var actions: Actions<State> {}
+  var actions: Actions<State> { DriverSteps() }
 
   func mayStop(_ s: State) -> Bool { true }
 

@@ -1,12 +1,13 @@
 #include "matrices.h"
 
 #include <stdbool.h>
+#include <stdlib.h>
 #include <string.h>
 
 typedef double quad __attribute__((vector_size(32), aligned(8)));
 
 // A tile of the result stays in registers, and a panel of the right factor in the first cache (Goto, van de Geijn 2008).
-enum { WIDTH = CE_MATRIX_STEP, QUADS = WIDTH / 4, TILE_ROWS = 4, PANEL_ROWS = 192, BLOCK_ROWS = 216 };
+enum { WIDTH = CE_MATRIX_STEP, QUADS = WIDTH / 4, TILE_ROWS = 6, TILE_QUADS = 2, PANEL_ROWS = 256, BLOCK_ROWS = 72 };
 
 #define INLINE static inline __attribute__((always_inline))
 #define UNROLLED _Pragma("unroll")
@@ -26,42 +27,53 @@ enum { WIDTH = CE_MATRIX_STEP, QUADS = WIDTH / 4, TILE_ROWS = 4, PANEL_ROWS = 19
 
 INLINE long least(long a, long b) { return a < b ? a : b; }
 
-INLINE bool is_zero(const double *first, long rows, long columns, long stride) {
-  for (long row = 0; row < rows; row++)
-    for (long column = 0; column < columns; column++)
-      if (first[row * stride + column] != 0) return false;
+INLINE bool is_zero(const double *entries, long count) {
+  for (long k = 0; k < count; k++)
+    if (entries[k] != 0) return false;
   return true;
 }
 
 INLINE void add_tile(long size, long depth, const double *left, const quad *panel, double *sum) {
-  quad tile[TILE_ROWS][QUADS] = {0};
+  quad tile[TILE_ROWS][TILE_QUADS] = {0};
+  UNROLLED for (long row = 0; row < TILE_ROWS; row++) __builtin_prefetch(sum + row * size + 7);
   for (long k = 0; k < depth; k++) {
     UNROLLED for (long row = 0; row < TILE_ROWS; row++) {
-      UNROLLED for (long q = 0; q < QUADS; q++) tile[row][q] += left[row * size + k] * panel[k * QUADS + q];
+      UNROLLED for (long q = 0; q < TILE_QUADS; q++) tile[row][q] += left[k * TILE_ROWS + row] * panel[k * TILE_QUADS + q];
     }
   }
   UNROLLED for (long row = 0; row < TILE_ROWS; row++) {
-    UNROLLED for (long q = 0; q < QUADS; q++) ((quad *)(sum + row * size))[q] += tile[row][q];
+    UNROLLED for (long q = 0; q < TILE_QUADS; q++) ((quad *)(sum + row * size))[q] += tile[row][q];
   }
 }
 
-INLINE void add_square(long size, const double *matrix, double *sum) {
-  _Alignas(64) quad panel[PANEL_ROWS * QUADS];
-  for (long top = 0; top < size; top += BLOCK_ROWS) {
-    for (long k = 0; k < size; k += PANEL_ROWS) {
-      long depth = least(PANEL_ROWS, size - k), end = least(top + BLOCK_ROWS, size);
-      if (is_zero(matrix + top * size + k, end - top, depth, size)) continue;
-      for (long column = 0; column < size; column += WIDTH) {
-        const double *right = matrix + k * size + column;
-        if (is_zero(right, depth, WIDTH, size)) continue;
-        for (long row = 0; row < depth; row++) memcpy(panel + row * QUADS, right + row * size, sizeof(double[WIDTH]));
-        for (long row = top; row < end; row += TILE_ROWS)
-          add_tile(size, depth, matrix + row * size + k, panel, sum + row * size + column);
+// Both factors are copied into the order in which a tile reads them.
+INLINE void add_square(long size, const double *matrix, double *sum, long first, long end) {
+  double *left = aligned_alloc(64, sizeof(double[PANEL_ROWS]) * (size_t)(BLOCK_ROWS + size));
+  if (!left) abort();
+  double *right = left + PANEL_ROWS * BLOCK_ROWS;
+  for (long start = 0; start < size; start += PANEL_ROWS) {
+    long depth = least(PANEL_ROWS, size - start), width = 4 * TILE_QUADS;
+    for (long k = 0; k < depth; k++)
+      for (long column = 0; column < size; column += width)
+        memcpy(right + column * depth + k * width, matrix + (start + k) * size + column, sizeof(quad[TILE_QUADS]));
+    for (long top = first; top < end; top += BLOCK_ROWS) {
+      long rows = least(BLOCK_ROWS, end - top);
+      for (long row = 0; row < rows; row++) {
+        double *own = left + (row - row % TILE_ROWS) * depth + row % TILE_ROWS;
+        for (long k = 0; k < depth; k++) own[k * TILE_ROWS] = matrix[(top + row) * size + start + k];
+      }
+      if (is_zero(left, rows * depth)) continue;
+      for (long column = 0; column < size; column += width) {
+        const double *panel = right + column * depth;
+        if (is_zero(panel, width * depth)) continue;
+        for (long row = 0; row < rows; row += TILE_ROWS)
+          add_tile(size, depth, left + row * depth, (const quad *)panel, sum + (top + row) * size + column);
       }
     }
   }
+  free(left);
 }
-VECTORISED(add_square, (long size, const double *matrix, double *sum), (size, matrix, sum))
+VECTORISED(add_square, (long size, const double *matrix, double *sum, long first, long end), (size, matrix, sum, first, end))
 
 INLINE void apply(long size, const double *matrix, const double *column, double *product) {
   for (long row = 0; row < size; row++) {
@@ -70,7 +82,8 @@ INLINE void apply(long size, const double *matrix, const double *column, double 
     for (long k = 0; k < size / 4; k += QUADS) {
       UNROLLED for (long q = 0; q < QUADS; q++) sums[q] += left[k + q] * right[k + q];
     }
-    quad sum = sums[0] + sums[1] + sums[2];
+    quad sum = {0};
+    UNROLLED for (long q = 0; q < QUADS; q++) sum += sums[q];
     product[row] = sum[0] + sum[1] + sum[2] + sum[3];
   }
 }
@@ -101,8 +114,8 @@ VECTORISED(apply_series,
             double *scratch),
            (size, sparse, count, factor, terms, columns, stride, scratch))
 
-void ce_matrix_normalise(long size, double *matrix) {
-  for (double *row = matrix; row < matrix + size * size; row += size) {
+void ce_matrix_normalise(long size, double *matrix, long first, long end) {
+  for (double *row = matrix + first * size; row < matrix + end * size; row += size) {
     double sum = 0;
     for (long k = 0; k < size; k++) sum += row[k];
     double share = 1 / sum, smallest = 0x1p-500 * sum;

@@ -50,7 +50,7 @@ extension Run {
   private static func finding(_ finding: Finding, _ model: ModelRun) -> String {
     let element = model.status == .failed ? "failure" : "error"
     let location = finding.line.map { ["\(model.specification):\($0)"] } ?? []
-    let text = (location + (finding.trace?.text(.plain) ?? [finding.message])).map(\.escapedForMarkup)
+    let text = (location + (finding.trace?.text(.plain) ?? [finding.message]) + finding.details).map(\.escapedForMarkup)
     return "<\(element) type=\"\(finding.rule)\" message=\"\(finding.message.escapedForMarkup)\">"
       + text.joined(separator: "\n") + "</\(element)>"
   }

@@ -90,11 +90,13 @@ public struct ModelRun {
 
 /// A problem, with a source location at which an editor can show it.
 public struct Finding {
-  /// The kind of problem: `always`, `deadlock`, `temporal`, `fault`, `expectation`, `inconclusive`, `not-checked`.
+  /// The kind of problem: `always`, `deadlock`, `temporal`, `fault`, `expectation`, `driver`, `inconclusive`, `not-checked`.
   public var rule: String
   public var message: String
   public var line: Int?
   public var trace: Report.Trace?
+  /// Lines that follow the trace.
+  var details: [String] = []
 
   /// Whether the check was incomplete, but found no violation.
   public var isWarning: Bool { rule == "inconclusive" }
@@ -117,4 +119,6 @@ public struct Exhibit {
   /// The expectation of a scenario with these steps, as Swift source: `.deadlocks`.
   var outcome: String?
   var isScenario = false
+  /// The values in which driven code differs, as a table with a heading.
+  var comparison: [[String]] = []
 }

@@ -168,6 +168,7 @@ extension Finding {
     case "deadlock": "In some state no action is enabled."
     case "quantity": "A probability or an expected value is not what is claimed."
     case "fault": "The specification fails while it runs."
+    case "driver": "The code does not behave as the specification says."
     case "mutant": "No property notices a small change to the specification."
     case "expectation": "The result is not the one that the model expects."
     case "inconclusive": "The search was stopped before everything was checked."

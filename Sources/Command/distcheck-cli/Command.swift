@@ -28,7 +28,8 @@ struct Command: AsyncParsableCommand {
           MutateCommand.self,
         ]),
       CommandGroup(
-        name: "Real system", subcommands: [VerifyCommand.self, HistoryCommand.self, LogCommand.self, ServeCommand.self]),
+        name: "Real system",
+        subcommands: [DriveCommand.self, VerifyCommand.self, HistoryCommand.self, LogCommand.self, ServeCommand.self]),
       CommandGroup(name: "Other", subcommands: [ResumeCommand.self, MergeCommand.self, DoctorCommand.self]),
     ],
     defaultSubcommand: CheckCommand.self)
@@ -102,9 +103,10 @@ enum Repetitions {
   /// Each of these adds to those before.
   private static let lists: Set<Substring> = [
     "--model", "--witness", "--with", "--config", "--goal", "--show", "--field", "--function", "--ignore", "--line",
+    "--hidden",
   ]
   /// These give a verdict on one model, which must not pass for a verdict on two.
-  private static let commandsOfOneModel: Set<String> = ["prove", "verify"]
+  private static let commandsOfOneModel: Set<String> = ["prove", "verify", "drive"]
 
   static func refuse(_ arguments: some Collection<String>) throws(CommandError) {
     let lists = lists.subtracting(commandsOfOneModel.contains(arguments.first ?? "") ? ["--model"] : [])

@@ -13,6 +13,8 @@ package struct Effort: Sendable {
   package var mostBranches = 50_000_000
   /// Uniformisation is never given up for fewer steps than these.
   package var fewestStiffSteps: Double = 1000
+  /// How many threads square a matrix.
+  package var threads: Int = 1
   /// Asked now and then. Once it is true, every answer is the interval so far.
   package var isStopped: @Sendable () -> Bool = { false }
 

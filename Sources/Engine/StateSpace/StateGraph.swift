@@ -78,6 +78,11 @@ package final class StateGraph {
 
   package func edges(from node: Int) -> ArraySlice<Edge> { edges[starts[node]..<starts[node + 1]] }
 
+  /// The index of an edge.
+  package func edge(_ choice: Path.Choice, from node: Int) -> Int? {
+    edgeIndices(from: node).first { edges[$0].choice == choice }
+  }
+
   /// A shortest path to a state.
   package func path(to node: Int) -> Path { graph.path(to: node) }
 

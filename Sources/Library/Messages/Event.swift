@@ -14,6 +14,7 @@ public enum Event: ReflectedCodable, Sendable {
   /// Integer generic parameters of a mapping.
   case sizes([Int])
   case verified(Verification)
+  case driven(DriveReport)
   case outcomes(OutcomesReport)
   case proved(ProofReport)
   case agreement(AgreementReport)

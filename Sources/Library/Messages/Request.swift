@@ -33,6 +33,7 @@ public struct Request: ReflectedCodable, Sendable {
     /// The sizes that a log calls for, as the mapping that was compiled with the specification says.
     case sizes(Log)
     case verify(Subject, Verification)
+    case drive(Subject, Driving)
     /// Logs that the specification would write, each line an `Event.line`.
     case write(Subject, LogWriting)
     /// Which of these goals the states can reach, or which of all goals.
@@ -150,6 +151,16 @@ public struct Request: ReflectedCodable, Sendable {
     public var maxNodes = 2_000
 
     public init(showsActions: Bool) { self.showsActions = showsActions }
+  }
+
+  public struct Driving: ReflectedCodable, Sendable {
+    /// Without a command, the answer has only examples of requests.
+    package var command: [String]
+    package var options: DriveOptions
+    package var drivers: Int = 1
+    package var replyMilliseconds: Int?
+
+    package init(command: [String], options: DriveOptions) { (self.command, self.options) = (command, options) }
   }
 
   public struct LogWriting: ReflectedCodable, Sendable {
@@ -405,7 +416,8 @@ extension Request.Task {
     switch self {
     case .list, .sizes, .distribute: nil
     case .check(let subject, _), .replay(let subject, _), .simulate(let subject, _), .compare(let subject, _),
-      .verify(let subject, _), .write(let subject, _), .serve(let subject, _), .outcomes(let subject, _, _, _),
+      .verify(let subject, _), .drive(let subject, _), .write(let subject, _), .serve(let subject, _),
+      .outcomes(let subject, _, _, _),
       .prove(let subject, _), .explain(let subject, _), .explore(let subject, _),
       .draw(let subject, _), .summarize(let subject, _), .sieve(let subject, _, _), .analyze(let subject, _, _):
       subject

@@ -26,12 +26,20 @@ public final class BehaviourWriter {
     Step(action: nil, arguments: [], changes: system.layout.value(at: state).lines())
   }
 
-  private func step(from before: [UInt64], _ choice: Path.Choice, to after: [UInt64]) -> Step {
-    let (old, new) = (system.layout.value(at: before).lines(), system.layout.value(at: after).lines())
-    let action = system.actions[choice.action]
-    // The lines of two states are those of one type.
-    let changes = zip(old, new).filter { $0.text != $1.text }.map(\.1)
-    return Step(action: action.name, arguments: action.arguments(before, choice.ordinal), changes: changes)
+  private typealias Parts = [(path: String, value: Value)]
+
+  private func parts(_ state: UnsafePointer<UInt64>) -> Parts { system.layout.value(at: state).parts() }
+
+  private func step(_ choice: Path.Choice, in state: UnsafePointer<UInt64>, _ old: Parts, _ new: Parts) -> Step {
+    // An optional struct has other parts once it is not nil.
+    let changes = new.indices.compactMap { index -> (path: String, text: String)? in
+      let (path, value) = new[index]
+      let earlier = index < old.count && old[index].path == path ? old[index] : old.first { $0.path == path }
+      return earlier?.value == value ? nil : (path, value.description)
+    }
+    return Step(
+      action: system.actions[choice.action].name,
+      arguments: system.actions[choice.action].arguments(state, choice.ordinal), changes: changes)
   }
 
   // MARK: Random behaviours
@@ -44,7 +52,7 @@ public final class BehaviourWriter {
     while steps.count <= length {
       let before = walk.state
       guard let choice = try walk.stepEvenly() else { break }
-      steps.append(step(from: before, choice, to: walk.state))
+      steps.append(step(choice, in: before, parts(before), parts(walk.state)))
     }
     return steps
   }
@@ -56,69 +64,45 @@ public final class BehaviourWriter {
 
   /// Behaviours that together take every transition that can be reached at least once; nil where there are more states than
   /// the limit.
-  ///
-  /// From each state the next transition that was not taken is taken, and where there is none, a shortest path to one. A
-  /// behaviour ends where no such transition can be reached any more. (Aho, Dahbura, Lee, Uyar 1991 make a shortest tour
-  /// where the graph is strongly connected; those of protocols seldom are.)
   public func tour(limit: Int) throws(EvaluationError) -> [[Step]]? {
     let graph: StateGraph
     do throws(StateGraph.Obstacle) { graph = try StateGraph(system, limit: limit) } catch {
       if case .fault(let fault) = error { throw fault }
       return nil
     }
-    var rest = (0..<graph.count).map { Array(graph.edges(from: $0)) }
-    var left = graph.edges.count
-    var tours: [[Step]] = []
-    for initial in graph.initial {
-      // Each behaviour takes at least one transition that is new.
-      while left > 0, let first = path(from: initial, graph, rest) {
-        var node = initial
-        var steps = [beginning(graph.states.state(initial))]
-        var pending = first
-        while true {
-          for edge in pending {
-            steps.append(step(from: graph.states.state(node), edge.choice, to: graph.states.state(Int(edge.target))))
-            if let index = rest[node].firstIndex(where: { $0.choice == edge.choice }) {
-              rest[node].remove(at: index)
-              left -= 1
-            }
-            node = Int(edge.target)
-          }
-          guard left > 0, let more = path(from: node, graph, rest) else { break }
-          pending = more
-        }
-        tours.append(steps)
-      }
+    var runs: [[Step]] = []
+    forEachRun(of: graph, as: { $0 }) { run in
+      runs.append(run)
+      return true
     }
-    return tours
+    return runs
   }
 
-  /// A shortest path that ends with a transition that was not taken yet; nil where there is none.
-  private func path(from start: Int, _ graph: StateGraph, _ rest: [[StateGraph.Edge]]) -> [StateGraph.Edge]? {
-    if let edge = rest[start].first { return [edge] }
-    var origins: [Int: (node: Int, edge: StateGraph.Edge)] = [:]
-    var queue = [start]
-    var head = 0
-    while head < queue.count {
-      let node = queue[head]
-      head += 1
-      for edge in graph.edges(from: node) {
-        let target = Int(edge.target)
-        guard target != start && origins[target] == nil else { continue }
-        origins[target] = (node, edge)
-        guard let last = rest[target].first else {
-          queue.append(target)
-          continue
-        }
-        var edges = [last]
-        var node = target
-        while node != start, let origin = origins[node] {
-          edges.append(origin.edge)
-          node = origin.node
-        }
-        return edges.reversed()
-      }
+  /// Calls the body with each run of a `Tour`, until it returns false. Steps that recur are mostly converted once.
+  package func forEachRun<Form>(of graph: StateGraph, as form: (Step) -> Form, _ body: ([Form]) -> Bool) {
+    let tour = Tour(graph)
+    var (forms, parts): ([Int: Form], [Int: Parts]) = ([:], [:])
+    func known<Result>(_ key: Int, in cache: inout [Int: Result], _ make: () -> Result) -> Result {
+      if let known = cache[key] { return known }
+      if cache.count > 100_000 { cache = [:] }
+      cache[key] = make()
+      return cache[key]!
     }
-    return nil
+    while let (start, edges) = tour.nextRun() {
+      var (run, state) = ([known(-1 - start, in: &forms) { form(beginning(graph.states.state(start))) }], start)
+      for edge in edges {
+        let (choice, target) = (graph.edges[edge].choice, graph.target(ofEdge: edge))
+        run.append(
+          known(edge, in: &forms) {
+            let (old, new) = (
+              known(state, in: &parts) { self.parts(graph.states[state]) },
+              known(target, in: &parts) { self.parts(graph.states[target]) }
+            )
+            return form(step(choice, in: graph.states[state], old, new))
+          })
+        state = target
+      }
+      guard body(run) else { return }
+    }
   }
 }

@@ -49,19 +49,21 @@ public final class LogTracker {
   public private(set) var shown: TransitionSystem
   /// Makes it what it is to be now, before a person is told something.
   public var naming: (() -> TransitionSystem)?
-  let options: Options
+  /// Is told of each step that fits a line, with the state before it.
+  @exclusivity(unchecked) package var onStep: ((UnsafePointer<UInt64>, Path.Choice) -> Void)?
+  package let options: Options
   let matcher: StepMatcher
   let history: BehaviourHistory
   /// Makes the keys by which states are compared; nil if states are their own keys.
   @exclusivity(unchecked) private(set) var merging: StateMerging?
-  @exclusivity(unchecked) private(set) var lastError: Fault?
+  @exclusivity(unchecked) package private(set) var lastError: Fault?
   private let hiddenLimit: Int
   private let hasProperties: Bool
   private let invariants: [PropertyChecks.StateCheck]
   private let stepProperties: [PropertyChecks.StepCheck]
 
   /// The states before the line that is read next, or before the one that was rejected.
-  @exclusivity(unchecked) private(set) var current: StateSet
+  @exclusivity(unchecked) package private(set) var current: StateSet
   /// Those before the line before that.
   @exclusivity(unchecked) private(set) var previous: StateSet
   @exclusivity(unchecked) private var next: StateSet
@@ -94,7 +96,7 @@ public final class LogTracker {
   public let coverage: LogCoverage
 
   /// An evaluation error, and the part of the specification that has it.
-  typealias Fault = (EvaluationError, String)
+  package typealias Fault = (EvaluationError, String)
 
   /// The values that have to survive the jump of an evaluation error.
   struct WorkerState {
@@ -215,10 +217,17 @@ public final class LogTracker {
   /// Begins in the initial states.
   ///
   /// - Throws: `EvaluationError` where a property cannot be evaluated in one.
-  public func begin() throws(EvaluationError) -> Outcome {
+  public func begin() throws(EvaluationError) -> Outcome { try begin(in: system.initialStates.indices) }
+
+  /// Forgets all lines, and begins in some of the initial states.
+  package func begin(in numbers: Range<Int>) throws(EvaluationError) -> Outcome {
     let set = current
+    set.removeAll()
+    lastError = nil
+    replaceCurrent(by: set, lineCount: 0)
     try catchingEvaluationErrors { [self] in
-      for (number, state) in system.initialStates.enumerated() {
+      for number in numbers {
+        let state = system.initialStates[number]
         let (index, isNew) = insert(state, into: set, broken: brokenInvariant(state))
         if isNew { set.setNode(history.addInitial(number), of: index) }
       }
@@ -375,6 +384,11 @@ public final class LogTracker {
       workerState.pointee.isTooMany = true
     }
     if isTrial { return }
+    if let onStep, !workerState.pointee.isHidden {
+      for step in matcher.trail.indices {
+        onStep(step == 0 ? origin : matcher.intermediate(step - 1), matcher.trail[step])
+      }
+    }
     if countsCoverage { coverage.noteTaken(matcher.trail, line: lineCount) }
     if isNew {
       if broken >= 0 && inherited < 0 && firstBroken == nil { firstBroken = (Int(broken), lineCount) }
@@ -440,7 +454,7 @@ public final class LogTracker {
   }
 
   /// Runs the body in the states in which a line can happen: the current ones, and those that hidden steps lead to.
-  func afterHiddenSteps<Result>(_ body: () -> Result) -> Result {
+  package func afterHiddenSteps<Result>(_ body: () -> Result) -> Result {
     guard options.hidden.limit > 0 else { return body() }
     let (plain, counted) = (current, countsCoverage)
     countsCoverage = false

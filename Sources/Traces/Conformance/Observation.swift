@@ -41,6 +41,8 @@ public struct StepPattern {
   public var action: Int?
   /// The first arguments, in their order. The others are unknown.
   public var arguments: [Argument]
+  /// A further condition on an enabled instance, in the state before it.
+  package var admits: ((UnsafePointer<UInt64>, Path.Choice) -> Bool)?
 
   public enum Argument: Hashable {
     case unknown

@@ -100,7 +100,7 @@ final class StepMatcher {
   func onlyInstance(of observation: Observation) -> Path.Choice? {
     guard observation.parameters.isEmpty, observation.alternatives.count == 1 else { return nil }
     return observation.alternatives[0].withUnsafeBufferPointer { steps in
-      guard steps.count == 1, let action = steps[0].action else { return nil }
+      guard steps.count == 1, steps[0].admits == nil, let action = steps[0].action else { return nil }
       return fixedOrdinal(of: steps[0], action: action).map { Path.Choice(action: action, ordinal: $0) }
     }
   }
@@ -166,6 +166,7 @@ final class StepMatcher {
     }
     if levels.count == index { levels.append(Level(system)) }
     forEachInstance(of: steps[index], in: state, observation.parameters, level: levels[index]) { choice, successor in
+      guard steps[index].admits?(state, choice) ?? true else { return }
       trail.append(choice)
       if index + 1 == steps.count {
         match(origin, from: successor, steps, index + 1, observation, body)

@@ -91,6 +91,10 @@ final class HistoryChecker {
     }
     if history.type == .counter, model.name == "eventual" {
       if history.finalReads > 0 { return anomalies(isStopped).undecided[model.name].map(Verdict.unknown) ?? .holds }
+      if (0..<history.count).contains(where: { history.span($0).isFinal }) {
+        return .unknown("no final read succeeded")
+      }
+      if let silence { return .unknown(silence) }
       openQuestions[model] = (Self.noFinalRead, false)
       return .unknown(Self.noFinalRead)
     }

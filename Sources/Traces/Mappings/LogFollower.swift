@@ -112,6 +112,15 @@ package final class LogFollower {
     }
   }
 
+  /// Lets lines call identities by their numbers, unless the mapping has declared their names.
+  package func numberIdentities() {
+    let layouts = [system.layout] + system.actions.flatMap(\.parameterTypes).compactMap { try? Layout.of($0) }
+    for kind in layouts.flatMap(\.identityKinds) {
+      let table = interpreter.context.names.table(kind.type, name: kind.name, capacity: kind.count)
+      if !table.isDeclared { try? table.declare((0..<kind.count).map(String.init)) }
+    }
+  }
+
   /// Follows what the line that was read last means.
   package func advance(_ event: RawEvent) -> LogTracker.Outcome { tracker.advance(event.observation) }
 

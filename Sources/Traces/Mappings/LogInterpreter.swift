@@ -14,7 +14,7 @@ package class LogInterpreter {
   var identitiesComeFromLines: Bool { false }
 
   /// The states that the log begins in; nil for those of the specification.
-  func initialStates(_ layout: Layout) -> [[UInt64]]? { nil }
+  package func initialStates(_ layout: Layout) -> [[UInt64]]? { nil }
 
   package func begin(_ log: LogPreview) throws {}
 
@@ -58,7 +58,7 @@ package final class MappedLog<Mapping: LogMapping>: LogInterpreter {
   override var order: LogOrder { mapping.order }
   override var identitiesComeFromLines: Bool { mapping.identitiesComeFromLines }
 
-  override func initialStates(_ layout: Layout) -> [[UInt64]]? {
+  package override func initialStates(_ layout: Layout) -> [[UInt64]]? {
     mapping.initial.map { states in states.map { layout.words(of: $0) } }
   }
 

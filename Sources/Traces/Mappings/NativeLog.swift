@@ -15,11 +15,16 @@ package final class NativeLog: LogInterpreter {
   private var ordinals: [ObjectIdentifier: [String: Int]] = [:]
   /// Paths of the parts of a state.
   private let paths: Set<String>
+  /// Those that are nil at first.
+  private let absent: [String]
 
   package init(_ system: TransitionSystem) {
     self.system = system
     for (index, action) in system.actions.enumerated() { numbers[action.name] = index }
-    paths = Set(system.layout.value(at: system.initialStates[0]).lines().map(\.path))
+    let parts = system.layout.value(at: system.initialStates[0]).parts()
+    (paths, absent) = (
+      Set(parts.map(\.path)), parts.filter { $0.value == .absent }.flatMap { [$0.path + ".", $0.path + "["] }
+    )
   }
 
   private static let fields = ["action", "args", "changes", "initial", "mutation"]
@@ -81,7 +86,11 @@ package final class NativeLog: LogInterpreter {
 
   private func addChanges(_ value: LogValue, isBefore: Bool, _ event: inout RawEvent) throws {
     for (path, value) in try value.fields {
-      guard paths.contains(path) else { throw value.error("the state has no part \"\(path)\"") }
+      // An optional struct is one part while it is nil, and otherwise has one for each field.
+      guard
+        paths.contains(path) || paths.contains(where: { $0.hasPrefix(path + ".") })
+          || absent.contains(where: path.hasPrefix)
+      else { throw value.error("the state has no part \"\(path)\"") }
       let text = try value.string
       let layout = system.layout
       func part(_ state: UnsafeRawPointer) -> String {

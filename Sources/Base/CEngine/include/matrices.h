@@ -2,7 +2,7 @@
 #pragma once
 #include <stdint.h>
 
-#define CE_MATRIX_STEP 12
+#define CE_MATRIX_STEP 24
 
 /// An entry of a sparse matrix.
 typedef struct {
@@ -10,8 +10,8 @@ typedef struct {
   double value;
 } ce_matrix_entry;
 
-/// Adds the square of a matrix to `sum`.
-void ce_matrix_add_square(long size, const double *matrix, double *sum);
+/// Adds some rows of the square of a matrix to `sum`. `first` and `end` are multiples of CE_MATRIX_STEP.
+void ce_matrix_add_square(long size, const double *matrix, double *sum, long first, long end);
 
 /// Multiplies a matrix with a column.
 void ce_matrix_apply(long size, const double *matrix, const double *column, double *product);
@@ -21,5 +21,5 @@ void ce_matrix_apply(long size, const double *matrix, const double *column, doub
 void ce_matrix_apply_series(long size, const ce_matrix_entry *sparse, long count, double factor, long terms,
                             double *columns, long stride, double *scratch);
 
-/// Divides each row by its sum, and drops entries below 2^-500, whose products would underflow.
-void ce_matrix_normalise(long size, double *matrix);
+/// Divides some rows by their sums, and drops entries below 2^-500, whose products would underflow.
+void ce_matrix_normalise(long size, double *matrix, long first, long end);

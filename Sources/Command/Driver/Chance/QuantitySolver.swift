@@ -43,7 +43,7 @@ package struct QuantitySolver: Sendable {
     // Starting and stopping take their time, which the solver is not to lose.
     let deadline = given.timeoutMilliseconds.map { max(start + .milliseconds($0), solving + .milliseconds($0) / 3) }
     let isStopped: @Sendable () -> Bool = { Interrupts.count > 0 || deadline.map { .now > $0 } ?? false }
-    let efforts = report.quantities.map { effort(for: $0.question, isStopped: isStopped) }
+    let efforts = report.quantities.map { effort(for: $0.question, threads: given.options.threads, isStopped: isStopped) }
     let answers = solve(report.quantities.map(\.question), efforts, in: loaded, threads: given.options.threads)
     let reason = markov.stopReason ?? (Interrupts.count > 0 ? .interrupt : isStopped() ? .timeout : nil)
     var quantities = answers.indices.map {
@@ -96,8 +96,9 @@ package struct QuantitySolver: Sendable {
     }
   }
 
-  private func effort(for question: Question, isStopped: @escaping @Sendable () -> Bool) -> Effort {
+  private func effort(for question: Question, threads: Int?, isStopped: @escaping @Sendable () -> Bool) -> Effort {
     var effort = Effort()
+    effort.threads = threads ?? Machine.processors
     (effort.precision, effort.isStopped) = (precision ?? effort.precision, isStopped)
     if isExact {
       effort.exactWork = .max / 4

@@ -16,7 +16,7 @@ package struct CompiledLibrary: Sendable {
   /// The targets that `DistCheck` depends on, directly or not.
   private static let targets =
     [
-      "", "Cluster", "Conformance", "Core", "Engine", "Explanations", "Formulas", "Graphs", "JSON", "Kernel",
+      "", "Cluster", "Conformance", "Core", "Driving", "Engine", "Explanations", "Formulas", "Graphs", "JSON", "Kernel",
       "Language", "Logs", "Mappings", "Markov", "Messages", "Proofs", "Prover", "Reductions", "Reporting", "Runtime",
       "Scenarios", "Search", "Simulation", "StateSpace", "Symbolic", "Symmetry", "System", "Tables", "Temporal",
     ].map { "DistCheck\($0)" } + ["CDistCheckEngine"]

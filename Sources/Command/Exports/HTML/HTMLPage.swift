@@ -126,7 +126,12 @@ public struct HTMLPage {
       return "<li value=\"\(step + 1)\"><b>\(escaped(steps[step].title))</b>\(loop)"
         + "<ul>\(changes.map { "<li>\(escaped($0))</li>" }.joined())</ul></li>"
     }
-    let remarks = exhibit.remarks.map { "<p>\(escaped($0))</p>" }.joined()
+    let rows = exhibit.comparison.enumerated().map { number, row in
+      "<tr>\(row.map { number == 0 ? "<th scope=\"col\">\(escaped($0))</th>" : "<td><code>\(escaped($0))</code></td>" }.joined())</tr>"
+    }
+    let remarks =
+      (rows.isEmpty ? "" : "<div class=\"wide\"><table>\(rows.joined())</table></div>")
+      + exhibit.remarks.map { "<p>\(escaped($0))</p>" }.joined()
     let replay = exhibit.replayCommand.map { "<p>replay: <code>\(escaped($0))</code></p>" } ?? ""
     return """
       <article data-trace="\(model).\(index)"><h3>\(escaped(exhibit.title)), \(grouped(steps.count)) \

@@ -35,6 +35,8 @@ package enum TimelinePage {
       parts.append(#"<text class="process" x="\#(x)" y="16">\#(shortened(lane, keepsEnd: true))</text>"#)
       parts.append(#"<line class="lane" x1="\#(x)" y1="24" x2="\#(x)" y2="\#(height)"/>"#)
     }
+    // An arrow that passed behind a box would seem to begin there.
+    parts += zip(moments, centres).map { box($0, at: $1) }
     for (index, moment) in moments.enumerated() {
       for from in moment.causes.map({ centres[$0] }) {
         let (to, edge) = (centres[index], from.x < centres[index].x ? boxWidth / 2 : -boxWidth / 2)
@@ -43,7 +45,7 @@ package enum TimelinePage {
         )
       }
     }
-    return (parts + zip(moments, centres).map { box($0, at: $1) } + ["</svg>"]).joined(separator: "\n")
+    return (parts + ["</svg>"]).joined(separator: "\n")
   }
 
   private static func box(_ moment: VerificationReport.Moment, at centre: (x: Int, y: Int)) -> String {

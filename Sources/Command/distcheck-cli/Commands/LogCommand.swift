@@ -26,7 +26,7 @@ struct LogCommand: AsyncParsableCommand, StateLimited {
   var tour = false
 
   @OptionGroup var maxStates: MaxStatesOption<Self>
-  static let maxStatesHelp = "Refuse --tour for models with more states than this. (default: 10,000)"
+  static let maxStatesHelp = "Refuse --tour for models with more states than this. (default: 2,000,000)"
 
   func validate() throws {
     if length < 1 { throw ValidationError("--length \(length): must be at least 1") }
@@ -40,7 +40,7 @@ struct LogCommand: AsyncParsableCommand, StateLimited {
     let chosen = try await choice.compile(for: "log").chosen
     let request = Request.LogWriting(
       seed: seed.choose(), length: length, mutates: mutate,
-      tourLimit: tour ? maxStates.count ?? 10_000 : nil)
+      tourLimit: tour ? maxStates.count ?? 2_000_000 : nil)
     _ = try await chosen.ask(.write(chosen.subject, request)) { event in
       if case .line(let line) = event { print(Terminal.harmless(line, isJSON: true)) }
       return ""

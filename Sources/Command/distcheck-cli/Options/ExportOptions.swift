@@ -73,7 +73,7 @@ struct ExportOptions: ParsableArguments {
     }
   }
 
-  private static func obstacle(to path: String) -> String? {
+  static func obstacle(to path: String) -> String? {
     var status = stat()
     if stat(path, &status) == 0 { return status.st_mode & S_IFMT == S_IFREG ? nil : "is no file" }
     let folder = URL(fileURLWithPath: path).deletingLastPathComponent().path

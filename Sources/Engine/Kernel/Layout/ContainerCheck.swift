@@ -76,7 +76,7 @@ private struct ContainerCheck {
 
 extension BidirectionalCollection where Element == UInt8 {
   /// The order of `compareBytes`, which takes up to eight bytes as one little-endian integer.
-  func precedesInContainers(_ other: Self) -> Bool {
+  package func precedesInContainers(_ other: Self) -> Bool {
     count > 8 ? lexicographicallyPrecedes(other) : reversed().lexicographicallyPrecedes(other.reversed())
   }
 }

@@ -1,5 +1,6 @@
 internal import CDistCheckEngine
-import Foundation
+import DistCheckRuntime
+import DistCheckSystem
 
 /// The transition probabilities of a chain in continuous time, by scaling and squaring. The work grows with the cube of the
 /// number of states, but only with the logarithm of the time.
@@ -36,6 +37,7 @@ final class MatrixExponential {
   /// The time of the first matrix. It is a power of two, so that every time splits exactly.
   let step: Double
   private let size: Int
+  private let pool: WorkerPool
   /// The uniformised chain, and the mean number of its steps in the time `step`.
   private var entries: [ce_matrix_entry] = []
   private let mean: Double
@@ -47,7 +49,8 @@ final class MatrixExponential {
   private static let width: Int = Int(CE_MATRIX_STEP)
 
   /// - Parameter rows: By state, its rates to other states. At least one state has some.
-  init(_ rows: [Row]) {
+  init(_ rows: [Row], threads: Int) {
+    pool = WorkerPool(count: min(threads, rows.count / 128))
     size = (rows.count + Self.width - 1) / Self.width * Self.width
     let totals: [Rational] = rows.map { $0.reduce(0) { $0 + $1.rate } }
     let fastest = totals.map(\.bounds.upper).max()!
@@ -68,26 +71,36 @@ final class MatrixExponential {
 
   /// Adds the matrix for twice that time.
   func double() {
-    var matrix = [Double](repeating: 0, count: size * size)
-    if let last = powers.last {
-      ce_matrix_add_square(size, last, &matrix)
-    } else {
-      for state in 0..<size { matrix[state * size + state] = 1 }
-      applySeries(to: &matrix, columns: size, time: step)
-    }
-    ce_matrix_normalise(size, &matrix)
-    powers.append(matrix)
+    let (size, last) = (size, powers.last)
+    powers.append(
+      Array(unsafeUninitializedCapacity: size * size) { buffer, count in
+        let matrix = buffer.baseAddress!
+        inParts { first, end in
+          (matrix + first * size).initialize(repeating: 0, count: (end - first) * size)
+          guard let last else { return }
+          ce_matrix_add_square(size, last, matrix, first, end)
+        }
+        if last == nil {
+          for state in 0..<size { matrix[state * size + state] = 1 }
+          inParts { first, end in
+            for column in stride(from: first, to: end, by: Self.width) { applySeries(to: matrix + column, stride: size, time: step) }
+          }
+        }
+        inParts { ce_matrix_normalise(size, matrix, $0, $1) }
+        count = size * size
+      })
+  }
+
+  /// Gives each thread a range of rows or columns.
+  private func inParts(_ body: (_ first: Int, _ end: Int) -> Void) {
+    let blocks = size / Self.width
+    pool.run { body(blocks * $0 / pool.count * Self.width, blocks * ($0 + 1) / pool.count * Self.width) }
   }
 
   /// - Parameter time: At most `step`.
-  private func applySeries(to matrix: inout [Double], columns: Int, time: Double) {
+  private func applySeries(to columns: UnsafeMutablePointer<Double>, stride: Int, time: Double) {
     var scratch = [Double](repeating: 0, count: 2 * size * Self.width)
-    matrix.withUnsafeMutableBufferPointer { matrix in
-      for first in stride(from: 0, to: columns, by: Self.width) {
-        ce_matrix_apply_series(
-          size, entries, entries.count, mean * (time / step), terms, matrix.baseAddress! + first, columns, &scratch)
-      }
-    }
+    ce_matrix_apply_series(size, entries, entries.count, mean * (time / step), terms, columns, stride, &scratch)
   }
 
   /// For each state, the expected value of the state that follows after a time. The time may be off by a rounding.
@@ -111,7 +124,7 @@ final class MatrixExponential {
     if rest > 0 {
       var wide = [Double](repeating: 0, count: size * Self.width)
       for state in 0..<size { (wide[state * Self.width], wide[state * Self.width + 1]) = (column.values[state], 1) }
-      applySeries(to: &wide, columns: Self.width, time: rest)
+      applySeries(to: &wide, stride: Self.width, time: rest)
       for state in 0..<size { column.values[state] = wide[state * Self.width] / wide[state * Self.width + 1] }
     }
     column.rounding = Rounding(count: (products + 1) * (2 * size + 8) + 2 * roundings)

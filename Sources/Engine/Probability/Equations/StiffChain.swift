@@ -1,4 +1,4 @@
-import Foundation
+import DistCheckSystem
 
 /// The expected value of a small chain in continuous time at a time that is very long, compared with its fastest rate.
 ///
@@ -34,7 +34,7 @@ final class StiffChain {
   ///   - transient: The states that the starts lead to, and that can be left.
   ///   - given: By state, from 0 to 1.
   ///   - leak: If given, each state leaks into a new one at this rate times its value, and only that one has a value.
-  init(_ model: MarkovModel, transient: [Int], values given: [Double], leak: Double? = nil) {
+  init(_ model: MarkovModel, transient: [Int], values given: [Double], leak: Double? = nil, threads: Int) {
     var (numbers, values) = (
       [Int](repeating: -1, count: model.stateCount), transient.map { leak == nil ? given[$0] : 0 }
     )
@@ -53,7 +53,7 @@ final class StiffChain {
     }
     self.rows = rows + repeatElement([], count: values.count - rows.count)
     (self.numbers, self.values, transientCount, exponential) = (
-      numbers, values, rows.count, MatrixExponential(self.rows)
+      numbers, values, rows.count, MatrixExponential(self.rows, threads: threads)
     )
   }
 
@@ -72,8 +72,8 @@ final class StiffChain {
           // After 2⁷⁰ steps, rounding leaves little of another square.
           if found.isNarrow(effort.precision) || exponential.longest > 0x1p70 * exponential.step { break }
         }
-        // A square costs as much as a third as many products with a column as there are states.
-        if case let count = time / exponential.longest, count <= 2 || repetitions + count <= Double(rows.count / 3) {
+        // A square costs as much as an eighth as many products with a column as there are states.
+        if case let count = time / exponential.longest, count <= 2 || repetitions + count <= Double(rows.count / 8) {
           repetitions += count - 1
           return found.intersection(exponential.column(values, after: time)[start])
         }

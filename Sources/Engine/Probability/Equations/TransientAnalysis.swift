@@ -40,7 +40,7 @@ final class TransientAnalysis {
         return uniformised.expected(
           isComplement ? values.map { 1 - $0 } : values, from: start, time: time, accumulates: false, effort)
       }
-      stiff = stiff ?? StiffChain(model, transient: transient, values: values.map { $0 / greatest })
+      stiff = stiff ?? StiffChain(model, transient: transient, values: values.map { $0 / greatest }, threads: effort.threads)
       return scaled(
         stiff!.expected(from: start, time: time.bounds.upper, isComplement: isComplement, effort), by: greatest)
     }
@@ -56,7 +56,7 @@ final class TransientAnalysis {
     }
     // A leak that is this slow changes the chain by less than 2⁻⁴⁰, and takes up the integral.
     let leak = 0x1p-41 / end.binade
-    let chain = StiffChain(model, transient: transient, values: values.map { $0 / greatest }, leak: leak)
+    let chain = StiffChain(model, transient: transient, values: values.map { $0 / greatest }, leak: leak, threads: effort.threads)
     return scaled(chain.expected(from: start, time: end, isComplement: false, effort), by: greatest / leak)
   }
 

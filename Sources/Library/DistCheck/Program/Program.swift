@@ -29,6 +29,9 @@ struct Program {
     case .verify(let subject, let request):
       let target = if let mapped = try mapped(subject) { mapped } else { try find(subject) }
       try VerifyTask(target, request).run()
+    case .drive(let subject, let request):
+      let target = if let mapped = try mapped(subject) { mapped } else { try find(subject) }
+      try DriveTask(target: target, request: request).run()
     case .check(let subject, let request): try CheckTask(find(subject), request.normalized, in: world).run()
     case .replay(let subject, let token): try ReplayTask(target: find(subject), text: token).run()
     case .serve(let subject, let path): try SpecificationServer(find(subject).system().named()).serve(path, channel)

@@ -4,6 +4,7 @@ import DistCheckLanguage
 import DistCheckLogs
 import DistCheckMessages
 import DistCheckReporting
+import DistCheckStateSpace
 
 /// Writes logs of a specification, as the request says, line by line.
 struct LogTask: ModelTask {
@@ -18,21 +19,11 @@ struct LogTask: ModelTask {
   }
 
   func run() throws(Event.Failure) {
-    channel.beginSearch()
+    let isStopped = channel.beginSearch()
     let writer = BehaviourWriter(system, seed: request.seed)
     do {
       if let limit = request.tourLimit {
-        guard let tours = try writer.tour(limit: limit) else {
-          throw Event.Failure.inconclusive(
-            "--tour: the model has more than \(grouped(limit)) states; choose a smaller one")
-        }
-        for (number, tour) in tours.enumerated() {
-          for (index, step) in tour.enumerated() {
-            var json = step.json
-            if index == 0 { json = json.with("sequence", .integer(number + 1)) }
-            channel.send(.line(json.description))
-          }
-        }
+        try writeTour(by: writer, limit: limit, isStopped)
       } else {
         var lines = try writer.walk(length: request.length).map(\.json)
         if request.mutates { mutate(&lines, writer) }
@@ -43,6 +34,32 @@ struct LogTask: ModelTask {
     } catch let fault as EvaluationError {
       throw .evaluation(fault, in: "the specification fails", model: model)
     } catch { throw .internalError("\(error)") }
+  }
+
+  private func writeTour(by writer: BehaviourWriter, limit: Int, _ isStopped: () -> Bool) throws {
+    let graph: StateGraph
+    do throws(StateGraph.Obstacle) {
+      graph = try StateGraph(system, limit: limit, memory: 4 << 30, isStopped: isStopped)
+    } catch {
+      if case .fault(let fault) = error { throw fault }
+      throw isStopped()
+        ? Event.Failure.stopped
+        : .inconclusive("--tour: the model has more than \(grouped(limit)) states, or 4 GB; choose a smaller one")
+    }
+    // An event for each line would take longer than the tour.
+    var (count, lines) = (0, [String]())
+    func flush() {
+      if !lines.isEmpty { channel.send(.line(lines.joined(separator: "\n"))) }
+      lines = []
+    }
+    writer.forEachRun(of: graph, as: \.json.description) { run in
+      count += 1
+      lines += [run[0].dropLast() + ",\"sequence\":\(count)}"] + run.dropFirst()
+      if lines.count > 500 { flush() }
+      return !isStopped()
+    }
+    flush()
+    if isStopped() { throw Event.Failure.stopped }
   }
 
   // MARK: Mutations

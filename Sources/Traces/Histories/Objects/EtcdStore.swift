@@ -20,10 +20,12 @@ final class EtcdStore: ExternalObject, @unchecked Sendable {
   let name: String = "etcd"
   private let file: String
   private var operations: [(request: JSON, reply: JSON?)] = []
+  /// By operation, what rules out most states at once: the revision of its reply, or else the values that it may put.
+  private var hints: [(revision: Int, values: [String]?)] = []
   private var states: NumberedStates<State> = .init(initial: State())
-  /// The revisions that puts with a known outcome have made, and by revision a key and value that somebody has read.
+  /// The revisions that puts with a known outcome have made, and by revision a value that somebody has read.
   private var claimed: Set<Int> = []
-  private var seen: [Int: (key: String, value: String)] = [:]
+  private var seen: [Int: String] = [:]
   private(set) var lastRevision = 1
 
   init(file: String) { self.file = file }
@@ -43,6 +45,12 @@ final class EtcdStore: ExternalObject, @unchecked Sendable {
     }
     operations.append((request, reply))
     let steps = reply.map { branches[$0["Txn"]["Failure"] == true ? 1 : 0] } ?? Array(branches.joined())
+    let isAnswered = type != "compact" && type != "defragment" && reply?["ClientError"].text == ""
+    hints.append(
+      (
+        isAnswered ? reply!["Revision"].whole : 0,
+        reply == nil && type == "txn" ? steps.map { $0["Put"]["Value"].stored } : nil
+      ))
     if let reply {
       lastRevision = max(lastRevision, reply["Revision"].whole)
       if steps.contains(where: { $0["Type"] == "put-operation" && $0["Put"]["LeaseID"].whole == 0 })
@@ -52,7 +60,7 @@ final class EtcdStore: ExternalObject, @unchecked Sendable {
       }
       for pair in reply["Range"]["KVs"].array
       where request["Range"]["KeysOnly"] != true && request["Range"]["Revision"].whole == 0 {
-        seen[pair["ModRevision"].whole] = (pair["Key"].text, pair["Value"].stored)
+        seen[pair["ModRevision"].whole] = pair["Value"].stored
       }
     }
     return ("", ["range", "txn", "defragment"].contains(type) && steps.allSatisfy { $0["Type"] == "range-operation" })
@@ -61,17 +69,18 @@ final class EtcdStore: ExternalObject, @unchecked Sendable {
   func forgetStates() { states = .init(initial: State()) }
 
   func state(after operation: Int, in number: Int) -> Int? {
-    let (request, reply) = operations[operation]
     var state = states[number]
-    if reply == nil, request["Type"] == "txn", claimed.contains(state.revision + 1) { return nil }
+    if hints[operation].revision > 0, !(0...1 ~= hints[operation].revision - state.revision) { return nil }
+    if let values = hints[operation].values,
+      claimed.contains(state.revision + 1) || seen[state.revision + 1].map(values.contains) == false
+    {
+      return nil
+    }
+    let (request, reply) = operations[operation]
     let (before, fits) = (state, apply(request, to: &state, reply ?? .null))
     if reply != nil { return !fits ? nil : state == before ? number : states.number(of: state) }
     // To have changed nothing is the same as not to have happened.
-    guard state != before else { return nil }
-    if state.revision > before.revision, let (key, value) = seen[state.revision], state.entries[key]?.value != value {
-      return nil
-    }
-    return states.number(of: state)
+    return state == before ? nil : states.number(of: state)
   }
 
   /// - Returns: Whether the reply is the right one.

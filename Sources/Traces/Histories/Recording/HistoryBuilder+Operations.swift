@@ -186,7 +186,13 @@ extension HistoryBuilder {
         "the operation has no value; if its field has another name, say --field value=NAME", Int(incomplete.span.line))
     }
     switch type {
-    case .set: if let line = earlySimpleRead { throw error(Self.noSet, line) }
+    case .set:
+      if let line = earlySimpleRead { throw error(Self.noSet, line) }
+      let repeating = isBroadcast ? lists.indices.filter { Set(lists[$0]).count < lists[$0].count } : []
+      for index in repeating { lists[index] = Set(lists[index]).sorted() }
+      if !repeating.isEmpty {
+        remarks.append("A message is there twice in \(counted(repeating.count, "read")), which a broadcast allows.")
+      }
     case .counter: try settleCounter()
     case .queue: expandDrains()
     case .kv:

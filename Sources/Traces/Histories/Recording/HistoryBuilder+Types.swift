@@ -22,8 +22,9 @@ extension HistoryBuilder {
         )
       }
     } else {
-      let isBroadcast = function == .add && fields.f.map { event.isText($0, "broadcast") } == true
-      try narrow(to: isBroadcast ? [.set] : function.types, "the operation \(function.name)", event.line)
+      if function == .add { isBroadcast = fields.f.map { isEqualIgnoringCase(event.text($0), "broadcast") } == true }
+      try narrow(
+        to: isBroadcast && function == .add ? [.set] : function.types, "the operation \(function.name)", event.line)
     }
     return function
   }

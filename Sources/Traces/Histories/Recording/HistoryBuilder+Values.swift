@@ -7,13 +7,9 @@ extension HistoryBuilder {
   mutating func number(_ event: Event, _ value: Value, _ key: Int32) throws(LogError) -> Int32 {
     let kind = event.kind(value)
     if kind == .null { return Names.none }
-    let number = names.number(of: value, in: event)
-    if let other = valueKinds.note(kind, of: number, key, line: event.line) {
-      throw error(
-        "\(event.shown(value).prefix(60)) is \(ValueKinds.name(kind)) here, and was \(other) before; write it in one way, or use another value",
-        event.line)
-    }
-    return number
+    if valueKinds.isUsual(kind, for: key, line: event.line) { return names.number(of: value, in: event) }
+    // The space keeps it apart from a value of the usual kind that is written alike.
+    return names.number(of: (event.isText(value) ? event.json(value) : event.shown(value)) + " ")
   }
 
   mutating func numbers(_ event: Event, _ list: Value, _ key: Int32) throws(LogError) -> [Int32] {
@@ -43,24 +39,23 @@ extension Names {
   }
 }
 
-/// The kinds of values. A key may have several, but `1` beside `"1"` may or may not be meant as the same value.
+/// The first kind of value of each key. Others are allowed, but they often come from a mistake in the file.
 struct ValueKinds {
-  private var ofKey: [(kind: JSONText.Kind?, isMixed: Bool)] = []
-  private var ofValue: [JSONText.Kind?] = []
+  private var kinds: [JSONText.Kind?] = []
   private(set) var remark: String?
 
-  /// - Returns: The name of the value's earlier kind, if that differs and its key has several.
-  mutating func note(_ kind: JSONText.Kind, of value: Int32, _ key: Int32, line: Int) -> String? {
+  mutating func isUsual(_ kind: JSONText.Kind, for key: Int32, line: Int) -> Bool {
     let kind: JSONText.Kind = kind == .escapedString ? .string : kind == .integer ? .number : kind
     let slot = Int(key - HistoryBuilder.openKey)
-    while ofKey.count <= slot { ofKey.append((nil, false)) }
-    while ofValue.count <= value { ofValue.append(nil) }
-    if let known = ofKey[slot].kind, known != kind {
-      ofKey[slot].isMixed = true
-      remark = remark ?? "Values are of several kinds: line \(line) has \(Self.name(kind)) after \(Self.name(known))."
+    while kinds.count <= slot { kinds.append(nil) }
+    guard let known = kinds[slot], known != kind else {
+      kinds[slot] = kind
+      return true
     }
-    defer { (ofKey[slot].kind, ofValue[Int(value)]) = (kind, kind) }
-    return ofValue[Int(value)].flatMap { ofKey[slot].isMixed && $0 != kind ? Self.name($0) : nil }
+    remark =
+      remark
+      ?? "Line \(line) has \(Self.name(kind)) after \(Self.name(known)). Values of different kinds are never equal."
+    return false
   }
 
   static func name(_ kind: JSONText.Kind) -> String {

@@ -22,8 +22,6 @@ enum KafkaStep: Sendable {
   case poll([Record])
   /// The consumer goes on with these keys where it was, and may be anywhere in the others.
   case assign(keeping: [Int32])
-  /// The consumer reads these keys from their beginnings, as at the end of Jepsen's test.
-  case rewind([Int32])
   /// The consumer joins a group, which may move it at any time.
   case subscribe
 }
@@ -74,8 +72,8 @@ extension HistoryBuilder {
     case .crash: return [.assign(keeping: [])]
     case .assign:
       let rewinds = event.member("seek-to-beginning?", of: 0).map { event.shown($0) == "true" } ?? false
-      let keys = value.map { event.elements($0).map { number(ofKey: $0, event) } } ?? []
-      return rewinds ? [.assign(keeping: []), .rewind(keys)] : [.assign(keeping: keys)]
+      guard let value, !rewinds else { return [.assign(keeping: [])] }
+      return [.assign(keeping: event.elements(value).map { number(ofKey: $0, event) })]
     default: break
     }
     let wrong = error(

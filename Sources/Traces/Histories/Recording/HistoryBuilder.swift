@@ -29,6 +29,8 @@ struct HistoryBuilder {
   var types: Set<ObjectType>
   var workload: RecordedHistory.Workload?
   var service: RecordedHistory.Service?
+  /// Whether the set is that of the messages which a node has got.
+  var isBroadcast = false
   var seen: Set<Function> = []
   /// Functions with other names than `txn` whose values are transactions.
   var transactionNames: [String] = []

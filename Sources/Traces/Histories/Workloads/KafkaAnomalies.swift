@@ -78,19 +78,14 @@ struct KafkaAnomalies {
 
   private mutating func checkRecords(_ lastPolled: [Entry?]) {
     let history = history
-    var (unseen, ends) = (0, ends())
+    var unseen = 0
     forEachRecord { this, record, index, isSend in
       guard history.span(index).outcome == .ok else { return }
       let name = KeyedValue(record.key, record.value)
       if isSend {
         guard !this.polled.contains(name) else { return }
         guard let offset = record.offset, let last = lastPolled[Int(record.key)], last.offset > offset else {
-          guard let end = ends[record.key], history.span(end.rewind).begin > history.span(index).end else {
-            return unseen += 1
-          }
-          return this.add("unseen", record.key, record.value, core: [index, end.rewind, end.poll]) {
-            "no poll returned \($0), though \(history.process(end.poll)) later read its log from the beginning until nothing came"
-          }
+          return unseen += 1
         }
         this.add("lost", record.key, record.value, core: [index, last.operation]) {
           "no poll returned \($0) at offset \(offset), though \(history.label(last.operation)) got to offset \(last.offset)"
@@ -109,26 +104,6 @@ struct KafkaAnomalies {
     if unseen > 0 {
       list.notes.append("No poll got as far as \(counted(unseen, "record")), so they may be lost as well.")
     }
-  }
-
-  /// For each key whose last poll after a rewind has found nothing more, that poll and its rewind.
-  private func ends() -> [Int32: (rewind: Int, poll: Int)] {
-    var (ends, rewinds) = ([Int32: (rewind: Int, poll: Int)](), [Int32: (index: Int, keys: [Int32])]())
-    for (index, steps) in history.kafkaSteps.enumerated() {
-      let span = history.span(index)
-      for step in steps {
-        switch step {
-        case .rewind(let keys) where span.outcome == .ok: rewinds[span.process] = (index, keys)
-        case .poll(let records) where span.outcome == .ok:
-          guard let (rewind, keys) = rewinds[span.process] else { break }
-          for key in keys { ends[key] = (rewind, index) }
-          for record in records { ends[record.key] = nil }
-        case .send: break
-        default: rewinds[span.process] = nil
-        }
-      }
-    }
-    return ends
   }
 
   /// Follows each producer and each consumer through the logs.
@@ -152,7 +127,7 @@ struct KafkaAnomalies {
           clients[process].polled = clients[process].polled.filter { isKnown && keys.contains($0.key) }
           if isKnown, !keys.isEmpty { clients[process].isSubscribed = false }
         case .subscribe: (clients[process].isSubscribed, clients[process].polled) = (true, [:])
-        case .send, .rewind: break
+        case .send: break
         }
       }
     }

@@ -1,0 +1,37 @@
+import DistCheckReporting
+
+/// A driver that runs as it is, and has a branch to fill in for each action.
+package enum DriverStub: String, CaseIterable, Sendable {
+  case python, go, rust, java, javascript, swift
+
+  private var template: [UInt8] {
+    switch self {
+    case .python: PackageResources.python_stub
+    case .go: PackageResources.go_stub
+    case .rust: PackageResources.rust_stub
+    case .java: PackageResources.java_stub
+    case .javascript: PackageResources.javascript_stub
+    case .swift: PackageResources.swift_stub
+    }
+  }
+
+  /// - Parameter examples: A `state`, and the `actions` with their arguments.
+  package func text(for specification: String, examples: JSON) -> String {
+    // Java reads an escape even in a comment.
+    func comment(_ text: String) -> String { text.visible().replacing("\\u", with: "\\ u") }
+    let values = ["specification": comment(specification.shellPath), "state": comment(examples["state"].description)]
+    var (text, repeated) = ("", "")
+    for line in decoded(template).split(separator: "\n", omittingEmptySubsequences: false).dropLast() {
+      guard !line.contains("{{action}}"), !line.contains("{{arguments}}") else {
+        repeated += line + "\n"
+        continue
+      }
+      for action in examples["actions"].members where !repeated.isEmpty {
+        let arguments = action.value.isNull ? "[...]" : comment(action.value.description)
+        text += filled(Array(repeated.utf8), ["action": JSON.string(action.key).description, "arguments": arguments])
+      }
+      (text, repeated) = (text + filled(Array(line.utf8), values) + "\n", "")
+    }
+    return text
+  }
+}

@@ -1,0 +1,212 @@
+import ArgumentParser
+import DistCheckDriver
+import DistCheckExports
+import DistCheckLogs
+import DistCheckMessages
+import DistCheckReporting
+import Foundation
+
+/// `distcheck drive`: a specification chooses steps, and real code takes them.
+struct DriveCommand: AsyncParsableCommand, StateLimited, TimeLimited {
+  static let configuration: CommandConfiguration = CommandConfiguration(
+    commandName: "drive", abstract: "Test real code with the steps of a specification, and shrink what differs.",
+    discussion: """
+      The driver is a small program around your code that answers each line of JSON with one (distcheck help drivers); --stub \
+      prints one to begin with. Exit code 0: the code agrees; 12: it differs, or the driver fails; 20: the work was cut short; \
+      65: nothing was compared.
+      """)
+
+  @OptionGroup var choice: ModelChoice
+  @OptionGroup var environment: EnvironmentOptions
+
+  @Option(help: ArgumentHelp("Print a driver for this specification.", valueName: "language"))
+  var stub: DriverStub?
+
+  @Option(
+    name: .customLong("log"),
+    help: ArgumentHelp("Read each reply as a line of a log, by this mapping.", valueName: "file"), completion: .file())
+  var mapping: String?
+
+  @Option(
+    parsing: .singleValue, help: ArgumentHelp("The code takes this action by itself. Repeatable.", valueName: "action"))
+  var hidden: [String] = []
+
+  @Option(help: "The most hidden steps before a step, and after it.")
+  var hiddenSteps: Int = DriveOptions().hiddenSteps
+
+  @Option(help: "The number of random walks. (default: 1,000, or as many as --timeout allows)")
+  var walks: Int?
+
+  @Option(help: "The most steps of a walk.")
+  var depth: Int = DriveOptions().depth
+
+  @OptionGroup var maxStates: MaxStatesOption<Self>
+  static let maxStatesHelp: String = "Make no tour of a model with more states than this. (default: 2,000,000)"
+
+  @OptionGroup var timeout: TimeoutOption<Self>
+  static let timeoutHelp: String = "End the work after this time: 90, 90s, 5m, 2h."
+
+  @OptionGroup var seed: SeedOption
+
+  @Option(help: "Run this many drivers at once.")
+  var drivers: Int = 1
+
+  @Option(
+    help: "A driver that is silent for longer hangs. (default: 5s, and 30s for its first reply)",
+    transform: { try TimeLimit($0, of: "--reply-timeout") })
+  var replyTimeout: TimeLimit?
+
+  @Option(
+    help: ArgumentHelp("Save a failure in this file. (default: a new file in this folder)", valueName: "file"),
+    completion: .file())
+  var save: String?
+
+  @Option(help: ArgumentHelp("Run only the saved failure in this file.", valueName: "file"), completion: .file())
+  var replay: String?
+
+  @OptionGroup var json: JSONFlag
+  @OptionGroup var exports: ExportOptions
+
+  @Argument(parsing: .postTerminator, help: "The driver and its arguments.")
+  var command: [String] = []
+
+  func validate() throws {
+    if command.isEmpty == (stub == nil) {
+      throw ValidationError("give either a driver behind --, as in -- python3 driver.py, or --stub")
+    }
+    for (name, value, range) in [
+      ("--walks", walks ?? 0, 0...1_000_000_000), ("--depth", depth, 1...100_000), ("--drivers", drivers, 1...64),
+      ("--hidden-steps", hiddenSteps, 1...1000),
+    ] where !range.contains(value) {
+      throw ValidationError("\(name) \(value): must be in \(range)")
+    }
+    if mapping != nil, choice.model != nil || !hidden.isEmpty {
+      throw ValidationError(
+        "--log: the mapping has the constants and the hidden actions; leave out --model and --hidden")
+    }
+    if replay != nil, walks != nil || seed.given != nil || drivers > 1 || save != nil {
+      throw ValidationError("--replay: runs only that file; leave out --walks, --seed, --drivers and --save")
+    }
+    if let save, (command + [choice.path, mapping]).contains(save) {
+      throw ValidationError("--save \(save): would overwrite an input")
+    }
+    if let save, let obstacle = ExportOptions.obstacle(to: save), save != "/dev/null" {
+      throw ValidationError("--save \(save): \(obstacle)")
+    }
+    if json.isSet, exports.takesOutput {
+      throw ValidationError("--json and --trace-format both want standard output; give --trace-to")
+    }
+  }
+
+  func run() async throws {
+    let request = try request()
+    let (runner, program, subject) = try await compile()
+    let events = try await runner.ask(program, .drive(subject, request), about: nil, deadline: timeout.limit?.deadline)
+    { event in
+      guard case .line(let line) = event else { return "" }
+      guard let stub else { return line }
+      Terminal.put(text: stub.text(for: choice.path, examples: JSON(parsing: line) ?? .null))
+      return ""
+    }
+    guard stub == nil else { return }
+    guard case .driven(let report)? = events.last else { throw CommandError.noReport }
+    let file = replay ?? saved(report)
+    let replayCommand = file.map(replayCommand)
+    if json.isSet {
+      Terminal.print(report.json.with("replay", JSON(file)))
+    } else if !exports.takesOutput {
+      let lanes: (Report.Trace) -> [String] = { $0.lanes(width: Terminal.columns - 2) }
+      for line in report.text(Terminal.outputStyle, drawing: exports.lanes ? lanes : nil) { Terminal.print(line) }
+      if let replayCommand, replay == nil { for line in ["", "  replay: \(replayCommand)"] { Terminal.print(line) } }
+    }
+    try Status.mostSerious([report.status] + exports.write(Run(report, replayCommand: replayCommand)))
+      .exitUnlessSuccess()
+  }
+
+  private func request() throws -> Request.Driving {
+    var options = DriveOptions(seed: seed.choose(), walks: walks)
+    (options.depth, options.maxStates, options.timeoutMilliseconds) = (
+      depth, maxStates.count ?? options.maxStates, timeout.limit?.milliseconds
+    )
+    (options.hidden, options.hiddenSteps) = (hidden, hiddenSteps)
+    if let replay {
+      try requireFile(replay)
+      do throws(LogError) {
+        let input = try LogInput(path: replay, name: replay)
+        var text = ""
+        while let line = try input.next() {
+          text += String(decoding: line, as: UTF8.self) + "\n"
+          guard text.utf8.count < 64 << 20 else { throw LogError("a saved run has at most 64 MB", file: replay) }
+        }
+        options.replay = text
+      } catch { throw CommandError(.notASpecification, error.description) }
+    }
+    var request = Request.Driving(command: command, options: options)
+    (request.drivers, request.replyMilliseconds) = (drivers, replyTimeout?.milliseconds)
+    return request
+  }
+
+  private func compile() async throws -> (ModelRunner, URL, Request.Subject) {
+    guard let mapping, stub == nil else {
+      let chosen = try await choice.compile(for: "drive", faults: environment.faults, prefersHolding: true).chosen
+      return (chosen.runner, chosen.program, chosen.subject)
+    }
+    var file = try SpecificationFile.file(at: choice.path, with: choice.compilation.companions, command: "drive")
+    let plain = try ModelRunner(file, optimization: .never)
+    try file.addMapping(mapping)
+    let runner = try ModelRunner(file, optimization: choice.compilation.optimization.value)
+    let (values, names) = (
+      try ConstantSetting.values(choice.constants.settings, command: "drive"), file.mapping?.sizeNames ?? []
+    )
+    var sizes: [Int] = []
+    for name in names {
+      let size =
+        if let given = values.first(where: { $0.name == name }) { Int(given.value) } else {
+          (try? await plain.models())?[0].sizes[name].integer
+        }
+      guard let size, 1...65_535 ~= size else {
+        throw CommandError(.usage, "\(mapping): needs -D \(name)=N, with N in 1...65535")
+      }
+      sizes.append(size)
+    }
+    let constants = values.filter { !names.contains($0.name) }.map { Request.Constant(name: $0.name, text: $0.value) }
+    let program = try await runner.builds.program(
+      Build(runner.kind, sizes: Build.Sizes(of: file.mapping?.name ?? "", sizes)))
+    return (
+      runner, program,
+      Request.Subject(model: 0, name: "log", constants: constants, faults: environment.faults, isChanged: true)
+    )
+  }
+
+  /// - Returns: The file; nil if there is nothing to replay, or if it cannot be written.
+  private func saved(_ report: DriveReport) -> String? {
+    guard let text = report.replay, save != nil || report.finding?.trace != nil, save != "/dev/null" else { return nil }
+    // Named by its content, so that it replaces no other failure.
+    let path =
+      save
+      ?? "\(URL(filePath: choice.path).deletingPathExtension().lastPathComponent)-\(Checksum.name(of: text).prefix(8)).replay"
+    do { try writeOutput(Data(text.utf8), to: path, of: "--save") } catch {
+      Terminal.complain(error.message)
+      return nil
+    }
+    return path
+  }
+
+  private func replayCommand(_ file: String) -> String {
+    var options: [(String, String?)] = [
+      ("--model", choice.model), ("--log", mapping), ("--faults", environment.faults),
+      ("--reply-timeout", replyTimeout?.text),
+    ]
+    options += choice.compilation.companions.map { ("--with", $0) } + choice.constants.settings.map { ("-D", $0) }
+    options += hidden.map { ("--hidden", $0) }
+    options += [
+      ("--hidden-steps", hiddenSteps == DriveOptions().hiddenSteps ? nil : "\(hiddenSteps)"), ("--replay", file),
+    ]
+    let words = options.compactMap { name, value in value.map { name + ($0.hasPrefix("-") ? "=" : " ") + $0.shellWord }
+    }
+    return (["distcheck drive", choice.path.shellPath] + words + ["--"] + command.map(\.shellWord)).joined(
+      separator: " ")
+  }
+}
+
+extension DriverStub: ExpressibleByArgument {}

@@ -1,0 +1,134 @@
+import DistCheckDriving
+import DistCheckKernel
+import DistCheckLanguage
+import DistCheckLogs
+import DistCheckMessages
+import DistCheckReporting
+import DistCheckScenarios
+import DistCheckSearch
+
+/// How much a specification asks of the code that it drives.
+public typealias DriveOptions = DistCheckMessages.DriveOptions
+/// The result of letting a specification drive real code. It describes itself, with the shrunk failure.
+public typealias DriveReport = DistCheckMessages.DriveReport
+
+/// The actions of a thin specification: a driver lists the steps, and reports the states.
+///
+/// ```swift
+/// var actions: Actions<State> { DriverSteps() }
+/// ```
+@inlinable @inline(__always)
+public func DriverSteps<State: BitwiseCopyable>(file: String = #fileID, line: Int = #line) -> Action<State> {
+  Action(driverStepsName, file: file, line: line) { _ in refuseSearch() }
+}
+
+@usableFromInline var driverStepsName: String { TransitionSystem.driverSteps }
+@usableFromInline func refuseSearch() {
+  specificationFailure("a thin specification has no steps of its own; use distcheck drive")
+}
+
+/// Real code that a specification tests within this process. An error that it throws is a finding.
+public protocol Driver {
+  /// A reply as in the protocol of `distcheck drive`, such as `["state": ["holder": holder]]`. Values can be numbers, strings,
+  /// optionals, collections, structs and enums.
+  typealias Reply = [String: Any]
+
+  /// Begins a new run.
+  mutating func reset(seed: Int, initial: LogValue) throws -> Reply
+  /// Takes a step. Identities are numbers: `try arguments[0].integer`.
+  mutating func take(_ action: String, _ arguments: [LogValue]) throws -> Reply
+}
+
+/// Lets a specification choose steps and a driver take them, and shrinks the first difference.
+///
+/// For tests: `#expect(try drive(Lock<3>(), LockDriver()).agrees)`.
+@inlinable @inline(__always)
+public func drive<S: Specification>(_ specification: S, _ driver: some Driver, _ options: DriveOptions = DriveOptions())
+  throws -> DriveReport
+{
+  try drive(Model("\(S.self)", specification), driver, options, beside: S.models)
+}
+
+/// The same for a model. The scenarios and the counterexamples of the other models are run first.
+public func drive(
+  _ model: Model, _ driver: some Driver, _ options: DriveOptions = DriveOptions(), beside others: Models = []
+) throws -> DriveReport {
+  let system = try model.lowered()
+  let campaign = Campaign(system, options) { false }
+  campaign.sources = others.sources(for: system, seed: options.seed)
+  var report = try campaign.run([LocalDriver(driver)])
+  report.model = model.name
+  return report
+}
+
+extension [Model] {
+  /// The scenarios, and the models that must fail.
+  func sources(for system: TransitionSystem, seed: Int) -> [Campaign.Source] {
+    filter { $0.script != nil || $0.expectation.outcome != .holds }.map { model in
+      Campaign.Source(name: model.name, isScenario: model.script != nil) { time in
+        guard let own = try? model.lowered() else { return nil }
+        let result =
+          model.script.map { ScriptRun($0, in: own).result } ?? Checker(own, bounds: Bounds(timeout: time)).check()
+        let trace =
+          result.scenarioTrace ?? result.properties.first { $0.verdict == .violated && $0.trace != nil }?.trace
+        return trace.flatMap { Plan($0.path, of: own.withGrowingCounters, for: system, seed: seed) }
+      }
+    }
+  }
+}
+
+/// Lets a `Driver` speak the protocol.
+private final class LocalDriver: DriverConnection {
+  private let pristine: any Driver
+  private var driver: any Driver
+  private let record: LogRecord = LogRecord()
+  private var line: UnsafeMutableRawBufferPointer = .allocate(byteCount: 0, alignment: 1)
+
+  init(_ driver: any Driver) { (pristine, self.driver) = (driver, driver) }
+
+  deinit { line.deallocate() }
+
+  func exchange(_ request: [UInt8], isImpatient: Bool) -> UnsafeRawBufferPointer {
+    let reply: Driver.Reply
+    do {
+      try record.read(request.dropLast(), file: "request", line: 1)
+      let (root, reset) = (record.root, record.root["reset"])
+      reply =
+        try reset.isPresent
+        ? driver.reset(seed: reset["seed"].integer, initial: reset["initial"])
+        : driver.take(root["action"].string, root["args"].elements)
+    } catch { reply = ["error": "\(error)"] }
+    let text = Self.json(reply).description.utf8
+    line.deallocate()
+    line = .allocate(byteCount: text.count, alignment: 1)
+    line.copyBytes(from: text)
+    return UnsafeRawBufferPointer(line)
+  }
+
+  func close() -> (errors: [String], surplus: String?) {
+    driver = pristine
+    return ([], nil)
+  }
+
+  private static func json(_ value: Any) -> JSON {
+    let mirror = Mirror(reflecting: value)
+    let children = mirror.children.map(\.value)
+    if mirror.displayStyle == .optional { return children.first.map(json) ?? .null }
+    if let number = value as? any BinaryInteger { return .integer(Int(clamping: number)) }
+    if let simple = (value as? Bool).map(JSON.boolean) ?? (value as? Double).map(JSON.number) { return simple }
+    switch mirror.displayStyle {
+    case .collection, .set: return .array(children.map(json))
+    case .dictionary:
+      let pairs = children.map { Mirror(reflecting: $0).children.map { json($0.value) } }
+      return .object(
+        pairs.map { JSON.Member(key: $0[0].string ?? $0[0].description, value: $0[1]) }.sorted { $0.key < $1.key })
+    case .enum where !children.isEmpty:
+      let (name, payload) = (JSON(mirror.children.first?.label), json(children[0]))
+      return (payload.members.isEmpty ? .object(["value": payload]) : payload).with("case", name)
+    case .struct, .class, .tuple:
+      return .object(
+        mirror.children.map { JSON.Member(key: String(($0.label ?? "").drop { $0 == "." }), value: json($0.value)) })
+    default: return .string("\(value)")
+    }
+  }
+}

@@ -1,0 +1,52 @@
+import CDistCheckEngine
+import DistCheckDriving
+import DistCheckKernel
+import DistCheckLanguage
+import DistCheckMessages
+import DistCheckReporting
+
+/// Tests a driver against a model.
+struct DriveTask: ModelTask {
+  let target: Target
+  let request: Request.Driving
+
+  func run() throws(Event.Failure) {
+    var system = try target.system()
+    guard !request.command.isEmpty else { return channel.send(.line(system.exampleRequests.description)) }
+    if let states = try interpreter()?.initialStates(system.layout) {
+      system.initialStates = states.map { system.canonical($0) }
+    }
+    let others = try target.program.models().filter { $0.entry.name == target.entry.name }.map(\.model)
+    channel.beginSearch(timeoutMilliseconds: request.options.timeoutMilliseconds)
+    let campaign = Campaign(system, request.options) { ce_interrupted() }
+    campaign.sources = others.sources(for: system, seed: request.options.seed)
+    campaign.onProgress = { channel.send(.line($0)) }
+    if target.program.logEntry != nil {
+      campaign.mapping = { () throws(Halt) in
+        do throws(Event.Failure) { return try interpreter()! } catch { throw .failed(error) }
+      }
+    }
+    var report = try campaign.run(
+      (0..<request.drivers).map {
+        DriverProcess(
+          request.command, number: $0, limit: request.replyMilliseconds.map { .milliseconds($0) },
+          isStopped: campaign.isStopped)
+      })
+    (report.specification, report.model) = (specification, target.program.logEntry?.name ?? model.name)
+    channel.send(.driven(report))
+  }
+
+  /// The mapping, ready for its first line. There is no log to look at beforehand.
+  private func interpreter() throws(Event.Failure) -> LogInterpreter? {
+    guard let entry = target.program.logEntry else { return nil }
+    let interpreter = entry.interpreter()
+    let preview = LogPreview(
+      configuration: LogConfiguration(records: []), isComplete: false, context: interpreter.context
+    ) { _ in }
+    let context = "\(entry.name) fails before the first line"
+    try evaluate(context) { try interpreter.begin(preview) }.mapError {
+      Event.Failure.notASpecification("\(context): \($0)")
+    }.get()
+    return interpreter
+  }
+}

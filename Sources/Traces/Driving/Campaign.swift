@@ -1,0 +1,331 @@
+import DistCheckConformance
+import DistCheckKernel
+import DistCheckMappings
+import DistCheckMessages
+import DistCheckReporting
+import DistCheckRuntime
+import DistCheckStateSpace
+import DistCheckSystem
+import Synchronization
+
+/// All runs with which a specification tests some code: written ones, a tour and walks, until one fails.
+package final class Campaign {
+  /// A scenario, or a model that must fail.
+  package struct Source {
+    var name: String
+    var isScenario: Bool
+    /// Nil if it has no execution, or none within the time.
+    var plan: (Duration) -> Plan?
+
+    package init(name: String, isScenario: Bool, plan: @escaping (Duration) -> Plan?) {
+      (self.name, self.isScenario, self.plan) = (name, isScenario, plan)
+    }
+  }
+
+  package var sources: [Source] = []
+  package var mapping: (() throws(Halt) -> LogInterpreter)?
+  package var onProgress: (String) -> Void = { _ in }
+
+  private let system: TransitionSystem
+  private let options: DriveOptions
+  private let isInterrupted: () -> Bool
+  private let start: ContinuousClock.Instant = .now
+  @exclusivity(unchecked) private var deadline: ContinuousClock.Instant?
+  private var sessions: [DriverSession] = []
+  private var graph: StateGraph?
+  private let isOver: Atomic<Bool> = Atomic(false)
+
+  /// Guards what follows it, and the tour.
+  private let lock: ConditionVariable = ConditionVariable()
+  private var report: DriveReport
+  private var failure: (halt: Halt, session: DriverSession, origin: String)?
+  private var lastShown: ContinuousClock.Instant = .now
+
+  package init(_ given: TransitionSystem, _ options: DriveOptions, isInterrupted: @escaping () -> Bool) {
+    (system, self.options, self.isInterrupted, report) = (
+      given.withGrowingCounters, options, isInterrupted, DriveReport(seed: options.seed)
+    )
+    deadline = options.timeoutMilliseconds.map { start + .milliseconds($0) }
+  }
+
+  package func isStopped() -> Bool {
+    isOver.load(ordering: .relaxed) || isInterrupted() || deadline.map { .now > $0 } ?? false
+  }
+
+  package func run(_ connections: [any DriverConnection]) throws(Event.Failure) -> DriveReport {
+    defer { for connection in connections { connection.close() } }
+    let (ticks, tracking) = (clock(), try trackerOptions())
+    sessions = connections.map { DriverSession($0, system, tracking, mapping: mapping) }
+    if let text = options.replay { replay(text) } else { explore() }
+    report.add(sessions, of: system, graph, isMapped: mapping != nil, isReplay: options.replay != nil)
+    if failure == nil, options.replay == nil, !isInterrupted() { repeatAWalk() }
+    if case .failed(let error)? = failure?.halt { throw error }
+    if let (halt, session, origin) = failure, case .found(let finding) = halt {
+      for other in sessions where other !== session { other.connection.close() }
+      (report.verdict, report.stopReason, report.finding) = (.differs, nil, investigate(finding, in: session))
+      report.finding?.origin = origin
+    }
+    (report.seconds, report.ownSeconds) = ((ContinuousClock.now - start) / .seconds(1), Double(clock() - ticks) / 1e6)
+    return report
+  }
+
+  private func trackerOptions() throws(Event.Failure) -> LogTracker.Options {
+    var tracking = LogTracker.Options()
+    (tracking.maxStates, tracking.historyLimit, tracking.isStopped) = (
+      100_000, 1 << 18, { [unowned self] in isStopped() }
+    )
+    for name in options.hidden {
+      guard let action = system.actions.firstIndex(where: { $0.name == name }) else {
+        throw .init(
+          code: Status.usage.rawValue,
+          message: "--hidden \(name): is not one of \(system.actionNames.joined(separator: ", "))")
+      }
+      tracking.hidden = HiddenSteps(actions: tracking.hidden.actions + [action], limit: options.hiddenSteps)
+    }
+    return tracking
+  }
+
+  /// Makes one run, and takes note of how it ends.
+  ///
+  /// - Returns: Whether the work goes on.
+  @discardableResult
+  private func attempt(_ origin: @autoclosure () -> String, in session: DriverSession, _ run: () throws(Halt) -> Void)
+    -> Bool
+  {
+    do { try run() } catch {
+      switch error {
+      case .stopped: return false
+      case .outOfBounds(let reason): session.coverage.endings[reason, default: 0] += 1
+      case .found, .failed:
+        lock.withLock { failure = failure ?? (error, session, origin()) }
+        isOver.store(true, ordering: .relaxed)
+        return false
+      }
+    }
+    if session === sessions[0] { show("\(origin()): \(grouped(session.coverage.steps * sessions.count)) steps") }
+    return true
+  }
+
+  private func show(_ text: @autoclosure () -> String) {
+    guard .now - lastShown > .milliseconds(200) else { return }
+    lastShown = .now
+    onProgress("\(text()), \(formatted(seconds: (lastShown - start) / .seconds(1)))")
+  }
+
+  private func noteStop(during work: String) {
+    lock.withLock {
+      report.stopReason = report.stopReason ?? "\(isInterrupted() ? "interrupted" : "the time was up") during \(work)"
+    }
+  }
+
+  // MARK: The order of work
+
+  private func replay(_ text: String) {
+    let session = sessions[0]
+    var plan = Plan(seed: 0, initial: 0)
+    let isWhole = attempt("the replay", in: session) { () throws(Halt) in
+      plan = try Plan(parsing: text, for: system)
+      report.seed = plan.seed
+      try session.follow(plan)
+    }
+    guard isWhole else { return noteStop(during: "the replay") }
+    guard
+      let index = plan.steps.indices.first(where: {
+        $0 >= session.run.steps.count || session.run.steps[$0] !== plan.steps[$0]
+      })
+    else { return }
+    let text =
+      "\(counted(plan.steps.count - session.run.steps.count, "step")) could not be taken, first step \(index + 1), \(plan.steps[index].title)"
+    // Mended code may well send other messages.
+    if session.judge is ThinJudge { report.notes.append(text) } else { report.stopReason = text }
+  }
+
+  private func explore() {
+    let pool = WorkerPool(count: sessions.count)
+    pool.run { number in
+      let session = sessions[number]
+      if !attempt(
+        "the first reset", in: session, { () throws(Halt) in try session.reset(seed: options.seed, initial: 0) })
+      {
+        noteStop(during: "the first reset")
+      }
+    }
+    guard report.stopReason == nil else { return }
+    if let judge = sessions[0].judge as? ModelJudge {
+      guard followSources() else { return noteStop(during: "the scenarios and counterexamples") }
+      // The walks keep a quarter of the time.
+      let whole = deadline
+      if options.walks != 0 { deadline = whole.map { $0 - ($0 - .now) / 4 } }
+      findGraph()
+      if let graph {
+        let tour = Tour(graph, longest: 10 * options.depth) { !judge.isHidden[$0] }
+        pool.run { follow(tour, graph, in: sessions[$0]) }
+      }
+      deadline = whole
+    }
+    let count = options.walks ?? (deadline == nil ? 1000 : .max)
+    pool.run { worker in
+      let session = sessions[worker]
+      for number in stride(from: worker, to: count, by: sessions.count) {
+        guard !isOver.load(ordering: .relaxed),
+          attempt(
+            "walk \(grouped(number + 1))", in: session,
+            { () throws(Halt) in try session.walk(number, seed: options.seed, depth: options.depth) })
+        else {
+          if count < .max || isInterrupted() || number == worker { noteStop(during: "the walks") }
+          return
+        }
+        lock.withLock { report.walks += 1 }
+      }
+    }
+  }
+
+  private func followSources() -> Bool {
+    var (time, missed, partial) = (
+      min(.seconds(5), deadline.map { ($0 - .now) / 4 } ?? .seconds(5)), [String](), [String]()
+    )
+    for source in sources.filter(\.isScenario) + sources.filter({ !$0.isScenario }) {
+      let (before, plan) = (
+        ContinuousClock.now, source.isScenario || time > .milliseconds(10) ? source.plan(time / 2) : nil
+      )
+      time -= .now - before
+      guard let plan else {
+        missed.append(source.name)
+        continue
+      }
+      let origin = source.isScenario ? "the scenario" : "the counterexample of"
+      guard
+        attempt("\(origin) \"\(source.name)\"", in: sessions[0], { () throws(Halt) in try sessions[0].follow(plan) })
+      else { return false }
+      if sessions[0].run.steps.count < plan.steps.count { partial.append(source.name) }
+      if source.isScenario { report.scenarios += 1 } else { report.counterexamples += 1 }
+    }
+    for (names, text) in [
+      (missed, "no execution was found in time for"),
+      (partial, "steps that this model does not enable were left out of"),
+    ] where !names.isEmpty {
+      report.notes.append(
+        "\(text) \(names.prefix(3).map { "\"\($0)\"" }.joined(separator: ", "))\(names.count > 3 ? " and \(names.count - 3) more" : "")"
+      )
+    }
+    return true
+  }
+
+  private func findGraph() {
+    guard system.renumber == nil else { return report.notes.append("no tour, since the counters of the model grow") }
+    do {
+      graph = try StateGraph(system, limit: options.maxStates, memory: 4 << 30) {
+        show("exploring the model")
+        return isStopped()
+      }
+      if graph!.count <= options.maxStates { return }
+    } catch {
+      if case .stopped = error { return noteStop(during: "the exploration of the model") }
+      if case .fault(let fault) = error { attempt("", in: sessions[0]) { () throws(Halt) in throw .evaluation(fault) } }
+    }
+    graph = nil
+    report.notes.append(
+      "no tour, since the model has more than \(counted(options.maxStates, "state")) or 4 GB; see --max-states")
+  }
+
+  private func follow(_ tour: Tour, _ graph: StateGraph, in session: DriverSession) {
+    guard let judge = session.judge as? ModelJudge else { return }
+    let runner = TourRunner(tour, graph, session, judge, lock)
+    while let (start, edges) = lock.withLock({ tour.nextRun() }) {
+      let number = lock.withLock {
+        report.tourRuns += 1
+        return report.tourRuns
+      }
+      guard
+        attempt(
+          "the tour", in: session,
+          { () throws(Halt) in try runner.run(from: start, edges, seed: (options.seed &+ number) & 0x7FFF_FFFF) })
+      else {
+        return noteStop(during: "the tour")
+      }
+    }
+  }
+
+  /// Code that agrees may still be nondeterministic, and a later failure would then be hard to repeat.
+  private func repeatAWalk() {
+    let session = sessions[0]
+    guard report.stopReason == nil, session.judge != nil else { return }
+    deadline = deadline.map { $0 + .seconds(1) }
+    let (plan, replies) = (session.run, session.replies)
+    if attempt("the repetition of a run", in: session, { () throws(Halt) in try session.follow(plan) }) {
+      report.nondeterminism = session.firstDifference(from: replies)
+    }
+  }
+
+  // MARK: Failures
+
+  private func investigate(_ first: Finding, in session: DriverSession) -> Finding {
+    var (plan, finding, replies) = (session.run, first, session.replies)
+    let (count, (errors, surplus)) = (plan.steps.count, session.connection.close())
+    if let surplus, first.kind != .malformed, case .found(let found) = Halt.malformed(surplus) { finding = found }
+    finding.standardError = errors
+    var shortcut: Plan?
+    if let judge = session.judge as? ModelJudge, let graph, let last = plan.steps.last,
+      let node = graph.states.index(of: judge.source)
+    {
+      shortcut = Plan(graph.path(to: node), of: system, for: system, seed: plan.seed)
+      shortcut?.steps.append(last)
+    }
+    /// Runs a plan in a new process.
+    func repeated(_ plan: Plan) -> Finding? {
+      var found: Finding?
+      do { try session.follow(plan) } catch { if case .found(let own) = error, own.isLike(first) { found = own } }
+      let errors = session.connection.close().errors
+      found?.standardError = errors
+      report.nondeterminism = report.nondeterminism ?? session.firstDifference(from: replies)
+      replies = session.replies
+      return found
+    }
+    isOver.store(false, ordering: .relaxed)
+    let end = min(.now + .seconds(30), deadline.map { $0 + .seconds(5) } ?? .now + .seconds(30))
+    (deadline, session.isImpatient) = (end, first.kind == .hangs)
+    if options.replay == nil, surplus == nil, count > 0 || first.kind == .difference || first.kind == .violation {
+      if repeated(plan) ?? repeated(plan) ?? repeated(plan) != nil {
+        let shrinker = Shrinker(session, plan, finding)
+        // The repetitions keep a fifth of the time.
+        deadline = end - (end - .now) / 5
+        session.isStopped = { [unowned self, weak shrinker] in
+          show("shrinking \(count) steps: \(shrinker?.plan.steps.count ?? count)")
+          return isStopped()
+        }
+        let isDone = (try? shrinker.shrink(shortcut: shortcut)) != nil
+        session.connection.close()
+        (deadline, replies) = (end, [])
+        let results = (0..<3).compactMap { _ in repeated(shrinker.plan) }
+        if let found = results.first ?? (isStopped() || report.nondeterminism != nil ? shrinker.finding : nil) {
+          (plan, finding) = (shrinker.plan, found)
+        }
+        if first.kind == .hangs { finding.message = first.message }
+        if !isDone { finding.details.append("shrinking was cut short") }
+        if results.count < 3, !isStopped() {
+          report.nondeterminism = report.nondeterminism ?? "the shrunk run fails in \(results.count) of 3 new processes"
+        }
+      } else if !isStopped() {
+        report.nondeterminism = report.nondeterminism ?? "the same requests pass in a new process"
+        finding.details.append("three new processes do not repeat the failure; does reset clear everything?")
+      }
+    }
+    (finding.requests, finding.originalSteps) = (plan.requests(in: system), count)
+    finding.trace?.token = ""
+    return finding
+  }
+}
+
+extension TransitionSystem {
+  /// Real code does not renumber its counters.
+  package var withGrowingCounters: TransitionSystem {
+    var system = self
+    guard renumber != nil else { return system }
+    system.growth = nil
+    for index in actions.indices { system.actions[index].expand = actions[index].unnumbered ?? actions[index].expand }
+    for index in properties.indices {
+      system.properties[index].predicate = properties[index].writtenPredicate ?? properties[index].predicate
+    }
+    return system
+  }
+}

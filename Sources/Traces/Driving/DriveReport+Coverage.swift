@@ -1,0 +1,72 @@
+import DistCheckKernel
+import DistCheckMessages
+import DistCheckReporting
+import DistCheckStateSpace
+
+extension DriveReport {
+  /// Adds up what the drivers have exercised, and gives the verdict for the case that nothing has failed.
+  mutating func add(
+    _ sessions: [DriverSession], of system: TransitionSystem, _ graph: StateGraph?, isMapped: Bool, isReplay: Bool
+  ) {
+    let (all, judge) = (sessions.map(\.coverage), sessions[0].judge as? ModelJudge)
+    let hidden = zip(system.actions, judge?.isHidden ?? []).filter(\.1).map(\.0.name)
+    (isThin, steps) = (sessions[0].judge is ThinJudge, all.map(\.steps).reduce(0, +))
+    for (name, same) in all.flatMap(\.actions).groups(by: \.name) where !hidden.contains(name) {
+      var sum = Action(name: name)
+      (sum.taken, sum.refused) = (same.map(\.taken).reduce(0, +), same.map(\.refused).reduce(0, +))
+      if sum.taken > 0 || !system.actions.contains(where: { $0.name == name && $0.isOptional }) { actions.append(sum) }
+    }
+    if let graph, let judge {
+      let wanted = graph.edges.indices.lazy.filter { !judge.isHidden[graph.edges[$0].choice.action] }
+      (transitions, transitionsTaken) = (
+        wanted.count, wanted.count { edge in all.contains { edge < $0.isTaken.count && $0.isTaken[edge] } }
+      )
+    } else {
+      for word in all[0].seen.indices { transitionsTaken += all.reduce(0) { $0 | $1.seen[word] }.nonzeroBitCount }
+    }
+    fieldsCompared = all.flatMap(\.fields).map(\.name).withoutRepetitions
+    if !isMapped {
+      let fields = system.plainInitial(0).members.filter { $0.value != .object([JSON.Member]()) }
+      fieldsNotCompared = fields.map(\.key).filter { !fieldsCompared.contains($0) }
+    }
+    addNotes(all, system, judge, isReplay: isReplay)
+    if !hidden.isEmpty { notes.append("hidden, and never asked: \(hidden.joined(separator: ", "))") }
+    guard stopReason == nil else { return }
+    if steps == 0 && !isReplay {
+      stopReason = "no step could be asked"
+    } else if fieldsCompared.isEmpty, actions.allSatisfy({ $0.refused == 0 }),
+      steps > 0 || !sessions[0].hasReportedState
+    {
+      stopReason = "no reply to a step has a part of the state"
+    } else if isThin,
+      !system.properties.contains(where: { $0.kind == .always || $0.kind == .step || $0.refinement != nil })
+    {
+      stopReason = "the driver lists its steps, and the model has no Always, Step or Refines"
+    }
+    verdict = stopReason == nil ? .agrees : .nothingCompared
+  }
+
+  private mutating func addNotes(_ all: [Coverage], _ system: TransitionSystem, _ judge: ModelJudge?, isReplay: Bool) {
+    func list(_ title: String, _ isListed: (Int, PropertyTable) -> Bool) {
+      let names = system.properties.enumerated().filter(isListed).map { "\"\($1.name)\"" }
+      if !names.isEmpty { notes.append("\(title): \(names.joined(separator: ", "))") }
+    }
+    for (reason, same) in all.flatMap({ $0.endings.sorted { $0 < $1 } }).groups(by: \.key) {
+      notes.append("\(counted(same.map(\.value).reduce(0, +), "run")) ended early: \(reason)")
+    }
+    if let most = all.map(\.mostStates).max(), most > 1 {
+      notes.append("up to \(grouped(most)) states fit the replies; each transition that fits counts as taken")
+    }
+    if isThin, !system.isThin {
+      notes.append("the driver lists its steps, so the actions of the specification were not used")
+    }
+    guard !isReplay else { return }
+    if judge?.isRefusable.contains(true) == false {
+      notes.append("no forbidden step was asked; a driver can allow that with \"refuses\"")
+    }
+    list("never reached") { index, property in
+      isThin && property.kind == .sometimes && !all.contains { $0.reachedGoals.contains(index) }
+    }
+    list("not checked, since runs are finite") { $1.isTemporal || $1.kind == .possible }
+  }
+}

@@ -1,0 +1,167 @@
+import DistCheckMessages
+import DistCheckReporting
+import DistCheckSystem
+
+/// Something that answers a line of JSON with another.
+package protocol DriverConnection: AnyObject {
+  /// - Returns: The reply without its line feed. It is valid until the next call.
+  func exchange(_ request: [UInt8], isImpatient: Bool) throws(Halt) -> UnsafeRawBufferPointer
+  /// Ends the driver. The next exchange starts another.
+  ///
+  /// - Returns: The last lines of its standard error, and what it has written without being asked.
+  @discardableResult func close() -> (errors: [String], surplus: String?)
+}
+
+/// A driver in a process group of its own, behind pipes.
+package final class DriverProcess: DriverConnection {
+  private final class Running {
+    let process: SystemProcess
+    var input: Descriptor?
+    let (output, errors): (Descriptor, Descriptor)
+    /// It kills the driver's group when its input ends, which happens even if this process is killed.
+    let (guardian, lifeline): (SystemProcess?, Descriptor)
+
+    init(_ command: [String], number: Int) throws(SystemError) {
+      let pipes = (
+        try Descriptor.makePipe(), try Descriptor.makePipe(), try Descriptor.makePipe(), try Descriptor.makePipe()
+      )
+      process = try SystemProcess(
+        command[0], Array(command.dropFirst()), environment: ["DISTCHECK_DRIVER": "\(number)"],
+        input: .connected(pipes.0.read),
+        output: .connected(pipes.1.write), errors: .connected(pipes.2.write), isolation: .ownGroup)
+      guardian = try? SystemProcess(
+        "/bin/sh", ["-c", "read line; kill -s KILL -- -\(process.id)"], input: .connected(pipes.3.read), output: .null,
+        errors: .null, isolation: .ownGroup)
+      (input, output, errors, lifeline) = (pipes.0.write, pipes.1.read, pipes.2.read, pipes.3.write)
+      for own in [pipes.0.write, output, errors] { _ = fcntl(own.number, F_SETFL, O_NONBLOCK) }
+    }
+  }
+
+  private static let longestReply: Int = 16 << 20
+
+  private let (command, number): ([String], Int)
+  private let limit: Duration?
+  private let isStopped: () -> Bool
+  @exclusivity(unchecked) private var running: Running?
+  /// The driver's output, its standard error and its input.
+  private let watched: UnsafeMutablePointer<pollfd> = .allocate(capacity: 3)
+  private let buffer: UnsafeMutableRawPointer = .allocate(byteCount: longestReply, alignment: 1)
+  @exclusivity(unchecked) private var hasAnswered = false
+  @exclusivity(unchecked) private var slowest: Duration = .zero
+  private var errorTail: [UInt8] = []
+
+  /// - Parameter limit: The time for a reply; nil for the default.
+  package init(_ command: [String], number: Int, limit: Duration?, isStopped: @escaping () -> Bool) {
+    (self.command, self.number, self.limit, self.isStopped) = (command, number, limit, isStopped)
+  }
+
+  deinit {
+    close()
+    watched.deallocate()
+    buffer.deallocate()
+  }
+
+  private func start() throws(Halt) {
+    do { running = try Running(command, number: number) } catch {
+      throw .failed(
+        Event.Failure(code: Status.usage.rawValue, message: "\(command[0]): the driver cannot be started: \(error)"))
+    }
+    for (index, own) in [running!.output, running!.errors, running!.input!].enumerated() {
+      watched[index] = pollfd(fd: own.number, events: Int16(index < 2 ? POLLIN : POLLOUT), revents: 0)
+    }
+    (hasAnswered, errorTail) = (false, [])
+  }
+
+  /// - Parameter isImpatient: Whether a reply that is much slower than all before it counts as none.
+  package func exchange(_ request: [UInt8], isImpatient: Bool) throws(Halt) -> UnsafeRawBufferPointer {
+    if running == nil { try start() }
+    var (sent, count, since) = (0, 0, ContinuousClock.Instant?.none)
+    while true {
+      if sent < request.count {
+        let written = request.withUnsafeBytes { write(watched[2].fd, $0.baseAddress! + sent, $0.count - sent) }
+        // A driver that has closed its input is dying, and its output will say so.
+        sent = written < 0 && errno == EPIPE ? request.count : sent + max(0, written)
+      }
+      let isReady = poll(watched, sent < request.count ? 3 : 2, 20) > 0
+      if isReady, watched[1].revents != 0 { readErrors() }
+      if isReady, watched[0].revents != 0,
+        case let more = read(watched[0].fd, buffer + count, Self.longestReply - count), more >= 0
+      {
+        guard more > 0 else { throw death() }
+        count += more
+        if let end = memchr(buffer + count - more, 10, more) {
+          guard end == buffer + count - 1 else { throw fail(.malformed(Self.surplus(buffer, count))) }
+          if let since, hasAnswered { slowest = max(slowest, .now - since) }
+          hasAnswered = true
+          return UnsafeRawBufferPointer(start: buffer, count: count - 1)
+        }
+        guard count < Self.longestReply else {
+          throw fail(.malformed("it floods its output: 16 MB without a line feed"))
+        }
+      }
+      since = since ?? .now
+      if isStopped() { throw fail(.stopped) }
+      // A child of the driver may keep its pipes open.
+      if !isReady, running!.process.hasEnded, poll(watched, 1, 0) == 0 { throw death() }
+      var patience = limit ?? .seconds(hasAnswered ? 5 : 30)
+      if isImpatient, hasAnswered { patience = min(patience, .milliseconds(300) + slowest * 10) }
+      guard .now - since! > patience else { continue }
+      let advice =
+        count > 0
+        ? "end each reply with a line feed" : hasAnswered ? "see --reply-timeout" : "does it flush its output?"
+      throw fail(
+        .found(
+          Finding(.hangs, "the driver hangs: no reply within \(formatted(seconds: patience / .seconds(1))); \(advice)"))
+      )
+    }
+  }
+
+  private static func surplus(_ bytes: UnsafeRawPointer, _ count: Int) -> String {
+    let text = String(decoding: UnsafeRawBufferPointer(start: bytes, count: min(count, 120)), as: UTF8.self)
+    return "it writes more than one line for a request: \(JSON.string(text)); print other text to standard error"
+  }
+
+  private func readErrors() {
+    withUnsafeTemporaryAllocation(byteCount: 1 << 16, alignment: 1) { bytes in
+      let count = read(watched[1].fd, bytes.baseAddress!, bytes.count)
+      if count == 0 { watched[1].fd = -1 }
+      errorTail += bytes[..<max(0, count)]
+      if errorTail.count > 1 << 14 { errorTail.removeFirst(errorTail.count - 4096) }
+    }
+  }
+
+  private func death() -> Halt {
+    .found(
+      Finding(
+        .died, end(grace: .seconds(1)).map { "the driver dies with \($0.text)" } ?? "the driver closes its output"))
+  }
+
+  private func fail(_ halt: Halt) -> Halt {
+    _ = end(grace: .zero)
+    return halt
+  }
+
+  /// - Returns: How the driver has ended; nil if it had to be killed.
+  private func end(grace: Duration) -> SystemProcess.Termination? {
+    guard let running = running.take() else { return nil }
+    running.input = nil
+    let deadline = ContinuousClock.now + grace
+    while !running.process.hasEnded, .now < deadline { if poll(watched + 1, 1, 1) > 0 { readErrors() } }
+    let hasEnded = running.process.hasEnded
+    for id in [-running.process.id, running.process.id, running.guardian?.id] { if let id { kill(id, SIGKILL) } }
+    _ = try? running.guardian?.reap()
+    readErrors()
+    return (try? running.process.reap()).flatMap { hasEnded ? $0 : nil }
+  }
+
+  @discardableResult package func close() -> (errors: [String], surplus: String?) {
+    let count = running != nil && poll(watched, 1, 5) > 0 ? read(watched[0].fd, buffer, 120) : 0
+    if running != nil { readErrors() }
+    // Its complaints about the end of its input would explain nothing.
+    let lines = errorTail.suffix(4096).split(separator: 10).suffix(12).map {
+      String(decoding: $0.suffix(300), as: UTF8.self)
+    }
+    _ = end(grace: .seconds(1))
+    return (lines, count > 0 ? Self.surplus(buffer, count) : nil)
+  }
+}

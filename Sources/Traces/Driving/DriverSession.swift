@@ -1,0 +1,156 @@
+import DistCheckConformance
+import DistCheckKernel
+import DistCheckMappings
+import DistCheckMessages
+import DistCheckReporting
+import DistCheckRuntime
+
+/// One driver and its judge. It makes one run at a time, and remembers the last.
+final class DriverSession {
+  let connection: any DriverConnection
+  let coverage: Coverage = Coverage()
+  private let system: TransitionSystem
+  private let tracking: LogTracker.Options
+  private let mapping: (() throws(Halt) -> LogInterpreter)?
+  private let reply: Reply = Reply()
+  /// The first reply tells which kind it is.
+  @exclusivity(unchecked) private(set) var judge: (any Judge)!
+  @exclusivity(unchecked) private(set) var run: Plan = Plan(seed: 0, initial: 0)
+  /// The replies of the run, each with a line feed, up to a limit.
+  @exclusivity(unchecked) private(set) var replies: [UInt8] = []
+  @exclusivity(unchecked) private(set) var options: [Step] = []
+  @exclusivity(unchecked) var isImpatient = false
+  /// Is asked before each step.
+  @exclusivity(unchecked) var isStopped: () -> Bool
+  private var initials: [Int: String] = [:]
+
+  init(
+    _ connection: any DriverConnection, _ system: TransitionSystem, _ tracking: LogTracker.Options,
+    mapping: (() throws(Halt) -> LogInterpreter)?
+  ) {
+    (self.connection, self.system, self.tracking, self.mapping, isStopped) = (
+      connection, system.copy(), tracking, mapping, tracking.isStopped
+    )
+  }
+
+  var hasReportedState: Bool { reply.fields.state != nil }
+
+  func reset(seed: Int, initial: Int) throws(Halt) {
+    (run.seed, run.initial) = (seed, initial)
+    run.steps.removeAll(keepingCapacity: true)
+    replies.removeAll(keepingCapacity: true)
+    if initials[initial] == nil { initials[initial] = system.plainInitial(initial).description }
+    try exchange(Array(#"{"reset":{"seed":\#(seed),"initial":\#(initials[initial]!)}}\#n"#.utf8), "reset")
+    if reply.fields.refused != nil { throw .found(Finding(.refused, "the driver refuses the reset")) }
+    if judge == nil {
+      let isThin = system.isThin || reply.fields.steps != nil
+      if isThin, mapping != nil || tracking.hidden.limit > 0 {
+        throw .failed(
+          .init(
+            code: Status.usage.rawValue, message: "the driver lists its steps, so --log and --hidden have no meaning"))
+      }
+      judge =
+        isThin ? ThinJudge(system, reply, coverage) : ModelJudge(system, reply, coverage, tracking, mapping: mapping)
+    }
+    try judge.begin(initial: initial)
+  }
+
+  func ask(_ step: Step) throws(Halt) {
+    run.steps.append(step)
+    judge.willAsk()
+    let transition = mix(judge.stateHash, step.hash)
+    do {
+      try exchange(step.request, step.title)
+      coverage.steps += 1
+      if reply.fields.refused == nil { coverage.see(transition) }
+      try judge.follow(step)
+    } catch {
+      guard case .found(var finding) = error, finding.trace == nil else { throw error }
+      finding.trace = judge.trace(then: step)
+      throw .found(finding)
+    }
+  }
+
+  private func exchange(_ request: [UInt8], _ title: @autoclosure () -> String) throws(Halt) {
+    if isStopped() { throw .stopped }
+    let line = try connection.exchange(request, isImpatient: isImpatient)
+    if replies.count < 64 << 20 {
+      replies.append(contentsOf: line)
+      replies.append(10)
+    }
+    try reply.read(line)
+    if let error = reply.fields.error {
+      let lines = reply.string(error).split(separator: "\n").map { String($0.prefix(300)) }
+      var finding = Finding(.error, "the code fails at \(title())" + (lines.count == 1 ? ": \(lines[0])" : ""))
+      if lines.count > 1 { finding.details = lines.suffix(20) }
+      throw .found(finding)
+    }
+    guard mapping == nil else { return }
+    if let key = reply.fields.other ?? reply.fields.lines.map({ $0 - 1 }) {
+      throw .malformed(
+        "its reply has \"\(reply.string(key).prefix(60))\", which is not one of state, refused, error, action, args, refuses and steps"
+      )
+    }
+    if reply.fields.state.map(reply.kind) ?? .object != .object { throw .malformed("its \"state\" is no object") }
+  }
+
+  /// Asks those steps of a plan that can be asked.
+  func follow(_ plan: Plan) throws(Halt) {
+    try reset(seed: plan.seed, initial: plan.initial)
+    for step in plan.steps where try judge.canAsk(step) { try ask(step) }
+  }
+
+  func findOptions() throws(Halt) {
+    options.removeAll(keepingCapacity: true)
+    try judge.options(into: &options)
+  }
+
+  /// A random run. Each walk makes some actions rare (Groce et al., Swarm Testing, 2012). Every other one also holds back single
+  /// steps for a while, as a slow link or a partition does.
+  func walk(_ number: Int, seed: Int, depth: Int) throws(Halt) {
+    var random = RandomSource(seed: seed, walk: number)
+    try reset(seed: random.below(1 << 31), initial: random.below(system.initialStates.count))
+    let (salt, spread, period) = (random.next(), UInt64(1 + random.below(7)), 8 + random.below(40))
+    // Short walks come first, since their failures shrink sooner.
+    for position in 0..<min(depth, 10 + 2 * number * (1 + depth / 200)) {
+      try findOptions()
+      if random.below(4) == 0 || options.isEmpty, case let probes = judge.probes, !probes.isEmpty {
+        try ask(probes[random.below(probes.count)])
+        try findOptions()
+      }
+      let (state, phase) = (judge.stateHash, mix(salt, UInt64(position / period)))
+      var (total, chosen) = (0.0, 0)
+      for (index, step) in options.enumerated() {
+        var weight = 1 / Double(1 << (hash(salt ^ step.actionHash) % spread))
+        if number % 2 == 1, hash(phase ^ step.hash) % 3 == 0 { weight /= 32 }
+        if coverage.hasSeen(mix(state, step.hash)) { weight /= 3 }
+        total += weight
+        if random.fraction() * total < weight { chosen = index }
+      }
+      guard total > 0 else { return }
+      try ask(options[chosen])
+    }
+  }
+
+  /// Where the replies of the last run first differ from others to the same requests.
+  func firstDifference(from earlier: [UInt8]) -> String? {
+    func describe(_ one: JSON, _ other: JSON, _ path: String) -> String {
+      let keys = one.members.isEmpty || other.members.isEmpty ? [] : (one.members + other.members).map(\.key)
+      guard let key = keys.first(where: { one[$0].sorted(arrays: true) != other[$0].sorted(arrays: true) }) else {
+        return "\(path.isEmpty ? "the reply" : path) was \(one.brief), and then \(other.brief)"
+      }
+      return describe(one[key], other[key], Value.path(path, key, 0))
+    }
+    for (index, (old, new)) in zip(earlier.split(separator: 10), replies.split(separator: 10)).enumerated()
+    where old != new {
+      // The text of an error may have an address in it, and the elements of a set have no order.
+      let both = [old, new].map {
+        (JSON(parsing: String(decoding: $0, as: UTF8.self)) ?? .null).replacing("error", by: true)
+      }
+      guard both[0].sorted(arrays: true) != both[1].sorted(arrays: true) else { continue }
+      return
+        "after \(index == 0 ? "reset" : "step \(index), \(run.steps[index - 1].title)"), \(describe(both[0], both[1], ""))"
+    }
+    return nil
+  }
+}

@@ -1,0 +1,78 @@
+import DistCheckKernel
+import DistCheckMessages
+import DistCheckReporting
+import DistCheckRuntime
+
+/// Follows one run after another: it says which steps can be asked, and whether the replies are right.
+protocol Judge: AnyObject {
+  func begin(initial: Int) throws(Halt)
+  func willAsk()
+  func follow(_ step: Step) throws(Halt)
+  func canAsk(_ step: Step) throws(Halt) -> Bool
+  /// The steps that can happen now.
+  func options(into steps: inout [Step]) throws(Halt)
+  /// Steps that the code has to refuse wherever they cannot happen.
+  var probes: [Step] { get }
+  var stateHash: UInt64 { get }
+  /// The run so far, and a step whose reply was not followed.
+  func trace(then step: Step?) -> Report.Trace?
+}
+
+extension Halt {
+  static func evaluation(_ error: EvaluationError) -> Halt {
+    .failed(
+      Event.Failure(
+        code: Status.evaluationError.rawValue, message: "the specification fails: ", isInSpecification: true,
+        fault: error.message, frames: error.frames))
+  }
+}
+
+extension Finding {
+  init(violating property: String) {
+    self.init(.violation, "the code violates \"\(property)\"")
+    self.property = property
+  }
+}
+
+extension Trace {
+  /// Appends a step that need not be one of the specification.
+  mutating func append(_ step: DistCheckDriving.Step, to state: Value? = nil) {
+    let before = steps.last!.state!
+    let arguments: [Value] = step.arguments.map { $0.integer.map(Value.integer) ?? .name($0.string ?? $0.brief) }
+    steps.append(
+      .init(
+        action: step.action, arguments: arguments, state: state ?? before,
+        changes: Value.changes(from: before, to: state ?? before)))
+  }
+}
+
+/// What the runs of one driver have exercised.
+final class Coverage {
+  @exclusivity(unchecked) var steps = 0
+  @exclusivity(unchecked) var actions: [DriveReport.Action] = []
+  /// By edge of the graph, if that is known.
+  @exclusivity(unchecked) var isTaken: [Bool] = []
+  /// A bit for each hash of a state and a step.
+  @exclusivity(unchecked) private(set) var seen: [UInt64] = Array(repeating: 0, count: 1 << 18)
+  /// The fields of the state that the reply to some step had.
+  @exclusivity(unchecked) var fields: [(hash: UInt64, name: String)] = []
+  var reachedGoals: Set<Int> = []
+  /// How many runs have ended for each reason.
+  var endings: [String: Int] = [:]
+  @exclusivity(unchecked) var mostStates = 1
+
+  func hasSeen(_ hash: UInt64) -> Bool { seen[Int(hash >> 46)] >> (hash & 63) & 1 == 1 }
+  func see(_ hash: UInt64) { seen[Int(hash >> 46)] |= 1 << (hash & 63) }
+
+  func note(field hash: UInt64, _ name: @autoclosure () -> String) {
+    if !fields.contains(where: { $0.hash == hash }) { fields.append((hash, name())) }
+  }
+
+  func noteFields(of reply: Reply) {
+    guard let state = reply.fields.state, reply.kind(state) == .object else { return }
+    // An empty object says nothing.
+    for key in reply.children(state) where reply.kind(key + 1) != .object || reply.next(key + 1) > key + 2 {
+      note(field: fnv1a(reply.source(key)), reply.string(key))
+    }
+  }
+}

@@ -1,0 +1,340 @@
+import DistCheckConformance
+import DistCheckKernel
+import DistCheckLogs
+import DistCheckMappings
+import DistCheckMessages
+import DistCheckReporting
+import DistCheckRuntime
+import DistCheckStateSpace
+
+/// Keeps all states of a specification that fit the replies, as `verify` does for the lines of a log.
+final class ModelJudge: Judge {
+  private let system: TransitionSystem
+  private let (reply, coverage): (Reply, Coverage)
+  private let mapping: (() throws(Halt) -> LogInterpreter)?
+  let table: StepTable
+  @exclusivity(unchecked) private var tracker: LogTracker
+  @exclusivity(unchecked) private var follower: LogFollower?
+  @exclusivity(unchecked) var graph: StateGraph?
+  /// By action.
+  @exclusivity(unchecked) private(set) var isHidden: [Bool] = []
+  @exclusivity(unchecked) private(set) var isRefusable: [Bool] = []
+  private let decoder: PlainDecoder
+  private let (scratch, words): (UnsafeMutablePointer<UInt64>, Int)
+
+  /// The step that is being followed. The observations below refer to it and to the reply, so that they are made once.
+  @exclusivity(unchecked) private var asked: Step = Step("", [])
+  /// By action, its asked step with the reported state.
+  @exclusivity(unchecked) private var usual: [Observation] = []
+  @exclusivity(unchecked) private var stateAlone: Observation = Observation()
+  @exclusivity(unchecked) private var reported: JSON?
+  @exclusivity(unchecked) private var lastCounted: [Int] = []
+  /// A state in which the last step was asked.
+  @exclusivity(unchecked) private(set) var source: [UInt64]
+  private var knownProbes: (steps: [Step], count: Int) = ([], 0)
+
+  init(
+    _ system: TransitionSystem, _ reply: Reply, _ coverage: Coverage, _ options: LogTracker.Options,
+    mapping: (() throws(Halt) -> LogInterpreter)?
+  ) {
+    (self.system, self.reply, self.coverage, self.mapping) = (system, reply, coverage, mapping)
+    (table, tracker, decoder) = (StepTable(system), LogTracker(system, options: options), PlainDecoder(system.layout))
+    (words, scratch, source) = (system.layout.words, .allocate(capacity: system.layout.words), system.initialStates[0])
+    (coverage.actions, lastCounted) = (system.actions.map { .init(name: $0.name) }, system.actions.map { _ in -1 })
+    stateAlone.alternatives = [[]]
+    stateAlone.fields = [Self.field { [unowned self] in agrees($0) }]
+    usual = system.actions.indices.map { action in
+      var (observation, pattern) = (stateAlone, StepPattern(action: action))
+      pattern.admits = { [unowned self] in table.step($1, in: $0).hash == asked.hash }
+      observation.alternatives = [[pattern]]
+      return observation
+    }
+  }
+
+  deinit { scratch.deallocate() }
+
+  private static func field(_ agrees: @escaping (UnsafePointer<UInt64>) -> Bool) -> StateField {
+    StateField(name: "state", isBefore: false) { question in
+      guard case .agreement(_, let after) = question else { return .text("") }
+      return .agrees(agrees(after.assumingMemoryBound(to: UInt64.self)))
+    }
+  }
+
+  /// Mostly the reply, written over a copy of the state, changes nothing. Only otherwise are values built.
+  private func agrees(_ state: UnsafePointer<UInt64>) -> Bool {
+    guard let value = reply.fields.state else { return true }
+    scratch.update(from: state, count: words)
+    if (try? decoder.decode(value, of: reply, to: scratch)) != nil, equal(scratch, state, width: words) { return true }
+    return differences(state).isEmpty
+  }
+
+  private func differences(_ state: UnsafePointer<UInt64>) -> [DriveReport.Difference] {
+    reported = reported ?? reply.fields.state.map(reply.json)
+    return reported.map {
+      system.shownValue(of: Array(UnsafeBufferPointer(start: state, count: words))).differences(from: $0)
+    } ?? []
+  }
+
+  // MARK: What can be asked
+
+  var stateHash: UInt64 { hash(tracker.current[0], width: words) }
+  private var hasHidden: Bool { isHidden.contains(true) }
+
+  /// The node of the first state that fits.
+  var node: Int? { graph?.states.index(of: tracker.current[0]) }
+  func isOnly(_ state: UnsafePointer<UInt64>) -> Bool {
+    tracker.stateCount == 1 && equal(tracker.current[0], state, width: words)
+  }
+  func fits(_ state: UnsafePointer<UInt64>) -> Bool {
+    tracker.afterHiddenSteps { tracker.current.index(of: state) != nil }
+  }
+
+  var probes: [Step] {
+    knownProbes.steps += table.met[knownProbes.count...].filter { table.action(of: $0).map { isRefusable[$0] } == true }
+    knownProbes.count = table.met.count
+    return knownProbes.steps
+  }
+
+  private func evaluate(_ body: @escaping () -> Void) throws(Halt) {
+    do { try catchingTraps(body) } catch { throw halt(error) }
+  }
+
+  private func halt(_ error: EvaluationError) -> Halt {
+    system.renumber == nil
+      ? .evaluation(error) : .outOfBounds("with counters that grow, the specification fails: \(error.message)")
+  }
+
+  func canAsk(_ step: Step) throws(Halt) -> Bool {
+    guard let action = table.action(of: step), !isHidden[action] else { return false }
+    // A scenario of a larger model may name identities that the driver does not have.
+    if isRefusable[action], table.met.contains(where: { $0.hash == step.hash }) { return true }
+    var count = 0
+    try evaluate { [self] in
+      count = tracker.afterHiddenSteps {
+        (0..<tracker.stateCount).count { table.isEnabled(step, in: tracker.current[$0]) }
+      }
+    }
+    return count > 0 && (hasHidden || count == tracker.stateCount)
+  }
+
+  func options(into steps: inout [Step]) throws(Halt) {
+    var found: [Step] = []
+    swap(&found, &steps)
+    try evaluate { [self] in
+      tracker.afterHiddenSteps {
+        for state in 0..<(hasHidden ? min(16, tracker.stateCount) : 1) {
+          for action in isHidden.indices where !isHidden[action] {
+            table.forEachEnabled(action, in: tracker.current[state]) { step in
+              let isNew = state == 0 ? found.last?.hash != step.hash : !found.contains { $0.hash == step.hash }
+              if isNew,
+                hasHidden || (1..<tracker.stateCount).allSatisfy({ table.isEnabled(step, in: tracker.current[$0]) })
+              {
+                found.append(step)
+              }
+              return true
+            }
+          }
+        }
+      }
+    }
+    swap(&found, &steps)
+  }
+
+  // MARK: Replies
+
+  func begin(initial: Int) throws(Halt) {
+    if let mapping {
+      // A mapping may remember earlier lines.
+      var options = tracker.options
+      options.hidden = HiddenSteps()
+      let interpreter = try mapping()
+      do { follower = try LogFollower(system, interpreter, options, watchedLines: 0) } catch { throw Self.halt(error) }
+      follower!.numberIdentities()
+      tracker = follower!.tracker
+    }
+    if tracker.onStep == nil { tracker.onStep = { [unowned self] in note($1, in: $0) } }
+    if isHidden.isEmpty { try learnActions() }
+    let outcome: LogTracker.Outcome
+    do { outcome = try tracker.begin(in: initial..<initial + 1) } catch { throw .evaluation(error) }
+    reported = nil
+    _ = try isFitting(outcome)
+    if mapping == nil, try !advance(stateAlone) { throw difference(after: "reset") }
+  }
+
+  private func learnActions() throws(Halt) {
+    let (refuses, names) = (
+      reply.fields.refuses.map(reply.json) ?? .array([]), system.actions.map { JSON.string($0.name) }
+    )
+    guard refuses == true || refuses == .array(refuses.array.filter(names.contains)) else {
+      throw .malformed(
+        "\"refuses\" is neither true nor an array with some of \(system.actionNames.joined(separator: ", "))")
+    }
+    isHidden = names.indices.map(tracker.options.hidden.actions.contains)
+    isRefusable = names.indices.map {
+      !isHidden[$0] && (refuses == true ? system.actions[$0].fault == nil : refuses.array.contains(names[$0]))
+    }
+  }
+
+  private func note(_ choice: Path.Choice, in state: UnsafePointer<UInt64>) {
+    if lastCounted[choice.action] != coverage.steps { coverage.actions[choice.action].taken += 1 }
+    lastCounted[choice.action] = coverage.steps
+    guard let graph, let node = graph.states.index(of: state), let edge = graph.edge(choice, from: node) else { return }
+    coverage.isTaken[edge] = true
+  }
+
+  func willAsk() { for word in 0..<words { source[word] = tracker.current[0][word] } }
+
+  func follow(_ step: Step) throws(Halt) {
+    let action = table.action(of: step)!
+    (asked, reported) = (step, nil)
+    if let reason = reply.fields.refused {
+      var disabled = stateAlone
+      disabled.fields = [Self.field { [table] in !table.isEnabled(step, in: $0) }]
+      guard try advance(disabled) else {
+        let text = reply.kind(reason) == .boolean ? "" : ": \(reply.string(reason).prefix(300))"
+        throw .found(Finding(.refused, "the code refuses \(step.title), which the specification enables\(text)"))
+      }
+      coverage.actions[action].refused += 1
+      if mapping == nil, try !advance(stateAlone) { throw difference(after: "refusing \(step.title)", then: step) }
+    } else if let follower {
+      try followLines(by: follower, asked: usual[action].alternatives)
+    } else if try reply.fields.action != nil || reply.fields.args != nil || hasHidden ? true : !advance(usual[action]) {
+      let (taken, observation) = try stepTaken(for: step)
+      guard try advance(observation) else {
+        var finding = Finding(.forbidden, "the code takes \(taken.title), which the specification does not enable")
+        finding.trace = trace(of: 0, then: taken)
+        throw .found(finding)
+      }
+      guard try advance(stateAlone) else { throw difference(after: taken.title) }
+    }
+    if mapping == nil { coverage.noteFields(of: reply) }
+    coverage.mostStates = max(coverage.mostStates, tracker.stateCount)
+    var isWithin = false
+    try evaluate { [self] in
+      isWithin = (0..<tracker.stateCount).contains { system.isWithinConstraint(tracker.current[$0]) }
+    }
+    if !isWithin { throw .outOfBounds("the state leaves the constraint") }
+  }
+
+  /// The step that the reply names, or else the one that was asked.
+  private func stepTaken(for step: Step) throws(Halt) -> (Step, Observation) {
+    var observation = Observation()
+    observation.alternatives = usual[table.action(of: step)!].alternatives
+    guard reply.fields.action != nil || reply.fields.args != nil else { return (step, observation) }
+    let taken = Step(
+      reply.fields.action.map(reply.string) ?? step.action, reply.fields.args.map(reply.json)?.array ?? [])
+    guard let action = table.action(of: taken) else {
+      throw .malformed("the action \"\(taken.action)\" is not one of \(system.actionNames.joined(separator: ", "))")
+    }
+    guard reply.fields.args.map(reply.kind) ?? .array == .array else { throw .malformed("\"args\" is no array") }
+    observation.alternatives[0][0].action = action
+    observation.alternatives[0][0].admits = { [arguments = system.actions[action].arguments] state, choice in
+      arguments(state, choice.ordinal).starts(with: taken.arguments) { $0.agrees(with: $1) }
+    }
+    return (taken, observation)
+  }
+
+  private func followLines(by follower: LogFollower, asked pattern: [[StepPattern]]) throws(Halt) {
+    let record = LogRecord()
+    for line in reply.fields.lines.map({ Array(reply.children($0)) }) ?? [0] {
+      do {
+        try record.read(
+          reply.json(line).string.map { Array($0.utf8) } ?? Array(reply.source(line)), file: "reply", line: 1)
+      } catch { throw .malformed(error.reason) }
+      var read: Observation?
+      do { read = try follower.read(record)?.observation } catch { throw Self.halt(error) }
+      guard var observation = read ?? (line == 0 ? Observation() : nil) else { continue }
+      if line == 0, observation.alternatives.isEmpty { observation.alternatives = pattern }
+      for name in observation.fields.map(\.name) + observation.parameters.map(\.name) {
+        coverage.note(field: fnv1a(name.utf8), name)
+      }
+      if try advance(observation) { continue }
+      var finding = Finding(.difference, "the code differs after \(asked.title)")
+      if line == 0, observation.alternatives.first?.first?.admits != nil {
+        observation.alternatives[0][0].arguments = arguments(of: asked)
+      }
+      finding.details = follower.explanation(of: observation, number: tracker.lineCount, text: record.text(limit: 600))
+        .split(separator: "\n").map(String.init)
+      throw .found(finding)
+    }
+  }
+
+  /// The ordinals of a step's arguments, by which an explanation knows it.
+  private func arguments(of step: Step) -> [StepPattern.Argument] {
+    guard let action = table.action(of: step), case .ordinals(1..., let counts) = system.actions[action].identity,
+      var rest = (0..<counts().reduce(1, *)).first(where: {
+        table.step(.init(action: action, ordinal: $0), in: source).hash == step.hash
+      })
+    else { return [] }
+    return counts().map { count in
+      defer { rest /= count }
+      return .ordinal(rest % count)
+    }
+  }
+
+  private static func halt(_ failure: LogFailure) -> Halt {
+    switch failure {
+    case .log(let error):
+      .malformed("the mapping cannot read its reply: \(error.path.isEmpty ? "" : "\(error.path): ")\(error.reason)")
+    case .mapping(let reason, _), .usage(let reason):
+      .failed(.init(code: Status.notASpecification.rawValue, message: reason))
+    case .fault(let error, _): .evaluation(error)
+    }
+  }
+
+  private func advance(_ observation: Observation) throws(Halt) -> Bool { try isFitting(tracker.advance(observation)) }
+
+  private func isFitting(_ outcome: LogTracker.Outcome) throws(Halt) -> Bool {
+    // Recovery from an evaluation error would try other instances than the one that was asked.
+    if let failure = tracker.lastError, !hasHidden { throw halt(failure.0) }
+    switch outcome {
+    case .fits: return true
+    case .rejected: return false
+    case .stopped: throw .stopped
+    case .tooMany: throw .outOfBounds("more than \(grouped(tracker.options.maxStates)) states fit")
+    case .fails(let error, _): throw halt(error)
+    case .broken(let property):
+      // Code that does not follow the specification into its violation only differs.
+      if mapping == nil, !hasHidden, !(0..<tracker.stateCount).contains(where: { agrees(tracker.current[$0]) }) {
+        return true
+      }
+      var finding = Finding(violating: system.properties[property].name)
+      (finding.trace, finding.details) = (
+        trace(of: 0), ["the specification allows these steps, so the model violates the property too"]
+      )
+      throw .found(finding)
+    }
+  }
+
+  // MARK: Findings
+
+  /// Compares the reply with the state that comes nearest.
+  private func difference(after title: String, then step: Step? = nil) -> Halt {
+    var finding = Finding(.difference, "the code differs after \(title)")
+    let all = (0..<min(1000, tracker.stateCount)).map { differences(tracker.current[$0]) }
+    let nearest = all.indices.min { all[$0].count < all[$1].count }!
+    (finding.differences, finding.trace) = (Array(all[nearest].prefix(20)), trace(of: nearest, then: step))
+    finding.message +=
+      " in " + all[nearest].prefix(3).map(\.path).joined(separator: ", ") + (all[nearest].count > 3 ? ", …" : "")
+    if tracker.stateCount > 1 {
+      finding.details = ["this is the nearest of \(grouped(tracker.stateCount)) states that were possible"]
+    }
+    if hasHidden {
+      finding.details.append("hidden steps do not explain it, up to \(tracker.options.hidden.limit) in a row")
+    }
+    return .found(finding)
+  }
+
+  func trace(then step: Step?) -> Report.Trace? {
+    guard let step else { return trace(of: 0) }
+    var observation = Observation()
+    (asked, observation.alternatives) = (step, usual[table.action(of: step)!].alternatives)
+    return trace(of: 0, then: tracker.advance(observation) == .rejected ? step : nil)
+  }
+
+  private func trace(of index: Int, then step: Step? = nil) -> Report.Trace? {
+    guard var trace = unlessFailing({ [tracker] in tracker.trace(of: index) }) else { return nil }
+    if let step { trace.append(step) }
+    return Report.Trace(trace)
+  }
+}

@@ -1,0 +1,191 @@
+import DistCheckJSON
+import DistCheckKernel
+import DistCheckReporting
+import DistCheckRuntime
+
+/// Writes plain JSON over a value of one layout. What the JSON leaves out stays as it is.
+final class PlainDecoder {
+  struct Failure: Error {
+    var path: String = ""
+    var reason: String
+    /// Whether a larger type would have room for the value.
+    var isTooLarge: Bool = false
+  }
+
+  private enum Form { case integer, ordinal, enumeration, record, subset, map, list, hidden }
+
+  private let layout: Layout
+  private let (form, size): (Form, Int)
+  /// Fields, keys, cases or the names of ordinals, with their hashes.
+  private let (names, hashes): ([String], [UInt64])
+  /// Of a record and a map one for each name, of an enum one for each payload, and otherwise that of the elements.
+  private let (parts, offsets): ([PlainDecoder?], [Int])
+  /// The values of an integer, or of ordinals that stand for numbers.
+  private let range: ClosedRange<Int>?
+  private let isBoolean: Bool
+
+  init(_ layout: Layout) {
+    var (names, parts, offsets, range): ([String], [PlainDecoder?], [Int], ClosedRange<Int>?) = ([], [], [], nil)
+    switch layout.kind {
+    case .integer(let isSigned):
+      let most = Int.max >> max(0, 64 - 8 * layout.size - (isSigned ? 0 : 1))
+      (form, range) = (.integer, (isSigned ? -most - 1 : 0)...most)
+    case .ordinal(let values):
+      form = .ordinal
+      if let first = values.first.flatMap({ JSON($0).integer }),
+        values.indices.allSatisfy({ JSON(values[$0]).integer == first + $0 })
+      {
+        range = first...first + values.count - 1
+      } else {
+        names = values.map(\.plainKey)
+      }
+    case .enumeration(let enumeration):
+      (form, names, parts) = (
+        .enumeration, enumeration.cases.map(\.name), enumeration.cases.map { $0.payload.map(PlainDecoder.init) }
+      )
+    case .record, .packet:
+      let fields = layout.storedFields
+      names =
+        if case .packet = layout.kind { ["from", "to", "body"] } else {
+          fields.indices.map { Value.path("", fields[$0].name, $0) }
+        }
+      (form, parts, offsets) = (.record, fields.map { PlainDecoder($0.layout) }, fields.map(\.offset))
+    case .subset: (form, parts) = (.subset, [layout.domain.map { PlainDecoder($0.layout) }])
+    case .map(let keys, let value):
+      (form, names, offsets) = (.map, keys.map(\.plainKey), keys.indices.map { $0 * value.stride })
+      parts = Array(repeating: PlainDecoder(value), count: keys.count)
+    case .list(let list): (form, parts) = (.list, [PlainDecoder(list.element)])
+    case .hidden(_, let shown): (form, parts, offsets) = (.hidden, [PlainDecoder(shown.layout)], [shown.offset])
+    }
+    (self.layout, size, self.names, hashes) = (layout, layout.size, names, names.map { fnv1a($0.utf8) })
+    (self.parts, self.offsets, self.range, isBoolean) = (
+      parts, offsets, range, form == .ordinal && names == ["false", "true"]
+    )
+  }
+
+  /// - Parameter isNew: Whether there is no earlier value, so that nothing may be left out.
+  func decode(_ value: Int, of reply: Reply, to target: UnsafeMutableRawPointer, isNew: Bool = false) throws(Failure) {
+    switch form {
+    case .integer, .ordinal:
+      var number = try number(value, of: reply)
+      target.copyMemory(from: &number, byteCount: min(8, size))
+    case .record, .map: try decodeParts(value, of: reply, to: target, isNew: isNew)
+    case .hidden: try parts[0]!.decode(value, of: reply, to: target + offsets[0], isNew: isNew)
+    case .enumeration: try decodeCase(value, of: reply, to: target)
+    case .list: try decodeList(value, of: reply, to: target)
+    case .subset:
+      guard reply.kind(value) == .array, let part = parts[0], part.size <= 8, let domain = layout.domain else {
+        throw unfit(value, reply)
+      }
+      var bits: UInt64 = 0
+      for element in reply.children(value) {
+        var word: UInt64 = 0
+        try part.decode(element, of: reply, to: &word, isNew: true)
+        let bit: UInt64 = 1 << UInt64(part.form == .ordinal ? Int(word) : domain.ordinal(&word))
+        guard bits & bit == 0 else { throw Failure(reason: "the set has \(reply.json(element)) twice") }
+        bits |= bit
+      }
+      target.storeBytes(of: bits, as: UInt64.self)
+    }
+  }
+
+  private func unfit(_ value: Int, _ reply: Reply) -> Failure {
+    Failure(reason: "\(reply.json(value).description.prefix(80)) is no \(layout.typeName)")
+  }
+
+  private func index(of name: Int, _ reply: Reply) -> Int? {
+    reply.kind(name) == .escapedString
+      ? names.firstIndex(of: reply.string(name)) : hashes.firstIndex(of: fnv1a(reply.source(name)))
+  }
+
+  private func number(_ value: Int, of reply: Reply) throws(Failure) -> Int {
+    guard let range else {
+      guard isBoolean == (reply.kind(value) == .boolean), let index = index(of: value, reply) else {
+        throw unfit(value, reply)
+      }
+      return index
+    }
+    guard let number = reply.integer(value) else { throw unfit(value, reply) }
+    guard range ~= number else {
+      throw Failure(
+        reason: "\(number) is not in \(range)", isTooLarge: number > range.upperBound && layout.identity == nil)
+    }
+    return form == .integer ? number : number - range.lowerBound
+  }
+
+  private func decodeParts(
+    _ value: Int, of reply: Reply, to target: UnsafeMutableRawPointer, isNew: Bool, isPayload: Bool = false
+  ) throws(Failure) {
+    let isArray = form == .map && reply.kind(value) == .array
+    guard isArray || reply.kind(value) == .object else { throw unfit(value, reply) }
+    var count = 0
+    for child in reply.children(value) where !isPayload || !reply.isText(child, "case") {
+      guard let index = isArray ? count : index(of: child, reply), index < parts.count else {
+        throw Failure(
+          reason: isArray
+            ? "it has more than \(parts.count) values"
+            : "\"\(reply.string(child))\" is not one of \(names.joined(separator: ", "))")
+      }
+      do {
+        try parts[index]!.decode(isArray ? child : child + 1, of: reply, to: target + offsets[index], isNew: isNew)
+      } catch {
+        var error = error
+        error.path = (form == .map ? "[\(names[index])]" : ".\(names[index])") + error.path
+        throw error
+      }
+      count += 1
+    }
+    if isNew || isArray, count < parts.count {
+      throw Failure(reason: "it needs all of \(names.joined(separator: ", "))")
+    }
+  }
+
+  private func decodeCase(_ value: Int, of reply: Reply, to target: UnsafeMutableRawPointer) throws(Failure) {
+    guard case .enumeration(let enumeration) = layout.kind else { return }
+    func member(_ name: StaticString) -> Int? {
+      reply.kind(value) == .object ? reply.children(value).first { reply.isText($0, name) }.map { $0 + 1 } : nil
+    }
+    let tag =
+      enumeration.isOptional
+      ? parts.firstIndex { ($0 == nil) == (reply.kind(value) == .null) } : index(of: member("case") ?? value, reply)
+    guard let tag, parts[tag] != nil || reply.kind(value) != .object else { throw unfit(value, reply) }
+    target.initializeMemory(as: UInt8.self, repeating: 0, count: size)
+    if let payload = parts[tag] {
+      if payload.form == .record, !enumeration.isOptional {
+        try payload.decodeParts(value, of: reply, to: target, isNew: true, isPayload: true)
+      } else {
+        guard let own = enumeration.isOptional ? value : member("value") else { throw unfit(value, reply) }
+        try payload.decode(own, of: reply, to: target, isNew: true)
+      }
+    }
+    enumeration.inject(target, tag)
+  }
+
+  private func decodeList(_ value: Int, of reply: Reply, to target: UnsafeMutableRawPointer) throws(Failure) {
+    guard case .list(let list) = layout.kind, let part = parts[0], reply.kind(value) == .array else {
+      throw unfit(value, reply)
+    }
+    let (first, stride) = (target + list.elementsOffset, list.element.stride)
+    func bytes(_ slot: Int) -> UnsafeMutableRawBufferPointer { .init(start: first + slot * stride, count: part.size) }
+    for slot in 0..<list.count(at: target) { bytes(slot).initializeMemory(as: UInt8.self, repeating: 0) }
+    let links = list.links.flatMap { $0.keepsOrder(target) ? $0 : nil }
+    var count = 0
+    for element in reply.children(value) {
+      guard count < list.capacity else {
+        throw Failure(reason: "it has more than \(list.capacity) elements", isTooLarge: true)
+      }
+      try part.decode(element, of: reply, to: first + count * stride, isNew: true)
+      // Containers without an order keep their elements sorted.
+      var slot = count
+      while slot > 0,
+        links.map({ $0.link(first + slot * stride) < $0.link(first + (slot - 1) * stride) })
+          ?? (!list.isOrdered && bytes(slot).precedesInContainers(bytes(slot - 1)))
+      {
+        for offset in 0..<part.size { swap(&bytes(slot)[offset], &bytes(slot - 1)[offset]) }
+        slot -= 1
+      }
+      count += 1
+    }
+    target.storeBytes(of: UInt16(count), toByteOffset: list.countOffset, as: UInt16.self)
+  }
+}

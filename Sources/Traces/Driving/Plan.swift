@@ -1,0 +1,120 @@
+import DistCheckJSON
+import DistCheckKernel
+import DistCheckReporting
+import DistCheckRuntime
+
+/// A request for a step. Unlike an ordinal, it means the same in every state and in every model.
+package final class Step: Sendable {
+  let action: String
+  let arguments: [JSON]
+  /// With its line feed.
+  let request: [UInt8]
+  let (hash, actionHash): (UInt64, UInt64)
+
+  init(_ action: String, _ arguments: [JSON]) {
+    (self.action, self.arguments) = (action, arguments)
+    request = Array("\(JSON.object(["action": .string(action), "args": .array(arguments)]))\n".utf8)
+    actionHash = fnv1a(action.utf8)
+    hash = mix(actionHash, fnv1a(JSON.array(arguments).sorted().description.utf8))
+  }
+
+  /// What is drawn is the code's choice, and so no part of the request.
+  convenience init(_ choice: Path.Choice, in state: UnsafePointer<UInt64>, of system: borrowing TransitionSystem) {
+    var values = system.actions[choice.action].arguments(state, choice.ordinal)
+    if case .variant(ActionTable.drawn, _)? = values.last { values.removeLast() }
+    self.init(system.actions[choice.action].name, values.map { JSON($0) })
+  }
+
+  convenience init?(_ json: JSON) {
+    guard let action = json["action"].string, json.without("action").without("args").members.isEmpty,
+      json["args"] == .null || json["args"] == .array(json["args"].array)
+    else { return nil }
+    self.init(action, json["args"].array)
+  }
+
+  var title: String {
+    arguments.isEmpty ? action : "\(action)(\(arguments.map { $0.string ?? $0.brief }.joined(separator: ", ")))"
+  }
+}
+
+/// The requests of one run.
+package struct Plan {
+  var seed: Int
+  /// The index of an initial state.
+  var initial: Int
+  var steps: [Step] = []
+
+  func requests(in system: TransitionSystem) -> [String] {
+    [#"{"reset":{"seed":\#(seed),"initial":\#(system.plainInitial(initial))}}"#]
+      + steps.map { String(decoding: $0.request.dropLast(), as: UTF8.self) }
+  }
+}
+
+extension Plan {
+  /// An execution of one model, for another. It begins in the same state if the other has that.
+  package init?(_ path: Path, of own: TransitionSystem, for system: TransitionSystem, seed: Int) {
+    let steps = unlessFailing {
+      (try? path.states(in: own)).map { zip(path.choices, $0).map { Step($0, in: $1, of: own) } }
+    }
+    guard let steps else { return nil }
+    self.init(seed: seed, initial: system.index(ofInitial: own.plainInitial(path.initial)) ?? 0, steps: steps)
+  }
+
+  /// Reads a saved run.
+  init(parsing text: String, for system: TransitionSystem) throws(Halt) {
+    func refusal(_ line: Int, _ reason: String) -> Halt {
+      .failed(.init(code: Status.notASpecification.rawValue, message: "--replay: line \(line + 1) \(reason)"))
+    }
+    let lines = text.drop { $0 == "\u{FEFF}" }.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline)
+      .enumerated()
+      .filter { !$1.allSatisfy(\.isWhitespace) }.map { (number: $0, json: JSON(parsing: String($1)) ?? .null) }
+    guard let (number, first) = lines.first, let seed = first["reset"]["seed"].integer else {
+      throw refusal(lines.first?.number ?? 0, "is no reset with a seed")
+    }
+    guard let initial = system.index(ofInitial: first["reset"]["initial"]) else {
+      throw refusal(number, "has no initial state of this model; see --model and -D")
+    }
+    self.init(seed: seed, initial: initial)
+    for (number, json) in lines.dropFirst() {
+      guard let step = Step(json) else {
+        throw refusal(number, #"is no step such as {"action": "Grant", "args": [1]}"#)
+      }
+      steps.append(step)
+    }
+  }
+}
+
+extension TransitionSystem {
+  func plainInitial(_ index: Int) -> JSON { JSON(layout.value(at: initialStates[index])) }
+
+  fileprivate func index(ofInitial json: JSON) -> Int? {
+    initialStates.firstIndex { layout.value(at: $0).agrees(with: json) }
+  }
+
+  /// The initial state, and a request for each action as a few random walks find it.
+  package var exampleRequests: JSON {
+    var (found, random) = ([String: JSON](), RandomSource(seed: 0, walk: 0))
+    let scan = SuccessorScan(self)
+    defer { scan.deallocate() }
+    for _ in 0..<30 {
+      ignoringTraps {
+        var state = initialStates[0]
+        for _ in 0..<50 where isWithinConstraint(state) {
+          let steps = scan.steps(from: state)
+          for (choice, _) in steps where found[actions[choice.action].name] == nil {
+            found[actions[choice.action].name] = .array(Step(choice, in: state, of: self).arguments)
+          }
+          if !steps.isEmpty { state = steps[random.below(steps.count)].target }
+        }
+      }
+    }
+    let names = isThin ? [] : actions.map(\.name)
+    return .object([
+      "state": plainInitial(0), "actions": .object(names.map { .init(key: $0, value: found[$0] ?? .null) }),
+    ])
+  }
+
+  /// The name of the only action of a thin specification.
+  package static let driverSteps: String = "the driver's steps"
+  var isThin: Bool { actions.contains { $0.name == Self.driverSteps } }
+}

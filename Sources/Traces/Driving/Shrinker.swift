@@ -1,0 +1,111 @@
+import DistCheckMessages
+import DistCheckRuntime
+
+/// Makes a failing run shorter. Each candidate runs on the real code, and has to fail in the same way.
+///
+/// It begins with delta debugging (Zeller and Hildebrandt 2002). In a protocol, a step can often go only together with others, or
+/// if another takes its place. So random changes follow, which may also keep the length.
+final class Shrinker {
+  private let session: DriverSession
+  private(set) var plan: Plan
+  private(set) var finding: Finding
+  private var tried: Set<UInt64> = []
+  private var random: RandomSource
+
+  init(_ session: DriverSession, _ plan: Plan, _ finding: Finding) {
+    (self.session, self.plan, self.finding, random) = (session, plan, finding, RandomSource(seed: plan.seed, walk: 0))
+  }
+
+  /// - Parameter shortcut: The model's shortest path to the failing step.
+  /// - Throws: Only if it is stopped. The best run so far stays.
+  func shrink(shortcut: Plan?) throws(Halt) {
+    if let shortcut { try attempt(shortcut.steps, initial: shortcut.initial) }
+    try removeSteps()
+    var idle = 0
+    while idle < min(600, 4 * plan.steps.count * plan.steps.count), plan.steps.count > 1 {
+      let count = plan.steps.count
+      try change()
+      idle = plan.steps.count < count ? 0 : idle + 1
+    }
+    try removeSteps()
+  }
+
+  private func removeSteps() throws(Halt) {
+    var count: Int
+    repeat {
+      count = plan.steps.count
+      for kind in Set(plan.steps.map(\.actionHash)).sorted() {
+        try attempt(plan.steps.filter { $0.actionHash != kind })
+      }
+      for size in sequence(first: count / 2, next: { $0 > 1 ? $0 / 2 : nil }) where size > 0 {
+        var end = plan.steps.count - 1
+        while end >= size {
+          try attempt(Array(plan.steps[..<(end - size)] + plan.steps[end...]))
+          end = min(end - size, plan.steps.count - 1)
+        }
+      }
+    } while plan.steps.count < count
+  }
+
+  private func change() throws(Halt) {
+    var steps = plan.steps
+    let (one, other) = (random.below(steps.count), random.below(steps.count - 1))
+    switch random.below(8) {
+    case 0, 1: steps.remove(at: one)
+    case 2:
+      // A request, and the next step of the kind that handles it.
+      let kind = steps[other].hash
+      steps.remove(at: one)
+      if let next = steps[one...].firstIndex(where: { $0.hash == kind }) { steps.remove(at: next) }
+    case 3:
+      let kind = steps[other].hash
+      steps = steps.indices.filter { steps[$0].hash != kind || !(min(one, other)...max(one, other) ~= $0) }.map {
+        steps[$0]
+      }
+    case 4: steps.insert(steps.remove(at: one), at: other)
+    case 5:
+      // Processes that are alike can trade their parts, so that what has brought one of them into its part can go.
+      let values = steps.flatMap(\.arguments)
+      guard !values.isEmpty else { return }
+      let (a, b) = (values[random.below(values.count)], values[random.below(values.count)])
+      steps =
+        steps[..<(random.below(2) * min(one, other))]
+        + steps[max(one, other)...].map { Step($0.action, $0.arguments.map { $0 == a ? b : $0 == b ? a : $0 }) }
+    default:
+      return try judge { () throws(Halt) in try runWithAnotherStep(at: one, without: random.below(2) == 0 ? one : other)
+      }
+    }
+    try attempt(steps)
+  }
+
+  private func runWithAnotherStep(at position: Int, without removed: Int) throws(Halt) {
+    try session.reset(seed: plan.seed, initial: plan.initial)
+    for (index, step) in plan.steps.enumerated() {
+      if index == position {
+        try session.findOptions()
+        if !session.options.isEmpty { try session.ask(session.options[random.below(session.options.count)]) }
+      }
+      if index != removed, try session.judge.canAsk(step) { try session.ask(step) }
+    }
+  }
+
+  private func attempt(_ steps: [Step], initial: Int? = nil) throws(Halt) {
+    guard tried.insert(steps.reduce(1) { mix($0, $1.hash) }).inserted else { return }
+    try judge { () throws(Halt) in
+      try session.follow(Plan(seed: plan.seed, initial: initial ?? plan.initial, steps: steps))
+    }
+  }
+
+  private func judge(_ run: () throws(Halt) -> Void) throws(Halt) {
+    do { try run() } catch {
+      if case .stopped = error { throw error }
+      guard case .found(let found) = error else { return }
+      if found.kind == .malformed { session.connection.close() }
+      if found.isLike(finding), session.run.steps.count <= plan.steps.count { (plan, finding) = (session.run, found) }
+    }
+  }
+}
+
+extension Finding {
+  func isLike(_ other: Finding) -> Bool { kind == other.kind && property == other.property }
+}

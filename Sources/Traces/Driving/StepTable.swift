@@ -1,0 +1,86 @@
+import DistCheckKernel
+import DistCheckRuntime
+
+/// Translates between the instances of a system's actions and requests, for one thread.
+final class StepTable {
+  private let system: TransitionSystem
+  private let scan: SuccessorScan
+  private let actionHashes: [UInt64]
+  /// By action and ordinal, where an ordinal has the same arguments in all states.
+  @exclusivity(unchecked) private var fixed: [[Step?]]
+  /// The others, by a hash of the state and the instance.
+  @exclusivity(unchecked) private var varying: [UInt64: Step] = [:]
+  /// The first few thousand different steps, in the order in which they were met.
+  @exclusivity(unchecked) private(set) var met: [Step] = []
+  private var metHashes: Set<UInt64> = []
+  /// By action, what writes the bytes of its parameters, if these alone decide its arguments.
+  private let identities: [InstanceIdentity?]
+  private let scratch: UnsafeMutableRawPointer
+
+  init(_ system: TransitionSystem) {
+    (self.system, scan, actionHashes) = (system, SuccessorScan(system), system.actions.map { fnv1a($0.name.utf8) })
+    identities = system.actions.map { action in
+      // The loss of a message and its replay have arguments, but no parameters.
+      let hasOnlyParameters =
+        action.identity.parameterCount > 0
+        || unlessFailing {
+          action.instanceCount(system.initialStates[0]) == 1 && action.arguments(system.initialStates[0], 0).isEmpty
+        } == true
+      return hasOnlyParameters && action.messageOffset == nil ? action.identity : nil
+    }
+    var limit = 8
+    fixed = identities.map { identity in
+      if case .bytes(_, let bytes, _)? = identity { limit = max(limit, bytes) }
+      guard case .ordinals(let parameters, let counts)? = identity else { return [] }
+      return Array(repeating: nil, count: parameters == 0 ? 1 : min(1 << 16, counts().reduce(1, *)))
+    }
+    scratch = .allocate(byteCount: limit, alignment: 16)
+    for action in fixed.indices {
+      for ordinal in fixed[action].indices.prefix(256) {
+        _ = step(Path.Choice(action: action, ordinal: ordinal), in: system.initialStates[0])
+      }
+    }
+  }
+
+  deinit {
+    scan.deallocate()
+    scratch.deallocate()
+  }
+
+  func action(of step: Step) -> Int? { actionHashes.firstIndex(of: step.actionHash) }
+
+  func step(_ choice: Path.Choice, in state: UnsafePointer<UInt64>) -> Step {
+    let key = choice.ordinal < fixed[choice.action].count ? nil : key(of: choice, in: state)
+    if let known = key == nil ? fixed[choice.action][choice.ordinal] : varying[key!] { return known }
+    let step = Step(choice, in: state, of: system)
+    if varying.count > 200_000 { varying = [:] }
+    if let key { varying[key] = step } else { fixed[choice.action][choice.ordinal] = step }
+    if met.count < 4096, metHashes.insert(step.hash).inserted { met.append(step) }
+    return step
+  }
+
+  private func key(of choice: Path.Choice, in state: UnsafePointer<UInt64>) -> UInt64 {
+    guard case .bytes(let parameters, _, let write)? = identities[choice.action] else {
+      return mix(mix(actionHashes[choice.action], UInt64(choice.ordinal)), hash(state, width: system.layout.words))
+    }
+    // A further argument says whether a message stays in its network.
+    var key = mix(
+      actionHashes[choice.action], system.actions[choice.action].takesMessage?(state, choice.ordinal) == false ? 1 : 2)
+    for parameter in 0..<parameters {
+      key = mix(
+        key,
+        fnv1a(UnsafeRawBufferPointer(start: scratch, count: max(0, write(state, choice.ordinal, parameter, scratch)))))
+    }
+    return key
+  }
+
+  /// Calls the body with the enabled steps of an action, until it returns false.
+  @discardableResult
+  func forEachEnabled(_ action: Int, in state: UnsafePointer<UInt64>, _ body: (Step) -> Bool) -> Bool {
+    scan.forEachSuccessor(of: state, action: action) { choice, _ in body(step(choice, in: state)) }
+  }
+
+  func isEnabled(_ step: Step, in state: UnsafePointer<UInt64>) -> Bool {
+    action(of: step).map { !forEachEnabled($0, in: state) { $0.hash != step.hash } } ?? false
+  }
+}

@@ -1,0 +1,147 @@
+import DistCheckKernel
+import DistCheckMessages
+import DistCheckReporting
+import DistCheckRuntime
+
+/// The driver lists the steps and reports the states, and the specification has only properties.
+final class ThinJudge: Judge {
+  private let system: TransitionSystem
+  private let (reply, coverage): (Reply, Coverage)
+  private let decoder: PlainDecoder
+  private let words: Int
+  /// The states of the run, one after another.
+  @exclusivity(unchecked) private var states: [UInt64] = []
+  @exclusivity(unchecked) private var taken: [Step] = []
+  @exclusivity(unchecked) private var offered: [Step] = []
+  /// By the hash of their text in a reply.
+  @exclusivity(unchecked) private var known: [UInt64: Step] = [:]
+  @exclusivity(unchecked) private var actionHashes: [UInt64] = []
+  private let predicates: [PropertyTable.Predicate]
+  let probes: [Step] = []
+
+  init(_ system: TransitionSystem, _ reply: Reply, _ coverage: Coverage) {
+    (self.system, self.reply, self.coverage, words) = (system, reply, coverage, system.layout.words)
+    decoder = PlainDecoder(system.layout)
+    predicates = system.properties.map { $0.refinement.map { .step($0.allows) } ?? $0.writtenPredicate ?? $0.predicate }
+  }
+
+  var stateHash: UInt64 { states.withUnsafeBufferPointer { hash($0.baseAddress! + $0.count - words, width: words) } }
+  func willAsk() {}
+  func canAsk(_ step: Step) -> Bool { offered.contains { $0.hash == step.hash } }
+  func options(into steps: inout [Step]) { steps += offered }
+
+  func begin(initial: Int) throws(Halt) {
+    (states, taken) = (system.initialStates[initial], [])
+    try read()
+    for property in system.properties
+    where unlessFailing({ [states] in property.refinement?.begins(in: states) }) == false {
+      throw violation(of: property, "the state is no initial state of \(property.refinement!.name)")
+    }
+    try check()
+  }
+
+  func follow(_ step: Step) throws(Halt) {
+    guard reply.fields.refused == nil else {
+      throw .found(Finding(.refused, "the driver refuses \(step.title), which it has listed"))
+    }
+    for _ in 0..<words { states.append(states[states.count - words]) }
+    do { try read() } catch {
+      states.removeLast(words)
+      throw error
+    }
+    taken.append(step)
+    coverage.actions[actionHashes.firstIndex(of: step.actionHash)!].taken += 1
+    coverage.noteFields(of: reply)
+    try check()
+  }
+
+  private func read() throws(Halt) {
+    guard let steps = reply.fields.steps, reply.kind(steps) == .array else {
+      throw .malformed("with a thin specification, each reply needs the array \"steps\"")
+    }
+    if known.count > 100_000 { known = [:] }
+    offered.removeAll(keepingCapacity: true)
+    for value in reply.children(steps) { offered.append(try step(value)) }
+    // The order of a driver's list may be that of a hash table.
+    offered.sort { $0.hash < $1.hash }
+    guard let state = reply.fields.state else { return }
+    do throws(PlainDecoder.Failure) {
+      try states.withUnsafeMutableBufferPointer { all throws(PlainDecoder.Failure) in
+        try decoder.decode(state, of: reply, to: all.baseAddress! + all.count - words)
+        system.packing.clearUnusedPayloads(all.baseAddress! + all.count - words)
+      }
+    } catch {
+      throw error.isTooLarge && states.count > words
+        ? .outOfBounds("\(error.path.dropFirst()) is too large for its type")
+        : .malformed("state\(error.path): \(error.reason)")
+    }
+  }
+
+  private func step(_ value: Int) throws(Halt) -> Step {
+    let key = fnv1a(reply.source(value))
+    if let step = known[key] { return step }
+    guard let step = Step(reply.json(value)) else {
+      throw .malformed(#"\#(reply.json(value).brief) is no step such as {"action": "Deliver", "args": [1]}"#)
+    }
+    known[key] = step
+    if !actionHashes.contains(step.actionHash) {
+      actionHashes.append(step.actionHash)
+      coverage.actions.append(.init(name: step.action))
+    }
+    return step
+  }
+
+  private func check() throws(Halt) {
+    var (broken, isWithin): (Int?, Bool) = (nil, true)
+    let failure: EvaluationError? = states.withUnsafeBufferPointer { all in
+      let (state, isFirst) = (all.baseAddress! + all.count - words, all.count == words)
+      do throws(EvaluationError) {
+        try catchingTraps { [self] in
+          broken = evaluating { predicates.indices.first { !holds($0, in: state, isFirst: isFirst) } }
+          isWithin = evaluating { system.isWithinConstraint(state) }
+        }
+      } catch { return error }
+      return nil
+    }
+    if let broken { throw violation(of: system.properties[broken]) }
+    if let failure {
+      // The code has made this state, so its steps are what the user needs to see.
+      var finding = Finding(.violation, "the properties cannot be evaluated in the code's state: \(failure.message)")
+      finding.trace = trace(then: nil)
+      throw .found(finding)
+    }
+    if !isWithin { throw .outOfBounds("the state leaves the constraint") }
+  }
+
+  private func holds(_ index: Int, in state: UnsafePointer<UInt64>, isFirst: Bool) -> Bool {
+    switch predicates[index] {
+    case .always(let holds): return holds(state)
+    case .step(let holds): return isFirst || holds(state - words, state)
+    case .sometimes(let holds):
+      if !coverage.reachedGoals.contains(index), holds(state) { coverage.reachedGoals.insert(index) }
+    case .possible, .temporal: break
+    }
+    return true
+  }
+
+  private func violation(of property: PropertyTable, _ detail: String? = nil) -> Halt {
+    var finding = Finding(violating: property.name)
+    let image =
+      states.count > words
+      ? property.refinement?.image(of: states.suffix(words), after: states.dropLast(words).suffix(words)) : nil
+    finding.details = image.map { ["no step of \($0.name) leads to \($0.state)"] } ?? detail.map { [$0] } ?? []
+    finding.trace = trace(then: nil)
+    return .found(finding)
+  }
+
+  func trace(then step: Step?) -> Report.Trace? {
+    var begun = system
+    (begun.initialStates, begun.growth) = ([Array(states[..<words])], nil)
+    guard var trace = try? Trace(Path(initial: 0, choices: []), of: begun) else { return nil }
+    for (index, step) in taken.enumerated() {
+      trace.append(step, to: system.shownValue(of: Array(states[((index + 1) * words)...].prefix(words))))
+    }
+    if let step { trace.append(step) }
+    return Report.Trace(trace)
+  }
+}

@@ -1,0 +1,66 @@
+import DistCheckKernel
+import DistCheckRuntime
+import DistCheckStateSpace
+
+/// Takes runs of a tour with one driver, and plans again where the code chooses another way.
+final class TourRunner {
+  private let (tour, graph): (Tour, StateGraph)
+  private let (session, judge): (DriverSession, ModelJudge)
+  /// Several drivers share the tour.
+  private let lock: ConditionVariable
+  /// By state, whether the steps that it forbids were asked.
+  @exclusivity(unchecked) private var isProbed: [Bool]
+  private static let mostProbes: Int = 32
+
+  init(_ tour: Tour, _ graph: StateGraph, _ session: DriverSession, _ judge: ModelJudge, _ lock: ConditionVariable) {
+    (self.tour, self.graph, self.session, self.judge, self.lock) = (tour, graph, session, judge, lock)
+    isProbed = Array(repeating: !judge.isRefusable.contains(true), count: graph.count)
+    (judge.graph, session.coverage.isTaken) = (graph, Array(repeating: false, count: graph.edges.count))
+  }
+
+  func run(from start: Int, _ planned: [Int], seed: Int) throws(Halt) {
+    try session.reset(seed: seed, initial: graph.path(to: start).initial)
+    var (state, edges, detours) = (start, planned[...], 0)
+    while true {
+      let isSure = judge.isOnly(graph.states[state])
+      if isSure, !isProbed[state] { try probe(state) }
+      guard let edge = edges.first else { return }
+      let choice = graph.edges[edge].choice
+      if !judge.isHidden[choice.action] {
+        let step = judge.table.step(choice, in: graph.states[state])
+        guard try isSure ? true : judge.fits(graph.states[state]) ? judge.canAsk(step) : false else {
+          giveBack(edges, from: state)
+          guard detours < 20, let actual = judge.node, actual != state else { return }
+          var rest: [Int] = []
+          lock.withLock { tour.extend(&rest, from: actual) }
+          (state, edges, detours) = (actual, rest[...], detours + 1)
+          continue
+        }
+        try session.ask(step)
+      }
+      state = graph.target(ofEdge: edges.removeFirst())
+    }
+  }
+
+  private func giveBack(_ edges: ArraySlice<Int>, from start: Int) {
+    lock.withLock {
+      var state = start
+      for edge in edges {
+        if !session.coverage.isTaken[edge], !judge.isHidden[graph.edges[edge].choice.action] {
+          tour.giveBack(edge, of: state)
+        }
+        state = graph.target(ofEdge: edge)
+      }
+    }
+  }
+
+  private func probe(_ state: Int) throws(Halt) {
+    isProbed[state] = true
+    try session.findOptions()
+    let forbidden = judge.probes.filter { probe in !session.options.contains { $0.hash == probe.hash } }
+    // Where there are many, each state gets others.
+    for index in 0..<min(Self.mostProbes, forbidden.count) {
+      try session.ask(forbidden[(state * Self.mostProbes + index) % forbidden.count])
+    }
+  }
+}

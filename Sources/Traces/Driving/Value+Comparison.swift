@@ -1,0 +1,89 @@
+import DistCheckJSON
+import DistCheckKernel
+import DistCheckMessages
+import DistCheckReporting
+
+extension Value {
+  /// As the key of a JSON object.
+  var plainKey: String { if case .identity(_, let index) = self { "\(index)" } else { description } }
+
+  /// Where plain JSON, which may leave parts out, disagrees with the value.
+  func differences(from json: JSON, at path: String = "") -> [DriveReport.Difference] {
+    func members(_ parts: [(key: String, path: String, value: Value)], of json: JSON) -> [DriveReport.Difference] {
+      json.members.flatMap { member in
+        parts.first { $0.key == member.key }.map { $0.value.differences(from: member.value, at: $0.path) }
+          ?? [
+            .init(
+              path: Self.path(path, member.key, 0),
+              specification: "has only \(parts.map(\.key).joined(separator: ", "))", code: member.value.brief)
+          ]
+      }
+    }
+    switch (self, json) {
+    case (.record(let fields), .object):
+      return members(
+        fields.enumerated().map { (Self.path("", $1.name, $0), Self.path(path, $1.name, $0), $1.value) }, of: json)
+    case (.map(let entries), .object):
+      return members(entries.map { ($0.key.plainKey, "\(path)[\($0.key)]", $0.value) }, of: json)
+    case (.map(let entries), .array(let all)) where all.count == entries.count:
+      return zip(entries, all).flatMap { $0.value.differences(from: $1, at: "\(path)[\($0.key)]") }
+    case (.packet(let from, let to, let body), .object):
+      return members([("from", from), ("to", to), ("body", body)].map { ($0, "\(path).\($0)", $1) }, of: json)
+    case (.variant(let name, let payload), .object) where json["case"] == .string(name):
+      if case .record = payload { return payload.differences(from: json.without("case"), at: path) }
+      return members([("value", path, payload)], of: json.without("case"))
+    default:
+      return agreesAsAWhole(with: json) ? [] : [.init(path: path, specification: JSON(self).brief, code: json.brief)]
+    }
+  }
+
+  func agrees(with json: JSON) -> Bool { differences(from: json).isEmpty }
+
+  private func agreesAsAWhole(with json: JSON) -> Bool {
+    switch (self, json) {
+    case (.sequence(let own), .array(let all)): return own.elementsEqual(all) { $0.agrees(with: $1) }
+    case (.set(let own), .array(let all)):
+      guard own.count == all.count else { return false }
+      // An element with parts left out may fit several, so this is a matching, by augmenting paths.
+      var partners = [Int?](repeating: nil, count: own.count)
+      func place(_ element: Int, _ tried: inout Set<Int>) -> Bool {
+        for slot in own.indices where !tried.contains(slot) && own[slot].agrees(with: all[element]) {
+          tried.insert(slot)
+          guard partners[slot].map({ place($0, &tried) }) ?? true else { continue }
+          partners[slot] = element
+          return true
+        }
+        return false
+      }
+      return all.indices.allSatisfy { element in
+        var tried: Set<Int> = []
+        return place(element, &tried)
+      }
+    case (.links(var links), .array(let all)):
+      for message in all {
+        guard let link = links.firstIndex(where: { $0.first?.agrees(with: message) == true }) else { return false }
+        links[link].removeFirst()
+      }
+      return links.allSatisfy(\.isEmpty)
+    case (_, .number(let number)): return JSON(self).number == number
+    default: return JSON(self) == json
+    }
+  }
+}
+
+extension JSON {
+  var brief: String { description.count <= 300 ? description : description.prefix(299) + "…" }
+
+  /// The same with members in the order of their keys, and if wanted with the elements of arrays sorted too.
+  func sorted(arrays: Bool = false) -> JSON {
+    switch self {
+    case .object(let members):
+      return .object(
+        members.sorted { $0.key < $1.key }.map { Member(key: $0.key, value: $0.value.sorted(arrays: arrays)) })
+    case .array(let elements):
+      let inner = elements.map { $0.sorted(arrays: arrays) }
+      return .array(arrays ? inner.map { ($0.description, $0) }.sorted { $0.0 < $1.0 }.map(\.1) : inner)
+    default: return self
+    }
+  }
+}
