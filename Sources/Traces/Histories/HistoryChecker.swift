@@ -104,7 +104,7 @@ final class HistoryChecker {
       return .unknown("a drain returned a set, which does not say in which order it dequeued; record a list")
     }
     guard model.name == "eventual", silence == nil, verdict.isHolding, history.finalReads == 0,
-      !ownVerdict(for: ConsistencyModel("regular"), isStopped).isHolding
+      !search(for: ConsistencyModel("regular"), isStopped).isHolding
     else { return verdict }
     openQuestions[model] = (Self.noFinalRead, false)
     return .unknown(Self.noFinalRead)
