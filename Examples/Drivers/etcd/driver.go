@@ -38,7 +38,7 @@ type entry struct {
 type request struct {
 	step
 	Reset *struct {
-		Initial struct{ Node []json.RawMessage }
+		Initial struct{ Node map[string]json.RawMessage }
 	}
 }
 
