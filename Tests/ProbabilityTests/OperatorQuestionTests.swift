@@ -75,7 +75,7 @@ import Testing
   @Test(arguments: Scale.first(40, of: 1...1000)) func meansUnderACondition(seed: Int) throws {
     var random = SplitMix64(seed: seed)
     var plain = PlainModel(states: 5, choices: 1 + seed % 2, hasRates: seed % 4 == 0, using: &random)
-    for state in [3, 4] { plain.states[state] = [.init(branches: [(state, 1)])] }
+    for state: Int in [3, 4] { plain.states[state] = [.init(branches: [(target: state, weight: Rational(1))])] }
     let (goal, condition) = (seed % 3 == 0 ? plain.goal(2, 4) : plain.goal(4), plain.goal(4))
     let means: [Rational] = plain.chains.compactMap { chain in
       let chances = chain.probabilities(of: condition)
