@@ -61,7 +61,8 @@ let package = Package(
     .module("Engine/Markov", uses: ["CEngine", "Kernel", "Runtime", "Search", "Symmetry", "System"]),
     // BigInt needs Foundation, so the solver runs in the command, and no specification links it.
     .module(
-      "Engine/Probability", uses: ["CEngine", "Graphs", "Runtime", "System"], products: [.product(name: "BigInt", package: "BigInt")]),
+      "Engine/Probability", uses: ["CEngine", "Graphs", "Runtime", "System"],
+      products: [.product(name: "BigInt", package: "BigInt")]),
 
     .module("Symbolic/Formulas", uses: ["CEngine", "Kernel", "Runtime", "System"]),
     .module("Symbolic/Prover", uses: ["Formulas", "Kernel"]),

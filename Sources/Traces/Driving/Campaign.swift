@@ -262,7 +262,7 @@ package final class Campaign {
   private func investigate(_ first: Finding, in session: DriverSession) -> Finding {
     var (plan, finding, replies) = (session.run, first, session.replies)
     let (count, (errors, surplus)) = (plan.steps.count, session.connection.close())
-    if let surplus, first.kind != .malformed, case .found(let found) = Halt.malformed(surplus) { finding = found }
+    if let surplus, first.kind != .malformed { finding = Finding(malformed: surplus) }
     finding.standardError = errors
     var shortcut: Plan?
     if let judge = session.judge as? ModelJudge, let graph, let last = plan.steps.last,

@@ -40,7 +40,7 @@ final class DriverSession {
     run.steps.removeAll(keepingCapacity: true)
     replies.removeAll(keepingCapacity: true)
     if initials[initial] == nil { initials[initial] = system.plainInitial(initial).description }
-    try exchange(Array(#"{"reset":{"seed":\#(seed),"initial":\#(initials[initial]!)}}\#n"#.utf8), "reset")
+    try exchange(Array(run.reset(to: initials[initial]!).utf8) + [10], "reset")
     if reply.fields.refused != nil { throw .found(Finding(.refused, "the driver refuses the reset")) }
     if judge == nil {
       let isThin = system.isThin || reply.fields.steps != nil

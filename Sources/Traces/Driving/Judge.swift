@@ -28,6 +28,8 @@ extension Halt {
 }
 
 extension Finding {
+  init(malformed reason: String) { self.init(.malformed, "the driver breaks the protocol: \(reason)") }
+
   init(violating property: String) {
     self.init(.violation, "the code violates \"\(property)\"")
     self.property = property

@@ -44,8 +44,11 @@ package struct Plan {
   var initial: Int
   var steps: [Step] = []
 
+  /// - Parameter state: The initial state, in JSON.
+  func reset(to state: String) -> String { #"{"reset":{"seed":\#(seed),"initial":\#(state)}}"# }
+
   func requests(in system: TransitionSystem) -> [String] {
-    [#"{"reset":{"seed":\#(seed),"initial":\#(system.plainInitial(initial))}}"#]
+    [reset(to: system.plainInitial(initial).description)]
       + steps.map { String(decoding: $0.request.dropLast(), as: UTF8.self) }
   }
 }

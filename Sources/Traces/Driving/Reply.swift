@@ -14,14 +14,12 @@ package enum Halt: Error {
   /// All work has to end.
   case failed(Event.Failure)
 
-  static func malformed(_ reason: String) -> Halt {
-    .found(Finding(.malformed, "the driver breaks the protocol: \(reason)"))
-  }
+  static func malformed(_ reason: String) -> Halt { .found(Finding(malformed: reason)) }
 }
 
 /// The last line that a driver has written, as tokens. A value is the index of its token.
 final class Reply {
-  @exclusivity(unchecked) private(set) var bytes: UnsafeRawBufferPointer = .init(start: nil, count: 0)
+  @exclusivity(unchecked) private var bytes: UnsafeRawBufferPointer = .init(start: nil, count: 0)
   @exclusivity(unchecked) private var text: JSONText = JSONText()
   @exclusivity(unchecked) private(set) var fields: Fields = Fields()
 
@@ -36,8 +34,7 @@ final class Reply {
         "\(JSON.string(String(decoding: line.prefix(120), as: UTF8.self))) is no JSON object; print other text to standard error"
       )
     }
-    var key = 1
-    while key < next(0) {
+    for key in children(0) {
       let value: Int? = kind(key + 1) == .null || kind(key + 1) == .boolean && isText(key + 1, "false") ? nil : key + 1
       switch true {
       case isText(key, "state"): fields.state = value
@@ -50,7 +47,6 @@ final class Reply {
       case isText(key, "lines"): fields.lines = value
       default: fields.other = key
       }
-      key = next(key + 1)
     }
   }
 

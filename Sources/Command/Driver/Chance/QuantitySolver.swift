@@ -43,7 +43,9 @@ package struct QuantitySolver: Sendable {
     // Starting and stopping take their time, which the solver is not to lose.
     let deadline = given.timeoutMilliseconds.map { max(start + .milliseconds($0), solving + .milliseconds($0) / 3) }
     let isStopped: @Sendable () -> Bool = { Interrupts.count > 0 || deadline.map { .now > $0 } ?? false }
-    let efforts = report.quantities.map { effort(for: $0.question, threads: given.options.threads, isStopped: isStopped) }
+    let efforts = report.quantities.map {
+      effort(for: $0.question, threads: given.options.threads, isStopped: isStopped)
+    }
     let answers = solve(report.quantities.map(\.question), efforts, in: loaded, threads: given.options.threads)
     let reason = markov.stopReason ?? (Interrupts.count > 0 ? .interrupt : isStopped() ? .timeout : nil)
     var quantities = answers.indices.map {

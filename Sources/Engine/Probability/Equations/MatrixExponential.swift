@@ -83,7 +83,9 @@ final class MatrixExponential {
         if last == nil {
           for state in 0..<size { matrix[state * size + state] = 1 }
           inParts { first, end in
-            for column in stride(from: first, to: end, by: Self.width) { applySeries(to: matrix + column, stride: size, time: step) }
+            for column in stride(from: first, to: end, by: Self.width) {
+              applySeries(to: matrix + column, stride: size, time: step)
+            }
           }
         }
         inParts { ce_matrix_normalise(size, matrix, $0, $1) }

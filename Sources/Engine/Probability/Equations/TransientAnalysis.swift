@@ -40,7 +40,7 @@ final class TransientAnalysis {
         return uniformised.expected(
           isComplement ? values.map { 1 - $0 } : values, from: start, time: time, accumulates: false, effort)
       }
-      stiff = stiff ?? StiffChain(model, transient: transient, values: values.map { $0 / greatest }, threads: effort.threads)
+      stiff = stiff ?? chain()
       return scaled(
         stiff!.expected(from: start, time: time.bounds.upper, isComplement: isComplement, effort), by: greatest)
     }
@@ -56,8 +56,11 @@ final class TransientAnalysis {
     }
     // A leak that is this slow changes the chain by less than 2⁻⁴⁰, and takes up the integral.
     let leak = 0x1p-41 / end.binade
-    let chain = StiffChain(model, transient: transient, values: values.map { $0 / greatest }, leak: leak, threads: effort.threads)
-    return scaled(chain.expected(from: start, time: end, isComplement: false, effort), by: greatest / leak)
+    return scaled(chain(leak: leak).expected(from: start, time: end, isComplement: false, effort), by: greatest / leak)
+  }
+
+  private func chain(leak: Double? = nil) -> StiffChain {
+    StiffChain(model, transient: transient, values: values.map { $0 / greatest }, leak: leak, threads: effort.threads)
   }
 
   private func scaled(_ value: Enclosure, by factor: Double) -> Enclosure {

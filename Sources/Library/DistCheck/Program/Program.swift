@@ -26,12 +26,8 @@ struct Program {
     case .sizes(let log):
       guard let logEntry else { throw .internalError("there is no mapping") }
       channel.send(.sizes(try logEntry.sizes(for: log)))
-    case .verify(let subject, let request):
-      let target = if let mapped = try mapped(subject) { mapped } else { try find(subject) }
-      try VerifyTask(target, request).run()
-    case .drive(let subject, let request):
-      let target = if let mapped = try mapped(subject) { mapped } else { try find(subject) }
-      try DriveTask(target: target, request: request).run()
+    case .verify(let subject, let request): try VerifyTask(mapped(subject), request).run()
+    case .drive(let subject, let request): try DriveTask(target: mapped(subject), request: request).run()
     case .check(let subject, let request): try CheckTask(find(subject), request.normalized, in: world).run()
     case .replay(let subject, let token): try ReplayTask(target: find(subject), text: token).run()
     case .serve(let subject, let path): try SpecificationServer(find(subject).system().named()).serve(path, channel)
@@ -73,9 +69,9 @@ struct Program {
     return try Target(all[subject.model].model, of: all[subject.model].entry, subject, in: self)
   }
 
-  /// The model that the mapping of a log names; nil without a mapping.
-  private func mapped(_ subject: Request.Subject) throws(Event.Failure) -> Target? {
-    guard let logEntry else { return nil }
+  /// The model that the mapping of a log names; without a mapping, that of the subject.
+  private func mapped(_ subject: Request.Subject) throws(Event.Failure) -> Target {
+    guard let logEntry else { return try find(subject) }
     let model = try evaluate("the specification that \(logEntry.name) names fails", logEntry.model).get()
     // With the names of its sizes, the specification is the same as the one that a check of it knows.
     let name = "\(model.type)".prefix { $0 != "<" }.split(separator: ".").last.map(String.init) ?? ""

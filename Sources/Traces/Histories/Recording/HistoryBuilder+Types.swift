@@ -111,7 +111,7 @@ extension HistoryBuilder {
 
   /// The types that the functions and the values allow, the usual one first, and whether they understand the file differently.
   private func fittingTypes() throws(LogError) -> ([ObjectType], differ: Bool) {
-    let areIntegers = (0..<Int32(names.count)).allSatisfy { Int64(names[$0]) != nil }
+    var areIntegers: Bool { (0..<Int32(names.count)).allSatisfy { Int64(names[$0]) != nil } }
     guard types.contains(.counter) else {
       let isStore = types.contains(.kv) && !seen.isDisjoint(with: [.get, .put]) && options.initial == nil
       return ((isStore ? [.kv] : []) + ObjectType.allCases.filter(types.contains), false)

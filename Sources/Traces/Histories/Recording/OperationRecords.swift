@@ -131,7 +131,7 @@ struct OperationRecords {
   }
 
   /// In billionths of the file's unit. Writers mark a missing return by -1, or by the greatest integer.
-  private mutating func time(_ value: EventText.Value?, _ event: EventText, _ builder: HistoryBuilder) throws(LogError)
+  private func time(_ value: EventText.Value?, _ event: EventText, _ builder: HistoryBuilder) throws(LogError)
     -> Int128?
   {
     guard let value else { return nil }

@@ -50,7 +50,7 @@ extension HistoryReport {
         "\(special)\(example.summaryBesideEdges) (line\(places.count == 1 ? "" : "s") \(places.joined(separator: ", ")))"
       var edges = example.edges.prefix(8).map { "\(label($0.from)) → \(label($0.to)): \($0.reason)" }
       if example.edges.count > 8 {
-        edges.append("… \(counted(example.edges.count - 8, "more edge")) left out; --json has all")
+        edges.append(omission(ofEdges: example.edges.count - 8))
       }
       lines += (wrapped(sentence) + edges).map { "      " + $0 }
     }
@@ -173,7 +173,7 @@ extension HistoryReport {
     let leftForEdges = max(0, most - rows.count - (omitted > 0 ? 1 : 0))
     if violation.edges.count > max(1, leftForEdges) {
       edges = Array(edges.prefix(max(0, leftForEdges - 1)))
-      edges.append("… \(counted(violation.edges.count - edges.count, "more edge")) left out; --json has all")
+      edges.append(omission(ofEdges: violation.edges.count - edges.count))
     } else {
       edges = Array(edges.prefix(max(violation.edges.count, leftForEdges)))
     }
@@ -187,3 +187,5 @@ extension HistoryReport {
     return lines
   }
 }
+
+private func omission(ofEdges count: Int) -> String { "… \(counted(count, "more edge")) left out; --json has all" }
