@@ -69,7 +69,7 @@ import Testing
 
   @Test func fairnessIsAssumedOnlyWhereItIsDeclared() async throws {
     let fair = try await run("chance.swift", "--model", "fair", "--model", "heads at once")
-    #expect(fair.code == 0 && fair.output.contains("fairness was assumed only for \"heads\""), "\(fair.output)")
+    #expect(fair.code == 0 && fair.output.contains("the fairness of the actions was assumed"), "\(fair.output)")
     #expect(fair.output.contains("tosses: 4, the least"))
     let unfair = try await run("chance.swift", "--model", "unfair")
     #expect(unfair.code == 12 && unfair.output.contains("from 0 to 1; expected that it is at least 1"))

@@ -7,7 +7,7 @@ import Testing
 @Suite(.timed) struct EvidenceTests {
   @Test(arguments: [
     "", "0 write 1 ?; 1 read nil ?", "0 write 1; 1 read nil !", "0 txn [[:append 1 1]] ?", "0 txn [[:w 1 1]]",
-    "0 enqueue 1",
+    "0 enqueue 1", "0 generate nil -> 7", "0 acquire nil",
     "0 broadcast 1", "0 generate nil !", "0 echo \"a\" ?", "0 transfer {:from 0, :to 1, :amount 1}",
   ]) func nothingHoldsWithoutAResult(script: String) throws {
     let report = try Script.history(script).report()
@@ -67,6 +67,8 @@ import Testing
     // A write that timed out may come after the later ones of its client, but not before the earlier ones.
     ("0 write 1 ?; 0 write 2; 1 read nil -> 2; 1 read nil -> 1", "sequential", "holds"),
     ("0 write 2; 0 write 1 ?; 0 write 3; 1 read nil -> 1; 1 read nil -> 2", "sequential", "violated"),
+    ("0 read nil -> 2; 0 write 1 ?; 0 write 2 ?; 0 write 3", "sequential", "inconclusive"),
+    ("0 append \"e\"; 0 append \"\u{301}\"; 0 read nil -> \"\u{E9}\"", "linearizable", "holds"),
     ("0 write 2; 0 write 1 ?; 0 read nil", "read-your-writes", "violated"),
     ("0 write 2; 0 read nil ?; 0 read nil", "causal", "violated"),
     ("0 write 1; 0 write \"a\"; 0 read nil -> \"a\"", "linearizable", "holds"),
@@ -80,5 +82,11 @@ import Testing
     let lines = try Script.history(script).report("serializable").text().prefix { !$0.contains("Anomalies") }
     let shown = lines.count { $0.contains(#/^ +T\d+ → T\d+:/#) }
     #expect(shown < 40 && lines.contains("    … \(40 - shown) more edges left out; --json has all"), "\(lines)")
+  }
+
+  @Test func finalReadsThatDifferAreNamed() throws {
+    let report = try Script.history("0 add 2; 1 add 3 ?; 0 final-read nil -> 2; 2 final-read nil -> 5").report(
+      "eventual")
+    #expect(report.notes.contains { $0.hasPrefix("Final reads differ: 2 and 5") })
   }
 }

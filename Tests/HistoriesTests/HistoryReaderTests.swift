@@ -144,11 +144,6 @@ import Testing
       "process 0 has no operation that could end: it never began, or ended before"
     ),
     (
-      ["invoke write 1", "info write 1", "invoke read null"],
-      "process 0 goes on after an operation with unknown outcome: give such a client a new number"
-    ),
-    (["invoke write 1", "ok write 1", "invoke write \"a\""], "a is a text, and the object had a number before"),
-    (
       ["invoke write 1", "ok write 1", "invoke push 1"],
       "the operation push does not belong to a register, kv or cas-register, which earlier lines have; see --type, "
         + "--function and --ignore"

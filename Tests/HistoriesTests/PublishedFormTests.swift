@@ -12,7 +12,7 @@ import Testing
     for text in [
       """
       {"ClientId":1,"Input":{"Op":"Get","Key":"x","Value":""},"Call":\(call),"Output":{"Value":""},"Return":40}
-      {"ClientId":1,"Input":{"Op":"Put","Key":"x","Value":"a"},"Call":10,"Output":{"Error":"\(error)"},"Return":20}
+      {"ClientId":0,"Input":{"Op":"Put","Key":"x","Value":"a"},"Call":10,"Output":{"Error":"\(error)"},"Return":20}
       """, "Client,F,Value,Start_Time,End_Time,Error\n0,write,1,9.5,20,\(error)\n1,read,,\(call),40,",
     ] { #expect(try RecordedHistory(parsing: text).answer("linearizable") == answer, "\(text)") }
   }
@@ -51,5 +51,38 @@ import Testing
     }
     #expect(try read(bytes).answer("snapshot-isolation") == "holds" && read(bytes).answer("serializable") == "violated")
     for length in 48..<bytes.count { #expect(throws: LogError.self) { try read(Array(bytes.prefix(length))) } }
+  }
+
+  @Test(arguments: [
+    ("0,write,1,1,2;0,write,2,3,4;0,read,1,4,5", "linearizable", "violated"),
+    ("0,write,1,1,2;0,write,2,3,4;0,read,2,4,5;1,read,1,4,4", "linearizable", "holds"),
+    ("0,write,1,1,4;0,read,,4,5;1,read,,2,4;1,read,,4,6", "linearizable", "violated"),
+    ("0,write,1,1,4;0,read,1,4,5;1,read,,2,4;1,read,,4,6", "linearizable", "inconclusive"),
+    ("0,write,1,1,4;0,read,1,4,5;1,read,,2,4;1,read,,4,6", "sequential", "holds"),
+    ("0,write,1,1,4;0,read,,4,5;0,read,,2,6", "linearizable", "holds"),
+    ("0,write,1,1,2;0,write,2,3,0;0,read,,4,5", "sequential", "violated"),
+    (
+      "0,write,1,2026-01-01T00:00:00Z,2026-01-01T00:00:00.000000001Z;1,read,,2026-01-01T00:00:00.000000002Z,2026-01-01T00:00:01Z",
+      "linearizable", "violated"
+    ),
+  ]) func timesAndClients(rows: String, model: String, answer: String) throws {
+    #expect(
+      try RecordedHistory(parsing: "client,f,value,start,end\n" + rows.replacing(";", with: "\n")).answer(model)
+        == answer)
+  }
+
+  /// Go writes all fields of a reply, though only a `cas` sets `Ok`.
+  @Test(arguments: [(1, false, "holds"), (2, false, "violated"), (2, true, "holds")])
+  func zeroValues(read: Int, isUnknown: Bool, answer: String) throws {
+    let text = [("write", "1"), ("cas", "[1,2]"), ("read", "0")].enumerated().map {
+      """
+      {"ClientId":\($0),"Call":\(2 * $0),"Return":\(2 * $0 + 1),"Input":{"Op":"\($1.0)","Value":\($1.1)},\
+      "Output":{"Ok":false,"Error":0,"Found":true,"Got":\(read),"Unknown":\(isUnknown && $0 == 1)}}
+      """
+    }
+    var options = ReadingOptions()
+    options.fields[.value] = "Got"
+    #expect(
+      try RecordedHistory(parsing: text.joined(separator: "\n"), options: options).answer("linearizable") == answer)
   }
 }

@@ -93,7 +93,7 @@ import Testing
     #expect(
       try answer("0 upsert 1; 0 ping 2; 1 read nil") { ($0.functions, $0.ignored) = (["upsert": "write"], ["ping"]) }
         == "violated")
-    #expect(try answer("0 write 1; 1 read nil") { $0.ignored = ["1"] } == "holds")
+    #expect(try answer("0 write 1; 1 read nil; 0 read nil -> 1") { $0.ignored = ["1"] } == "holds")
     let bank = "0 read nil -> {0 5, 1 5}"
     #expect(try answer(bank, "serializable") { $0.initial = "5" } == "holds")
     #expect(try answer(bank, "serializable") { $0.initial = "{0 5, 1 6}" } == "violated")

@@ -61,6 +61,10 @@ import Testing
     for prefix in prefixes { forms["JSON behind \(prefix)"] = objects.map { prefix + $0 } }
     forms["JSON in a string behind text"] = objects.map { "03:04:05 INFO got " + String(reflecting: $0) }
     forms["escaped JSON behind text"] = objects.map { "web-1 | " + String(reflecting: $0).dropFirst().dropLast() }
+    forms["escaped JSON alone"] = objects.map { String(String(reflecting: $0).dropFirst().dropLast()) }
+    forms["escaped JSON with line feeds, before text"] = objects.map {
+      "INFO got " + String(reflecting: "{\n " + $0.dropFirst() + "\n") + " in 3 ms"
+    }
     forms["logfmt"] = pairs
     forms["logfmt behind a prefix"] = pairs.map { prefixes[0] + $0 }
     forms["logfmt behind a time and a message"] = pairs.map { "2026-01-02 03:04:05,123 INFO it happened " + $0 }

@@ -11,6 +11,7 @@ final class HistoryChecker {
   /// For each model whose verdict depends on something that the file leaves open, that question.
   private(set) var openQuestions: [ConsistencyModel: (question: String, isEssential: Bool)] = [:]
 
+  static let nothingRead: String = "nothing was read, so no result could have been wrong"
   private static let noBeginnings = "the file has only completions, and does not say when operations began"
   private static let noFinalRead =
     "no read is marked as final, so nothing shows whether the replicas converge; mark the last reads with "
@@ -26,14 +27,15 @@ final class HistoryChecker {
     let verdict = ownVerdict(for: model, isStopped)
     if case .unknown = verdict { return verdict }
     for (checker, rival) in rivals {
-      if rival.isRelaxation, !verdict.isHolding || ["linearizable", "strict-serializable"].contains(model.name) {
-        continue
-      }
+      if rival.role != .alternative, !verdict.isHolding { continue }
+      let isTotal = ["linearizable", "strict-serializable"].contains(model.name)
+      if isTotal, rival.role == .fewerOrders || rival.role == .moreOrders { continue }
       let other = checker.verdict(for: model, isStopped: isStopped)
       if case .unknown = other, isStopped() { return other }
-      if rival.isRelaxation {
+      if rival.role != .alternative {
         if other.isHolding { continue }
-        return other
+        let counts = rival.role == .fewerOrders || rival.role == .finerTimes && lattice[model]?.needsRealTime == false
+        return counts ? other : .unknown(rival.question)
       }
       guard other.isHolding != verdict.isHolding || (other.violation == nil) != (verdict.violation == nil) else {
         continue
@@ -174,6 +176,9 @@ extension RecordedHistory {
     guard (0..<count).contains(where: { span($0).outcome == .ok }) else { return "no operation succeeded" }
     let hasResult =
       switch content {
+      case .operations(let operations) where workload == .uniqueIDs || type == .mutex:
+        operations.count { $0.span.outcome == .ok } > 1
+          || operations.contains { $0.span.outcome == .ok && $0.call == .release }
       case .operations(let operations):
         workload != nil
           || operations.contains {
@@ -182,6 +187,6 @@ extension RecordedHistory {
       case .registerTransactions(let transactions), .listTransactions(let transactions):
         transactions.contains { $0.span.outcome == .ok && accesses(of: $0).contains { $0.kind == .read } }
       }
-    return hasResult ? nil : "nothing was read, so no result could have been wrong"
+    return hasResult ? nil : HistoryChecker.nothingRead
   }
 }

@@ -39,7 +39,7 @@ extension HistoryReport {
       return verdict
     }
     check.memory = memory
-    var early: HistoryReport? = history.rivals.allSatisfy(\.isRelaxation) ? self : nil
+    var early: HistoryReport? = history.rivals.allSatisfy { $0.role != .alternative } ? self : nil
     func stops() -> Bool {
       if let first, early != nil, ContinuousClock.now - first.time >= Self.patience, var report = early.take() {
         (report.findings, report.isSelective, report.isEarly) = ([first.finding], true, true)
@@ -57,6 +57,7 @@ extension HistoryReport {
     for index in findings.indices where findings[index].verdict.isHolding {
       guard let reason = checker.vacuity(of: findings[index].model) else { continue }
       findings[index] = HistoryCheck.Finding(model: findings[index].model, verdict: .unknown(reason))
+      if reason == HistoryChecker.nothingRead { untestedCount += 1 }
     }
     var memoryGuard = MemoryGuard(limit: memory)
     func isLate() -> Bool {

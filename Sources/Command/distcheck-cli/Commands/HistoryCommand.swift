@@ -137,8 +137,9 @@ struct HistoryCommand: AsyncParsableCommand, TimeLimited {
     if report.summary == .empty || report.isStopped || report.history.reading.stoppedAtLine != nil {
       return .inconclusive
     }
-    let isSilent = report.findings.undecided.count == report.findings.count
-    return isSilent || report.isSelective && report.summary != .holds ? .inconclusive : .success
+    // Scripts rely on code 0 for a history of writes alone.
+    let open = report.findings.undecided.count - report.untestedCount
+    return open == report.findings.count || report.isSelective && open > 0 ? .inconclusive : .success
   }
 
   private static func color(_ emphasis: HistoryReport.Emphasis, _ text: String) -> String {

@@ -42,13 +42,15 @@ extension RecordedHistory {
     if keys.count == 0 { _ = keys.number(of: "") }
     reading.keys = keys.count > 1 ? "\(object.name).key" : nil
     reading.initial = "\(object.name)()"
-    (content, self.object) = (.operations(operations), object)
-    for index in rivals.indices {
-      guard case .operations(let others) = rivals[index].history.content else { continue }
-      rivals[index].history.object = object
-      rivals[index].history.content = .operations(
-        zip(operations, others).map { Operation(span: $1.span, key: $0.key, call: $0.call, result: $0.result) })
-    }
+    adopt(operations, of: object, keys)
+  }
+
+  private mutating func adopt(_ decoded: [Operation], of object: any ExternalObject, _ keys: Names) {
+    guard case .operations(let own) = content else { return }
+    content = .operations(
+      zip(decoded, own).map { Operation(span: $1.span, key: $0.key, call: $0.call, result: $0.result) })
+    (self.object, self.keys) = (object, keys)
+    for index in rivals.indices { rivals[index].history.adopt(decoded, of: object, keys) }
   }
 }
 

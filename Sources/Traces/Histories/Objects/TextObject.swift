@@ -1,3 +1,5 @@
+import Foundation
+
 /// A text that is appended to, replaced, and read as a whole.
 ///
 /// Of a text only this can matter: which of those that are read it is a beginning of. So its state is the first of
@@ -21,7 +23,10 @@ struct TextObject: SequentialSpecification {
 
   init(effects: [Effect], names: Names) {
     self.effects = effects
-    func text(_ number: Int32) -> [UInt8] { number < 0 ? [] : Array(names[number].utf8) }
+    func text(_ number: Int32) -> [UInt8] {
+      let bytes = number < 0 ? [] : Array(names[number].utf8)
+      return bytes.allSatisfy { $0 < 0x80 } ? bytes : Array(names[number].decomposedStringWithCanonicalMapping.utf8)
+    }
     let read = Set(effects.filter { $0.kind == .read }.map(\.value)).map(text)
       .sorted { $0.lexicographicallyPrecedes($1) }
     var found: [[UInt8]] = []

@@ -19,7 +19,7 @@ struct EventClock {
   mutating func take(_ value: EventText.Value?, _ event: EventText, index: Int, isStrict: Bool) -> String? {
     guard stepBack == nil else { return nil }
     guard let value else { return all.isEmpty ? nil : "the event has no time, and earlier ones have" }
-    guard let time = event.integer(value) ?? Self.nanoseconds(value, event) else {
+    guard let time = event.integer(value) ?? Self.nanoseconds(value, event).flatMap({ Int64(exactly: $0) }) else {
       return "the time is neither a number nor a date; --field time=none leaves it out"
     }
     guard all.count == index else { return "the event has a time, and earlier ones have not" }
@@ -33,9 +33,17 @@ struct EventClock {
   }
 
   /// Reads seconds with a fraction, or a date.
-  static func nanoseconds(_ value: EventText.Value, _ event: EventText) -> Int64? {
+  static func nanoseconds(_ value: EventText.Value, _ event: EventText) -> Int128? {
     let record = LogRecord()
     try? record.read(Array(event.json(value).utf8), file: "", line: 0)
-    return (try? record.root.time(in: .seconds)).flatMap { Int64(exactly: ($0 * 1e9).rounded()) }
+    guard let seconds = try? record.root.time(in: .seconds) else { return nil }
+    // A Double has too few digits for the nanoseconds of a date.
+    let rest = event.shown(value).drop { $0 != "." && $0 != "," }.dropFirst()
+    let digits = rest.prefix(while: \.isNumber)
+    guard seconds >= 0, rest.dropFirst(digits.count).first?.lowercased() != "e",
+      let fraction = Int((digits + "000000000").prefix(9)),
+      let whole = Int64(exactly: (seconds - Double(fraction) / 1e9).rounded())
+    else { return Int128(exactly: (seconds * 1e9).rounded()) }
+    return Int128(whole) * 1_000_000_000 + Int128(fraction)
   }
 }

@@ -62,15 +62,28 @@ struct EventParser {
 
   mutating func finish() throws(LogError) -> RecordedHistory {
     if let records = records.take() {
-      for (text, line) in records.events(&builder) { try take(ArraySlice(text.utf8), line, isJSON: true) }
-      var history = try finish()
+      let (clientOrder, overlapping) = records.orders()
+      func read(_ order: [OperationRecords.Moment]) throws(LogError) -> RecordedHistory {
+        var parser = self
+        for (text, line) in records.events(order, &parser.builder) {
+          try parser.take(ArraySlice(text.utf8), line, isJSON: true)
+        }
+        return try parser.finish()
+      }
+      var history = try read(overlapping ?? clientOrder)
+      if overlapping != nil {
+        let question =
+          "it depends on the order of events with the same time; record finer times, or say --field process=none to go by times alone"
+        history.rivals.insert(
+          .init(history: try read(clientOrder), question: question, isEssential: false, role: .finerTimes), at: 0)
+      }
       history.reading.processField = records.clientField
       return history
     }
     guard var other = keyed.take(), let withKeys = try? other.finish() else { return try builder.finish() }
     guard let plain = try? builder.finish() else { return withKeys }
     var (history, rival) = other.areAllPairs && !other.isStrict ? (withKeys, plain) : (plain, withKeys)
-    rival.rivals.removeAll { !$0.isRelaxation }
+    rival.rivals.removeAll { $0.role == .alternative }
     let question = "each value is a pair, which may or may not begin with a key; say --keys pairs or --keys none"
     history.rivals.append(RecordedHistory.Rival(history: rival, question: question, isEssential: true))
     return history

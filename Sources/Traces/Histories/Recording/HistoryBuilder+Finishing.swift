@@ -69,6 +69,7 @@ extension RecordedHistory {
 
   /// An operation that timed out follows the earlier ones of its client, but need not come before the later ones. A process
   /// cannot have that fork. So one reading takes the operation out of its process, and another one the later operations.
+  /// Either can refute a model. Only a third, which leaves all in place, can confirm it.
   fileprivate mutating func separate(_ abandoned: [Int]) {
     var changing = Set(abandoned)
     if case .operations(let operations) = content, workload == nil {
@@ -78,6 +79,7 @@ extension RecordedHistory {
     remarks.append(
       "Clients go on after unknown outcomes, first after line \(span(first).line). Such an operation counts as a process of its own."
     )
+    let unchanged = self
     var (other, names, renamed) = (self, processes, [Int32: Int32]())
     changeSpans { index, span in
       if changing.contains(index) { span.process = names.number(of: "\(names[span.process]) (\(other.label(index)))") }
@@ -88,7 +90,10 @@ extension RecordedHistory {
       if changing.contains(index) { renamed[client] = span(index).process }
     }
     (processes, other.processes) = (names, names)
-    rivals.append(Rival(history: other, question: "", isEssential: false, isRelaxation: true))
+    rivals.append(Rival(history: other, question: "", isEssential: false, role: .fewerOrders))
+    let question =
+      "an operation that timed out would have to take effect after later ones of its client; give such a client a new process"
+    rivals.append(Rival(history: unchanged, question: question, isEssential: false, role: .moreOrders))
   }
 
   private mutating func changeSpans(_ change: (Int, inout Span) -> Void) {

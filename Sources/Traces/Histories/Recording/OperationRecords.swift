@@ -3,14 +3,19 @@ import DistCheckLogs
 
 /// Files with one record for each operation, which has the times of its call and its return. Porcupine and etcd write them.
 ///
-/// The records may stand in any order. They become events, sorted by time. As in Porcupine, operations that touch overlap.
+/// The records may stand in any order. They become events, sorted by time. As in Porcupine, operations that touch overlap,
+/// but those of one client keep their order.
 struct OperationRecords {
+  typealias Moment = (index: Int, isEnd: Bool)
+
   private struct Record {
     var client: String?
     var line: Int
     /// No return is `Int128.max`.
     var (call, end): (Int128, Int128)
     var outcome: String
+    /// The function, if it has failed only by a false `ok`, which may be a field that this function never sets.
+    var unconfirmed: String?
     /// The members of its two events, in JSON.
     var (invocation, completion): (String, String)
   }
@@ -50,6 +55,10 @@ struct OperationRecords {
   ]
   private var records: [Record] = []
   private var unused: Set<String> = []
+  /// The functions for which `ok` is ever true.
+  private var confirmed: Set<String> = []
+  /// The first line with a false `ok`, and nothing else about its outcome.
+  private var bareRefusal: Int?
   let clientField: String?
 
   /// Nil unless the event is such a record.
@@ -58,7 +67,10 @@ struct OperationRecords {
     let type = EventFields(event, renamed: builder.renamedFields).type.map { event.string($0).lowercased() }
     guard record[Self.calls] != nil, record.name(Self.returns + ["input"]) != nil, type != "invoke" else { return nil }
     if type.flatMap({ Self.outcomes[$0] }) != nil { names[.type] = ["type"] }
-    for (field, name) in builder.options.fields { names[field] = [Members.plain(name)] }
+    for (field, name) in builder.options.fields {
+      // A request and a reply may have different names for their values.
+      names[field] = [Members.plain(name)] + (field == .value ? names[field]! : [])
+    }
     clientField = record.name(names[.process]!)
     let input = Members(event, record[["input"]])
     if builder.workload == nil, input[["type"]] != nil,
@@ -77,7 +89,7 @@ struct OperationRecords {
     guard let call = try time(record[Self.calls], event, builder) else {
       throw fail("the record has no time of its call")
     }
-    let end = try time(record[Self.returns], event, builder) ?? .max
+    let end = try time(record[Self.returns], event, builder).flatMap { $0 == 0 && call > 0 ? nil : $0 } ?? .max
     guard call <= end else { throw fail("the operation returns before it is called") }
     let isWhole = builder.workload == .object
     guard field(.f) != nil || isWhole else { throw fail("the record does not name its function; say --field f=NAME") }
@@ -91,11 +103,20 @@ struct OperationRecords {
     }
     let doubts = ["error", "err", "unknown", "timeout", "timedout", "persisted"]
     let isDoubtful = doubts.contains {
-      (output[[$0]] ?? record[[$0]]).map { !["", "false", "ok"].contains(event.shown($0).lowercased()) } ?? false
+      (output[[$0]] ?? record[[$0]]).map { !["", "0", "false", "ok"].contains(event.shown($0).lowercased()) } ?? false
     }
-    let isRefused = !isWhole && (output[["ok", "success"]] ?? record[["ok", "success"]]).map(event.isFalse) == true
-    // A bare false does not say whether the operation may still take effect.
-    if outcome == "ok", end == .max || isDoubtful || isRefused { outcome = "info" }
+    if outcome == "ok", end == .max || isDoubtful { outcome = "info" }
+    var unconfirmed: String?
+    if !isWhole, outcome == "ok", let flag = output[["ok", "success"]] ?? record[["ok", "success"]] {
+      if !event.isFalse(flag) {
+        confirmed.insert(name)
+      } else if output.name(doubts) ?? record.name(doubts) == nil {
+        // A bare false does not say whether the operation may still take effect.
+        (outcome, bareRefusal) = ("info", bareRefusal ?? event.line)
+      } else {
+        (outcome, unconfirmed) = ("fail", [.cas, .acquire, .release].contains(function) ? nil : name)
+      }
+    }
 
     var argument =
       isWhole ? request ?? field(.value) : field(.value) ?? request.flatMap { event.kind($0) == .object ? nil : $0 }
@@ -106,7 +127,7 @@ struct OperationRecords {
     if !isWhole, let reply, event.kind(reply) == .object {
       let known = names[.value]! + names[.type]! + doubts + ["ok", "success", "exists", "found", "key"]
       result = output[["exists", "found"]].map(event.isFalse) == true ? nil : output[names[.value]!]
-      if function?.returnsValue == true, outcome == "ok", output.name(names[.value]!) == nil,
+      if function?.returnsValue == true, outcome == "ok" || unconfirmed != nil, output.name(names[.value]!) == nil,
         let other = output.others(than: known).min()
       {
         throw fail("the output has no value; if that is its field \(other), rename it or say --field value=\(other)")
@@ -127,6 +148,7 @@ struct OperationRecords {
     records.append(
       Record(
         client: record[names[.process]!].map(event.shown), line: event.line, call: call, end: end, outcome: outcome,
+        unconfirmed: unconfirmed,
         invocation: common + member("value", argument), completion: common + member("value", result)))
   }
 
@@ -139,28 +161,65 @@ struct OperationRecords {
     guard let time = EventClock.nanoseconds(value, event) else {
       throw builder.error("the time \(event.shown(value).prefix(40)) is neither a number nor a date", event.line)
     }
-    return Int128(time)
+    return time
   }
 
-  /// The events in the order of their times, as JSON.
-  func events(_ builder: inout HistoryBuilder) -> [(text: String, line: Int)] {
-    let moments = records.indices.flatMap {
-      [(time: records[$0].call, isEnd: 0, index: $0), (time: records[$0].end, isEnd: 1, index: $0)]
-    }
-    // By client: the process that stands for it, and its last record.
-    var (current, processes, overlap) = ([String: (name: String, last: Int)](), records.map { _ in "" }, Int?.none)
-    let events = moments.sorted { $0 < $1 }.map { _, isEnd, index in
-      let record = records[index]
-      if isEnd == 0 {
-        let client = record.client ?? "\(index)"
-        processes[index] = current[client]?.name ?? client
-        if let last = current[client]?.last, records[last].end >= record.call {
-          (processes[index], overlap) = ("\(client) (from record \(index + 1))", overlap ?? record.line)
-        }
-        current[client] = (processes[index], index)
+  /// The calls, and the returns with a known outcome, by their times. At one time calls come first, except that a client returns
+  /// before it calls again.
+  ///
+  /// - Returns: Where two clients do that at one time, the first order has to guess. Then also one in which all that touch overlap.
+  func orders() -> (clients: [Moment], overlapping: [Moment]?) {
+    let sorted = records.indices.sorted { (records[$0].call, records[$0].end) < (records[$1].call, records[$1].end) }
+    var moments = records.map { [(time: $0.call, rank: -1), (time: $0.end, rank: Int.max)] }
+    var (tied, hasTies): ([Int128: String], Bool) = ([:], false)
+    for case (let client?, let places) in Dictionary(grouping: sorted.indices, by: { records[sorted[$0]].client }) {
+      let pairs = zip(places, places.dropFirst()).map { (place: $0, last: sorted[$0], next: sorted[$1]) }
+      // A name whose operations overlap stands for several threads.
+      if pairs.contains(where: { records[$0.last].outcome != "info" && records[$0.last].end > records[$0.next].call }) {
+        continue
       }
-      let (type, rest) = isEnd == 0 ? ("invoke", record.invocation) : (record.outcome, record.completion)
-      return (text: "{\"process\":\(JSON.string(processes[index])),\"type\":\"\(type)\",\(rest)}", line: record.line)
+      for (place, last, next) in pairs
+      where (records[last].outcome == "info" ? records[last].call : records[last].end) == records[next].call {
+        (moments[last][1].rank, moments[next][0].rank) = (2 * place, 2 * place + 1)
+        if tied.updateValue(client, forKey: records[next].call) ?? client != client { hasTies = true }
+      }
+    }
+    func key(_ moment: Moment) -> (time: Int128, rank: Int) { moments[moment.index][moment.isEnd ? 1 : 0] }
+    let all: [Moment] = sorted.map { ($0, false) } + sorted.filter { records[$0].outcome != "info" }.map { ($0, true) }
+    let order = all.sorted { key($0) < key($1) }
+    return (order, hasTies ? order.sorted { (key($0).time, $0.isEnd ? 1 : 0) < (key($1).time, $1.isEnd ? 1 : 0) } : nil)
+  }
+
+  /// The events as JSON.
+  func events(_ order: [Moment], _ builder: inout HistoryBuilder) -> [(text: String, line: Int)] {
+    let unset = Set(records.compactMap(\.unconfirmed)).subtracting(confirmed)
+    // By client, the process that stands for it.
+    var (current, busy, processes, overlap) = ([String: String](), Set<String>(), records.map { _ in "" }, Int?.none)
+    var events: [(text: String, line: Int)] = []
+    for (index, isEnd) in order {
+      let record = records[index]
+      func add(_ type: String, _ rest: String) {
+        events.append(("{\"process\":\(JSON.string(processes[index])),\"type\":\"\(type)\",\(rest)}", record.line))
+      }
+      if !isEnd {
+        let client = record.client ?? "\(index)"
+        if busy.contains(current[client] ?? client) {
+          (current[client], overlap) = ("\(client) (from record \(index + 1))", overlap ?? record.line)
+        }
+        processes[index] = current[client] ?? client
+        busy.insert(processes[index])
+        add("invoke", record.invocation)
+      }
+      guard isEnd || record.outcome == "info" else { continue }
+      busy.remove(processes[index])
+      add(record.unconfirmed.map(unset.contains) == true ? "ok" : record.outcome, record.completion)
+    }
+    if !unset.isEmpty {
+      builder.remarks.append("The field ok is never true for \(enumerated(unset.sorted())), and is ignored there.")
+    }
+    if let bareRefusal {
+      builder.remarks.append(
+        "A false ok counts as an unknown outcome, first in line \(bareRefusal); a status can say fail.")
     }
     builder.renamedFields = []
     let unknown = counted(records.count { $0.outcome == "info" }, "unknown outcome")

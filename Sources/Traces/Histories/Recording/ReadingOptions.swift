@@ -60,7 +60,16 @@ extension RecordedHistory {
     var question: String
     /// Whether the question makes the whole report worthless, and not only some of its verdicts.
     var isEssential: Bool
-    /// Whether both ways only leave something out, so that a violation of either counts.
-    var isRelaxation = false
+    var role: Role = .alternative
+
+    enum Role {
+      case alternative
+      /// Both ways leave out some order within a client, so a violation of either counts.
+      case fewerOrders
+      /// It orders a client's operations more than the file does, so it can only confirm a model.
+      case moreOrders
+      /// It has the order of each client, but breaks ties between their times at will.
+      case finerTimes
+    }
   }
 }

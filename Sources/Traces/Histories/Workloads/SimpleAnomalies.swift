@@ -48,6 +48,7 @@ struct SimpleAnomalies {
   private func addFinalReads(to list: inout AnomalyList) {
     let (history, operations) = (objects.history, objects.operations)
     let adds = Dictionary(grouping: operations.filter { $0.call != .read && $0.span.outcome != .failed }, by: \.key)
+    var (results, differ): ([Int32: Int32], Bool) = ([:], false)
     for (index, read) in operations.enumerated()
     where read.call == .read && read.span.isFinal && read.span.outcome == .ok {
       var (sum, doubtful) = (Int128(history.initialCount), [Int128]())
@@ -60,7 +61,14 @@ struct SimpleAnomalies {
       }
       let found = history.names[read.result]
       switch Int128(found).map({ Self.isSum($0 - sum, ofSome: doubtful) }) ?? false {
-      case true?: break
+      case true?:
+        guard !differ, let other = results.updateValue(read.result, forKey: read.key), other != read.result else {
+          break
+        }
+        differ = true
+        list.notes.append(
+          "Final reads differ: \(history.names[other]) and \(found). Adds that were not over explain that, but it is not shown that the replicas converge."
+        )
       case nil: list.undecided["eventual"] = "the adds with unknown outcome have too many sums"
       case false?:
         list.add("diverged", witness: history.label(index), forbiddenBy: ["eventual"]) {

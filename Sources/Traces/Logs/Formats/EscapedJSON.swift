@@ -10,20 +10,23 @@ enum EscapedJSON {
     return (try? record.root.string).map { Array($0.utf8) }
   }
 
-  /// A line that ends with such an object, with the object itself in its place; nil for other lines.
+  /// A line up to the end of such an object, with the object itself in its place; nil for other lines.
   static func unescaping(_ line: [UInt8]) -> [UInt8]? {
-    guard
-      var start = line.indices.first(where: {
-        line[$0] == UInt8(ascii: "{") && line[($0 + 1)...].drop(while: \.isSpace).starts(with: #"\""#.utf8)
-      })
-    else {
-      return nil
+    func isOpening(_ index: Int) -> Bool {
+      guard line[index] == UInt8(ascii: "{") else { return false }
+      let gap = line[(index + 1)...].prefix { $0.isOne(of: " \\nrt") }
+      return gap.last == backslash && line[gap.endIndex...].first == quote
     }
-    if start > 0, line[start - 1] == quote { start -= 1 }
-    // The value of a pair is a field of logfmt.
-    guard start == 0 || line[start - 1] != UInt8(ascii: "=") else { return nil }
-    return content(of: line[start...]).map { line[..<start] + $0 }
+    guard let start = line.indices.first(where: isOpening) else { return nil }
+    let prefix = line[..<start].dropLast(start > 0 && line[start - 1] == quote ? 1 : 0)
+    // Within a pair of logfmt, or within other JSON, it is only a field.
+    guard prefix.last != UInt8(ascii: "="), LinePrefix.objectStart(in: prefix) == nil,
+      prefix.count(where: { $0 == quote }) % 2 == 0,
+      let end = line[start...].lastIndex(of: UInt8(ascii: "}"))
+    else { return nil }
+    return content(of: line[start...end]).map { prefix + $0 }
   }
 
+  private static let backslash: UInt8 = UInt8(ascii: "\\")
   private static let quote: UInt8 = UInt8(ascii: "\"")
 }
