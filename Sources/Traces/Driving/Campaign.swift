@@ -284,27 +284,30 @@ package final class Campaign {
     isOver.store(false, ordering: .relaxed)
     let end = min(.now + .seconds(30), deadline.map { $0 + .seconds(5) } ?? .now + .seconds(30))
     (deadline, session.isImpatient) = (end, first.kind == .hangs)
+    func shrink() {
+      let shrinker = Shrinker(session, plan, finding)
+      // The repetitions keep a fifth of the time.
+      deadline = end - (end - .now) / 5
+      session.isStopped = { [unowned self, weak shrinker] in
+        show("shrinking \(count) steps: \(shrinker?.plan.steps.count ?? count)")
+        return isStopped()
+      }
+      let isDone = (try? shrinker.shrink(shortcut: shortcut)) != nil
+      session.connection.close()
+      (deadline, replies) = (end, [])
+      let results = (0..<3).compactMap { _ in repeated(shrinker.plan) }
+      if let found = results.first ?? (isStopped() || report.nondeterminism != nil ? shrinker.finding : nil) {
+        (plan, finding) = (shrinker.plan, found)
+      }
+      if first.kind == .hangs { finding.message = first.message }
+      if !isDone { finding.details.append("shrinking was cut short") }
+      if results.count < 3, !isStopped() {
+        report.nondeterminism = report.nondeterminism ?? "the shrunk run fails in \(results.count) of 3 new processes"
+      }
+    }
     if options.replay == nil, surplus == nil, count > 0 || first.kind == .difference || first.kind == .violation {
       if repeated(plan) ?? repeated(plan) ?? repeated(plan) != nil {
-        let shrinker = Shrinker(session, plan, finding)
-        // The repetitions keep a fifth of the time.
-        deadline = end - (end - .now) / 5
-        session.isStopped = { [unowned self, weak shrinker] in
-          show("shrinking \(count) steps: \(shrinker?.plan.steps.count ?? count)")
-          return isStopped()
-        }
-        let isDone = (try? shrinker.shrink(shortcut: shortcut)) != nil
-        session.connection.close()
-        (deadline, replies) = (end, [])
-        let results = (0..<3).compactMap { _ in repeated(shrinker.plan) }
-        if let found = results.first ?? (isStopped() || report.nondeterminism != nil ? shrinker.finding : nil) {
-          (plan, finding) = (shrinker.plan, found)
-        }
-        if first.kind == .hangs { finding.message = first.message }
-        if !isDone { finding.details.append("shrinking was cut short") }
-        if results.count < 3, !isStopped() {
-          report.nondeterminism = report.nondeterminism ?? "the shrunk run fails in \(results.count) of 3 new processes"
-        }
+        shrink()
       } else if !isStopped() {
         report.nondeterminism = report.nondeterminism ?? "the same requests pass in a new process"
         finding.details.append("three new processes do not repeat the failure; does reset clear everything?")

@@ -40,7 +40,7 @@ struct LogCommand: AsyncParsableCommand, StateLimited {
     let chosen = try await choice.compile(for: "log").chosen
     let request = Request.LogWriting(
       seed: seed.choose(), length: length, mutates: mutate,
-      tourLimit: tour ? maxStates.count ?? 2_000_000 : nil)
+      tourLimit: tour ? maxStates.count ?? DriveOptions().maxStates : nil)
     _ = try await chosen.ask(.write(chosen.subject, request)) { event in
       if case .line(let line) = event { print(Terminal.harmless(line, isJSON: true)) }
       return ""
