@@ -67,6 +67,8 @@ let package = Package(
     .module("Symbolic/Formulas", uses: ["CEngine", "Kernel", "Runtime", "System"]),
     .module("Symbolic/Prover", uses: ["Formulas", "Kernel"]),
     .module("Symbolic/Reductions", uses: ["CEngine", "Formulas", "Kernel"]),
+    // It runs in the command, and no specification links it.
+    .module("Symbolic/AnySize", uses: ["Formulas", "JSON"]),
     .module("Symbolic/Explanations", uses: ["Formulas", "Kernel", "Runtime"]),
 
     .module("Traces/Logs", uses: ["JSON", "System"]),
@@ -118,7 +120,8 @@ let package = Package(
     .executableTarget(
       name: "distcheck-cli",
       dependencies: modules([
-        "Cluster", "Driver", "Exports", "Formulas", "Histories", "Kernel", "Logs", "Messages", "Reporting", "Runtime",
+        "AnySize", "Cluster", "Driver", "Exports", "Formulas", "Histories", "Kernel", "Logs", "Messages", "Reporting",
+        "Runtime",
         "System",
       ]) + [
         // Not imported, but specifications are compiled against it.
@@ -193,7 +196,10 @@ for target in package.targets where ["distcheck-cli", "DistCheckExports"].contai
 // Each batch of files reads its whole module again, so a first debug build is faster without batches. That ends incremental
 // builds, and the compiler says so for each module. So outside CI only the large modules are compiled as a whole.
 let largeModules =
-  ["", "Driver", "Driving", "Formulas", "Histories", "Kernel", "Language", "Reporting", "Search", "Symmetry", "Tables"]
+  [
+    "", "AnySize", "Driver", "Driving", "Formulas", "Histories", "Kernel", "Language", "Reporting", "Search",
+    "Symmetry", "Tables",
+  ]
   .map {
     "DistCheck\($0)"
   }

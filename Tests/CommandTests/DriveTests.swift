@@ -63,6 +63,7 @@ import Testing
     }
     #expect(try await drive(bug, "--replay saved").code == 12)
     #expect(try await drive("", "--replay saved").code == 0)
+    #expect(try await drive("", "--replay saved --junit ./saved").code == 64)
     #expect(try await drive("", "--replay lock.py").code == 65)
   }
 
@@ -112,6 +113,63 @@ import Testing
       environment: ["spec": specification, "change": change])
     #expect(outcome.code == (name == "SIGINT" ? 20 : -9), "\(outcome)")
     try await expectNoProcess()
+  }
+
+  @Test func aHangOutlastsTheTimeLimit() async throws {
+    #expect(try await drive("if action: time.sleep(600)", "--timeout 3s --reply-timeout 1m --max-states 1").code == 20)
+  }
+
+  @Test func aMappingReadsTheReplies() async throws {
+    try workspace.write("map.swift", """
+import DistCheck
+struct L<let clients: Int>: LogMapping {
+  typealias Spec = LockServer<clients>
+  mutating func read(_ line: LogValue, _ event: inout LogEvent<Spec>) throws {
+    if line["event"] == "debug" { event.skip(); return }
+    if line["event"] == "ok" { return }
+    if line["event"] == "status" { event.isNoStep() }
+    event.after("holder", is: try line["holder"].as(Spec.Client?.self)) { s in s.holder }
+  }
+}
+""")
+    #expect(try await drive("reply = {'holder': s['holder']}", "--log map.swift --walks 2").code == 0)
+    #expect(try await drive("reply = {'holder': 0}", "--log map.swift --walks 2").code == 12)
+  }
+
+  /// Its driver delivers and loses any message that it is asked for.
+  @Test func networks() async throws {
+    try workspace.write("net.swift", """
+      import DistCheck
+      struct Net: Specification {
+        typealias Node = ID<Net, 2>
+        struct State: Variables { var sent = Node.Map<Bounded<0, 2>>(0), net = Network<4, Packet<Node, Int>>(.fifo.losing) }
+        var actions: Actions<State> {
+          Action("Send", for: Node.self) { s, n in s.sent[n] < 2 } then: { s, n in s.sent[n] += 1; s.net.send(s.sent[n].value, from: n, to: n.next) }
+          Action("Get", receiving: \\.net) { _, _ in }
+          Action("Lose", losing: \\.net)
+        }
+        var properties: Properties<State> { Always("bounded") { s in s.net.count <= 4 } }
+        static var models: Models { Model("two", Net()) }
+      }
+      """)
+    try workspace.write("net.py", """
+      import json, sys
+      for line in sys.stdin:
+          request, reply = json.loads(line), {}
+          action, x = request.get("action"), request.get("args", [0])[0]
+          if not action: sent, net = [0, 0], []
+          elif action == "Send" and sent[x] < 2: sent[x] += 1; net.append({"from": x, "to": 1 - x, "body": sent[x]})
+          elif x in net: net.remove(x)
+          else: reply["refused"] = True
+          print(json.dumps(reply | {"state": {"net": [{"body": m["body"]} for m in net]}} | eval(sys.argv[1])), flush=True)
+      """)
+    for (more, code) in [
+      ("{}", 0), ("{'refuses': True}", 12), ("{'state': {'sent': {}, 'net': [{}] * len(net)} if net else {}}", 65),
+      ("{'steps': [{'action': 'Tick', 'args': [0]}], 'refused': False, 'state': {'sent': [3 * bool(action), 0]}}", 20),
+    ] {
+      let outcome = try await workspace.run("drive", "net.swift", "--walks", "30", "--seed", "1", "--", "python3", "net.py", more)
+      #expect(outcome.code == code, "\(outcome)")
+    }
   }
 
   /// Runs the command in its first line. A stub's state never changes, so the first step that changes something differs.

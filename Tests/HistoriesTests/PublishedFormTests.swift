@@ -85,4 +85,16 @@ import Testing
     #expect(
       try RecordedHistory(parsing: text.joined(separator: "\n"), options: options).answer("linearizable") == answer)
   }
+
+  @Test(arguments: [("true", "1", "holds"), ("true", "null", "violated"), ("false", "1", "refused")])
+  func flatRecords(isOK: String, read: String, answer: String) throws {
+    let text = """
+      {"client":0,"op":"write","value":1,"Result":"OK","ok":\(isOK),"error":"<nil>","start":1,"end":2}
+      {"client":0,"op":"read","Result":\(read),"ok":true,"start":3,"end":4}
+      {"client":0,"op":"read","start":5,"end":"0001-01-01T00:00:00Z"}
+      """
+    var options = ReadingOptions()
+    options.fields[.value] = "Result"
+    #expect(try RecordedHistory(parsing: text, options: options).answer("linearizable") == answer)
+  }
 }

@@ -63,7 +63,7 @@ import Testing
     forms["escaped JSON behind text"] = objects.map { "web-1 | " + String(reflecting: $0).dropFirst().dropLast() }
     forms["escaped JSON alone"] = objects.map { String(String(reflecting: $0).dropFirst().dropLast()) }
     forms["escaped JSON with line feeds, before text"] = objects.map {
-      "INFO got " + String(reflecting: "{\n " + $0.dropFirst() + "\n") + " in 3 ms"
+      "INFO got " + String(reflecting: "{\n " + $0.dropFirst() + "\n") + " from {peer}"
     }
     forms["logfmt"] = pairs
     forms["logfmt behind a prefix"] = pairs.map { prefixes[0] + $0 }

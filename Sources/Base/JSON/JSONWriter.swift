@@ -32,18 +32,21 @@ package struct JSONWriter {
     if string.utf8.allSatisfy({ $0 >= 0x20 && $0 != UInt8(ascii: "\"") && $0 != UInt8(ascii: "\\") }) {
       return text += string
     }
-    for scalar in string.unicodeScalars {
-      switch scalar {
-      case "\"": text += "\\\""
-      case "\\": text += "\\\\"
-      case "\n" where usesShortEscapes: text += "\\n"
-      case "\r" where usesShortEscapes: text += "\\r"
-      case "\t" where usesShortEscapes: text += "\\t"
-      case let control where control.value < 0x20:
-        let digits = String(control.value, radix: 16)
-        text += "\\u" + String(repeating: "0", count: 4 - digits.count) + digits
-      default: text.unicodeScalars.append(scalar)
+    let bytes = Array(string.utf8)
+    text += String(unsafeUninitializedCapacity: 6 * bytes.count) { [usesShortEscapes] escaped in
+      var count = 0
+      func add(_ byte: UInt8) { (escaped[count], count) = (byte, count + 1) }
+      for byte in bytes {
+        if byte < 0x20 || byte == UInt8(ascii: "\"") || byte == UInt8(ascii: "\\") { add(UInt8(ascii: "\\")) }
+        switch byte {
+        case 0x20...: add(byte)
+        case 10 where usesShortEscapes: add(UInt8(ascii: "n"))
+        case 13 where usesShortEscapes: add(UInt8(ascii: "r"))
+        case 9 where usesShortEscapes: add(UInt8(ascii: "t"))
+        default: "u00\(byte >> 4)\(String(byte & 15, radix: 16))".utf8.forEach(add)
+        }
       }
+      return count
     }
   }
 

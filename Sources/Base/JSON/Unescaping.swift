@@ -9,40 +9,34 @@ func hexadecimalDigit(_ byte: UInt8) -> UInt32? {
 
 /// Decodes the content of a string that has escapes. A parser must have validated them.
 public func unescaped(_ bytes: UnsafeRawBufferPointer) -> String {
-  var units: [UInt16] = []
-  var text = ""
-  func flush() {
-    guard !units.isEmpty else { return }
-    text += String(decoding: units, as: UTF16.self)
-    units.removeAll()
-  }
-  var plain: [UInt8] = []
-  var offset = 0
-  while offset < bytes.count {
-    guard bytes[offset] == UInt8(ascii: "\\") else {
-      flush()
-      plain.append(bytes[offset])
-      offset += 1
-      continue
+  // No escape is shorter than its character.
+  String(unsafeUninitializedCapacity: bytes.count) { plain in
+    var (offset, count) = (0, 0)
+    func add(_ byte: UInt8) { (plain[count], count) = (byte, count + 1) }
+    while offset < bytes.count {
+      guard bytes[offset] == UInt8(ascii: "\\") else {
+        add(bytes[offset])
+        offset += 1
+        continue
+      }
+      switch bytes[offset + 1] {
+      case UInt8(ascii: "b"): add(8)
+      case UInt8(ascii: "f"): add(12)
+      case UInt8(ascii: "n"): add(10)
+      case UInt8(ascii: "r"): add(13)
+      case UInt8(ascii: "t"): add(9)
+      case UInt8(ascii: "u"):
+        var units: [UInt16] = []
+        while bytes[offset...].starts(with: "\\u".utf8) {
+          units.append(bytes[offset + 2..<offset + 6].reduce(0) { $0 << 4 | UInt16(hexadecimalDigit($1) ?? 0) })
+          offset += 6
+        }
+        String(decoding: units, as: UTF16.self).utf8.forEach(add)
+        continue
+      case let other: add(other)
+      }
+      offset += 2
     }
-    text += String(decoding: plain, as: UTF8.self)
-    plain.removeAll()
-    offset += 1
-    switch bytes[offset] {
-    case UInt8(ascii: "b"): units.append(8)
-    case UInt8(ascii: "f"): units.append(12)
-    case UInt8(ascii: "n"): units.append(10)
-    case UInt8(ascii: "r"): units.append(13)
-    case UInt8(ascii: "t"): units.append(9)
-    case UInt8(ascii: "u"):
-      var unit: UInt32 = 0
-      for distance in 1...4 { unit = unit << 4 | (hexadecimalDigit(bytes[offset + distance]) ?? 0) }
-      units.append(UInt16(truncatingIfNeeded: unit))
-      offset += 4
-    case let other: units.append(UInt16(other))
-    }
-    offset += 1
+    return count
   }
-  flush()
-  return text + String(decoding: plain, as: UTF8.self)
 }

@@ -152,7 +152,7 @@ extension DriveReport: CustomStringConvertible {
       ?? "at least \(grouped(transitionsTaken)) different ones"
     lines += ["transitions: \(share)", "actions: \(actions.count { $0.taken > 0 }) of \(actions.count)"]
     let refusals = actions.map(\.refused).reduce(0, +)
-    if refusals > 0 { lines[lines.count - 1] += "; \(counted(refusals, "forbidden step")) refused" }
+    if refusals > 0 { lines[lines.count - 1] += "; \(counted(refusals, "step")) rightly refused" }
     let lists = [
       ("never taken", actions.filter { $0.taken == 0 }.map(\.name)), (isThin ? "read" : "compared", fieldsCompared),
       (isThin ? "never read" : "never compared", fieldsNotCompared),

@@ -90,6 +90,11 @@ public struct Request: ReflectedCodable, Sendable {
     /// Whether to look for missing invariants, and with which ones to begin.
     package var infers = true
     package var knownLemmas: [String] = []
+    /// Set if the lemmas are meant for all sizes: those that are known to fail at some size.
+    package var rejectedLemmas: [String]?
+    package var hasRing: Bool = false
+    /// Whether only a short search and samples of the behaviour are wanted, for a proof for all sizes.
+    package var onlySamples: Bool = false
     public var timeoutMilliseconds: Int?
 
     public init(code: String) { self.code = code }

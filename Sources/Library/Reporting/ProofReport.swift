@@ -63,6 +63,7 @@ public struct ProofReport: Sendable {
   public var steps: Int
   public var questions: Int
   public var seconds: Double
+  package var anySize: AnySizeReport?
 
   public init(
     specification: String, model: String, properties: [Property], idleActions: [String], steps: Int, questions: Int,
@@ -78,7 +79,9 @@ public struct ProofReport: Sendable {
   }
 
   /// Whether every property that is not a lemma was proved.
-  public var isProved: Bool { properties.allSatisfy { $0.verdict == .proved || $0.isStrengthening } }
+  public var isProved: Bool {
+    anySize?.isProved != false && properties.allSatisfy { $0.verdict == .proved || $0.isStrengthening }
+  }
 }
 
 // MARK: Text
@@ -95,6 +98,12 @@ extension ProofReport {
       headline = style.yellow("\(stopReason) before \(quoted(open.filter { $0.verdict == .open })) could be proved")
     } else if properties.isEmpty {
       headline = style.green("proves \(names(assumptions)), which is about constants alone")
+    } else if let anySize, open.isEmpty {
+      let claim = "proves \(quoted(proved.filter { !$0.isStrengthening }))"
+      headline =
+        anySize.isProved
+        ? style.green("\(claim) for all sizes, and any number of steps")
+        : style.yellow("inconclusive for all sizes; \(claim) for this size only")
     } else {
       headline =
         open.isEmpty
@@ -107,14 +116,15 @@ extension ProofReport {
     if open.isEmpty && !supports.isEmpty { lines.append("    with the help of \(quoted(supports))") }
     if !open.isEmpty && !proved.isEmpty { lines.append("    proved: \(quoted(proved))") }
     lines.append(
-      "    \(counted(steps, "step")), \(counted(questions, "question")) to Z3, \(formatted(seconds: seconds))")
+      "    \(counted(steps, anySize?.isProved == true ? "action" : "step")), \(counted(questions, "question")) to Z3, \(formatted(seconds: seconds))"
+    )
     if !assumptions.isEmpty {
       lines.append("    true of the constants: \(names(assumptions))")
     }
     if let stopReason, !properties.contains(where: { $0.verdict == .open }) {
       lines.append("    " + style.yellow("\(stopReason) before the last question"))
     }
-    lines += (lemmas + notes).map { "    \($0)" }
+    lines += ((anySize?.lines ?? []) + lemmas + notes).map { "    \($0)" }
     lines += failures.map { "    " + style.yellow("could not exclude that this fails: \($0)") }
     for action in idleActions {
       lines.append("    " + style.yellow("never enabled in a state in which these are true: \(action)"))
@@ -178,7 +188,7 @@ extension ProofReport: JSONRecord {
     .key("properties", \.properties), .key("assumptions", \.assumptions), .key("stopReason", \.stopReason),
     .key("found", \.found), .key("foundAt", \.foundAt), .later("notes", \.notes), .key("failures", \.failures),
     .key("neverEnabled", \.idleActions), .key("steps", \.steps), .key("questions", \.questions),
-    .key("seconds", \.seconds),
+    .key("seconds", \.seconds), .sparse("anySize", \.anySize),
   ]
 
   public var json: JSON { Self.keys.json(of: self) }

@@ -80,7 +80,8 @@ extension Proof {
     let source = SourceText(source: options.source, sizes: options.sizes, specification: options.specification)
     let samples = Samples(reached.states.map { Array(formulas.values(of: $0)[formulas.state.variables]) }, terms)
     while !wanted.isEmpty, let relation = relation(until: deadline) {
-      let inference = Inference(relation, Phrases(system.layout, source, terms), samples, goals: wanted)
+      let inference = Inference(
+        relation, Phrases(system.layout, source, terms, options.generality), samples, goals: wanted)
       let outcome = inference.run(from: options.knownLemmas)
       result.questions += relation.solver.queryCount
       switch outcome {

@@ -16,6 +16,7 @@ public struct Prover {
     package var patience = Duration.seconds(60)
     /// Invariants that were found for a model of another size, as ``Result/found`` has them.
     package var knownLemmas: [String] = []
+    package var generality: Generality?
     /// The text of the specification and its integer generic parameters, for the names of its types.
     package var source = ""
     package var sizes: [String: Int] = [:]

@@ -15,6 +15,8 @@ public final class BehaviourWriter {
 
   private let system: TransitionSystem
   private var random: RandomSource
+  /// By action and ordinal, the arguments that are the same in all states.
+  private var fixedArguments: [Int: [Value]] = [:]
 
   /// - Parameter seed: The same seed makes the same behaviours.
   public init(_ system: TransitionSystem, seed: Int) {
@@ -39,7 +41,20 @@ public final class BehaviourWriter {
     }
     return Step(
       action: system.actions[choice.action].name,
-      arguments: system.actions[choice.action].arguments(state, choice.ordinal), changes: changes)
+      arguments: arguments(of: choice, in: state), changes: changes)
+  }
+
+  private func arguments(of choice: Path.Choice, in state: UnsafePointer<UInt64>) -> [Value] {
+    let key = choice.action << 32 | choice.ordinal
+    if let known = fixedArguments[key] { return known }
+    let action = system.actions[choice.action]
+    let arguments = action.arguments(state, choice.ordinal)
+    if case .ordinals(1..., _) = action.identity, action.messageOffset == nil, !system.hasChance,
+      fixedArguments.count < 100_000
+    {
+      fixedArguments[key] = arguments
+    }
+    return arguments
   }
 
   // MARK: Random behaviours

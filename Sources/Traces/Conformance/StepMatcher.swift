@@ -74,7 +74,7 @@ final class StepMatcher {
     var limit = 8
     counts = system.actions.map { action in
       switch action.identity {
-      case .ordinals(let parameters, let counts): return parameters == 0 ? [] : counts()
+      case .ordinals(let parameters, let counts): return parameters > 0 ? counts() : system.hasOneInstance(action) ? [] : nil
       case .bytes(_, let bytes, _):
         limit = max(limit, bytes)
         return nil
@@ -249,8 +249,8 @@ final class StepMatcher {
       return
     }
     let action = system.actions[number]
-    guard case .bytes(_, _, let write) = action.identity else { return }
     let count = action.instanceCount(state)
+    guard case .bytes(_, _, let write) = action.identity else { return (0..<count).forEach(body) }
     let outcomes = action.outcomes.map { _ in
       Array(action.ordinals(below: count, in: Array(UnsafeBufferPointer(start: state, count: words))))
     }
@@ -335,5 +335,12 @@ extension [StateField] {
   fileprivate func agree(_ before: UnsafePointer<UInt64>, _ after: UnsafePointer<UInt64>, isBefore: Bool) -> Bool {
     for index in indices where self[index].isBefore == isBefore && !self[index].agrees(before, after) { return false }
     return true
+  }
+}
+
+extension TransitionSystem {
+  /// For an action without parameters. The loss of a message and its replay have none, but an instance for each message.
+  package func hasOneInstance(_ action: ActionTable) -> Bool {
+    initialStates.prefix(1).allSatisfy { state in unlessFailing { action.instanceCount(state) == 1 && action.arguments(state, 0).isEmpty } == true }
   }
 }

@@ -52,6 +52,11 @@ package final class Campaign {
     isOver.load(ordering: .relaxed) || isInterrupted() || deadline.map { .now > $0 } ?? false
   }
 
+  /// A request that is open when the time is up may still be answered, or turn out to hang.
+  package func givesUpWaiting() -> Bool {
+    isOver.load(ordering: .relaxed) || isInterrupted() || deadline.map { .now > $0 + .milliseconds(5500) } ?? false
+  }
+
   package func run(_ connections: [any DriverConnection]) throws(Event.Failure) -> DriveReport {
     defer { for connection in connections { connection.close() } }
     let (ticks, tracking) = (clock(), try trackerOptions())
@@ -172,7 +177,7 @@ package final class Campaign {
             "walk \(grouped(number + 1))", in: session,
             { () throws(Halt) in try session.walk(number, seed: options.seed, depth: options.depth) })
         else {
-          if count < .max || isInterrupted() || number == worker { noteStop(during: "the walks") }
+          if count < .max || givesUpWaiting() || number == worker { noteStop(during: "the walks") }
           return
         }
         lock.withLock { report.walks += 1 }

@@ -48,6 +48,7 @@ package final class DriverProcess: DriverConnection {
   private let buffer: UnsafeMutableRawPointer = .allocate(byteCount: longestReply, alignment: 1)
   @exclusivity(unchecked) private var hasAnswered = false
   @exclusivity(unchecked) private var slowest: Duration = .zero
+  @exclusivity(unchecked) private var sleeps: Int = 0
   private var errorTail: [UInt8] = []
 
   /// - Parameter limit: The time for a reply; nil for the default.
@@ -82,7 +83,7 @@ package final class DriverProcess: DriverConnection {
         // A driver that has closed its input is dying, and its output will say so.
         sent = written < 0 && errno == EPIPE ? request.count : sent + max(0, written)
       }
-      let isReady = poll(watched, sent < request.count ? 3 : 2, 20) > 0
+      let isReady = wait(toWrite: sent < request.count)
       if isReady, watched[1].revents != 0 { readErrors() }
       if isReady, watched[0].revents != 0,
         case let more = read(watched[0].fd, buffer + count, Self.longestReply - count), more >= 0
@@ -114,6 +115,19 @@ package final class DriverProcess: DriverConnection {
           Finding(.hangs, "the driver hangs: no reply within \(formatted(seconds: patience / .seconds(1))); \(advice)"))
       )
     }
+  }
+
+  /// To sleep and wake costs more than a fast driver's step. So it first looks a few times, unless that has lately been in vain.
+  private func wait(toWrite: Bool) -> Bool {
+    sleeps -= 1
+    if sleeps < 0 {
+      for _ in 0..<30 {
+        sched_yield()
+        if poll(watched, toWrite ? 3 : 2, 0) > 0 { return true }
+      }
+      sleeps = 30
+    }
+    return poll(watched, toWrite ? 3 : 2, 20) > 0
   }
 
   private static func surplus(_ bytes: UnsafeRawPointer, _ count: Int) -> String {

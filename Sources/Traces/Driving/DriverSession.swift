@@ -149,7 +149,7 @@ final class DriverSession {
       }
       guard both[0].sorted(arrays: true) != both[1].sorted(arrays: true) else { continue }
       return
-        "after \(index == 0 ? "reset" : "step \(index), \(run.steps[index - 1].title)"), \(describe(both[0], both[1], ""))"
+        "after \(index == 0 ? "reset" : "request \(index), \(run.steps[index - 1].title)"), \(describe(both[0], both[1], ""))"
     }
     return nil
   }

@@ -58,6 +58,8 @@ final class Coverage {
   @exclusivity(unchecked) private(set) var seen: [UInt64] = Array(repeating: 0, count: 1 << 18)
   /// The fields of the state that the reply to some step had.
   @exclusivity(unchecked) var fields: [(hash: UInt64, name: String)] = []
+  /// How many replies of a thin driver did not fit into the state, and were not checked.
+  var overflows: Int = 0
   var reachedGoals: Set<Int> = []
   /// How many runs have ended for each reason.
   var endings: [String: Int] = [:]
@@ -72,8 +74,7 @@ final class Coverage {
 
   func noteFields(of reply: Reply) {
     guard let state = reply.fields.state, reply.kind(state) == .object else { return }
-    // An empty object says nothing.
-    for key in reply.children(state) where reply.kind(key + 1) != .object || reply.next(key + 1) > key + 2 {
+    for key in reply.children(state) where reply.saysSomething(key + 1) {
       note(field: fnv1a(reply.source(key)), reply.string(key))
     }
   }

@@ -31,6 +31,8 @@ final class ModelJudge: Judge {
   @exclusivity(unchecked) private var lastCounted: [Int] = []
   /// A state in which the last step was asked.
   @exclusivity(unchecked) private(set) var source: [UInt64]
+  /// Hashes of a state and a reply that agrees with it. Runs pass the same states again and again.
+  @exclusivity(unchecked) private var agreed: [UInt64] = Array(repeating: 0, count: 1 << 16)
   private var knownProbes: (steps: [Step], count: Int) = ([], 0)
 
   init(
@@ -63,9 +65,13 @@ final class ModelJudge: Judge {
   /// Mostly the reply, written over a copy of the state, changes nothing. Only otherwise are values built.
   private func agrees(_ state: UnsafePointer<UInt64>) -> Bool {
     guard let value = reply.fields.state else { return true }
+    let key = mix(hash(state, width: words), reply.hash)
+    if agreed[Int(key >> 48)] == key { return true }
     scratch.update(from: state, count: words)
-    if (try? decoder.decode(value, of: reply, to: scratch)) != nil, equal(scratch, state, width: words) { return true }
-    return differences(state).isEmpty
+    let isSame = (try? decoder.decode(value, of: reply, to: scratch)) != nil && equal(scratch, state, width: words)
+    guard isSame || differences(state).isEmpty else { return false }
+    agreed[Int(key >> 48)] = key
+    return true
   }
 
   private func differences(_ state: UnsafePointer<UInt64>) -> [DriveReport.Difference] {
@@ -171,7 +177,7 @@ final class ModelJudge: Judge {
     }
     isHidden = names.indices.map(tracker.options.hidden.actions.contains)
     isRefusable = names.indices.map {
-      !isHidden[$0] && (refuses == true ? system.actions[$0].fault == nil : refuses.array.contains(names[$0]))
+      !isHidden[$0] && (refuses == true ? !system.actions[$0].isAlwaysFault : refuses.array.contains(names[$0]))
     }
   }
 

@@ -1,6 +1,7 @@
 import DistCheckJSON
 import DistCheckLogs
 import DistCheckMessages
+import DistCheckRuntime
 import DistCheckSystem
 
 package typealias Finding = DriveReport.Finding
@@ -50,6 +51,8 @@ final class Reply {
     }
   }
 
+  var hash: UInt64 { fnv1a(bytes) }
+
   func kind(_ value: Int) -> JSONText.Kind { text.tokens[value].kind }
   /// The token behind a value and its contents.
   func next(_ value: Int) -> Int { Int(text.tokens[value].next) }
@@ -71,6 +74,15 @@ final class Reply {
   func json(_ value: Int) -> JSON {
     kind(value) == .string || kind(value) == .escapedString
       ? .string(string(value)) : JSON(parsing: string(value)) ?? .null
+  }
+
+  /// Whether it has more than empty objects in it.
+  func saysSomething(_ value: Int) -> Bool {
+    switch kind(value) {
+    case .object: children(value).contains { saysSomething($0 + 1) }
+    case .array: next(value) == value + 1 || children(value).contains(where: saysSomething)
+    default: true
+    }
   }
 
   /// Some languages write 1 as 1.0.

@@ -1,3 +1,4 @@
+import DistCheckConformance
 import DistCheckKernel
 import DistCheckRuntime
 
@@ -20,12 +21,7 @@ final class StepTable {
   init(_ system: TransitionSystem) {
     (self.system, scan, actionHashes) = (system, SuccessorScan(system), system.actions.map { fnv1a($0.name.utf8) })
     identities = system.actions.map { action in
-      // The loss of a message and its replay have arguments, but no parameters.
-      let hasOnlyParameters =
-        action.identity.parameterCount > 0
-        || unlessFailing {
-          action.instanceCount(system.initialStates[0]) == 1 && action.arguments(system.initialStates[0], 0).isEmpty
-        } == true
+      let hasOnlyParameters = action.identity.parameterCount > 0 || system.hasOneInstance(action)
       return hasOnlyParameters && action.messageOffset == nil ? action.identity : nil
     }
     var limit = 8

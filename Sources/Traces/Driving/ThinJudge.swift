@@ -71,6 +71,7 @@ final class ThinJudge: Judge {
         system.packing.clearUnusedPayloads(all.baseAddress! + all.count - words)
       }
     } catch {
+      if error.isTooLarge { coverage.overflows += 1 }
       throw error.isTooLarge && states.count > words
         ? .outOfBounds("\(error.path.dropFirst()) is too large for its type")
         : .malformed("state\(error.path): \(error.reason)")

@@ -43,9 +43,12 @@ struct ProveCommand: AsyncParsableCommand, TimeLimited {
   @Flag(name: .customLong("no-inference"), help: "Do not look for missing invariants.")
   var skipsInference = false
 
+  @Flag(name: .customLong("any-size"), help: "Prove the invariants for all values of the size parameters.")
+  var isForAnySize: Bool = false
+
   @OptionGroup var timeout: TimeoutOption<Self>
   static let timeoutHelp =
-    "Give up on a model after this time: 90, 90s, 5m, 2h. (default: none, but a minute to look for invariants)"
+    "Give up on a model after this time: 90, 90s, 5m, 2h. (default: none, but a minute to look for invariants; 3m with --any-size)"
 
   @OptionGroup var json: JSONFlag
 
@@ -55,6 +58,9 @@ struct ProveCommand: AsyncParsableCommand, TimeLimited {
     guard (1...20).contains(bound) else { throw ValidationError("--bound \(bound): 1 to 20 states") }
     if let comparedStates, comparedStates < 1 {
       throw ValidationError("--self-check \(comparedStates): at least 1 state")
+    }
+    if isForAnySize, bound > 1 || comparedStates != nil {
+      throw ValidationError("--any-size: leave out --bound and --self-check")
     }
     if json.isSet && full.isSet { throw ValidationError("--json has whole states already: leave out --full") }
   }
@@ -67,6 +73,11 @@ struct ProveCommand: AsyncParsableCommand, TimeLimited {
     var options = TextRecorder.Options()
     options.isFull = full.isSet
     let recorder = Terminal.recorders(writesJSON: json.isSet, options)
+    if isForAnySize {
+      let report = try await AnySizeProof(self).run()
+      recorder.record(.proved(report))
+      return try report.status.exitUnlessSuccess()
+    }
     var sweep = ProofSweep()
     var statuses: [Status] = []
     for values in combinations where Interrupts.count == 0 {
@@ -106,20 +117,32 @@ struct ProveCommand: AsyncParsableCommand, TimeLimited {
     case .proved(var report)?:
       if !label.isEmpty { report.model += ", \(label)" }
       report.foundAt = sweep.add(report, as: label)
-      // A replay ignores `Inductive` properties, as a search does, so it would not show that one is violated.
-      for (index, property) in report.properties.enumerated() where !property.isStrengthening {
-        report.properties[index].replayCommand = property.counterexample.map {
-          chosen.runner.replayCommand(choice.constants.settings, choice.compilation.companions, $0.token)
-        }
-      }
+      report.addReplayCommands(of: chosen, choice.compilation.companions)
       recorder.record(.proved(report))
-      if report.isProved { return .success }
-      return report.properties.contains { $0.isViolated == true } ? .safety : .inconclusive
+      return report.status
     case .agreement(var report)?:
       if !label.isEmpty { report.model += ", \(label)" }
       recorder.record(.agreement(report))
       return report.status
     default: throw CommandError.noReport
+    }
+  }
+}
+
+extension ProofReport {
+  var status: Status {
+    isProved
+      ? .success
+      : properties.contains { $0.isViolated == true && (anySize == nil || !$0.isStrengthening) }
+        ? .safety : .inconclusive
+  }
+
+  /// A replay ignores `Inductive` properties, as a search does, so it would not show that one is violated.
+  mutating func addReplayCommands(of model: CompiledModel, _ companions: [String]) {
+    for (index, property) in properties.enumerated() where !property.isStrengthening {
+      properties[index].replayCommand = property.counterexample.map {
+        model.runner.replayCommand(model.values.map { "\($0.name)=\($0.value)" }, companions, $0.token)
+      }
     }
   }
 }

@@ -54,7 +54,7 @@ struct ExportOptions: ParsableArguments {
   var problems = false
 
   /// The files by option.
-  private var files: [(option: String, path: String)] {
+  var files: [(option: String, path: String)] {
     [
       ("--html", html), ("--junit", junit), ("--sarif", sarif), ("--markdown", markdown),
       ("--code-quality", codeQuality), ("--trace-to", traceTo), ("--plot", plot),

@@ -16,7 +16,8 @@ struct DriveTask: ModelTask {
     if let states = try interpreter()?.initialStates(system.layout) {
       system.initialStates = states.map { system.canonical($0) }
     }
-    let others = try target.program.models().filter { $0.entry.name == target.entry.name }.map(\.model)
+    // A program with a mapping is compiled without models.
+    let others = target.program.logEntry != nil ? [] : try target.program.models().filter { $0.entry.name == target.entry.name }.map(\.model)
     channel.beginSearch(timeoutMilliseconds: request.options.timeoutMilliseconds)
     let campaign = Campaign(system, request.options) { ce_interrupted() }
     campaign.sources = others.sources(for: system, seed: request.options.seed)
@@ -30,7 +31,7 @@ struct DriveTask: ModelTask {
       (0..<request.drivers).map {
         DriverProcess(
           request.command, number: $0, limit: request.replyMilliseconds.map { .milliseconds($0) },
-          isStopped: campaign.isStopped)
+          isStopped: campaign.givesUpWaiting)
       })
     (report.specification, report.model) = (specification, target.program.logEntry?.name ?? model.name)
     channel.send(.driven(report))

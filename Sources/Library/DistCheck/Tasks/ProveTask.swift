@@ -19,6 +19,7 @@ struct ProveTask: ModelTask {
     let isStopped = channel.beginSearch(timeoutMilliseconds: request.timeoutMilliseconds)
     let start = ContinuousClock.now
     func seconds() -> Double { (.now - start) / .seconds(1) }
+    if request.onlySamples { return SampleTask(target: target, system: try chosen(whole)).run(isStopped) }
     guard let program = programCode(at: request.code) else {
       throw .internalError("prove: the compiled specification cannot read its own file")
     }
@@ -105,6 +106,7 @@ struct ProveTask: ModelTask {
     result.keepsQuestions = request.questions != nil
     result.looksForInvariants = request.infers
     result.knownLemmas = request.knownLemmas
+    result.generality = request.rejectedLemmas.map { Generality(rejected: $0, hasRing: request.hasRing) }
     if let milliseconds = request.timeoutMilliseconds { result.patience = .milliseconds(milliseconds) }
     result.source = String(decoding: WholeFile.read(specification) ?? [], as: UTF8.self)
     for case (let name, .integer(let value)) in system.constants { result.sizes[name] = value }

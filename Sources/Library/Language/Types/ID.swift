@@ -55,6 +55,11 @@ public struct ID<Kind, let size: Int>: Finite, Hashable {
   @inlinable @inline(__always)
   public var previous: Self { Self(uncheckedOrdinal: index == 0 ? size - 1 : index - 1) }
 
+  /// Whether the way from `start` by ``next`` passes this one before it comes to `end`. False unless all three differ.
+  @inlinable public func isBetween(_ start: Self, and end: Self) -> Bool {
+    start.raw <= end.raw ? start.raw < raw && raw < end.raw : start.raw < raw || raw < end.raw
+  }
+
   /// A set of identities: eight bytes.
   public typealias Set = Subset<Self>
 

@@ -38,7 +38,7 @@ package final class Z3 {
   deinit { thread.end() }
 
   /// The output of Z3 for some commands; empty once it has crashed, or has ignored an interrupt.
-  func evaluate(_ commands: String) -> String { thread.answer(to: commands, isStopped: isStopped) }
+  package func evaluate(_ commands: String) -> String { thread.answer(to: commands, isStopped: isStopped) }
 
   /// - Parameter commands: End with one check.
   func answer(to commands: String, _ text: SMTText) -> SolverAnswer {

@@ -43,7 +43,8 @@ final class HittingSet {
   }
 
   /// Nil if there are no such positions that cost so much at most, or if it is stopped.
-  func solve(cost: Int, isStopped: () -> Bool) -> [Int]? {
+  func solve(cost: Int, without excluded: [Int] = [], isStopped: () -> Bool) -> [Int]? {
+    let all = excluded.reduce(into: all) { $0[$1 >> 6] &= ~(1 << UInt64($1 & 63)) }
     while let chosen = search(Array(stride(from: 0, to: differences.count, by: rows.width)), all, cost, isStopped) {
       guard let start = nearestRow(missedBy: chosen) else { return chosen }
       differences += (0..<rows.width).map { rows.words[start + $0] ^ target[$0] }

@@ -83,16 +83,19 @@ extension Phrases {
       return cases.enumerated().map { equality(phrase, qualifier($1), UInt64($0)) }
     }
     // Other constants than the first value fit one size of the model only, unless the protocol is about them.
-    return values.prefix(values.count <= 4 && phrase.layout.identity == nil ? 4 : 1).enumerated().map {
-      ordinal, value in
-      let text = if case .integer(let number) = value { "\(number)" } else { "\(ordinal)" }
-      return equality(phrase, text, UInt64(ordinal), cost: ordinal == 0 && phrase.layout.identity == nil ? 1 : 2)
-    }
+    return values.prefix(values.count <= 4 && phrase.layout.identity == nil && !isOpen(phrase.layout) ? 4 : 1)
+      .enumerated().map {
+        ordinal, value in
+        let text = if case .integer(let number) = value { "\(number)" } else { "\(ordinal)" }
+        return equality(phrase, text, UInt64(ordinal), cost: ordinal == 0 && phrase.layout.identity == nil ? 1 : 2)
+      }
   }
 
   /// Comparisons with the numbers that the specification itself has. A few values are told apart by equality.
   private func thresholds(of phrase: Phrase) -> [Atom] {
-    guard phrase.isNumber, !phrase.isCounter, !phrase.isOptional, !phrase.isStatic else { return [] }
+    guard phrase.isNumber, !phrase.isCounter, !phrase.isOptional, !phrase.isStatic, !isOpen(phrase.layout) else {
+      return []
+    }
     var range = 0...(phrase.layout.size == 1 ? 127 : phrase.layout.size == 2 ? 32_767 : Int(Int32.max))
     if case .ordinal(let values) = phrase.layout.kind, case .integer(let lowest)? = values.first {
       guard values.count > 4 else { return [] }
@@ -206,9 +209,13 @@ extension Phrases {
       relation(
         first, second, cost: isCase ? 2 : 1, { ("\($0) == \($1)", "\($0) != \($1)") }, isTrueOfNil: true, terms.equal)
     ]
-    guard let count = first.layout.identity?.count, !first.isOptional, !second.isOptional else { return atoms }
+    guard let count = first.layout.identity?.count, !first.isOptional, !second.isOptional, generality?.hasRing != false
+    else { return atoms }
     for (a, b) in [(first, second), (second, first)] {
-      atoms.append(relation(a, b, cost: 2, { ("\($0).index < \($1).index", "\($0).index >= \($1).index") }, terms.less))
+      if generality == nil {
+        atoms.append(
+          relation(a, b, cost: 2, { ("\($0).index < \($1).index", "\($0).index >= \($1).index") }, terms.less))
+      }
       atoms.append(
         relation(a, b, cost: 2, { ("\($0).next == \($1)", "\($0).next != \($1)") }) { [terms] one, other in
           let sum = terms.add(one, terms.constant(1, 64))
@@ -283,7 +290,14 @@ extension Phrases {
 
   /// Whether the second of three identities comes before the third, on the way around a ring from the first.
   private func ringOrder(_ sort: Int) -> Atom? {
-    guard let count = sorts[sort].layout.identity?.count else { return nil }
+    guard let count = sorts[sort].layout.identity?.count, generality?.hasRing != false else { return nil }
+    if generality != nil {
+      let text = { (names: [String]) in "\(names[1]).isBetween(\(names[0]), and: \(names[2]))" }
+      return Atom(
+        holes: [sort, sort, sort], text: text, negation: { "!\(text($0))" },
+        term: { [terms] holes, _ in terms.boolean((0..<3).count { holes[$0] < holes[($0 + 1) % 3] } == 2) },
+        isStatic: true)
+    }
     let size = "\(sorts[sort].name).count"
     let text = { (symbol: String) in
       { (names: [String]) in

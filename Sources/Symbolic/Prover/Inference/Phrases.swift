@@ -43,14 +43,18 @@ struct Phrases {
   private(set) var sorts: [Sort] = []
   private(set) var all: [Phrase] = []
   let source: SourceText
+  let generality: Generality?
 
-  init(_ layout: Layout, _ source: SourceText, _ terms: Terms) {
-    (self.terms, self.source) = (terms, source)
+  init(_ layout: Layout, _ source: SourceText, _ terms: Terms, _ generality: Generality? = nil) {
+    (self.terms, self.source, self.generality) = (terms, source, generality)
     add(Phrase(layout: layout, text: { _ in "s" }, value: { (terms.isTrue, $1) }))
   }
 
   /// The number of the sort of a type, if it is one.
   func sort(of layout: Layout) -> Int? { sorts.firstIndex { $0.layout.typeName == layout.typeName } }
+
+  /// Whether lemmas must not rely on the number of values that a type has here.
+  func isOpen(_ layout: Layout) -> Bool { generality != nil && !source.text.contains(layout.typeName) }
 
   /// Whether majorities of a type can mean something. A majority of two values only says that both are there.
   func hasQuorums(_ layout: Layout) -> Bool {

@@ -143,13 +143,7 @@ final class Separation {
         if problems[number] == nil { problems[number] = hittingSets(template, truths) }
         for problem in problems[number]! {
           if relation.isStopped() { return nil }
-          guard let atoms = problem.solve(cost: rest / 2, isStopped: relation.isStopped) else { continue }
-          let literals = atoms.sorted().map { atom in
-            Lemma.Literal(
-              atom: template.atoms[atom].atom, variables: template.atoms[atom].variables,
-              isPositive: problem.target[atom >> 6] >> UInt64(atom & 63) & 1 == 0)
-          }
-          return Lemma(template.variables, literals, vocabulary, relation)
+          if let lemma = solve(problem, template, cost: rest / 2) { return lemma }
         }
       }
     }
@@ -173,5 +167,20 @@ final class Separation {
           ? [] : template.majorities.filter { row[$0 >> 6] >> UInt64($0 & 63) & 1 == 1 }
         return HittingSet(target: row, rows: template.rows, costs: template.costs, excluded: excluded)
       }
+  }
+
+  private func solve(_ problem: HittingSet, _ template: Template, cost: Int, without excluded: [Int] = []) -> Lemma? {
+    guard let atoms = problem.solve(cost: cost, without: excluded, isStopped: relation.isStopped) else { return nil }
+    let literals = atoms.sorted().map { atom in
+      Lemma.Literal(
+        atom: template.atoms[atom].atom, variables: template.atoms[atom].variables,
+        isPositive: problem.target[atom >> 6] >> UInt64(atom & 63) & 1 == 0)
+    }
+    let lemma = Lemma(template.variables, literals, vocabulary, relation)
+    guard vocabulary.rejected.contains(lemma.text) else { return lemma }
+    for atom in atoms {
+      if let other = solve(problem, template, cost: cost, without: excluded + [atom]) { return other }
+    }
+    return nil
   }
 }

@@ -1,5 +1,6 @@
 /// The names and numbers in a specification's text. It says `Node`, where the program only knows `ID<Nodes, 3>`.
 struct SourceText {
+  let text: String
   /// The longest types first, since they can contain others.
   private let aliases: [(type: String, name: String)]
   /// Whether it counts the elements of a set anywhere, other than to say that there is one at most.
@@ -14,6 +15,7 @@ struct SourceText {
   ///   - sizes: The integer generic parameters of the model.
   ///   - specification: The name of the type into which lemmas are pasted.
   init(source: String, sizes: [String: Int], specification: String = "") {
+    text = source
     speaksOfQuorums = ["isMajority", "isQuorum", ".count >", ".count *", "/ 2"].contains { source.contains($0) }
     let words = Self.words(of: source)
     var seen: Set<Int> = [0, 1]

@@ -6,6 +6,7 @@ import DistCheckFormulas
 /// majority of nodes, satisfies a condition.
 struct Vocabulary {
   let terms: Terms
+  let rejected: Set<String>
   let sorts: [Sort]
   private(set) var atoms: [Atom] = []
   /// By sort.
@@ -13,6 +14,7 @@ struct Vocabulary {
 
   init(_ phrases: Phrases) {
     (terms, sorts) = (phrases.terms, phrases.sorts)
+    rejected = phrases.generality?.rejected ?? []
     let basic = phrases.basicAtoms()
     hasQuorums = phrases.sorts.map { phrases.hasQuorums($0.layout) }
     let simple = basic.filter { $0.cost == 1 && $0.kind == .plain && !$0.isStatic }

@@ -59,7 +59,7 @@ final class EtcdStore: ExternalObject, @unchecked Sendable {
         claimed.insert(reply["Revision"].whole)
       }
       for pair in reply["Range"]["KVs"].array
-      where request["Range"]["KeysOnly"] != true && request["Range"]["Revision"].whole == 0 {
+      where request["Range"]["KeysOnly"] != true {
         seen[pair["ModRevision"].whole] = pair["Value"].stored
       }
     }
@@ -194,6 +194,6 @@ extension RecordedHistory {
         file: file)
     }
     reading.initial = "empty"
-    remarks.append("Watches, and the contents of reads at older revisions, are not checked.")
+    remarks.append("Watches are not checked. Reads at older revisions only tell which request with unknown outcome has made a revision.")
   }
 }

@@ -63,9 +63,9 @@ struct EventParser {
   mutating func finish() throws(LogError) -> RecordedHistory {
     if let records = records.take() {
       let (clientOrder, overlapping) = records.orders()
-      func read(_ order: [OperationRecords.Moment]) throws(LogError) -> RecordedHistory {
+      func read(_ order: [OperationRecords.Moment], heedsAllFlags: Bool = false) throws(LogError) -> RecordedHistory {
         var parser = self
-        for (text, line) in records.events(order, &parser.builder) {
+        for (text, line) in records.events(order, heedsAllFlags: heedsAllFlags, &parser.builder) {
           try parser.take(ArraySlice(text.utf8), line, isJSON: true)
         }
         return try parser.finish()
@@ -76,6 +76,9 @@ struct EventParser {
           "it depends on the order of events with the same time; record finer times, or say --field process=none to go by times alone"
         history.rivals.insert(
           .init(history: try read(clientOrder), question: question, isEssential: false, role: .finerTimes), at: 0)
+      }
+      if let question = records.question {
+        history.rivals.append(.init(history: try read(overlapping ?? clientOrder, heedsAllFlags: true), question: question, isEssential: true))
       }
       history.reading.processField = records.clientField
       return history

@@ -55,7 +55,7 @@ struct OperationRecords {
   ]
   private var records: [Record] = []
   private var unused: Set<String> = []
-  /// The functions for which `ok` is ever true.
+  /// The functions without a condition for which `ok` is ever true.
   private var confirmed: Set<String> = []
   /// The first line with a false `ok`, and nothing else about its outcome.
   private var bareRefusal: Int?
@@ -84,12 +84,12 @@ struct OperationRecords {
     let record = Members(event, 0)
     let (request, reply) = (record[["input"]], record[["output", "result"]])
     let (input, output) = (Members(event, request), Members(event, reply))
-    func field(_ field: ReadingOptions.Field) -> EventText.Value? { input[names[field]!] ?? record[names[field]!] }
+    func field(_ field: ReadingOptions.Field) -> EventText.Value? { input[names[field]!] ?? record[names[field]!.filter { field != .value || $0 != "result" && $0 != "output" }] }
     func fail(_ reason: String) -> LogError { builder.error(reason, event.line) }
     guard let call = try time(record[Self.calls], event, builder) else {
       throw fail("the record has no time of its call")
     }
-    let end = try time(record[Self.returns], event, builder).flatMap { $0 == 0 && call > 0 ? nil : $0 } ?? .max
+    let end = try time(record[Self.returns], event, builder).flatMap { $0 <= 0 && call > 0 ? nil : $0 } ?? .max
     guard call <= end else { throw fail("the operation returns before it is called") }
     let isWhole = builder.workload == .object
     guard field(.f) != nil || isWhole else { throw fail("the record does not name its function; say --field f=NAME") }
@@ -103,18 +103,19 @@ struct OperationRecords {
     }
     let doubts = ["error", "err", "unknown", "timeout", "timedout", "persisted"]
     let isDoubtful = doubts.contains {
-      (output[[$0]] ?? record[[$0]]).map { !["", "0", "false", "ok"].contains(event.shown($0).lowercased()) } ?? false
+      (output[[$0]] ?? record[[$0]]).map { !["", "0", "false", "ok", "nil", "<nil>", "null", "none"].contains(event.shown($0).lowercased()) } ?? false
     }
     if outcome == "ok", end == .max || isDoubtful { outcome = "info" }
     var unconfirmed: String?
     if !isWhole, outcome == "ok", let flag = output[["ok", "success"]] ?? record[["ok", "success"]] {
+      let isConditional = [.cas, .acquire, .release].contains(function)
       if !event.isFalse(flag) {
-        confirmed.insert(name)
+        if !isConditional { confirmed.insert(name) }
       } else if output.name(doubts) ?? record.name(doubts) == nil {
         // A bare false does not say whether the operation may still take effect.
         (outcome, bareRefusal) = ("info", bareRefusal ?? event.line)
       } else {
-        (outcome, unconfirmed) = ("fail", [.cas, .acquire, .release].contains(function) ? nil : name)
+        (outcome, unconfirmed) = ("fail", isConditional ? nil : name)
       }
     }
 
@@ -190,9 +191,17 @@ struct OperationRecords {
     return (order, hasTies ? order.sorted { (key($0).time, $0.isEnd ? 1 : 0) < (key($1).time, $1.isEnd ? 1 : 0) } : nil)
   }
 
+  /// The functions for which `ok` is always false.
+  private var unset: Set<String> { Set(records.compactMap(\.unconfirmed)).subtracting(confirmed) }
+
+  /// Set if that may as well mean that all their calls have failed.
+  var question: String? {
+    unset.isEmpty || confirmed.isEmpty ? nil : "ok is never true for \(enumerated(unset.sorted())), so it has always failed or does not set that field; write a status of ok or fail in its place"
+  }
+
   /// The events as JSON.
-  func events(_ order: [Moment], _ builder: inout HistoryBuilder) -> [(text: String, line: Int)] {
-    let unset = Set(records.compactMap(\.unconfirmed)).subtracting(confirmed)
+  func events(_ order: [Moment], heedsAllFlags: Bool, _ builder: inout HistoryBuilder) -> [(text: String, line: Int)] {
+    let unset = heedsAllFlags ? [] : unset
     // By client, the process that stands for it.
     var (current, busy, processes, overlap) = ([String: String](), Set<String>(), records.map { _ in "" }, Int?.none)
     var events: [(text: String, line: Int)] = []

@@ -21,10 +21,12 @@ enum EscapedJSON {
     let prefix = line[..<start].dropLast(start > 0 && line[start - 1] == quote ? 1 : 0)
     // Within a pair of logfmt, or within other JSON, it is only a field.
     guard prefix.last != UInt8(ascii: "="), LinePrefix.objectStart(in: prefix) == nil,
-      prefix.count(where: { $0 == quote }) % 2 == 0,
-      let end = line[start...].lastIndex(of: UInt8(ascii: "}"))
+      prefix.count(where: { $0 == quote }) % 2 == 0
     else { return nil }
-    return content(of: line[start...end]).map { prefix + $0 }
+    // The text behind it can have braces, too.
+    let ends = line.indices[start...].filter { line[$0] == UInt8(ascii: "}") }.reversed().prefix(8)
+    let objects = ends.lazy.compactMap { content(of: line[start...$0]) }
+    return (objects.first { (try? LogRecord().read($0, file: "", line: 0)) != nil } ?? objects.first).map { prefix + $0 }
   }
 
   private static let backslash: UInt8 = UInt8(ascii: "\\")

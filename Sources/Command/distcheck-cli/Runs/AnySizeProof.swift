@@ -1,0 +1,277 @@
+import DistCheckAnySize
+import DistCheckDriver
+import DistCheckFormulas
+import DistCheckMessages
+import DistCheckReporting
+import Foundation
+
+/// `prove --any-size`. Single sizes suggest lemmas and confirm counterexamples; only the induction with open sizes proves.
+final class AnySizeProof {
+  private let command: ProveCommand
+  private let chosen: CompiledModel
+  private let (start, deadline): (ContinuousClock.Instant, ContinuousClock.Instant)
+  private var system: GenericSystem!
+  private var summary: AnySizeReport = AnySizeReport()
+  private var validations: [Validation] = []
+  private var sampled: Set<Sizes> = []
+  private var violation: (sizes: Sizes, report: ProofReport)?
+  /// The best result of the prover for one size.
+  private var fixedReport: ProofReport?
+  private var lemmas: [GenericSystem.Claim] = []
+  private var rejected: [String] = []
+
+  init(_ command: ProveCommand) async throws {
+    (self.command, start) = (command, .now)
+    chosen = try await command.choice.compile(for: "prove --any-size", prefersHolding: true, optimization: .never)
+      .chosen
+    deadline = .now + (command.timeout.limit?.duration ?? .seconds(180))
+  }
+
+  private func isStopped() -> Bool { Interrupts.count > 0 || .now > deadline }
+  private var sizeNames: [String] { chosen.model.sizes.members.map(\.key) }
+  private func label(_ sizes: Sizes) -> String {
+    system.openSizes.map { "\($0)=\(sizes[$0]!)" }.joined(separator: ", ")
+  }
+  private func show(_ activity: String) {
+    ProgressLine.show("  \(chosen.model.name): \(activity), \((.now - start).components.seconds) s")
+  }
+
+  func run() async throws -> ProofReport {
+    defer { ProgressLine.clear() }
+    var report: ProofReport
+    do {
+      let (first, violated) = try await sample(chosen)
+      do {
+        system = try GenericSystem(
+          sil: await sil(of: chosen.runner.file), name: chosen.model.specification, sizeNames: sizeNames, first,
+          isStopped: isStopped)
+        try take(first, violated)
+        report = try await decide()
+      } catch let refusal as Refusal {
+        let path = chosen.runner.file.path
+        let file =
+          refusal.place.map { $0.file == chosen.runner.file.url.path ? "\(path):\($0.line)" : "\($0.file):\($0.line)" }
+          ?? path
+        guard let violated else {
+          throw CommandError(.inconclusive, "\(file): no proof for all sizes: \(refusal.reason)")
+        }
+        report = violated
+      }
+    } catch let error as Disagreement {
+      throw CommandError(
+        .internalError, "the formulas are not what the compiled code does, so nothing is proved: \(error.subject)")
+    }
+    (report.anySize, report.seconds) = (summary, (.now - start) / .seconds(1))
+    return report
+  }
+
+  private func decide() async throws -> ProofReport {
+    let goals = system.claims.filter { $0.kind == .property }
+    guard !goals.isEmpty else {
+      throw CommandError(.usage, "\(chosen.title): there is nothing to prove for all sizes: no Always and no Step")
+    }
+    guard !system.openSizes.isEmpty else {
+      throw CommandError(
+        .usage,
+        "\(chosen.title): it has no size to leave open; write struct \(chosen.model.specification)<let nodes: Int>, and ID<Nodes, nodes>"
+      )
+    }
+    guard let induction = GenericInduction(system, isStopped: isStopped) else {
+      throw CommandError(
+        .internalError,
+        SolverLibrary.problem ?? "proofs need the library of Z3; install the package libz3-4, or libz3-dev")
+    }
+    (summary.openSizes, summary.conditions, summary.leftOut) = (system.openSizes, system.conditions, system.leftOut)
+    (summary.fixed, summary.derived) = (system.fixedConstants + system.fixedTypes, system.derivedConstants)
+    for sizes in system.ladder.prefix(2) where violation == nil { try await sample(at: sizes) }
+    var (sizes, tried): (Sizes, Set<Sizes>) = (system.start, [])
+    while violation == nil, !isStopped() {
+      let result = try induction.run(with: lemmas) {
+        show("proving \($0.kind == .inferred ? "a lemma" : "\"\($0.name)\"") for all sizes")
+      }
+      if let file = command.queriesFile { try writeOutput(Data(result.transcript.utf8), to: file, of: "--smt") }
+      guard let end = result.gaps.firstIndex(where: { $0.claim.kind == .property }) else {
+        return try success(result, induction)
+      }
+      let gaps = result.gaps[...end]
+      summary.obstacles = gaps.prefix(3).map(text)
+      // Only the first gap of a lemma is its own fault.
+      let gap = gaps.first { $0.claim.kind == .inferred } ?? gaps[0]
+      if let failing = gap.sizes, !tried.isEmpty { try await sample(at: failing) }
+      if try rejectRefutedLemmas() {
+        sizes.merge(gap.sizes ?? [:], uniquingKeysWith: max)
+      } else if !tried.isEmpty {
+        if let next = ([gap] + gaps).compactMap(\.sizes).first(where: { !tried.contains($0) }) {
+          sizes = next
+        } else {
+          guard gap.claim.kind == .inferred else { break }
+          reject([gap.claim.name])
+        }
+      }
+      tried.insert(sizes)
+      repeat { try await infer(at: sizes) } while try rejectRefutedLemmas()
+    }
+    // A run may need more nodes than a single step does.
+    for sizes in system.ladder where violation == nil { try await sample(at: sizes) }
+    if violation != nil { return try await smallestViolation() }
+    if isStopped() { summary.obstacles.append(Interrupts.count > 0 ? "interrupted" : "the time is up; see --timeout") }
+    return fixedReport ?? report(goals, .unanswered, induction)
+  }
+
+  // MARK: Single sizes
+
+  private func sil(of file: SpecificationFile) async throws -> String {
+    let result = try await chosen.runner.builds.examine(
+      file, ["-emit-silgen", "-Xllvm", "-sil-print-debuginfo", "-o", "-"])
+    guard result.isSuccess else {
+      throw CommandError(
+        .inconclusive, "\(file.path): the compiler gives no SIL: \(result.errors.prefix { $0 != "\n" })")
+    }
+    return result.output
+  }
+
+  private func model(at sizes: Sizes, _ kind: Build.Kind) async throws -> CompiledModel {
+    // More nodes send more messages.
+    let growth = system.openSizes.contains { sizes[$0]! > system.start[$0]! } && system.hasCapacities ? 4 : 1
+    let values = sizeNames.map {
+      (name: $0, value: "\(system.openSizes.contains($0) ? sizes[$0]! : min(65_535, system.start[$0]! * growth))")
+    }
+    return try await chosen.runner.with(kind).configure(
+      chosen.model, chosen.values.filter { sizes[$0.name] == nil } + values, kind, .quiet)
+  }
+
+  private func ask(_ model: CompiledModel, _ given: Request.Proving) async throws -> (
+    sample: JSON?, report: ProofReport?
+  ) {
+    var request = given
+    let limit = min(max(.seconds(1), deadline - .now), (deadline - start) / 2)
+    (request.property, request.timeoutMilliseconds) = (command.property, Int(limit / .milliseconds(1)))
+    let settings = model.values.map { ", \($0.name)=\($0.value)" }.joined()
+    var sample: JSON?
+    let events = try await model.ask(.prove(model.subject, request), deadline: .init(limit: limit)) { event in
+      if case .line(let line) = event { sample = JSON(parsing: line) }
+      return if case .searched(let progress) = event, let activity = progress.activity {
+        "  \(model.model.name)\(settings): \(activity)"
+      } else {
+        ""
+      }
+    }
+    guard case .proved(var report)? = events.last else { return (sample, nil) }
+    report.model += settings
+    report.addReplayCommands(of: model, command.choice.compilation.companions)
+    return (sample, report)
+  }
+
+  private func sample(_ model: CompiledModel) async throws -> (Sample, violated: ProofReport?) {
+    var request = Request.Proving(code: "")
+    request.onlySamples = true
+    guard case (let json?, let report) = try await ask(model, request) else { throw CommandError.noReport }
+    return (Sample(json, sizeNames: sizeNames), report)
+  }
+
+  /// A specification need not run at every size: its types have limits, and its constants can fail.
+  private func sample(at sizes: Sizes) async throws {
+    guard !isStopped(), sampled.insert(sizes).inserted else { return }
+    show("trying \(label(sizes))")
+    if let (sample, violated) = try? await sample(model(at: sizes, .unoptimized)) { try take(sample, violated) }
+  }
+
+  private func take(_ sample: Sample, _ violated: ProofReport?) throws {
+    sampled.insert(sample.sizes)
+    if let violated { violation = (sample.sizes, violated) }
+    guard violation == nil, let validation = try Validation(system, sample, isStopped: isStopped) else { return }
+    validations.append(validation)
+    summary.compared = (summary.compared + [label(sample.sizes)]).sorted()
+  }
+
+  private func infer(at sizes: Sizes) async throws {
+    guard violation == nil, !isStopped() else { return }
+    show("compiling \(label(sizes))")
+    guard let model = try? await model(at: sizes, .optimized),
+      var request = try? await Request.Proving(code: model.code())
+    else { return }
+    (request.infers, request.knownLemmas, request.rejectedLemmas, request.hasRing) = (
+      !command.skipsInference, lemmas.map(\.name), rejected, system.hasRing
+    )
+    guard let report = try? await ask(model, request).report else { return }
+    if report.properties.contains(where: { $0.isViolated == true && !$0.isStrengthening }) {
+      return violation = (sizes, report)
+    }
+    if fixedReport == nil || fixedReport?.isProved == false && report.isProved { fixedReport = report }
+    let (new, file) = (report.found.filter { !request.knownLemmas.contains($0) }, chosen.runner.file)
+    guard !new.isEmpty else { return }
+    lemmas +=
+      (try? await system.claims(of: new, sil: sil(of: file.with(source: file.source + system.source(of: new))))) ?? []
+    rejected += new.filter { !lemmas.map(\.name).contains($0) }
+  }
+
+  private func reject(_ texts: [String]) {
+    rejected += texts
+    lemmas.removeAll { texts.contains($0.name) }
+  }
+
+  /// - Returns: Whether a reached state of some size has refuted a lemma.
+  private func rejectRefutedLemmas() throws -> Bool {
+    let refuted = try lemmas.filter { lemma in try validations.contains { try $0.refutes(lemma) } }
+    reject(refuted.map(\.name))
+    return !refuted.isEmpty
+  }
+
+  // MARK: Reports
+
+  private func smallestViolation() async throws -> ProofReport {
+    for name in system.openSizes {
+      let known = violation!.sizes
+      for sizes in system.lowering(name, in: known) where violation!.sizes == known { try await sample(at: sizes) }
+    }
+    summary.obstacles = [
+      "it breaks at \(label(violation!.sizes))"
+        + (isStopped() ? "" : "; short searches find nothing where one of these is smaller")
+    ]
+    return violation!.report
+  }
+
+  private func text(_ gap: GenericInduction.Gap) -> String {
+    let claim = gap.claim.kind == .inferred ? "the lemma \(gap.claim.name)" : "\"\(gap.claim.name)\""
+    guard let sizes = gap.sizes else {
+      return "no answer for all sizes whether \(claim) holds \(gap.action.map { "after \($0)" } ?? "initially")"
+    }
+    return "at \(label(sizes)), "
+      + (gap.action.map { "\($0) can make \(claim) false, from a state that no run may reach" }
+        ?? "\(claim) is false initially")
+  }
+
+  private func report(_ claims: [GenericSystem.Claim], _ verdict: ProofReport.Verdict, _ induction: GenericInduction)
+    -> ProofReport
+  {
+    ProofReport(
+      specification: chosen.runner.file.path, model: chosen.model.name,
+      properties: claims.filter { $0.kind != .inferred }.map {
+        .init(name: $0.name, isStrengthening: $0.kind == .written, verdict: verdict)
+      },
+      idleActions: [], steps: system.actionCount, questions: induction.questions, seconds: 0)
+  }
+
+  private func success(_ result: GenericInduction.Result, _ induction: GenericInduction) throws -> ProofReport {
+    guard !validations.isEmpty else {
+      throw CommandError(
+        .inconclusive,
+        "\(chosen.title): no size is small enough to compare formulas and compiled code; make its ranges size parameters"
+      )
+    }
+    let (idle, failing) = try induction.examineActions(given: result.proved, validations)
+    guard !isStopped() else {
+      throw CommandError(.inconclusive, "\(chosen.title): stopped while the proof was tested for vacuity")
+    }
+    var report = report(result.proved, .proved, induction)
+    (report.found, report.idleActions, report.failures) = (
+      result.proved.filter { $0.kind == .inferred }.map(\.name), idle, failing
+    )
+    (summary.isProved, summary.axioms, summary.obstacles) = (true, result.axioms, [])
+    summary.conditions += system.assumptions.map { "if \"\($0)\"" }
+    summary.leftOut += system.claims.map(\.name).filter { !result.proved.map(\.name).contains($0) }
+    if system.hasCapacities { report.notes.append("networks and sets of values have no capacity in this proof") }
+    if system.hasConstraint { report.notes.append("no step is taken from a state outside the constraint") }
+    return report
+  }
+}

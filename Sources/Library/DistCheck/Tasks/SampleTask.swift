@@ -1,0 +1,99 @@
+import DistCheckFormulas
+import DistCheckKernel
+import DistCheckMessages
+import DistCheckReporting
+import DistCheckRuntime
+import DistCheckSearch
+
+/// What a proof for all sizes needs of one size: states with their steps, to compare its formulas with, and a short search.
+struct SampleTask: ModelTask {
+  let target: Target
+  let system: TransitionSystem
+
+  private var claims: [PropertyTable] {
+    system.properties.filter { [.always, .step].contains($0.kind) && $0.refinement == nil }
+  }
+
+  func run(_ isStopped: @escaping () -> Bool) {
+    let start = ContinuousClock.now
+    let graph = ReachedStates(system) { isStopped() || .now - start > .seconds(1) }
+    graph.explore(atMost: 300)
+    graph.walk(steps: 2000)
+    let (reached, code) = (graph.states, NativeCode(system))
+    var (random, entries, steps) = (RandomSource(seed: 0, walk: 0), [JSON](), 0)
+    while entries.count < min(60, 4 * reached.count), steps < 3000, !isStopped() {
+      let isReached = entries.count % 2 == 0
+      entries.append(
+        entry(
+          isReached ? reached[random.below(reached.count)] : mixture(of: reached, &random), isReached: isReached, code))
+      steps += entries.last!["steps"].array.count
+    }
+    let sample: JSON = .object([
+      "constants": .object(system.constants.map { JSON.Member(key: $0.name, value: JSON($0.value)) }),
+      "properties": .object(claims.map { JSON.Member(key: $0.name, value: .boolean($0.isStrengthening)) }),
+      "initial": .array(system.initialStates.prefix(500).map(json)),
+      "initialCount": .integer(system.initialStates.count),
+      "reached": .array(stride(from: 0, to: reached.count, by: 1 + reached.count / 200).map { json(reached[$0]) }),
+      "states": .array(entries),
+    ])
+    channel.send(.line(sample.description))
+    search(since: start)
+  }
+
+  private func json(_ state: [UInt64]) -> JSON { JSON(system.layout.value(at: state)) }
+
+  /// Each field comes from another state. So properties are also compared where they are false.
+  private func mixture(of states: [[UInt64]], _ random: inout RandomSource) -> [UInt64] {
+    var mixed = states[0]
+    guard case .record(let fields) = system.layout.kind else { return mixed }
+    for field in fields {
+      let bytes = field.offset..<field.offset + field.layout.size
+      states[random.below(states.count)].withUnsafeBytes { other in
+        mixed.withUnsafeMutableBytes { $0[bytes] = UnsafeMutableRawBufferPointer(mutating: other)[bytes] }
+      }
+    }
+    return mixed
+  }
+
+  private func entry(_ state: [UInt64], isReached: Bool, _ code: NativeCode) -> JSON {
+    func truths(then next: [UInt64]?) -> JSON {
+      .object(
+        claims.compactMap { claim -> JSON.Member? in
+          let holds: Bool?
+          switch (claim.predicate, next) {
+          case (.always(let test), _): holds = try? code.holds(test, in: next ?? state)
+          case (.step(let test), let next?): holds = try? code.holds({ test($0, next) }, in: state)
+          default: return nil
+          }
+          return JSON.Member(key: claim.name, value: .boolean(holds == true))
+        })
+    }
+    var seen: Set<[UInt64]> = []
+    let all = code.successors(of: state).filter { seen.insert($1 + [UInt64($0.action)]).inserted }
+    let steps: [JSON] = all.prefix(500).map {
+      .object(["action": .string(system.actions[$0.action].name), "state": json($1), "holds": truths(then: $1)])
+    }
+    return .object([
+      "state": json(state), "isReached": .boolean(isReached), "holds": truths(then: nil), "steps": .array(steps),
+      "isWhole": .boolean(steps.count == all.count),
+    ])
+  }
+
+  /// Sends a report only if a property is violated.
+  private func search(since start: ContinuousClock.Instant) {
+    var searched = system
+    (searched.properties, searched.mayStop) = (claims.filter { !$0.isStrengthening }, { _ in true })
+    let result = Checker.search(searched, Bounds(maxStates: 100_000, timeout: .seconds(2)), threads: nil)
+    guard let found = result.properties.first(where: { $0.verdict == .violated }), let trace = found.trace else {
+      return
+    }
+    var property = ProofReport.Property(
+      name: found.name, isStrengthening: false, verdict: trace.path.choices.isEmpty ? .falseInitially : .notInductive)
+    (property.isViolated, property.counterexample) = (true, Report.Trace(trace))
+    channel.send(
+      .proved(
+        ProofReport(
+          specification: specification, model: model.name, properties: [property], idleActions: [],
+          steps: trace.path.choices.count, questions: 0, seconds: (.now - start) / .seconds(1))))
+  }
+}

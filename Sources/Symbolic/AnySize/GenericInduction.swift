@@ -1,0 +1,174 @@
+import DistCheckFormulas
+
+/// Finds the claims that are inductive together at all sizes. It drops those that a step can break (Houdini), and looks only at
+/// those on which a property rests.
+package final class GenericInduction {
+  package typealias Claim = GenericSystem.Claim
+
+  package struct Gap {
+    package var claim: Claim
+    /// Nil for the initial states.
+    package var action: String?
+    /// The smallest sizes at which a step breaks the claim; nil if the solver has neither found such nor excluded them.
+    package var sizes: Sizes?
+  }
+
+  package struct Result {
+    package var proved: [Claim] = []
+    /// In the order in which they were found. A later one may be due to an earlier one.
+    package var gaps: [Gap] = []
+    package var axioms: [String] = []
+    /// The queries on which the proof rests, and those without an answer.
+    package var transcript: String = ""
+  }
+
+  private struct Argument {
+    var premises: Set<Term>
+    var axioms: [Axiom] = []
+    var script: String = ""
+  }
+
+  private let system: GenericSystem
+  private let solver: Z3
+  private let isStopped: () -> Bool
+  /// By the formula of a step that breaks a claim, why there is none.
+  private var arguments: [Term: Argument] = [:]
+  package private(set) var questions: Int = 0
+
+  /// Nil without Z3.
+  package init?(_ system: GenericSystem, isStopped: @escaping () -> Bool) {
+    guard let solver = Z3(isStopped: isStopped) else { return nil }
+    (self.system, self.solver, self.isStopped) = (system, solver, isStopped)
+  }
+
+  package func run(with lemmas: [Claim], progress: (Claim) -> Void) throws -> Result {
+    var (claims, gaps, open): ([Claim], [Gap], [String]) = (system.claims + lemmas, [], [])
+    attempts: while true {
+      var (needed, used, position): ([Int], [Argument], Int) = (
+        claims.indices.filter { claims[$0].kind == .property }, [], 0
+      )
+      while position < needed.count {
+        let claim = claims[needed[position]]
+        progress(claim)
+        for (transition, after) in zip(system.transitions, claim.after)
+        where after != claim.before || transition.name == nil {
+          let premises = transition.name == nil ? [] : claims.compactMap(\.before)
+          let step = system.premise & (transition.name == nil ? .yes : system.constraint) & transition.isTaken & !after
+          var sizes: Sizes?
+          guard let argument = try exclude(step, premises, isPatient: claim.kind != .inferred, counterexample: &sizes)
+          else {
+            gaps.append(Gap(claim: claims.remove(at: needed[position]), action: transition.name, sizes: sizes))
+            if sizes == nil { open.append(Encoding().script(premises + [step]) + "(set-info :status unknown)") }
+            continue attempts
+          }
+          used.append(argument)
+          needed += claims.indices.filter {
+            !needed.contains($0) && claims[$0].before.map(argument.premises.contains) == true
+          }
+        }
+        position += 1
+      }
+      return Result(
+        proved: needed.sorted().map { claims[$0] }, gaps: gaps,
+        axioms: Axiom.allCases.filter(used.flatMap(\.axioms).contains).map(\.rawValue),
+        transcript: "(set-logic ALL)\n" + (used.filter { !$0.script.isEmpty }.map { $0.script + "(set-info :status unsat)" } + open).map { "(push 1)\n\($0)\n(check-sat)\n(pop 1)\n" }.joined())
+    }
+  }
+
+  /// The actions that are never enabled, and those that may trap. An action that the code takes must not be among the first, or
+  /// the proof would be vacuous.
+  package func examineActions(given proved: [Claim], _ validations: [Validation]) throws -> (
+    idle: [String], failing: [String]
+  ) {
+    let premises = proved.compactMap(\.before) + [system.premise]
+    func isPossible(_ formulas: [Term], _ time: Int) throws -> Bool {
+      try !formulas.contains(.no) && ask(Encoding().script(formulas), milliseconds: time) != "unsat"
+    }
+    guard try isPossible(premises, 100), try !validations.contains(where: { try proved.contains(where: $0.refutes) })
+    else { throw Disagreement(subject: "what was proved") }
+    var (idle, failing): ([String], [String]) = ([], [])
+    for transition in system.transitions {
+      let given = transition.name == nil ? [system.premise] : premises + [system.constraint]
+      if try isPossible(given + [transition.mayFail], 500) { failing.append(transition.name ?? "the initial states") }
+      guard let name = transition.name,
+        try !isPossible(given + [.any(system.transitions.filter { $0.name == name }.map(\.isTaken))], 100)
+      else { continue }
+      if validations.contains(where: { $0.taken.contains(name) }) {
+        throw Disagreement(subject: "whether \(name) can be enabled")
+      }
+      idle.append(name)
+    }
+    return (idle, failing)
+  }
+
+  // MARK: Queries
+
+  private func ask(_ script: String, milliseconds: Int, seed: Int = 0) throws -> Substring {
+    guard !isStopped() else { return "unknown" }
+    questions += 1
+    let errors = solver.evaluate(
+      "(reset)(set-option :timeout 4294967295)(set-option :unsat_core true)(set-option :smt.random_seed \(seed))\n"
+        + script)
+    guard errors.isEmpty else {
+      if isStopped() { return "unknown" } else { throw Disagreement(subject: "Z3 says \(errors[...].before("\n"))") }
+    }
+    return solver.evaluate("(set-option :timeout \(milliseconds))(check-sat)").dropLast()
+  }
+
+  private func words(_ command: String) -> [Substring] {
+    solver.evaluate("(set-option :timeout 4294967295)" + command).split { "() \n".contains($0) }
+  }
+
+  private func exclude(_ step: Term, _ premises: [Term], isPatient: Bool, counterexample: inout Sizes?) throws
+    -> Argument?
+  {
+    if step == .no { return Argument(premises: []) }
+    if let known = arguments[step], known.premises.isSubset(of: premises) { return known }
+    // With quantifiers, a new start helps more often than more time.
+    for (attempt, time) in ([300, 300, 1000, 1000] + (isPatient ? [3000, 3000, 10_000, 10_000] : [3000])).enumerated()
+    where !isStopped() {
+      let usesTriples = attempt % 2 == 1
+      let answer = try ask(
+        Encoding().script(premises + [step], usesTriples: usesTriples), milliseconds: time, seed: attempt)
+      if answer == "unsat" {
+        // A solver that was stopped gives no core, which is not an empty one.
+        guard case let core = words("(get-unsat-core)"), !core.isEmpty, !core.contains("error") else { continue }
+        let used = premises.indices.filter { core.contains("f\($0)") }.map { premises[$0] }
+        let axioms = Axiom.allCases.filter { core.contains("\($0)") }
+        // The axioms also speak of the counts in the other premises.
+        let script = Encoding().script(
+          premises.map { used.contains($0) ? $0 : .yes } + [step], usesTriples: axioms.contains(.triples))
+        let isEnough = try axioms.isEmpty || ask(script, milliseconds: time, seed: attempt) == "unsat"
+        arguments[step] =
+          isEnough
+          ? Argument(premises: Set(used), axioms: axioms, script: script)
+          : Argument(
+            premises: Set(premises), axioms: axioms,
+            script: Encoding().script(premises + [step], usesTriples: usesTriples))
+        return arguments[step]
+      }
+      guard attempt % 2 == 1, attempt <= 3 else { continue }
+      var candidates = attempt == 1 ? system.ladder.prefix(4) : system.ladder.dropFirst(4)
+      if answer == "sat", attempt == 3 {
+        let hint = system.openSizes.map {
+          ($0, words("(eval \(Encoding.name(ofSize: $0)))").first.flatMap { Int($0) } ?? 1)
+        }
+        if hint.allSatisfy({ $1 <= 64 }) { candidates += [system.start.merging(hint) { $1 }].filter(system.allows) }
+      }
+      counterexample = try smallest(.all(premises + [step]), among: candidates)
+      if counterexample != nil { return nil }
+    }
+    return nil
+  }
+
+  /// Here counts are real counts, and rings are real rings.
+  private func smallest(_ formula: Term, among candidates: ArraySlice<Sizes>) throws -> Sizes? {
+    func isPossible(_ sizes: Sizes) throws -> Bool {
+      let structure = Structure(sizes)
+      return try structure.cost(of: formula) + structure.extent(of: system.shape) < 50_000
+        && ask(Encoding(at: sizes).script([formula]), milliseconds: 2000) == "sat"
+    }
+    guard let found = try candidates.first(where: isPossible) else { return nil }
+    return try system.openSizes.reduce(found) { try system.lowering($1, in: $0).first(where: isPossible) ?? $0 }
+  }
+}

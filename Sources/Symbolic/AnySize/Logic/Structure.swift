@@ -1,0 +1,80 @@
+/// The values of the size parameters of a specification.
+package typealias Sizes = [String: Int]
+
+/// A finite structure, in which terms have values. An identity is its index, and a set has a bit for each element.
+final class Structure {
+  let sizes: Sizes
+  var variables: [Term: Int] = [:]
+  /// What is missing is 0.
+  var functions: [Symbol: [[Int]: Int]] = [:]
+  /// By the variables of a table, all its keys.
+  var knownKeys: [[Term]: [[Int]]] = [:]
+
+  init(_ sizes: Sizes) { self.sizes = sizes }
+
+  func values(of sort: Sort) -> Range<Int> {
+    if case .set(let element) = sort { return 0..<1 << min(62, values(of: element).count) }
+    if let (lower, upper) = sort.bounds { return self[lower]..<max(self[lower], self[upper] + 1) }
+    return 0..<(sort.size.map { self[$0] } ?? 2)
+  }
+
+  func tuples(of sorts: [Sort]) -> [[Int]] { product(sorts.map { values(of: $0).map { [$0] } }) }
+
+  func holds(_ formula: Term) -> Bool { self[formula] != 0 }
+
+  subscript(term: Term) -> Int {
+    let parts = term.parts
+    switch term.operation {
+    case .literal(let value): return value
+    case .variable: return variables[term]!
+    case .size(let name): return sizes[name]!
+    case .function(let symbol): return functions[symbol]?[parts.map { self[$0] }] ?? 0
+    case .not: return 1 - self[parts[0]]
+    case .and: return holds(parts[0]) ? self[parts[1]] : 0
+    case .choose: return self[parts[holds(parts[0]) ? 1 : 2]]
+    case .equal: return self[parts[0]] == self[parts[1]] ? 1 : 0
+    case .atMost: return self[parts[0]] <= self[parts[1]] ? 1 : 0
+    case .add, .subtract, .multiply, .divide: return Int(clamping: term.operation.apply(self[parts[0]], self[parts[1]]))
+    case .first: return 0
+    case .next, .previous:
+      let count = values(of: term.sort).count
+      return (self[parts[0]] + (term.operation == .next ? 1 : count - 1)) % count
+    case .between: return (0..<3).count { self[parts[$0]] < self[parts[($0 + 1) % 3]] } == 2 ? 1 : 0
+    case .member:
+      guard case .set(let element) = parts[1].sort else { preconditionFailure("only sets have members") }
+      return self[parts[1]] >> (self[parts[0]] - values(of: element).lowerBound) & 1
+    case .bind(let binder):
+      let all = values(of: parts[0].sort)
+      func satisfies(_ value: Int) -> Bool {
+        variables[parts[0]] = value
+        return holds(parts[1])
+      }
+      return switch binder {
+      case .exists: all.contains(where: satisfies) ? 1 : 0
+      case .count: all.count(where: satisfies)
+      case .least: all.first(where: satisfies) ?? all.lowerBound
+      case .greatest: all.last(where: satisfies) ?? all.lowerBound
+      case .set: all.filter(satisfies).reduce(0) { $0 | 1 << ($1 - all.lowerBound) }
+      }
+    }
+  }
+
+  /// About how many atoms a term has once its binders are written out.
+  func cost(of term: Term) -> Double {
+    var known: [Term: Double] = [:]
+    func visit(_ term: Term) -> Double {
+      if term.height == 0 { return 1 }
+      if let cost = known[term] { return cost }
+      var cost = term.parts.map(visit).reduce(0, +)
+      if case .bind = term.operation { cost = (cost - 1) * Double(values(of: term.parts[0].sort).count) }
+      known[term] = cost
+      return cost
+    }
+    return visit(term)
+  }
+}
+
+/// All ways to take one list of each group, joined.
+func product(_ groups: [[[Int]]]) -> [[Int]] {
+  groups.reduce([[]]) { heads, group in heads.flatMap { head in group.map { head + $0 } } }
+}

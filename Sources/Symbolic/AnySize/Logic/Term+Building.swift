@@ -1,0 +1,138 @@
+// Constructors that simplify.
+extension Term {
+  static prefix func ! (term: Term) -> Term {
+    term.literal.map { truth($0 == 0) } ?? (term.operation == .not ? term.parts[0] : make(.not, [term], .boolean))
+  }
+
+  static func & (left: Term, right: Term) -> Term {
+    if left == no || right == yes || left == right { return left }
+    if right == no || left == yes { return right }
+    return left == !right ? no : make(.and, [left, right], .boolean)
+  }
+
+  static func | (left: Term, right: Term) -> Term { !(!left & !right) }
+  static func all(_ terms: [Term]) -> Term { terms.reduce(yes, &) }
+  static func any(_ terms: [Term]) -> Term { terms.reduce(no, |) }
+
+  func choose(_ one: Term, else other: Term) -> Term {
+    if self == .yes || one == other { return one }
+    if self == .no { return other }
+    if one == .yes || one == .no { return one == .yes ? self | other : !self & other }
+    if other == .yes || other == .no { return other == .yes ? !self | one : self & one }
+    return .make(.choose, [self, one, other], one.sort == other.sort ? one.sort : .integer)
+  }
+
+  /// 1 if it is true, and else 0.
+  var indicator: Term { choose(.number(1), else: .number(0)) }
+
+  func equals(_ other: Term) -> Term {
+    if self == other { return .yes }
+    if literal != nil { return other.literal != nil ? .no : other.equals(self) }
+    if other.literal != nil {
+      if sort == .boolean { return other == .yes ? self : !self }
+      if operation == .choose, parts.contains(where: { $0.literal != nil }) {
+        return parts[0].choose(parts[1].equals(other), else: parts[2].equals(other))
+      }
+      if operation == .bind(.count) { return isAtMost(other) & other.isAtMost(self) }
+    }
+    return .make(.equal, [self, other], .boolean)
+  }
+
+  func isAtMost(_ other: Term) -> Term {
+    if self == other { return .yes }
+    if let literal, let limit = other.literal { return .truth(literal <= limit) }
+    if let literal, literal <= 3, other.operation == .bind(.count) { return other.hasElements(literal) }
+    if let limit = other.literal, limit < 3, operation == .bind(.count) { return !hasElements(limit + 1) }
+    return .make(.atMost, [self, other], .boolean)
+  }
+
+  /// That a count is at least so high, without arithmetic.
+  private func hasElements(_ count: Int, besides others: [Term] = []) -> Term {
+    guard count > 0 else { return .yes }
+    let (element, body) = opened
+    return .exists(
+      [element], body & !.any(others.map(element.equals)) & hasElements(count - 1, besides: others + [element]))
+  }
+
+  static func + (left: Term, right: Term) -> Term { arithmetic(.add, left, right) }
+  static func - (left: Term, right: Term) -> Term { arithmetic(.subtract, left, right) }
+  static func * (left: Term, right: Term) -> Term { arithmetic(.multiply, left, right) }
+
+  static func arithmetic(_ operation: Operator, _ left: Term, _ right: Term) -> Term {
+    if let one = left.literal, let other = right.literal, let result = Int(exactly: operation.apply(one, other)) {
+      return number(result)
+    }
+    if right.literal == 0, operation == .add || operation == .subtract { return left }
+    if operation == .add, left.literal == 0 { return right }
+    if operation == .add, left.operation == .subtract, left.parts[1] == right { return left.parts[0] }
+    return make(operation, [left, right], .integer)
+  }
+
+  static func exists(_ variables: [Term], _ body: Term) -> Term {
+    // Cases are split outermost, so that each keeps only the variables of its own payload.
+    if let split = variables.first(where: { $0.sort.literals != nil && body.free.contains($0) }) {
+      return any(split.sort.literals!.map { exists(variables, body.substituting([split], by: [$0])) })
+    }
+    return variables.reversed().reduce(body) { bind(.exists, $1, $0) }
+  }
+
+  static func forAll(_ variables: [Term], _ body: Term) -> Term { !exists(variables, !body) }
+
+  static func bind(_ binder: Binder, _ variable: Term, _ body: Term) -> Term {
+    if binder == .exists {
+      guard body.free.contains(variable) else { return body }
+      if let value = body.conjuncts.lazy.compactMap({ $0.solved(for: variable) }).first {
+        return (value.isVariable && value.sort == variable.sort ? yes : variable.sort.contains(value))
+          & body.substituting([variable], by: [value])
+      }
+    }
+    if binder == .count, let all = variable.sort.literals {
+      return all.map { body.substituting([variable], by: [$0]).indicator }.reduce(number(0), +)
+    }
+    if binder == .count, !body.free.contains(variable), let size = variable.sort.size {
+      return body.choose(size, else: number(0))
+    }
+    if binder == .set, body.operation == .member, body.parts[0] == variable, body.parts[1].sort == .set(variable.sort),
+      !body.parts[1].free.contains(variable)
+    {
+      return body.parts[1]
+    }
+    // Named by its height, so that formulas that differ only in such names are equal (Axelsson and Claessen 2013).
+    let bound = make(.variable("b\(body.height)"), [], variable.sort)
+    return make(
+      .bind(binder), [bound, body.renaming(variable, to: bound)],
+      binder == .exists ? .boolean : binder == .set ? .set(variable.sort) : .integer)
+  }
+
+  private var conjuncts: [Term] { operation == .and ? parts.flatMap(\.conjuncts) : [self] }
+
+  /// The other side, if this is an equation for a variable.
+  func solved(for variable: Term) -> Term? {
+    operation == .equal && parts.contains(variable) ? parts.first { !$0.free.contains(variable) } : nil
+  }
+
+  func with(_ new: [Term]) -> Term {
+    guard new != parts else { return self }
+    return switch operation {
+    case .not: !new[0]
+    case .and: new[0] & new[1]
+    case .choose: new[0].choose(new[1], else: new[2])
+    case .equal: new[0].equals(new[1])
+    case .atMost: new[0].isAtMost(new[1])
+    case .add, .subtract, .multiply, .divide: .arithmetic(operation, new[0], new[1])
+    default: .make(operation, new, sort)
+    }
+  }
+}
+
+extension Term.Operator {
+  func apply(_ left: Int, _ right: Int) -> Int128 {
+    let (left, right) = (Int128(left), Int128(right))
+    return switch self {
+    case .add: left + right
+    case .subtract: left - right
+    case .multiply: left * right
+    default: (left < 0 ? left - right + 1 : left) / right
+    }
+  }
+}

@@ -1,0 +1,174 @@
+import Synchronization
+
+/// The values that a variable or a function can take. No sort is empty.
+indirect enum Sort: Hashable, Sendable {
+  case boolean, integer
+  case range(Term, Term)
+  /// The number of a case.
+  case tag(count: Int)
+  /// Things that can only be told apart.
+  case identity(String, size: Term)
+  /// All subsets of a sort.
+  case set(Sort)
+
+  var bounds: (lower: Term, upper: Term)? {
+    switch self {
+    case .range(let lower, let upper): (lower, upper)
+    case .tag(let count): (.number(0), .number(count - 1))
+    default: nil
+    }
+  }
+
+  var size: Term? {
+    if case .identity(_, let size) = self { size } else { bounds.map { $0.upper - $0.lower + .number(1) } }
+  }
+
+  var first: Term { self == .boolean ? .no : self == .integer ? .number(0) : bounds?.lower ?? .make(.first, [], self) }
+
+  /// Its values, if they are few and the same at all sizes.
+  var literals: [Term]? {
+    if self == .boolean { return [.no, .yes] }
+    guard let lower = bounds?.lower.literal, let upper = bounds?.upper.literal, lower <= upper else { return nil }
+    if case .range = self, upper - lower >= 8 { return nil }
+    return (lower...upper).map(Term.number)
+  }
+
+  func contains(_ term: Term) -> Term { bounds.map { $0.lower.isAtMost(term) & term.isAtMost($0.upper) } ?? .yes }
+}
+
+/// An unknown function, such as a field of the state.
+struct Symbol: Hashable, Sendable {
+  let name: String
+  let arguments: [Sort]
+  let sort: Sort
+
+  init(_ stem: String, _ arguments: [Sort], _ sort: Sort) {
+    (name, self.arguments, self.sort) = (Term.freshName(stem), arguments, sort)
+  }
+
+  func callAsFunction(_ keys: [Term]) -> Term { .make(.function(self), keys, sort) }
+  func hash(into hasher: inout Hasher) { hasher.combine(name) }
+}
+
+/// A term or formula of first-order logic. Equal terms are one object.
+final class Term: Hashable, Sendable {
+  enum Operator: Hashable, Sendable {
+    case literal(Int), variable(String), size(String), function(Symbol)
+    case not, and, choose, equal, atMost, add, subtract, multiply
+    /// Rounds down. The divisor is a positive literal.
+    case divide
+    case first, next, previous, between, member
+    /// Its parts are a variable and a formula.
+    case bind(Binder)
+  }
+
+  /// What is said of the values that satisfy a formula. If there are none, the least and the greatest are unspecified.
+  enum Binder: Sendable { case exists, count, least, greatest, set }
+
+  private struct Key: Hashable {
+    var (operation, parts, sort): (Operator, [Term], Sort)
+  }
+
+  let operation: Operator
+  let parts: [Term]
+  let sort: Sort
+  let number: Int
+  /// The free variables of its parts.
+  private let inner: Set<Term>
+  /// How deeply binders are nested in it.
+  let height: Int
+
+  private static let all: Mutex<[Key: Term]> = Mutex([:])
+  private static let names: Atomic<Int> = Atomic(0)
+
+  private init(_ key: Key, number: Int) {
+    (operation, parts, sort, self.number) = (key.operation, key.parts, key.sort, number)
+    if case .bind = key.operation {
+      (inner, height) = (key.parts[1].free.subtracting([key.parts[0]]), key.parts[1].height + 1)
+    } else {
+      (inner, height) = (key.parts.reduce([]) { $0.union($1.free) }, key.parts.map(\.height).max() ?? 0)
+    }
+  }
+
+  /// Without simplification.
+  static func make(_ operation: Operator, _ parts: [Term], _ sort: Sort) -> Term {
+    let key = Key(operation: operation, parts: parts, sort: sort)
+    return all.withLock { all in
+      if let known = all[key] { return known }
+      all[key] = Term(key, number: all.count)
+      return all[key]!
+    }
+  }
+
+  static func freshName(_ stem: String) -> String { "\(stem)_\(names.add(1, ordering: .relaxed).newValue)" }
+  static func variable(_ sort: Sort) -> Term { make(.variable(freshName("x")), [], sort) }
+  static func number(_ value: Int) -> Term { make(.literal(value), [], .integer) }
+  static func truth(_ value: Bool) -> Term { value ? yes : no }
+  static let yes: Term = make(.literal(1), [], .boolean)
+  static let no: Term = make(.literal(0), [], .boolean)
+
+  var literal: Int? { if case .literal(let value) = operation { value } else { nil } }
+  var symbol: Symbol? { if case .function(let symbol) = operation { symbol } else { nil } }
+  var isVariable: Bool { if case .variable = operation { true } else { false } }
+  var free: Set<Term> { isVariable ? [self] : inner }
+
+  static func == (left: Term, right: Term) -> Bool { left === right }
+  func hash(into hasher: inout Hasher) { hasher.combine(number) }
+
+  // MARK: Traversal
+
+  /// The outermost part that passes a test.
+  func first(where test: (Term) -> Bool) -> Term? {
+    var (seen, rest): (Set<Term>, [Term]) = ([], [self])
+    while let term = rest.popLast() {
+      if test(term) { return term }
+      rest += term.parts.filter { seen.insert($0).inserted }
+    }
+    return nil
+  }
+
+  /// Replaces parts from the outside in.
+  ///
+  /// - Parameter simplifies: If not, the change also sees bound variables, and must not bring new binders.
+  func rewritten(simplifies: Bool = true, _ change: (Term) -> Term?) -> Term {
+    var known: [Term: Term] = [:]
+    func visit(_ term: Term) -> Term {
+      if let result = known[term] { return result }
+      var result = change(term)
+      if result == nil, simplifies, case .bind(let binder) = term.operation {
+        let (variable, body) = term.opened
+        result = .bind(binder, variable, visit(body))
+      }
+      known[term] =
+        result
+        ?? (simplifies ? term.with(term.parts.map(visit)) : .make(term.operation, term.parts.map(visit), term.sort))
+      return known[term]!
+    }
+    return visit(self)
+  }
+
+  func substituting(_ variables: [Term], by values: [Term]) -> Term {
+    rewritten { term in
+      variables.firstIndex(of: term).map { values[$0] } ?? (term.free.isDisjoint(with: variables) ? term : nil)
+    }
+  }
+
+  func replacing(_ old: Term, by new: Term) -> Term {
+    rewritten { $0 == old ? new : old.free.isSubset(of: $0.free) ? nil : $0 }
+  }
+
+  /// What it is where two terms differ.
+  func separating(_ one: Term, from other: Term) -> Term {
+    rewritten { $0.operation == .equal && Set($0.parts) == [one, other] ? .no : nil }
+  }
+
+  func renaming(_ old: Term, to new: Term) -> Term {
+    rewritten(simplifies: false) { $0 == old ? new : $0.free.contains(old) ? nil : $0 }
+  }
+
+  /// The formula of a binder, with a fresh variable. So a bound variable is never free elsewhere, and cannot be captured.
+  var opened: (variable: Term, body: Term) {
+    let variable = Term.variable(parts[0].sort)
+    return (variable, parts[1].renaming(parts[0], to: variable))
+  }
+}

@@ -1,0 +1,131 @@
+/// Why a specification has no formulas for all sizes.
+package struct Refusal: Error {
+  package var reason: String
+  package var place: (file: String, line: Int)?
+
+  init(_ reason: String) { self.reason = reason }
+
+  static func unknown(_ text: some StringProtocol) -> Refusal {
+    Refusal(
+      "the compiler's \"\(text.prefix(60))\" is not understood; use structs, enums, if, switch, for and plain functions"
+    )
+  }
+}
+
+/// How a function takes its parameters and gives its results.
+struct Convention {
+  var generics: [String] = []
+  /// For each, whether it is a value that is passed by its address.
+  var (parameters, results): ([Bool], [Bool]) = ([], [])
+  /// The number of addresses before the parameters: of results, and of an error.
+  var leading: Int = 0
+
+  init(_ type: Substring) throws {
+    let words = type.pieces(" ")
+    guard let arrow = words.firstIndex(of: "->"), arrow > 0, let list = words[arrow - 1].group("(") else {
+      throw Refusal.unknown(type)
+    }
+    generics = words[..<arrow].prefix { $0 != "@substituted" }.flatMap(\.genericParameters)
+    parameters = list.inside.pieces().map { $0.hasPrefix("@in ") || $0.hasPrefix("@in_guaranteed ") }
+    let rest = type[words[arrow].endIndex...].dropFirst()
+    let all = rest.hasPrefix("(") ? rest.group("(")?.inside.pieces() ?? [] : [rest]
+    results = all.filter { !$0.hasPrefix("@error") }.map { $0.hasPrefix("@out ") }
+    leading = all.count { $0.hasPrefix("@out ") || $0.hasPrefix("@error_indirect ") }
+  }
+}
+
+/// A line of SIL. Its parts are read when they are first needed.
+final class SILInstruction {
+  let results: [Int]
+  let name: String
+  /// What follows the name, without the location.
+  let text: Substring
+  let place: (file: String, line: Int)?
+
+  lazy var operands: [Int] = Self.numbers(behind: "%", in: text.before(" : $"))
+  lazy var convention: Result<Convention, any Error> = Result { try Convention(text.after(" : $")) }
+  lazy var substitutions: [Substring] = text.before(" : $").group("<")?.inside.pieces() ?? []
+  lazy var targets: [Int] =
+    name == "br"
+    ? Self.numbers(behind: "bb", in: text)
+    : text.pieces().compactMap { piece in
+      piece.pieces(" ").last.flatMap { $0.hasPrefix("bb") ? Int($0.dropFirst(2).before("(")) : nil }
+    }
+
+  init(_ line: Substring) {
+    let assignment = line.hasPrefix("%") || line.hasPrefix("(") ? line.cut(at: " = ") : nil
+    let rest = assignment?.after ?? line
+    (results, name) = (Self.numbers(behind: "%", in: assignment?.before ?? ""), String(rest.before(" ")))
+    text = name == "string_literal" ? rest.after("\"") : rest.after(" ").before(", loc ").before(", scope ")
+    place = rest.after(", loc ").after("\"").cut(at: "\":").flatMap { file, rest in
+      Int(rest.before(":")).flatMap { $0 > 0 ? (String(file), $0) : nil }
+    }
+  }
+
+  static func numbers(behind mark: String, in text: Substring) -> [Int] {
+    sequence(first: text) { $0.cut(at: mark)?.after }.dropFirst().compactMap { Int($0.prefix(while: \.isNumber)) }
+  }
+
+  /// The value of a string literal.
+  var string: String {
+    var (rest, result) = (text.unicodeScalars, "".unicodeScalars)
+    let escapes: [Unicode.Scalar: Unicode.Scalar] = ["n": "\n", "t": "\t", "r": "\r", "0": "\0"]
+    while let next = rest.popFirst(), next != "\"" {
+      result.append(next == "\\" ? rest.popFirst().map { escapes[$0] ?? $0 } ?? next : next)
+    }
+    return String(result)
+  }
+}
+
+/// The body of a function, with its tree of dominators.
+final class SILFunction {
+  struct Block {
+    var parameters: [Int]
+    var instructions: [SILInstruction] = []
+    /// The blocks that it dominates immediately, each before those that it leads to.
+    var children: [Int] = []
+    var isLoopHeader: Bool = false
+  }
+
+  let convention: Convention
+  private(set) var blocks: [Block] = []
+
+  init(_ lines: ArraySlice<Substring>) throws {
+    convention = try Convention(lines.first!.after(" : $"))
+    // A thunk can have a location in the library.
+    let isThunk = lines.first!.before("@").includes("thunk]")
+    for line in lines.dropFirst() {
+      let text = line.drop { $0 == " " }
+      if line.hasPrefix("bb\(blocks.count)") {
+        blocks.append(Block(parameters: SILInstruction.numbers(behind: "%", in: line.before("//"))))
+      } else if !text.hasPrefix("//") {
+        guard !blocks.isEmpty else { throw Refusal.unknown(line) }
+        blocks[blocks.count - 1].instructions.append(SILInstruction(isThunk ? text.before(", loc ") : text))
+      }
+    }
+    let successors = blocks.map { $0.instructions.last?.targets ?? [] }
+    guard !blocks.isEmpty, successors.joined().allSatisfy(blocks.indices.contains) else {
+      throw Refusal.unknown(lines.first!)
+    }
+    var (order, seen): ([Int], Set<Int>) = ([], [])
+    func visit(_ block: Int) {
+      guard seen.insert(block).inserted else { return }
+      successors[block].forEach(visit)
+      order.append(block)
+    }
+    visit(0)
+    // Swift has no goto, so one pass in reverse postorder finds all dominators.
+    var dominators: [Int: [Int]] = [0: []]
+    for block in order.reversed() {
+      if let parent = dominators[block]!.last { blocks[parent].children.append(block) }
+      let chain = dominators[block]! + [block]
+      for next in successors[block] {
+        if chain.contains(next) {
+          blocks[next].isLoopHeader = true
+        } else {
+          dominators[next] = (dominators[next] ?? chain).filter(chain.contains)
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,210 @@
+/// A type without aliases, or a generic integer. A nested type has the arguments of the types around it first.
+struct SwiftType: Hashable {
+  var name: String
+  var arguments: [SwiftType] = []
+
+  static func size(_ name: String) -> SwiftType { SwiftType(name: "#\(name)") }
+}
+
+/// The types that a specification declares, and the shapes of their values.
+final class Types {
+  private struct Declaration {
+    var kind: Substring = ""
+    var parameters: [String] = []
+    /// Stored properties, or cases with their payloads.
+    var members: [(name: String, type: Substring)] = []
+    var aliased: Substring?
+    var (hasDerivedEquality, hasOwnOrdinals): (Bool, Bool) = (false, false)
+  }
+
+  private static let library: Set<String> = [
+    "Bool", "Int", "Optional", "ID", "Bounded", "Subset", "Map", "Network", "Packet", "ValueSet", "Transport",
+    "Equatable", "Comparable", "Specification", "Variables",
+  ]
+
+  private var declarations: [String: Declaration] = [:]
+  /// What the types that were used demand of the sizes, by its text.
+  private(set) var conditions: [String: Term] = [:]
+  /// The size parameters that formulas can depend on.
+  private(set) var usedSizes: Set<String> = []
+  /// Types whose size is a literal.
+  private(set) var fixed: Set<String> = []
+  private(set) var hasCapacities: Bool = false
+
+  /// - Parameter lines: The declarations with which SIL begins.
+  init(_ lines: ArraySlice<Substring>) throws {
+    var scopes: [String] = []
+    for line in lines where !line.hasPrefix("//") {
+      scopes = Array(scopes.prefix(line.prefix { $0 == " " }.count / 2))
+      let (owner, words) = (scopes.last ?? "", line.pieces(" "))
+      if line.includes(" __derived_enum_equals(") || line.includes(" __derived_struct_equals(") {
+        declarations[owner, default: .init()].hasDerivedEquality = true
+      }
+      let hasOwnCases = line.includes(" allCases:") && !line.includes("nonisolated static var")
+      if hasOwnCases || line.includes("rdinal:") || line.includes("static ") && line.includes(" count:") {
+        declarations[owner, default: .init()].hasOwnOrdinals = true
+      }
+      let keywords: [Substring] = [
+        "struct", "enum", "class", "actor", "protocol", "extension", "typealias", "case", "var", "let", "func",
+      ]
+      guard let index = words.dropLast().firstIndex(where: keywords.contains) else { continue }
+      let rest = line[words[index + 1].startIndex...]
+      switch words[index] {
+      case "func": break
+      case "extension": scopes.append(words[index + 1].unquoted)
+      case "case":
+        declarations[owner]?.members += rest.pieces().map {
+          ($0.before("(").before(" = ").unquoted, $0.drop { $0 != "(" })
+        }
+      case "var", "let":
+        guard words.contains("@_hasStorage"), !words.contains("static") else { continue }
+        declarations[owner]?.members.append((rest.before(":").unquoted, rest.after(": ").before(" {")))
+      default:
+        let name = (owner.isEmpty ? "" : owner + ".") + words[index + 1].before("<").unquoted
+        // SIL names types without their modules.
+        guard !Self.library.contains(name), declarations[name]?.kind ?? "" == "" else {
+          throw Refusal("two types are called \(name); rename yours")
+        }
+        declarations[name, default: .init()].kind = words[index]
+        declarations[name]!.parameters = words[index + 1].drop { $0 != "<" }.genericParameters
+        if words[index] == "typealias" {
+          declarations[name]!.aliased = rest.after(" = ").before(" where ")
+        } else {
+          scopes.append(name)
+        }
+      }
+    }
+  }
+
+  private func environment(of type: SwiftType) -> [String: SwiftType] {
+    let path = type.name.split(separator: ".")
+    let names = path.indices.flatMap { declarations[path[...$0].joined(separator: ".")]?.parameters ?? [] }
+    return Dictionary(zip(names, type.arguments)) { $1 }
+  }
+
+  /// What is not understood gets a name that has no shape.
+  func type(_ text: Substring, _ environment: [String: SwiftType]) -> SwiftType {
+    guard text.pieces(" ").count == 1 else { return SwiftType(name: String(text)) }
+    if text.hasSuffix("?") { return SwiftType(name: "Optional", arguments: [type(text.dropLast(), environment)]) }
+    if text.hasPrefix("("), let elements = text.group("(")?.inside.pieces() {
+      let parts = elements.map {
+        type($0.pieces("=")[0].pieces(":").last!.pieces(" ").joined(separator: " ")[...], environment)
+      }
+      let isSingle = parts.count == 1 && (elements[0].pieces(":").count == 1 || elements[0].hasPrefix("_"))
+      return isSingle ? parts[0] : SwiftType(name: "()", arguments: parts)
+    }
+    return text.pieces(".").reduce(SwiftType(name: "")) { outer, piece in
+      let (name, own) = (
+        piece.before("<").unquoted, piece.group("<")?.inside.pieces().map { type($0, environment) } ?? []
+      )
+      if outer.name.isEmpty, let known = environment[name] { return known }
+      if outer.name == "ID", name == "Set" { return SwiftType(name: "Subset", arguments: [outer]) }
+      if outer.name == "ID", name == "Map" {
+        return SwiftType(name: "Map", arguments: [outer] + outer.arguments.suffix(1) + own)
+      }
+      let found = SwiftType(name: outer.name.isEmpty ? name : "\(outer.name).\(name)", arguments: outer.arguments + own)
+      guard let aliased = declarations[found.name]?.aliased else { return found }
+      return type(aliased, self.environment(of: found))
+    }
+  }
+
+  func members(of type: SwiftType) throws -> [(name: String, type: SwiftType?)] {
+    if type.name == "()" { return type.arguments.enumerated().map { ("\($0)", $1) } }
+    if type.name == "Optional" { return [("none", nil), ("some", type.arguments.first)] }
+    if type.name == "Packet" {
+      return [("from", type.arguments.first), ("to", type.arguments.first), ("body", type.arguments.last)]
+    }
+    guard let declaration = declarations[type.name], ["struct", "enum"].contains(declaration.kind) else {
+      throw Refusal(
+        "the type \(type.name) is not covered; use Bool, Int, Bounded, ID, Subset, Map, Network, and structs, enums and optionals of them, declared outside of functions"
+      )
+    }
+    return declaration.members.map { ($0, $1.isEmpty ? nil : self.type($1, environment(of: type))) }
+  }
+
+  /// The case in a text such as `#Optional.some!enumelt`. Other enums of libraries have no numbers.
+  func enumCase(_ text: Substring) -> (name: String, tag: Term?) {
+    let path = text.after("#").before("!").pieces(".").map(\.unquoted)
+    let owner = path.dropLast().joined(separator: ".")
+    let names = owner == "Optional" ? ["none", "some"] : declarations[owner]?.members.map(\.name) ?? []
+    return (
+      path.last ?? "", Set(names).count == names.count ? names.firstIndex(of: path.last ?? "").map(Term.number) : nil
+    )
+  }
+
+  func number(_ type: SwiftType) throws -> Term {
+    if let literal = Int(type.name) { return .number(literal) }
+    guard type.name.hasPrefix("#") else { throw Refusal.unknown(type.name) }
+    usedSizes.insert(String(type.name.dropFirst()))
+    return .make(.size(String(type.name.dropFirst())), [], .integer)
+  }
+
+  func shape(of type: SwiftType, depth: Int = 0) throws -> Shape {
+    guard depth < 30 else { throw Refusal("the type \(type.name) is recursive; use a Map") }
+    let (arguments, names) = (type.arguments, type.arguments.map { $0.name.trimmingPrefix("#") })
+    func inner(_ type: SwiftType) throws -> Shape { try shape(of: type, depth: depth + 1) }
+    func demand(_ text: String, _ condition: Term) { if condition != .yes { conditions[text] = condition } }
+    switch (type.name, arguments.count) {
+    case ("Bool", 0): return .scalar(.boolean)
+    case ("Int", 0): return .scalar(.integer)
+    case ("Transport", 0): return .transport
+    case ("ID", 2):
+      let size = try number(arguments[1])
+      demand("\(names[1]) ≥ 1", Term.number(1).isAtMost(size))
+      guard let count = size.literal else { return .scalar(.identity(arguments[0].name, size: size)) }
+      fixed.insert("ID<\(names[0].pieces(".").last ?? ""), \(count)>")
+      return .scalar(.range(.number(0), .number(count - 1)))
+    case ("Bounded", 2):
+      let (lower, upper) = (try number(arguments[0]), try number(arguments[1]))
+      demand("\(names[1]) ≥ \(names[0])", lower.isAtMost(upper))
+      if lower.literal != nil, upper.literal != nil { fixed.insert("Bounded<\(names[0]), \(names[1])>") }
+      return .scalar(.range(lower, upper))
+    case ("Subset", 1): return .set(try finite(arguments[0]))
+    case ("Map", 3):
+      let key = try finite(arguments[0])
+      if let size = key.size {
+        demand(
+          "\(names[1]) = the number of \(arguments[0].name)<\(arguments[0].arguments.map { $0.name.trimmingPrefix("#") }.joined(separator: ", "))>",
+          size.equals(try number(arguments[1])))
+      }
+      return .map(key, try inner(arguments[2]))
+    case ("ValueSet", 2), ("Network", 2):
+      hasCapacities = true
+      return type.name == "Network" ? .network(try inner(arguments[1])) : .set(try inner(arguments[1]))
+    case ("Optional", 1) where names[0] == "Optional":
+      throw Refusal("an optional of an optional is not covered; use an enum")
+    default:
+      let members = try members(of: type).map { (name: $0, shape: try $1.map(inner)) }
+      return type.name == "Optional" || declarations[type.name]?.kind == "enum"
+        ? .choice(members) : .record(members.map { ($0, $1 ?? .record([])) })
+    }
+  }
+
+  /// The shape of a type whose values are numbered. A numbering of the user's own could leave values out.
+  func finite(_ type: SwiftType) throws -> Shape {
+    if ["Optional", "Map"].contains(type.name), let inner = type.arguments.last { _ = try finite(inner) }
+    let isCustom = declarations.contains {
+      $1.hasOwnOrdinals && ($0 == type.name || !["struct", "enum"].contains($1.kind))
+    }
+    guard !isCustom, declarations[type.name]?.kind != "struct" else {
+      throw Refusal(
+        "\(type.name) numbers its values itself; use an Enumeration, or a parameter or key for each of its fields")
+    }
+    return try shape(of: type)
+  }
+
+  /// The shape of a type whose `==` compares all parts.
+  func equatable(_ type: SwiftType) throws -> Shape {
+    let shape = try shape(of: type)
+    switch type.name {
+    case "Bool", "Int", "ID", "Bounded", "Subset", "ValueSet", "Transport": break
+    case "Optional", "Map": _ = try equatable(type.arguments.last!)
+    default:
+      guard type.name == "()" || declarations[type.name]?.hasDerivedEquality == true else {
+        throw Refusal("\(type.name) has its own ==, or raw values; let the compiler derive ==")
+      }
+      for case (_, let member?) in try members(of: type) { _ = try equatable(member) }
+    }
+    return shape
+  }
+}

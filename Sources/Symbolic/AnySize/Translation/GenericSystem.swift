@@ -1,0 +1,239 @@
+import DistCheckJSON
+
+/// A specification as formulas in which its sizes are open.
+package final class GenericSystem {
+  package struct Claim {
+    package enum Kind { case property, written, inferred }
+
+    /// Of an inferred lemma, its text.
+    package var name: String
+    package var kind: Kind
+    /// Nil for a property of steps.
+    var before: Term?
+    /// By transition.
+    var after: [Term]
+    /// Where the formula is the value of the code, which may trap elsewhere.
+    var isExact: Term = .yes
+  }
+
+  private let machine: Machine
+  private let type: SwiftType
+  private var specification: Symbolic = .undefined
+  private(set) var shape: Shape = .record([])
+  private(set) var state: Symbolic = .undefined
+  private(set) var transitions: [Transition] = []
+  private(set) var constraint: Term = .yes
+  private var assumed: Term = .yes
+  package private(set) var claims: [Claim] = []
+  /// Properties that are neither invariants nor about steps.
+  package private(set) var leftOut: [String] = []
+  package private(set) var assumptions: [String] = []
+  /// The constants that keep the values of the model, and those whose defaults are computed from the sizes.
+  package private(set) var fixedConstants: [String] = []
+  package private(set) var derivedConstants: [String] = []
+  package let start: Sizes
+
+  /// - Parameter sample: Of the model, for its constants and the properties that it checks.
+  package init(sil: String, name: String, sizeNames: [String], _ sample: Sample, isStopped: @escaping () -> Bool) throws
+  {
+    (machine, type, start) = (
+      Machine(try SILModule(sil), isStopped: isStopped),
+      SwiftType(name: name, arguments: sizeNames.map(SwiftType.size)), sample.sizes
+    )
+    do {
+      try readConstants(sample.json["constants"])
+      for (assumption, _) in try declarations("assumptions") {
+        assumptions.append(assumption.title)
+        assumed = try assumed & machine.pure { try machine.call(assumption["holds"]!).term }.result
+      }
+      try readTransitions()
+      try readClaims(sample.json["properties"])
+    } catch var refusal as Refusal {
+      refusal.place = machine.place
+      throw refusal
+    }
+  }
+
+  // MARK: Sizes
+
+  package var openSizes: [String] {
+    type.arguments.map { String($0.name.dropFirst()) }.filter(machine.types.usedSizes.contains)
+  }
+  package var fixedTypes: [String] { machine.types.fixed.sorted() }
+  package var hasCapacities: Bool { machine.types.hasCapacities }
+  package var hasConstraint: Bool { constraint != .yes }
+
+  package var actionCount: Int { transitions.count { $0.name != nil } }
+  package var hasRing: Bool { machine.hasRing }
+
+  package var conditions: [String] {
+    let known = machine.types.conditions.keys
+    return Set(known + openSizes.map { "\($0) ≥ 0" }).filter {
+      !$0.hasSuffix(" ≥ 0") || !known.contains($0.dropLast() + "1")
+    }.sorted()
+  }
+
+  /// What is known of the sizes.
+  var premise: Term {
+    .all(
+      openSizes.map { Term.number(0).isAtMost(.make(.size($0), [], .integer)) }
+        + machine.types.conditions.sorted { $0.key < $1.key }.map(\.value) + [assumed])
+  }
+
+  func allows(_ sizes: Sizes) -> Bool { Structure(sizes).holds(premise) }
+
+  /// For each limit from 1 to 8, the largest sizes within it.
+  package private(set) lazy var ladder: [Sizes] = (1...8).reduce(into: []) { ladder, limit in
+    let choices = product(openSizes.prefix(5).map { _ in (0...limit).reversed().map { [$0] } })
+    let found = choices.lazy.map { self.start.merging(zip(self.openSizes, $0)) { $1 } }.first(where: allows)
+    if let found, !ladder.contains(found) { ladder.append(found) }
+  }
+
+  /// The sizes that have less of one thing, the least first.
+  package func lowering(_ name: String, in sizes: Sizes) -> [Sizes] {
+    (0..<min(8, sizes[name]!)).map { sizes.merging([name: $0]) { $1 } }.filter(allows)
+  }
+
+  // MARK: Translation
+
+  private func member(_ name: String, _ arguments: [Symbolic]) throws -> Symbolic {
+    try machine.call(.closure(machine.module.witness("Specification.\(name)", of: type)), arguments)
+  }
+
+  private func declarations(_ name: String) throws -> [(LibraryCall, Element)] {
+    try member(name, [specification]).elements.map {
+      if case .declared(let call) = $0.value { (call, $0) } else { throw Symbolic.unusable }
+    }
+  }
+
+  /// As with `-D`, a constant that has its default follows the sizes, and any other keeps its value.
+  private func readConstants(_ values: JSON) throws {
+    specification = try member("init", [.type(type)])
+    for case (let name, let own?) in try machine.types.members(of: type) {
+      var symbols: [Symbol] = []
+      let structure = Structure(start)
+      guard values.members.contains(where: { $0.key == name }), let shape = try? machine.types.shape(of: own),
+        let given = try? shape.unknown(name, symbols: &symbols)
+      else {
+        specification[[name]] = .opaque
+        continue
+      }
+      try structure.assign(values[name], to: given, shape)
+      if try structure.numbers(of: given, shape) != structure.numbers(of: specification[name], shape) {
+        specification[[name]] = try given.mapped { term in
+          guard term.parts.isEmpty, term.sort.bounds != nil || [.boolean, .integer].contains(term.sort) else {
+            throw Refusal(
+              "the model gives \(name) a value that fits only its own size; compute the default from the sizes")
+          }
+          assumed = assumed & term.sort.contains(.number(structure[term]))
+          return term.sort == .boolean ? .truth(structure.holds(term)) : .number(structure[term])
+        }
+      }
+      let isFixed =
+        (try? specification[name].mapped { if $0.literal != nil { $0 } else { throw Symbolic.unusable } }) != nil
+      if isFixed {
+        fixedConstants.append("\(name)=\(values[name].string ?? values[name].description)")
+      } else {
+        derivedConstants.append(name)
+      }
+    }
+  }
+
+  private func readTransitions() throws {
+    let (initial, failure) = try machine.isolated { try member("initial", [specification]).elements }
+    transitions = initial.map {
+      Transition(
+        unknowns: $0.unknowns, isTaken: $0.condition & !failure.certain, mayFail: failure.possible, next: $0.value)
+    }
+    var symbols: [Symbol] = []
+    shape = try machine.types.shape(of: machine.types.type("Self.State", ["Self": type]))
+    let unknown = try shape.unknown("s", symbols: &symbols)
+    var transports: [Symbol: Term] = [:]
+    func noteTransports(in next: Symbolic) throws {
+      _ = try unknown.zipped(with: next) { own, value, _ in
+        guard let symbol = own?.symbol, symbol.name.hasPrefix("transport") else { return .yes }
+        guard let value, value.literal != nil, transports.updateValue(value, forKey: symbol) ?? value == value else {
+          throw Refusal("a network has several transports; give it one, by a constant")
+        }
+        return .yes
+      }
+    }
+    for transition in transitions { try noteTransports(in: transition.next) }
+    state = unknown.mapped { transports[$0.symbol!] ?? $0 }
+    constraint = try machine.pure { try member("constraint", [state, specification]).term }.result
+    for (action, element) in try declarations("actions") {
+      machine.place = action.place
+      transitions.append(try Transition(action, element, from: state))
+      try noteTransports(in: transitions.last!.next)
+    }
+  }
+
+  private func claim(_ property: LibraryCall, _ element: Element, _ name: String, _ kind: Claim.Kind) throws -> Claim {
+    let machine = property.machine
+    machine.place = property.place
+    guard element.unknowns.isEmpty, let holds = property["holds"] else {
+      throw Refusal("a property in a loop is not covered; use allSatisfy within it")
+    }
+    func formula(_ states: Symbolic...) throws -> (holds: Term, isExact: Term) {
+      let (value, failure) = try machine.pure { try machine.call(holds, states).term }
+      return (!element.condition | value & !failure.possible, element.condition & !failure.possible)
+    }
+    if property.baseName == "Step" {
+      return Claim(
+        name: name, kind: kind, after: try transitions.map { $0.name == nil ? .yes : try formula(state, $0.next).holds }
+      )
+    }
+    let before = try formula(state)
+    return Claim(
+      name: name, kind: kind, before: before.holds, after: try transitions.map { try formula($0.next).holds },
+      isExact: before.isExact)
+  }
+
+  /// - Parameter checked: By name, whether a property is only a lemma.
+  private func readClaims(_ checked: JSON) throws {
+    for (property, element) in try declarations("properties") where property.baseName != "Show" {
+      // A property that only other sizes have is proved, too.
+      let isWanted =
+        checked[property.title] != .null || !element.unknowns.isEmpty || !Structure(start).holds(element.condition)
+      if isWanted, ["Always", "Inductive", "Step"].contains(property.baseName), property["holds"] != nil {
+        claims.append(
+          try claim(
+            property, element, property.title,
+            property.baseName == "Inductive" && checked[property.title] != false ? .written : .property))
+      } else {
+        leftOut.append(property.title)
+      }
+    }
+    for name in checked.members.map(\.key) where !claims.contains(where: { $0.name == name }) {
+      throw Refusal(
+        "the property \"\(name)\" is not covered; write it with Always and a literal name, or choose another with --property"
+      )
+    }
+  }
+
+  // MARK: Inferred lemmas
+
+  /// What to append to the specification, so that the compiler reads some lemmas as it would once they are pasted.
+  package func source(of lemmas: [String]) -> String {
+    """
+
+    protocol InferredLemmas: Specification { var inferredLemmas: Properties<State> { get } }
+    extension \(type.name): InferredLemmas {
+      @PropertiesBuilder<State> var inferredLemmas: Properties<State> {
+    \(lemmas.map { "Inductive(\"\") { (s: State) -> Bool in \($0) }\n" }.joined())  }
+    }
+    """
+  }
+
+  /// The claims of those lemmas that can be translated.
+  package func claims(of lemmas: [String], sil: String) throws -> [Claim] {
+    let other = Machine(try SILModule(sil)) { false }
+    defer { withExtendedLifetime(other) {} }
+    let elements = try other.call(
+      .closure(other.module.witness("InferredLemmas.inferredLemmas", of: type)), [specification]
+    ).elements
+    return zip(lemmas, elements).compactMap {
+      if case .declared(let call) = $1.value { try? claim(call, $1, $0, .inferred) } else { nil }
+    }
+  }
+}

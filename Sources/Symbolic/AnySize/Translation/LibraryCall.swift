@@ -1,0 +1,165 @@
+/// A call of a function that the specification does not define. `self` is its last argument.
+struct LibraryCall {
+  unowned let machine: Machine
+  let callee: Callee
+  let types: [SwiftType]
+  let arguments: [Symbolic]
+  let place: (file: String, line: Int)?
+
+  subscript(index: Int) -> Symbolic { arguments[index] }
+  subscript(label: String) -> Symbolic? { callee.labels.firstIndex(of: label).map { arguments[$0] } }
+  /// Without the module and the labels: `Subset.insert`.
+  var baseName: Substring { callee.name[...].after(".").before("(") }
+  var title: String { if case .text(let text)? = arguments.first { text } else { "" } }
+
+  func result() throws -> Symbolic {
+    if let meaning = Primitives.table[callee.name] ?? Primitives.table[callee.name[...].before("(") + "(…)"] {
+      return try meaning(self)
+    }
+    if callee.text.hasPrefix("default argument ") { return .defaulted }
+    // These have no bearing on invariants.
+    if ["DistCheckKernel.Fairness", "DistCheckKernel.FaultKind", "DistCheckLanguage.Formula"].contains(callee.result) {
+      return .opaque
+    }
+    if callee.result == "DistCheckLanguage.Property" { return .declared(self) }
+    throw refusal
+  }
+
+  var refusal: Refusal {
+    let advice: String =
+      switch (baseName.before("."), baseName.after(".")) {
+      case ("ID", _), (_, "ordinal"), (_, "first"), ("Sequence", "min"), ("Sequence", "max"), (_, "sorted"),
+        (_, "enumerated"):
+        "it can see the order of identities; choose one as a parameter of the action, or give each a Bounded rank"
+      case ("Network", _), ("Transport", _):
+        "use an unordered or growing network, and test it with contains or allSatisfy"
+      case ("Log", _), ("Queue", _), ("Bag", _), ("Table", _), ("Array", _), ("Sequence", _), ("Collection", _):
+        "use a Subset or a Map, with contains, allSatisfy, count or a for loop"
+      case ("Action", _), ("Role", _), ("Processes", _), ("On", _):
+        "write an Action with one of for:, each:, receiving: and losing:"
+      case ("DefaultStringInterpolation", _), ("String", _): "write a plain literal"
+      default: "use the operations that \"distcheck help proofs\" lists"
+      }
+    return Refusal("\(callee.name[...].after(".")) is not covered: \(advice)")
+  }
+
+  /// Changes the `inout` argument, by default `self`.
+  func update(_ index: Int? = nil, at path: [String] = [], _ change: (Symbolic) throws -> Symbolic) throws -> Symbolic {
+    let address = arguments[index ?? arguments.count - 1]
+    var value = try machine.load(address)
+    value[path] = try change(value[path])
+    try machine.store(value, at: address)
+    return .nothing
+  }
+
+  // MARK: Numbers
+
+  /// A value of the `Bounded` or `ID` that the function belongs to. Identities are numbers only if their count is a literal.
+  func checked(_ number: Term) throws -> Symbolic {
+    if number.literal == 0, case .identity = try ownSort { return .scalar(try ownSort.first) }
+    _ = try bounds
+    machine.fail(if: try !ownSort.contains(number))
+    return .scalar(number)
+  }
+
+  var ownSort: Sort {
+    get throws {
+      try machine.types.shape(of: SwiftType(name: String(baseName.before(".")), arguments: Array(types.prefix(2))))
+        .sort!
+    }
+  }
+  var bounds: (lower: Term, upper: Term) {
+    get throws { if let bounds = try ownSort.bounds { bounds } else { throw refusal } }
+  }
+
+  /// Any other type could have an order of its own.
+  func requireNumber(_ type: SwiftType) throws {
+    guard ["Int", "Bounded"].contains(type.name) else {
+      throw Refusal("the order of \(type.name) is not covered; compare Bounded numbers")
+    }
+  }
+
+  static func quotient(_ number: Term, _ divisor: Term) throws -> Term {
+    guard divisor.literal ?? 0 > 0 else { throw Refusal("this division is not covered; divide by a positive constant") }
+    let zero = Term.number(0)
+    return zero.isAtMost(number).choose(
+      .arithmetic(.divide, number, divisor), else: zero - .arithmetic(.divide, zero - number, divisor))
+  }
+
+  func neighbour(_ direction: Term.Operator) throws -> Term {
+    let own = try self[0].term
+    machine.hasRing = true
+    guard let (lower, upper) = try ownSort.bounds else { return .make(direction, [own], own.sort) }
+    return direction == .next
+      ? own.equals(upper).choose(lower, else: own + .number(1))
+      : own.equals(lower).choose(upper, else: own - .number(1))
+  }
+
+  // MARK: Collections
+
+  static func set(_ element: Shape, _ test: (Symbolic) throws -> Term) throws -> Symbolic {
+    .table(try Table(element) { .scalar(try test($0)) })
+  }
+
+  /// The elements of an array whose length has a bound.
+  func listed(_ array: Symbolic) throws -> [Element] {
+    if try array.elements.allSatisfy(\.unknowns.isEmpty) { try array.elements } else { throw refusal }
+  }
+
+  /// The set that a sequence of the library goes through.
+  func members(_ sequence: Symbolic) throws -> Table {
+    if callee.name.hasPrefix("Swift."), !["Subset", "AllValues", "ValueSet"].contains(types[0].name) { throw refusal }
+    return try sequence.table
+  }
+
+  /// A table of what a closure returns for each key.
+  ///
+  /// - Parameter stops: Whether the library looks no further once the result is true.
+  func tabulate(_ key: Shape, stops: Bool = false, _ body: (Symbolic) throws -> Symbolic) throws -> Table {
+    let (table, failure) = try machine.pure { try Table(key, body) }
+    let escapes =
+      stops && failure.certain != .no ? Term.exists(table.variables, try table.body.term & !failure.certain) : .no
+    machine.fail(
+      if: .exists(table.variables, failure.certain) & !escapes, possibly: .exists(table.variables, failure.possible))
+    return table
+  }
+
+  /// The elements of a set, or the keys of a map's values, for which the closure in the first argument gives a result.
+  func select(_ collection: Symbolic, _ wanted: Bool = true, stops: Bool = false) throws -> Table {
+    let (table, isMap) = (try members(collection), baseName.hasPrefix("Map."))
+    return try tabulate(table.key, stops: stops) { key in
+      try machine.branch(if: isMap ? .yes : table.contains(key), else: .scalar(.no)) {
+        .scalar(try machine.call(self[0], [isMap ? table[key] : key]).term.equals(.truth(wanted)))
+      }
+    }
+  }
+
+  func finds(_ wanted: Bool, in collection: Symbolic) throws -> Term {
+    guard case .array = collection else {
+      let found = try select(collection, wanted, stops: true)
+      return .exists(found.variables, try found.body.term)
+    }
+    return try listed(collection).reduce(.no) { found, element in
+      try machine.branch(if: !found & element.condition, else: .scalar(found)) {
+        .scalar(try machine.call(self[0], [element.value]).term.equals(.truth(wanted)))
+      }.term
+    }
+  }
+
+  static func isEmpty(_ set: Table) throws -> Term { try !set.key.some(set.contains) }
+
+  static func count(_ set: Table) throws -> Term {
+    guard set.key.size != nil else {
+      throw Refusal("only identities, numbers and plain cases can be counted; count the senders or the keys")
+    }
+    let element = Term.variable(set.variables[0].sort)
+    return .bind(.count, element, try set.at([element]).term)
+  }
+
+  func extreme(_ binder: Term.Binder, of set: Table) throws -> Symbolic {
+    guard case .scalar(let sort) = set.key, sort.bounds != nil, case let element = Term.variable(sort) else {
+      throw refusal
+    }
+    return .optional(.scalar(.bind(binder, element, try set.at([element]).term)), if: try !Self.isEmpty(set))
+  }
+}

@@ -1,0 +1,190 @@
+/// The effect of a `for` loop with any number of rounds.
+///
+/// The body runs for an unknown element. Each term that it changes is first replaced by an unknown function, which stands for what the
+/// earlier rounds have left. The loop is accepted only if these functions can be eliminated, so no order of identities can show.
+final class Loop {
+  typealias Round = (Symbolic) throws -> (again: Frame.Edge?, exits: [Frame.Edge])
+
+  private let machine: Machine
+  private let round: Round
+  private var unknowns: Unknowns = Unknowns()
+  private var isMember: Term = .yes
+  /// The terms that rounds change, with their values before the loop.
+  private var carried: [Symbol: (keys: [Term], initial: Term)] = [:]
+  /// For those that each round changes only at its own element, which of their keys that is.
+  private var ownKeys: [Symbol: Int] = [:]
+
+  private static var refusal: Refusal {
+    Refusal(
+      "this loop can depend on the order of its rounds; let each round write only at its own key or add to a set, or choose the element as a parameter of the action"
+    )
+  }
+
+  init(_ machine: Machine, round: @escaping Round) { (self.machine, self.round) = (machine, round) }
+
+  /// Leaves the memory as it is after the last round.
+  ///
+  /// - Returns: The edges that leave the loop early.
+  func run(over sequence: Symbolic) throws -> [Frame.Edge] {
+    if case .array(let elements) = sequence { return try unroll(elements) }
+    if case .allMaps(let shape) = sequence { return try summarize(unknowns.choose(shape)) }
+    let set = try sequence.table
+    let element = try unknowns.choose(set.key)
+    isMember = try set.contains(element)
+    guard let literals = single?.sort.literals else { return try summarize(element) }
+    return try unroll(
+      literals.map { literal in Element(element.mapped { at(literal, $0) }, if: at(literal, isMember)) })
+  }
+
+  private var single: Term? { unknowns.variables.count == 1 ? unknowns.variables[0] : nil }
+  private func at(_ element: Term, _ term: Term) -> Term { term.substituting(unknowns.variables, by: [element]) }
+  private func some(_ test: Term) -> Term { .exists(unknowns.variables, isMember & test) }
+  private func isCarried(_ term: Term) -> Bool { term.first { $0.symbol.flatMap { carried[$0] } != nil } != nil }
+
+  private func unroll(_ elements: [Element]) throws -> [Frame.Edge] {
+    var exits: [Frame.Edge] = []
+    for element in elements {
+      guard element.unknowns.isEmpty else { throw Self.refusal }
+      let (runs, before) = (element.condition & !.any(exits.map(\.condition)), machine.memory)
+      if runs == .no { continue }
+      let (again, left) = try machine.assuming(runs) { try round(element.value) }
+      exits += left.map { $0.only(if: runs) }
+      machine.memory = Machine.merge(again?.memory ?? before, if: element.condition, else: before)
+    }
+    return exits
+  }
+
+  private func summarize(_ element: Symbolic) throws -> [Frame.Edge] {
+    let initial = machine.memory
+    var (start, changed): ([Int: Machine.Cell], [Int]) = (initial, [])
+    while true {
+      machine.memory = start
+      let ((again, exits), failure) = try machine.isolated { try round(element) }
+      let (end, known) = (again?.memory ?? start, changed.count + carried.count)
+      var next = start
+      for cell in start.keys.sorted() where end[cell] !== start[cell] {
+        guard let after = end[cell]?.value else { throw Self.refusal }
+        if !changed.contains(cell) { changed.append(cell) }
+        next[cell] = Machine.Cell(generalized(start[cell]!.value, after))
+      }
+      guard changed.count + carried.count == known else {
+        start = next
+        continue
+      }
+      guard exits.isEmpty || changed.isEmpty, unknowns.functions.isEmpty || exits.isEmpty && carried.isEmpty else {
+        throw Self.refusal
+      }
+      machine.memory = initial
+      for cell in changed { findOwnKeys(start[cell]!.value, end[cell]!.value) }
+      for cell in changed {
+        machine.memory[cell] = Machine.Cell(try result(initial[cell]!.value, start[cell]!.value, end[cell]!.value))
+      }
+      let bounds = [failure.certain, failure.possible].map { resolved($0, at: single) }.map {
+        isCarried($0) || !unknowns.functions.isEmpty && $0 != .no ? nil : some($0)
+      }
+      machine.fail(if: exits.isEmpty ? bounds[0] ?? .no : .no, possibly: bounds[1] ?? .yes)
+      return try leave(by: exits, initial)
+    }
+  }
+
+  private func generalized(_ before: Symbolic, _ after: Symbolic) -> Symbolic {
+    // Whoever reads an array refuses an element with unknowns.
+    if case .array = before { return .array([Element(.opaque, for: Unknowns(variables: [.variable(.boolean)]))]) }
+    return before.zipped(with: after) { old, new, keys in
+      if let old, old == new ?? old || isCarried(old) { return old }
+      let sort = new!.sort.bounds == nil ? new!.sort : .integer
+      let symbol = Symbol("carried", keys.map(\.sort), sort)
+      carried[symbol] = (keys, old ?? sort.first)
+      return symbol(keys)
+    }
+  }
+
+  private func findOwnKeys(_ before: Symbolic, _ after: Symbolic) {
+    _ = before.zipped(with: after) { old, new, keys in
+      if let single, let symbol = old?.symbol, carried[symbol] != nil {
+        ownKeys[symbol] = keys.firstIndex { $0.sort == single.sort && new?.separating($0, from: single) == old }
+      }
+      return .yes
+    }
+  }
+
+  private func initialValue(_ read: Term) -> Term {
+    carried[read.symbol!]!.initial.substituting(carried[read.symbol!]!.keys, by: read.parts)
+  }
+
+  /// No earlier round has written what a round reads at its own key.
+  private func resolved(_ term: Term, at element: Term?) -> Term {
+    term.rewritten { read in
+      guard let index = read.symbol.flatMap({ ownKeys[$0] }), read.parts[index] == element else { return nil }
+      return initialValue(read.with(read.parts.map { resolved($0, at: element) }))
+    }
+  }
+
+  private func result(_ initial: Symbolic, _ before: Symbolic, _ after: Symbolic) throws -> Symbolic {
+    if case .array(let earlier) = before {
+      guard carried.isEmpty, try after.elements.first === earlier[0] else { throw Self.refusal }
+      return .array(try initial.elements + after.elements.dropFirst().map { $0.only(if: isMember, for: unknowns) })
+    }
+    return try before.zipped(with: after) { old, new, keys in
+      guard let old, let symbol = old.symbol, carried[symbol] != nil else { return old ?? new! }
+      let result =
+        try ownKeys[symbol].map {
+          at(keys[$0], isMember).choose(resolved(at(keys[$0], new!), at: keys[$0]), else: initialValue(old))
+        }
+        ?? accumulated(old, resolved(new ?? old, at: single))
+      guard !isCarried(result) else { throw Self.refusal }
+      return result
+    }
+  }
+
+  /// A term that all rounds can write: it only grows or shrinks, is counted up, or is overwritten.
+  private func accumulated(_ old: Term, _ new: Term) throws -> Term {
+    let initial = initialValue(old)
+    func independent(_ term: Term) throws -> Term { if isCarried(term) { throw Self.refusal } else { term } }
+    func write(_ term: Term) -> (condition: Term, value: Term?) {
+      guard term.operation == .choose, isCarried(term) else { return term == old ? (.no, nil) : (.yes, term) }
+      let (test, one, other) = (term.parts[0], write(term.parts[1]), write(term.parts[2]))
+      return (
+        test.choose(one.condition, else: other.condition),
+        (one.value ?? other.value).map { test.choose($0, else: other.value ?? $0) }
+      )
+    }
+    if old.sort == .boolean {
+      let (stays, comes) = (try independent(new.replacing(old, by: .yes)), try independent(new.replacing(old, by: .no)))
+      if stays == .yes { return initial | some(comes) }
+      if comes == .no { return initial & !some(!stays) }
+    }
+    guard case (let condition, let value?) = write(new) else { return initial }
+    _ = try independent(condition)
+    if let single, single.sort.size != nil, value.operation == .add, value.parts == [old, .number(1)] {
+      return initial + .bind(.count, single, isMember & condition)
+    }
+    return some(condition).choose(
+      try independent(value).free.isDisjoint(with: unknowns.variables)
+        ? value : at(extreme(.greatest, condition), value), else: initial)
+  }
+
+  /// The first or last round in which something happens. Only numbers have an order.
+  private func extreme(_ binder: Term.Binder, _ condition: Term) throws -> Term {
+    guard let single, single.sort.bounds != nil else { throw Self.refusal }
+    return .bind(binder, single, isMember & condition)
+  }
+
+  private func leave(by exits: [Frame.Edge], _ initial: [Int: Machine.Cell]) throws -> [Frame.Edge] {
+    let leaves = Term.any(exits.map(\.condition))
+    func first(_ term: Term) throws -> Term {
+      try term.free.isDisjoint(with: unknowns.variables) ? term : at(extreme(.least, leaves), term)
+    }
+    let merged = Set(exits.map(\.target)).sorted { $0 ?? -1 < $1 ?? -1 }.map { target in
+      Frame.Edge.merge(exits.filter { $0.target == target })!
+    }
+    return try merged.map { edge in
+      Frame.Edge(
+        target: edge.target, condition: try some(leaves) & (merged.count == 1 ? .yes : first(edge.condition)),
+        arguments: try edge.arguments.map { try $0.mapped(first) },
+        memory: try initial.merging(edge.memory.filter { initial[$0.key] != nil }) {
+          $0 === $1 ? $0 : Machine.Cell(try $1.value.mapped(first))
+        })
+    }
+  }
+}

@@ -1,0 +1,133 @@
+/// Runs the functions of a specification on formulas. It takes both sides of each branch, and merges them.
+final class Machine {
+  /// The content of a variable. A write makes a new one, so that changes are found without comparing values.
+  final class Cell {
+    let value: Symbolic
+    init(_ value: Symbolic) { self.value = value }
+  }
+
+  /// When the code traps. That can depend on the order of identities, so there is a bound from each side. Values are exact wherever
+  /// the code does not trap.
+  struct Failure {
+    var (certain, possible): (Term, Term) = (.no, .no)
+  }
+
+  let module: SILModule
+  var types: Types { module.types }
+  var memory: [Int: Cell] = [:]
+  var globals: [Substring: Symbolic] = [:]
+  /// The instruction that is running.
+  var place: (file: String, line: Int)?
+  var hasRing: Bool = false
+  private var failure: Failure = Failure()
+  private var (cells, depth): (Int, Int) = (0, 0)
+  private let isStopped: () -> Bool
+
+  init(_ module: SILModule, isStopped: @escaping () -> Bool) { (self.module, self.isStopped) = (module, isStopped) }
+
+  // MARK: Memory
+
+  func allocate(_ value: Symbolic = .undefined) -> Symbolic {
+    cells += 1
+    memory[cells] = Cell(value)
+    return .address(cell: cells, path: [])
+  }
+
+  func release(_ address: Symbolic) { if case .address(let cell, _) = address { memory[cell] = nil } }
+
+  func load(_ address: Symbolic) throws -> Symbolic {
+    guard case .address(let cell, let path) = address, let content = memory[cell] else { throw Symbolic.unusable }
+    return content.value[path]
+  }
+
+  func store(_ value: Symbolic, at address: Symbolic) throws {
+    guard case .address(let cell, let path) = address, var whole = memory[cell]?.value else { throw Symbolic.unusable }
+    whole[path] = value
+    memory[cell] = Cell(whole)
+  }
+
+  static func merge(_ one: [Int: Cell], if condition: Term, else other: [Int: Cell]) -> [Int: Cell] {
+    one.merging(other) { $0 === $1 ? $0 : Cell($0.value.merged(if: condition, else: $1.value)) }
+  }
+
+  // MARK: Conditions
+
+  func fail(if certain: Term, possibly possible: Term? = nil) {
+    failure = Failure(certain: failure.certain | certain, possible: failure.possible | (possible ?? certain))
+  }
+
+  /// Keeps the failures of some code apart.
+  func isolated<Result>(_ body: () throws -> Result) rethrows -> (result: Result, failure: Failure) {
+    let outer = failure
+    defer { failure = outer }
+    failure = Failure()
+    return (try body(), failure)
+  }
+
+  /// Code whose failures count only under a condition.
+  func assuming<Result>(_ condition: Term, _ body: () throws -> Result) rethrows -> Result {
+    let (result, failure) = try isolated(body)
+    fail(if: condition & failure.certain, possibly: condition & failure.possible)
+    return result
+  }
+
+  /// Code that runs only under a condition.
+  func branch(if condition: Term, else other: Symbolic, _ body: () throws -> Symbolic) rethrows -> Symbolic {
+    guard condition != .no else { return other }
+    let before = memory
+    let result = try assuming(condition, body)
+    memory = Self.merge(memory, if: condition, else: before)
+    return result.merged(if: condition, else: other)
+  }
+
+  /// Code that runs any number of times, in any order. So it must not write to what it has captured.
+  func pure<Result>(_ body: () throws -> Result) throws -> (result: Result, failure: Failure) {
+    let before = memory
+    defer { memory = before }
+    let outcome = try isolated(body)
+    guard before.allSatisfy({ memory[$0] === $1 }) else {
+      throw Refusal("a closure changes a variable that it has captured; use a for loop, or a field of the state")
+    }
+    return outcome
+  }
+
+  // MARK: Calls
+
+  /// Arguments and results are values, however SIL passes them. Only an `inout` argument is an address.
+  func call(_ function: Symbolic, _ given: [Symbolic] = []) throws -> Symbolic {
+    // The only closure with a default that is ever called is the guard of an action.
+    if case .defaulted = function { return .scalar(.yes) }
+    guard case .closure(let closure) = function else {
+      throw Refusal("it is not known which function is called; call it by its name")
+    }
+    guard !isStopped() else { throw Refusal("stopped during the translation") }
+    let (arguments, outer) = (given + closure.captured, place)
+    if closure.callee.symbol.includes("__derived_"), closure.callee.text.includes("_equals("),
+      case .type(let type)? = arguments.last
+    {
+      return .scalar(try types.equatable(type).equal(arguments[0], arguments[1]))
+    }
+    guard let body = try module.function(closure.callee) else {
+      return try LibraryCall(
+        machine: self, callee: closure.callee, types: closure.types, arguments: arguments, place: place
+      ).result()
+    }
+    let convention = body.convention
+    guard convention.generics.count == closure.types.count, convention.parameters.count == arguments.count else {
+      throw Refusal.unknown(closure.callee.text)
+    }
+    depth += 1
+    defer { depth -= 1 }
+    guard depth < 100 else {
+      throw Refusal("calls are nested more than 100 deep; use a for loop in place of a recursion")
+    }
+    let results = (0..<convention.leading).map { _ in allocate() }
+    let passed = zip(arguments, convention.parameters).map { $1 ? allocate($0) : $0 }
+    let direct = try Frame(self, body, Dictionary(zip(convention.generics, closure.types)) { $1 }).run(results + passed)
+    var (indirect, others) = (results[...], Frame.spread(direct, convention.results.count { !$0 })[...])
+    let all = try convention.results.map { $0 ? try load(indirect.removeFirst()) : others.removeFirst() }
+    (results + zip(passed, convention.parameters).filter(\.1).map(\.0)).forEach(release)
+    place = outer
+    return Frame.gather(all)
+  }
+}

@@ -1,0 +1,308 @@
+/// The meanings of library functions, by module and declaration. Whatever is not in this table is refused.
+struct Primitives {
+  typealias Meaning = @Sendable (LibraryCall) throws -> Symbolic
+
+  static let table: [String: Meaning] = {
+    var all = Primitives()
+    all.addLanguage()
+    all.addNumbers()
+    all.addSets()
+    all.addMaps()
+    all.addNetworks()
+    all.addDeclarations()
+    return all.meanings
+  }()
+
+  private var meanings: [String: Meaning] = [:]
+
+  /// - Parameter names: Separated by spaces. Those without `Swift.` are ours, and `(…)` stands for any labels.
+  private mutating func add(_ names: String, _ meaning: @escaping Meaning) {
+    for name in names.split(separator: " ") {
+      meanings[(name.hasPrefix("Swift.") ? "" : "DistCheckLanguage.") + name] = meaning
+    }
+  }
+
+  private mutating func term(_ names: String, _ meaning: @escaping @Sendable (LibraryCall) throws -> Term) {
+    add(names) { .scalar(try meaning($0)) }
+  }
+
+  private mutating func addLanguage() {
+    add("Swift.Bool.init(_builtinBooleanLiteral:) Swift.Int.init(_builtinIntegerLiteral:)") { $0[0] }
+    add("Swift.String.init(_builtinStringLiteral:utf8CodeUnitCount:isASCII:)") { $0[0] }
+    add("Swift.StaticString.init(…) Swift.UInt.init(_builtinIntegerLiteral:) Swift._diagnoseUnexpectedNilOptional(…)") {
+      _ in .opaque
+    }
+    // An `unreachable` follows these.
+    add("Swift.fatalError(_:file:line:) Swift.preconditionFailure(_:file:line:)") { _ in .opaque }
+    add("Swift.assert(_:_:file:line:) Swift.precondition(_:_:file:line:)") { call in
+      call.machine.fail(if: try !call.machine.call(call[0]).term)
+      return .nothing
+    }
+    term("Swift.Bool.!") { try !$0[0].term }
+    term("Swift.Bool.==") { try $0[0].term.equals($0[1].term) }
+    add("Swift.Bool.toggle()") { try $0.update { .scalar(try !$0.term) } }
+    add("Swift.Bool.&&") { call in
+      try call.machine.branch(if: call[0].term, else: .scalar(.no)) { try call.machine.call(call[1]) }
+    }
+    add("Swift.Bool.||") { call in
+      try call.machine.branch(if: !call[0].term, else: .scalar(.yes)) { try call.machine.call(call[1]) }
+    }
+    add("Swift._OptionalNilComparisonType.init(nilLiteral:)") { _ in .optional(.undefined, if: .no) }
+    for (sign, result) in [("==", Term.yes), ("!=", .no)] {
+      term("Swift.Equatable.\(sign)") { try $0.machine.types.equatable($0.types[0]).equal($0[0], $0[1]).equals(result) }
+      term("Swift.Optional.\(sign)") { call in
+        if call[0]["some"].isUndefined || call[1]["some"].isUndefined {
+          return try call[0].isPresent.equals(call[1].isPresent).equals(result)
+        }
+        return try call.machine.types.equatable(SwiftType(name: "Optional", arguments: call.types)).equal(
+          call[0], call[1]
+        ).equals(result)
+      }
+    }
+    term("Swift.~=") { try $0.machine.types.equatable($0.types[0]).equal($0[0], $0[1]) }
+    for name in ["ID", "Subset", "Map", "ValueSet"] {
+      term("\(name).==") {
+        try $0.machine.types.equatable(SwiftType(name: name, arguments: $0.types)).equal($0[0], $0[1])
+      }
+    }
+    add("Swift.??") { call in
+      try call.machine.branch(if: !call[0].isPresent, else: call.callee.result == "A" ? call[0]["some"] : call[0]) {
+        try call.machine.call(call[1])
+      }
+    }
+    add("Swift.Optional.map(_:)") { call in
+      try .optional(
+        call.machine.branch(if: call[1].isPresent, else: .undefined) {
+          try call.machine.call(call[0], [call[1]["some"]])
+        }, if: call[1].isPresent)
+    }
+    add("Swift._allocateUninitializedArray(_:)") {
+      .tuple([try $0[0].term.literal == 0 ? .array([]) : $0.machine.allocate(), .opaque])
+    }
+    add("Swift._finalizeUninitializedArray(_:)") { call in
+      guard case .record(let elements) = try call.machine.load(call[0]) else { throw call.refusal }
+      call.machine.release(call[0])
+      return .array((0..<elements.count).map { Element(elements["\($0)"] ?? .opaque) })
+    }
+    add("Swift.Array.append(_:)") { call in try call.update { .array(try $0.elements + [Element(call[0])]) } }
+    add("Swift.Array.+") { .array(try $0[0].elements + $0[1].elements) }
+    add("Subset.makeIterator()") { $0[0] }
+    add("Swift.Collection.makeIterator()") {
+      if ["Array", "AllValues"].contains($0.types[0].name) { $0[0] } else { throw $0.refusal }
+    }
+  }
+
+  private mutating func addNumbers() {
+    typealias Operation = @Sendable (Term, Term) throws -> Term
+    let comparisons: [String: Operation] = [
+      "==": { $0.equals($1) }, "!=": { !$0.equals($1) }, "<=": { $0.isAtMost($1) }, ">=": { $1.isAtMost($0) },
+      "<": { !$1.isAtMost($0) }, ">": { !$0.isAtMost($1) },
+    ]
+    for (sign, compare) in comparisons {
+      term("Swift.Int.\(sign) Bounded.\(sign)") { try compare($0[0].term, $0[1].term) }
+      term("Swift.Comparable.\(sign) Swift.Strideable.\(sign) Swift.BinaryInteger.\(sign)") { call in
+        try call.types.forEach(call.requireNumber)
+        return try compare(call[0].term, call[1].term)
+      }
+    }
+    let operations: [String: Operation] = [
+      "+": { $0 + $1 }, "-": { $0 - $1 }, "*": { $0 * $1 }, "/": LibraryCall.quotient,
+      "%": { try $0 - LibraryCall.quotient($0, $1) * $1 },
+    ]
+    for (sign, operation) in operations {
+      add("Swift.Int.\(sign) Bounded.\(sign)") { call in
+        let result = try operation(call[0].term, call[1].term)
+        return call.callee.result == "Swift.Int" ? .scalar(result) : try call.checked(result)
+      }
+      add("Swift.Int.\(sign)=") { call in try call.update(0) { .scalar(try operation($0.term, call[1].term)) } }
+      add("Bounded.\(sign)=") { call in try call.update(0) { try call.checked(operation($0.term, call[1].term)) } }
+    }
+    for (name, index) in [("min", 0), ("max", 1)] {
+      term("Swift.\(name)(_:_:)") { call in
+        try call.requireNumber(call.types[0])
+        return try call[0].term.isAtMost(call[1].term).choose(call[index].term, else: call[1 - index].term)
+      }
+    }
+    add("Bounded.init(_:) Bounded.init(integerLiteral:) ID.init(_:) ID.init(integerLiteral:)") {
+      try $0.checked($0[0].term)
+    }
+    add("Bounded.value") { $0[0] }
+    add("Swift.Int.init(_:)") {
+      if $0.callee.text.includes("(DistCheckLanguage.Bounded<") { $0[0] } else { throw $0.refusal }
+    }
+    term("Bounded.min") { try $0.bounds.lower }
+    term("Bounded.max") { try $0.bounds.upper }
+    term("Bounded.count ID.count") { try $0.ownSort.size! }
+    term("Bounded.ordinal ID.index") { try $0[0].term - $0.bounds.lower }
+    term("Bounded.next ID.next") { try $0.neighbour(.next) }
+    term("Bounded.previous ID.previous") { try $0.neighbour(.previous) }
+    term("ID.isBetween(_:and:)") { call in
+      let nodes = try [call[0].term, call[2].term, call[1].term]
+      guard try call.ownSort.bounds != nil else { return .make(.between, nodes, .boolean) }
+      return (0..<3).map { nodes[($0 + 1) % 3].isAtMost(nodes[$0]).indicator }.reduce(.number(0), +).equals(.number(1))
+    }
+  }
+
+  private mutating func addSets() {
+    add("Subset.all Finite.all Finite.allValues") { call in
+      let shape = try call.machine.types.finite(call.types[0])
+      return if case .map = shape { .allMaps(shape) } else { try LibraryCall.set(shape) { _ in .yes } }
+    }
+    add("Subset.init()") { try LibraryCall.set($0.machine.types.finite($0.types[0])) { _ in .no } }
+    add("ValueSet.init()") { try LibraryCall.set($0.machine.types.shape(of: $0.types[1])) { _ in .no } }
+    add("Subset.init(_:) Subset.init(arrayLiteral:)") { call in
+      let shape = try call.machine.types.finite(call.types[0])
+      let elements =
+        call.types.count == 1 && call.callee.labels == ["_"] ? [Element(call[0])] : try call.listed(call[0])
+      return try LibraryCall.set(shape) { key in
+        .any(try elements.map { try $0.condition & shape.equal(key, $0.value) })
+      }
+    }
+    add("Subset.init(where:)") { call in
+      .table(try call.tabulate(call.machine.types.finite(call.types[0])) { try call.machine.call(call[0], [$0]) })
+    }
+    term("Subset.contains(_:) ValueSet.contains(_:)") { try $0[1].table.contains($0[0]) }
+    for (name, isIn) in [("insert", Term.yes), ("remove", .no)] {
+      add("Subset.\(name)(_:) ValueSet.\(name)(_:)") { call in
+        try call.update { .table(try $0.table.setting(call[0], to: .scalar(isIn))) }
+      }
+    }
+    add("Subset.removeAll()") { try $0.update { $0.mapped { _ in .no } } }
+    add("Subset.complement") { $0[0].mapped { !$0 } }
+    let algebra: [(String, String, @Sendable (Term, Term) -> Term)] = [
+      ("union", "formUnion", { $0 | $1 }), ("intersection", "formIntersection", { $0 & $1 }),
+      ("subtracting", "subtract", { $0 & !$1 }),
+    ]
+    for (name, mutating, combine) in algebra {
+      @Sendable func combined(_ one: Table, _ other: Table) throws -> Symbolic {
+        Symbolic.table(one).zipped(with: .table(other)) { one, other, _ in combine(one ?? .no, other ?? .no) }
+      }
+      add("Subset.\(name)(_:)") { try combined($0[1].table, $0[0].table) }
+      add("Subset.\(mutating)(_:)") { call in try call.update { try combined($0.table, call[0].table) } }
+    }
+    // No element is in the two sets in this way.
+    for (name, own, other) in [
+      ("isSubset(of:)", Term.yes, Term.no), ("isSuperset(of:)", .no, .yes), ("isDisjoint(with:)", .yes, .yes),
+    ] {
+      term("Subset.\(name)") { call in
+        try !call[1].table.key.some {
+          try call[1].table.contains($0).equals(own) & call[0].table.contains($0).equals(other)
+        }
+      }
+    }
+    term("Subset.isEmpty ValueSet.isEmpty") { try LibraryCall.isEmpty($0[0].table) }
+    term("Subset.count") { try LibraryCall.count($0[0].table) }
+    term("Subset.isMajority") { try !(Term.number(2) * LibraryCall.count($0[0].table)).isAtMost($0[0].table.key.size!) }
+    term("Subset.isQuorum(ofAtLeast:)") { try $0[0].term.isAtMost(LibraryCall.count($0[1].table)) }
+    term("Swift.Sequence.contains(where:) Map.contains(where:) ValueSet.contains(where:)") {
+      try $0.finds(true, in: $0[1])
+    }
+    term("Swift.Sequence.allSatisfy(_:) Map.allSatisfy(_:) ValueSet.allSatisfy(_:)") { try !$0.finds(false, in: $0[1]) }
+    term("Swift.Sequence.count(where:) Map.count(where:)") { try LibraryCall.count($0.select($0[1])) }
+    term("Swift.Sequence.contains(_:)") { call in
+      .any(
+        try call.listed(call[1]).map {
+          try $0.condition & call.machine.types.equatable(call.types[0].arguments[0]).equal($0.value, call[0])
+        })
+    }
+  }
+
+  private mutating func addMaps() {
+    add("Map.init(_:)") { call in
+      .table(
+        try call.tabulate(call.machine.types.finite(call.types[0])) {
+          call.callee.text.includes(".init((") ? try call.machine.call(call[0], [$0]) : call[0]
+        })
+    }
+    add("Map.subscript") { try $0[1].table[$0[0]] }
+    add("Map.subscript.setter") { call in try call.update { .table(try $0.table.setting(call[1], to: call[0])) } }
+    add("Map.keys(where:)") { .table(try $0.select($0[1])) }
+    @Sendable func has(_ call: LibraryCall, _ value: Symbolic) throws -> Term {
+      let map = try call.arguments.last!.table
+      return try map.key.some { try call.machine.types.equatable(call.types[2]).equal(map[$0], value) }
+    }
+    term("Map.contains(_:)") { try has($0, $0[0]) }
+    for (name, binder) in [("min", Term.Binder.least), ("max", .greatest)] {
+      add("Map.\(name)") { call in
+        try call.requireNumber(call.types[2])
+        return try call.extreme(
+          binder, of: LibraryCall.set(call.machine.types.shape(of: call.types[2])) { try has(call, $0) }.table)["some"]
+      }
+      add("Swift.Sequence.\(name)()") { call in
+        let set = try call.members(call[0])
+        try call.requireNumber(call.types[0].arguments.last!)
+        return try call.extreme(binder, of: set)
+      }
+    }
+  }
+
+  private mutating func addNetworks() {
+    for name in ["growing", "unordered", "fifo"] {
+      term("Transport.\(name)") { _ in .number(Shape.transports.firstIndex(of: name)!) }
+    }
+    for (name, bit) in [("losing", 1), ("duplicating", 2)] {
+      term("Transport.\(name)") {
+        if let number = try $0[0].term.literal { .number(number | bit) } else { throw $0.refusal }
+      }
+    }
+    add("Packet.init(from:to:_:)") { .record(["from": $0[0], "to": $0[1], "body": $0[2]]) }
+    add("Network.init(_:)") { call in
+      guard let number = try call[0].term.literal, !Shape.transports[number].hasPrefix("fifo") else {
+        throw call.refusal
+      }
+      return .record([
+        "transport": call[0], "messages": try LibraryCall.set(call.machine.types.shape(of: call.types[1])) { _ in .no },
+      ])
+    }
+    term("Network.isEmpty") { try LibraryCall.isEmpty($0[0]["messages"].table) }
+    term("Network.contains(_:)") { try $0[1]["messages"].table.contains($0[0]) }
+    term("Network.contains(where:)") { try $0.finds(true, in: $0[1]["messages"]) }
+    term("Network.allSatisfy(_:)") { try !$0.finds(false, in: $0[1]["messages"]) }
+    add("Network.removeAll(where:)") { call in try call.update(at: ["messages"]) { .table(try call.select($0, false)) }
+    }
+    add("Network.send(_:) Network.send(_:from:to:)") { call in
+      let message = call["to"].map { Symbolic.record(["from": call[1], "to": $0, "body": call[0]]) } ?? call[0]
+      return try call.update(at: ["messages"]) { .table(try $0.table.setting(message, to: .scalar(.yes))) }
+    }
+    add("Network.broadcast(_:from:)") { call in
+      try call.update(at: ["messages"]) { old in
+        let (packet, node) = (try old.table.key, try call.machine.types.finite(call.types[call.types.count - 2]))
+        return try LibraryCall.set(packet) {
+          try old.table.contains($0) | !node.equal($0["to"], call[1])
+            & packet.equal($0, .record(["from": call[1], "to": $0["to"], "body": call[0]]))
+        }
+      }
+    }
+  }
+
+  private mutating func addDeclarations() {
+    for builder in ["Initial", "Actions", "Properties", "Assumptions"].map({ "\($0)Builder.build" }) {
+      add("\(builder)Expression(_:)") { call in
+        if case .array = call[0] {
+          call[0]
+        } else {
+          .array(call.callee.text.includes("Expression(())") ? [] : [Element(call[0])])
+        }
+      }
+      add("\(builder)Block(_:) \(builder)Array(_:)") { call in
+        .array(
+          try call[0].elements.flatMap { part in
+            try part.value.elements.map { $0.only(if: part.condition, for: part.unknowns) }
+          })
+      }
+      add("\(builder)Optional(_:)") { $0[0]["some"].merged(if: try $0[0].isPresent, else: .array([])) }
+      add("\(builder)Either(first:) \(builder)Either(second:)") { $0[0] }
+    }
+    add("Action.init(…) On(…) Assume.init(_:file:line:holds:)") { .declared($0) }
+    add("Action.by(_:) Action.fair(…)") { $0.arguments.last! }
+    add("Specification.assumptions Specification.properties") { _ in .array([]) }
+    term("Specification.constraint(_:)") { _ in .yes }
+    add("Specification.initial") { call in
+      let state = call.machine.types.type("Self.State", ["Self": call.types[0]])
+      return .array([
+        Element(
+          try call.machine.call(.closure(call.machine.module.witness("Variables.init", of: state)), [.type(state)]))
+      ])
+    }
+  }
+}

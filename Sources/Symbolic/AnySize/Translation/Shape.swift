@@ -1,0 +1,115 @@
+/// How the values of a type are made of terms.
+indirect enum Shape {
+  case scalar(Sort)
+  case record([(name: String, shape: Shape)])
+  case choice([(name: String, shape: Shape?)])
+  case set(Shape)
+  case map(Shape, Shape)
+  /// The set of its messages, and its transport.
+  case network(Shape)
+  case transport
+
+  /// In the order of the library's numbers.
+  static let transports: [String] = ["growing", "unordered", "fifo"].flatMap { order in
+    ["", ".losing", ".duplicating", ".losing.duplicating"].map { order + $0 }
+  }
+  static let transportSort: Sort = .range(.number(0), .number(transports.count - 1))
+
+  /// The parts of a value that is a record.
+  var fields: [(name: String, shape: Shape)] {
+    switch self {
+    case .record(let fields): fields
+    case .choice(let cases):
+      [("#", .scalar(.tag(count: cases.count)))] + cases.compactMap { name, shape in shape.map { (name, $0) } }
+    case .network(let message): [("messages", .set(message)), ("transport", .transport)]
+    default: []
+    }
+  }
+
+  /// The tag with which a field has a meaning; nil if it always has one.
+  func tag(of field: String) -> Int? {
+    if case .choice(let cases) = self { cases.firstIndex { $0.name == field } } else { nil }
+  }
+
+  /// The sort, if a value is a single term.
+  var sort: Sort? { (try? generic().variables).flatMap { $0.count == 1 ? $0[0].sort : nil } }
+  var size: Term? { sort == .boolean ? .number(2) : sort?.size }
+
+  /// A value that is made of new variables, as that of a key or a parameter.
+  func generic() throws -> (variables: [Term], value: Symbolic) {
+    switch self {
+    case .scalar(let sort) where sort != .integer:
+      let variable = Term.variable(sort)
+      return ([variable], .scalar(variable))
+    case .set(let element) where element.sort != nil:
+      let set = Term.variable(.set(element.sort!))
+      return (
+        [set], .table(try Table(element) { .scalar(.make(.member, try element.terms(of: $0) + [set], .boolean)) })
+      )
+    case .record, .choice:
+      let parts = try fields.map { try $1.generic() }
+      return (parts.flatMap(\.variables), .record(Dictionary(zip(fields.map(\.name), parts.map(\.value))) { $1 }))
+    default:
+      throw Refusal(
+        "a key, an element or a message has an Int, a Map or a set of compound values in it; use Bounded, or several messages"
+      )
+    }
+  }
+
+  /// The terms of a key. Equal values have equal terms, since the payloads of other cases are cleared.
+  func terms(of value: Symbolic) throws -> [Term] {
+    if case .scalar = self { return [try value.term] }
+    if case .set(let element) = self, let variable = element.sort.map(Term.variable) {
+      return [.bind(.set, variable, try value.table.at([variable]).term)]
+    }
+    return try fields.flatMap { name, shape in
+      guard let tag = tag(of: name) else { return try shape.terms(of: value[name]) }
+      let (blank, isCase) = (try shape.generic().variables.map(\.sort.first), try value["#"].term.equals(.number(tag)))
+      return value[name].isUndefined ? blank : zip(try shape.terms(of: value[name]), blank).map(isCase.choose)
+    }
+  }
+
+  /// A value that is made of new functions, as a state is.
+  func unknown(_ name: String, under keys: [Term] = [], symbols: inout [Symbol]) throws -> Symbolic {
+    switch self {
+    case .scalar(let sort):
+      symbols.append(Symbol(name, keys.map(\.sort), sort))
+      return .scalar(symbols.last!(keys))
+    case .transport: return try Shape.scalar(Self.transportSort).unknown("transport", under: keys, symbols: &symbols)
+    case .set(let element):
+      return try Shape.map(element, .scalar(.boolean)).unknown(name, under: keys, symbols: &symbols)
+    case .map(let key, let value):
+      let variables = try key.generic().variables
+      return .table(
+        Table(key: key, variables: variables, body: try value.unknown(name, under: keys + variables, symbols: &symbols))
+      )
+    default:
+      return .record(
+        Dictionary(
+          try fields.map { ($0, try $1.unknown($0 == "#" ? name : "\(name).\($0)", under: keys, symbols: &symbols)) }
+        ) { $1 })
+    }
+  }
+
+  func equal(_ one: Symbolic, _ other: Symbolic) throws -> Term {
+    switch self {
+    case .scalar, .transport: return try one.term.equals(other.term)
+    case .set(let element): return try Shape.map(element, .scalar(.boolean)).equal(one, other)
+    case .map(let key, let value): return try !key.some { try !value.equal(one.table[$0], other.table[$0]) }
+    default:
+      return .all(
+        try fields.map { name, shape in
+          guard let tag = tag(of: name) else { return try shape.equal(one[name], other[name]) }
+          if one[name].isUndefined || other[name].isUndefined { return .yes }
+          return try !Term.all([one, other].map { try $0["#"].term.equals(.number(tag)) })
+            | shape.equal(one[name], other[name])
+        })
+    }
+  }
+
+  /// That some value passes a test.
+  func some(_ test: (Symbolic) throws -> Term) throws -> Term {
+    let (variables, value) = try generic()
+    return .exists(variables, try test(value))
+  }
+}

@@ -1,0 +1,176 @@
+/// A value of a specification while it runs on formulas.
+indirect enum Symbolic {
+  case scalar(Term)
+  /// A struct or a tuple. An enum has its tag under `#`, and each payload that it may have under the name of its case.
+  case record([String: Symbolic])
+  case table(Table)
+  case array([Element])
+  case closure(Closure)
+  case address(cell: Int, path: [String])
+  case type(SwiftType)
+  case text(String)
+  case keyPath([String], to: SwiftType)
+  /// An action, a property or an assumption.
+  case declared(LibraryCall)
+  /// What a loop over all maps of a type goes through.
+  case allMaps(Shape)
+  /// An argument that a call of the library has left out.
+  case defaulted
+  /// Something that is not followed. It can be passed on, but any use of it is refused.
+  case opaque
+  /// Memory that nobody will read.
+  case undefined
+
+  static var nothing: Symbolic { .record([:]) }
+  static func tuple(_ parts: [Symbolic]) -> Symbolic {
+    .record(Dictionary(uniqueKeysWithValues: parts.enumerated().map { ("\($0)", $1) }))
+  }
+  static func optional(_ value: Symbolic, if isPresent: Term) -> Symbolic {
+    .record(["#": .scalar(isPresent.indicator), "some": value])
+  }
+
+  static var unusable: Refusal {
+    Refusal(
+      "this value cannot be followed; compute it from the state, and from constants that are numbers, Booleans or enums"
+    )
+  }
+
+  var term: Term { get throws { if case .scalar(let term) = self { term } else { throw Self.unusable } } }
+  var table: Table { get throws { if case .table(let table) = self { table } else { throw Self.unusable } } }
+  var elements: [Element] {
+    get throws { if case .array(let elements) = self { elements } else { throw Self.unusable } }
+  }
+  var isPresent: Term { get throws { try self["#"].term.equals(.number(1)) } }
+  var isUndefined: Bool { if case .undefined = self { true } else { false } }
+
+  subscript(name: String) -> Symbolic { self[[name]] }
+
+  subscript(path: [String]) -> Symbolic {
+    get {
+      guard let name = path.first, !isUndefined else { return self }
+      guard case .record(let fields) = self else { return .opaque }
+      return fields[name, default: .undefined][Array(path.dropFirst())]
+    }
+    set {
+      guard let name = path.first else { return self = newValue }
+      guard case .record(var fields) = isUndefined ? .nothing : self else { return self = .opaque }
+      fields[name, default: .undefined][Array(path.dropFirst())] = newValue
+      self = .record(fields)
+    }
+  }
+
+  /// Combines two values term by term. The closure also gets variables for the keys under which the terms lie.
+  func zipped(with other: Symbolic, under keys: [Term] = [], _ combine: (Term?, Term?, [Term]) throws -> Term) rethrows
+    -> Symbolic
+  {
+    switch (isUndefined ? other : self, other.isUndefined ? self : other) {
+    case (.scalar, .scalar): return .scalar(try combine(try? term, try? other.term, keys))
+    case (.record(let one), .record(let two)):
+      return .record(
+        Dictionary(
+          uniqueKeysWithValues: try Set(one.keys).union(two.keys).sorted().map {
+            ($0, try self[$0].zipped(with: other[$0], under: keys, combine))
+          }))
+    case (.table(let one), .table(let two)):
+      let fresh = one.variables.map { Term.variable($0.sort) }
+      let body = try (isUndefined ? self : one.at(fresh)).zipped(
+        with: other.isUndefined ? other : two.at(fresh), under: keys + fresh, combine)
+      return .table(Table(key: one.key, variables: fresh, body: body))
+    case (.undefined, _): return .undefined
+    default: return .opaque
+    }
+  }
+
+  /// - Parameter change: Must leave the variables of tables alone.
+  func mapped(_ change: (Term) throws -> Term) rethrows -> Symbolic {
+    switch self {
+    case .scalar(let term): .scalar(try change(term))
+    case .record(let fields):
+      .record(Dictionary(uniqueKeysWithValues: try fields.keys.sorted().map { ($0, try fields[$0]!.mapped(change)) }))
+    case .table(let table):
+      .table(Table(key: table.key, variables: table.variables, body: try table.body.mapped(change)))
+    case .undefined: self
+    default: .opaque
+    }
+  }
+
+  /// This value where a condition is true, and the other one elsewhere.
+  func merged(if condition: Term, else other: Symbolic) -> Symbolic {
+    if condition == .yes || other.isUndefined { return self }
+    if condition == .no || isUndefined { return other }
+    if case (.array(let one), .array(let two)) = (self, other) {
+      let shared = zip(one, two).prefix { $0 === $1 }.count
+      return .array(
+        one[..<shared] + one[shared...].map { $0.only(if: condition) } + two[shared...].map { $0.only(if: !condition) })
+    }
+    return zipped(with: other) { one, two, _ in condition.choose(one ?? two!, else: two ?? one!) }
+  }
+}
+
+struct Closure {
+  var callee: Callee
+  var types: [SwiftType] = []
+  var captured: [Symbolic] = []
+}
+
+/// What a formula leaves to choose: the parameters of an action, or the variables of the loops that list initial states.
+struct Unknowns {
+  var variables: [Term] = []
+  var functions: [Symbol] = []
+
+  var isEmpty: Bool { variables.isEmpty && functions.isEmpty }
+
+  /// Adds a value of a shape.
+  mutating func choose(_ shape: Shape) throws -> Symbolic {
+    if case .map = shape { return try shape.unknown("chosen", symbols: &functions) }
+    let (fresh, value) = try shape.generic()
+    variables += fresh
+    return value
+  }
+}
+
+/// An element of an array. It is there once for each choice of its unknowns that satisfies the condition.
+final class Element {
+  let (value, condition, unknowns): (Symbolic, Term, Unknowns)
+
+  init(_ value: Symbolic, if condition: Term = .yes, for unknowns: Unknowns = Unknowns()) {
+    (self.value, self.condition, self.unknowns) = (value, condition, unknowns)
+  }
+
+  func only(if other: Term, for more: Unknowns = Unknowns()) -> Element {
+    Element(
+      value, if: other & condition,
+      for: Unknowns(variables: more.variables + unknowns.variables, functions: more.functions + unknowns.functions))
+  }
+}
+
+/// A map as a function of its key. A set is a map to truth values.
+struct Table {
+  let key: Shape
+  /// One for each term of a key.
+  let variables: [Term]
+  let body: Symbolic
+
+  func at(_ terms: [Term]) -> Symbolic { body.mapped { $0.substituting(variables, by: terms) } }
+  subscript(value: Symbolic) -> Symbolic { get throws { at(try key.terms(of: value)) } }
+  func contains(_ value: Symbolic) throws -> Term { try self[value].term }
+
+  func setting(_ place: Symbolic, to value: Symbolic) throws -> Table {
+    let (terms, fresh) = (try key.terms(of: place), variables.map { Term.variable($0.sort) })
+    let isThere = Term.all(zip(fresh, terms).map { $0.equals($1) })
+    let body = value.zipped(with: at(fresh)) { new, old, _ in
+      guard let new, let old else { return new ?? old! }
+      // What was read at the key and written back must be seen to be unchanged.
+      let read = old.substituting(fresh, by: terms)
+      return isThere.choose(read.parts.isEmpty ? new : new.replacing(read, by: old), else: old)
+    }
+    return Table(key: key, variables: fresh, body: body)
+  }
+}
+
+extension Table {
+  init(_ key: Shape, _ value: (Symbolic) throws -> Symbolic) throws {
+    let (variables, generic) = try key.generic()
+    self.init(key: key, variables: variables, body: try value(generic))
+  }
+}

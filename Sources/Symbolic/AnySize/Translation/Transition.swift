@@ -1,0 +1,75 @@
+/// All instances of an action, or some initial states.
+struct Transition {
+  /// Nil for initial states.
+  var name: String?
+  var unknowns: Unknowns
+  var isTaken: Term
+  var mayFail: Term = .no
+  var next: Symbolic
+}
+
+extension Transition {
+  init(_ action: LibraryCall, _ element: Element, from state: Symbolic) throws {
+    self.init(name: action.title, unknowns: element.unknowns, isTaken: element.condition, next: state)
+    let (machine, usual) = (action.machine, ["finding", "fairness", "fault", "file", "line", "when", "then"])
+    let labels = action.callee.labels.dropFirst().filter { !usual.contains($0) }
+    var arguments: [Symbolic] = []
+    if labels.isEmpty || labels[0] == "for" && labels.dropFirst().allSatisfy({ $0 == "_" }) {
+      for index in labels.indices {
+        guard case .type(let type) = action[index + 1] else { throw action.refusal }
+        arguments.append(try unknowns.choose(machine.types.finite(type)))
+      }
+    } else {
+      guard case .keyPath(let path, let type) = action[1] else { throw action.refusal }
+      switch (labels, try machine.types.shape(of: type)) {
+      case (["each"], .set(let shape)):
+        arguments = [try unknowns.choose(shape)]
+        isTaken = try isTaken & state[path].table.contains(arguments[0])
+      case (["each"], _) where type.name == "Optional":
+        (arguments, isTaken) = ([state[path]["some"]], try isTaken & state[path].isPresent)
+      case (["receiving"], .network(let shape)), (["losing"], .network(let shape)):
+        arguments = [try unknowns.choose(shape)]
+        try take(arguments[0], at: path, isLost: labels == ["losing"])
+      case (["_", "_"], .network) where action.baseName == "On": arguments = try receiveCase(action, at: path)
+      default: throw action.refusal
+      }
+    }
+    let isOffered = isTaken
+    let failure = try machine.pure {
+      let result = try machine.call(action["when"] ?? .defaulted, [state] + arguments)
+      let isEnabled = try (try? result.term) ?? result.isPresent
+      if case .record = result { arguments.append(result["some"]) }
+      isTaken = isTaken & isEnabled
+      guard let effect = action["then"], isTaken != .no else { return }
+      let address = machine.allocate(next)
+      _ = try machine.assuming(isEnabled) { try machine.call(effect, [address] + arguments) }
+      next = try machine.load(address)
+    }.failure
+    (isTaken, mayFail) = (isTaken & !failure.certain, isOffered & failure.possible)
+  }
+
+  /// - Returns: The arguments of the closures of an `On`.
+  private mutating func receiveCase(_ action: LibraryCall, at path: [String]) throws -> [Symbolic] {
+    let (machine, hasPacket) = (action.machine, action.callee.text.includes("DistCheckLanguage.Packet<"))
+    let payload = try action.types.dropFirst(hasPacket ? 4 : 3).map { try unknowns.choose(machine.types.shape(of: $0)) }
+    var message = payload.isEmpty ? action[2] : try machine.pure { try machine.call(action[2], payload) }.result
+    _ = try message.mapped {
+      if payload.isEmpty || $0.parts.isEmpty || $0.operation == .member { $0 } else { throw action.refusal }
+    }
+    if hasPacket, case let node = try machine.types.shape(of: action.types[2]) {
+      message = .record(["from": try unknowns.choose(node), "to": try unknowns.choose(node), "body": message])
+    }
+    try take(message, at: path, isLost: false)
+    return (hasPacket ? [message] : []) + payload
+  }
+
+  /// Copies are not counted, so the one that is taken may or may not be the last.
+  private mutating func take(_ message: Symbolic, at path: [String], isLost: Bool) throws {
+    let (messages, transport) = (
+      try next[path]["messages"].table, Shape.transports[try next[path]["transport"].term.literal!]
+    )
+    isTaken = try isTaken & messages.contains(message) & .truth(!isLost || transport.contains("losing"))
+    guard isLost || !transport.hasPrefix("growing") else { return }
+    next[path + ["messages"]] = .table(try messages.setting(message, to: unknowns.choose(.scalar(.boolean))))
+  }
+}

@@ -1,0 +1,116 @@
+import DistCheckJSON
+
+// Values of the compiled specification, which come as JSON, beside those of the formulas.
+extension Structure {
+  /// The fields of a record, or the tag and the payload of an enum.
+  private func parts(of json: JSON, _ shape: Shape) throws -> [String: JSON] {
+    if case .network = shape { return ["messages": json] }
+    guard case .choice(let cases) = shape else {
+      guard json.members.count == shape.fields.count else { throw Self.unreadable(json) }
+      return Dictionary(zip(shape.fields.map(\.name), json.members.map(\.value))) { $1 }
+    }
+    if cases.map(\.name) == ["none", "some"], cases[1].shape != nil {
+      return json == .null ? ["#": 0] : ["#": 1, "some": json]
+    }
+    guard let name = json.string ?? json["case"].string, let tag = shape.tag(of: name) else {
+      throw Self.unreadable(json)
+    }
+    let rest = Array(json.members.dropFirst())
+    if case .record(let fields)? = cases[tag].shape, fields.count == rest.count {
+      return ["#": .integer(tag), name: .object(rest)]
+    }
+    return ["#": .integer(tag), name: json["value"]]
+  }
+
+  private static func unreadable(_ json: JSON) -> Refusal {
+    Refusal("the value \(json.description.prefix(60)) cannot be compared with the formulas; use a plain struct or enum")
+  }
+
+  private func blank(_ shape: Shape) throws -> [Int] { try shape.generic().variables.map { self[$0.sort.first] } }
+
+  /// The values of the terms of a key.
+  private func key(_ json: JSON, _ shape: Shape) throws -> [Int] {
+    switch shape {
+    case .scalar(.boolean): return [json == true ? 1 : 0]
+    case .scalar, .transport:
+      guard let number = json.integer ?? json.string.flatMap(Shape.transports.firstIndex) else {
+        throw Self.unreadable(json)
+      }
+      return [number]
+    case .set(let element):
+      return [try json.array.reduce(0) { try $0 | 1 << (key($1, element)[0] - blank(element)[0]) }]
+    default:
+      let parts = try parts(of: json, shape)
+      return try shape.fields.flatMap { name, shape in try parts[name].map { try key($0, shape) } ?? blank(shape) }
+    }
+  }
+
+  /// All keys, in the order of their ordinals.
+  private func keys(_ shape: Shape) throws -> [[Int]] {
+    switch shape {
+    case .scalar(let sort): tuples(of: [sort])
+    case .record(let fields): product(try fields.map { try keys($1) })
+    case .choice(let cases):
+      try cases.indices.flatMap { tag in
+        product(try [[[tag]]] + shape.fields.dropFirst().map { try shape.tag(of: $0) == tag ? keys($1) : [blank($1)] })
+      }
+    default: tuples(of: [shape.sort!])
+    }
+  }
+
+  private func keys(of table: Table) throws -> [[Int]] {
+    if knownKeys[table.variables] == nil { knownKeys[table.variables] = try keys(table.key) }
+    return knownKeys[table.variables]!
+  }
+
+  /// About how many numbers a value has, or how many values a key can take.
+  func extent(of shape: Shape, asKey: Bool = false) -> Double {
+    let parts = shape.fields.map { extent(of: $1, asKey: asKey) }
+    return switch shape {
+    case .record where asKey: parts.reduce(1, *)
+    case .scalar where asKey, .set where asKey: Double(values(of: shape.sort!).count)
+    case .set(let key): extent(of: key, asKey: true)
+    case .map(let key, let value): extent(of: key, asKey: true) * extent(of: value)
+    default: max(1, parts.reduce(0, +))
+    }
+  }
+
+  /// Gives the functions of an unknown value their meaning.
+  func assign(_ json: JSON, to unknown: Symbolic, _ shape: Shape, under outer: [Int] = []) throws {
+    switch shape {
+    case .scalar, .transport:
+      if let symbol = try unknown.term.symbol { functions[symbol, default: [:]][outer] = try key(json, shape)[0] }
+    case .set(let element):
+      for member in json.array {
+        try assign(true, to: unknown.table.body, .scalar(.boolean), under: outer + key(member, element))
+      }
+    case .map(_, let value):
+      for (key, member) in zip(try keys(of: unknown.table), json.members) {
+        try assign(member.value, to: unknown.table.body, value, under: outer + key)
+      }
+    default:
+      let parts = try parts(of: json, shape)
+      for (name, shape) in shape.fields {
+        if let part = parts[name] { try assign(part, to: unknown[name], shape, under: outer) }
+      }
+    }
+  }
+
+  /// A list that is equal for equal values.
+  func numbers(of value: Symbolic, _ shape: Shape) throws -> [Int] {
+    switch shape {
+    case .scalar, .transport: return [self[try value.term]]
+    case .set(let element): return try numbers(of: value, .map(element, .scalar(.boolean)))
+    case .map(_, let content):
+      let table = try value.table
+      return try keys(of: table).flatMap { key in
+        for (variable, number) in zip(table.variables, key) { variables[variable] = number }
+        return try numbers(of: table.body, content)
+      }
+    default:
+      return try shape.fields.flatMap { name, part in
+        try shape.tag(of: name).map { try $0 == self[value["#"].term] } == false ? [] : numbers(of: value[name], part)
+      }
+    }
+  }
+}

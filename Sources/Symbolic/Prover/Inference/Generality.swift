@@ -1,0 +1,8 @@
+/// Restricts lemmas to those that can hold at every size: they name no index, and no number of an open range but the first.
+package struct Generality {
+  /// Texts of lemmas that fail at another size.
+  var rejected: Set<String>
+  var hasRing: Bool
+
+  package init(rejected: [String], hasRing: Bool) { (self.rejected, self.hasRing) = (Set(rejected), hasRing) }
+}
