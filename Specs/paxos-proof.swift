@@ -6,6 +6,7 @@ import DistCheck
 ///
 /// ```sh
 /// distcheck prove Specs/paxos-proof.swift -D ballots=6
+/// distcheck prove Specs/paxos-proof.swift --any-size
 /// ```
 ///
 /// Lamport, "The Part-Time Parliament", 1998, where the Synod runs this protocol. ``Paxos`` has explicit messages,

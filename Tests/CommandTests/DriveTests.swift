@@ -120,25 +120,26 @@ import Testing
   }
 
   @Test func aMappingReadsTheReplies() async throws {
-    try workspace.write("map.swift", """
-import DistCheck
-struct L<let clients: Int>: LogMapping {
-  typealias Spec = LockServer<clients>
-  mutating func read(_ line: LogValue, _ event: inout LogEvent<Spec>) throws {
-    if line["event"] == "debug" { event.skip(); return }
-    if line["event"] == "ok" { return }
-    if line["event"] == "status" { event.isNoStep() }
-    event.after("holder", is: try line["holder"].as(Spec.Client?.self)) { s in s.holder }
-  }
-}
-""")
+    try workspace.write(
+      "map.swift",
+      """
+      import DistCheck
+      struct L<let clients: Int>: LogMapping {
+        typealias Spec = LockServer<clients>
+        mutating func read(_ line: LogValue, _ event: inout LogEvent<Spec>) throws {
+          event.after("holder", is: try line["holder"].as(Spec.Client?.self)) { s in s.holder }
+        }
+      }
+      """)
     #expect(try await drive("reply = {'holder': s['holder']}", "--log map.swift --walks 2").code == 0)
     #expect(try await drive("reply = {'holder': 0}", "--log map.swift --walks 2").code == 12)
   }
 
   /// Its driver delivers and loses any message that it is asked for.
   @Test func networks() async throws {
-    try workspace.write("net.swift", """
+    try workspace.write(
+      "net.swift",
+      """
       import DistCheck
       struct Net: Specification {
         typealias Node = ID<Net, 2>
@@ -152,7 +153,9 @@ struct L<let clients: Int>: LogMapping {
         static var models: Models { Model("two", Net()) }
       }
       """)
-    try workspace.write("net.py", """
+    try workspace.write(
+      "net.py",
+      """
       import json, sys
       for line in sys.stdin:
           request, reply = json.loads(line), {}
@@ -167,7 +170,8 @@ struct L<let clients: Int>: LogMapping {
       ("{}", 0), ("{'refuses': True}", 12), ("{'state': {'sent': {}, 'net': [{}] * len(net)} if net else {}}", 65),
       ("{'steps': [{'action': 'Tick', 'args': [0]}], 'refused': False, 'state': {'sent': [3 * bool(action), 0]}}", 20),
     ] {
-      let outcome = try await workspace.run("drive", "net.swift", "--walks", "30", "--seed", "1", "--", "python3", "net.py", more)
+      let outcome = try await workspace.run(
+        "drive", "net.swift", "--walks", "30", "--seed", "1", "--", "python3", "net.py", more)
       #expect(outcome.code == code, "\(outcome)")
     }
   }

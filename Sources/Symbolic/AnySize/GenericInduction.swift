@@ -36,9 +36,13 @@ package final class GenericInduction {
   package private(set) var questions: Int = 0
 
   /// Nil without Z3.
-  package init?(_ system: GenericSystem, isStopped: @escaping () -> Bool) {
+  package init?(_ system: GenericSystem, isStopped: @escaping () -> Bool) throws {
     guard let solver = Z3(isStopped: isStopped) else { return nil }
     (self.system, self.solver, self.isStopped) = (system, solver, isStopped)
+    for (text, condition) in system.obligations.sorted(by: { $0.key < $1.key })
+    where try ask(Encoding().script([system.premise, !condition]), milliseconds: 5000) != "unsat" {
+      throw Refusal("a type outside of the state needs \(text); say so with Assume")
+    }
   }
 
   package func run(with lemmas: [Claim], progress: (Claim) -> Void) throws -> Result {
@@ -71,7 +75,10 @@ package final class GenericInduction {
       return Result(
         proved: needed.sorted().map { claims[$0] }, gaps: gaps,
         axioms: Axiom.allCases.filter(used.flatMap(\.axioms).contains).map(\.rawValue),
-        transcript: "(set-logic ALL)\n" + (used.filter { !$0.script.isEmpty }.map { $0.script + "(set-info :status unsat)" } + open).map { "(push 1)\n\($0)\n(check-sat)\n(pop 1)\n" }.joined())
+        transcript: "(set-logic ALL)\n"
+          + (used.filter { !$0.script.isEmpty }.map { $0.script + "(set-info :status unsat)" } + open).map {
+            "(push 1)\n\($0)\n(check-sat)\n(pop 1)\n"
+          }.joined())
     }
   }
 
@@ -89,7 +96,9 @@ package final class GenericInduction {
     var (idle, failing): ([String], [String]) = ([], [])
     for transition in system.transitions {
       let given = transition.name == nil ? [system.premise] : premises + [system.constraint]
-      if try isPossible(given + [transition.mayFail], 500) { failing.append(transition.name ?? "the initial states") }
+      if try isPossible(given + [transition.mayFail], 500) {
+        failing.append((transition.name ?? "the initial states") + (transition.line.map { " (line \($0))" } ?? ""))
+      }
       guard let name = transition.name,
         try !isPossible(given + [.any(system.transitions.filter { $0.name == name }.map(\.isTaken))], 100)
       else { continue }
@@ -106,8 +115,9 @@ package final class GenericInduction {
   private func ask(_ script: String, milliseconds: Int, seed: Int = 0) throws -> Substring {
     guard !isStopped() else { return "unknown" }
     questions += 1
+    // Some proofs need instances for terms that Z3 takes for irrelevant, and others drown in them.
     let errors = solver.evaluate(
-      "(reset)(set-option :timeout 4294967295)(set-option :unsat_core true)(set-option :smt.random_seed \(seed))\n"
+      "(reset)(set-option :timeout 4294967295)(set-option :unsat_core true)(set-option :smt.random_seed \(seed))(set-option :smt.relevancy \(seed & 2))\n"
         + script)
     guard errors.isEmpty else {
       if isStopped() { return "unknown" } else { throw Disagreement(subject: "Z3 says \(errors[...].before("\n"))") }
@@ -127,9 +137,9 @@ package final class GenericInduction {
     // With quantifiers, a new start helps more often than more time.
     for (attempt, time) in ([300, 300, 1000, 1000] + (isPatient ? [3000, 3000, 10_000, 10_000] : [3000])).enumerated()
     where !isStopped() {
-      let usesTriples = attempt % 2 == 1
+      let usesAllAxioms = attempt % 2 == 1
       let answer = try ask(
-        Encoding().script(premises + [step], usesTriples: usesTriples), milliseconds: time, seed: attempt)
+        Encoding().script(premises + [step], usesAllAxioms: usesAllAxioms), milliseconds: time, seed: attempt)
       if answer == "unsat" {
         // A solver that was stopped gives no core, which is not an empty one.
         guard case let core = words("(get-unsat-core)"), !core.isEmpty, !core.contains("error") else { continue }
@@ -137,14 +147,15 @@ package final class GenericInduction {
         let axioms = Axiom.allCases.filter { core.contains("\($0)") }
         // The axioms also speak of the counts in the other premises.
         let script = Encoding().script(
-          premises.map { used.contains($0) ? $0 : .yes } + [step], usesTriples: axioms.contains(.triples))
+          premises.map { used.contains($0) ? $0 : .yes } + [step],
+          usesAllAxioms: axioms.contains(.triples) || axioms.contains(.few))
         let isEnough = try axioms.isEmpty || ask(script, milliseconds: time, seed: attempt) == "unsat"
         arguments[step] =
           isEnough
           ? Argument(premises: Set(used), axioms: axioms, script: script)
           : Argument(
             premises: Set(premises), axioms: axioms,
-            script: Encoding().script(premises + [step], usesTriples: usesTriples))
+            script: Encoding().script(premises + [step], usesAllAxioms: usesAllAxioms))
         return arguments[step]
       }
       guard attempt % 2 == 1, attempt <= 3 else { continue }

@@ -74,7 +74,8 @@ final class StepMatcher {
     var limit = 8
     counts = system.actions.map { action in
       switch action.identity {
-      case .ordinals(let parameters, let counts): return parameters > 0 ? counts() : system.hasOneInstance(action) ? [] : nil
+      case .ordinals(let parameters, let counts):
+        return parameters > 0 ? counts() : system.hasOneInstance(action) ? [] : nil
       case .bytes(_, let bytes, _):
         limit = max(limit, bytes)
         return nil
@@ -341,6 +342,8 @@ extension [StateField] {
 extension TransitionSystem {
   /// For an action without parameters. The loss of a message and its replay have none, but an instance for each message.
   package func hasOneInstance(_ action: ActionTable) -> Bool {
-    initialStates.prefix(1).allSatisfy { state in unlessFailing { action.instanceCount(state) == 1 && action.arguments(state, 0).isEmpty } == true }
+    initialStates.prefix(1).allSatisfy { state in
+      unlessFailing { action.instanceCount(state) == 1 && action.arguments(state, 0).isEmpty } == true
+    }
   }
 }

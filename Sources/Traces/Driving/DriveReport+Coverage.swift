@@ -31,7 +31,9 @@ extension DriveReport {
     }
     addNotes(all, system, judge, isReplay: isReplay)
     if !hidden.isEmpty { notes.append("hidden, and never asked: \(hidden.joined(separator: ", "))") }
-    if all.map(\.overflows).reduce(0, +) >= max(1, walks) { stopReason = stopReason ?? "every run came to a value that is too large for its type" }
+    if all.map(\.overflows).reduce(0, +) >= max(1, walks) {
+      stopReason = stopReason ?? "every run came to a value that is too large for its type"
+    }
     guard stopReason == nil else { return }
     if steps == 0 && !isReplay {
       stopReason = "no step could be asked"

@@ -72,7 +72,9 @@ extension Plan {
       .enumerated()
       .filter { !$1.allSatisfy(\.isWhitespace) }.map { (number: $0, json: JSON(parsing: String($1)) ?? .null) }
     guard let (number, first) = lines.first, let seed = first["reset"]["seed"].integer else {
-      throw refusal(lines.first?.number ?? 0, #"is no reset such as {"reset": {"seed": 7, "initial": {…}}}, in JSON and with a whole number"#)
+      throw refusal(
+        lines.first?.number ?? 0,
+        #"is no reset such as {"reset": {"seed": 7, "initial": {…}}}, in JSON and with a whole number"#)
     }
     guard let initial = system.index(ofInitial: first["reset"]["initial"]) else {
       throw refusal(number, "has no initial state of this model; see --model and -D")

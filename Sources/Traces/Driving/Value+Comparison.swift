@@ -62,9 +62,12 @@ extension Value {
     case (.links(let links), .array(let all)):
       // A message with parts left out may be the next of several links. So this keeps all ways, as numbers of messages by link.
       let ways = all.reduce(Set([links.map { _ in 0 }])) { ways, message in
-        Set(ways.flatMap { way in
-          links.indices.filter { links[$0].dropFirst(way[$0]).first?.agrees(with: message) == true }.map { link in way.indices.map { way[$0] + ($0 == link ? 1 : 0) } }
-        })
+        Set(
+          ways.flatMap { way in
+            links.indices.filter { links[$0].dropFirst(way[$0]).first?.agrees(with: message) == true }.map { link in
+              way.indices.map { way[$0] + ($0 == link ? 1 : 0) }
+            }
+          })
       }
       return ways.contains(links.map(\.count))
     case (_, .number(let number)): return JSON(self).number == number

@@ -74,7 +74,8 @@ extension Quantity {
     return question.kind == .quantile
       ? "infinite, since the goal does not get that probability in any time\(who)"
       : "infinite, since a run may never come to the goal\(who)"
-        + (isConditional ? assumesFairness ? ", or may put that off as long as it likes" : "" : "; `given:` can leave such runs out")
+        + (isConditional
+          ? assumesFairness ? ", or may put that off as long as it likes" : "" : "; `given:` can leave such runs out")
   }
 }
 

@@ -87,8 +87,11 @@ struct DriveCommand: AsyncParsableCommand, StateLimited, TimeLimited {
     if replay != nil, walks != nil || seed.given != nil || drivers > 1 || save != nil {
       throw ValidationError("--replay: runs only that file; leave out --walks, --seed, --drivers and --save")
     }
-    let inputs = (command + [choice.path, mapping, replay]).compactMap { $0.map { URL(filePath: $0).resolvingSymlinksInPath().path } }
-    for (option, path) in exports.files + (save.map { [("--save", $0)] } ?? []) where inputs.contains(URL(filePath: path).resolvingSymlinksInPath().path) {
+    let inputs = (command + [choice.path, mapping, replay]).compactMap {
+      $0.map { URL(filePath: $0).resolvingSymlinksInPath().path }
+    }
+    for (option, path) in exports.files + (save.map { [("--save", $0)] } ?? [])
+    where inputs.contains(URL(filePath: path).resolvingSymlinksInPath().path) {
       throw ValidationError("\(option) \(path): would overwrite an input")
     }
     if let save, let obstacle = ExportOptions.obstacle(to: save), save != "/dev/null" {

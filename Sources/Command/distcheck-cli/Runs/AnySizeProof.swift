@@ -76,7 +76,7 @@ final class AnySizeProof {
         "\(chosen.title): it has no size to leave open; write struct \(chosen.model.specification)<let nodes: Int>, and ID<Nodes, nodes>"
       )
     }
-    guard let induction = GenericInduction(system, isStopped: isStopped) else {
+    guard let induction = try GenericInduction(system, isStopped: isStopped) else {
       throw CommandError(
         .internalError,
         SolverLibrary.problem ?? "proofs need the library of Z3; install the package libz3-4, or libz3-dev")
@@ -97,7 +97,9 @@ final class AnySizeProof {
       summary.obstacles = gaps.prefix(3).map(text)
       // Only the first gap of a lemma is its own fault.
       let gap = gaps.first { $0.claim.kind == .inferred } ?? gaps[0]
-      if let failing = gap.sizes, !tried.isEmpty { try await sample(at: failing) }
+      if let failing = gap.sizes, !tried.isEmpty || failing.contains(where: { $1 > sizes[$0]! }) {
+        try await sample(at: failing)
+      }
       if try rejectRefutedLemmas() {
         sizes.merge(gap.sizes ?? [:], uniquingKeysWith: max)
       } else if !tried.isEmpty {
@@ -114,6 +116,13 @@ final class AnySizeProof {
     // A run may need more nodes than a single step does.
     for sizes in system.ladder where violation == nil { try await sample(at: sizes) }
     if violation != nil { return try await smallestViolation() }
+    if let last = rejected.last {
+      summary.obstacles.append(
+        "\(counted(rejected.count, "inferred lemma")) could not be kept for all sizes, last \(last)")
+    }
+    if system.hasCapacities {
+      summary.obstacles.append("lemmas about messages are not inferred; write them with Inductive")
+    }
     if isStopped() { summary.obstacles.append(Interrupts.count > 0 ? "interrupted" : "the time is up; see --timeout") }
     return fixedReport ?? report(goals, .unanswered, induction)
   }
@@ -226,7 +235,7 @@ final class AnySizeProof {
     }
     summary.obstacles = [
       "it breaks at \(label(violation!.sizes))"
-        + (isStopped() ? "" : "; short searches find nothing where one of these is smaller")
+        + (isStopped() ? "" : "; short searches find nothing with a lower value")
     ]
     return violation!.report
   }
@@ -237,7 +246,7 @@ final class AnySizeProof {
       return "no answer for all sizes whether \(claim) holds \(gap.action.map { "after \($0)" } ?? "initially")"
     }
     return "at \(label(sizes)), "
-      + (gap.action.map { "\($0) can make \(claim) false, from a state that no run may reach" }
+      + (gap.action.map { "\($0) can make \(claim) false, from a state that may be unreachable" }
         ?? "\(claim) is false initially")
   }
 

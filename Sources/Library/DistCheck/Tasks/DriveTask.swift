@@ -17,7 +17,9 @@ struct DriveTask: ModelTask {
       system.initialStates = states.map { system.canonical($0) }
     }
     // A program with a mapping is compiled without models.
-    let others = target.program.logEntry != nil ? [] : try target.program.models().filter { $0.entry.name == target.entry.name }.map(\.model)
+    let others =
+      target.program.logEntry != nil
+      ? [] : try target.program.models().filter { $0.entry.name == target.entry.name }.map(\.model)
     channel.beginSearch(timeoutMilliseconds: request.options.timeoutMilliseconds)
     let campaign = Campaign(system, request.options) { ce_interrupted() }
     campaign.sources = others.sources(for: system, seed: request.options.seed)

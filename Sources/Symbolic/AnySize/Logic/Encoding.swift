@@ -2,6 +2,7 @@
 enum Axiom: String, CaseIterable {
   case pairs = "two sets whose counts add up to more than all elements share one"
   case triples = "three sets whose counts add up to more than twice all elements share one"
+  case few = "the size of a kind says whether it has one identity, two, or more"
   case extremes = "bounded numbers, if there are any, have a least and a greatest"
   case comprehension = "the elements that satisfy a condition form a set"
   case ring = "betweenness is a cyclic order, and nobody lies between a node and the next"
@@ -26,7 +27,7 @@ final class Encoding {
   init(at sizes: Sizes? = nil) { finite = sizes.map(Structure.init) }
 
   /// The commands that assert some formulas. In an unsatisfiable core, formula 3 is `f3`, and the axioms of a kind have its name.
-  func script(_ formulas: [Term], usesTriples: Bool = false) -> String {
+  func script(_ formulas: [Term], usesAllAxioms: Bool = false) -> String {
     for variable in Set(formulas.flatMap(\.free)).sorted(by: { $0.number < $1.number }) {
       declare(text(variable), [], variable.sort)
     }
@@ -35,9 +36,16 @@ final class Encoding {
       intersect([one])
       for (second, other) in counts.enumerated().dropFirst(first) where other.element == one.element {
         intersect([one, other])
-        for third in counts[second...] where usesTriples && third.element == one.element {
+        for third in counts[second...] where usesAllAxioms && third.element == one.element {
           intersect([one, other, third])
         }
+      }
+    }
+    for case (.identity(_, let size), let name) in sorts.sorted(by: { $0.value < $1.value }) where usesAllAxioms {
+      for names in [["a", "b"], ["a", "b", "c"]] {
+        let axiom =
+          "(= (<= \(names.count) \(text(size))) (exists (\(names.map { "(\($0) \(name))" }.joined())) \(call("distinct", names))))"
+        axioms[.few, default: []].append(axiom)
       }
     }
     named += Axiom.allCases.compactMap { kind in axioms[kind].map { ("\(kind)", call("and true", $0)) } }

@@ -33,6 +33,8 @@ struct Callee {
         separator: ".") + sign
     labels = call?.inside.pieces().map { $0.before(" ").hasSuffix(":") ? String($0.before(":")) : "_" } ?? []
     result = words.last?.before("<") ?? ""
+    // The two differ only in their layout.
+    if name.hasPrefix("DistCheckLanguage.Table.") { name.replace(".Table.", with: ".Map.") }
     if !sign.isEmpty { labels = [] } else if call != nil { name += "(\(labels.map { "\($0):" }.joined()))" }
   }
 

@@ -18,13 +18,16 @@ final class Types {
   }
 
   private static let library: Set<String> = [
-    "Bool", "Int", "Optional", "ID", "Bounded", "Subset", "Map", "Network", "Packet", "ValueSet", "Transport",
+    "Bool", "Int", "Optional", "ID", "Bounded", "Subset", "Map", "Table", "Network", "Packet", "ValueSet", "Transport",
     "Equatable", "Comparable", "Specification", "Variables",
   ]
 
   private var declarations: [String: Declaration] = [:]
-  /// What the types that were used demand of the sizes, by its text.
+  /// What identities and the types of the state demand of the sizes, by its text.
   private(set) var conditions: [String: Term] = [:]
+  /// What other types demand. Their code may not run at every size, so these are to be shown, and not assumed.
+  private(set) var obligations: [String: Term] = [:]
+  var isReadingState: Bool = true
   /// The size parameters that formulas can depend on.
   private(set) var usedSizes: Set<String> = []
   /// Types whose size is a literal.
@@ -102,6 +105,9 @@ final class Types {
       if outer.name == "ID", name == "Map" {
         return SwiftType(name: "Map", arguments: [outer] + outer.arguments.suffix(1) + own)
       }
+      if name == "Map", own.count == 1, declarations["\(outer.name).Map"] == nil {
+        return SwiftType(name: "Table", arguments: [outer, SwiftType(name: "0")] + own)
+      }
       let found = SwiftType(name: outer.name.isEmpty ? name : "\(outer.name).\(name)", arguments: outer.arguments + own)
       guard let aliased = declarations[found.name]?.aliased else { return found }
       return type(aliased, self.environment(of: found))
@@ -143,7 +149,10 @@ final class Types {
     guard depth < 30 else { throw Refusal("the type \(type.name) is recursive; use a Map") }
     let (arguments, names) = (type.arguments, type.arguments.map { $0.name.trimmingPrefix("#") })
     func inner(_ type: SwiftType) throws -> Shape { try shape(of: type, depth: depth + 1) }
-    func demand(_ text: String, _ condition: Term) { if condition != .yes { conditions[text] = condition } }
+    func demand(_ text: String, _ condition: Term) {
+      guard condition != .yes, conditions[text] == nil else { return }
+      if isReadingState || type.name == "ID" { conditions[text] = condition } else { obligations[text] = condition }
+    }
     switch (type.name, arguments.count) {
     case ("Bool", 0): return .scalar(.boolean)
     case ("Int", 0): return .scalar(.integer)
@@ -168,6 +177,7 @@ final class Types {
           size.equals(try number(arguments[1])))
       }
       return .map(key, try inner(arguments[2]))
+    case ("Table", 3): return .map(try finite(arguments[0]), try inner(arguments[2]))
     case ("ValueSet", 2), ("Network", 2):
       hasCapacities = true
       return type.name == "Network" ? .network(try inner(arguments[1])) : .set(try inner(arguments[1]))
@@ -183,12 +193,13 @@ final class Types {
   /// The shape of a type whose values are numbered. A numbering of the user's own could leave values out.
   func finite(_ type: SwiftType) throws -> Shape {
     if ["Optional", "Map"].contains(type.name), let inner = type.arguments.last { _ = try finite(inner) }
-    let isCustom = declarations.contains {
+    let custom = declarations.filter {
       $1.hasOwnOrdinals && ($0 == type.name || !["struct", "enum"].contains($1.kind))
-    }
-    guard !isCustom, declarations[type.name]?.kind != "struct" else {
+    }.keys.min()
+    guard custom == nil, declarations[type.name]?.kind != "struct" else {
       throw Refusal(
-        "\(type.name) numbers its values itself; use an Enumeration, or a parameter or key for each of its fields")
+        "\(custom ?? type.name) numbers its values itself; use an Enumeration, or a parameter or key for each of its fields"
+      )
     }
     return try shape(of: type)
   }
@@ -198,7 +209,7 @@ final class Types {
     let shape = try shape(of: type)
     switch type.name {
     case "Bool", "Int", "ID", "Bounded", "Subset", "ValueSet", "Transport": break
-    case "Optional", "Map": _ = try equatable(type.arguments.last!)
+    case "Optional", "Map", "Table": _ = try equatable(type.arguments.last!)
     default:
       guard type.name == "()" || declarations[type.name]?.hasDerivedEquality == true else {
         throw Refusal("\(type.name) has its own ==, or raw values; let the compiler derive ==")

@@ -175,7 +175,8 @@ final class Frame {
     case ("apply", 1...), ("partial_apply", 1...): return try apply(instruction, values)
     case ("keypath", 0):
       let steps = text.group("(")?.inside.pieces(";").dropFirst() ?? []
-      guard !steps.isEmpty, steps.allSatisfy({ $0.hasPrefix("stored_property ") }), let end = text.group("<")?.inside.pieces().last
+      guard !steps.isEmpty, steps.allSatisfy({ $0.hasPrefix("stored_property ") }),
+        let end = text.group("<")?.inside.pieces().last
       else { return .opaque }
       return .keyPath(steps.map { $0.before(" : ").pieces(".").last!.unquoted }, to: type(end))
     case ("tuple", _): return .tuple(values)

@@ -41,12 +41,15 @@ package final class GenericSystem {
       SwiftType(name: name, arguments: sizeNames.map(SwiftType.size)), sample.sizes
     )
     do {
+      // If the state is not covered, the code that makes it gives the refusal its line.
+      let stateShape = Result { try machine.types.shape(of: machine.types.type("Self.State", ["Self": type])) }
+      machine.types.isReadingState = false
       try readConstants(sample.json["constants"])
       for (assumption, _) in try declarations("assumptions") {
         assumptions.append(assumption.title)
         assumed = try assumed & machine.pure { try machine.call(assumption["holds"]!).term }.result
       }
-      try readTransitions()
+      try readTransitions(stateShape)
       try readClaims(sample.json["properties"])
     } catch var refusal as Refusal {
       refusal.place = machine.place
@@ -79,6 +82,8 @@ package final class GenericSystem {
       openSizes.map { Term.number(0).isAtMost(.make(.size($0), [], .integer)) }
         + machine.types.conditions.sorted { $0.key < $1.key }.map(\.value) + [assumed])
   }
+
+  var obligations: [String: Term] { machine.types.obligations }
 
   func allows(_ sizes: Sizes) -> Bool { Structure(sizes).holds(premise) }
 
@@ -139,14 +144,14 @@ package final class GenericSystem {
     }
   }
 
-  private func readTransitions() throws {
+  private func readTransitions(_ stateShape: Result<Shape, any Error>) throws {
     let (initial, failure) = try machine.isolated { try member("initial", [specification]).elements }
     transitions = initial.map {
       Transition(
         unknowns: $0.unknowns, isTaken: $0.condition & !failure.certain, mayFail: failure.possible, next: $0.value)
     }
     var symbols: [Symbol] = []
-    shape = try machine.types.shape(of: machine.types.type("Self.State", ["Self": type]))
+    shape = try stateShape.get()
     let unknown = try shape.unknown("s", symbols: &symbols)
     var transports: [Symbol: Term] = [:]
     func noteTransports(in next: Symbolic) throws {

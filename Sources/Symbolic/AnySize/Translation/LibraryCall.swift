@@ -28,12 +28,14 @@ struct LibraryCall {
   var refusal: Refusal {
     let advice: String =
       switch (baseName.before("."), baseName.after(".")) {
-      case ("ID", _), (_, "ordinal"), (_, "first"), ("Sequence", "min"), ("Sequence", "max"), (_, "sorted"),
+      case ("ID", _), (_, "ordinal"), (_, "Iterator.next"), (_, "first"), ("Sequence", "min"), ("Sequence", "max"),
+        (_, "sorted"),
         (_, "enumerated"):
         "it can see the order of identities; choose one as a parameter of the action, or give each a Bounded rank"
-      case ("Network", _), ("Transport", _):
-        "use an unordered or growing network, and test it with contains or allSatisfy"
-      case ("Log", _), ("Queue", _), ("Bag", _), ("Table", _), ("Array", _), ("Sequence", _), ("Collection", _):
+      case ("Network", "init"), ("Transport", _): "use an unordered or growing network, the same at all sizes"
+      case ("Network", _), ("ValueSet", _):
+        "capacities, copies and the order of elements are unknown; use contains, allSatisfy, or receiving:"
+      case ("Log", _), ("Queue", _), ("Bag", _), ("Array", _), ("Sequence", _), ("Collection", _):
         "use a Subset or a Map, with contains, allSatisfy, count or a for loop"
       case ("Action", _), ("Role", _), ("Processes", _), ("On", _):
         "write an Action with one of for:, each:, receiving: and losing:"

@@ -62,7 +62,8 @@ final class Loop {
       let ((again, exits), failure) = try machine.isolated { try round(element) }
       let (end, known) = (again?.memory ?? start, changed.count + carried.count)
       var next = start
-      for cell in start.keys.sorted() where end[cell] !== start[cell] {
+      // Swift lets neither a later round nor the code behind the loop read what had no value before it.
+      for cell in start.keys.sorted() where end[cell] !== start[cell] && !initial[cell]!.value.isUndefined {
         guard let after = end[cell]?.value else { throw Self.refusal }
         if !changed.contains(cell) { changed.append(cell) }
         next[cell] = Machine.Cell(generalized(start[cell]!.value, after))

@@ -34,7 +34,13 @@ struct Primitives {
     }
     // An `unreachable` follows these.
     add("Swift.fatalError(_:file:line:) Swift.preconditionFailure(_:file:line:)") { _ in .opaque }
-    add("Swift.assert(_:_:file:line:) Swift.precondition(_:_:file:line:)") { call in
+    // The optimiser drops one that is written `Swift.assert`, so a proof must not rely on it.
+    add("Swift.assert(_:_:file:line:)") { call in
+      let (holds, failure) = try call.machine.pure { try call.machine.call(call[0]).term }
+      call.machine.fail(if: .no, possibly: !holds | failure.possible)
+      return .nothing
+    }
+    add("Swift.precondition(_:_:file:line:)") { call in
       call.machine.fail(if: try !call.machine.call(call[0]).term)
       return .nothing
     }
@@ -62,7 +68,8 @@ struct Primitives {
     term("Swift.~=") { try $0.machine.types.equatable($0.types[0]).equal($0[0], $0[1]) }
     for name in ["ID", "Subset", "Map", "ValueSet"] {
       term("\(name).==") {
-        try $0.machine.types.equatable(SwiftType(name: name, arguments: $0.types)).equal($0[0], $0[1])
+        try $0.machine.types.equatable(SwiftType(name: name == "Map" ? "Table" : name, arguments: $0.types)).equal(
+          $0[0], $0[1])
       }
     }
     add("Swift.??") { call in

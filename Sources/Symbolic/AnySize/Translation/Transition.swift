@@ -6,11 +6,13 @@ struct Transition {
   var isTaken: Term
   var mayFail: Term = .no
   var next: Symbolic
+  var line: Int?
 }
 
 extension Transition {
   init(_ action: LibraryCall, _ element: Element, from state: Symbolic) throws {
-    self.init(name: action.title, unknowns: element.unknowns, isTaken: element.condition, next: state)
+    self.init(
+      name: action.title, unknowns: element.unknowns, isTaken: element.condition, next: state, line: action.place?.line)
     let (machine, usual) = (action.machine, ["finding", "fairness", "fault", "file", "line", "when", "then"])
     let labels = action.callee.labels.dropFirst().filter { !usual.contains($0) }
     var arguments: [Symbolic] = []

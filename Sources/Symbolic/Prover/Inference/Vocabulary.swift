@@ -30,6 +30,18 @@ struct Vocabulary {
     }
     atoms = basic + some + twice + majorities
     addPairs(of: simple.filter { $0.holes.count <= 3 })
+    if !rejected.isEmpty { addJoins(of: simple.filter { $0.holes.count == 2 && $0.elementHole != nil }) }
+  }
+
+  /// Something links two relations. At one size, lemmas can do without these by naming all that could be the link.
+  private mutating func addJoins(of relations: [Atom]) {
+    for (index, first) in relations.enumerated() {
+      for second in relations[(index + 1)...] {
+        for holes in combinations([2, 2]) where first.holes[holes[0]] == second.holes[holes[1]] {
+          atoms.append(exists(holes[0], pair(first, holes[0], second, holes[1], needsBoth: true), as: "x"))
+        }
+      }
+    }
   }
 
   /// Adds majorities of nodes that satisfy one of two conditions, such as "has voted, or may still vote".
@@ -41,22 +53,25 @@ struct Vocabulary {
     for (index, (first, hole)) in literals.enumerated() {
       for (second, other) in literals[(index + 1)...]
       where first.holes[hole] == second.holes[other] && first.holes.count + second.holes.count <= 5 {
-        atoms.append(majority(hole, either(first, hole, second, other)).of(.pair))
+        atoms.append(majority(hole, pair(first, hole, second, other)).of(.pair))
       }
     }
   }
 
-  /// One of two atoms, which share a hole. It is fit for a quantifier only: it has an `||` and no negation.
-  private func either(_ first: Atom, _ hole: Int, _ second: Atom, _ other: Int) -> Atom {
+  /// One or both of two atoms, which share a hole. It is fit for a quantifier only: it has an `||` and no negation.
+  private func pair(_ first: Atom, _ hole: Int, _ second: Atom, _ other: Int, needsBoth: Bool = false) -> Atom {
     var rest = second.holes
     rest.remove(at: other)
     let split = first.holes.count
     return Atom(
       holes: first.holes + rest,
-      text: { "\(first.text($0)) || \(second.text(Array($0[split...]).inserting($0[hole], at: other)))" },
+      text: {
+        "\(first.text($0)) \(needsBoth ? "&&" : "||") \(second.text(Array($0[split...]).inserting($0[hole], at: other)))"
+      },
       negation: { _ in "" },
       term: { [terms] in
-        terms.or(first.term($0, $1), second.term(Array($0[split...]).inserting($0[hole], at: other), $1))
+        (needsBoth ? terms.and : terms.or)(
+          first.term($0, $1), second.term(Array($0[split...]).inserting($0[hole], at: other), $1))
       })
   }
 

@@ -194,6 +194,8 @@ extension RecordedHistory {
         file: file)
     }
     reading.initial = "empty"
-    remarks.append("Watches are not checked. Reads at older revisions only tell which request with unknown outcome has made a revision.")
+    remarks.append(
+      "Watches are not checked. Reads at older revisions only tell which request with unknown outcome has made a revision."
+    )
   }
 }

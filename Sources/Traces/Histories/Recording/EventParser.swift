@@ -78,7 +78,9 @@ struct EventParser {
           .init(history: try read(clientOrder), question: question, isEssential: false, role: .finerTimes), at: 0)
       }
       if let question = records.question {
-        history.rivals.append(.init(history: try read(overlapping ?? clientOrder, heedsAllFlags: true), question: question, isEssential: true))
+        history.rivals.append(
+          .init(
+            history: try read(overlapping ?? clientOrder, heedsAllFlags: true), question: question, isEssential: true))
       }
       history.reading.processField = records.clientField
       return history

@@ -84,7 +84,9 @@ struct OperationRecords {
     let record = Members(event, 0)
     let (request, reply) = (record[["input"]], record[["output", "result"]])
     let (input, output) = (Members(event, request), Members(event, reply))
-    func field(_ field: ReadingOptions.Field) -> EventText.Value? { input[names[field]!] ?? record[names[field]!.filter { field != .value || $0 != "result" && $0 != "output" }] }
+    func field(_ field: ReadingOptions.Field) -> EventText.Value? {
+      input[names[field]!] ?? record[names[field]!.filter { field != .value || $0 != "result" && $0 != "output" }]
+    }
     func fail(_ reason: String) -> LogError { builder.error(reason, event.line) }
     guard let call = try time(record[Self.calls], event, builder) else {
       throw fail("the record has no time of its call")
@@ -103,7 +105,9 @@ struct OperationRecords {
     }
     let doubts = ["error", "err", "unknown", "timeout", "timedout", "persisted"]
     let isDoubtful = doubts.contains {
-      (output[[$0]] ?? record[[$0]]).map { !["", "0", "false", "ok", "nil", "<nil>", "null", "none"].contains(event.shown($0).lowercased()) } ?? false
+      (output[[$0]] ?? record[[$0]]).map {
+        !["", "0", "false", "ok", "nil", "<nil>", "null", "none"].contains(event.shown($0).lowercased())
+      } ?? false
     }
     if outcome == "ok", end == .max || isDoubtful { outcome = "info" }
     var unconfirmed: String?
@@ -196,7 +200,9 @@ struct OperationRecords {
 
   /// Set if that may as well mean that all their calls have failed.
   var question: String? {
-    unset.isEmpty || confirmed.isEmpty ? nil : "ok is never true for \(enumerated(unset.sorted())), so it has always failed or does not set that field; write a status of ok or fail in its place"
+    unset.isEmpty || confirmed.isEmpty
+      ? nil
+      : "ok is never true for \(enumerated(unset.sorted())), so it has always failed or does not set that field; write a status of ok or fail in its place"
   }
 
   /// The events as JSON.

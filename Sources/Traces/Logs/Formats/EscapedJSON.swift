@@ -26,7 +26,9 @@ enum EscapedJSON {
     // The text behind it can have braces, too.
     let ends = line.indices[start...].filter { line[$0] == UInt8(ascii: "}") }.reversed().prefix(8)
     let objects = ends.lazy.compactMap { content(of: line[start...$0]) }
-    return (objects.first { (try? LogRecord().read($0, file: "", line: 0)) != nil } ?? objects.first).map { prefix + $0 }
+    return (objects.first { (try? LogRecord().read($0, file: "", line: 0)) != nil } ?? objects.first).map {
+      prefix + $0
+    }
   }
 
   private static let backslash: UInt8 = UInt8(ascii: "\\")
