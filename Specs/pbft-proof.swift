@@ -58,15 +58,15 @@ struct PBFTProof<let replicas: Int, let f: Int, let requests: Int>: Specificatio
 
   var properties: Properties<State> {
     Always("agreement") { s in s.executed.count <= 1 }
+    Always("commits are prepared") { s in
+      Request.all.allSatisfy { m in
+        isCertificate(s.prepares[m]) || s.commits[m].isSubset(of: s.faulty) && !s.executed.contains(m)
+      }
+    }
 
     Inductive("at most f are faulty") { s in s.faulty.count <= f }
     Inductive("a correct replica prepares one request") { s in
       s.faulty.complement.allSatisfy { i in s.prepares.count { $0.contains(i) } <= 1 }
-    }
-    Inductive("what correct replicas commit or execute is prepared") { s in
-      Request.all.allSatisfy { m in
-        isCertificate(s.prepares[m]) || s.commits[m].isSubset(of: s.faulty) && !s.executed.contains(m)
-      }
     }
 
     Sometimes("a request is executed") { s in !s.executed.isEmpty }

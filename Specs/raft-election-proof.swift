@@ -88,6 +88,12 @@ struct RaftElectionProof<let servers: Int, let maxTerm: Int>: Specification {
 
   var properties: Properties<State> {
     Always("election safety") { s in Term.all.allSatisfy { term in s.led.count { $0.contains(term) } <= 1 } }
+    Always("votes were requested") { s in
+      Server.all.allSatisfy { i in
+        s.votedFor[i].map { s.network.contains(.requestVote(term: s.currentTerm[i], candidate: $0)) } ?? true
+      }
+    }
+    Step("terms never fall") { old, new in Server.all.allSatisfy { i in old.currentTerm[i] <= new.currentTerm[i] } }
 
     Inductive("a server votes once in a term, and remembers it") { s in
       s.network.allSatisfy { message in

@@ -137,25 +137,19 @@ package final class GenericInduction {
     // With quantifiers, a new start helps more often than more time.
     for (attempt, time) in ([300, 300, 1000, 1000] + (isPatient ? [3000, 3000, 10_000, 10_000] : [3000])).enumerated()
     where !isStopped() {
-      let usesAllAxioms = attempt % 2 == 1
-      let answer = try ask(
-        Encoding().script(premises + [step], usesAllAxioms: usesAllAxioms), milliseconds: time, seed: attempt)
+      func script(_ premises: [Term]) -> String {
+        Encoding(splitsCounts: attempt % 3 != 1).script(premises + [step], usesAllAxioms: attempt % 2 == 1)
+      }
+      let answer = try ask(script(premises), milliseconds: time, seed: attempt)
       if answer == "unsat" {
         // A solver that was stopped gives no core, which is not an empty one.
         guard case let core = words("(get-unsat-core)"), !core.isEmpty, !core.contains("error") else { continue }
         let used = premises.indices.filter { core.contains("f\($0)") }.map { premises[$0] }
         let axioms = Axiom.allCases.filter { core.contains("\($0)") }
         // The axioms also speak of the counts in the other premises.
-        let script = Encoding().script(
-          premises.map { used.contains($0) ? $0 : .yes } + [step],
-          usesAllAxioms: axioms.contains(.triples) || axioms.contains(.few))
-        let isEnough = try axioms.isEmpty || ask(script, milliseconds: time, seed: attempt) == "unsat"
-        arguments[step] =
-          isEnough
-          ? Argument(premises: Set(used), axioms: axioms, script: script)
-          : Argument(
-            premises: Set(premises), axioms: axioms,
-            script: Encoding().script(premises + [step], usesAllAxioms: usesAllAxioms))
+        let needed =
+          try axioms.isEmpty || ask(script(used), milliseconds: time, seed: attempt) == "unsat" ? used : premises
+        arguments[step] = Argument(premises: Set(needed), axioms: axioms, script: script(needed))
         return arguments[step]
       }
       guard attempt % 2 == 1, attempt <= 3 else { continue }

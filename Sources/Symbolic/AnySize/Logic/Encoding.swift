@@ -16,6 +16,7 @@ final class Encoding {
   }
 
   private let finite: Structure?
+  private let splitsCounts: Bool
   private var lines: [String] = []
   private var declared: Set<String> = []
   private var sorts: [Sort: String] = [:]
@@ -24,7 +25,10 @@ final class Encoding {
   private var counts: [Lifted] = []
   private var axioms: [Axiom: [String]] = [:]
 
-  init(at sizes: Sizes? = nil) { finite = sizes.map(Structure.init) }
+  /// - Parameter splitsCounts: Tells exactly how a step changes a count, but not which sets intersect afterwards.
+  init(at sizes: Sizes? = nil, splitsCounts: Bool = true) {
+    (finite, self.splitsCounts) = (sizes.map(Structure.init), splitsCounts)
+  }
 
   /// The commands that assert some formulas. In an unsatisfiable core, formula 3 is `f3`, and the axioms of a kind have its name.
   func script(_ formulas: [Term], usesAllAxioms: Bool = false) -> String {
@@ -147,7 +151,8 @@ final class Encoding {
     case .bind(.exists):
       let (variable, body) = term.opened
       return "(exists \(list([text(variable)], [variable.sort])) \(text(variable.sort.contains(variable) & body)))"
-    case .bind(let binder): return (binder == .count ? split(term).map(text) : nil) ?? lift(term, binder)
+    case .bind(let binder):
+      return (binder == .count && splitsCounts ? split(term).map(text) : nil) ?? lift(term, binder)
     }
   }
 
