@@ -68,7 +68,7 @@ import Testing
     return try await workspace.run("prove", "votes.swift", "--any-size", "-D", "variant=\(variant)", option)
   }
 
-  @Test func aProofSaysWhatItRestsOn() async throws {
+  @Test(.needs(.slow)) func aProofSaysWhatItRestsOn() async throws {
     let outcome = try await prove(variant: 0)
     let summary = try #require(JSON(parsing: outcome.output), "\(outcome)")["anySize"]
     #expect(
@@ -106,7 +106,7 @@ import Testing
     #expect(outcome.code == 0 && outcome.output.contains("Inductive(\"lemma 1\")"), "\(outcome)")
   }
 
-  @Test(.needs(.slow)) func aTypeInABranchExcludesNoSize() async throws {
+  @Test func aTypeInABranchExcludesNoSize() async throws {
     let outcome = try await prove(variant: 12)
     #expect(outcome.code == 20 && outcome.errors.contains("needs 8 ≥ nodes"), "\(outcome)")
   }

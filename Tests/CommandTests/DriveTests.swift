@@ -127,11 +127,13 @@ import Testing
       struct L<let clients: Int>: LogMapping {
         typealias Spec = LockServer<clients>
         mutating func read(_ line: LogValue, _ event: inout LogEvent<Spec>) throws {
+          if line["idle"].isPresent { event.isNoStep() }
           event.after("holder", is: try line["holder"].as(Spec.Client?.self)) { s in s.holder }
         }
       }
       """)
     #expect(try await drive("reply = {'holder': s['holder']}", "--log map.swift --walks 2").code == 0)
+    #expect(try await drive("reply = {'holder': None, 'idle': 1}", "--log map.swift --walks 2").code == 65)
     #expect(try await drive("reply = {'holder': 0}", "--log map.swift --walks 2").code == 12)
   }
 
@@ -166,6 +168,13 @@ import Testing
           else: reply["refused"] = True
           print(json.dumps(reply | {"state": {"net": [{"body": m["body"]} for m in net]}} | eval(sys.argv[1])), flush=True)
       """)
+    for (body, code) in [(1, 0), (2, 12)] {
+      try workspace.write(
+        "log",
+        #"{"action":"Send","args":[0]}\#n{"action":"Send","args":[1]}\#n{"action":"Lose","args":[{"from":1,"to":0,"body":\#(body)}]}\#n"#
+      )
+      #expect(try await workspace.run("verify", "net.swift", "log").code == code)
+    }
     for (more, code) in [
       ("{}", 0), ("{'refuses': True}", 12), ("{'state': {'sent': {}, 'net': [{}] * len(net)} if net else {}}", 65),
       ("{'steps': [{'action': 'Tick', 'args': [0]}], 'refused': False, 'state': {'sent': [3 * bool(action), 0]}}", 20),

@@ -41,6 +41,8 @@ extension DriveReport {
       steps > 0 || !sessions[0].hasReportedState
     {
       stopReason = "no reply to a step has a part of the state"
+    } else if steps > 0, actions.allSatisfy({ $0.taken + $0.refused == 0 }) {
+      stopReason = "no reply stands for a step"
     } else if isThin,
       !system.properties.contains(where: { $0.kind == .always || $0.kind == .step || $0.refinement != nil })
     {

@@ -59,6 +59,11 @@ package final class NativeLog: LogInterpreter {
     guard elements.count <= types.count + (system.hasChance ? 2 : 1) else {
       throw value.error("\(system.actions[number].name) has \(types.count) parameters")
     }
+    // The message that is lost, or that one stays.
+    if elements.count > types.count, system.actions[number].fault != nil, !system.hasChance {
+      let (arguments, last) = (system.actions[number].arguments, try elements[types.count].json)
+      pattern.admits = { arguments($0, $1.ordinal).dropFirst(types.count).map { JSON($0) } == [last] }
+    }
     for (index, element) in elements.prefix(types.count).enumerated() {
       let (json, type) = (try element.json, types[index])
       if let finite = type as? any Finite.Type {

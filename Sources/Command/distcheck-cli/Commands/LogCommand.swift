@@ -8,7 +8,7 @@ struct LogCommand: AsyncParsableCommand, StateLimited {
     commandName: "log",
     abstract: "Write a random log of a specification, or sequences that take every transition of a small model.",
     discussion: """
-      Each line is a step: {"action": …, "args": […], "changes": {…}}. "distcheck verify SPEC LOG" reads it. With --mutate one \
+      Each line is a step: {"action": …, "args": […], "changes": {…}}. "distcheck verify SPEC LOG" reads it, but no tour. With --mutate one \
       thing is changed. The first line then says what, and whether the specification allows the changed log all the same.
       """)
 
