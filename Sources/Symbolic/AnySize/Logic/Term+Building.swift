@@ -76,8 +76,6 @@ extension Term {
     return variables.reversed().reduce(body) { bind(.exists, $1, $0) }
   }
 
-  static func forAll(_ variables: [Term], _ body: Term) -> Term { !exists(variables, !body) }
-
   static func bind(_ binder: Binder, _ variable: Term, _ body: Term) -> Term {
     if binder == .exists {
       guard body.free.contains(variable) else { return body }
