@@ -31,6 +31,7 @@ import Testing
         case 10: for n in votes where !seen.contains(n.next) { seen.insert(n) }
         case 11: Swift.assert({ count += 1; return true }())
         case 12: if nodes < 9 { return Bounded<nodes, 8>.min > 8 }
+        case 13: return Phase.all.count < 2
         default: for _ in votes { count += 1 }; return count > nodes / 2
         }
         return nodes > 9 && (last == nil || seen.isEmpty)
@@ -58,6 +59,7 @@ import Testing
         }
         Always("ring") { s in s.yes.allSatisfy { n in n.next.previous == n && (n.next != n || nodes == 1) && !s.no.contains { $0.isBetween(n, and: n.next) } } }
       }
+      enum Phase: Enumeration { case a, b; nonisolated static var allCases: [Phase] { nodes < 9 ? [.a, .b] : [.a] } }
       static var models: Models { Model("two", Votes<2>()) }
     }
     """
@@ -84,7 +86,9 @@ import Testing
       "\(outcome)")
   }
 
-  @Test(.needs(.slow), arguments: 2...11) func whatCanSeeAnOrderIsRefusedWithItsLine(variant: Int) async throws {
+  @Test(.needs(.slow), arguments: Array(2...11) + [13]) func whatCanSeeAnOrderIsRefusedWithItsLine(variant: Int)
+    async throws
+  {
     let outcome = try await prove(variant: variant)
     #expect(
       outcome.code == 20 && outcome.errors.contains("votes.swift:\(12 + variant): no proof for all sizes"), "\(outcome)"

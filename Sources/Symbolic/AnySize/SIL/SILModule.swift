@@ -64,6 +64,9 @@ final class SILModule {
         if line.hasPrefix("}") { (bodies[lines[first].after("@").before(" ")], start) = (lines[first..<index], nil) }
       } else if line.hasPrefix("sil "), line.hasSuffix("{") {
         start = index
+      } else if line.hasPrefix("// static "), let (owner, _) = line.after("static ").cut(at: ".allCases.getter, loc ") {
+        // Its declaration can look like the derived one, but that has no place in the source.
+        types.noteOwnOrdinals(of: owner.unquoted)
       } else if line.hasPrefix("sil_global"), line.includes("[let]") {
         constantGlobals.insert(line.after("@").before(" "))
       } else if line.hasPrefix("sil") {

@@ -45,7 +45,7 @@ final class Types {
       }
       let hasOwnCases = line.includes(" allCases:") && !line.includes("nonisolated static var")
       if hasOwnCases || line.includes("rdinal:") || line.includes("static ") && line.includes(" count:") {
-        declarations[owner, default: .init()].hasOwnOrdinals = true
+        noteOwnOrdinals(of: owner)
       }
       let keywords: [Substring] = [
         "struct", "enum", "class", "actor", "protocol", "extension", "typealias", "case", "var", "let", "func",
@@ -78,6 +78,8 @@ final class Types {
       }
     }
   }
+
+  func noteOwnOrdinals(of name: String) { declarations[name, default: .init()].hasOwnOrdinals = true }
 
   private func environment(of type: SwiftType) -> [String: SwiftType] {
     let path = type.name.split(separator: ".")
