@@ -21,17 +21,10 @@ struct RingElection<let nodes: Int>: Specification {
     var leaders = Node.Set()
   }
 
-  /// All ways to give the nodes different ranks.
-  var rankings: [Node.Map<Rank>] {
-    var orders: [[Rank]] = [[]]
-    for _ in Node.all {
-      orders = orders.flatMap { order in Rank.allValues.filter { !order.contains($0) }.map { order + [$0] } }
-    }
-    return orders.map { order in Node.Map { n in order[n.index] } }
-  }
-
   var initial: Initial<State> {
-    for rank in rankings { State(rank: rank) }
+    for rank in Node.Map<Rank>.allValues {
+      if Node.all.allSatisfy({ a in Node.all.allSatisfy { b in a == b || rank[a] != rank[b] } }) { State(rank: rank) }
+    }
   }
 
   var actions: Actions<State> {

@@ -57,8 +57,15 @@ import Testing
           for level in Level.all where level > 0 { return level == 1 && (last != .max || s.no.isEmpty) }
           return false
         }
+        Always("everyday Swift") { s in
+          let seats = Node.Map { Seat(isOn: s.yes.contains($0)) }, voters = Node.allValues.filter { seats[$0].isOn }
+          let answer: Answer = voters.isEmpty ? .no : .yes
+          return (Subset(voters), voters.count) == (s.yes, s.yes.count) && (answer != .no) == seats.contains(where: \\.isOn)
+            && (answer == .no) == s.yes.isEmpty && voters.filter(s.no.contains).isEmpty
+        }
         Always("ring") { s in s.yes.allSatisfy { n in n.next.previous == n && (n.next != n || nodes == 1) && !s.no.contains { $0.isBetween(n, and: n.next) } } }
       }
+      enum Answer: String { case yes, no }
       enum Phase: Enumeration { case a, b; nonisolated static var allCases: [Phase] { nodes < 9 ? [.a, .b] : [.a] } }
       static var models: Models { Model("two", Votes<2>()) }
     }
@@ -112,6 +119,6 @@ import Testing
 
   @Test func aTypeInABranchExcludesNoSize() async throws {
     let outcome = try await prove(variant: 12)
-    #expect(outcome.code == 20 && outcome.errors.contains("needs 8 ≥ nodes"), "\(outcome)")
+    #expect(outcome.code == 20 && outcome.errors.contains(/votes.swift:24: .* needs 8 ≥ nodes/), "\(outcome)")
   }
 }

@@ -97,4 +97,19 @@ import Testing
     options.fields[.value] = "Result"
     #expect(try RecordedHistory(parsing: text, options: options).answer("linearizable") == answer)
   }
+
+  @Test func aNullInTheChosenFieldIsNotReplacedByAnotherField() throws {
+    var options = ReadingOptions()
+    options.fields[.value] = "got"
+    func history(_ result: String) throws -> RecordedHistory {
+      try RecordedHistory(
+        parsing: """
+          {"client":0,"op":"write","value":1,"got":null,"start":1,"end":2}
+          {"client":0,"op":"read",\(result),"start":3,"end":4}
+          """, options: options)
+    }
+    #expect(try history(#""output":{"got":null,"value":1}"#).line(1) == history(#""output":null"#).line(1))
+    #expect(try history(#""output":{"got":1,"value":2}"#).line(1) == "read → 1")
+    #expect(throws: LogError.self) { try history(#""got":null,"value":1"#) }
+  }
 }

@@ -39,9 +39,9 @@ package final class GenericInduction {
   package init?(_ system: GenericSystem, isStopped: @escaping () -> Bool) throws {
     guard let solver = Z3(isStopped: isStopped) else { return nil }
     (self.system, self.solver, self.isStopped) = (system, solver, isStopped)
-    for (text, condition) in system.obligations.sorted(by: { $0.key < $1.key })
+    for (text, (condition, place)) in system.obligations.sorted(by: { $0.key < $1.key })
     where try ask(Encoding().script([system.premise, !condition]), milliseconds: 5000) != "unsat" {
-      throw Refusal("a type outside of the state needs \(text); say so with Assume")
+      throw Refusal("a type outside of the state needs \(text); say so with Assume", at: place)
     }
   }
 
@@ -79,6 +79,16 @@ package final class GenericInduction {
           + (used.filter { !$0.script.isEmpty }.map { $0.script + "(set-info :status unsat)" } + open).map {
             "(push 1)\n\($0)\n(check-sat)\n(pop 1)\n"
           }.joined())
+    }
+  }
+
+  /// Whether an inferred lemma is shown to hold initially. One that needs an argument by counting is true at each size, and so no
+  /// counterexample ever removes it.
+  package func holdsInitially(_ lemma: Claim) throws -> Bool {
+    var sizes: Sizes?
+    return try zip(system.transitions, lemma.after).allSatisfy { transition, after in
+      try transition.name != nil
+        || exclude(system.premise & transition.isTaken & !after, [], isPatient: false, counterexample: &sizes) != nil
     }
   }
 

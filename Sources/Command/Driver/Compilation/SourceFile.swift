@@ -4,7 +4,7 @@ import Foundation
 /// A Swift file that is compiled, with what is in it.
 package struct SourceFile: Sendable {
   /// As the user named it.
-  var path: String
+  package var path: String
   package private(set) var source: String
   /// The temporary file that is compiled instead, if the text was changed.
   private var copy: URL?

@@ -48,12 +48,8 @@ final class AnySizeProof {
         try take(first, violated)
         report = try await decide()
       } catch let refusal as Refusal {
-        let path = chosen.runner.file.path
-        let file =
-          refusal.place.map { $0.file == chosen.runner.file.url.path ? "\(path):\($0.line)" : "\($0.file):\($0.line)" }
-          ?? path
         guard let violated else {
-          throw CommandError(.inconclusive, "\(file): no proof for all sizes: \(refusal.reason)")
+          throw CommandError(.inconclusive, "\(place(of: refusal)): no proof for all sizes: \(refusal.reason)")
         }
         report = violated
       }
@@ -100,7 +96,7 @@ final class AnySizeProof {
       if let failing = gap.sizes, !tried.isEmpty || failing.contains(where: { $1 > sizes[$0]! }) {
         try await sample(at: failing)
       }
-      if try rejectRefutedLemmas() {
+      if try rejectFalseLemmas(induction) {
         sizes.merge(gap.sizes ?? [:], uniquingKeysWith: max)
       } else if !tried.isEmpty {
         if let next = ([gap] + gaps).compactMap(\.sizes).first(where: { !tried.contains($0) }) {
@@ -111,7 +107,7 @@ final class AnySizeProof {
         }
       }
       tried.insert(sizes)
-      repeat { try await infer(at: sizes) } while try rejectRefutedLemmas()
+      repeat { try await infer(at: sizes) } while try rejectFalseLemmas(induction)
     }
     // A run may need more nodes than a single step does.
     for sizes in system.ladder where violation == nil { try await sample(at: sizes) }
@@ -219,14 +215,26 @@ final class AnySizeProof {
     lemmas.removeAll { texts.contains($0.name) }
   }
 
-  /// - Returns: Whether a reached state of some size has refuted a lemma.
-  private func rejectRefutedLemmas() throws -> Bool {
-    let refuted = try lemmas.filter { lemma in try validations.contains { try $0.refutes(lemma) } }
+  /// - Returns: Whether a lemma is false in a reached state of some size, or may be false initially.
+  private func rejectFalseLemmas(_ induction: GenericInduction) throws -> Bool {
+    let refuted = try lemmas.filter { lemma in
+      try validations.contains { try $0.refutes(lemma) } || !induction.holdsInitially(lemma) && !isStopped()
+    }
     reject(refuted.map(\.name))
     return !refuted.isEmpty
   }
 
   // MARK: Reports
+
+  private func place(of refusal: Refusal) -> String {
+    let sources = chosen.runner.file.sources
+    for file in sources {
+      guard let found = refusal.quote.flatMap(file.source.firstRange) else { continue }
+      return "\(file.path):\(file.source[..<found.lowerBound].count(where: \.isNewline) + 1)"
+    }
+    guard let (file, line) = refusal.place else { return chosen.runner.file.path }
+    return "\(sources.first { $0.url.path == file }?.path ?? file):\(line)"
+  }
 
   private func smallestViolation() async throws -> ProofReport {
     for name in system.openSizes {

@@ -1,17 +1,3 @@
-/// Why a specification has no formulas for all sizes.
-package struct Refusal: Error {
-  package var reason: String
-  package var place: (file: String, line: Int)?
-
-  init(_ reason: String) { self.reason = reason }
-
-  static func unknown(_ text: some StringProtocol) -> Refusal {
-    Refusal(
-      "the compiler's \"\(text.prefix(60))\" is not understood; use structs, enums, if, switch, for and plain functions"
-    )
-  }
-}
-
 /// How a function takes its parameters and gives its results.
 struct Convention {
   var generics: [String] = []
@@ -40,7 +26,7 @@ final class SILInstruction {
   let name: String
   /// What follows the name, without the location.
   let text: Substring
-  let place: (file: String, line: Int)?
+  let place: Place?
 
   lazy var operands: [Int] = Self.numbers(behind: "%", in: text.before(" : $"))
   lazy var convention: Result<Convention, any Error> = Result { try Convention(text.after(" : $")) }

@@ -1,80 +1,41 @@
-import DistCheckFormulas
-
-/// The declaration that a symbol stands for.
-struct Callee {
-  static let ownModule: String = "CheckedSpecification"
-
-  var symbol: Substring = ""
-  /// As the demangler writes it.
-  var text: Substring = ""
-  /// With its module, without parameters: `Swift.Sequence.contains`.
-  var name: String
-  var labels: [String] = []
-  /// The nominal type of its result.
-  var result: Substring = ""
-
-  init(name: String) { self.name = name }
-
-  init(symbol: Substring) {
-    (self.symbol, text) = (symbol, Demangling.declaration(of: String(symbol))[...])
-    var rest = text.trimmingPrefix("static ").trimmingPrefix("(extension in Swift):").trimmingPrefix(
-      "(extension in DistCheckLanguage):")
-    var sign: Substring = ""
-    if let (head, tail) = rest.cut(at: " infix") ?? rest.cut(at: " prefix") {
-      // The angle brackets of an operator are no brackets.
-      let signs = head.suffix(head.reversed().prefix { "<>=!+-*/%&|^~?.".contains($0) }.count)
-      sign = signs.drop { $0 != "." }
-      rest = head.dropLast(sign.count) + tail
-    }
-    let words = rest.pieces(" ")
-    let call = words.first?.group("(")
-    name =
-      (call?.before ?? words.first ?? "").pieces(".").map { $0.before("<") }.filter { $0 != "getter" }.joined(
-        separator: ".") + sign
-    labels = call?.inside.pieces().map { $0.before(" ").hasSuffix(":") ? String($0.before(":")) : "_" } ?? []
-    result = words.last?.before("<") ?? ""
-    // The two differ only in their layout.
-    if name.hasPrefix("DistCheckLanguage.Table.") { name.replace(".Table.", with: ".Map.") }
-    if !sign.isEmpty { labels = [] } else if call != nil { name += "(\(labels.map { "\($0):" }.joined()))" }
-  }
-
-  /// The library's functions have bodies too, if they are always emitted into their clients.
-  var isOwn: Bool {
-    text.includes(Self.ownModule) || text.hasPrefix("reabstraction thunk") || text.hasPrefix("one-time initialization")
-  }
-}
-
 /// The raw SIL of a specification: types and overloads are resolved, sizes are still generic, and nothing is inlined.
 final class SILModule {
-  let types: Types
+  let declarations: Declarations
   private var bodies: [Substring: ArraySlice<Substring>] = [:]
   private var functions: [Substring: SILFunction] = [:]
   private var callees: [Substring: Callee] = [:]
-  /// By type and requirement, as in `Raft Specification.actions`.
-  private var witnesses: [String: Substring] = [:]
+  /// The lines of witness tables, by type and protocol: `Raft Specification`.
+  private var conformances: [String: ArraySlice<Substring>] = [:]
+  /// The functions that the compiler has written. Only they have no place in the source.
+  private(set) var derived: Set<Substring> = []
   private(set) var constantGlobals: Set<Substring> = []
 
   init(_ text: String) throws {
-    let lines = text.utf8.split(separator: 10).map(Substring.init)
-    guard lines.first == "sil_stage raw" else { throw Refusal.unknown(lines.first ?? "") }
-    types = try Types(lines.dropFirst().prefix { !$0.hasPrefix("sil") })
-    var (start, conformer): (Int?, String) = (nil, "")
-    for (index, line) in lines.enumerated() {
-      if let first = start {
-        if line.hasPrefix("}") { (bodies[lines[first].after("@").before(" ")], start) = (lines[first..<index], nil) }
-      } else if line.hasPrefix("sil "), line.hasSuffix("{") {
-        start = index
-      } else if line.hasPrefix("// static "), let (owner, _) = line.after("static ").cut(at: ".allCases.getter, loc ") {
-        // Its declaration can look like the derived one, but that has no place in the source.
-        types.noteOwnOrdinals(of: owner.unquoted)
-      } else if line.hasPrefix("sil_global"), line.includes("[let]") {
-        constantGlobals.insert(line.after("@").before(" "))
-      } else if line.hasPrefix("sil") {
-        conformer =
-          line.pieces(" ").first { $0.hasSuffix(":") }?.dropLast().pieces(".").map { $0.before("<") }.joined(
-            separator: ".") ?? ""
-      } else if line.hasPrefix("  method #") {
-        witnesses["\(conformer) \(line.after("#").before(":").before("!"))"] = line.after(" : @").before("\t")
+    var lines = text.utf8.split(separator: 10).map(Substring.init)[...]
+    guard lines.popFirst() == "sil_stage raw" else { throw Refusal.unknown(text) }
+    declarations = try Declarations(&lines)
+    while let line = lines.first {
+      let block = line.hasSuffix("{") ? lines.prefix { !$0.hasPrefix("}") } : lines.prefix(1)
+      lines.removeFirst(block.count)
+      let symbol = line.after("@").before(" ")
+      switch line.before(" ") {
+      case "sil" where block.count > 1: bodies[symbol] = block
+      case "sil_scope" where line.after("{").hasPrefix("  parent @"): derived.insert(symbol)
+      case "sil_global" where line.includes("[let]"): constantGlobals.insert(symbol)
+      case "sil_witness_table":
+        let words = line.pieces(" ").drop { !$0.hasSuffix(":") }
+        guard let type = words.first?.dropLast(), let name = words.dropFirst().first else {
+          throw Refusal.unknown(line)
+        }
+        conformances[type.pieces(".").map { $0.before("<").unquoted }.joined(separator: ".") + " " + name] = block
+      case "//":
+        // A type within a function is not among the declarations. Only the titles of its members tell it from another one.
+        let words = line.before(", loc ").split(separator: " ")
+        for (name, number) in zip(words, words.dropFirst())
+        where number.hasPrefix("#") && declarations.isTaken(name.unquoted) {
+          throw Refusal.ambiguous(name, quoting: " \(name)")
+        }
+      default: break
       }
     }
   }
@@ -91,8 +52,41 @@ final class SILModule {
     return functions[callee.symbol]
   }
 
-  func witness(_ requirement: String, of type: SwiftType) throws -> Closure {
-    guard let symbol = witnesses["\(type.name) \(requirement)"] else {
+  // MARK: Conformances
+
+  private func methods(of name: Substring, by type: SwiftType) -> [(requirement: Substring, thunk: Substring)] {
+    conformances["\(type.name) \(name)", default: []].filter { $0.hasPrefix("  method #") }.map {
+      ($0.after("#").before(":").before("!"), $0.after(" : @").before("\t"))
+    }
+  }
+
+  /// The functions that a library reaches through a protocol, wherever and however they are declared.
+  func implementations(of name: Substring, by type: SwiftType) -> [Callee] {
+    methods(of: name, by: type).map { _, thunk in
+      let calls = bodies[thunk, default: []].compactMap { $0.cut(at: " = function_ref @")?.after.before(" ") }
+      return calls.count == 1 ? callee(calls[0]) : callee(thunk)
+    }
+  }
+
+  func derives(_ name: Substring, for type: SwiftType) -> Bool {
+    let all = implementations(of: name, by: type)
+    return !all.isEmpty
+      && all.allSatisfy { $0.isOwn && derived.contains($0.symbol) && !$0.text.hasPrefix("protocol witness") }
+  }
+
+  /// Whether `==` compares raw values that the compiler has seen to be different.
+  func comparesRawValues(_ type: SwiftType) -> Bool {
+    derives("RawRepresentable", for: type) && implementations(of: "Equatable", by: type).map(\.name) == ["Swift.=="]
+      && implementations(of: "RawRepresentable", by: type).contains {
+        ["Swift.Int", "Swift.UInt8", "Swift.String"].contains($0.result)
+      }
+  }
+
+  /// - Parameter requirement: With its protocol: `Specification.actions`.
+  func witness(_ requirement: Substring, of type: SwiftType) throws -> Closure {
+    guard
+      let symbol = methods(of: requirement.before("."), by: type).first(where: { $0.requirement == requirement })?.thunk
+    else {
       throw Refusal.unknown("\(requirement) of \(type.name)")
     }
     return Closure(callee: callee(symbol), types: type.arguments)

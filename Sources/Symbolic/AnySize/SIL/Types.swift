@@ -8,25 +8,14 @@ struct SwiftType: Hashable {
 
 /// The types that a specification declares, and the shapes of their values.
 final class Types {
-  private struct Declaration {
-    var kind: Substring = ""
-    var parameters: [String] = []
-    /// Stored properties, or cases with their payloads.
-    var members: [(name: String, type: Substring)] = []
-    var aliased: Substring?
-    var (hasDerivedEquality, hasOwnOrdinals): (Bool, Bool) = (false, false)
-  }
-
-  private static let library: Set<String> = [
-    "Bool", "Int", "Optional", "ID", "Bounded", "Subset", "Map", "Table", "Network", "Packet", "ValueSet", "Transport",
-    "Equatable", "Comparable", "Specification", "Variables",
-  ]
-
-  private var declarations: [String: Declaration] = [:]
+  private let module: SILModule
+  private var declarations: Declarations { module.declarations }
+  /// The instruction that is running.
+  var place: Place?
   /// What identities and the types of the state demand of the sizes, by its text.
   private(set) var conditions: [String: Term] = [:]
   /// What other types demand. Their code may not run at every size, so these are to be shown, and not assumed.
-  private(set) var obligations: [String: Term] = [:]
+  private(set) var obligations: [String: (condition: Term, place: Place?)] = [:]
   var isReadingState: Bool = true
   /// The size parameters that formulas can depend on.
   private(set) var usedSizes: Set<String> = []
@@ -34,52 +23,7 @@ final class Types {
   private(set) var fixed: Set<String> = []
   private(set) var hasCapacities: Bool = false
 
-  /// - Parameter lines: The declarations with which SIL begins.
-  init(_ lines: ArraySlice<Substring>) throws {
-    var scopes: [String] = []
-    for line in lines where !line.hasPrefix("//") {
-      scopes = Array(scopes.prefix(line.prefix { $0 == " " }.count / 2))
-      let (owner, words) = (scopes.last ?? "", line.pieces(" "))
-      if line.includes(" __derived_enum_equals(") || line.includes(" __derived_struct_equals(") {
-        declarations[owner, default: .init()].hasDerivedEquality = true
-      }
-      let hasOwnCases = line.includes(" allCases:") && !line.includes("nonisolated static var")
-      if hasOwnCases || line.includes("rdinal:") || line.includes("static ") && line.includes(" count:") {
-        noteOwnOrdinals(of: owner)
-      }
-      let keywords: [Substring] = [
-        "struct", "enum", "class", "actor", "protocol", "extension", "typealias", "case", "var", "let", "func",
-      ]
-      guard let index = words.dropLast().firstIndex(where: keywords.contains) else { continue }
-      let rest = line[words[index + 1].startIndex...]
-      switch words[index] {
-      case "func": break
-      case "extension": scopes.append(words[index + 1].unquoted)
-      case "case":
-        declarations[owner]?.members += rest.pieces().map {
-          ($0.before("(").before(" = ").unquoted, $0.drop { $0 != "(" })
-        }
-      case "var", "let":
-        guard words.contains("@_hasStorage"), !words.contains("static") else { continue }
-        declarations[owner]?.members.append((rest.before(":").unquoted, rest.after(": ").before(" {")))
-      default:
-        let name = (owner.isEmpty ? "" : owner + ".") + words[index + 1].before("<").unquoted
-        // SIL names types without their modules.
-        guard !Self.library.contains(name), declarations[name]?.kind ?? "" == "" else {
-          throw Refusal("two types are called \(name); rename yours")
-        }
-        declarations[name, default: .init()].kind = words[index]
-        declarations[name]!.parameters = words[index + 1].drop { $0 != "<" }.genericParameters
-        if words[index] == "typealias" {
-          declarations[name]!.aliased = rest.after(" = ").before(" where ")
-        } else {
-          scopes.append(name)
-        }
-      }
-    }
-  }
-
-  func noteOwnOrdinals(of name: String) { declarations[name, default: .init()].hasOwnOrdinals = true }
+  init(_ module: SILModule) { self.module = module }
 
   private func environment(of type: SwiftType) -> [String: SwiftType] {
     let path = type.name.split(separator: ".")
@@ -102,15 +46,19 @@ final class Types {
       let (name, own) = (
         piece.before("<").unquoted, piece.group("<")?.inside.pieces().map { type($0, environment) } ?? []
       )
-      if outer.name.isEmpty, let known = environment[name] { return known }
-      if outer.name == "ID", name == "Set" { return SwiftType(name: "Subset", arguments: [outer]) }
-      if outer.name == "ID", name == "Map" {
-        return SwiftType(name: "Map", arguments: [outer] + outer.arguments.suffix(1) + own)
-      }
-      if name == "Map", own.count == 1, declarations["\(outer.name).Map"] == nil {
-        return SwiftType(name: "Table", arguments: [outer, SwiftType(name: "0")] + own)
-      }
       let found = SwiftType(name: outer.name.isEmpty ? name : "\(outer.name).\(name)", arguments: outer.arguments + own)
+      if outer.name.isEmpty, let known = environment[name] {
+        // SIL writes a generic parameter like the type that it hides.
+        return declarations.isTaken(name) && declarations[name]?.aliased == nil && known != found
+          ? SwiftType(name: "?\(name)") : known
+      }
+      switch (outer.name, name, declarations[found.name]) {
+      case ("ID", "Set", nil): return SwiftType(name: "Subset", arguments: [outer])
+      case ("ID", "Map", nil): return SwiftType(name: "Map", arguments: [outer] + outer.arguments.suffix(1) + own)
+      case (_, "Map", nil) where own.count == 1:
+        return SwiftType(name: "Table", arguments: [outer, SwiftType(name: "0")] + own)
+      default: break
+      }
       guard let aliased = declarations[found.name]?.aliased else { return found }
       return type(aliased, self.environment(of: found))
     }
@@ -122,7 +70,10 @@ final class Types {
     if type.name == "Packet" {
       return [("from", type.arguments.first), ("to", type.arguments.first), ("body", type.arguments.last)]
     }
-    guard let declaration = declarations[type.name], ["struct", "enum"].contains(declaration.kind) else {
+    if type.name.hasPrefix("?") { throw Refusal.ambiguous(type.name.dropFirst()) }
+    guard let declaration = declarations[type.name], ["struct", "enum"].contains(declaration.kind),
+      module.implementations(of: "LayoutDescribing", by: type).isEmpty
+    else {
       throw Refusal(
         "the type \(type.name) is not covered; use Bool, Int, Bounded, ID, Subset, Map, Network, and structs, enums and optionals of them, declared outside of functions"
       )
@@ -153,7 +104,11 @@ final class Types {
     func inner(_ type: SwiftType) throws -> Shape { try shape(of: type, depth: depth + 1) }
     func demand(_ text: String, _ condition: Term) {
       guard condition != .yes, conditions[text] == nil else { return }
-      if isReadingState || type.name == "ID" { conditions[text] = condition } else { obligations[text] = condition }
+      if isReadingState || type.name == "ID" {
+        conditions[text] = condition
+      } else {
+        obligations[text] = (condition, place)
+      }
     }
     switch (type.name, arguments.count) {
     case ("Bool", 0): return .scalar(.boolean)
@@ -194,16 +149,20 @@ final class Types {
 
   /// The shape of a type whose values are numbered. A numbering of the user's own could leave values out.
   func finite(_ type: SwiftType) throws -> Shape {
-    if ["Optional", "Map"].contains(type.name), let inner = type.arguments.last { _ = try finite(inner) }
-    let custom = declarations.filter {
-      $1.hasOwnOrdinals && ($0 == type.name || !["struct", "enum"].contains($1.kind))
-    }.keys.min()
-    guard custom == nil, declarations[type.name]?.kind != "struct" else {
-      throw Refusal(
-        "\(custom ?? type.name) numbers its values itself; use an Enumeration, or a parameter or key for each of its fields"
-      )
+    let shape = try shape(of: type)
+    switch type.name {
+    case "Bool", "ID", "Bounded", "Subset": break
+    case "Optional", "Map": _ = try finite(type.arguments.last!)
+    default:
+      guard module.derives("CaseIterable", for: type),
+        !module.implementations(of: "Finite", by: type).contains(where: \.isOwn)
+      else {
+        throw Refusal(
+          "\(type.name) numbers its values itself; use an Enumeration without your own allCases, count or ordinal, or a parameter or key for each field"
+        )
+      }
     }
-    return try shape(of: type)
+    return shape
   }
 
   /// The shape of a type whose `==` compares all parts.
@@ -213,8 +172,8 @@ final class Types {
     case "Bool", "Int", "ID", "Bounded", "Subset", "ValueSet", "Transport": break
     case "Optional", "Map", "Table": _ = try equatable(type.arguments.last!)
     default:
-      guard type.name == "()" || declarations[type.name]?.hasDerivedEquality == true else {
-        throw Refusal("\(type.name) has its own ==, or raw values; let the compiler derive ==")
+      guard type.name == "()" || module.derives("Equatable", for: type) || module.comparesRawValues(type) else {
+        throw Refusal("\(type.name) has its own ==; let the compiler derive ==")
       }
       for case (_, let member?) in try members(of: type) { _ = try equatable(member) }
     }

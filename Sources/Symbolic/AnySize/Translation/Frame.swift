@@ -229,6 +229,7 @@ final class Frame {
     let arguments = try zip(given, convention.parameters.suffix(given.count)).map { $1 ? try machine.load($0) : $0 }
     closure.types += instruction.substitutions.map(type)
     if isPartial {
+      for case .address(let cell, _) in arguments { machine.captured.insert(cell) }
       closure.captured = arguments + closure.captured
       return .closure(closure)
     }

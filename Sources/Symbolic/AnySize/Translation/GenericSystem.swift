@@ -83,7 +83,7 @@ package final class GenericSystem {
         + machine.types.conditions.sorted { $0.key < $1.key }.map(\.value) + [assumed])
   }
 
-  var obligations: [String: Term] { machine.types.obligations }
+  var obligations: [String: (condition: Term, place: Place?)] { machine.types.obligations }
 
   func allows(_ sizes: Sizes) -> Bool { Structure(sizes).holds(premise) }
 
@@ -128,7 +128,8 @@ package final class GenericSystem {
         specification[[name]] = try given.mapped { term in
           guard term.parts.isEmpty, term.sort.bounds != nil || [.boolean, .integer].contains(term.sort) else {
             throw Refusal(
-              "the model gives \(name) a value that fits only its own size; compute the default from the sizes")
+              "the model gives \(name) a value that fits only its own size; compute the default from the sizes",
+              quoting: "var \(name)")
           }
           assumed = assumed & term.sort.contains(.number(structure[term]))
           return term.sort == .boolean ? .truth(structure.holds(term)) : .number(structure[term])
@@ -211,7 +212,8 @@ package final class GenericSystem {
     }
     for name in checked.members.map(\.key) where !claims.contains(where: { $0.name == name }) {
       throw Refusal(
-        "the property \"\(name)\" is not covered; write it with Always and a literal name, or choose another with --property"
+        "the property \"\(name)\" is not covered; write it with Always and a literal name, or choose another with --property",
+        quoting: "\"\(name)\""
       )
     }
   }

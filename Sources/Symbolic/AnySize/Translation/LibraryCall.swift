@@ -4,7 +4,7 @@ struct LibraryCall {
   let callee: Callee
   let types: [SwiftType]
   let arguments: [Symbolic]
-  let place: (file: String, line: Int)?
+  let place: Place?
 
   subscript(index: Int) -> Symbolic { arguments[index] }
   subscript(label: String) -> Symbolic? { callee.labels.firstIndex(of: label).map { arguments[$0] } }
@@ -17,6 +17,7 @@ struct LibraryCall {
       return try meaning(self)
     }
     if callee.text.hasPrefix("default argument ") { return .defaulted }
+    if !["Always", "Inductive", "Step"].contains(baseName) { ignoreClosures() }
     // These have no bearing on invariants.
     if ["DistCheckKernel.Fairness", "DistCheckKernel.FaultKind", "DistCheckLanguage.Formula"].contains(callee.result) {
       return .opaque
@@ -25,13 +26,18 @@ struct LibraryCall {
     throw refusal
   }
 
+  /// The library runs the closures among the arguments, and no formula says what they write.
+  func ignoreClosures() { if callee.text.after("->").includes("->") { machine.escaped = machine.captured } }
+
   var refusal: Refusal {
     let advice: String =
       switch (baseName.before("."), baseName.after(".")) {
-      case ("ID", _), (_, "ordinal"), (_, "Iterator.next"), (_, "first"), ("Sequence", "min"), ("Sequence", "max"),
+      case ("ID", _), (_, "ordinal"), (_, "first"), ("Sequence", "min"), ("Sequence", "max"),
         (_, "sorted"),
         (_, "enumerated"):
         "it can see the order of identities; choose one as a parameter of the action, or give each a Bounded rank"
+      case (_, "Iterator.next"), ("IndexingIterator", _):
+        "a loop that never has a second round, or an iterator, can see the order of identities; use contains, or a parameter of the action"
       case ("Network", "init"), ("Transport", _): "use an unordered or growing network, the same at all sizes"
       case ("Network", _), ("ValueSet", _):
         "capacities, copies and the order of elements are unknown; use contains, allSatisfy, or receiving:"
@@ -110,8 +116,10 @@ struct LibraryCall {
 
   /// The set that a sequence of the library goes through.
   func members(_ sequence: Symbolic) throws -> Table {
-    if callee.name.hasPrefix("Swift."), !["Subset", "AllValues", "ValueSet"].contains(types[0].name) { throw refusal }
-    return try sequence.table
+    if callee.name.hasPrefix("Swift."), !["Subset", "AllValues", "ValueSet", "Array"].contains(types[0].name) {
+      throw refusal
+    }
+    if case .table(let table) = sequence { return table } else { throw refusal }
   }
 
   /// A table of what a closure returns for each key.

@@ -13,17 +13,23 @@ final class Machine {
   }
 
   let module: SILModule
-  var types: Types { module.types }
+  let types: Types
   var memory: [Int: Cell] = [:]
   var globals: [Substring: Symbolic] = [:]
-  /// The instruction that is running.
-  var place: (file: String, line: Int)?
+  var place: Place? {
+    get { types.place }
+    set { types.place = newValue }
+  }
+  /// The variables that closures have captured, and those of them that a closure may change without being followed.
+  var (captured, escaped): (Set<Int>, Set<Int>) = ([], [])
   var hasRing: Bool = false
   private var failure: Failure = Failure()
   private var (cells, depth): (Int, Int) = (0, 0)
   private let isStopped: () -> Bool
 
-  init(_ module: SILModule, isStopped: @escaping () -> Bool) { (self.module, self.isStopped) = (module, isStopped) }
+  init(_ module: SILModule, isStopped: @escaping () -> Bool) {
+    (self.module, types, self.isStopped) = (module, Types(module), isStopped)
+  }
 
   // MARK: Memory
 
@@ -37,6 +43,9 @@ final class Machine {
 
   func load(_ address: Symbolic) throws -> Symbolic {
     guard case .address(let cell, let path) = address, let content = memory[cell] else { throw Symbolic.unusable }
+    guard !escaped.contains(cell) else {
+      throw Refusal("a closure may have changed this variable; declare it with let")
+    }
     return content.value[path]
   }
 
@@ -102,7 +111,8 @@ final class Machine {
     }
     guard !isStopped() else { throw Refusal("stopped during the translation") }
     let (arguments, outer) = (given + closure.captured, place)
-    if closure.callee.symbol.includes("__derived_"), closure.callee.text.includes("_equals("),
+    if module.derived.contains(closure.callee.symbol),
+      ["__derived_enum_equals(_:_:)", "__derived_struct_equals(_:_:)"].contains(where: closure.callee.name.hasSuffix),
       case .type(let type)? = arguments.last
     {
       return .scalar(try types.equatable(type).equal(arguments[0], arguments[1]))

@@ -56,6 +56,16 @@ struct Primitives {
     add("Swift._OptionalNilComparisonType.init(nilLiteral:)") { _ in .optional(.undefined, if: .no) }
     for (sign, result) in [("==", Term.yes), ("!=", .no)] {
       term("Swift.Equatable.\(sign)") { try $0.machine.types.equatable($0.types[0]).equal($0[0], $0[1]).equals(result) }
+      // Of enums with raw values, and of tuples, whose parts come one by one.
+      term("Swift.\(sign)") { call in
+        let count = call.types.count
+        guard count > 0, call.arguments.count == 2 * count,
+          count > 1 || call.machine.module.comparesRawValues(call.types[0])
+        else { throw call.refusal }
+        return try Term.all(
+          (0..<count).map { try call.machine.types.equatable(call.types[$0]).equal(call[$0], call[count + $0]) }
+        ).equals(result)
+      }
       term("Swift.Optional.\(sign)") { call in
         if call[0]["some"].isUndefined || call[1]["some"].isUndefined {
           return try call[0].isPresent.equals(call[1].isPresent).equals(result)
@@ -82,6 +92,10 @@ struct Primitives {
         call.machine.branch(if: call[1].isPresent, else: .undefined) {
           try call.machine.call(call[0], [call[1]["some"]])
         }, if: call[1].isPresent)
+    }
+    meanings["swift_getAtKeyPath"] = {
+      guard case .keyPath(let path, _) = $0[1] else { throw Refusal("this key path is not covered; write a closure") }
+      return $0[0][path]
     }
     add("Swift._allocateUninitializedArray(_:)") {
       .tuple([try $0[0].term.literal == 0 ? .array([]) : $0.machine.allocate(), .opaque])
@@ -159,6 +173,7 @@ struct Primitives {
     add("ValueSet.init()") { try LibraryCall.set($0.machine.types.shape(of: $0.types[1])) { _ in .no } }
     add("Subset.init(_:) Subset.init(arrayLiteral:)") { call in
       let shape = try call.machine.types.finite(call.types[0])
+      if call.types.count == 2, case .table = call[0] { return call[0] }
       let elements =
         call.types.count == 1 && call.callee.labels == ["_"] ? [Element(call[0])] : try call.listed(call[0])
       return try LibraryCall.set(shape) { key in
@@ -197,8 +212,14 @@ struct Primitives {
         }
       }
     }
-    term("Subset.isEmpty ValueSet.isEmpty") { try LibraryCall.isEmpty($0[0].table) }
-    term("Subset.count") { try LibraryCall.count($0[0].table) }
+    // The array has the order of the set, so the set can stand for it. A ValueSet is in the order of its bytes.
+    add("Swift.Sequence.filter(_:) Swift._ArrayProtocol.filter(_:)") {
+      if $0.types[0].name == "ValueSet" { throw $0.refusal } else { .table(try $0.select($0[1])) }
+    }
+    term("Subset.isEmpty ValueSet.isEmpty Swift.Collection.isEmpty") { try LibraryCall.isEmpty($0.members($0[0])) }
+    term("Subset.count Swift.Array.count") {
+      if case .table(let set) = $0[0] { try LibraryCall.count(set) } else { throw $0.refusal }
+    }
     term("Subset.isMajority") { try !(Term.number(2) * LibraryCall.count($0[0].table)).isAtMost($0[0].table.key.size!) }
     term("Subset.isQuorum(ofAtLeast:)") { try $0[0].term.isAtMost(LibraryCall.count($0[1].table)) }
     term("Swift.Sequence.contains(where:) Map.contains(where:) ValueSet.contains(where:)") {
@@ -301,7 +322,10 @@ struct Primitives {
       add("\(builder)Either(first:) \(builder)Either(second:)") { $0[0] }
     }
     add("Action.init(…) On(…) Assume.init(_:file:line:holds:)") { .declared($0) }
-    add("Action.by(_:) Action.fair(…)") { $0.arguments.last! }
+    add("Action.by(_:) Action.fair(…)") { call in
+      call.ignoreClosures()
+      return call.arguments.last!
+    }
     add("Specification.assumptions Specification.properties") { _ in .array([]) }
     term("Specification.constraint(_:)") { _ in .yes }
     add("Specification.initial") { call in

@@ -20,6 +20,7 @@ package final class Validation {
   private let (system, sample, structure): (GenericSystem, Sample, Structure)
   /// The actions that the code takes from a reached state.
   private(set) var taken: Set<String> = []
+  private var isRefuted: [Term: Bool] = [:]
 
   /// Nil if the sizes are too large for a comparison.
   package init?(_ system: GenericSystem, _ sample: Sample, isStopped: () -> Bool) throws {
@@ -49,10 +50,12 @@ package final class Validation {
 
   /// Whether an invariant is false in a state that was reached.
   package func refutes(_ claim: GenericSystem.Claim) throws -> Bool {
-    try sample.json["reached"].array.contains { state in
+    guard let formula = claim.before else { return false }
+    isRefuted[formula] = try isRefuted[formula] ?? sample.json["reached"].array.contains { state in
       try load(state)
-      return !structure.holds(claim.before ?? .yes)
+      return !structure.holds(formula)
     }
+    return isRefuted[formula]!
   }
 
   private func compare(_ entry: JSON) throws {

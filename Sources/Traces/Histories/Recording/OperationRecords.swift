@@ -140,7 +140,19 @@ struct OperationRecords {
       unused.formUnion(output.others(than: known))
     }
     // Go writes the zero of each field that a request does not use.
-    if function?.returnsValue == true { argument = nil }
+    if function?.returnsValue == true {
+      argument = nil
+      if outcome == "ok", result != nil, let chosen = builder.options.fields[.value],
+        case let name = [Members.plain(chosen)],
+        case let source = reply == nil ? record : output, source.name(name) != nil, source[name] == nil
+      {
+        // Outside of a reply, the null can also be the argument that a read does not have.
+        guard reply != nil else {
+          throw fail("\(chosen) is null, but another field has a value; rename the one with the result to output")
+        }
+        result = nil
+      }
+    }
     if records.count < 100 {
       let known =
         names.values.joined() + Self.calls + Self.returns + doubts + ["input", "output", "result", "ok", "success"]

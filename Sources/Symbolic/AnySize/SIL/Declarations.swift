@@ -1,0 +1,85 @@
+/// The declarations with which SIL begins: the types of a specification, with their stored properties and cases.
+struct Declarations {
+  struct Declaration {
+    var kind: Substring
+    var parameters: [String]
+    /// Stored properties, or cases with their payloads.
+    var members: [(name: String, type: Substring)] = []
+    var aliased: Substring?
+  }
+
+  /// SIL names types without their modules. These have a meaning here, or values that an action can choose.
+  private static let reserved: Set<String> = [
+    "Bool", "Int", "String", "Optional", "Array", "ID", "Bounded", "Subset", "AllValues", "Map", "Table", "Network",
+    "Packet", "ValueSet", "Transport", "CrashPoint", "ConsistencyModel", "SessionGuarantee",
+    "Equatable", "Comparable", "Strideable", "BinaryInteger", "CaseIterable", "RawRepresentable", "Finite",
+    "Specification",
+    "Variables",
+  ]
+  private static let keywords: [Substring] = [
+    "struct", "enum", "class", "actor", "protocol", "extension", "typealias", "case", "var", "let", "func",
+  ]
+
+  private var byName: [String: Declaration] = [:]
+
+  subscript(name: String) -> Declaration? { byName[name] }
+  func isTaken(_ name: String) -> Bool { byName[name] != nil || Self.reserved.contains(name) }
+
+  /// Removes the lines that it reads.
+  init(_ lines: inout ArraySlice<Substring>) throws {
+    var scopes: [String] = []
+    while let line = lines.first, !line.hasPrefix("sil"), !line.hasPrefix("//") {
+      try Self.removeDeclaration(from: &lines)
+      let text = line.drop { $0 == " " }
+      if text == "}" { _ = scopes.popLast() }
+      guard line.count - text.count == 2 * scopes.count else { throw Refusal.unknown(text) }
+      let name = try read(text, in: scopes.last ?? "")
+      if text.pieces(" ").last == "{" { scopes.append(name ?? "?") }
+    }
+    guard scopes.isEmpty else { throw Refusal.unknown(scopes[0]) }
+  }
+
+  /// Default values are printed as the user wrote them, so a declaration goes on until its parentheses are closed.
+  private static func removeDeclaration(from lines: inout ArraySlice<Substring>) throws {
+    var (depth, isQuoted, isEscaped): (Int, Bool, Bool) = (0, false, false)
+    let first = lines.first!
+    repeat {
+      guard let line = lines.popFirst(), depth >= 0 else { throw Refusal.unknown(first) }
+      for scalar in line.unicodeScalars {
+        if scalar == "\"", !isEscaped { isQuoted.toggle() }
+        if !isQuoted { depth += scalar == "(" ? 1 : scalar == ")" ? -1 : 0 }
+        isEscaped = scalar == "\\" && !isEscaped
+      }
+    } while depth != 0
+  }
+
+  /// - Returns: The name of the type that the line declares or extends.
+  private mutating func read(_ line: Substring, in owner: String) throws -> String? {
+    for (index, name) in line.before("\"").split(separator: "`", omittingEmptySubsequences: false).enumerated()
+    where index % 2 == 1 && !name.allSatisfy({ $0.isLetter || $0.isNumber || $0 == "_" }) {
+      throw Refusal("the name `\(name)` is not covered; use letters and digits", quoting: "`\(name)`")
+    }
+    let words = line.pieces(" ")
+    guard let index = words.dropLast().firstIndex(where: Self.keywords.contains) else { return nil }
+    let (kind, head, rest) = (words[index], words[index + 1], line[words[index + 1].startIndex...])
+    switch kind {
+    case "extension": return head.unquoted
+    case "func": break
+    case "class" where Self.keywords.contains(head): break
+    case "case":
+      guard rest.pieces().allSatisfy({ !$0.includes("(") || $0.group("(") != nil }) else { throw Refusal.unknown(line) }
+      byName[owner]?.members += rest.pieces().map { ($0.before("(").unquoted, $0.drop { $0 != "(" }) }
+    case "var", "let":
+      guard words.contains("@_hasStorage"), !words.contains("static") else { break }
+      byName[owner]?.members.append((rest.before(":").unquoted, rest.after(": ").before(" {")))
+    default:
+      let name = (owner.isEmpty ? "" : owner + ".") + head.before("<").unquoted
+      guard !isTaken(name) else { throw Refusal.ambiguous(name, quoting: "\(kind) \(head.before("<"))") }
+      byName[name] = Declaration(
+        kind: kind, parameters: head.drop { $0 != "<" }.genericParameters,
+        aliased: kind == "typealias" ? rest.after(" = ").before(" where ") : nil)
+      return name
+    }
+    return nil
+  }
+}
