@@ -65,7 +65,7 @@ let package = Package(
       products: [.product(name: "BigInt", package: "BigInt")]),
 
     .module("Symbolic/Formulas", uses: ["CEngine", "Kernel", "Runtime", "System"]),
-    .module("Symbolic/Prover", uses: ["Formulas", "Kernel"]),
+    .module("Symbolic/Prover", uses: ["Formulas", "Kernel", "Simulation"]),
     .module("Symbolic/Reductions", uses: ["CEngine", "Formulas", "Kernel"]),
     // It runs in the command, and no specification links it.
     .module("Symbolic/AnySize", uses: ["Formulas", "JSON"]),

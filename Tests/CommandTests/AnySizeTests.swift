@@ -63,6 +63,15 @@ import Testing
           return (Subset(voters), voters.count) == (s.yes, s.yes.count) && (answer != .no) == seats.contains(where: \\.isOn)
             && (answer == .no) == s.yes.isEmpty && voters.filter(s.no.contains).isEmpty
         }
+        Always("pairs") { s in
+          var (a, b) = (s.yes.count, s.no.count)
+          if (a, 0) > (b, 0) { swap(&a, &b) }
+          switch (a == b, s.no.isEmpty) {
+          case (true, true): return s.yes.isEmpty && (a, 1) <= (b, 1) && !((a, 1) < (b, 1))
+          case (false, true): return (a, 9) < (b, 0)
+          default: return abs(a - b) == b - a
+          }
+        }
         Always("ring") { s in s.yes.allSatisfy { n in n.next.previous == n && (n.next != n || nodes == 1) && !s.no.contains { $0.isBetween(n, and: n.next) } } }
       }
       enum Answer: String { case yes, no }
@@ -115,6 +124,50 @@ import Testing
     let outcome = try await Workspace().run(
       "prove", Checkout.root.appending(path: "Benchmarks/proofs/decentralized-lock.swift").path, "--any-size")
     #expect(outcome.code == 0 && outcome.output.contains("Inductive(\"lemma 1\")"), "\(outcome)")
+  }
+
+  /// It needs a lemma about pairs of messages, one about all quorums, and one that only keeps an action from failing.
+  @Test(.needs(.slow)) func lemmasCanHaveTheFormsOfPapers() async throws {
+    let workspace = try Workspace()
+    try workspace.write("token.swift", #"""
+      import DistCheck
+      struct Token<let nodes: Int, let last: Int>: Specification {
+        typealias Node = ID<Nodes, nodes>
+        typealias Epoch = Bounded<0, last>
+        struct Grant: NetworkMessage { var epoch: Epoch, to: Node }
+        var step = 2
+        struct State: Variables {
+          var holders: Node.Set = [0], epoch = Node.Map<Epoch>(0), sent = Network<4, Grant>(.growing)
+          var yes = Node.Set(), no = Node.Set(), voter: Node?, (isAccepted, isRejected) = (false, false)
+        }
+        var actions: Actions<State> {
+          Action("Pass", for: Node.self, Node.self) { s, n, _ in s.holders.contains(n) && s.epoch[n] + step <= last } then: { s, n, to in
+            s.holders.remove(n)
+            s.sent.send(Grant(epoch: s.epoch[n] + step, to: to))
+          }
+          Action("Take", receiving: \.sent) { s, m in s.epoch[m.to] < m.epoch } then: { s, m in s.holders.insert(m.to); s.epoch[m.to] = m.epoch }
+          Action("Yes", for: Node.self) { s, n in if !s.no.contains(n) { s.yes.insert(n); s.voter = n } }
+          Action("No", for: Node.self) { s, n in if !s.yes.contains(n) { s.no.insert(n) } }
+          Action("Accept") { s in s.yes.isMajority } then: { s in s.isAccepted = s.yes.contains(s.voter!) }
+          Action("Reject") { s in s.no.isMajority } then: { s in s.isRejected = true }
+        }
+        var properties: Properties<State> {
+          Always("one holder") { s in s.holders.count <= 1 }
+          Inductive("grants") { s in s.sent.allSatisfy { a in s.sent.allSatisfy { b in
+            a.epoch <= s.epoch[a.to] || b.epoch < a.epoch || (b.epoch, b.to) == (a.epoch, a.to) } } }
+          Inductive("on its way") { s in s.sent.allSatisfy { $0.epoch <= s.epoch[$0.to] || s.holders.isEmpty } }
+          Inductive("newest") { s in s.holders.allSatisfy { n in s.sent.allSatisfy { $0.epoch <= s.epoch[n] } } }
+          Step("too late") { old, new in !old.isRejected || old.isAccepted || !new.isAccepted }
+          Inductive("one vote") { s in s.yes.isDisjoint(with: s.no) }
+          Inductive("blocked") { s in !s.isRejected || Node.Set.allValues.allSatisfy { !$0.isMajority || !$0.isDisjoint(with: s.no) } }
+          Inductive("voter") { s in s.yes.isEmpty || s.voter != nil }
+        }
+        static var models: Models { Model("two", Token<2, 2>(step: 1)) }
+      }
+      """#)
+    let outcome = try await workspace.run("prove", "token.swift", "--any-size", "--no-inference")
+    #expect(outcome.code == 0 && outcome.errors.isEmpty && !outcome.output.contains("could not exclude"), "\(outcome)")
+    #expect(outcome.output.contains("step keeps this model's value"))
   }
 
   @Test func aTypeInABranchExcludesNoSize() async throws {

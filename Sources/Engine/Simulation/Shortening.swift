@@ -194,3 +194,12 @@ final class Shortening {
     return path.choices.count < run.steps.count ? replay(path) : nil
   }
 }
+
+extension Path {
+  /// A shorter path whose last step violates the same property; nil if none was found.
+  package func shortened(violating property: Int, of system: TransitionSystem) -> Path? {
+    let execution = Execution(
+      goal: .violation(property), path: Path(initial: initial, choices: choices.dropLast()), last: choices.last)
+    return Shortening(system, execution.goal).shortened(execution).map { $0.path.appending($0.last) }
+  }
+}

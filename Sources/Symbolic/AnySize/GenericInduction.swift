@@ -45,11 +45,12 @@ package final class GenericInduction {
     }
   }
 
-  package func run(with lemmas: [Claim], progress: (Claim) -> Void) throws -> Result {
+  /// - Parameter allWritten: Whether to try the written lemmas that no property needs, too.
+  package func run(with lemmas: [Claim], allWritten: Bool, progress: (Claim) -> Void) throws -> Result {
     var (claims, gaps, open): ([Claim], [Gap], [String]) = (system.claims + lemmas, [], [])
     attempts: while true {
       var (needed, used, position): ([Int], [Argument], Int) = (
-        claims.indices.filter { claims[$0].kind == .property }, [], 0
+        claims.indices.filter { claims[$0].kind == .property || allWritten && claims[$0].kind == .written }, [], 0
       )
       while position < needed.count {
         let claim = claims[needed[position]]
@@ -59,7 +60,9 @@ package final class GenericInduction {
           let premises = transition.name == nil ? [] : claims.compactMap(\.before)
           let step = system.premise & (transition.name == nil ? .yes : system.constraint) & transition.isTaken & !after
           var sizes: Sizes?
-          guard let argument = try exclude(step, premises, isPatient: claim.kind != .inferred, counterexample: &sizes)
+          guard
+            let argument = try exclude(
+              step, premises, isPatient: claim.kind != .inferred && !allWritten, counterexample: &sizes)
           else {
             gaps.append(Gap(claim: claims.remove(at: needed[position]), action: transition.name, sizes: sizes))
             if sizes == nil { open.append(Encoding().script(premises + [step]) + "(set-info :status unknown)") }

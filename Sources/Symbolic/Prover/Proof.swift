@@ -1,5 +1,6 @@
 import DistCheckFormulas
 import DistCheckKernel
+import DistCheckSimulation
 
 /// One attempt to prove the properties of a model.
 final class Proof {
@@ -222,7 +223,9 @@ final class Proof {
   /// Notes a run at whose end a property is false, or fails.
   ///
   /// - Parameter replayed: Its trace, if a search has made one already.
-  func refute(_ index: Int, by path: Path, replayed: Trace? = nil) {
+  func refute(_ index: Int, by found: Path, replayed: Trace? = nil) {
+    // The runs of walks and of IC3 have needless steps.
+    let path = replayed == nil ? found.shortened(violating: index, of: system) ?? found : found
     guard let trace = replayed ?? (try? Trace(path, of: system)), let states = try? path.states(in: system) else {
       outcomes[index] = .untranslatable(
         reason: "a run violates it, but not when it is repeated; let actions depend on the state alone",

@@ -48,13 +48,13 @@ package final class Campaign {
     deadline = options.timeoutMilliseconds.map { start + .milliseconds($0) }
   }
 
-  package func isStopped() -> Bool {
-    isOver.load(ordering: .relaxed) || isInterrupted() || deadline.map { .now > $0 } ?? false
-  }
+  package func isStopped() -> Bool { isStopped(grace: .zero) }
 
   /// A request that is open when the time is up may still be answered, or turn out to hang.
-  package func givesUpWaiting() -> Bool {
-    isOver.load(ordering: .relaxed) || isInterrupted() || deadline.map { .now > $0 + .milliseconds(5500) } ?? false
+  package func givesUpWaiting() -> Bool { isStopped(grace: .milliseconds(5500)) }
+
+  private func isStopped(grace: Duration) -> Bool {
+    isOver.load(ordering: .relaxed) || isInterrupted() || deadline.map { .now > $0 + grace } ?? false
   }
 
   package func run(_ connections: [any DriverConnection]) throws(Event.Failure) -> DriveReport {

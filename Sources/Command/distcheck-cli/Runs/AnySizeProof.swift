@@ -73,24 +73,20 @@ final class AnySizeProof {
       )
     }
     guard let induction = try GenericInduction(system, isStopped: isStopped) else {
-      throw CommandError(
-        .internalError,
-        SolverLibrary.problem ?? "proofs need the library of Z3; install the package libz3-4, or libz3-dev")
+      throw CommandError(.internalError, SolverLibrary.absence)
     }
     (summary.openSizes, summary.conditions, summary.leftOut) = (system.openSizes, system.conditions, system.leftOut)
     (summary.fixed, summary.derived) = (system.fixedConstants + system.fixedTypes, system.derivedConstants)
     for sizes in system.ladder.prefix(2) where violation == nil { try await sample(at: sizes) }
-    var (sizes, tried): (Sizes, Set<Sizes>) = (system.start, [])
+    var (sizes, tried, isUnanswered): (Sizes, Set<Sizes>, Bool) = (system.start, [], false)
     while violation == nil, !isStopped() {
-      let result = try induction.run(with: lemmas) {
-        show("proving \($0.kind == .inferred ? "a lemma" : "\"\($0.name)\"") for all sizes")
-      }
-      if let file = command.queriesFile { try writeOutput(Data(result.transcript.utf8), to: file, of: "--smt") }
+      let result = try prove(induction)
       guard let end = result.gaps.firstIndex(where: { $0.claim.kind == .property }) else {
         return try success(result, induction)
       }
       let gaps = result.gaps[...end]
-      summary.obstacles = gaps.prefix(3).map(text)
+      summary.obstacles = gaps.prefix(3).enumerated().map { ($0 == 0 ? "" : "without that: ") + text($1) }
+      isUnanswered = gaps[0].sizes == nil
       // Only the first gap of a lemma is its own fault.
       let gap = gaps.first { $0.claim.kind == .inferred } ?? gaps[0]
       if let failing = gap.sizes, !tried.isEmpty || failing.contains(where: { $1 > sizes[$0]! }) {
@@ -116,11 +112,19 @@ final class AnySizeProof {
       summary.obstacles.append(
         "\(counted(rejected.count, "inferred lemma")) could not be kept for all sizes, last \(last)")
     }
-    if system.hasCapacities {
+    if system.hasCapacities, !isUnanswered {
       summary.obstacles.append("lemmas about messages are not inferred; write them with Inductive")
     }
     if isStopped() { summary.obstacles.append(Interrupts.count > 0 ? "interrupted" : "the time is up; see --timeout") }
     return fixedReport ?? report(goals, .unanswered, induction)
+  }
+
+  private func prove(_ induction: GenericInduction, allWritten: Bool = false) throws -> GenericInduction.Result {
+    let result = try induction.run(with: lemmas, allWritten: allWritten) {
+      show("proving \($0.kind == .inferred ? "a lemma" : "\"\($0.name)\"") for all sizes")
+    }
+    if let file = command.queriesFile { try writeOutput(Data(result.transcript.utf8), to: file, of: "--smt") }
+    return result
   }
 
   // MARK: Single sizes
@@ -245,6 +249,7 @@ final class AnySizeProof {
       "it breaks at \(label(violation!.sizes))"
         + (isStopped() ? "" : "; short searches find nothing with a lower value")
     ]
+    violation!.report.properties.removeAll(where: \.isStrengthening)
     return violation!.report
   }
 
@@ -269,14 +274,21 @@ final class AnySizeProof {
       idleActions: [], steps: system.actionCount, questions: induction.questions, seconds: 0)
   }
 
-  private func success(_ result: GenericInduction.Result, _ induction: GenericInduction) throws -> ProofReport {
+  private func success(_ first: GenericInduction.Result, _ induction: GenericInduction) throws -> ProofReport {
     guard !validations.isEmpty else {
       throw CommandError(
         .inconclusive,
         "\(chosen.title): no size is small enough to compare formulas and compiled code; make its ranges size parameters"
       )
     }
-    let (idle, failing) = try induction.examineActions(given: result.proved, validations)
+    var (result, (idle, failing)) = (first, try induction.examineActions(given: first.proved, validations))
+    // A lemma that no property needs can still show that an action does not fail.
+    if !failing.isEmpty, result.proved.count(where: { $0.kind != .inferred }) < system.claims.count,
+      case let wider = try prove(induction, allWritten: true),
+      !wider.gaps.contains(where: { $0.claim.kind == .property })
+    {
+      (result, (idle, failing)) = (wider, try induction.examineActions(given: wider.proved, validations))
+    }
     guard !isStopped() else {
       throw CommandError(.inconclusive, "\(chosen.title): stopped while the proof was tested for vacuity")
     }
@@ -287,6 +299,9 @@ final class AnySizeProof {
     (summary.isProved, summary.axioms, summary.obstacles) = (true, result.axioms, [])
     summary.conditions += system.assumptions.map { "if \"\($0)\"" }
     summary.leftOut += system.claims.map(\.name).filter { !result.proved.map(\.name).contains($0) }
+    for name in system.givenNumbers.sorted() {
+      report.notes.append("\(name) keeps this model's value at every size; only a default can follow the sizes")
+    }
     if system.hasCapacities { report.notes.append("networks and sets of values have no capacity in this proof") }
     if system.hasConstraint { report.notes.append("no step is taken from a state outside the constraint") }
     return report

@@ -162,8 +162,7 @@ struct ProveTask: ModelTask {
   private func failure(_ stop: Prover.Stop) -> Event.Failure {
     switch stop {
     case .noSolver:
-      .internalError(
-        SolverLibrary.problem ?? "proofs need the library of Z3; install the package libz3-4, or libz3-dev")
+      .internalError(SolverLibrary.absence)
     case .nothingToProve: .specification(.usage, "there is nothing to prove: no Always and no Step", model: model)
     case .untranslatable(let part, let reason, let line):
       .inconclusive("\(specification)\(line.map { ":\($0)" } ?? ""): \(part) has no translation: \(reason)")

@@ -4,6 +4,7 @@ import DistCheckMessages
 import DistCheckReporting
 import DistCheckRuntime
 import DistCheckSearch
+import DistCheckSimulation
 
 /// What a proof for all sizes needs of one size: states with their steps, to compare its formulas with, and a short search.
 struct SampleTask: ModelTask {
@@ -84,9 +85,13 @@ struct SampleTask: ModelTask {
     var searched = system
     (searched.properties, searched.mayStop) = (claims.filter { !$0.isStrengthening }, { _ in true })
     let result = Checker.search(searched, Bounds(maxStates: 100_000, timeout: .seconds(2)), threads: nil)
-    guard let found = result.properties.first(where: { $0.verdict == .violated }), let trace = found.trace else {
-      return
+    var found = result.properties.first { $0.verdict == .violated }.map { (name: $0.name, trace: $0.trace) }
+    // With many nodes, a search does not get deep enough for two quorums.
+    if found == nil, result.verdict == .inconclusive {
+      found = Simulation(searched, SimulationOptions(walks: 2000, timeout: .seconds(2))).run().properties
+        .first { $0.verdict == .violated }.map { ($0.name, $0.trace) }
     }
+    guard let found, let trace = found.trace else { return }
     var property = ProofReport.Property(
       name: found.name, isStrengthening: false, verdict: trace.path.choices.isEmpty ? .falseInitially : .notInductive)
     (property.isViolated, property.counterexample) = (true, Report.Trace(trace))

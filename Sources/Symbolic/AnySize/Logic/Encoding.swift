@@ -23,6 +23,8 @@ final class Encoding {
   private var texts: [Term: String] = [:]
   private var lifted: [Term: Lifted] = [:]
   private var counts: [Lifted] = []
+  /// The sorts over whose subsets a formula quantifies.
+  private var quantifiedSets: Set<Sort> = []
   private var axioms: [Axiom: [String]] = [:]
 
   /// - Parameter splitsCounts: Tells exactly how a step changes a count, but not which sets intersect afterwards.
@@ -36,6 +38,7 @@ final class Encoding {
       declare(text(variable), [], variable.sort)
     }
     var named = formulas.enumerated().map { ("f\($0)", text($1)) }
+    for count in counts where usesAllAxioms && quantifiedSets.contains(count.element) { collect(count) }
     for (first, one) in counts.enumerated() {
       intersect([one])
       for (second, other) in counts.enumerated().dropFirst(first) where other.element == one.element {
@@ -148,12 +151,22 @@ final class Encoding {
     case .first: return unknown("first" + text(term.sort))
     case .member: return unknown("member" + text(term.parts[1].sort), term.parts.map(\.sort))
     case .next, .previous, .between: return applied(ring(term.operation, term.parts[0].sort))
-    case .bind(.exists):
-      let (variable, body) = term.opened
-      return "(exists \(list([text(variable)], [variable.sort])) \(text(variable.sort.contains(variable) & body)))"
+    case .bind(.exists): return existential(term)
     case .bind(let binder):
       return (binder == .count && splitsCounts ? split(term).map(text) : nil) ?? lift(term, binder)
     }
+  }
+
+  /// Z3 finds no trigger for a variable that only an inner quantifier looks up, as with the fields of a message. So the two are joined.
+  private func existential(_ term: Term, within outer: [Term] = [], and tests: [Term] = []) -> String {
+    let (variable, body) = term.opened
+    if case .set(let element) = variable.sort { quantifiedSets.insert(element) }
+    let (variables, tests) = (outer + [variable], tests + [variable.sort.contains(variable)])
+    let lookups = body.conjuncts.filter { $0.first { $0.symbol != nil && $0.free.contains(variable) } != nil }
+    if lookups.count == 1, lookups[0].operation == .bind(.exists) {
+      return existential(lookups[0], within: variables, and: tests + body.conjuncts.filter { $0 != lookups[0] })
+    }
+    return "(exists \(list(variables.map(text), variables.map(\.sort))) \(text(Term.all(tests + [body]))))"
   }
 
   // MARK: Given sizes
@@ -245,6 +258,22 @@ final class Encoding {
         "(=> \(isIn) (and \(call(new.name + "in", names + [value])) (\(binder == .least ? ">=" : "<=") e \(value))))")
     }
     return call(new.name, arguments.map(text))
+  }
+
+  /// What is counted is a set, so that "every quorum" applies to it.
+  private func collect(_ count: Lifted) {
+    let (set, element) = (Term.variable(.set(count.element)), Term.variable(count.element))
+    guard !count.parameters.contains(set.sort) else { return }
+    let (names, isMember) = (count.parameters.indices.map { "p\($0)" }, Term.make(.member, [element, set], .boolean))
+    declare(count.name + "set", count.parameters, set.sort)
+    let value = call(count.name, names)
+    let members = forAll(
+      [text(element)], [element.sort], "(= \(text(isMember)) \(call(count.name + "in", names + [text(element)])))")
+    let size = "(= \(value) \(text(Term.bind(.count, element, isMember))))"
+    let axiom = forAll(
+      names, count.parameters, "(let ((\(text(set)) \(call(count.name + "set", names)))) (and \(size) \(members)))",
+      triggers: [value])
+    axioms[.comprehension, default: []].append(axiom)
   }
 
   /// The pigeonhole principle for some counted sets, and for their complements.

@@ -102,7 +102,7 @@ extension Term {
       binder == .exists ? .boolean : binder == .set ? .set(variable.sort) : .integer)
   }
 
-  private var conjuncts: [Term] { operation == .and ? parts.flatMap(\.conjuncts) : [self] }
+  var conjuncts: [Term] { operation == .and ? parts.flatMap(\.conjuncts) : [self] }
 
   /// The other side, if this is an equation for a variable.
   func solved(for variable: Term) -> Term? {

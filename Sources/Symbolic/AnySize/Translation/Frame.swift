@@ -116,6 +116,9 @@ final class Frame {
     // Since `throw` is refused, nothing comes to the second target.
     case ("try_apply", 1..., 2): return [edge(0, .yes, [try apply(last, values)])]
     case ("switch_value", 3, 2): return try (0..<2).map { edge($0, try values[0].term.equals(values[$0 + 1].term)) }
+    case ("switch_value", 2, 2):
+      let isCase = try values[0].term.equals(values[1].term)
+      return [edge(0, isCase), edge(1, !isCase)]
     case ("switch_enum", 1, _), ("switch_enum_addr", 1, _):
       return try cases(last, values[0]).enumerated().map { edge($0, $1.condition, [$1.payload]) }
     case ("unreachable", 0, 0):
@@ -216,6 +219,8 @@ final class Frame {
       machine.globals[text.after("@")] = machine.allocate()
     case ("global_addr", _): return machine.globals[text.after("@").before(" ")] ?? .opaque
     case ("builtin", 2) where text.hasPrefix("\"once\""): return try machine.call(values[1], [.opaque])
+    case ("begin_apply", _):
+      throw Refusal("this change in place is not covered; read the value, and assign the new one")
     default: throw Refusal.unknown(instruction.name)
     }
     return values.last ?? .nothing

@@ -31,6 +31,8 @@ package final class GenericSystem {
   /// The constants that keep the values of the model, and those whose defaults are computed from the sizes.
   package private(set) var fixedConstants: [String] = []
   package private(set) var derivedConstants: [String] = []
+  /// Fixed constants with a number that the model may have computed from its own sizes.
+  package private(set) var givenNumbers: Set<String> = []
   package let start: Sizes
 
   /// - Parameter sample: Of the model, for its constants and the properties that it checks.
@@ -131,6 +133,7 @@ package final class GenericSystem {
               "the model gives \(name) a value that fits only its own size; compute the default from the sizes",
               quoting: "var \(name)")
           }
+          if term.sort != .boolean, values[name].string == nil { givenNumbers.insert(name) }
           assumed = assumed & term.sort.contains(.number(structure[term]))
           return term.sort == .boolean ? .truth(structure.holds(term)) : .number(structure[term])
         }

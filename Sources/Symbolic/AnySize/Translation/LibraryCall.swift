@@ -30,6 +30,16 @@ struct LibraryCall {
   func ignoreClosures() { if callee.text.after("->").includes("->") { machine.escaped = machine.captured } }
 
   var refusal: Refusal {
+    if callee.name.hasSuffix("..<") || callee.name.hasSuffix("...") {
+      return Refusal("a range is not covered: compare with its ends, or write for x in T.allValues where x < end")
+    }
+    if callee.labels == ["_builtinIntegerLiteral"] {
+      return Refusal("\(baseName.before(".")) is not covered: use Bounded or Int")
+    }
+    if callee.symbol.isEmpty {
+      return Refusal(
+        "the call of \(baseName.before("!")) through a protocol is not covered: write the function for the type itself")
+    }
     let advice: String =
       switch (baseName.before("."), baseName.after(".")) {
       case ("ID", _), (_, "ordinal"), (_, "first"), ("Sequence", "min"), ("Sequence", "max"),
@@ -48,7 +58,7 @@ struct LibraryCall {
       case ("DefaultStringInterpolation", _), ("String", _): "write a plain literal"
       default: "use the operations that \"distcheck help proofs\" lists"
       }
-    return Refusal("\(callee.name[...].after(".")) is not covered: \(advice)")
+    return Refusal("\(callee.name[...].cut(at: ".")?.after ?? callee.symbol) is not covered: \(advice)")
   }
 
   /// Changes the `inout` argument, by default `self`.

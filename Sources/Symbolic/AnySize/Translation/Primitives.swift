@@ -97,6 +97,11 @@ struct Primitives {
       guard case .keyPath(let path, _) = $0[1] else { throw Refusal("this key path is not covered; write a closure") }
       return $0[0][path]
     }
+    add("Swift.swap(_:_:)") { call in
+      let (one, other) = (try call.machine.load(call[0]), try call.machine.load(call[1]))
+      try call.machine.store(other, at: call[0])
+      return try call.update { _ in one }
+    }
     add("Swift._allocateUninitializedArray(_:)") {
       .tuple([try $0[0].term.literal == 0 ? .array([]) : $0.machine.allocate(), .opaque])
     }
@@ -125,6 +130,21 @@ struct Primitives {
         try call.types.forEach(call.requireNumber)
         return try compare(call[0].term, call[1].term)
       }
+    }
+    // Tuples, such as a term and an index: the first parts that differ decide.
+    for (sign, compare) in comparisons where !["==", "!="].contains(sign) {
+      term("Swift.\(sign)") { call in
+        let (count, parts) = (call.types.count, try call.arguments.map { try $0.term })
+        guard count > 1, parts.count == 2 * count else { throw call.refusal }
+        try call.types.forEach(call.requireNumber)
+        return try zip(parts[..<count], parts[count...]).reversed().reduce(.truth(sign.hasSuffix("="))) {
+          try $1.0.equals($1.1).choose($0, else: compare($1.0, $1.1))
+        }
+      }
+    }
+    term("Swift.abs(_:)") { call in
+      guard call.types[0].name == "Int", case let number = try call[0].term else { throw call.refusal }
+      return number.isAtMost(.number(0)).choose(.number(0) - number, else: number)
     }
     let operations: [String: Operation] = [
       "+": { $0 + $1 }, "-": { $0 - $1 }, "*": { $0 * $1 }, "/": LibraryCall.quotient,

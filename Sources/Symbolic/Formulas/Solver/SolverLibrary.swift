@@ -14,6 +14,11 @@ public enum SolverLibrary {
   /// One line that says why the library that `DISTCHECK_Z3` names cannot be used. No other copy is tried then.
   package static var problem: String? { loaded.problem }
 
+  /// What to say if a proof finds no solver.
+  package static var absence: String {
+    problem ?? "proofs need the library of Z3; install the package libz3-4, or libz3-dev"
+  }
+
   /// Whether Z3 has crashed in this process. It then answers no query of that proof any more.
   package static var hasCrashed: Bool { SolverThread.hasCrashed.load(ordering: .relaxed) }
 

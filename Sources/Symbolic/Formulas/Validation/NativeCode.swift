@@ -16,20 +16,30 @@ package final class NativeCode {
 
   deinit { result.deallocate() }
 
+  /// An evaluation error. Many states here are unreachable, so nothing is printed about it.
+  package struct Failure: Error {}
+
+  /// - Parameter body: Sets the result.
+  private func attempt(_ body: @escaping () -> Void) throws(Failure) {
+    result.pointee = .min
+    ignoringTraps(body)
+    if result.pointee == .min { throw Failure() }
+  }
+
   /// Tries some instances of an action, up to as many as there is room for.
   ///
   /// - Returns: -1 when it has tried them all, or where to go on when there was no more room.
   @discardableResult
-  func run(_ action: ActionTable, _ instances: Range<Int>, from state: [UInt64]) throws(EvaluationError) -> Int {
+  func run(_ action: ActionTable, _ instances: Range<Int>, from state: [UInt64]) throws(Failure) -> Int {
     memory.begin(from: state)
-    try catchingTraps { [result, source = memory.source, buffer = memory.buffer] in
+    try attempt { [result, source = memory.source, buffer = memory.buffer] in
       result.pointee = action.expand(source, buffer, instances.lowerBound, instances.upperBound)
     }
     return result.pointee
   }
 
   /// Nil where it is not enabled.
-  package func successor(of state: [UInt64], _ action: ActionTable, _ instance: Int) throws(EvaluationError)
+  package func successor(of state: [UInt64], _ action: ActionTable, _ instance: Int) throws(Failure)
     -> [UInt64]?
   {
     try run(action, instance..<instance + 1, from: state)
@@ -38,9 +48,9 @@ package final class NativeCode {
 
   package func holds(
     _ predicate: @escaping (UnsafeRawPointer) -> Bool, in state: [UInt64]
-  ) throws(EvaluationError) -> Bool {
+  ) throws(Failure) -> Bool {
     memory.begin(from: state)
-    try catchingTraps { [result, source = memory.source] in result.pointee = predicate(source) ? 1 : 0 }
+    try attempt { [result, source = memory.source] in result.pointee = predicate(source) ? 1 : 0 }
     return result.pointee == 1
   }
 
@@ -80,9 +90,9 @@ package final class NativeCode {
     return found
   }
 
-  func instanceCount(of action: ActionTable, in state: [UInt64]) throws(EvaluationError) -> Int {
+  func instanceCount(of action: ActionTable, in state: [UInt64]) throws(Failure) -> Int {
     memory.begin(from: state)
-    try catchingTraps { [result, source = memory.source] in result.pointee = action.instanceCount(source) }
+    try attempt { [result, source = memory.source] in result.pointee = action.instanceCount(source) }
     return result.pointee
   }
 
