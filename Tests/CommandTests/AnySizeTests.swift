@@ -57,19 +57,21 @@ import Testing
           for level in Level.all where level > 0 { return level == 1 && (last != .max || s.no.isEmpty) }
           return false
         }
-        Always("everyday Swift") { s in
-          let seats = Node.Map { Seat(isOn: s.yes.contains($0)) }, voters = Node.allValues.filter { seats[$0].isOn }
-          let answer: Answer = voters.isEmpty ? .no : .yes
-          return (Subset(voters), voters.count) == (s.yes, s.yes.count) && (answer != .no) == seats.contains(where: \\.isOn)
-            && (answer == .no) == s.yes.isEmpty && voters.filter(s.no.contains).isEmpty
-        }
-        Always("pairs") { s in
-          var (a, b) = (s.yes.count, s.no.count)
-          if (a, 0) > (b, 0) { swap(&a, &b) }
-          switch (a == b, s.no.isEmpty) {
-          case (true, true): return s.yes.isEmpty && (a, 1) <= (b, 1) && !((a, 1) < (b, 1))
-          case (false, true): return (a, 9) < (b, 0)
-          default: return abs(a - b) == b - a
+        if variant == 14 {
+          Always("everyday Swift") { s in
+            let seats = Node.Map { Seat(isOn: s.yes.contains($0)) }, voters = Node.allValues.filter { seats[$0].isOn }
+            let answer: Answer = voters.isEmpty ? .no : .yes
+            return (Subset(voters), voters.count) == (s.yes, s.yes.count) && (answer != .no) == seats.contains(where: \\.isOn)
+              && (answer == .no) == s.yes.isEmpty && voters.filter(s.no.contains).isEmpty
+          }
+          Always("pairs") { s in
+            var (a, b) = (s.yes.count, s.no.count)
+            if (a, 0) > (b, 0) { swap(&a, &b) }
+            switch (a == b, s.no.isEmpty) {
+            case (true, true): return s.yes.isEmpty && (a, 1) <= (b, 1) && !((a, 1) < (b, 1))
+            case (false, true): return (a, 9) < (b, 0)
+            default: return abs(a - b) == b - a
+            }
           }
         }
         Always("ring") { s in s.yes.allSatisfy { n in n.next.previous == n && (n.next != n || nodes == 1) && !s.no.contains { $0.isBetween(n, and: n.next) } } }
@@ -93,6 +95,13 @@ import Testing
       outcome.code == 0 && summary["conditions"].array == ["nodes ≥ 1"] && summary["fixed"].array == ["variant=0"],
       "\(outcome)")
     #expect(summary["compared"].array == ["nodes=1", "nodes=2"] && summary["axioms"].array.count >= 3)
+  }
+
+  @Test(.needs(.slow), arguments: ["everyday Swift", "pairs"]) func theStandardLibraryIsUnderstood(property: String)
+    async throws
+  {
+    let outcome = try await prove(variant: 14, "--property=\(property)")
+    #expect(outcome.code == 0 && outcome.output.contains("proves \"\(property)\" for all"), "\(outcome)")
   }
 
   @Test(.needs(.slow)) func threeVotesAreTooFewFromSixNodesOn() async throws {
@@ -122,14 +131,16 @@ import Testing
 
   @Test(.needs(.slow)) func lemmasAreInferred() async throws {
     let outcome = try await Workspace().run(
-      "prove", Checkout.root.appending(path: "Benchmarks/proofs/decentralized-lock.swift").path, "--any-size")
+      "prove", Checkout.root.appending(path: "Benchmarks/proofs/ring-election.swift").path, "--any-size")
     #expect(outcome.code == 0 && outcome.output.contains("Inductive(\"lemma 1\")"), "\(outcome)")
   }
 
   /// It needs a lemma about pairs of messages, one about all quorums, and one that only keeps an action from failing.
   @Test(.needs(.slow)) func lemmasCanHaveTheFormsOfPapers() async throws {
     let workspace = try Workspace()
-    try workspace.write("token.swift", #"""
+    try workspace.write(
+      "token.swift",
+      #"""
       import DistCheck
       struct Token<let nodes: Int, let last: Int>: Specification {
         typealias Node = ID<Nodes, nodes>

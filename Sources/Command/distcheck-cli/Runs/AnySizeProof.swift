@@ -91,6 +91,8 @@ final class AnySizeProof {
       let gap = gaps.first { $0.claim.kind == .inferred } ?? gaps[0]
       if let failing = gap.sizes, !tried.isEmpty || failing.contains(where: { $1 > sizes[$0]! }) {
         try await sample(at: failing)
+        // One value can be enough to break a lemma, where the property needs two.
+        if violation == nil { try await sample(at: failing.merging(system.start, uniquingKeysWith: max)) }
       }
       if try rejectFalseLemmas(induction) {
         sizes.merge(gap.sizes ?? [:], uniquingKeysWith: max)
