@@ -212,7 +212,10 @@ for target in package.targets where !target.name.hasPrefix("CDistCheck") {
     isWhole
     ? ["-wmo", "-num-threads", "2", "-disable-batch-mode", "-no-emit-module-separately-wmo"]
     : ["-driver-batch-size-limit", "200"]
-  let flags = SwiftSetting.unsafeFlags(batches + ["-index-ignore-system-modules"], .when(configuration: .debug))
+  // The compiler's checks of its own work take 7% of a debug build. Release builds and specifications keep them.
+  let unverified = ["-Xfrontend", "-disable-llvm-verify", "-Xfrontend", "-sil-verify-none"]
+  let flags = SwiftSetting.unsafeFlags(
+    batches + unverified + ["-index-ignore-system-modules"], .when(configuration: .debug))
   target.swiftSettings = (target.swiftSettings ?? []) + [flags]
 }
 

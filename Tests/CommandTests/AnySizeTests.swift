@@ -70,7 +70,7 @@ import Testing
             switch (a == b, s.no.isEmpty) {
             case (true, true): return s.yes.isEmpty && (a, 1) <= (b, 1) && !((a, 1) < (b, 1))
             case (false, true): return (a, 9) < (b, 0)
-            default: return abs(a - b) == b - a
+            default: return abs(a - b) == -a + b
             }
           }
         }
@@ -153,7 +153,7 @@ import Testing
         }
         var actions: Actions<State> {
           Action("Pass", for: Node.self, Node.self) { s, n, _ in s.holders.contains(n) && s.epoch[n] + step <= last } then: { s, n, to in
-            s.holders.remove(n)
+            if nodes < 4 || step == 1 { s.holders.remove(n) }
             s.sent.send(Grant(epoch: s.epoch[n] + step, to: to))
           }
           Action("Take", receiving: \.sent) { s, m in s.epoch[m.to] < m.epoch } then: { s, m in s.holders.insert(m.to); s.epoch[m.to] = m.epoch }
@@ -179,6 +179,8 @@ import Testing
     let outcome = try await workspace.run("prove", "token.swift", "--any-size", "--no-inference")
     #expect(outcome.code == 0 && outcome.errors.isEmpty && !outcome.output.contains("could not exclude"), "\(outcome)")
     #expect(outcome.output.contains("step keeps this model's value"))
+    let broken = try await workspace.run("prove", "token.swift", "--any-size", "-D", "step=2")
+    #expect(broken.code == 12 && broken.output.contains("it breaks at nodes=4, last=2"), "\(broken)")
   }
 
   @Test func aTypeInABranchExcludesNoSize() async throws {

@@ -22,6 +22,9 @@ package final class GenericInduction {
     package var transcript: String = ""
   }
 
+  /// Z3 has no quick answer about a property or a written lemma. This is thrown once, and a later run waits longer.
+  package struct Hesitation: Error {}
+
   private struct Argument {
     var premises: Set<Term>
     var axioms: [Axiom] = []
@@ -33,6 +36,7 @@ package final class GenericInduction {
   private let isStopped: () -> Bool
   /// By the formula of a step that breaks a claim, why there is none.
   private var arguments: [Term: Argument] = [:]
+  private var hasHesitated: Bool = false
   package private(set) var questions: Int = 0
 
   /// Nil without Z3.
@@ -150,6 +154,10 @@ package final class GenericInduction {
     // With quantifiers, a new start helps more often than more time.
     for (attempt, time) in ([300, 300, 1000, 1000] + (isPatient ? [3000, 3000, 10_000, 10_000] : [3000])).enumerated()
     where !isStopped() {
+      if isPatient, attempt == 3, !hasHesitated {
+        hasHesitated = true
+        throw Hesitation()
+      }
       func script(_ premises: [Term]) -> String {
         Encoding(splitsCounts: attempt % 3 != 1).script(premises + [step], usesAllAxioms: attempt % 2 == 1)
       }

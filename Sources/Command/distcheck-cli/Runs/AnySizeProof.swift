@@ -80,7 +80,14 @@ final class AnySizeProof {
     for sizes in system.ladder.prefix(2) where violation == nil { try await sample(at: sizes) }
     var (sizes, tried, isUnanswered): (Sizes, Set<Sizes>, Bool) = (system.start, [], false)
     while violation == nil, !isStopped() {
-      let result = try prove(induction)
+      let result: GenericInduction.Result
+      do { result = try prove(induction) } catch is GenericInduction.Hesitation {
+        // Z3 is slowest on what is false, which a search at the next sizes often shows at once.
+        for more in 1...2 where violation == nil {
+          try await sample(at: system.start.merging([system.openSizes[0]: more], uniquingKeysWith: +))
+        }
+        continue
+      }
       guard let end = result.gaps.firstIndex(where: { $0.claim.kind == .property }) else {
         return try success(result, induction)
       }

@@ -114,14 +114,29 @@ final class Encoding {
   private func define(_ variables: [Term], _ sort: Sort, _ body: String, as given: String? = nil) -> String {
     let signature = "\(list(variables.map(text), variables.map(\.sort))) \(text(sort))"
     let name = given ?? "d\(lines.count)"
-    lines.append("(define-fun \(name) \(signature) \(body))")
+    guard let finite else {
+      lines.append("(define-fun \(name) \(signature) \(body))")
+      return name
+    }
+    // A table of values. Z3 4.8 can take minutes to read nested macros, and its time limit does not count there.
+    lines.append("(declare-fun \(name) (\(variables.map { text($0.sort) }.joined(separator: " "))) \(text(sort)))")
+    for keys in finite.tuples(of: variables.map(\.sort)) {
+      let values = zip(keys, variables).map { text($0, $1.sort) }
+      let bindings = zip(variables, values).map { "(\(text($0)) \($1))" }.joined()
+      lines.append("(assert (= \(call(name, values)) \(keys.isEmpty ? body : "(let (\(bindings)) \(body))")))")
+    }
     return name
+  }
+
+  /// The free variables of a term that a binder around it gives values to. The others are constants of the query.
+  private func parameters(of term: Term) -> [Term] {
+    term.free.filter { !declared.contains(text($0)) }.sorted { $0.number < $1.number }
   }
 
   private func text(_ term: Term) -> String {
     if let known = texts[term] { return known }
     var result = finite.flatMap { finiteText(term, $0) } ?? generalText(term)
-    if result.utf8.count > 400, case let free = term.free.sorted(by: { $0.number < $1.number }) {
+    if result.utf8.count > 400, case let free = parameters(of: term) {
       result = call(define(free, term.sort, result), free.map(text))
     }
     texts[term] = result
@@ -187,7 +202,7 @@ final class Encoding {
           "(and (= \(text(term.parts[0])) \(text($1, element))) (= 1 (mod (div \(text(term.parts[1])) \(Int128(1) << $0)) 2)))"
         })
     case .bind(let binder):
-      let ((variable, body), free) = (term.opened, term.free.sorted { $0.number < $1.number })
+      let ((variable, body), free) = (term.opened, parameters(of: term))
       let name = define(free + [variable], .boolean, text(body))
       let values = structure.values(of: variable.sort).map { text($0, variable.sort) }
       let tests = values.map { call(name, free.map(text) + [$0]) }

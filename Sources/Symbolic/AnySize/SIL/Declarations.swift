@@ -44,7 +44,10 @@ struct Declarations {
     var (depth, isQuoted, isEscaped): (Int, Bool, Bool) = (0, false, false)
     let first = lines.first!
     repeat {
-      guard let line = lines.popFirst(), depth >= 0 else { throw Refusal.unknown(first) }
+      guard let line = lines.popFirst(), depth >= 0 else {
+        throw Refusal(
+          "a default value cannot be read; give it a name with let", quoting: String(first.after(" = ").prefix(6)))
+      }
       for scalar in line.unicodeScalars {
         if scalar == "\"", !isEscaped { isQuoted.toggle() }
         if !isQuoted { depth += scalar == "(" ? 1 : scalar == ")" ? -1 : 0 }

@@ -173,7 +173,7 @@ final class Types {
     case "Optional", "Map", "Table": _ = try equatable(type.arguments.last!)
     default:
       guard type.name == "()" || module.derives("Equatable", for: type) || module.comparesRawValues(type) else {
-        throw Refusal("\(type.name) has its own ==; let the compiler derive ==")
+        throw Refusal("\(type.name) has its own == or rawValue; let the compiler derive them")
       }
       for case (_, let member?) in try members(of: type) { _ = try equatable(member) }
     }

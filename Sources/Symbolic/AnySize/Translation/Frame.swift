@@ -220,7 +220,8 @@ final class Frame {
     case ("global_addr", _): return machine.globals[text.after("@").before(" ")] ?? .opaque
     case ("builtin", 2) where text.hasPrefix("\"once\""): return try machine.call(values[1], [.opaque])
     case ("begin_apply", _):
-      throw Refusal("this change in place is not covered; read the value, and assign the new one")
+      throw Refusal(
+        "a change in place through didSet or another accessor is not covered; read the value, and assign the new one")
     default: throw Refusal.unknown(instruction.name)
     }
     return values.last ?? .nothing

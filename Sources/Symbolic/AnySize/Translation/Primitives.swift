@@ -134,13 +134,16 @@ struct Primitives {
     // Tuples, such as a term and an index: the first parts that differ decide.
     for (sign, compare) in comparisons where !["==", "!="].contains(sign) {
       term("Swift.\(sign)") { call in
+        try call.types.forEach(call.requireNumber)
         let (count, parts) = (call.types.count, try call.arguments.map { try $0.term })
         guard count > 1, parts.count == 2 * count else { throw call.refusal }
-        try call.types.forEach(call.requireNumber)
         return try zip(parts[..<count], parts[count...]).reversed().reduce(.truth(sign.hasSuffix("="))) {
           try $1.0.equals($1.1).choose($0, else: compare($1.0, $1.1))
         }
       }
+    }
+    term("Swift.SignedNumeric.-") {
+      if $0.types[0].name == "Int" { try .number(0) - $0[0].term } else { throw $0.refusal }
     }
     term("Swift.abs(_:)") { call in
       guard call.types[0].name == "Int", case let number = try call[0].term else { throw call.refusal }
