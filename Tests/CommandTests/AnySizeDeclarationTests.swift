@@ -39,6 +39,10 @@ import Testing
     enum Side: Enumeration { case a; func f(_ g: () -> Int = {\n\t1\n}) {}; case b }
     func isBroken() -> Bool { Side.all.count == 2 }
     """,
+    """
+    extension Table: @retroactive Sequence { public func makeIterator() -> Array<Value>.Iterator { Key.all.map { self[$0] }.makeIterator() } }
+    func isBroken() -> Bool { !Subset(Bool.Map(false)).isEmpty }
+    """,
   ])
   func whatTheSearchRefutesIsNotProved(declarations: String) async throws {
     let workspace = try Workspace()

@@ -37,6 +37,8 @@ package final class GenericInduction {
   /// By the formula of a step that breaks a claim, why there is none.
   private var arguments: [Term: Argument] = [:]
   private var hasHesitated: Bool = false
+  /// What the latest query of an induction was about.
+  package private(set) var pending: Gap?
   package private(set) var questions: Int = 0
 
   /// Nil without Z3.
@@ -64,6 +66,7 @@ package final class GenericInduction {
           let premises = transition.name == nil ? [] : claims.compactMap(\.before)
           let step = system.premise & (transition.name == nil ? .yes : system.constraint) & transition.isTaken & !after
           var sizes: Sizes?
+          pending = Gap(claim: claim, action: transition.name)
           guard
             let argument = try exclude(
               step, premises, isPatient: claim.kind != .inferred && !allWritten, counterexample: &sizes)

@@ -82,6 +82,7 @@ final class AnySizeProof {
     while violation == nil, !isStopped() {
       let result: GenericInduction.Result
       do { result = try prove(induction) } catch is GenericInduction.Hesitation {
+        (summary.obstacles, isUnanswered) = ([text(induction.pending!)], true)
         // Z3 is slowest on what is false, which a search at the next sizes often shows at once.
         for more in 1...2 where violation == nil {
           try await sample(at: system.start.merging([system.openSizes[0]: more], uniquingKeysWith: +))

@@ -12,7 +12,7 @@ struct Declarations {
   private static let reserved: Set<String> = [
     "Bool", "Int", "String", "Optional", "Array", "ID", "Bounded", "Subset", "AllValues", "Map", "Table", "Network",
     "Packet", "ValueSet", "Transport", "CrashPoint", "ConsistencyModel", "SessionGuarantee",
-    "Equatable", "Comparable", "Strideable", "BinaryInteger", "CaseIterable", "RawRepresentable", "Finite",
+    "Equatable", "CaseIterable", "RawRepresentable", "Finite",
     "Specification",
     "Variables",
   ]

@@ -174,7 +174,8 @@ final class Frame {
     case ("metatype", 0): return .type(type(text.after(" ").dropLast(".Type".count)))
     case ("function_ref", 0): return .closure(Closure(callee: machine.module.callee(text.after("@").before(" "))))
     case ("witness_method", 0):
-      return .closure(Closure(callee: Callee(name: "Swift." + text.after("#").before(" : ").filter { $0 != "\"" })))
+      let module = machine.module.declarations[text.after("#").before(".").unquoted] == nil ? "Swift" : Callee.ownModule
+      return .closure(Closure(callee: Callee(name: module + "." + text.after("#").before(" : ").filter { $0 != "\"" })))
     case ("apply", 1...), ("partial_apply", 1...): return try apply(instruction, values)
     case ("keypath", 0):
       let steps = text.group("(")?.inside.pieces(";").dropFirst() ?? []

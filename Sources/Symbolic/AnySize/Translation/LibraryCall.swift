@@ -115,6 +115,9 @@ struct LibraryCall {
 
   // MARK: Collections
 
+  /// Any other type is a sequence only by code of the user's.
+  static let sequences: [String] = ["Subset", "AllValues", "ValueSet", "Array"]
+
   static func set(_ element: Shape, _ test: (Symbolic) throws -> Term) throws -> Symbolic {
     .table(try Table(element) { .scalar(try test($0)) })
   }
@@ -126,7 +129,7 @@ struct LibraryCall {
 
   /// The set that a sequence of the library goes through.
   func members(_ sequence: Symbolic) throws -> Table {
-    if callee.name.hasPrefix("Swift."), !["Subset", "AllValues", "ValueSet", "Array"].contains(types[0].name) {
+    if callee.name.hasPrefix("Swift."), !Self.sequences.contains(types[0].name) {
       throw refusal
     }
     if case .table(let table) = sequence { return table } else { throw refusal }

@@ -196,7 +196,9 @@ struct Primitives {
     add("ValueSet.init()") { try LibraryCall.set($0.machine.types.shape(of: $0.types[1])) { _ in .no } }
     add("Subset.init(_:) Subset.init(arrayLiteral:)") { call in
       let shape = try call.machine.types.finite(call.types[0])
-      if call.types.count == 2, case .table = call[0] { return call[0] }
+      if call.types.count == 2, LibraryCall.sequences.contains(call.types[1].name), case .table = call[0] {
+        return call[0]
+      }
       let elements =
         call.types.count == 1 && call.callee.labels == ["_"] ? [Element(call[0])] : try call.listed(call[0])
       return try LibraryCall.set(shape) { key in

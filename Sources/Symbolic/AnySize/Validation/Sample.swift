@@ -51,7 +51,8 @@ package final class Validation {
   /// Whether an invariant is false in a state that was reached.
   package func refutes(_ claim: GenericSystem.Claim) throws -> Bool {
     guard let formula = claim.before else { return false }
-    isRefuted[formula] = try isRefuted[formula] ?? sample.json["reached"].array.contains { state in
+    if let known = isRefuted[formula] { return known }
+    isRefuted[formula] = try sample.json["reached"].array.contains { state in
       try load(state)
       return !structure.holds(formula)
     }
