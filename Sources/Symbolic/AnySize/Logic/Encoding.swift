@@ -168,7 +168,8 @@ final class Encoding {
     case .next, .previous, .between: return applied(ring(term.operation, term.parts[0].sort))
     case .bind(.exists): return existential(term)
     case .bind(let binder):
-      return (binder == .count && splitsCounts ? split(term).map(text) : nil) ?? lift(term, binder)
+      let splits = binder == .sum || binder == .count && splitsCounts
+      return (splits ? split(term, binder).map(text) : nil) ?? lift(term, binder)
     }
   }
 
@@ -203,11 +204,12 @@ final class Encoding {
         })
     case .bind(let binder):
       let ((variable, body), free) = (term.opened, parameters(of: term))
-      let name = define(free + [variable], .boolean, text(body))
+      let name = define(free + [variable], body.sort, text(body))
       let values = structure.values(of: variable.sort).map { text($0, variable.sort) }
       let tests = values.map { call(name, free.map(text) + [$0]) }
       return switch binder {
       case .exists: call("or false", tests)
+      case .sum: call("+ 0", tests)
       case .count, .set: call("+ 0", tests.enumerated().map { "(ite \($1) \(binder == .set ? Int128(1) << $0 : 1) 0)" })
       case .greatest: zip(tests, values).reduce(values[0]) { "(ite \($1.0) \($1.1) \($0))" }
       case .least: zip(tests, values).reversed().reduce(values[0]) { "(ite \($1.0) \($1.1) \($0))" }
@@ -218,16 +220,16 @@ final class Encoding {
 
   // MARK: Axioms
 
-  /// A count after a step, in terms of the count before it: an element that the formula names is counted by itself.
-  private func split(_ count: Term) -> Term? {
-    let (element, body) = count.opened
-    func counted(_ body: Term) -> Term { .bind(.count, element, body) }
-    if let named = body.first(where: { $0.solved(for: element)?.free.isSubset(of: count.free) == true })?.solved(
+  /// A count or a sum after a step, in terms of that before it: an element that the formula names is counted by itself.
+  private func split(_ total: Term, _ binder: Term.Binder) -> Term? {
+    let (element, body) = total.opened
+    func counted(_ body: Term) -> Term { .bind(binder, element, body) }
+    if let named = body.first(where: { $0.solved(for: element)?.free.isSubset(of: total.free) == true })?.solved(
       for: element)
     {
+      func share(_ body: Term) -> Term { (binder == .sum ? body : body.indicator).substituting([element], by: [named]) }
       let rest = body.separating(element, from: named)
-      let (now, before) = (body.substituting([element], by: [named]), rest.substituting([element], by: [named]))
-      return counted(rest) + element.sort.contains(named).choose(now.indicator - before.indicator, else: .number(0))
+      return counted(rest) + element.sort.contains(named).choose(share(body) - share(rest), else: .number(0))
     }
     guard body.operation == .choose, !body.parts[0].free.contains(element) else { return nil }
     return body.parts[0].choose(counted(body.parts[1]), else: counted(body.parts[2]))
@@ -248,6 +250,8 @@ final class Encoding {
     let new = Lifted(name: "\(binder)\(lifted.count)", element: element.sort, parameters: parameters.map(\.sort))
     lifted[pattern] = new
     declare(new.name, new.parameters, term.sort)
+    // No axiom speaks of a sum. Only its changes are known.
+    if binder == .sum { return call(new.name, arguments.map(text)) }
     for (suffix, formula) in [("in", body), ("out", !body)] {
       _ = define(
         parameters + [element], .boolean, text(element.sort.contains(element) & formula), as: new.name + suffix)

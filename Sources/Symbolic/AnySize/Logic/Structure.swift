@@ -45,11 +45,13 @@ final class Structure {
       return self[parts[1]] >> (self[parts[0]] - values(of: element).lowerBound) & 1
     case .bind(let binder):
       let all = values(of: parts[0].sort)
-      func satisfies(_ value: Int) -> Bool {
+      func body(at value: Int) -> Int {
         variables[parts[0]] = value
-        return holds(parts[1])
+        return self[parts[1]]
       }
+      func satisfies(_ value: Int) -> Bool { body(at: value) != 0 }
       return switch binder {
+      case .sum: Int(clamping: all.reduce(Int128(0)) { $0 + Int128(body(at: $1)) })
       case .exists: all.contains(where: satisfies) ? 1 : 0
       case .count: all.count(where: satisfies)
       case .least: all.first(where: satisfies) ?? all.lowerBound

@@ -25,14 +25,17 @@ extension Term {
   /// 1 if it is true, and else 0.
   var indicator: Term { choose(.number(1), else: .number(0)) }
 
+  /// The greater of the two.
+  func atLeast(_ bound: Int) -> Term { isAtMost(.number(bound - 1)).choose(.number(bound), else: self) }
+
+  private var isChoiceOfLiteral: Bool { operation == .choose && parts.contains { $0.literal != nil } }
+
   func equals(_ other: Term) -> Term {
     if self == other { return .yes }
     if literal != nil { return other.literal != nil ? .no : other.equals(self) }
     if other.literal != nil {
       if sort == .boolean { return other == .yes ? self : !self }
-      if operation == .choose, parts.contains(where: { $0.literal != nil }) {
-        return parts[0].choose(parts[1].equals(other), else: parts[2].equals(other))
-      }
+      if isChoiceOfLiteral { return parts[0].choose(parts[1].equals(other), else: parts[2].equals(other)) }
       if operation == .bind(.count) { return isAtMost(other) & other.isAtMost(self) }
     }
     return .make(.equal, [self, other], .boolean)
@@ -43,6 +46,12 @@ extension Term {
     if let literal, let limit = other.literal { return .truth(literal <= limit) }
     if let literal, literal <= 3, other.operation == .bind(.count) { return other.hasElements(literal) }
     if let limit = other.literal, limit < 3, operation == .bind(.count) { return !hasElements(limit + 1) }
+    if other.literal != nil, isChoiceOfLiteral {
+      return parts[0].choose(parts[1].isAtMost(other), else: parts[2].isAtMost(other))
+    }
+    if literal != nil, other.isChoiceOfLiteral {
+      return other.parts[0].choose(isAtMost(other.parts[1]), else: isAtMost(other.parts[2]))
+    }
     return .make(.atMost, [self, other], .boolean)
   }
 
@@ -63,7 +72,7 @@ extension Term {
       return number(result)
     }
     if right.literal == 0, operation == .add || operation == .subtract { return left }
-    if operation == .add, left.literal == 0 { return right }
+    if left.literal == (operation == .add ? 0 : 1), operation == .add || operation == .multiply { return right }
     if operation == .add, left.operation == .subtract, left.parts[1] == right { return left.parts[0] }
     return make(operation, [left, right], .integer)
   }
@@ -77,9 +86,10 @@ extension Term {
   }
 
   static func bind(_ binder: Binder, _ variable: Term, _ body: Term) -> Term {
+    if binder == .sum { return sum(variable, where: yes, of: body) }
     if binder == .exists {
       guard body.free.contains(variable) else { return body }
-      if let value = body.conjuncts.lazy.compactMap({ $0.solved(for: variable) }).first {
+      if let value = body.onlyValue(of: variable) {
         return (value.isVariable && value.sort == variable.sort ? yes : variable.sort.contains(value))
           & body.substituting([variable], by: [value])
       }
@@ -95,6 +105,29 @@ extension Term {
     {
       return body.parts[1]
     }
+    return closing(binder, variable, body)
+  }
+
+  /// The sum of a term over those values of a variable that pass a test.
+  static func sum(_ variable: Term, where test: Term, of term: Term) -> Term {
+    let (zero, whole) = (number(0), test.choose(term, else: number(0)))
+    if whole == zero { return zero }
+    if let all = variable.sort.literals { return all.map { whole.substituting([variable], by: [$0]) }.reduce(zero, +) }
+    if term.operation == .choose, term.parts[2] == zero {
+      return sum(variable, where: test & term.parts[0], of: term.parts[1])
+    }
+    if let value = test.onlyValue(of: variable) {
+      return (variable.sort.contains(value) & test).choose(term, else: zero).substituting([variable], by: [value])
+    }
+    if !term.free.contains(variable), variable.sort.size != nil { return term * bind(.count, variable, test) }
+    // A sum around this one may have only one value that passes the other tests.
+    let (own, others) = (
+      test.conjuncts.filter { $0.free.contains(variable) }, test.conjuncts.filter { !$0.free.contains(variable) }
+    )
+    return all(others).choose(closing(.sum, variable, all(own).choose(term, else: zero)), else: zero)
+  }
+
+  private static func closing(_ binder: Binder, _ variable: Term, _ body: Term) -> Term {
     // Named by its height, so that formulas that differ only in such names are equal (Axelsson and Claessen 2013).
     let bound = make(.variable("b\(body.height)"), [], variable.sort)
     return make(
@@ -103,6 +136,9 @@ extension Term {
   }
 
   var conjuncts: [Term] { operation == .and ? parts.flatMap(\.conjuncts) : [self] }
+
+  /// The value that one of its conjuncts demands of a variable.
+  private func onlyValue(of variable: Term) -> Term? { conjuncts.lazy.compactMap { $0.solved(for: variable) }.first }
 
   /// The other side, if this is an equation for a variable.
   func solved(for variable: Term) -> Term? {

@@ -62,8 +62,9 @@ final class Term: Hashable, Sendable {
     case bind(Binder)
   }
 
-  /// What is said of the values that satisfy a formula. If there are none, the least and the greatest are unspecified.
-  enum Binder: Sendable { case exists, count, least, greatest, set }
+  /// What is said of the values that satisfy a formula. If there are none, the least and the greatest are unspecified. A sum has a
+  /// number in place of the formula.
+  enum Binder: Sendable { case exists, count, least, greatest, set, sum }
 
   private struct Key: Hashable {
     var (operation, parts, sort): (Operator, [Term], Sort)

@@ -47,10 +47,7 @@ package final class GenericSystem {
       let stateShape = Result { try machine.types.shape(of: machine.types.type("Self.State", ["Self": type])) }
       machine.types.isReadingState = false
       try readConstants(sample.json["constants"])
-      for (assumption, _) in try declarations("assumptions") {
-        assumptions.append(assumption.title)
-        assumed = try assumed & machine.pure { try machine.call(assumption["holds"]!).term }.result
-      }
+      try readAssumptions()
       try readTransitions(stateShape)
       try readClaims(sample.json["properties"])
     } catch var refusal as Refusal {
@@ -148,6 +145,19 @@ package final class GenericSystem {
     }
   }
 
+  private func readAssumptions() throws {
+    for (assumption, element) in try declarations("assumptions") {
+      machine.place = assumption.place
+      guard element.unknowns.isEmpty else {
+        throw Refusal("an assumption in a loop is not covered; use allSatisfy within it")
+      }
+      assumptions.append(assumption.title)
+      // The list can depend on the sizes, and a size that lacks an assumption need not satisfy it.
+      let holds = try machine.pure { try machine.call(assumption["holds"]!).term }.result
+      assumed = assumed & (!element.condition | holds)
+    }
+  }
+
   private func readTransitions(_ stateShape: Result<Shape, any Error>) throws {
     let (initial, failure) = try machine.isolated { try member("initial", [specification]).elements }
     transitions = initial.map {
@@ -168,7 +178,7 @@ package final class GenericSystem {
       }
     }
     for transition in transitions { try noteTransports(in: transition.next) }
-    state = unknown.mapped { transports[$0.symbol!] ?? $0 }
+    state = unknown.mapped { $0.symbol.flatMap { transports[$0] } ?? $0 }
     constraint = try machine.pure { try member("constraint", [state, specification]).term }.result
     for (action, element) in try declarations("actions") {
       machine.place = action.place

@@ -48,9 +48,9 @@ struct LibraryCall {
         "it can see the order of identities; choose one as a parameter of the action, or give each a Bounded rank"
       case (_, "Iterator.next"), ("IndexingIterator", _):
         "a loop that never has a second round, or an iterator, can see the order of identities; use contains, or a parameter of the action"
-      case ("Network", "init"), ("Transport", _): "use an unordered or growing network, the same at all sizes"
+      case ("Transport", _): "use an unordered or growing network, the same at all sizes"
       case ("Network", _), ("ValueSet", _):
-        "capacities, copies and the order of elements are unknown; use contains, allSatisfy, or receiving:"
+        "capacities and the order of elements are unknown; use contains, allSatisfy, count, or receiving:"
       case ("Log", _), ("Queue", _), ("Bag", _), ("Array", _), ("Sequence", _), ("Collection", _):
         "use a Subset or a Map, with contains, allSatisfy, count or a for loop"
       case ("Action", _), ("Role", _), ("Processes", _), ("On", _):
@@ -62,12 +62,18 @@ struct LibraryCall {
   }
 
   /// Changes the `inout` argument, by default `self`.
-  func update(_ index: Int? = nil, at path: [String] = [], _ change: (Symbolic) throws -> Symbolic) throws -> Symbolic {
+  func update(_ index: Int? = nil, _ change: (Symbolic) throws -> Symbolic) throws -> Symbolic {
     let address = arguments[index ?? arguments.count - 1]
-    var value = try machine.load(address)
-    value[path] = try change(value[path])
-    try machine.store(value, at: address)
+    try machine.store(change(machine.load(address)), at: address)
     return .nothing
+  }
+
+  func updateNetwork(_ change: (inout SymbolicNetwork) throws -> Void) throws -> Symbolic {
+    try update {
+      var network = try SymbolicNetwork($0)
+      try change(&network)
+      return network.value
+    }
   }
 
   // MARK: Numbers
@@ -169,20 +175,10 @@ struct LibraryCall {
     }
   }
 
-  static func isEmpty(_ set: Table) throws -> Term { try !set.key.some(set.contains) }
-
-  static func count(_ set: Table) throws -> Term {
-    guard set.key.size != nil else {
-      throw Refusal("only identities, numbers and plain cases can be counted; count the senders or the keys")
-    }
-    let element = Term.variable(set.variables[0].sort)
-    return .bind(.count, element, try set.at([element]).term)
-  }
-
   func extreme(_ binder: Term.Binder, of set: Table) throws -> Symbolic {
     guard case .scalar(let sort) = set.key, sort.bounds != nil, case let element = Term.variable(sort) else {
       throw refusal
     }
-    return .optional(.scalar(.bind(binder, element, try set.at([element]).term)), if: try !Self.isEmpty(set))
+    return .optional(.scalar(.bind(binder, element, try set.at([element]).term)), if: try !set.isEmpty)
   }
 }

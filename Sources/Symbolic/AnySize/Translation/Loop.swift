@@ -138,7 +138,7 @@ final class Loop {
     }
   }
 
-  /// A term that all rounds can write: it only grows or shrinks, is counted up, or is overwritten.
+  /// A term that all rounds can write: it only grows or shrinks, is added to, or is overwritten.
   private func accumulated(_ old: Term, _ new: Term) throws -> Term {
     let initial = initialValue(old)
     func independent(_ term: Term) throws -> Term { if isCarried(term) { throw Self.refusal } else { term } }
@@ -155,14 +155,38 @@ final class Loop {
       if stays == .yes { return initial | some(comes) }
       if comes == .no { return initial & !some(!stays) }
     }
+    if let single, let summands = summands(in: new, after: old) {
+      return summands.reduce(initial) { $0 + .sum(single, where: isMember & $1.condition, of: $1.amount) }
+    }
     guard case (let condition, let value?) = write(new) else { return initial }
     _ = try independent(condition)
-    if let single, single.sort.size != nil, value.operation == .add, value.parts == [old, .number(1)] {
-      return initial + .bind(.count, single, isMember & condition)
-    }
     return some(condition).choose(
       try independent(value).free.isDisjoint(with: unknowns.variables)
         ? value : at(extreme(.greatest, condition), value), else: initial)
+  }
+
+  private struct Summand: Equatable {
+    var condition: Term
+    var amount: Term
+  }
+
+  /// What a round adds to a number; nil if it does anything else to it, or if that depends on other rounds.
+  private func summands(in new: Term, after old: Term) -> [Summand]? {
+    if new == old { return [] }
+    switch new.operation {
+    case .add where !isCarried(new.parts[1]), .subtract where !isCarried(new.parts[1]):
+      let last = Summand(condition: .yes, amount: .arithmetic(new.operation, .number(0), new.parts[1]))
+      return summands(in: new.parts[0], after: old).map { $0 + [last] }
+    case .choose where !isCarried(new.parts[0]):
+      guard let one = summands(in: new.parts[1], after: old), let other = summands(in: new.parts[2], after: old)
+      else { return nil }
+      // Equal amounts are joined, so that a count stays one count.
+      let (test, shared) = (new.parts[0], zip(one, other).prefix { $0.amount == $1.amount })
+      return shared.map { Summand(condition: test.choose($0.condition, else: $1.condition), amount: $0.amount) }
+        + one.dropFirst(shared.count).map { Summand(condition: test & $0.condition, amount: $0.amount) }
+        + other.dropFirst(shared.count).map { Summand(condition: !test & $0.condition, amount: $0.amount) }
+    default: return nil
+    }
   }
 
   /// The first or last round in which something happens. Only numbers have an order.

@@ -241,17 +241,21 @@ struct Primitives {
     add("Swift.Sequence.filter(_:) Swift._ArrayProtocol.filter(_:)") {
       if $0.types[0].name == "ValueSet" { throw $0.refusal } else { .table(try $0.select($0[1])) }
     }
-    term("Subset.isEmpty ValueSet.isEmpty Swift.Collection.isEmpty") { try LibraryCall.isEmpty($0.members($0[0])) }
-    term("Subset.count Swift.Array.count") {
-      if case .table(let set) = $0[0] { try LibraryCall.count(set) } else { throw $0.refusal }
+    term("Subset.isEmpty ValueSet.isEmpty Swift.Collection.isEmpty") { try $0.members($0[0]).isEmpty }
+    term("Subset.count ValueSet.count Swift.Array.count") {
+      if case .table(let set) = $0[0] { try set.count() } else { throw $0.refusal }
     }
-    term("Subset.isMajority") { try !(Term.number(2) * LibraryCall.count($0[0].table)).isAtMost($0[0].table.key.size!) }
-    term("Subset.isQuorum(ofAtLeast:)") { try $0[0].term.isAtMost(LibraryCall.count($0[1].table)) }
+    term("Subset.isMajority") { call in
+      let set = try call[0].table
+      return try !(Term.number(2) * set.count()).isAtMost(
+        set.key.size ?? LibraryCall.set(set.key) { _ in .yes }.table.count())
+    }
+    term("Subset.isQuorum(ofAtLeast:)") { try $0[0].term.isAtMost($0[1].table.count()) }
     term("Swift.Sequence.contains(where:) Map.contains(where:) ValueSet.contains(where:)") {
       try $0.finds(true, in: $0[1])
     }
     term("Swift.Sequence.allSatisfy(_:) Map.allSatisfy(_:) ValueSet.allSatisfy(_:)") { try !$0.finds(false, in: $0[1]) }
-    term("Swift.Sequence.count(where:) Map.count(where:)") { try LibraryCall.count($0.select($0[1])) }
+    term("Swift.Sequence.count(where:) Map.count(where:)") { try $0.select($0[1]).count() }
     term("Swift.Sequence.contains(_:)") { call in
       .any(
         try call.listed(call[1]).map {
@@ -299,29 +303,31 @@ struct Primitives {
       }
     }
     add("Packet.init(from:to:_:)") { .record(["from": $0[0], "to": $0[1], "body": $0[2]]) }
-    add("Network.init(_:)") { call in
-      guard let number = try call[0].term.literal, !Shape.transports[number].hasPrefix("fifo") else {
-        throw call.refusal
-      }
-      return .record([
-        "transport": call[0], "messages": try LibraryCall.set(call.machine.types.shape(of: call.types[1])) { _ in .no },
-      ])
-    }
-    term("Network.isEmpty") { try LibraryCall.isEmpty($0[0]["messages"].table) }
+    add("Network.init(_:)") { try SymbolicNetwork(of: $0.machine.types.shape(of: $0.types[1]), transport: $0[0]).value }
+    term("Network.isEmpty") { try $0[0]["messages"].table.isEmpty }
+    term("Network.count") { try SymbolicNetwork($0[0]).count($0[0]["messages"].table) }
+    term("Network.count(where:)") { try SymbolicNetwork($0[1]).count($0.select($0[1]["messages"])) }
     term("Network.contains(_:)") { try $0[1]["messages"].table.contains($0[0]) }
     term("Network.contains(where:)") { try $0.finds(true, in: $0[1]["messages"]) }
     term("Network.allSatisfy(_:)") { try !$0.finds(false, in: $0[1]["messages"]) }
-    add("Network.removeAll(where:)") { call in try call.update(at: ["messages"]) { .table(try call.select($0, false)) }
+    add("Network.remove(_:)") { call in
+      try call.updateNetwork {
+        call.machine.fail(if: try !$0.messages.contains(call[0]))
+        try $0.remove(call[0])
+      }
+    }
+    add("Network.removeAll(where:)") { call in
+      try call.updateNetwork { try $0.keep(call.select(.table($0.messages), false)) }
     }
     add("Network.send(_:) Network.send(_:from:to:)") { call in
       let message = call["to"].map { Symbolic.record(["from": call[1], "to": $0, "body": call[0]]) } ?? call[0]
-      return try call.update(at: ["messages"]) { .table(try $0.table.setting(message, to: .scalar(.yes))) }
+      return try call.updateNetwork { try $0.send(message) }
     }
     add("Network.broadcast(_:from:)") { call in
-      try call.update(at: ["messages"]) { old in
-        let (packet, node) = (try old.table.key, try call.machine.types.finite(call.types[call.types.count - 2]))
-        return try LibraryCall.set(packet) {
-          try old.table.contains($0) | !node.equal($0["to"], call[1])
+      try call.updateNetwork { network in
+        let (packet, node) = (network.messages.key, try call.machine.types.finite(call.types[call.types.count - 2]))
+        try network.sendEach {
+          try !node.equal($0["to"], call[1])
             & packet.equal($0, .record(["from": call[1], "to": $0["to"], "body": call[0]]))
         }
       }

@@ -5,7 +5,7 @@ indirect enum Shape {
   case choice([(name: String, shape: Shape?)])
   case set(Shape)
   case map(Shape, Shape)
-  /// The set of its messages, and its transport.
+  /// See ``SymbolicNetwork``.
   case network(Shape)
   case transport
 
@@ -21,7 +21,8 @@ indirect enum Shape {
     case .record(let fields): fields
     case .choice(let cases):
       [("#", .scalar(.tag(count: cases.count)))] + cases.compactMap { name, shape in shape.map { (name, $0) } }
-    case .network(let message): [("messages", .set(message)), ("transport", .transport)]
+    case .network(let message):
+      [("messages", .set(message)), ("copies", .map(message, .scalar(.integer))), ("transport", .transport)]
     default: []
     }
   }
@@ -84,10 +85,13 @@ indirect enum Shape {
         Table(key: key, variables: variables, body: try value.unknown(name, under: keys + variables, symbols: &symbols))
       )
     default:
-      return .record(
-        Dictionary(
-          try fields.map { ($0, try $1.unknown($0 == "#" ? name : "\(name).\($0)", under: keys, symbols: &symbols)) }
-        ) { $1 })
+      var parts = Dictionary(
+        try fields.map { ($0, try $1.unknown($0 == "#" ? name : "\(name).\($0)", under: keys, symbols: &symbols)) }
+      ) { $1 }
+      if case .network = self {
+        parts["copies"] = SymbolicNetwork.copies(of: parts["messages"]!, unknown: parts["copies"]!)
+      }
+      return .record(parts)
     }
   }
 

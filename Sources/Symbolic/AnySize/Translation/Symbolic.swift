@@ -143,34 +143,3 @@ final class Element {
       for: Unknowns(variables: more.variables + unknowns.variables, functions: more.functions + unknowns.functions))
   }
 }
-
-/// A map as a function of its key. A set is a map to truth values.
-struct Table {
-  let key: Shape
-  /// One for each term of a key.
-  let variables: [Term]
-  let body: Symbolic
-
-  func at(_ terms: [Term]) -> Symbolic { body.mapped { $0.substituting(variables, by: terms) } }
-  subscript(value: Symbolic) -> Symbolic { get throws { at(try key.terms(of: value)) } }
-  func contains(_ value: Symbolic) throws -> Term { try self[value].term }
-
-  func setting(_ place: Symbolic, to value: Symbolic) throws -> Table {
-    let (terms, fresh) = (try key.terms(of: place), variables.map { Term.variable($0.sort) })
-    let isThere = Term.all(zip(fresh, terms).map { $0.equals($1) })
-    let body = value.zipped(with: at(fresh)) { new, old, _ in
-      guard let new, let old else { return new ?? old! }
-      // What was read at the key and written back must be seen to be unchanged.
-      let read = old.substituting(fresh, by: terms)
-      return isThere.choose(read.parts.isEmpty ? new : new.replacing(read, by: old), else: old)
-    }
-    return Table(key: key, variables: fresh, body: body)
-  }
-}
-
-extension Table {
-  init(_ key: Shape, _ value: (Symbolic) throws -> Symbolic) throws {
-    let (variables, generic) = try key.generic()
-    self.init(key: key, variables: variables, body: try value(generic))
-  }
-}

@@ -65,13 +65,12 @@ extension Transition {
     return (hasPacket ? [message] : []) + payload
   }
 
-  /// Copies are not counted, so the one that is taken may or may not be the last.
   private mutating func take(_ message: Symbolic, at path: [String], isLost: Bool) throws {
-    let (messages, transport) = (
-      try next[path]["messages"].table, Shape.transports[try next[path]["transport"].term.literal!]
-    )
-    isTaken = try isTaken & messages.contains(message) & .truth(!isLost || transport.contains("losing"))
-    guard isLost || !transport.hasPrefix("growing") else { return }
-    next[path + ["messages"]] = .table(try messages.setting(message, to: unknowns.choose(.scalar(.boolean))))
+    var network = try SymbolicNetwork(next[path])
+    isTaken = try isTaken & network.messages.contains(message) & .truth(!isLost || network.loses)
+    guard isLost || !network.isGrowing else { return }
+    let stays = network.duplicates && !isLost ? try unknowns.choose(.scalar(.boolean)).term : .no
+    try network.remove(message)
+    next[path] = next[path].merged(if: stays, else: network.value)
   }
 }

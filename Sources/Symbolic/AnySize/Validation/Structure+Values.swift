@@ -4,7 +4,6 @@ import DistCheckJSON
 extension Structure {
   /// The fields of a record, or the tag and the payload of an enum.
   private func parts(of json: JSON, _ shape: Shape) throws -> [String: JSON] {
-    if case .network = shape { return ["messages": json] }
     guard case .choice(let cases) = shape else {
       guard json.members.count == shape.fields.count else { throw Self.unreadable(json) }
       return Dictionary(zip(shape.fields.map(\.name), json.members.map(\.value))) { $1 }
@@ -84,6 +83,11 @@ extension Structure {
       for member in json.array {
         try assign(true, to: unknown.table.body, .scalar(.boolean), under: outer + key(member, element))
       }
+    case .network(let message):
+      try assign(json, to: unknown["messages"], .set(message), under: outer)
+      guard let copies = try unknown["copies"].table.body.term.first(where: { $0.symbol?.sort == .integer })?.symbol
+      else { throw Self.unreadable(json) }
+      for member in json.array { functions[copies, default: [:]][outer + (try key(member, message)), default: 0] += 1 }
     case .map(_, let value):
       for (key, member) in zip(try keys(of: unknown.table), json.members) {
         try assign(member.value, to: unknown.table.body, value, under: outer + key)
@@ -101,6 +105,8 @@ extension Structure {
     switch shape {
     case .scalar, .transport: return [self[try value.term]]
     case .set(let element): return try numbers(of: value, .map(element, .scalar(.boolean)))
+    case .network(let message) where (try? SymbolicNetwork(value).isGrowing) == true:
+      return try numbers(of: value["messages"], .set(message))
     case .map(_, let content):
       let table = try value.table
       return try keys(of: table).flatMap { key in

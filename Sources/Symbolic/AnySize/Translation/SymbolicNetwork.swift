@@ -1,0 +1,73 @@
+/// An unordered or growing network without a capacity.
+///
+/// It keeps the set of its messages beside their numbers of copies. So a query that only asks which messages there are needs no
+/// arithmetic. A growing network has each message once, and ignores the numbers.
+struct SymbolicNetwork {
+  private(set) var messages: Table
+  private var copies: Table
+  private let transport: Int
+
+  var isGrowing: Bool { Shape.transports[transport].hasPrefix("growing") }
+  var loses: Bool { Shape.transports[transport].contains("losing") }
+  var duplicates: Bool { Shape.transports[transport].contains("duplicating") }
+
+  var value: Symbolic {
+    .record(["messages": .table(messages), "copies": .table(copies), "transport": .scalar(.number(transport))])
+  }
+
+  private static func number(of transport: Symbolic) throws -> Int {
+    guard let number = try transport.term.literal, !Shape.transports[number].hasPrefix("fifo") else {
+      throw Refusal("this transport is not covered: use an unordered or growing network, the same at all sizes")
+    }
+    return number
+  }
+
+  init(_ value: Symbolic) throws {
+    transport = try Self.number(of: value["transport"])
+    messages = try value["messages"].table
+    copies = try value["copies"].table
+  }
+
+  /// An empty one.
+  init(of message: Shape, transport: Symbolic) throws {
+    self.transport = try Self.number(of: transport)
+    messages = try Table(message) { _ in .scalar(.no) }
+    copies = try Table(message) { _ in .scalar(.number(0)) }
+  }
+
+  /// The numbers of copies in an unknown state. Whatever values the unknowns have, they agree with the set.
+  static func copies(of messages: Symbolic, unknown numbers: Symbolic) -> Symbolic {
+    messages.zipped(with: numbers) { isThere, number, _ in isThere!.choose(number!.atLeast(1), else: .number(0)) }
+  }
+
+  /// How many copies there are of some of its messages.
+  func count(_ some: Table) throws -> Term { try some.count(copies: isGrowing ? nil : copies) }
+
+  mutating func send(_ message: Symbolic) throws {
+    messages = try messages.setting(message, to: .scalar(.yes))
+    if !isGrowing { copies = try copies.setting(message, to: .scalar(copies[message].term + .number(1))) }
+  }
+
+  mutating func sendEach(where isSent: (Symbolic) throws -> Term) throws {
+    let (messages, copies) = (messages, copies)
+    self.messages = try Table(messages.key) { .scalar(try messages.contains($0) | isSent($0)) }
+    if !isGrowing { self.copies = try Table(copies.key) { .scalar(try copies[$0].term + isSent($0).indicator) } }
+  }
+
+  /// Takes one copy of a message that is there.
+  mutating func remove(_ message: Symbolic) throws {
+    let number = isGrowing ? .number(1) : try copies[message].term
+    messages = try messages.setting(message, to: .scalar(Term.number(2).isAtMost(number)))
+    if !isGrowing { copies = try copies.setting(message, to: .scalar(number - .number(1))) }
+  }
+
+  /// - Parameter kept: Some of its messages.
+  mutating func keep(_ kept: Table) throws {
+    defer { messages = kept }
+    if isGrowing { return }
+    // An absent message has no copies anyway. Without that question, a loop can remove messages in any order.
+    copies = try Symbolic.table(kept).zipped(with: .table(copies)) { isKept, number, keys in
+      isKept!.replacing(try messages.at(keys).term, by: .yes).choose(number!, else: .number(0))
+    }.table
+  }
+}
