@@ -94,7 +94,8 @@ import Testing
     #expect(
       outcome.code == 0 && summary["conditions"].array == ["nodes ≥ 1"] && summary["fixed"].array == ["variant=0"],
       "\(outcome)")
-    #expect(summary["compared"].array == ["nodes=1", "nodes=2"] && summary["axioms"].array.count >= 3)
+    // More sizes follow if Z3 has no quick answer.
+    #expect(summary["compared"].array.starts(with: ["nodes=1", "nodes=2"]) && summary["axioms"].array.count >= 3)
   }
 
   @Test(.needs(.slow), arguments: ["everyday Swift", "pairs"]) func theStandardLibraryIsUnderstood(property: String)

@@ -46,7 +46,7 @@ package final class GenericInduction {
     guard let solver = Z3(isStopped: isStopped) else { return nil }
     (self.system, self.solver, self.isStopped) = (system, solver, isStopped)
     for (text, (condition, place)) in system.obligations.sorted(by: { $0.key < $1.key })
-    where try ask(Encoding().script([system.premise, !condition]), milliseconds: 5000) != "unsat" {
+    where try ask(Encoding().script([system.premise, !condition]), effort: 5000) != "unsat" {
       throw Refusal("a type outside of the state needs \(text); say so with Assume", at: place)
     }
   }
@@ -108,8 +108,8 @@ package final class GenericInduction {
     idle: [String], failing: [String]
   ) {
     let premises = proved.compactMap(\.before) + [system.premise]
-    func isPossible(_ formulas: [Term], _ time: Int) throws -> Bool {
-      try !formulas.contains(.no) && ask(Encoding().script(formulas), milliseconds: time) != "unsat"
+    func isPossible(_ formulas: [Term], _ effort: Int) throws -> Bool {
+      try !formulas.contains(.no) && ask(Encoding().script(formulas), effort: effort) != "unsat"
     }
     guard try isPossible(premises, 100), try !validations.contains(where: { try proved.contains(where: $0.refutes) })
     else { throw Disagreement(subject: "what was proved") }
@@ -132,21 +132,26 @@ package final class GenericInduction {
 
   // MARK: Queries
 
-  private func ask(_ script: String, milliseconds: Int, seed: Int = 0) throws -> Substring {
+  private static let unlimited: String = "(set-option :timeout 4294967295)(set-option :rlimit 0)"
+
+  /// - Parameter effort: About so many milliseconds. Z3 counts its own steps, so that a busy machine finds the same proof as an idle
+  ///   one. The clock only ends the work that Z3 does not count.
+  private func ask(_ script: String, effort: Int, seed: Int = 0) throws -> Substring {
     guard !isStopped() else { return "unknown" }
     questions += 1
     // Some proofs need instances for terms that Z3 takes for irrelevant, and others drown in them.
     let errors = solver.evaluate(
-      "(reset)(set-option :timeout 4294967295)(set-option :unsat_core true)(set-option :smt.random_seed \(seed))(set-option :smt.relevancy \(seed & 2))\n"
+      "(reset)\(Self.unlimited)(set-option :unsat_core true)(set-option :smt.random_seed \(seed))(set-option :smt.relevancy \(seed & 2))\n"
         + script)
     guard errors.isEmpty else {
       if isStopped() { return "unknown" } else { throw Disagreement(subject: "Z3 says \(errors[...].before("\n"))") }
     }
-    return solver.evaluate("(set-option :timeout \(milliseconds))(check-sat)").dropLast()
+    return solver.evaluate("(set-option :timeout \(8 * effort))(set-option :rlimit \(1500 * effort))(check-sat)")
+      .dropLast()
   }
 
   private func words(_ command: String) -> [Substring] {
-    solver.evaluate("(set-option :timeout 4294967295)" + command).split { "() \n".contains($0) }
+    solver.evaluate(Self.unlimited + command).split { "() \n".contains($0) }
   }
 
   private func exclude(_ step: Term, _ premises: [Term], isPatient: Bool, counterexample: inout Sizes?) throws
@@ -155,7 +160,7 @@ package final class GenericInduction {
     if step == .no { return Argument(premises: []) }
     if let known = arguments[step], known.premises.isSubset(of: premises) { return known }
     // With quantifiers, a new start helps more often than more time.
-    for (attempt, time) in ([300, 300, 1000, 1000] + (isPatient ? [3000, 3000, 10_000, 10_000] : [3000])).enumerated()
+    for (attempt, effort) in ([300, 300, 1000, 1000] + (isPatient ? [3000, 3000, 10_000, 10_000] : [3000])).enumerated()
     where !isStopped() {
       if isPatient, attempt == 3, !hasHesitated {
         hasHesitated = true
@@ -164,7 +169,7 @@ package final class GenericInduction {
       func script(_ premises: [Term]) -> String {
         Encoding(splitsCounts: attempt % 3 != 1).script(premises + [step], usesAllAxioms: attempt % 2 == 1)
       }
-      let answer = try ask(script(premises), milliseconds: time, seed: attempt)
+      let answer = try ask(script(premises), effort: effort, seed: attempt)
       if answer == "unsat" {
         // A solver that was stopped gives no core, which is not an empty one.
         guard case let core = words("(get-unsat-core)"), !core.isEmpty, !core.contains("error") else { continue }
@@ -172,7 +177,7 @@ package final class GenericInduction {
         let axioms = Axiom.allCases.filter { core.contains("\($0)") }
         // The axioms also speak of the counts in the other premises.
         let needed =
-          try axioms.isEmpty || ask(script(used), milliseconds: time, seed: attempt) == "unsat" ? used : premises
+          try axioms.isEmpty || ask(script(used), effort: effort, seed: attempt) == "unsat" ? used : premises
         arguments[step] = Argument(premises: Set(needed), axioms: axioms, script: script(needed))
         return arguments[step]
       }
@@ -195,7 +200,7 @@ package final class GenericInduction {
     func isPossible(_ sizes: Sizes) throws -> Bool {
       let structure = Structure(sizes)
       return try structure.cost(of: formula) + structure.extent(of: system.shape) < 50_000
-        && ask(Encoding(at: sizes).script([formula]), milliseconds: 2000) == "sat"
+        && ask(Encoding(at: sizes).script([formula]), effort: 2000) == "sat"
     }
     guard let found = try candidates.first(where: isPossible) else { return nil }
     return try system.openSizes.reduce(found) { try system.lowering($1, in: $0).first(where: isPossible) ?? $0 }

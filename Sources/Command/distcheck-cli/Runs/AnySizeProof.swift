@@ -53,6 +53,7 @@ final class AnySizeProof {
         }
         report = violated
       }
+      report.notes += first.notes.filter { !report.notes.contains($0) }
     } catch let error as Disagreement {
       throw CommandError(
         .internalError, "the formulas are not what the compiled code does, so nothing is proved: \(error.subject)")

@@ -19,7 +19,7 @@ struct ProveTask: ModelTask {
     let isStopped = channel.beginSearch(timeoutMilliseconds: request.timeoutMilliseconds)
     let start = ContinuousClock.now
     func seconds() -> Double { (.now - start) / .seconds(1) }
-    if request.onlySamples { return SampleTask(target: target, system: try chosen(whole)).run(isStopped) }
+    if request.onlySamples { return SampleTask(target: target, system: try chosen(whole), notes: notes).run(isStopped) }
     guard let program = programCode(at: request.code) else {
       throw .internalError("prove: the compiled specification cannot read its own file")
     }
@@ -64,15 +64,16 @@ struct ProveTask: ModelTask {
       properties: zip(result.properties, result.findings).map { property($0, $1, system) },
       idleActions: result.idleActions, steps: result.steps, questions: result.questions, seconds: seconds())
     report.found = result.found
-    report.notes = result.notes
-    if model.faultBudget != .unlimited {
-      report.notes.append(
-        "a proof lets faults happen any number of times; a search of this model runs \(model.faultBudget.phrase)")
-    }
+    report.notes = result.notes + notes
     report.assumptions = system.assumptions
     report.stopReason = result.isStopped ? Self.stopReason : nil
     report.failures = result.failures.map { "\($0.action): \($0.message)\($0.line.map { " (line \($0))" } ?? "")" }
     channel.send(.proved(report))
+  }
+
+  private var notes: [String] {
+    model.faultBudget == .unlimited
+      ? [] : ["a proof lets faults happen any number of times; a search of this model runs \(model.faultBudget.phrase)"]
   }
 
   /// The system with the one property that is asked about, and those that support it.

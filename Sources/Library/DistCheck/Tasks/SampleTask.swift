@@ -10,6 +10,7 @@ import DistCheckSimulation
 struct SampleTask: ModelTask {
   let target: Target
   let system: TransitionSystem
+  let notes: [String]
 
   private var claims: [PropertyTable] {
     system.properties.filter { [.always, .step].contains($0.kind) && $0.refinement == nil }
@@ -35,7 +36,7 @@ struct SampleTask: ModelTask {
       "initial": .array(system.initialStates.prefix(500).map(json)),
       "initialCount": .integer(system.initialStates.count),
       "reached": .array(stride(from: 0, to: reached.count, by: 1 + reached.count / 200).map { json(reached[$0]) }),
-      "states": .array(entries),
+      "states": .array(entries), "notes": .array(notes.map(JSON.string)),
     ])
     channel.send(.line(sample.description))
     search(since: start)

@@ -28,6 +28,25 @@ extension Term {
   /// The greater of the two.
   func atLeast(_ bound: Int) -> Term { isAtMost(.number(bound - 1)).choose(.number(bound), else: self) }
 
+  /// Bounds of a number that depend only on the sizes; nil if none are known.
+  var interval: (lower: Term, upper: Term)? {
+    if let bounds = sort.bounds { return bounds }
+    switch operation {
+    case .literal, .size: return (self, self)
+    case .bind(.least), .bind(.greatest): return parts[0].sort.bounds
+    case .bind(.count): return parts[0].sort.size.map { (.number(0), $0) }
+    case .add, .subtract, .choose:
+      guard let one = parts[parts.count - 2].interval, let other = parts[parts.count - 1].interval else { return nil }
+      if operation == .add { return (one.lower + other.lower, one.upper + other.upper) }
+      if operation == .subtract { return (one.lower - other.upper, one.upper - other.lower) }
+      return (
+        one.lower.isAtMost(other.lower).choose(one.lower, else: other.lower),
+        one.upper.isAtMost(other.upper).choose(other.upper, else: one.upper)
+      )
+    default: return nil
+    }
+  }
+
   private var isChoiceOfLiteral: Bool { operation == .choose && parts.contains { $0.literal != nil } }
 
   func equals(_ other: Term) -> Term {

@@ -154,6 +154,11 @@ final class Frame {
     "moveonlywrapper_to_copyable", "moveonlywrapper_to_copyable_addr",
   ]
 
+  private static let iterators: Set<String> = [
+    "DistCheckLanguage.Subset.Iterator.next()", "DistCheckLanguage.ElementIterator.next()",
+    "Swift.IndexingIterator.next()",
+  ]
+
   private func type(_ text: Substring) -> SwiftType { machine.types.type(text, generics) }
 
   private func execute(_ instruction: SILInstruction) throws -> Symbolic {
@@ -241,9 +246,7 @@ final class Frame {
       return .closure(closure)
     }
     let result: Symbolic
-    if ["DistCheckLanguage.Subset.Iterator.next()", "Swift.IndexingIterator.next()"].contains(closure.callee.name),
-      isGenerator(instruction.operands.last!), let next = next.take()
-    {
+    if Self.iterators.contains(closure.callee.name), isGenerator(instruction.operands.last!), let next = next.take() {
       result = next(try machine.load(arguments[0]))
     } else {
       result = try machine.call(.closure(closure), arguments)

@@ -210,17 +210,21 @@ package final class GenericSystem {
 
   /// - Parameter checked: By name, whether a property is only a lemma.
   private func readClaims(_ checked: JSON) throws {
-    for (property, element) in try declarations("properties") where property.baseName != "Show" {
+    machine.isListingProperties = true
+    let properties = try declarations("properties")
+    machine.isListingProperties = false
+    for (property, element) in properties where property.baseName != "Show" {
+      let name = property.title.replacing(Symbolic.unknownText, with: "…")
       // A property that only other sizes have is proved, too.
       let isWanted =
         checked[property.title] != .null || !element.unknowns.isEmpty || !Structure(start).holds(element.condition)
       if isWanted, ["Always", "Inductive", "Step"].contains(property.baseName), property["holds"] != nil {
         claims.append(
           try claim(
-            property, element, property.title,
+            property, element, name,
             property.baseName == "Inductive" && checked[property.title] != false ? .written : .property))
       } else {
-        leftOut.append(property.title)
+        leftOut.append(name)
       }
     }
     for name in checked.members.map(\.key) where !claims.contains(where: { $0.name == name }) {

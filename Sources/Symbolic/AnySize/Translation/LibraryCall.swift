@@ -10,7 +10,7 @@ struct LibraryCall {
   subscript(label: String) -> Symbolic? { callee.labels.firstIndex(of: label).map { arguments[$0] } }
   /// Without the module and the labels: `Subset.insert`.
   var baseName: Substring { callee.name[...].after(".").before("(") }
-  var title: String { if case .text(let text)? = arguments.first { text } else { "" } }
+  var title: String { arguments.first?.text ?? Symbolic.unknownText }
 
   func result() throws -> Symbolic {
     if let meaning = Primitives.table[callee.name] ?? Primitives.table[callee.name[...].before("(") + "(…)"] {
@@ -20,7 +20,7 @@ struct LibraryCall {
     if !["Always", "Inductive", "Step"].contains(baseName) { ignoreClosures() }
     // These have no bearing on invariants.
     if ["DistCheckKernel.Fairness", "DistCheckKernel.FaultKind", "DistCheckLanguage.Formula"].contains(callee.result) {
-      return .opaque
+      return callee.name.hasSuffix(".unsafeMutableAddressor") ? machine.allocate(.opaque) : .opaque
     }
     if callee.result == "DistCheckLanguage.Property" { return .declared(self) }
     throw refusal
@@ -42,9 +42,10 @@ struct LibraryCall {
     }
     let advice: String =
       switch (baseName.before("."), baseName.after(".")) {
-      case ("ID", _), (_, "ordinal"), (_, "first"), ("Sequence", "min"), ("Sequence", "max"),
-        (_, "sorted"),
-        (_, "enumerated"):
+      case ("ID", "init"):
+        "it can see the order of identities; use the literal 0, or choose the identities by a for loop in initial"
+      case ("ID", _), (_, "ordinal"), (_, "first"), (_, "last"), ("Sequence", "min"), ("Sequence", "max"),
+        (_, "sorted"), (_, "enumerated"):
         "it can see the order of identities; choose one as a parameter of the action, or give each a Bounded rank"
       case (_, "Iterator.next"), ("IndexingIterator", _):
         "a loop that never has a second round, or an iterator, can see the order of identities; use contains, or a parameter of the action"
@@ -55,7 +56,7 @@ struct LibraryCall {
         "use a Subset or a Map, with contains, allSatisfy, count or a for loop"
       case ("Action", _), ("Role", _), ("Processes", _), ("On", _):
         "write an Action with one of for:, each:, receiving: and losing:"
-      case ("DefaultStringInterpolation", _), ("String", _): "write a plain literal"
+      case ("DefaultStringInterpolation", _), ("String", _): "use strings only as names"
       default: "use the operations that \"distcheck help proofs\" lists"
       }
     return Refusal("\(callee.name[...].cut(at: ".")?.after ?? callee.symbol) is not covered: \(advice)")
@@ -117,68 +118,5 @@ struct LibraryCall {
     return direction == .next
       ? own.equals(upper).choose(lower, else: own + .number(1))
       : own.equals(lower).choose(upper, else: own - .number(1))
-  }
-
-  // MARK: Collections
-
-  /// Any other type is a sequence only by code of the user's.
-  static let sequences: [String] = ["Subset", "AllValues", "ValueSet", "Array"]
-
-  static func set(_ element: Shape, _ test: (Symbolic) throws -> Term) throws -> Symbolic {
-    .table(try Table(element) { .scalar(try test($0)) })
-  }
-
-  /// The elements of an array whose length has a bound.
-  func listed(_ array: Symbolic) throws -> [Element] {
-    if try array.elements.allSatisfy(\.unknowns.isEmpty) { try array.elements } else { throw refusal }
-  }
-
-  /// The set that a sequence of the library goes through.
-  func members(_ sequence: Symbolic) throws -> Table {
-    if callee.name.hasPrefix("Swift."), !Self.sequences.contains(types[0].name) {
-      throw refusal
-    }
-    if case .table(let table) = sequence { return table } else { throw refusal }
-  }
-
-  /// A table of what a closure returns for each key.
-  ///
-  /// - Parameter stops: Whether the library looks no further once the result is true.
-  func tabulate(_ key: Shape, stops: Bool = false, _ body: (Symbolic) throws -> Symbolic) throws -> Table {
-    let (table, failure) = try machine.pure { try Table(key, body) }
-    let escapes =
-      stops && failure.certain != .no ? Term.exists(table.variables, try table.body.term & !failure.certain) : .no
-    machine.fail(
-      if: .exists(table.variables, failure.certain) & !escapes, possibly: .exists(table.variables, failure.possible))
-    return table
-  }
-
-  /// The elements of a set, or the keys of a map's values, for which the closure in the first argument gives a result.
-  func select(_ collection: Symbolic, _ wanted: Bool = true, stops: Bool = false) throws -> Table {
-    let (table, isMap) = (try members(collection), baseName.hasPrefix("Map."))
-    return try tabulate(table.key, stops: stops) { key in
-      try machine.branch(if: isMap ? .yes : table.contains(key), else: .scalar(.no)) {
-        .scalar(try machine.call(self[0], [isMap ? table[key] : key]).term.equals(.truth(wanted)))
-      }
-    }
-  }
-
-  func finds(_ wanted: Bool, in collection: Symbolic) throws -> Term {
-    guard case .array = collection else {
-      let found = try select(collection, wanted, stops: true)
-      return .exists(found.variables, try found.body.term)
-    }
-    return try listed(collection).reduce(.no) { found, element in
-      try machine.branch(if: !found & element.condition, else: .scalar(found)) {
-        .scalar(try machine.call(self[0], [element.value]).term.equals(.truth(wanted)))
-      }.term
-    }
-  }
-
-  func extreme(_ binder: Term.Binder, of set: Table) throws -> Symbolic {
-    guard case .scalar(let sort) = set.key, sort.bounds != nil, case let element = Term.variable(sort) else {
-      throw refusal
-    }
-    return .optional(.scalar(.bind(binder, element, try set.at([element]).term)), if: try !set.isEmpty)
   }
 }

@@ -9,6 +9,8 @@ final class Loop {
   private let round: Round
   private var unknowns: Unknowns = Unknowns()
   private var isMember: Term = .yes
+  /// The element, if it is one term and each value has one round at most, in the order of their type.
+  private var single: Term?
   /// The terms that rounds change, with their values before the loop.
   private var carried: [Symbol: (keys: [Term], initial: Term)] = [:]
   /// For those that each round changes only at its own element, which of their keys that is.
@@ -28,15 +30,15 @@ final class Loop {
   func run(over sequence: Symbolic) throws -> [Frame.Edge] {
     if case .array(let elements) = sequence { return try unroll(elements) }
     if case .allMaps(let shape) = sequence { return try summarize(unknowns.choose(shape)) }
-    let set = try sequence.table
+    let set = if case .unordered(let set) = sequence { set } else { try sequence.table }
     let element = try unknowns.choose(set.key)
     isMember = try set.contains(element)
+    if case .table = sequence, unknowns.variables.count == 1 { single = unknowns.variables[0] }
     guard let literals = single?.sort.literals else { return try summarize(element) }
     return try unroll(
       literals.map { literal in Element(element.mapped { at(literal, $0) }, if: at(literal, isMember)) })
   }
 
-  private var single: Term? { unknowns.variables.count == 1 ? unknowns.variables[0] : nil }
   private func at(_ element: Term, _ term: Term) -> Term { term.substituting(unknowns.variables, by: [element]) }
   private func some(_ test: Term) -> Term { .exists(unknowns.variables, isMember & test) }
   private func isCarried(_ term: Term) -> Bool { term.first { $0.symbol.flatMap { carried[$0] } != nil } != nil }
@@ -159,13 +161,28 @@ final class Loop {
       return summands.reduce(initial) { $0 + .sum(single, where: isMember & $1.condition, of: $1.amount) }
     }
     guard case (let condition, let value?) = write(new) else { return initial }
-    _ = try independent(condition)
+    if isCarried(condition) { return try limit(of: independent(value), writtenTo: old, if: condition) }
     return some(condition).choose(
       try independent(value).free.isDisjoint(with: unknowns.variables)
         ? value : at(extreme(.greatest, condition), value), else: initial)
   }
 
-  private struct Summand: Equatable {
+  /// A number that is overwritten only by greater ones, or only by lesser ones.
+  private func limit(of value: Term, writtenTo old: Term, if condition: Term) throws -> Term {
+    let (ifGreater, ifLess) = (
+      condition.replacing(old.isAtMost(value), by: .yes).replacing(value.isAtMost(old), by: .no),
+      condition.replacing(old.isAtMost(value), by: .no).replacing(value.isAtMost(old), by: .yes)
+    )
+    let (rises, isOffered, initial) = (ifLess == .no, ifLess == .no ? ifGreater : ifLess, initialValue(old))
+    guard rises || ifGreater == .no, !isCarried(isOffered), let (lower, upper) = value.interval else {
+      throw Self.refusal
+    }
+    let number = Term.variable(.range(lower, upper))
+    let limit = Term.bind(rises ? .greatest : .least, number, some(isOffered & value.equals(number)))
+    return (some(isOffered) & (rises ? initial.isAtMost(limit) : limit.isAtMost(initial))).choose(limit, else: initial)
+  }
+
+  private struct Summand {
     var condition: Term
     var amount: Term
   }

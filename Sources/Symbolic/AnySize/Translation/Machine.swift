@@ -23,6 +23,8 @@ final class Machine {
   /// The variables that closures have captured, and those of them that a closure may change without being followed.
   var (captured, escaped): (Set<Int>, Set<Int>) = ([], [])
   var hasRing: Bool = false
+  /// Whether the list of properties is being made. The names of those that a proof leaves out often show an index.
+  var isListingProperties: Bool = false
   private var failure: Failure = Failure()
   private var (cells, depth): (Int, Int) = (0, 0)
   private let isStopped: () -> Bool

@@ -5,8 +5,10 @@ struct Primitives {
   static let table: [String: Meaning] = {
     var all = Primitives()
     all.addLanguage()
+    all.addNames()
     all.addNumbers()
     all.addSets()
+    all.addSequences()
     all.addMaps()
     all.addNetworks()
     all.addDeclarations()
@@ -28,7 +30,6 @@ struct Primitives {
 
   private mutating func addLanguage() {
     add("Swift.Bool.init(_builtinBooleanLiteral:) Swift.Int.init(_builtinIntegerLiteral:)") { $0[0] }
-    add("Swift.String.init(_builtinStringLiteral:utf8CodeUnitCount:isASCII:)") { $0[0] }
     add("Swift.StaticString.init(…) Swift.UInt.init(_builtinIntegerLiteral:) Swift._diagnoseUnexpectedNilOptional(…)") {
       _ in .opaque
     }
@@ -112,9 +113,21 @@ struct Primitives {
     }
     add("Swift.Array.append(_:)") { call in try call.update { .array(try $0.elements + [Element(call[0])]) } }
     add("Swift.Array.+") { .array(try $0[0].elements + $0[1].elements) }
-    add("Subset.makeIterator()") { $0[0] }
-    add("Swift.Collection.makeIterator()") {
-      if ["Array", "AllValues"].contains($0.types[0].name) { $0[0] } else { throw $0.refusal }
+  }
+
+  /// Strings can be put together, but not looked at.
+  private mutating func addNames() {
+    add("Swift.String.init(_builtinStringLiteral:utf8CodeUnitCount:isASCII:) Swift.String.init(stringInterpolation:)") {
+      $0[0]
+    }
+    add("Swift.String.+") { .text($0[0].text + $0[1].text) }
+    add("Swift.DefaultStringInterpolation.init(literalCapacity:interpolationCount:)") { _ in .text("") }
+    add("Swift.DefaultStringInterpolation.appendLiteral(_:) Swift.DefaultStringInterpolation.appendInterpolation(_:)") {
+      call in
+      // A value with a shape has no closure in it, so its description changes nothing.
+      for type in call.types where type.name != "String" { _ = try call.machine.types.shape(of: type) }
+      let number = call.types.first?.name == "Int" ? try? call[0].term.literal : nil
+      return try call.update { .text($0.text + (number.map(String.init) ?? call[0].text)) }
     }
   }
 
@@ -177,7 +190,10 @@ struct Primitives {
     term("Bounded.min") { try $0.bounds.lower }
     term("Bounded.max") { try $0.bounds.upper }
     term("Bounded.count ID.count") { try $0.ownSort.size! }
-    term("Bounded.ordinal ID.index") { try $0[0].term - $0.bounds.lower }
+    add("Bounded.ordinal ID.index") { call in
+      if call.machine.isListingProperties, try call.ownSort.bounds == nil { return .opaque }
+      return .scalar(try call[0].term - call.bounds.lower)
+    }
     term("Bounded.next ID.next") { try $0.neighbour(.next) }
     term("Bounded.previous ID.previous") { try $0.neighbour(.previous) }
     term("ID.isBetween(_:and:)") { call in
@@ -196,9 +212,7 @@ struct Primitives {
     add("ValueSet.init()") { try LibraryCall.set($0.machine.types.shape(of: $0.types[1])) { _ in .no } }
     add("Subset.init(_:) Subset.init(arrayLiteral:)") { call in
       let shape = try call.machine.types.finite(call.types[0])
-      if call.types.count == 2, LibraryCall.sequences.contains(call.types[1].name), case .table = call[0] {
-        return call[0]
-      }
+      if call.types.count == 2, let set = try? call.members(call[0], of: call.types[1]) { return .table(set) }
       let elements =
         call.types.count == 1 && call.callee.labels == ["_"] ? [Element(call[0])] : try call.listed(call[0])
       return try LibraryCall.set(shape) { key in
@@ -237,27 +251,68 @@ struct Primitives {
         }
       }
     }
-    // The array has the order of the set, so the set can stand for it. A ValueSet is in the order of its bytes.
-    add("Swift.Sequence.filter(_:) Swift._ArrayProtocol.filter(_:)") {
-      if $0.types[0].name == "ValueSet" { throw $0.refusal } else { .table(try $0.select($0[1])) }
-    }
-    term("Subset.isEmpty ValueSet.isEmpty Swift.Collection.isEmpty") { try $0.members($0[0]).isEmpty }
-    term("Subset.count ValueSet.count Swift.Array.count") {
-      if case .table(let set) = $0[0] { try set.count() } else { throw $0.refusal }
-    }
     term("Subset.isMajority") { call in
       let set = try call[0].table
       return try !(Term.number(2) * set.count()).isAtMost(
         set.key.size ?? LibraryCall.set(set.key) { _ in .yes }.table.count())
     }
     term("Subset.isQuorum(ofAtLeast:)") { try $0[0].term.isAtMost($0[1].table.count()) }
+  }
+
+  private mutating func addSequences() {
+    add("Subset.makeIterator()") { $0[0] }
+    add("ValueSet.makeIterator()") { .unordered(try $0[0].table) }
+    add("Network.makeIterator()") { .unordered(try $0[0]["messages"].table) }
+    add("Swift.Collection.makeIterator()") {
+      if ["Array", "AllValues"].contains($0.types[0].name) { $0[0] } else { throw $0.refusal }
+    }
+    add("Swift.Sequence.forEach(_:)") { call in
+      try call.forEach { _ = try call.machine.call(call[0], [$0]) }
+      return .nothing
+    }
+    add("Swift.Sequence.reduce(_:_:) Swift.Sequence.reduce(into:_:)") { call in
+      let (machine, result) = (call.machine, call.machine.allocate(call[0]))
+      defer { machine.release(result) }
+      try call.forEach { element in
+        guard call["into"] == nil else { return _ = try machine.call(call[1], [result, element]) }
+        try machine.store(machine.call(call[1], [machine.load(result), element]), at: result)
+      }
+      return try machine.load(result)
+    }
+    add("Swift.Sequence.map(_:) Swift.Collection.map(_:)") { try $0.image(dropsNil: false) }
+    add("Swift.Sequence.compactMap(_:)") { try $0.image(dropsNil: true) }
+    // An array in the order of its set can stand for that set.
+    add("Swift.Sequence.filter(_:) Swift._ArrayProtocol.filter(_:)") {
+      try $0.isOrdered($0[1]) ? .table($0.select($0[1])) : .unordered($0.select($0[1]))
+    }
+    for (name, binder) in [
+      ("Sequence.first(where:)", Term.Binder.least), ("BidirectionalCollection.last(where:)", .greatest),
+      ("Collection.first", .least), ("BidirectionalCollection.last", .greatest),
+    ] {
+      add("Swift.\(name)") { call in
+        guard try call.isOrdered(call.arguments.last!) else { throw call.refusal }
+        return try call.extreme(
+          binder, of: call["where"] == nil ? call.members(call[0]) : call.select(call[1], stops: true))
+      }
+    }
+    term("Subset.isEmpty ValueSet.isEmpty Swift.Collection.isEmpty") { try $0.members($0[0]).isEmpty }
+    term("Subset.count ValueSet.count Swift.Array.count") {
+      if case .table(let set) = $0[0] { try set.count() } else { throw $0.refusal }
+    }
     term("Swift.Sequence.contains(where:) Map.contains(where:) ValueSet.contains(where:)") {
       try $0.finds(true, in: $0[1])
     }
     term("Swift.Sequence.allSatisfy(_:) Map.allSatisfy(_:) ValueSet.allSatisfy(_:)") { try !$0.finds(false, in: $0[1]) }
-    term("Swift.Sequence.count(where:) Map.count(where:)") { try $0.select($0[1]).count() }
+    term("Swift.Sequence.count(where:) Map.count(where:)") {
+      if case .table = $0[1] { try $0.select($0[1]).count() } else { throw $0.refusal }
+    }
     term("Swift.Sequence.contains(_:)") { call in
-      .any(
+      guard case .array = call[1] else {
+        let set = try call.members(call[1])
+        _ = try call.machine.types.equatable(call.types[0].arguments.last!)
+        return try set.contains(call[0])
+      }
+      return .any(
         try call.listed(call[1]).map {
           try $0.condition & call.machine.types.equatable(call.types[0].arguments[0]).equal($0.value, call[0])
         })
@@ -353,7 +408,7 @@ struct Primitives {
       add("\(builder)Either(first:) \(builder)Either(second:)") { $0[0] }
     }
     add("Action.init(…) On(…) Assume.init(_:file:line:holds:)") { .declared($0) }
-    add("Action.by(_:) Action.fair(…)") { call in
+    add("Action.by(_:) Action.fair(…) Action.tick()") { call in
       call.ignoreClosures()
       return call.arguments.last!
     }

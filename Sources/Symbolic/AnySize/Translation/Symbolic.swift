@@ -5,9 +5,12 @@ indirect enum Symbolic {
   case record([String: Symbolic])
   case table(Table)
   case array([Element])
+  /// A sequence of which only the set of its elements is known: not their order, nor how often each is there.
+  case unordered(Table)
   case closure(Closure)
   case address(cell: Int, path: [String])
   case type(SwiftType)
+  /// A string, with ``unknownText`` for each part that is not followed.
   case text(String)
   case keyPath([String], to: SwiftType)
   /// An action, a property or an assumption.
@@ -21,6 +24,7 @@ indirect enum Symbolic {
   /// Memory that nobody will read.
   case undefined
 
+  static let unknownText: String = "\u{FFFC}"
   static var nothing: Symbolic { .record([:]) }
   static func tuple(_ parts: [Symbolic]) -> Symbolic {
     .record(Dictionary(uniqueKeysWithValues: parts.enumerated().map { ("\($0)", $1) }))
@@ -40,6 +44,7 @@ indirect enum Symbolic {
   var elements: [Element] {
     get throws { if case .array(let elements) = self { elements } else { throw Self.unusable } }
   }
+  var text: String { if case .text(let text) = self { text } else { Self.unknownText } }
   var isPresent: Term { get throws { try self["#"].term.equals(.number(1)) } }
   var isUndefined: Bool { if case .undefined = self { true } else { false } }
 

@@ -13,6 +13,9 @@ extension Transition {
   init(_ action: LibraryCall, _ element: Element, from state: Symbolic) throws {
     self.init(
       name: action.title, unknowns: element.unknowns, isTaken: element.condition, next: state, line: action.place?.line)
+    guard !action.title.contains(Symbolic.unknownText) else {
+      throw Refusal("the name of this action is computed; write a literal, and give the action a parameter with for:")
+    }
     let (machine, usual) = (action.machine, ["finding", "fairness", "fault", "file", "line", "when", "then"])
     let labels = action.callee.labels.dropFirst().filter { !usual.contains($0) }
     var arguments: [Symbolic] = []

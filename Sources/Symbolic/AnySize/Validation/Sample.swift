@@ -4,6 +4,8 @@ import DistCheckJSON
 package struct Sample {
   package let sizes: Sizes
   let json: JSON
+  /// What every report of a proof says about this model.
+  package var notes: [String] { json["notes"].array.compactMap(\.string) }
 
   package init(_ json: JSON, sizeNames: [String]) {
     (sizes, self.json) = (Dictionary(sizeNames.map { ($0, json["constants"][$0].integer ?? 0) }) { $1 }, json)

@@ -1,0 +1,107 @@
+// What the functions of sets, maps and sequences have in common.
+extension LibraryCall {
+  static func set(_ element: Shape, _ test: (Symbolic) throws -> Term) throws -> Symbolic {
+    .table(try Table(element) { .scalar(try test($0)) })
+  }
+
+  /// The elements of an array whose length has a bound.
+  func listed(_ array: Symbolic) throws -> [Element] {
+    if try array.elements.allSatisfy(\.unknowns.isEmpty) { try array.elements } else { throw refusal }
+  }
+
+  /// A sequence as a loop sees it. Any other type is a sequence only by code of the user's.
+  func sequence(_ value: Symbolic, of type: SwiftType? = nil) throws -> Symbolic {
+    switch (type ?? types[0]).name {
+    case "Subset", "AllValues", "Array": value
+    // These are in the order of their bytes.
+    case "ValueSet": .unordered(try value.table)
+    case "Network": .unordered(try value["messages"].table)
+    default: throw refusal
+    }
+  }
+
+  /// The set of the elements of a sequence.
+  func members(_ value: Symbolic, of type: SwiftType? = nil) throws -> Table {
+    switch callee.name.hasPrefix("Swift.") || type != nil ? try sequence(value, of: type) : value {
+    case .table(let set), .unordered(let set): set
+    default: throw refusal
+    }
+  }
+
+  /// Whether a sequence has each element once, in the order of their type.
+  func isOrdered(_ value: Symbolic) throws -> Bool { if case .table = try sequence(value) { true } else { false } }
+
+  /// Runs a loop over the sequence in the last argument.
+  func forEach(_ body: @escaping (Symbolic) throws -> Void) throws {
+    let loop = Loop(machine) { element in
+      try body(element)
+      machine.place = place
+      return (Frame.Edge(memory: machine.memory), [])
+    }
+    _ = try loop.run(over: sequence(arguments.last!))
+  }
+
+  /// What the closure in the first argument makes of the elements of the sequence in the second.
+  ///
+  /// - Parameter dropsNil: Whether the closure returns an optional, as that of `compactMap` does.
+  func image(dropsNil: Bool) throws -> Symbolic {
+    let (source, shape) = (try members(self[1]), try machine.types.shape(of: types[1]))
+    guard (try? shape.generic()) != nil else {
+      throw Refusal("a map to \(types[1].name) is not covered; map to a Bounded or an ID, or write a for loop")
+    }
+    let results = try tabulate(source.key) { element in
+      try machine.branch(if: source.contains(element), else: .undefined) { try machine.call(self[0], [element]) }
+    }
+    return .unordered(
+      try Table(shape) { wanted in
+        .scalar(
+          try source.key.some { element in
+            let result = try results[element]
+            let value = dropsNil ? result["some"] : result
+            guard !value.isUndefined else { return .no }
+            return try source.contains(element) & (dropsNil ? result.isPresent : .yes) & shape.equal(wanted, value)
+          })
+      })
+  }
+
+  /// A table of what a closure returns for each key.
+  ///
+  /// - Parameter stops: Whether the library looks no further once the result is true.
+  func tabulate(_ key: Shape, stops: Bool = false, _ body: (Symbolic) throws -> Symbolic) throws -> Table {
+    let (table, failure) = try machine.pure { try Table(key, body) }
+    let escapes =
+      stops && failure.certain != .no ? Term.exists(table.variables, try table.body.term & !failure.certain) : .no
+    machine.fail(
+      if: .exists(table.variables, failure.certain) & !escapes, possibly: .exists(table.variables, failure.possible))
+    return table
+  }
+
+  /// The elements of a set, or the keys of a map's values, for which the closure in the first argument gives a result.
+  func select(_ collection: Symbolic, _ wanted: Bool = true, stops: Bool = false) throws -> Table {
+    let (table, isMap) = (try members(collection), baseName.hasPrefix("Map."))
+    return try tabulate(table.key, stops: stops) { key in
+      try machine.branch(if: isMap ? .yes : table.contains(key), else: .scalar(.no)) {
+        .scalar(try machine.call(self[0], [isMap ? table[key] : key]).term.equals(.truth(wanted)))
+      }
+    }
+  }
+
+  func finds(_ wanted: Bool, in collection: Symbolic) throws -> Term {
+    guard case .array = collection else {
+      let found = try select(collection, wanted, stops: true)
+      return .exists(found.variables, try found.body.term)
+    }
+    return try listed(collection).reduce(.no) { found, element in
+      try machine.branch(if: !found & element.condition, else: .scalar(found)) {
+        .scalar(try machine.call(self[0], [element.value]).term.equals(.truth(wanted)))
+      }.term
+    }
+  }
+
+  func extreme(_ binder: Term.Binder, of set: Table) throws -> Symbolic {
+    guard case .scalar(let sort) = set.key, sort.bounds != nil, case let element = Term.variable(sort) else {
+      throw refusal
+    }
+    return .optional(.scalar(.bind(binder, element, try set.at([element]).term)), if: try !set.isEmpty)
+  }
+}
