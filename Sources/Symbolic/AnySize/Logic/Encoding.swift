@@ -250,31 +250,33 @@ final class Encoding {
     let new = Lifted(name: "\(binder)\(lifted.count)", element: element.sort, parameters: parameters.map(\.sort))
     lifted[pattern] = new
     declare(new.name, new.parameters, term.sort)
-    // No axiom speaks of a sum. Only its changes are known.
-    if binder == .sum { return call(new.name, arguments.map(text)) }
-    for (suffix, formula) in [("in", body), ("out", !body)] {
-      _ = define(
-        parameters + [element], .boolean, text(element.sort.contains(element) & formula), as: new.name + suffix)
-    }
     let names = parameters.map(text)
-    let (value, isIn) = (call(new.name, names), call(new.name + "in", names + ["e"]))
+    let value = call(new.name, names)
     func state(_ kind: Axiom, _ claim: String) {
-      let axiom = forAll(names, new.parameters, forAll(["e"], [element.sort], claim), triggers: [value])
-      axioms[kind, default: []].append(axiom)
+      axioms[kind, default: []].append(forAll(names, new.parameters, claim, triggers: [value]))
     }
-    if binder == .count {
+    func test(_ suffix: String, _ formula: Term) -> String {
+      let body = text(element.sort.contains(element) & formula)
+      return call(define(parameters + [element], .boolean, body, as: new.name + suffix), names + ["e"])
+    }
+    switch binder {
+    case .count:
       counts.append(new)
+      let (isIn, isOut, size) = (test("in", body), test("out", !body), text(element.sort.size!))
       state(
-        .pairs,
-        "(and (=> \(isIn) (< 0 \(value))) (=> \(call(new.name + "out", names + ["e"])) (< \(value) \(text(element.sort.size!)))))"
-      )
-    } else if binder == .set {
+        .pairs, forAll(["e"], [element.sort], "(and (=> \(isIn) (< 0 \(value))) (=> \(isOut) (< \(value) \(size))))"))
+    case .set:
       declare("member" + text(term.sort), [element.sort, term.sort], .boolean)
-      state(.comprehension, "(= (member\(text(term.sort)) e \(value)) \(isIn))")
-    } else {
       state(
-        .extremes,
-        "(=> \(isIn) (and \(call(new.name + "in", names + [value])) (\(binder == .least ? ">=" : "<=") e \(value))))")
+        .comprehension, forAll(["e"], [element.sort], "(= (member\(text(term.sort)) e \(value)) \(test("in", body)))"))
+    case .least, .greatest:
+      let limit = Term.variable(.integer)
+      let isBeyond = binder == .least ? !limit.isAtMost(element) : !element.isAtMost(limit)
+      let isIn = (element.sort.contains(element) & body).substituting([element], by: [limit])
+      let claim = !Term.exists([element], body & (isBeyond | !isIn))
+      state(.extremes, "(let ((\(text(limit)) \(value))) \(text(claim)))")
+    // No axiom speaks of a sum. Only its changes are known.
+    case .sum, .exists: break
     }
     return call(new.name, arguments.map(text))
   }

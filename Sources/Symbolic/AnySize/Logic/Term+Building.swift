@@ -112,6 +112,11 @@ extension Term {
         return (value.isVariable && value.sort == variable.sort ? yes : variable.sort.contains(value))
           & body.substituting([variable], by: [value])
       }
+      // "Some y is f(x) for some x" needs no y, and the solver is bad at guessing numbers.
+      if let nested = body.conjuncts.first(where: { $0.determines(variable) }) {
+        let (inner, rest) = nested.opened
+        return bind(.exists, inner, bind(.exists, variable, rest & all(body.conjuncts.filter { $0 != nested })))
+      }
     }
     if binder == .count, let all = variable.sort.literals {
       return all.map { body.substituting([variable], by: [$0]).indicator }.reduce(number(0), +)
@@ -158,6 +163,12 @@ extension Term {
 
   /// The value that one of its conjuncts demands of a variable.
   private func onlyValue(of variable: Term) -> Term? { conjuncts.lazy.compactMap { $0.solved(for: variable) }.first }
+
+  /// Whether it is an existential formula with an equation for a variable among its conjuncts.
+  private func determines(_ variable: Term) -> Bool {
+    operation == .bind(.exists) && free.contains(variable)
+      && parts[1].conjuncts.contains { $0.solved(for: variable) != nil || $0.determines(variable) }
+  }
 
   /// The other side, if this is an equation for a variable.
   func solved(for variable: Term) -> Term? {
