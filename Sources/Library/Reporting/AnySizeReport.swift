@@ -11,6 +11,8 @@ package struct AnySizeReport: Sendable {
   package var axioms: [String] = []
   /// The sizes at which formulas and compiled code were compared.
   package var compared: [String] = []
+  /// The sizes at which a search has explored all states, and found no violation.
+  package var searched: [String] = []
   package var leftOut: [String] = []
   /// Why there is no proof for all sizes.
   package var obstacles: [String] = []
@@ -18,7 +20,10 @@ package struct AnySizeReport: Sendable {
   package init() {}
 
   var lines: [String] {
-    guard isProved else { return obstacles }
+    guard isProved else {
+      return obstacles
+        + (searched.isEmpty ? [] : ["a complete search finds no violation at \(searched.joined(separator: "; "))"])
+    }
     let lists: [(String, [String])] = [
       ("open", conditions), ("fixed", fixed), ("computed from the sizes", derived),
       ("not part of this proof", leftOut.map { "\"\($0)\"" }),
@@ -35,6 +40,7 @@ extension AnySizeReport: JSONRecord {
   package static let keys: [JSONKey<Self>] = [
     .key("proved", \.isProved), .key("openSizes", \.openSizes), .key("conditions", \.conditions),
     .key("fixed", \.fixed), .key("derived", \.derived),
-    .key("axioms", \.axioms), .key("compared", \.compared), .key("leftOut", \.leftOut), .key("obstacles", \.obstacles),
+    .key("axioms", \.axioms), .key("compared", \.compared), .key("searched", \.searched), .key("leftOut", \.leftOut),
+    .key("obstacles", \.obstacles),
   ]
 }

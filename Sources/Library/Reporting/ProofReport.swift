@@ -114,7 +114,9 @@ extension ProofReport {
     if properties.isEmpty { return lines }
     let supports = proved.filter(\.isStrengthening)
     if open.isEmpty && !supports.isEmpty { lines.append("    with the help of \(quoted(supports))") }
-    if !open.isEmpty && !proved.isEmpty { lines.append("    proved: \(quoted(proved))") }
+    if !open.isEmpty && !proved.isEmpty {
+      lines.append("    proved\(anySize == nil ? "" : " for this size"): \(quoted(proved))")
+    }
     lines.append(
       "    \(counted(steps, anySize?.isProved == true ? "action" : "step")), \(counted(questions, "question")) to Z3, \(formatted(seconds: seconds))"
     )

@@ -11,6 +11,8 @@ package final class GenericInduction {
     package var action: String?
     /// The smallest sizes at which a step breaks the claim; nil if the solver has neither found such nor excluded them.
     package var sizes: Sizes?
+    /// Whether the axioms allow such a step, although none was found at a small size. More time does not help then.
+    package var isBeyondAxioms: Bool = false
   }
 
   package struct Result {
@@ -51,8 +53,12 @@ package final class GenericInduction {
     }
   }
 
-  /// - Parameter allWritten: Whether to try the written lemmas that no property needs, too.
-  package func run(with lemmas: [Claim], allWritten: Bool, progress: (Claim) -> Void) throws -> Result {
+  /// - Parameters:
+  ///   - allWritten: Whether to try the written lemmas that no property needs, too.
+  ///   - hasTime: Whether a property or a written lemma may still get long attempts.
+  package func run(with lemmas: [Claim], allWritten: Bool, hasTime: () -> Bool, progress: (Claim) -> Void) throws
+    -> Result
+  {
     var (claims, gaps, open): ([Claim], [Gap], [String]) = (system.claims + lemmas, [], [])
     attempts: while true {
       var (needed, used, position): ([Int], [Argument], Int) = (
@@ -65,14 +71,15 @@ package final class GenericInduction {
         where after != claim.before || transition.name == nil {
           let premises = transition.name == nil ? [] : claims.compactMap(\.before)
           let step = system.premise & (transition.name == nil ? .yes : system.constraint) & transition.isTaken & !after
-          var sizes: Sizes?
-          pending = Gap(claim: claim, action: transition.name)
+          var gap = Gap(claim: claim, action: transition.name)
+          pending = gap
           guard
             let argument = try exclude(
-              step, premises, isPatient: claim.kind != .inferred && !allWritten, counterexample: &sizes)
+              step, premises, &gap, isPatient: { claim.kind != .inferred && !allWritten && hasTime() })
           else {
-            gaps.append(Gap(claim: claims.remove(at: needed[position]), action: transition.name, sizes: sizes))
-            if sizes == nil { open.append(Encoding().script(premises + [step]) + "(set-info :status unknown)") }
+            claims.remove(at: needed[position])
+            gaps.append(gap)
+            if gap.sizes == nil { open.append(Encoding().script(premises + [step]) + "(set-info :status unknown)") }
             continue attempts
           }
           used.append(argument)
@@ -95,10 +102,10 @@ package final class GenericInduction {
   /// Whether an inferred lemma is shown to hold initially. One that needs an argument by counting is true at each size, and so no
   /// counterexample ever removes it.
   package func holdsInitially(_ lemma: Claim) throws -> Bool {
-    var sizes: Sizes?
+    var gap = Gap(claim: lemma)
     return try zip(system.transitions, lemma.after).allSatisfy { transition, after in
       try transition.name != nil
-        || exclude(system.premise & transition.isTaken & !after, [], isPatient: false, counterexample: &sizes) != nil
+        || exclude(system.premise & transition.isTaken & !after, [], &gap, isPatient: { false }) != nil
     }
   }
 
@@ -154,20 +161,20 @@ package final class GenericInduction {
     solver.evaluate(Self.unlimited + command).split { "() \n".contains($0) }
   }
 
-  private func exclude(_ step: Term, _ premises: [Term], isPatient: Bool, counterexample: inout Sizes?) throws
-    -> Argument?
-  {
+  private func exclude(_ step: Term, _ premises: [Term], _ gap: inout Gap, isPatient: () -> Bool) throws -> Argument? {
     if step == .no { return Argument(premises: []) }
     if let known = arguments[step], known.premises.isSubset(of: premises) { return known }
     // With quantifiers, a new start helps more often than more time.
-    for (attempt, effort) in ([300, 300, 1000, 1000] + (isPatient ? [3000, 3000, 10_000, 10_000] : [3000])).enumerated()
-    where !isStopped() {
-      if isPatient, attempt == 3, !hasHesitated {
+    var satisfiable: Set<Bool> = []
+    for (attempt, effort) in [300, 300, 1000, 1000, 3000, 3000, 10_000, 10_000].enumerated()
+    where !isStopped() && (attempt < 5 || isPatient()) {
+      if attempt == 3, !hasHesitated, isPatient() {
         hasHesitated = true
         throw Hesitation()
       }
+      let (splitsCounts, usesAllAxioms) = (attempt % 3 != 1, attempt % 2 == 1)
       func script(_ premises: [Term]) -> String {
-        Encoding(splitsCounts: attempt % 3 != 1).script(premises + [step], usesAllAxioms: attempt % 2 == 1)
+        Encoding(splitsCounts: splitsCounts).script(premises + [step], usesAllAxioms: usesAllAxioms)
       }
       let answer = try ask(script(premises), effort: effort, seed: attempt)
       if answer == "unsat" {
@@ -181,7 +188,8 @@ package final class GenericInduction {
         arguments[step] = Argument(premises: Set(needed), axioms: axioms, script: script(needed))
         return arguments[step]
       }
-      guard attempt % 2 == 1, attempt <= 3 else { continue }
+      if answer == "sat", usesAllAxioms { satisfiable.insert(splitsCounts) }
+      guard usesAllAxioms, attempt <= 3 else { continue }
       var candidates = attempt == 1 ? system.ladder.prefix(4) : system.ladder.dropFirst(4)
       if answer == "sat", attempt == 3 {
         let hint = system.openSizes.map {
@@ -189,9 +197,11 @@ package final class GenericInduction {
         }
         if hint.allSatisfy({ $1 <= 64 }) { candidates += [system.start.merging(hint) { $1 }].filter(system.allows) }
       }
-      counterexample = try smallest(.all(premises + [step]), among: candidates)
-      if counterexample != nil { return nil }
+      gap.sizes = try smallest(.all(premises + [step]), among: candidates)
+      if gap.sizes != nil { return nil }
+      if satisfiable.count == 2 { break }
     }
+    gap.isBeyondAxioms = satisfiable.count == 2
     return nil
   }
 

@@ -82,7 +82,10 @@ final class AnySizeProof {
     var (sizes, tried, isUnanswered): (Sizes, Set<Sizes>, Bool) = (system.start, [], false)
     while violation == nil, !isStopped() {
       let result: GenericInduction.Result
-      do { result = try prove(induction) } catch is GenericInduction.Hesitation {
+      // Half of the time is kept for the prover for one size, until that has run.
+      do {
+        result = try prove(induction, until: tried.isEmpty ? start + (deadline - start) / 2 : deadline)
+      } catch is GenericInduction.Hesitation {
         (summary.obstacles, isUnanswered) = ([text(induction.pending!)], true)
         // Z3 is slowest on what is false, which a search at the next sizes often shows at once.
         for more in 1...2 where violation == nil {
@@ -130,8 +133,12 @@ final class AnySizeProof {
     return fixedReport ?? report(goals, .unanswered, induction)
   }
 
-  private func prove(_ induction: GenericInduction, allWritten: Bool = false) throws -> GenericInduction.Result {
+  private func prove(_ induction: GenericInduction, until end: ContinuousClock.Instant, allWritten: Bool = false) throws
+    -> GenericInduction.Result
+  {
     let result = try induction.run(with: lemmas, allWritten: allWritten) {
+      .now < end
+    } progress: {
       show("proving \($0.kind == .inferred ? "a lemma" : "\"\($0.name)\"") for all sizes")
     }
     if let file = command.queriesFile { try writeOutput(Data(result.transcript.utf8), to: file, of: "--smt") }
@@ -150,55 +157,67 @@ final class AnySizeProof {
     return result.output
   }
 
-  private func model(at sizes: Sizes, _ kind: Build.Kind) async throws -> CompiledModel {
+  private func model(at sizes: Sizes, _ kind: Build.Kind) async -> CompiledModel? {
     // More nodes send more messages.
     let growth = system.openSizes.contains { sizes[$0]! > system.start[$0]! } && system.hasCapacities ? 4 : 1
     let values = sizeNames.map {
       (name: $0, value: "\(system.openSizes.contains($0) ? sizes[$0]! : min(65_535, system.start[$0]! * growth))")
     }
-    return try await chosen.runner.with(kind).configure(
-      chosen.model, chosen.values.filter { sizes[$0.name] == nil } + values, kind, .quiet)
+    return await inTime { [chosen] in
+      try await chosen.runner.with(kind).configure(
+        chosen.model, chosen.values.filter { sizes[$0.name] == nil } + values, kind, .quiet)
+    }
+  }
+
+  /// Nil if a compilation fails, or is not done by the deadline.
+  private func inTime<Value: Sendable>(_ work: @escaping @Sendable () async throws -> Value) async -> Value? {
+    await cancelling(once: { [deadline] in .now > deadline }, { try? await work() })
   }
 
   private func ask(_ model: CompiledModel, _ given: Request.Proving) async throws -> (
-    sample: JSON?, report: ProofReport?
+    lines: [JSON], report: ProofReport?
   ) {
     var request = given
     let limit = min(max(.seconds(1), deadline - .now), (deadline - start) / 2)
     (request.property, request.timeoutMilliseconds) = (command.property, Int(limit / .milliseconds(1)))
     let settings = model.values.map { ", \($0.name)=\($0.value)" }.joined()
-    var sample: JSON?
+    var lines: [JSON] = []
     let events = try await model.ask(.prove(model.subject, request), deadline: .init(limit: limit)) { event in
-      if case .line(let line) = event { sample = JSON(parsing: line) }
+      if case .line(let line) = event, let json = JSON(parsing: line) { lines.append(json) }
       return if case .searched(let progress) = event, let activity = progress.activity {
         "  \(model.model.name)\(settings): \(activity)"
       } else {
         ""
       }
     }
-    guard case .proved(var report)? = events.last else { return (sample, nil) }
+    guard case .proved(var report)? = events.last else { return (lines, nil) }
     report.model += settings
     report.addReplayCommands(of: model, command.choice.compilation.companions)
-    return (sample, report)
+    return (lines, report)
   }
 
   private func sample(_ model: CompiledModel) async throws -> (Sample, violated: ProofReport?) {
     var request = Request.Proving(code: "")
     request.onlySamples = true
-    guard case (let json?, let report) = try await ask(model, request) else { throw CommandError.noReport }
-    return (Sample(json, sizeNames: sizeNames), report)
+    let (lines, report) = try await ask(model, request)
+    guard let json = lines.first else { throw CommandError.noReport }
+    return (Sample(json, sizeNames: sizeNames, holds: lines.last == true), report)
   }
 
   /// A specification need not run at every size: its types have limits, and its constants can fail.
   private func sample(at sizes: Sizes) async throws {
     guard !isStopped(), sampled.insert(sizes).inserted else { return }
     show("trying \(label(sizes))")
-    if let (sample, violated) = try? await sample(model(at: sizes, .unoptimized)) { try take(sample, violated) }
+    guard let model = await model(at: sizes, .unoptimized), let (sample, violated) = try? await sample(model) else {
+      return
+    }
+    try take(sample, violated)
   }
 
   private func take(_ sample: Sample, _ violated: ProofReport?) throws {
     sampled.insert(sample.sizes)
     if let violated { violation = (sample.sizes, violated) }
+    if sample.holds { summary.searched = (summary.searched + [label(sample.sizes)]).sorted() }
     guard violation == nil, let validation = try Validation(system, sample, isStopped: isStopped) else { return }
     validations.append(validation)
     summary.compared = (summary.compared + [label(sample.sizes)]).sorted()
@@ -207,9 +226,10 @@ final class AnySizeProof {
   private func infer(at sizes: Sizes) async throws {
     guard violation == nil, !isStopped() else { return }
     show("compiling \(label(sizes))")
-    guard let model = try? await model(at: sizes, .optimized),
-      var request = try? await Request.Proving(code: model.code())
-    else { return }
+    guard let model = await model(at: sizes, .optimized), let code = await inTime({ try await model.code() }) else {
+      return
+    }
+    var request = Request.Proving(code: code)
     (request.infers, request.knownLemmas, request.rejectedLemmas, request.hasRing) = (
       !command.skipsInference, lemmas.map(\.name), rejected, system.hasRing
     )
@@ -268,6 +288,9 @@ final class AnySizeProof {
     let claim = gap.claim.kind == .inferred ? "the lemma \(gap.claim.name)" : "\"\(gap.claim.name)\""
     guard let sizes = gap.sizes else {
       return "no answer for all sizes whether \(claim) holds \(gap.action.map { "after \($0)" } ?? "initially")"
+        + (gap.isBeyondAxioms
+          ? ": no small size breaks it, but the axioms do not show it, so more time will not help; write a lemma that needs less counting"
+          : "")
     }
     return "at \(label(sizes)), "
       + (gap.action.map { "\($0) can make \(claim) false, from a state that may be unreachable" }
@@ -295,7 +318,7 @@ final class AnySizeProof {
     var (result, (idle, failing)) = (first, try induction.examineActions(given: first.proved, validations))
     // A lemma that no property needs can still show that an action does not fail.
     if !failing.isEmpty, result.proved.count(where: { $0.kind != .inferred }) < system.claims.count,
-      case let wider = try prove(induction, allWritten: true),
+      case let wider = try prove(induction, until: deadline, allWritten: true),
       !wider.gaps.contains(where: { $0.claim.kind == .property })
     {
       (result, (idle, failing)) = (wider, try induction.examineActions(given: wider.proved, validations))

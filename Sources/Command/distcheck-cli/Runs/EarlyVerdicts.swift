@@ -137,7 +137,7 @@ final class EarlyVerdicts: Sendable {
 private let pollingInterval = Duration.milliseconds(10)
 
 /// Does some work, and cancels it once a condition holds.
-private func cancelling<Value: Sendable>(
+func cancelling<Value: Sendable>(
   once condition: @escaping @Sendable () -> Bool, _ work: @escaping @Sendable () async -> Value?
 ) async -> Value? {
   await withTaskGroup(of: Value?.self) { group in

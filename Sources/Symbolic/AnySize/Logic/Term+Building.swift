@@ -25,9 +25,6 @@ extension Term {
   /// 1 if it is true, and else 0.
   var indicator: Term { choose(.number(1), else: .number(0)) }
 
-  /// The greater of the two.
-  func atLeast(_ bound: Int) -> Term { isAtMost(.number(bound - 1)).choose(.number(bound), else: self) }
-
   /// Bounds of a number that depend only on the sizes; nil if none are known.
   var interval: (lower: Term, upper: Term)? {
     if let bounds = sort.bounds { return bounds }
@@ -45,6 +42,12 @@ extension Term {
       )
     default: return nil
     }
+  }
+
+  /// A product in which the tests of this factor stay outermost, where a sum finds them.
+  func scaled(by factor: Term) -> Term {
+    operation == .choose && parts[2].literal == 0
+      ? parts[0].choose(parts[1].scaled(by: factor), else: parts[2]) : self * factor
   }
 
   private var isChoiceOfLiteral: Bool { operation == .choose && parts.contains { $0.literal != nil } }
@@ -91,7 +94,8 @@ extension Term {
       return number(result)
     }
     if right.literal == 0, operation == .add || operation == .subtract { return left }
-    if left.literal == (operation == .add ? 0 : 1), operation == .add || operation == .multiply { return right }
+    if operation == .add, left.literal == 0 { return right }
+    if operation == .multiply, left.literal == 1 || right.literal == 1 { return left.literal == 1 ? right : left }
     if operation == .add, left.operation == .subtract, left.parts[1] == right { return left.parts[0] }
     return make(operation, [left, right], .integer)
   }
@@ -132,22 +136,29 @@ extension Term {
     return closing(binder, variable, body)
   }
 
-  /// The sum of a term over those values of a variable that pass a test.
-  static func sum(_ variable: Term, where test: Term, of term: Term) -> Term {
+  /// The sum of a term over those values of some variables that pass a test.
+  static func sum(_ variables: [Term], where test: Term, of term: Term) -> Term {
+    variables.reversed().reduce(test.choose(term, else: number(0))) { bind(.sum, $1, $0) }
+  }
+
+  private static func sum(_ variable: Term, where test: Term, of term: Term) -> Term {
     let (zero, whole) = (number(0), test.choose(term, else: number(0)))
     if whole == zero { return zero }
     if let all = variable.sort.literals { return all.map { whole.substituting([variable], by: [$0]) }.reduce(zero, +) }
     if term.operation == .choose, term.parts[2] == zero {
       return sum(variable, where: test & term.parts[0], of: term.parts[1])
     }
+    if term.operation == .add || term.operation == .subtract {
+      return term.with(term.parts.map { sum(variable, where: test, of: $0) })
+    }
     if let value = test.onlyValue(of: variable) {
       return (variable.sort.contains(value) & test).choose(term, else: zero).substituting([variable], by: [value])
     }
     if !term.free.contains(variable), variable.sort.size != nil { return term * bind(.count, variable, test) }
     // A sum around this one may have only one value that passes the other tests.
-    let (own, others) = (
-      test.conjuncts.filter { $0.free.contains(variable) }, test.conjuncts.filter { !$0.free.contains(variable) }
-    )
+    var seen: Set<Term> = []
+    let tests = test.conjuncts.filter { seen.insert($0).inserted }
+    let (own, others) = (tests.filter { $0.free.contains(variable) }, tests.filter { !$0.free.contains(variable) })
     return all(others).choose(closing(.sum, variable, all(own).choose(term, else: zero)), else: zero)
   }
 

@@ -51,7 +51,7 @@ package final class GenericSystem {
       try readTransitions(stateShape)
       try readClaims(sample.json["properties"])
     } catch var refusal as Refusal {
-      refusal.place = machine.place
+      refusal.place = refusal.place ?? machine.place
       throw refusal
     }
   }
@@ -172,7 +172,7 @@ package final class GenericSystem {
       _ = try unknown.zipped(with: next) { own, value, _ in
         guard let symbol = own?.symbol, symbol.name.hasPrefix("transport") else { return .yes }
         guard let value, value.literal != nil, transports.updateValue(value, forKey: symbol) ?? value == value else {
-          throw Refusal("a network has several transports; give it one, by a constant")
+          throw Refusal("a network has several transports; give it one, by a constant", at: machine.placeOfNetwork)
         }
         return .yes
       }

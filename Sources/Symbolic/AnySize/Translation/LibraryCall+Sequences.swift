@@ -14,22 +14,23 @@ extension LibraryCall {
     switch (type ?? types[0]).name {
     case "Subset", "AllValues", "Array": value
     // These are in the order of their bytes.
-    case "ValueSet": .unordered(try value.table)
-    case "Network": .unordered(try value["messages"].table)
+    case "ValueSet": .unordered(try value.table, .one)
+    case "Network": try SymbolicNetwork(value).sequence
     default: throw refusal
     }
   }
 
   /// The set of the elements of a sequence.
   func members(_ value: Symbolic, of type: SwiftType? = nil) throws -> Table {
-    switch callee.name.hasPrefix("Swift.") || type != nil ? try sequence(value, of: type) : value {
-    case .table(let set), .unordered(let set): set
+    try set(of: callee.name.hasPrefix("Swift.") || type != nil ? sequence(value, of: type) : value)
+  }
+
+  func set(of sequence: Symbolic) throws -> Table {
+    switch sequence {
+    case .table(let set), .unordered(let set, _): set
     default: throw refusal
     }
   }
-
-  /// Whether a sequence has each element once, in the order of their type.
-  func isOrdered(_ value: Symbolic) throws -> Bool { if case .table = try sequence(value) { true } else { false } }
 
   /// Runs a loop over the sequence in the last argument.
   func forEach(_ body: @escaping (Symbolic) throws -> Void) throws {
@@ -52,16 +53,15 @@ extension LibraryCall {
     let results = try tabulate(source.key) { element in
       try machine.branch(if: source.contains(element), else: .undefined) { try machine.call(self[0], [element]) }
     }
-    return .unordered(
-      try Table(shape) { wanted in
-        .scalar(
-          try source.key.some { element in
-            let result = try results[element]
-            let value = dropsNil ? result["some"] : result
-            guard !value.isUndefined else { return .no }
-            return try source.contains(element) & (dropsNil ? result.isPresent : .yes) & shape.equal(wanted, value)
-          })
-      })
+    let image = try Self.set(shape) { wanted in
+      try source.key.some { element in
+        let result = try results[element]
+        let value = dropsNil ? result["some"] : result
+        guard !value.isUndefined else { return .no }
+        return try source.contains(element) & (dropsNil ? result.isPresent : .yes) & shape.equal(wanted, value)
+      }
+    }
+    return .unordered(try image.table, .unknown)
   }
 
   /// A table of what a closure returns for each key.

@@ -54,6 +54,7 @@ struct LibraryCall {
         "capacities and the order of elements are unknown; use contains, allSatisfy, count, or receiving:"
       case ("Log", _), ("Queue", _), ("Bag", _), ("Array", _), ("Sequence", _), ("Collection", _):
         "use a Subset or a Map, with contains, allSatisfy, count or a for loop"
+      case ("Action", "rate"): "a proof ignores rates; leave them out, behind a constant"
       case ("Action", _), ("Role", _), ("Processes", _), ("On", _):
         "write an Action with one of for:, each:, receiving: and losing:"
       case ("DefaultStringInterpolation", _), ("String", _): "use strings only as names"

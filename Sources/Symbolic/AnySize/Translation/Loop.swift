@@ -11,6 +11,8 @@ final class Loop {
   private var isMember: Term = .yes
   /// The element, if it is one term and each value has one round at most, in the order of their type.
   private var single: Term?
+  /// How many rounds a member has, if that is known.
+  private var rounds: Term?
   /// The terms that rounds change, with their values before the loop.
   private var carried: [Symbol: (keys: [Term], initial: Term)] = [:]
   /// For those that each round changes only at its own element, which of their keys that is.
@@ -30,9 +32,10 @@ final class Loop {
   func run(over sequence: Symbolic) throws -> [Frame.Edge] {
     if case .array(let elements) = sequence { return try unroll(elements) }
     if case .allMaps(let shape) = sequence { return try summarize(unknowns.choose(shape)) }
-    let set = if case .unordered(let set) = sequence { set } else { try sequence.table }
+    let set = if case .unordered(let set, _) = sequence { set } else { try sequence.table }
     let element = try unknowns.choose(set.key)
     isMember = try set.contains(element)
+    rounds = try set.rounds(of: element, unknowns.variables, sequence.copies)
     if case .table = sequence, unknowns.variables.count == 1 { single = unknowns.variables[0] }
     guard let literals = single?.sort.literals else { return try summarize(element) }
     return try unroll(
@@ -157,8 +160,10 @@ final class Loop {
       if stays == .yes { return initial | some(comes) }
       if comes == .no { return initial & !some(!stays) }
     }
-    if let single, let summands = summands(in: new, after: old) {
-      return summands.reduce(initial) { $0 + .sum(single, where: isMember & $1.condition, of: $1.amount) }
+    if let rounds, let summands = summands(in: new, after: old) {
+      return summands.reduce(initial) {
+        $0 + .sum(unknowns.variables, where: isMember & $1.condition, of: rounds.scaled(by: $1.amount))
+      }
     }
     guard case (let condition, let value?) = write(new) else { return initial }
     if isCarried(condition) { return try limit(of: independent(value), writtenTo: old, if: condition) }

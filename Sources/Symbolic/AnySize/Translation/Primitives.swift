@@ -235,11 +235,10 @@ struct Primitives {
       ("subtracting", "subtract", { $0 & !$1 }),
     ]
     for (name, mutating, combine) in algebra {
-      @Sendable func combined(_ one: Table, _ other: Table) throws -> Symbolic {
-        Symbolic.table(one).zipped(with: .table(other)) { one, other, _ in combine(one ?? .no, other ?? .no) }
+      add("Subset.\(name)(_:)") { .table(try $0[1].table.combined(with: $0[0].table, combine)) }
+      add("Subset.\(mutating)(_:)") { call in
+        try call.update { .table(try $0.table.combined(with: call[0].table, combine)) }
       }
-      add("Subset.\(name)(_:)") { try combined($0[1].table, $0[0].table) }
-      add("Subset.\(mutating)(_:)") { call in try call.update { try combined($0.table, call[0].table) } }
     }
     // No element is in the two sets in this way.
     for (name, own, other) in [
@@ -261,8 +260,8 @@ struct Primitives {
 
   private mutating func addSequences() {
     add("Subset.makeIterator()") { $0[0] }
-    add("ValueSet.makeIterator()") { .unordered(try $0[0].table) }
-    add("Network.makeIterator()") { .unordered(try $0[0]["messages"].table) }
+    add("ValueSet.makeIterator()") { .unordered(try $0[0].table, .one) }
+    add("Network.makeIterator()") { try SymbolicNetwork($0[0]).sequence }
     add("Swift.Collection.makeIterator()") {
       if ["Array", "AllValues"].contains($0.types[0].name) { $0[0] } else { throw $0.refusal }
     }
@@ -282,30 +281,27 @@ struct Primitives {
     add("Swift.Sequence.map(_:) Swift.Collection.map(_:)") { try $0.image(dropsNil: false) }
     add("Swift.Sequence.compactMap(_:)") { try $0.image(dropsNil: true) }
     // An array in the order of its set can stand for that set.
-    add("Swift.Sequence.filter(_:) Swift._ArrayProtocol.filter(_:)") {
-      try $0.isOrdered($0[1]) ? .table($0.select($0[1])) : .unordered($0.select($0[1]))
+    add("Swift.Sequence.filter(_:) Swift._ArrayProtocol.filter(_:)") { call in
+      guard case .unordered(_, let copies) = try call.sequence(call[1]) else { return .table(try call.select(call[1])) }
+      return .unordered(try call.select(call[1]), copies)
     }
     for (name, binder) in [
       ("Sequence.first(where:)", Term.Binder.least), ("BidirectionalCollection.last(where:)", .greatest),
       ("Collection.first", .least), ("BidirectionalCollection.last", .greatest),
     ] {
       add("Swift.\(name)") { call in
-        guard try call.isOrdered(call.arguments.last!) else { throw call.refusal }
+        guard case .table = try call.sequence(call.arguments.last!) else { throw call.refusal }
         return try call.extreme(
           binder, of: call["where"] == nil ? call.members(call[0]) : call.select(call[1], stops: true))
       }
     }
     term("Subset.isEmpty ValueSet.isEmpty Swift.Collection.isEmpty") { try $0.members($0[0]).isEmpty }
-    term("Subset.count ValueSet.count Swift.Array.count") {
-      if case .table(let set) = $0[0] { try set.count() } else { throw $0.refusal }
-    }
+    term("Subset.count ValueSet.count Swift.Array.count") { try $0.set(of: $0[0]).count($0[0].copies) }
     term("Swift.Sequence.contains(where:) Map.contains(where:) ValueSet.contains(where:)") {
       try $0.finds(true, in: $0[1])
     }
     term("Swift.Sequence.allSatisfy(_:) Map.allSatisfy(_:) ValueSet.allSatisfy(_:)") { try !$0.finds(false, in: $0[1]) }
-    term("Swift.Sequence.count(where:) Map.count(where:)") {
-      if case .table = $0[1] { try $0.select($0[1]).count() } else { throw $0.refusal }
-    }
+    term("Swift.Sequence.count(where:) Map.count(where:)") { try $0.select($0[1]).count($0[1].copies) }
     term("Swift.Sequence.contains(_:)") { call in
       guard case .array = call[1] else {
         let set = try call.members(call[1])
@@ -358,10 +354,13 @@ struct Primitives {
       }
     }
     add("Packet.init(from:to:_:)") { .record(["from": $0[0], "to": $0[1], "body": $0[2]]) }
-    add("Network.init(_:)") { try SymbolicNetwork(of: $0.machine.types.shape(of: $0.types[1]), transport: $0[0]).value }
+    add("Network.init(_:)") { call in
+      call.machine.placeOfNetwork = call.place
+      return try SymbolicNetwork(of: call.machine.types.shape(of: call.types[1]), transport: call[0]).value
+    }
     term("Network.isEmpty") { try $0[0]["messages"].table.isEmpty }
-    term("Network.count") { try SymbolicNetwork($0[0]).count($0[0]["messages"].table) }
-    term("Network.count(where:)") { try SymbolicNetwork($0[1]).count($0.select($0[1]["messages"])) }
+    term("Network.count") { try $0[0]["messages"].table.count(SymbolicNetwork($0[0]).sequence.copies) }
+    term("Network.count(where:)") { try $0.select($0[1]["messages"]).count(SymbolicNetwork($0[1]).sequence.copies) }
     term("Network.contains(_:)") { try $0[1]["messages"].table.contains($0[0]) }
     term("Network.contains(where:)") { try $0.finds(true, in: $0[1]["messages"]) }
     term("Network.allSatisfy(_:)") { try !$0.finds(false, in: $0[1]["messages"]) }

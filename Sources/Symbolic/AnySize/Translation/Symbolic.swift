@@ -5,8 +5,8 @@ indirect enum Symbolic {
   case record([String: Symbolic])
   case table(Table)
   case array([Element])
-  /// A sequence of which only the set of its elements is known: not their order, nor how often each is there.
-  case unordered(Table)
+  /// A sequence whose order is not known.
+  case unordered(Table, Copies)
   case closure(Closure)
   case address(cell: Int, path: [String])
   case type(SwiftType)
@@ -45,6 +45,8 @@ indirect enum Symbolic {
     get throws { if case .array(let elements) = self { elements } else { throw Self.unusable } }
   }
   var text: String { if case .text(let text) = self { text } else { Self.unknownText } }
+  /// Of a set or a sequence.
+  var copies: Copies { if case .unordered(_, let copies) = self { copies } else { .one } }
   var isPresent: Term { get throws { try self["#"].term.equals(.number(1)) } }
   var isUndefined: Bool { if case .undefined = self { true } else { false } }
 

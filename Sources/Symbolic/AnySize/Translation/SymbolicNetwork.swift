@@ -37,11 +37,12 @@ struct SymbolicNetwork {
 
   /// The numbers of copies in an unknown state. Whatever values the unknowns have, they agree with the set.
   static func copies(of messages: Symbolic, unknown numbers: Symbolic) -> Symbolic {
-    messages.zipped(with: numbers) { isThere, number, _ in isThere!.choose(number!.atLeast(1), else: .number(0)) }
+    messages.zipped(with: numbers) { isThere, number, _ in
+      isThere!.choose(number!.isAtMost(.number(0)).choose(.number(1), else: number!), else: .number(0))
+    }
   }
 
-  /// How many copies there are of some of its messages.
-  func count(_ some: Table) throws -> Term { try some.count(copies: isGrowing ? nil : copies) }
+  var sequence: Symbolic { .unordered(messages, isGrowing ? .one : .counted(copies)) }
 
   mutating func send(_ message: Symbolic) throws {
     messages = try messages.setting(message, to: .scalar(.yes))
@@ -49,9 +50,9 @@ struct SymbolicNetwork {
   }
 
   mutating func sendEach(where isSent: (Symbolic) throws -> Term) throws {
-    let (messages, copies) = (messages, copies)
-    self.messages = try Table(messages.key) { .scalar(try messages.contains($0) | isSent($0)) }
-    if !isGrowing { self.copies = try Table(copies.key) { .scalar(try copies[$0].term + isSent($0).indicator) } }
+    let sent = try Table(messages.key) { .scalar(try isSent($0)) }
+    messages = try messages.combined(with: sent) { $0 | $1 }
+    if !isGrowing { copies = try copies.combined(with: sent) { $0 + $1.indicator } }
   }
 
   /// Takes one copy of a message that is there.

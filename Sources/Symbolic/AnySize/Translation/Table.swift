@@ -28,28 +28,39 @@ extension Table {
     self.init(key: key, variables: variables, body: try value(generic))
   }
 
+  /// Combines two tables of single terms key by key.
+  func combined(with other: Table, _ combine: (Term, Term) -> Term) throws -> Table {
+    let fresh = variables.map { Term.variable($0.sort) }
+    return Table(key: key, variables: fresh, body: .scalar(combine(try at(fresh).term, try other.at(fresh).term)))
+  }
+
   // MARK: Sets
 
   var isEmpty: Term { get throws { try !key.some(contains) } }
 
-  /// The number of elements of a set.
-  ///
-  /// - Parameter copies: How often each element counts: at least once.
-  func count(copies: Table? = nil) throws -> Term {
+  /// The number of elements of a set, if their copies are known.
+  func count(_ copies: Copies = .one) throws -> Term {
     let (variables, element) = try key.generic()
-    if copies == nil, key.size != nil { return .bind(.count, variables[0], try at(variables).term) }
-    func weight(_ element: Symbolic) throws -> Term { try copies?[element].term ?? .number(1) }
-    // The payloads of other cases must not make an element count twice.
-    let isCleared = Term.all(zip(variables, try key.terms(of: element)).map { $0.equals($1) })
-    let all = try variables.reversed().reduce((isCleared & contains(element)).choose(weight(element), else: .number(0)))
-    {
-      .bind(.sum, $1, $0)
+    if case .one = copies, key.size != nil { return .bind(.count, variables[0], try at(variables).term) }
+    guard let rounds = try rounds(of: element, variables, copies) else {
+      throw Refusal("what map has made cannot be counted; count what it was made from")
     }
-    // The solver knows little of such a sum, so none, one and several are told apart by quantifiers.
-    let hasSeveral = try key.some { one in
-      try contains(one)
-        & (Term.number(2).isAtMost(weight(one)) | key.some { try contains($0) & !key.equal(one, $0) })
-    }
-    return try isEmpty.choose(.number(0), else: hasSeveral.choose(all.atLeast(2), else: .number(1)))
+    return .sum(variables, where: try contains(element), of: rounds)
   }
+
+  /// How often a sequence has an element that is made of variables. The payloads of other cases must not make it count twice.
+  func rounds(of element: Symbolic, _ variables: [Term], _ copies: Copies) throws -> Term? {
+    let isCleared = Term.all(zip(variables, try key.terms(of: element)).map { $0.equals($1) })
+    return switch copies {
+    case .one: isCleared.indicator
+    case .counted(let numbers): isCleared.choose(try numbers[element].term, else: .number(0))
+    case .unknown: nil
+    }
+  }
+}
+
+/// How often each element of a set is in a sequence.
+enum Copies {
+  case one, unknown
+  case counted(Table)
 }

@@ -24,14 +24,15 @@ extension Transition {
         guard case .type(let type) = action[index + 1] else { throw action.refusal }
         arguments.append(try unknowns.choose(machine.types.finite(type)))
       }
+    } else if labels == ["for", "each"], case .type(let type) = action[1] {
+      let owner = try unknowns.choose(machine.types.finite(type))
+      let (elements, failure) = try machine.pure { try machine.call(action[2], [state, owner]) }
+      mayFail = isTaken & failure.possible
+      arguments = [owner, try choose(among: elements, action.types[2], action)]
     } else {
       guard case .keyPath(let path, let type) = action[1] else { throw action.refusal }
       switch (labels, try machine.types.shape(of: type)) {
-      case (["each"], .set(let shape)):
-        arguments = [try unknowns.choose(shape)]
-        isTaken = try isTaken & state[path].table.contains(arguments[0])
-      case (["each"], _) where type.name == "Optional":
-        (arguments, isTaken) = ([state[path]["some"]], try isTaken & state[path].isPresent)
+      case (["each"], _): arguments = [try choose(among: state[path], type, action)]
       case (["receiving"], .network(let shape)), (["losing"], .network(let shape)):
         arguments = [try unknowns.choose(shape)]
         try take(arguments[0], at: path, isLost: labels == ["losing"])
@@ -50,7 +51,23 @@ extension Transition {
       _ = try machine.assuming(isEnabled) { try machine.call(effect, [address] + arguments) }
       next = try machine.load(address)
     }.failure
-    (isTaken, mayFail) = (isTaken & !failure.certain, isOffered & failure.possible)
+    isTaken = isTaken & !failure.certain
+    mayFail = mayFail | isOffered & failure.possible
+  }
+
+  /// The parameter of an `each:`.
+  private mutating func choose(among elements: Symbolic, _ type: SwiftType, _ action: LibraryCall) throws -> Symbolic {
+    if type.name == "Optional" {
+      isTaken = try isTaken & elements.isPresent
+      return elements["some"]
+    }
+    guard ["Subset", "ValueSet", "Network"].contains(type.name) else {
+      throw Refusal("each: over a \(type.name) is not covered; use a Subset, a ValueSet, a Network or an optional")
+    }
+    let set = try action.members(elements, of: type)
+    let element = try unknowns.choose(set.key)
+    isTaken = try isTaken & set.contains(element)
+    return element
   }
 
   /// - Returns: The arguments of the closures of an `On`.

@@ -3,11 +3,14 @@ import DistCheckJSON
 /// What the compiled specification does at one size, as `SampleTask` writes it.
 package struct Sample {
   package let sizes: Sizes
+  /// Whether a search has explored all states, and found no violation.
+  package let holds: Bool
   let json: JSON
   /// What every report of a proof says about this model.
   package var notes: [String] { json["notes"].array.compactMap(\.string) }
 
-  package init(_ json: JSON, sizeNames: [String]) {
+  package init(_ json: JSON, sizeNames: [String], holds: Bool) {
+    self.holds = holds
     (sizes, self.json) = (Dictionary(sizeNames.map { ($0, json["constants"][$0].integer ?? 0) }) { $1 }, json)
   }
 }

@@ -1,0 +1,209 @@
+/// What a proof takes for granted. Each is true at every size.
+enum Axiom: String, CaseIterable {
+  case pairs = "two sets whose counts add up to more than all elements share one"
+  case triples = "three sets whose counts add up to more than twice all elements share one"
+  case few = "a size or a count says whether there are no elements, one, or more"
+  case sums =
+    "a sum has the sign of one of its terms, is at least any two if none is negative, and grows with its terms"
+  case extremes = "bounded numbers, if there are any, have a least and a greatest"
+  case comprehension = "the elements that satisfy a condition form a set"
+  case ring = "betweenness is a cyclic order, and nobody lies between a node and the next"
+}
+
+// Counts, sums, extremes, sets and rings become unknown functions, of which only these axioms are known.
+extension Encoding {
+  /// - Parameter fully: Whether to add the axioms that few proofs need, and that make the others slow.
+  func relateCounts(fully: Bool) {
+    for count in counts where fully && quantifiedSets.contains(count.element) { collect(count) }
+    for (first, one) in counts.enumerated() {
+      intersect([one])
+      for (second, other) in counts.enumerated().dropFirst(first) where other.element == one.element {
+        intersect([one, other])
+        for third in counts[second...] where fully && third.element == one.element {
+          intersect([one, other, third])
+        }
+      }
+    }
+    for case (.identity(_, let size), let name) in sorts.sorted(by: { $0.value < $1.value }) where fully {
+      for names in [["a", "b"], ["a", "b", "c"]] {
+        let axiom =
+          "(= (<= \(names.count) \(text(size))) (exists (\(names.map { "(\($0) \(name))" }.joined())) \(call("distinct", names))))"
+        axioms[.few, default: []].append(axiom)
+      }
+    }
+    guard fully else { return }
+    for count in counts {
+      let (element, body) = count.pattern.opened
+      bound(.few, count, [element], body.indicator) { $0 }
+      bound(.few, count, [element], (!body).indicator) { count.element.size! - $0 }
+    }
+    for one in sums {
+      for other in sums where other.name != one.name || !one.variables.isEmpty { compare(one, other) }
+    }
+  }
+
+  /// A count or a sum after a step, in terms of that before it: an element that the formula names is counted by itself.
+  func split(_ total: Term, _ binder: Term.Binder) -> Term? {
+    let (element, body) = total.opened
+    func counted(_ body: Term) -> Term { .bind(binder, element, body) }
+    if let named = body.first(where: { $0.solved(for: element)?.free.isSubset(of: total.free) == true })?.solved(
+      for: element)
+    {
+      func share(_ body: Term) -> Term { (binder == .sum ? body : body.indicator).substituting([element], by: [named]) }
+      let rest = body.separating(element, from: named)
+      return counted(rest) + element.sort.contains(named).choose(share(body) - share(rest), else: .number(0))
+    }
+    guard body.operation == .choose, !body.parts[0].free.contains(element) else { return nil }
+    return body.parts[0].choose(counted(body.parts[1]), else: counted(body.parts[2]))
+  }
+
+  func lift(_ term: Term, _ binder: Term.Binder) -> String {
+    var (arguments, parameters): ([Term], [Term]) = ([], [])
+    let pattern = term.rewritten(simplifies: false) { part in
+      guard part != term, !part.free.isEmpty, part.free.isSubset(of: term.free),
+        part.sort != .boolean || part.isVariable
+      else { return nil }
+      arguments.append(part)
+      parameters.append(.make(.variable("p\(parameters.count)"), [], part.sort.bounds == nil ? part.sort : .integer))
+      return parameters.last
+    }
+    if let known = lifted[pattern] { return call(known.name, arguments.map(text)) }
+    let (element, body) = pattern.opened
+    let new = Lifted(name: "\(binder)\(lifted.count)", variables: parameters, pattern: pattern)
+    lifted[pattern] = new
+    declare(new.name, new.parameters, term.sort)
+    let names = parameters.map(text)
+    let value = call(new.name, names)
+    func state(_ kind: Axiom, _ claim: String) {
+      axioms[kind, default: []].append(forAll(names, new.parameters, claim, triggers: [value]))
+    }
+    func test(_ suffix: String, _ formula: Term) -> String {
+      let body = text(element.sort.contains(element) & formula)
+      return call(define(parameters + [element], .boolean, body, as: new.name + suffix), names + ["e"])
+    }
+    switch binder {
+    case .count:
+      counts.append(new)
+      let (isIn, isOut, size) = (test("in", body), test("out", !body), text(element.sort.size!))
+      state(
+        .pairs, forAll(["e"], [element.sort], "(and (=> \(isIn) (< 0 \(value))) (=> \(isOut) (< \(value) \(size))))"))
+    case .set:
+      declare("member" + text(term.sort), [element.sort, term.sort], .boolean)
+      state(
+        .comprehension, forAll(["e"], [element.sort], "(= (member\(text(term.sort)) e \(value)) \(test("in", body)))"))
+    case .least, .greatest:
+      let limit = Term.variable(.integer)
+      let isBeyond = binder == .least ? !limit.isAtMost(element) : !element.isAtMost(limit)
+      let isIn = (element.sort.contains(element) & body).substituting([element], by: [limit])
+      let claim = !Term.exists([element], body & (isBeyond | !isIn))
+      state(.extremes, "(let ((\(text(limit)) \(value))) \(text(claim)))")
+    case .sum:
+      sums.append(new)
+      let (variables, amount) = summand(of: pattern)
+      bound(.sums, new, variables, amount) { $0 }
+    case .exists: preconditionFailure("a quantifier stays a quantifier")
+    }
+    return call(new.name, arguments.map(text))
+  }
+
+  /// The variables of nested sums, and what is added for each of their values.
+  private func summand(of term: Term) -> (variables: [Term], amount: Term) {
+    if term.operation == .choose, term.parts[2].literal == 0 {
+      let (variables, amount) = summand(of: term.parts[1])
+      return (variables, term.parts[0].choose(amount, else: .number(0)))
+    }
+    guard term.operation == .bind(.sum) || term.operation == .bind(.count) else { return ([], term) }
+    let (variable, body) = term.opened
+    let (variables, amount) = summand(of: term.operation == .bind(.sum) ? body : body.indicator)
+    return ([variable] + variables, amount)
+  }
+
+  /// What one or two terms say about their sum, and what the sum says about them.
+  ///
+  /// - Parameter sum: Given the value of the function.
+  private func bound(_ kind: Axiom, _ function: Lifted, _ variables: [Term], _ amount: Term, sum: (Term) -> Term) {
+    let (result, others) = (Term.variable(.integer), variables.map { Term.variable($0.sort) })
+    let (total, other, zero) = (sum(result), amount.substituting(variables, by: others), Term.number(0))
+    let differ = !Term.all(zip(variables, others).map { $0.equals($1) })
+    let isTooLow =
+      !zero.isAtMost(total) | .exists(variables, !amount.isAtMost(total))
+      | .exists(
+        variables + others, !amount.isAtMost(zero) & !other.isAtMost(zero) & differ & !(amount + other).isAtMost(total))
+    let hasSource = Term.exists(
+      variables, !amount.isAtMost(zero) & (total.isAtMost(amount) | .exists(others, differ & !other.isAtMost(zero))))
+    let claim = (.exists(variables, !zero.isAtMost(amount)) | !isTooLow) & (total.isAtMost(zero) | hasSource)
+    let names = function.variables.map(text)
+    let value = call(function.name, names)
+    let axiom = forAll(
+      names, function.parameters, "(let ((\(text(result)) \(value))) \(text(claim)))", triggers: [value])
+    axioms[kind, default: []].append(axiom)
+  }
+
+  /// A greater sum has a greater term.
+  private func compare(_ one: Lifted, _ other: Lifted) {
+    let (first, second) = (summand(of: one.pattern), summand(of: other.pattern))
+    guard first.variables.map(\.sort) == second.variables.map(\.sort) else { return }
+    let fresh = other.parameters.map(Term.variable)
+    let rival = second.amount.substituting(second.variables + other.variables, by: first.variables + fresh)
+    let values = [call(one.name, one.variables.map(text)), call(other.name, fresh.map(text))]
+    let claim = "(or \(call("<=", values)) \(text(Term.exists(first.variables, !first.amount.isAtMost(rival)))))"
+    let axiom = forAll((one.variables + fresh).map(text), one.parameters + other.parameters, claim, triggers: values)
+    axioms[.sums, default: []].append(axiom)
+  }
+
+  /// What is counted is a set, so that "every quorum" applies to it.
+  private func collect(_ count: Lifted) {
+    let (set, element) = (Term.variable(.set(count.element)), Term.variable(count.element))
+    guard !count.parameters.contains(set.sort) else { return }
+    let (names, isMember) = (count.parameters.indices.map { "p\($0)" }, Term.make(.member, [element, set], .boolean))
+    declare(count.name + "set", count.parameters, set.sort)
+    let value = call(count.name, names)
+    let members = forAll(
+      [text(element)], [element.sort], "(= \(text(isMember)) \(call(count.name + "in", names + [text(element)])))")
+    let size = "(= \(value) \(text(Term.bind(.count, element, isMember))))"
+    let axiom = forAll(
+      names, count.parameters, "(let ((\(text(set)) \(call(count.name + "set", names)))) (and \(size) \(members)))",
+      triggers: [value])
+    axioms[.comprehension, default: []].append(axiom)
+  }
+
+  /// The pigeonhole principle for some counted sets, and for their complements.
+  private func intersect(_ sets: [Lifted]) {
+    let names = sets.enumerated().map { index, set in set.parameters.indices.map { "p\(index)_\($0)" } }
+    let (values, size) = (zip(sets, names).map { call($0.name, $1) }, text(sets[0].element.size!))
+    let claims = (0..<1 << sets.count).map { signs in
+      let missing = sets.indices.map { signs >> $0 & 1 == 0 ? "(- \(size) \(values[$0]))" : values[$0] }
+      let tests = sets.indices.map { call(sets[$0].name + (signs >> $0 & 1 == 0 ? "in" : "out"), names[$0] + ["e"]) }
+      return
+        "(=> (< \(call("+ 0", missing)) \(size)) (exists \(list(["e"], [sets[0].element])) \(call("and true", tests))))"
+    }
+    let axiom = forAll(
+      names.flatMap { $0 }, sets.flatMap(\.parameters), call("and", claims + ["(<= 0 \(values[0]) \(size))"]),
+      triggers: values)
+    axioms[sets.count < 3 ? .pairs : .triples, default: []].append(axiom)
+  }
+
+  /// The name of a function of a ring. Its axioms are those of Padon et al., "Ivy", 2016.
+  func ring(_ operation: Term.Operator, _ sort: Sort) -> String {
+    let name = "\(operation)" + text(sort)
+    guard !declared.contains(name) else { return name }
+    func state(_ names: String..., claim: String) {
+      let axiom = forAll(names, names.map { _ in sort }, claim)
+      axioms[.ring, default: []].append(axiom)
+    }
+    if operation == .between {
+      declare(name, [sort, sort, sort], .boolean)
+      state("a", "b", "c", claim: "(=> (\(name) a b c) (and (\(name) b c a) (not (\(name) a c b))))")
+      state("a", "b", "c", claim: "(=> (distinct a b c) (or (\(name) a b c) (\(name) a c b)))")
+      state("a", "b", "c", "d", claim: "(=> (and (\(name) a b c) (\(name) a c d)) (\(name) a b d))")
+    } else {
+      declare(name, [sort], sort)
+      state(
+        "a", "b",
+        claim:
+          "(or (= b a) (= b (\(name) a)) (\(ring(.between, sort)) \(operation == .next ? "a (\(name) a)" : "(\(name) a) a") b))"
+      )
+    }
+    return name
+  }
+}
