@@ -33,6 +33,23 @@ package final class GenericInduction {
     var script: String = ""
   }
 
+  /// One way to put a query. With quantifiers, a new start helps more often than more time.
+  private struct Attempt {
+    var effort: Int
+    var splitsCounts: Bool = true
+    var extras: Set<Encoding.Extra> = []
+
+    var hasAllAxioms: Bool { extras.count == Encoding.Extra.allCases.count }
+
+    static let all: [Attempt] = [
+      Attempt(effort: 300), Attempt(effort: 300, splitsCounts: false, extras: [.quorums]),
+      Attempt(effort: 1000, extras: [.smallCounts]), Attempt(effort: 1000, extras: [.quorums, .smallCounts]),
+      Attempt(effort: 3000, splitsCounts: false, extras: [.quorums, .smallCounts]),
+      Attempt(effort: 3000, extras: [.quorums]), Attempt(effort: 10_000),
+      Attempt(effort: 10_000, splitsCounts: false, extras: [.quorums]),
+    ]
+  }
+
   private let system: GenericSystem
   private let solver: Z3
   private let isStopped: () -> Bool
@@ -161,22 +178,20 @@ package final class GenericInduction {
     solver.evaluate(Self.unlimited + command).split { "() \n".contains($0) }
   }
 
+  /// Why no step satisfies a formula. If there is no such argument, the gap says what is known.
   private func exclude(_ step: Term, _ premises: [Term], _ gap: inout Gap, isPatient: () -> Bool) throws -> Argument? {
     if step == .no { return Argument(premises: []) }
     if let known = arguments[step], known.premises.isSubset(of: premises) { return known }
-    // With quantifiers, a new start helps more often than more time.
-    var satisfiable: Set<Bool> = []
-    for (attempt, effort) in [300, 300, 1000, 1000, 3000, 3000, 10_000, 10_000].enumerated()
-    where !isStopped() && (attempt < 5 || isPatient()) {
-      if attempt == 3, !hasHesitated, isPatient() {
+    var allowing = 0
+    for (number, attempt) in Attempt.all.enumerated() where !isStopped() && (number < 5 || isPatient()) {
+      if number == 3, !hasHesitated, isPatient() {
         hasHesitated = true
         throw Hesitation()
       }
-      let (splitsCounts, usesAllAxioms) = (attempt % 3 != 1, attempt % 2 == 1)
       func script(_ premises: [Term]) -> String {
-        Encoding(splitsCounts: splitsCounts).script(premises + [step], usesAllAxioms: usesAllAxioms)
+        Encoding(splitsCounts: attempt.splitsCounts).script(premises + [step], extras: attempt.extras)
       }
-      let answer = try ask(script(premises), effort: effort, seed: attempt)
+      let answer = try ask(script(premises), effort: attempt.effort, seed: number)
       if answer == "unsat" {
         // A solver that was stopped gives no core, which is not an empty one.
         guard case let core = words("(get-unsat-core)"), !core.isEmpty, !core.contains("error") else { continue }
@@ -184,25 +199,29 @@ package final class GenericInduction {
         let axioms = Axiom.allCases.filter { core.contains("\($0)") }
         // The axioms also speak of the counts in the other premises.
         let needed =
-          try axioms.isEmpty || ask(script(used), effort: effort, seed: attempt) == "unsat" ? used : premises
+          try axioms.isEmpty || ask(script(used), effort: attempt.effort, seed: number) == "unsat" ? used : premises
         arguments[step] = Argument(premises: Set(needed), axioms: axioms, script: script(needed))
         return arguments[step]
       }
-      if answer == "sat", usesAllAxioms { satisfiable.insert(splitsCounts) }
-      guard usesAllAxioms, attempt <= 3 else { continue }
-      var candidates = attempt == 1 ? system.ladder.prefix(4) : system.ladder.dropFirst(4)
-      if answer == "sat", attempt == 3 {
-        let hint = system.openSizes.map {
-          ($0, words("(eval \(Encoding.name(ofSize: $0)))").first.flatMap { Int($0) } ?? 1)
-        }
-        if hint.allSatisfy({ $1 <= 64 }) { candidates += [system.start.merging(hint) { $1 }].filter(system.allows) }
+      if number == 1 || number == 3 {
+        let candidates =
+          number == 1 ? system.ladder.prefix(4) : system.ladder.dropFirst(4) + (answer == "sat" ? sizesOfModel() : [])
+        gap.sizes = try smallest(.all(premises + [step]), among: candidates)
+        if gap.sizes != nil { return nil }
       }
-      gap.sizes = try smallest(.all(premises + [step]), among: candidates)
-      if gap.sizes != nil { return nil }
-      if satisfiable.count == 2 { break }
+      if answer == "sat", attempt.hasAllAxioms { allowing += 1 }
+      gap.isBeyondAxioms = allowing == Attempt.all.count(where: \.hasAllAxioms)
+      if gap.isBeyondAxioms { break }
     }
-    gap.isBeyondAxioms = satisfiable.count == 2
     return nil
+  }
+
+  /// The sizes in the solver's latest model, if the specification can have them.
+  private func sizesOfModel() -> [Sizes] {
+    let found = system.openSizes.map {
+      ($0, words("(eval \(Encoding.name(ofSize: $0)))").first.flatMap { Int($0) } ?? 1)
+    }
+    return found.allSatisfy { $1 <= 64 } ? [system.start.merging(found) { $1 }].filter(system.allows) : []
   }
 
   /// Here counts are real counts, and rings are real rings.

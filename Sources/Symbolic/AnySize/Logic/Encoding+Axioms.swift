@@ -12,26 +12,28 @@ enum Axiom: String, CaseIterable {
 
 // Counts, sums, extremes, sets and rings become unknown functions, of which only these axioms are known.
 extension Encoding {
-  /// - Parameter fully: Whether to add the axioms that few proofs need, and that make the others slow.
-  func relateCounts(fully: Bool) {
-    for count in counts where fully && quantifiedSets.contains(count.element) { collect(count) }
+  /// Axioms that few proofs need, and that make the others slow.
+  enum Extra: CaseIterable { case quorums, smallCounts }
+
+  func relateCounts(_ extras: Set<Extra>) {
+    for count in counts where extras.contains(.quorums) && quantifiedSets.contains(count.element) { collect(count) }
     for (first, one) in counts.enumerated() {
       intersect([one])
       for (second, other) in counts.enumerated().dropFirst(first) where other.element == one.element {
         intersect([one, other])
-        for third in counts[second...] where fully && third.element == one.element {
+        for third in counts[second...] where extras.contains(.quorums) && third.element == one.element {
           intersect([one, other, third])
         }
       }
     }
-    for case (.identity(_, let size), let name) in sorts.sorted(by: { $0.value < $1.value }) where fully {
+    for case (.identity(_, let size), let name) in sorts.sorted(by: { $0.value < $1.value }) where !extras.isEmpty {
       for names in [["a", "b"], ["a", "b", "c"]] {
         let axiom =
           "(= (<= \(names.count) \(text(size))) (exists (\(names.map { "(\($0) \(name))" }.joined())) \(call("distinct", names))))"
         axioms[.few, default: []].append(axiom)
       }
     }
-    guard fully else { return }
+    guard extras.contains(.smallCounts) else { return }
     for count in counts {
       let (element, body) = count.pattern.opened
       bound(.few, count, [element], body.indicator) { $0 }

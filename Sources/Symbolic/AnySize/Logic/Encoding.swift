@@ -30,12 +30,12 @@ final class Encoding {
   }
 
   /// The commands that assert some formulas. In an unsatisfiable core, formula 3 is `f3`, and the axioms of a kind have its name.
-  func script(_ formulas: [Term], usesAllAxioms: Bool = false) -> String {
+  func script(_ formulas: [Term], extras: Set<Extra> = []) -> String {
     for variable in Set(formulas.flatMap(\.free)).sorted(by: { $0.number < $1.number }) {
       declare(text(variable), [], variable.sort)
     }
     var named = formulas.enumerated().map { ("f\($0)", text($1)) }
-    relateCounts(fully: usesAllAxioms)
+    relateCounts(extras)
     named += Axiom.allCases.compactMap { kind in axioms[kind].map { ("\(kind)", call("and true", $0)) } }
     return (lines + named.map { "(assert (! \($1) :named \($0)))" }).joined(separator: "\n") + "\n"
   }
