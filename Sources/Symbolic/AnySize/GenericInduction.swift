@@ -184,10 +184,6 @@ package final class GenericInduction {
     if let known = arguments[step], known.premises.isSubset(of: premises) { return known }
     var allowing = 0
     for (number, attempt) in Attempt.all.enumerated() where !isStopped() && (number < 5 || isPatient()) {
-      if number == 3, !hasHesitated, isPatient() {
-        hasHesitated = true
-        throw Hesitation()
-      }
       func script(_ premises: [Term]) -> String {
         Encoding(splitsCounts: attempt.splitsCounts).script(premises + [step], extras: attempt.extras)
       }
@@ -202,6 +198,10 @@ package final class GenericInduction {
           try axioms.isEmpty || ask(script(used), effort: attempt.effort, seed: number) == "unsat" ? used : premises
         arguments[step] = Argument(premises: Set(needed), axioms: axioms, script: script(needed))
         return arguments[step]
+      }
+      if number == 3, !hasHesitated, isPatient() {
+        hasHesitated = true
+        throw Hesitation()
       }
       if number == 1 || number == 3 {
         let candidates =

@@ -171,8 +171,10 @@ package final class GenericSystem {
     func noteTransports(in next: Symbolic) throws {
       _ = try unknown.zipped(with: next) { own, value, _ in
         guard let symbol = own?.symbol, symbol.name.hasPrefix("transport") else { return .yes }
-        guard let value, value.literal != nil, transports.updateValue(value, forKey: symbol) ?? value == value else {
-          throw Refusal("a network has several transports; give it one, by a constant", at: machine.placeOfNetwork)
+        guard let new = value, new.literal != nil, transports.updateValue(new, forKey: symbol) ?? new == new else {
+          throw Refusal(
+            "a network has several transports; give it one, by a constant",
+            at: value.flatMap { machine.placesOfTransports[$0] })
         }
         return .yes
       }

@@ -23,8 +23,8 @@ final class Machine {
   /// The variables that closures have captured, and those of them that a closure may change without being followed.
   var (captured, escaped): (Set<Int>, Set<Int>) = ([], [])
   var hasRing: Bool = false
-  /// Where the latest network was made.
-  var placeOfNetwork: Place?
+  /// By transport, where a network has got it first.
+  var placesOfTransports: [Term: Place] = [:]
   /// Whether the list of properties is being made. The names of those that a proof leaves out often show an index.
   var isListingProperties: Bool = false
   private var failure: Failure = Failure()

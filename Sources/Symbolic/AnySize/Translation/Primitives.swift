@@ -355,7 +355,8 @@ struct Primitives {
     }
     add("Packet.init(from:to:_:)") { .record(["from": $0[0], "to": $0[1], "body": $0[2]]) }
     add("Network.init(_:)") { call in
-      call.machine.placeOfNetwork = call.place
+      let transport = try call[0].term
+      call.machine.placesOfTransports[transport] = call.machine.placesOfTransports[transport] ?? call.place
       return try SymbolicNetwork(of: call.machine.types.shape(of: call.types[1]), transport: call[0]).value
     }
     term("Network.isEmpty") { try $0[0]["messages"].table.isEmpty }
