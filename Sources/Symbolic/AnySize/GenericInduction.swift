@@ -170,7 +170,7 @@ package final class GenericInduction {
     guard errors.isEmpty else {
       if isStopped() { return "unknown" } else { throw Disagreement(subject: "Z3 says \(errors[...].before("\n"))") }
     }
-    return solver.evaluate("(set-option :timeout \(8 * effort))(set-option :rlimit \(1500 * effort))(check-sat)")
+    return solver.evaluate("(set-option :timeout \(4 * effort))(set-option :rlimit \(1500 * effort))(check-sat)")
       .dropLast()
   }
 
