@@ -14,14 +14,14 @@ import Testing
       func isOdd(_ s: State) -> Bool {
         var (number, last): (Int, Term) = (0, 0)
         switch variant {
-        case 1: for _ in s.sent { number += 1 }
+        case 1: for _ in s.sent.map(\.from) { number += 1 }
         case 2: for vote in s.sent { last = vote.term }
         case 3: number = s.up.map { s.term[$0] }.count
         case 4: last = s.up.map { s.term[$0] }.first ?? 0
         case 5: last = s.up.first { s.term[$0] > 0 }.map { s.term[$0] } ?? 0
         case 6: for n in s.up where s.term[n] != last { last = s.term[n] }
         case 7: number = s.up.reduce(0) { 2 * $0 + s.term[$1] }
-        case 8: number = s.sent.filter { $0.term > 0 }.count { _ in true }
+        case 8: var best = (last, last); for n in s.up where (s.term[n], last) > best { best = (s.term[n], last) }
         case 9: return s.up.reduce(0) { max($0, s.term[$1]) } as Term == 3
         default: break
         }
@@ -51,6 +51,14 @@ import Testing
           let used = s.up.compactMap { s.term[$0] > 0 ? s.term[$0] : nil }
           return Term.allValues.last(where: used.contains) == used.max() && Term.all.first { used.contains($0) } == used.min()
         }
+        Always("tuples") { s in
+          s.sent.allSatisfy { vote in
+            var best = (vote.term, vote.from), other = best
+            if best.0 < s.term[vote.from] { other = (s.term[vote.from], vote.from); best = other }
+            return best.0 >= vote.term && best.0 >= s.term[best.1]
+          }
+        }
+        Always("filtered") { s in s.sent.filter { $0.term > 0 }.count == s.sent.count { $0.term > 0 } }
         Always("reduced") { s in s.up.reduce(into: Node.Set()) { $0.insert($1) } == s.up && s.up.reduce(0) { n, _ in n + 1 } == s.up.count }
       }
       static var models: Models { Model("two", Terms<2>()).faults([.crash: 1]) }
@@ -69,9 +77,17 @@ import Testing
     #expect(outcome.output.contains("a proof lets faults happen any number of times"))
   }
 
-  @Test(arguments: 1...8) func whatCanSeeAnOrderOrCopiesIsRefused(variant: Int) async throws {
+  @Test(
+    arguments: zip(
+      1...8,
+      [
+        "how often", "its rounds", "how often", "this sequence", "of identities", "its rounds", "its rounds",
+        "its rounds",
+      ]))
+  func whatCanSeeAnOrderOrCopiesIsRefused(variant: Int, reason: String) async throws {
     let outcome = try await prove(variant: variant)
     #expect(outcome.code == 20 && outcome.errors.contains("terms.swift:\(10 + variant): no proof"), "\(outcome)")
+    #expect(outcome.errors.contains(reason), "\(outcome)")
   }
 
   @Test func aMaximumThatOnlyThreeNodesReachIsFound() async throws {

@@ -289,7 +289,7 @@ final class AnySizeProof {
     guard let sizes = gap.sizes else {
       return "no answer for all sizes whether \(claim) holds \(gap.action.map { "after \($0)" } ?? "initially")"
         + (gap.isBeyondAxioms
-          ? ": no small size breaks it, but the axioms do not show it, so more time will not help; write a lemma that needs less counting"
+          ? ": no small size breaks it, but the axioms do not show it; write a lemma that needs less counting"
           : "")
     }
     return "at \(label(sizes)), "

@@ -215,6 +215,13 @@ final class Frame {
       return .address(cell: cell, path: ["\(index)"])
     case ("load", 1), ("load_borrow", 1): return try machine.load(values[0])
     case ("store", 2), ("assign", 2), ("store_borrow", 2): try machine.store(values[0], at: values[1])
+    case ("tuple_addr_constructor", 3...):
+      // The parts of nested tuples come in one list, so only the tuple that is replaced tells that this one is flat.
+      guard case .record(let old) = try machine.load(values[0]), old.count == values.count - 1,
+        old.values.allSatisfy({ (try? $0.term) != nil })
+      else { throw Refusal("this tuple is not covered; assign its parts one by one, or use a struct") }
+      let parts = try values.dropFirst().map { if case .address = $0 { try machine.load($0) } else { $0 } }
+      try machine.store(.tuple(parts), at: values[0])
     case ("copy_addr", 2): try machine.store(machine.load(values[0]), at: values[1])
     case ("inject_enum_addr", 1): try machine.store(tag, at: part("#"))
     case ("dealloc_stack", 1): machine.release(values[0])

@@ -231,7 +231,7 @@ package final class GenericSystem {
     }
     for name in checked.members.map(\.key) where !claims.contains(where: { $0.name == name }) {
       throw Refusal(
-        "the property \"\(name)\" is not covered; write it with Always and a literal name, or choose another with --property",
+        "the property \"\(name)\" is not covered; write it with Always and a name that depends on no size, or choose another with --property",
         quoting: "\"\(name)\""
       )
     }

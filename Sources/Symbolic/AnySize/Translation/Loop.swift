@@ -20,7 +20,7 @@ final class Loop {
 
   private static var refusal: Refusal {
     Refusal(
-      "this loop can depend on the order of its rounds; let each round write only at its own key or add to a set, or choose the element as a parameter of the action"
+      "this loop can depend on the order of its rounds; let each round write only at its own key or add to a set, use min() or max(), or choose the element as a parameter of the action"
     )
   }
 
@@ -160,7 +160,8 @@ final class Loop {
       if stays == .yes { return initial | some(comes) }
       if comes == .no { return initial & !some(!stays) }
     }
-    if let rounds, let summands = summands(in: new, after: old) {
+    if old.sort != .boolean, let summands = summands(in: new, after: old) {
+      guard let rounds else { throw Copies.refusal }
       return summands.reduce(initial) {
         $0 + .sum(unknowns.variables, where: isMember & $1.condition, of: rounds.scaled(by: $1.amount))
       }

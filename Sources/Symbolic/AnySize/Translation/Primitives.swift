@@ -290,7 +290,9 @@ struct Primitives {
       ("Collection.first", .least), ("BidirectionalCollection.last", .greatest),
     ] {
       add("Swift.\(name)") { call in
-        guard case .table = try call.sequence(call.arguments.last!) else { throw call.refusal }
+        guard case .table = try call.sequence(call.arguments.last!) else {
+          throw Refusal("the order of this sequence is not known; use min() or max(), or a Subset of Bounded numbers")
+        }
         return try call.extreme(
           binder, of: call["where"] == nil ? call.members(call[0]) : call.select(call[1], stops: true))
       }

@@ -43,7 +43,7 @@ extension Table {
     let (variables, element) = try key.generic()
     if case .one = copies, key.size != nil { return .bind(.count, variables[0], try at(variables).term) }
     guard let rounds = try rounds(of: element, variables, copies) else {
-      throw Refusal("what map has made cannot be counted; count what it was made from")
+      throw Copies.refusal
     }
     return .sum(variables, where: try contains(element), of: rounds)
   }
@@ -63,4 +63,8 @@ extension Table {
 enum Copies {
   case one, unknown
   case counted(Table)
+
+  static var refusal: Refusal {
+    Refusal("it is not known how often map returns each value; count or loop over the set or network itself")
+  }
 }
