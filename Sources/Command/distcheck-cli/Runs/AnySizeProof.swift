@@ -13,7 +13,7 @@ final class AnySizeProof {
   private var system: GenericSystem!
   private var summary: AnySizeReport = AnySizeReport()
   private var validations: [Validation] = []
-  private var sampled: Set<Sizes> = []
+  private var sampled: [Build.Kind: Set<Sizes>] = [:]
   private var violation: (sizes: Sizes, report: ProofReport)?
   /// The best result of the prover for one size.
   private var fixedReport: ProofReport?
@@ -104,7 +104,14 @@ final class AnySizeProof {
       if let failing = gap.sizes, !tried.isEmpty || failing.contains(where: { $1 > sizes[$0]! }) {
         try await sample(at: failing)
         // One value can be enough to break a lemma, where the property needs two.
-        if violation == nil { try await sample(at: failing.merging(system.start, uniquingKeysWith: max)) }
+        let larger = failing.merging(system.start, uniquingKeysWith: max)
+        if violation == nil { try await sample(at: larger) }
+        // Few walks find two quorums among many nodes, so it takes the fast build.
+        if violation == nil, larger.contains(where: { $1 > system.start[$0]! + 1 }),
+          !summary.searched.contains(label(larger))
+        {
+          try await sample(at: larger, .optimized)
+        }
       }
       if try rejectFalseLemmas(induction) {
         sizes.merge(gap.sizes ?? [:], uniquingKeysWith: max)
@@ -205,20 +212,22 @@ final class AnySizeProof {
   }
 
   /// A specification need not run at every size: its types have limits, and its constants can fail.
-  private func sample(at sizes: Sizes) async throws {
-    guard !isStopped(), sampled.insert(sizes).inserted else { return }
+  private func sample(at sizes: Sizes, _ kind: Build.Kind = .unoptimized) async throws {
+    guard !isStopped(), sampled[kind, default: []].insert(sizes).inserted else { return }
     show("trying \(label(sizes))")
-    guard let model = await model(at: sizes, .unoptimized), let (sample, violated) = try? await sample(model) else {
+    guard let model = await model(at: sizes, kind), let (sample, violated) = try? await sample(model) else {
       return
     }
     try take(sample, violated)
   }
 
   private func take(_ sample: Sample, _ violated: ProofReport?) throws {
-    sampled.insert(sample.sizes)
+    sampled[.unoptimized, default: []].insert(sample.sizes)
     if let violated { violation = (sample.sizes, violated) }
     if sample.holds { summary.searched = (summary.searched + [label(sample.sizes)]).sorted() }
-    guard violation == nil, let validation = try Validation(system, sample, isStopped: isStopped) else { return }
+    guard violation == nil, !summary.compared.contains(label(sample.sizes)),
+      let validation = try Validation(system, sample, isStopped: isStopped)
+    else { return }
     validations.append(validation)
     summary.compared = (summary.compared + [label(sample.sizes)]).sorted()
   }

@@ -90,7 +90,7 @@ struct SampleTask: ModelTask {
     var found = result.properties.first { $0.verdict == .violated }.map { (name: $0.name, trace: $0.trace) }
     // With many nodes, a search does not get deep enough for two quorums.
     if found == nil, result.verdict == .inconclusive {
-      found = Simulation(searched, SimulationOptions(walks: 2000, timeout: .seconds(2))).run().properties
+      found = Simulation(searched, SimulationOptions(walks: 20_000, timeout: .seconds(2))).run().properties
         .first { $0.verdict == .violated }.map { ($0.name, $0.trace) }
     }
     guard let found, let trace = found.trace else { return }
