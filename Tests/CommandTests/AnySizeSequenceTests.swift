@@ -36,6 +36,7 @@ import Testing
       }
       var properties: Properties<State> {
         for n in Node.all { Sometimes("\(n.index) crashes") { s in !s.up.contains(n) } }
+        if variant == 10 { Always("at \(nodes)") { _ in true } }
         Always("even") { s in !isOdd(s) }
         Always("voters") { s in
           var voters = Node.Set()
@@ -88,6 +89,11 @@ import Testing
     let outcome = try await prove(variant: variant)
     #expect(outcome.code == 20 && outcome.errors.contains("terms.swift:\(10 + variant): no proof"), "\(outcome)")
     #expect(outcome.errors.contains(reason), "\(outcome)")
+  }
+
+  @Test func aNameThatDependsOnASizeIsRefusedWithItsLine() async throws {
+    let outcome = try await prove(variant: 10)
+    #expect(outcome.code == 20 && outcome.errors.contains("terms.swift:33: no proof"), "\(outcome)")
   }
 
   @Test func aMaximumThatOnlyThreeNodesReachIsFound() async throws {

@@ -220,7 +220,7 @@ package final class GenericSystem {
       // A property that only other sizes have is proved, too.
       let isWanted =
         checked[property.title] != .null || !element.unknowns.isEmpty || !Structure(start).holds(element.condition)
-      if isWanted, ["Always", "Inductive", "Step"].contains(property.baseName), property["holds"] != nil {
+      if isWanted, property.isClaim, property["holds"] != nil {
         claims.append(
           try claim(
             property, element, name,
@@ -230,8 +230,11 @@ package final class GenericSystem {
       }
     }
     for name in checked.members.map(\.key) where !claims.contains(where: { $0.name == name }) {
+      // The source does not have the name if that is computed.
+      machine.place =
+        properties.lazy.map(\.0).first { $0.isClaim && $0.title.contains(Symbolic.unknownText) }?.place ?? machine.place
       throw Refusal(
-        "the property \"\(name)\" is not covered; write it with Always and a name that depends on no size, or choose another with --property",
+        "the property \"\(name)\" is not covered; it has to be an Always or a Step whose name depends on no size; or choose another with --property",
         quoting: "\"\(name)\""
       )
     }

@@ -11,13 +11,15 @@ struct LibraryCall {
   /// Without the module and the labels: `Subset.insert`.
   var baseName: Substring { callee.name[...].after(".").before("(") }
   var title: String { arguments.first?.text ?? Symbolic.unknownText }
+  /// Whether it declares a property that a proof is about.
+  var isClaim: Bool { ["Always", "Inductive", "Step"].contains(baseName) }
 
   func result() throws -> Symbolic {
     if let meaning = Primitives.table[callee.name] ?? Primitives.table[callee.name[...].before("(") + "(…)"] {
       return try meaning(self)
     }
     if callee.text.hasPrefix("default argument ") { return .defaulted }
-    if !["Always", "Inductive", "Step"].contains(baseName) { ignoreClosures() }
+    if !isClaim { ignoreClosures() }
     // These have no bearing on invariants.
     if ["DistCheckKernel.Fairness", "DistCheckKernel.FaultKind", "DistCheckLanguage.Formula"].contains(callee.result) {
       return callee.name.hasSuffix(".unsafeMutableAddressor") ? machine.allocate(.opaque) : .opaque

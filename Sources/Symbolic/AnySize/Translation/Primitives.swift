@@ -291,7 +291,8 @@ struct Primitives {
     ] {
       add("Swift.\(name)") { call in
         guard case .table = try call.sequence(call.arguments.last!) else {
-          throw Refusal("the order of this sequence is not known; use min() or max(), or a Subset of Bounded numbers")
+          throw Refusal(
+            "the order of this sequence is not known, as with a network, a ValueSet or map; use min() or max()")
         }
         return try call.extreme(
           binder, of: call["where"] == nil ? call.members(call[0]) : call.select(call[1], stops: true))
