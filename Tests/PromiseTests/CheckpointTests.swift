@@ -22,8 +22,8 @@ import Testing
     #expect(outcome.errorLines(containing: "searching again") == (release.checkpointFormat == 1 ? 1 : 0))
   }
 
-  /// These releases chose different representatives of orbits.
-  @Test(.needs(.slow), arguments: [Release.second, Release.third])
+  /// Releases can choose different representatives of orbits.
+  @Test(.needs(.slow), arguments: Array(Release.all.dropFirst()))
   func resumesWithTheRepresentativesOfItsRelease(release: Release) async throws {
     let workspace = try Workspace()
     try await unpack("symmetric", of: release, in: workspace)
@@ -44,6 +44,19 @@ import Testing
     // As that release counts them in a search that is not stopped.
     #expect(values[".distinctStates"] == ["2268"])
     #expect(values[".generatedStates"] == ["5941"])
+  }
+
+  /// The stored states have requests for which nobody waits any more.
+  @Test(.needs(.slow)) func resumesASearchOfQuorumCalls() async throws {
+    let workspace = try Workspace()
+    try await unpack("calls", of: .fourth, in: workspace)
+    let outcome = try await Release.fourth.shell(
+      #"distcheck resume "$scratch/saved" --optimize never --json"#, workspace)
+    try #require(outcome.code == 0, "\(outcome.output)\(outcome.errors)")
+    let values = try PrintedJSON(outcome.output).values
+    // As that release counts them in a search that is not stopped.
+    #expect(values[".distinctStates"] == ["653"])
+    #expect(values[".generatedStates"] == ["2189"])
   }
 
   /// That release finds no violation, since its states lack the ends of connections.
@@ -95,6 +108,7 @@ import Testing
     let moved = checkpoint.data(replacing: [
       "/var/tmp/distcheck-released/qualified.swift": release.files.appending(path: "qualified.swift").path,
       "/var/tmp/distcheck-released/language.swift": release.files.appending(path: "language.swift").path,
+      "/var/tmp/distcheck-released/calls.swift": release.files.appending(path: "calls.swift").path,
       "/var/tmp/distcheck-released/connections.swift": release.files.appending(path: "connections.swift").path,
       "/var/tmp/distcheck-released/pointers.swift": release.folder.appending(
         path: "Checkpoints/symmetric/pointers.swift"

@@ -10,7 +10,8 @@ struct Release: Sendable, CustomTestStringConvertible {
   static let first = Release(commit: "6ba4e50", checkpointFormat: 1)
   static let second = Release(commit: "8f98dbf", checkpointFormat: 3)
   static let third = Release(commit: "4f62dfaa", checkpointFormat: 3)
-  static let all = [first, second, third]
+  static let fourth = Release(commit: "c4f61c70", checkpointFormat: 3)
+  static let all = [first, second, third, fourth]
 
   static let root = URL(fileURLWithPath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
     .deletingLastPathComponent()
