@@ -3,7 +3,11 @@ import Foundation
 /// The formulas that proofs are made of, compared with the compiled code: `Tests/agreement --random`.
 extension Comparison {
   /// Where they differ, in states that were reached and in random ones. Parts that have no translation are left out.
-  func formulaDifferences(_ batch: [(seed: Int, expected: Expected)]) async throws -> [Difference] {
+  ///
+  /// - Parameter mayRefuse: Whether a model may go without a comparison.
+  func formulaDifferences(_ batch: [(seed: Int, expected: Expected)], mayRefuse: Bool = true) async throws
+    -> [Difference]
+  {
     let name = "formulas-\(batch.map { "\($0.seed)" }.joined(separator: "-")).swift"
     let file = command.folder.appending(path: name)
     let sources = batch.map { Renderer($0.expected.specification).source() }
@@ -16,7 +20,7 @@ extension Comparison {
         let outcome = try await command.run(["prove", name] + arguments)
         let report = try? JSONSerialization.jsonObject(with: Data(outcome.output.utf8)) as? [String: Any]
         // Whether it compiles, and is refused rightly, is compared elsewhere.
-        guard let differences = report?["differences"] as? [String] else { continue }
+        let differences = report?["differences"] as? [String] ?? (mayRefuse ? [] : ["no report: \(outcome.errors)"])
         for difference in differences.prefix(1) {
           found.append(Difference(seed: seed, model: model.name, run: "", kind: "formulas", details: difference))
         }

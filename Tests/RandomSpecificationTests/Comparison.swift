@@ -24,7 +24,8 @@ struct Comparison {
       [], ["--storage", "full", "--threads", "1"], ["--storage", "compact", "--threads", "2", "--tables", "never"],
       ["--sieve", "always"], ["--strategy", "depth-first"], ["--strategy", "iterative-deepening"],
       ["--tables", "always", "--threads", "1"], ["--table-rows", "3", "--threads", "2"], ["--optimize", "never"],
-    ] + (Scale.factor > 1 ? [["--table-rows", "1", "--threads", "1"], ["--table-rows", "2", "--threads", "3"]] : [])
+      ["--table-rows", "1", "--threads", "1"], ["--table-rows", "2", "--threads", "3"],
+    ]
 
   /// Whether a search is breadth-first: the others stop at the first thing that is wrong, and check nothing temporal.
   private static func isBreadthFirst(_ run: [String]) -> Bool { !run.contains("--strategy") }
@@ -88,7 +89,7 @@ struct Comparison {
   }
 
   /// What is said of a model that has no report.
-  private static func refusal(of model: String, _ outcome: Outcome) -> (kind: String, message: String) {
+  static func refusal(of model: String, _ outcome: Outcome) -> (kind: String, message: String) {
     if outcome.code == -SIGKILL { return ("killed", "no report within \(Command.mostSeconds) s, or no memory") }
     let line = outcome.errors.split(separator: "\n").first { $0.contains("model \"\(model)\"") }
     let message = line.map(String.init) ?? Self.message(outcome)
@@ -112,7 +113,8 @@ struct Comparison {
     return [("states of another strategy", "\(right.distinct) is right, \(report.distinct) is given")]
   }
 
-  private static func compare(_ report: Report, _ right: Exploration) -> [(kind: String, details: String)] {
+  /// Compares what a breadth-first search says.
+  static func compare(_ report: Report, _ right: Exploration) -> [(kind: String, details: String)] {
     if right.mayFailToo { return [] }
     if right.verdict == .fails {
       return report.verdict == "spec-error" && (report.error?.contains("symmetric") != true)

@@ -33,8 +33,10 @@ struct Expected {
   init?(_ specification: RandomSpecification, limit: Int = 2_000) {
     self.specification = specification
     models = []
-    let temporal = specification.properties.contains { if case .temporal = $0.kind { true } else { false } }
     for model in specification.models {
+      var specification = specification
+      specification.properties.removeAll { model.checked?.contains($0.name) == false }
+      let temporal = specification.properties.contains { if case .temporal = $0.kind { true } else { false } }
       let interpreter = Interpreter(specification, model)
       let orbits = model.isSymmetric ? Orbits(specification.declarations) : nil
       guard var exploration = interpreter.explore(model, orbits: orbits, limit: temporal ? 150 : limit) else {

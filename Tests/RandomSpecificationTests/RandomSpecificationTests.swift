@@ -63,6 +63,12 @@ import Testing
     #expect(count > 0)
   }
 
+  @Test(.needs(.slow, .z3), .disabled(if: isShrinking)) func formulasAgreeWithTheCompiledCode() async throws {
+    let batch = [8, 10].map { (seed: $0, expected: Expected(seed: $0)) }
+    let differences = try await Comparison(command: Command()).formulaDifferences(batch, mayRefuse: false)
+    #expect(differences.isEmpty)
+  }
+
   @Test(.enabled(if: isShrinking)) func shrunk() async throws {
     let seed = Self.variable("SHRINK") ?? 0
     let command = try Command()

@@ -192,7 +192,9 @@ struct Renderer {
     let values = zip(specification.constants, model.constants).compactMap { constant, value in
       value.map { "\(constant.variable.name): \(argument($0, constant.type))" }
     }
+    let checked = model.checked?.map { "\"\($0)\"" }.joined(separator: ", ")
     return "Model(\"\(model.name)\", \(specification.name)\(size)(\(values.joined(separator: ", "))))"
+      + (checked.map { ".checking(\($0))" } ?? "")
       + (model.isSymmetric ? ".symmetric()" : "")
       + (model.mayStopAnywhere ? ".mayStopAnywhere()" : "")
       + (model.fairness.map { ".fairness(\(fairness($0)))" } ?? "")

@@ -10,6 +10,8 @@ struct Report {
   var outside = 0
   var sieved = 0
   var tabled = 0
+  /// Whether tables gave the successors of some states, and were not given up.
+  var isServed = false
   var enabled: [Int] = []
   var taken: [Int] = []
   var outcomes: [String: (verdict: String, length: Int?)] = [:]
@@ -31,7 +33,9 @@ struct Report {
     func number(_ key: String) -> Int { object[key] as? Int ?? -1 }
     verdict = object["verdict"] as? String ?? "none"
     sieved = number("sievedStates")
-    tabled = (object["tables"] as? [String: Any])?["states"] as? Int ?? 0
+    let tables = object["tables"] as? [String: Any]
+    tabled = tables?["states"] as? Int ?? 0
+    isServed = tabled > 0 && tables?["givenUp"] as? String == nil
     isComplete = object["complete"] as? Bool ?? false
     distinct = number("distinctStates")
     generated = number("generatedStates")

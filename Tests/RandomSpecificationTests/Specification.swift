@@ -33,6 +33,8 @@ struct RandomModel {
   var mayStopAnywhere = false
   /// Fairness of all actions, instead of what they say.
   var fairness: RandomFairness?
+  /// The names of the properties that it checks; nil for all.
+  var checked: [String]?
 }
 
 /// One initial state, or one for each value of a finite type.

@@ -22,11 +22,15 @@ extension Programs {
     let graph: Graph
     private(set) var design: Design
     private(set) var models: [Model] = []
-    private(set) var scenarios: [Scenario] = []
+    var scenarios: [Scenario] = []
 
-    init(seed: Int) {
+    init(seed: Int) { self.init(seed: seed) { _ in true } }
+
+    /// Takes the first design of a seed that fits and is wanted.
+    init(seed: Int, where isWanted: @escaping (Design) -> Bool) {
       // Seeds begin at different attempts, so that designs of each size have seeds that find them at once.
-      graph = ((seed / 1000 % 16)...).lazy.compactMap { Self.graph(seed: seed, attempt: $0) }.first { _ in true }!
+      let designs = ((seed / 1000 % 16)...).lazy.map { Generator(seed: seed, attempt: $0).design }
+      graph = designs.compactMap { isWanted($0) ? Self.graph(of: $0) : nil }.first { _ in true }!
       design = graph.design
       // Each service is just large enough, so that a step that cannot happen would overflow it.
       for index in design.services.indices {
@@ -58,8 +62,7 @@ extension Programs {
     }
 
     /// The graph of a design, if it has a fitting size, reaches its goal, and uses all its fields.
-    static func graph(seed: Int, attempt: Int) -> Graph? {
-      let design = Generator(seed: seed, attempt: attempt).design
+    static func graph(of design: Design) -> Graph? {
       guard let graph = Graph(design, limit: sizes.upperBound), sizes.contains(graph.states.count) else { return nil }
       var lists = [(design.network, \State.network), (design.packets, \.packets)]
       for (index, service) in design.services.enumerated() { lists.append((service.channel, \.replies[index])) }

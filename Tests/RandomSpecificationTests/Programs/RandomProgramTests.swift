@@ -11,7 +11,9 @@ import Testing
 /// Without a seed, the tests take `fixedSeeds`, and more at a higher `Scale`.
 @Suite(.timed) struct RandomProgramTests {
   /// Few seeds that have everything between them; see `ProgramCoverageTests`.
-  static let fixedSeeds = [58594, 71649, 78398, 100764, 104193, 106297, 114643, 127033, 127414, 139181, 146830]
+  ///
+  /// CI checks only the first in the optimised build. It has calls and a budget, and no view, which would rule out tables.
+  static let fixedSeeds = [139181, 58594, 71649, 78398, 100764, 104193, 106297, 114643, 127033, 127414, 146830]
 
   /// How many specifications are compiled together.
   private static let batchSize = 11
@@ -35,7 +37,7 @@ import Testing
     }
   }
 
-  @Test(.needs(.nightly)) func optimisedSearchAgreesWithTheInterpreter() async throws {
+  @Test(.needs(.slow)) func optimisedSearchAgreesWithTheInterpreter() async throws {
     let seeds = Seeds(Self.seeds.prefix(Scale.factor), time: nil)
     while let batch = await seeds.next(Self.batchSize) {
       let runs = [["--tables", "never"], ["--tables", "always"]] + (1...3).map { ["--table-rows", "\($0)"] }
