@@ -52,7 +52,10 @@ extension ProtocolGenerator {
   /// What a process asks about the messages or a shared variable.
   mutating func condition(of me: RandomExpression) -> RandomExpression {
     var condition = isSet(random.pick(variables), for: me)
-    if let medium, random.chance(0.6) {
+    if let medium, onlyLooksUp {
+      let wanted = RandomExpression.construct(message, [condition, me])
+      condition = .apply(.contains, medium.type, [.read(medium.place), wanted])
+    } else if let medium, random.chance(0.6) {
       let element = variable()
       let parts = [0, 1].map {
         RandomExpression.read(Place(root: element, path: [isPacket ? .packet($0) : .field($0)]))

@@ -13,6 +13,8 @@ struct ProtocolGenerator {
   var specification: RandomSpecification
   /// The stages that a process can repeat. The stage after them means that it has finished.
   let loop: ClosedRange<Int>
+  /// Whether messages are never received, and conditions look for one message. Then tables can keep the medium split.
+  let onlyLooksUp: Bool
   /// A network, a set or a bag of messages.
   private(set) var medium: Field?
   private(set) var message = Type.structure(1)
@@ -27,6 +29,7 @@ struct ProtocolGenerator {
     shared = RandomSource(seed: Int(truncatingIfNeeded: shared.next()))
     random = RandomSource(seed: Int(truncatingIfNeeded: shared.next()) &+ attempt &* 1_000_003)
     specification = RandomSpecification(name: "Protocol\(seed)", ranges: [0...2, 0...15])
+    onlyLooksUp = seed % 8 == 0
     let start = random.int(3...max(3, 10 - 2 * attempt))
     loop = start...start + random.int(1...max(1, 3 - attempt))
     let count = attempt < 3 && random.chance(0.3) ? 3 : 2
@@ -59,12 +62,12 @@ struct ProtocolGenerator {
   private mutating func makeMedium(_ shared: inout RandomSource) {
     // Tables split a list only if its capacity is 9 or more.
     let capacity = shared.pick([8, 9, 9, 12])
-    switch shared.int(0...9) {
+    switch shared.int(onlyLooksUp ? 2...4 : 0...9) {
     case 0, 1: return
     case 2: medium = addField(.valueSet(capacity, message))
     case 3: medium = addField(.bag(capacity, message))
     case let kind:
-      if shared.chance(0.3) { message = .packet(Self.process, .bool) }
+      if shared.chance(0.3) && !onlyLooksUp { message = .packet(Self.process, .bool) }
       medium = addField(.network(capacity, message))
       guard kind > 4 else { return }
       let orders = [0, 4, 8].shuffled(using: &shared).prefix(shared.pick([1, 2, 2, 2, 3]))
@@ -148,7 +151,7 @@ struct ProtocolGenerator {
   }
 
   private mutating func makeDeliveries() {
-    guard let (place, type) = medium, case .network = type else { return }
+    guard let (place, type) = medium, case .network = type, !onlyLooksUp else { return }
     if random.chance(0.75) {
       let received = variable()
       let process = RandomExpression.read(Place(root: received, path: [isPacket ? .packet(2) : .field(1)]))
