@@ -29,7 +29,7 @@ package enum Installation {
 /// Which distcheck this is.
 package enum Product {
   /// That of the newest section of the changelog.
-  package static let version = "0.4.0"
+  package static let version = "0.4.1"
 
   /// With the commit that `./install` has built, since every commit can be released.
   package static var description: String {

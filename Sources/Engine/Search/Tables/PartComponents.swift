@@ -1,5 +1,6 @@
 internal import CDistCheckEngine
 import DistCheckGraphs
+import DistCheckRuntime
 import DistCheckTables
 
 /// For each part of a state, the strongly connected components of the graph in which steps lead from value to value.
@@ -47,20 +48,22 @@ final class PartComponents {
   private static func edges(_ keys: PartKeys, _ isStopped: () -> Bool) -> [[Edge]]? {
     let tables = keys.tables.shared
     var edges = [Set<Edge>](repeating: [], count: tables.pointee.partCount)
-    // An outcome changes the same values wherever it is taken, unless counters are renumbered after it.
-    let hasCounters = tables.pointee.counterParts != 0
-    var recentOutcomes = [UInt32](repeating: 0, count: 1 << 18)
+    // Most edges come many times, and this array is faster than a set.
+    var recent = [UInt64](repeating: 0, count: 1 << 16)
     for slot in 0..<keys.table.count where keys.table[slot] != 0 {
       let source = keys.state(of: keys.table[slot] & KeyTable.keyMask)
       guard !isStopped(), let outcomes = keys.worker.outcomes(of: source) else { return nil }
       for listed in outcomes where listed.kind == CE_STEP {
-        let place = Int(listed.outcome) & (recentOutcomes.count - 1)
-        guard hasCounters || recentOutcomes[place] != listed.outcome else { continue }
-        recentOutcomes[place] = listed.outcome
+        let changed = ce_numbers(low: source.low ^ listed.successor.low, high: source.high ^ listed.successor.high)
         for part in edges.indices {
           let bits = tables.pointee.parts[part].bits
-          let (from, to) = (ce_extract_number(source, bits), ce_extract_number(listed.successor, bits))
-          if from != to { edges[part].insert(Edge(from: Int32(from), to: Int32(to))) }
+          guard changed.low & bits.low | changed.high & bits.high != 0 else { continue }
+          let from = ce_extract_number(source, bits)
+          let to = ce_extract_number(listed.successor, bits)
+          // The number of a value has at most 24 bits.
+          let edge = UInt64(part) << 48 | from << 24 | to
+          guard exchange(&recent[Int(hash(edge) >> 48)], with: edge) != edge else { continue }
+          edges[part].insert(Edge(from: Int32(from), to: Int32(to)))
         }
       }
     }
