@@ -68,7 +68,7 @@ let package = Package(
     .module("Symbolic/Prover", uses: ["Formulas", "Kernel", "Simulation"]),
     .module("Symbolic/Reductions", uses: ["CEngine", "Formulas", "Kernel"]),
     // It runs in the command, and no specification links it.
-    .module("Symbolic/AnySize", uses: ["Formulas", "JSON"]),
+    .module("Symbolic/AnySize", uses: ["Formulas", "JSON", "Runtime"]),
     .module("Symbolic/Explanations", uses: ["Formulas", "Kernel", "Runtime"]),
 
     .module("Traces/Logs", uses: ["JSON", "System"]),
@@ -171,7 +171,8 @@ let package = Package(
       dependencies: [
         "DistCheck", "DistCheckConformance", "DistCheckKernel", "DistCheckSymmetry", "Specs", "TestSupport",
       ]),
-    .testTarget(name: "SymbolicTests", dependencies: ["DistCheckKernel", "DistCheckProofs", "TestSupport"]),
+    .testTarget(
+      name: "SymbolicTests", dependencies: ["DistCheckAnySize", "DistCheckKernel", "DistCheckProofs", "TestSupport"]),
     .testTarget(name: "SystemTests", dependencies: ["DistCheckSystem", "TestSupport"]),
     .testTarget(name: "TemporalTests", dependencies: ["DistCheckTemporal", "TestSupport"]),
   ],

@@ -4,6 +4,10 @@ package struct AnySizeReport: Sendable {
   package var openSizes: [String] = []
   /// What the types demand of the sizes: `nodes ≥ 1`.
   package var conditions: [String] = []
+  /// Whether assumptions or the values of constants rule out some sizes.
+  package var excludesSizes: Bool = false
+  /// The open sizes that have a greatest value: `nodes ≤ 5`, `nodes = 3`.
+  package var limits: [String] = []
   /// Constants with their values, and types whose size is a literal.
   package var fixed: [String] = []
   /// Constants that are computed from the sizes.
@@ -11,6 +15,8 @@ package struct AnySizeReport: Sendable {
   package var axioms: [String] = []
   /// The sizes at which formulas and compiled code were compared.
   package var compared: [String] = []
+  /// The sizes at which the queries were evaluated.
+  package var evaluated: [String] = []
   /// The sizes at which a search has explored all states, and found no violation.
   package var searched: [String] = []
   package var leftOut: [String] = []
@@ -18,6 +24,12 @@ package struct AnySizeReport: Sendable {
   package var obstacles: [String] = []
 
   package init() {}
+
+  /// For which sizes the proof holds.
+  var extent: String {
+    if !limits.isEmpty { return "only for \(limits.joined(separator: ", "))" }
+    return excludesSizes ? "for the sizes that it assumes" : "for all sizes"
+  }
 
   var lines: [String] {
     guard isProved else {
@@ -31,7 +43,7 @@ package struct AnySizeReport: Sendable {
     return lists.filter { !$1.isEmpty }.map { "\($0): \($1.joined(separator: ", "))" }
       + (axioms.isEmpty ? ["axioms: none"] : axioms.map { "axiom: \($0)" }) + [
         "compared with the compiled code at \(compared.joined(separator: "; "))"
-      ]
+      ] + (evaluated.isEmpty ? [] : ["the queries to Z3 were evaluated at \(evaluated.joined(separator: "; "))"])
   }
 }
 
@@ -41,6 +53,7 @@ extension AnySizeReport: JSONRecord {
     .key("proved", \.isProved), .key("openSizes", \.openSizes), .key("conditions", \.conditions),
     .key("fixed", \.fixed), .key("derived", \.derived),
     .key("axioms", \.axioms), .key("compared", \.compared), .key("searched", \.searched), .key("leftOut", \.leftOut),
-    .key("obstacles", \.obstacles),
+    .key("obstacles", \.obstacles), .later("excludesSizes", \.excludesSizes), .later("limits", \.limits),
+    .later("evaluated", \.evaluated),
   ]
 }

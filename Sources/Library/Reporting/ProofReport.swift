@@ -102,7 +102,7 @@ extension ProofReport {
       let claim = "proves \(quoted(proved.filter { !$0.isStrengthening }))"
       headline =
         anySize.isProved
-        ? style.green("\(claim) for all sizes, and any number of steps")
+        ? style.green("\(claim) \(anySize.extent), and any number of steps")
         : style.yellow("inconclusive for all sizes; \(claim) for this size only")
     } else {
       headline =

@@ -22,15 +22,18 @@ package final class GenericInduction {
     package var axioms: [String] = []
     /// The queries on which the proof rests, and those without an answer.
     package var transcript: String = ""
+    fileprivate var arguments: [Argument] = []
   }
 
   /// Z3 has no quick answer about a property or a written lemma. This is thrown once, and a later run waits longer.
   package struct Hesitation: Error {}
 
-  private struct Argument {
+  fileprivate struct Argument {
     var premises: Set<Term>
     var axioms: [Axiom] = []
     var script: String = ""
+    /// The query that Z3 has refuted.
+    var query: Query?
   }
 
   /// One way to put a query. With quantifiers, a new start helps more often than more time.
@@ -53,6 +56,7 @@ package final class GenericInduction {
   private let system: GenericSystem
   private let solver: Z3
   private let isStopped: () -> Bool
+  package let validation: QueryValidation
   /// By the formula of a step that breaks a claim, why there is none.
   private var arguments: [Term: Argument] = [:]
   private var hasHesitated: Bool = false
@@ -64,8 +68,9 @@ package final class GenericInduction {
   package init?(_ system: GenericSystem, isStopped: @escaping () -> Bool) throws {
     guard let solver = Z3(isStopped: isStopped) else { return nil }
     (self.system, self.solver, self.isStopped) = (system, solver, isStopped)
+    validation = QueryValidation(sizes: system.smallSizes, isStopped: isStopped)
     for (text, (condition, place)) in system.obligations.sorted(by: { $0.key < $1.key })
-    where try ask(Encoding().script([system.premise, !condition]), effort: 5000) != "unsat" {
+    where try isPossible([system.premise, !condition], 5000) {
       throw Refusal("a type outside of the state needs \(text); say so with Assume", at: place)
     }
   }
@@ -112,7 +117,43 @@ package final class GenericInduction {
         transcript: "(set-logic ALL)\n"
           + (used.filter { !$0.script.isEmpty }.map { $0.script + "(set-info :status unsat)" } + open).map {
             "(push 1)\n\($0)\n(check-sat)\n(pop 1)\n"
-          }.joined())
+          }.joined(), arguments: used)
+    }
+  }
+
+  /// Evaluates the queries on which a proof rests in small structures.
+  package func validate(_ result: Result) throws {
+    for argument in result.arguments {
+      guard let query = argument.query, !isStopped() else { continue }
+      try validation.validate(query, core: argument.premises.union(query.formulas.suffix(1)))
+    }
+  }
+
+  /// Whether the assumptions rule out sizes that the types allow.
+  package func excludesSizes() throws -> Bool { try isPossible([system.demandsOfTypes, !system.assumed], 500) }
+
+  /// Everything is true of such a size. Where initial states choose whole maps, only `limitsOfSizes` can tell.
+  package func someSizeLacksInitialStates() throws -> Bool {
+    try system.hasInitialState != .yes && system.hasInitialState.first { $0.symbol != nil } == nil
+      && ask(Query([system.premise, !system.hasInitialState]).script, effort: 500) == "sat"
+  }
+
+  /// The open sizes that cannot grow without end, as `nodes ≤ 5` or `nodes = 3`.
+  package func limitsOfSizes() throws -> [String] {
+    let premise = system.premise & system.hasInitialState
+    return try system.openSizes.compactMap { name in
+      let size = Term.make(.size(name), [], .integer)
+      var possible = system.start[name]!
+      var excluded = 1 << 20
+      func reaches(_ value: Int) throws -> Bool {
+        try isPossible([premise, Term.number(value).isAtMost(size)], 500)
+      }
+      if try reaches(excluded) { return nil }
+      while possible + 1 < excluded {
+        let middle = min(2 * possible + 1, (possible + excluded) / 2)
+        if try reaches(middle) { possible = middle } else { excluded = middle }
+      }
+      return "\(name) \(try isPossible([premise, !size.equals(.number(possible))], 500) ? "≤" : "=") \(possible)"
     }
   }
 
@@ -132,9 +173,6 @@ package final class GenericInduction {
     idle: [String], failing: [String]
   ) {
     let premises = proved.compactMap(\.before) + [system.premise]
-    func isPossible(_ formulas: [Term], _ effort: Int) throws -> Bool {
-      try !formulas.contains(.no) && ask(Encoding().script(formulas), effort: effort) != "unsat"
-    }
     guard try isPossible(premises, 100), try !validations.contains(where: { try proved.contains(where: $0.refutes) })
     else { throw Disagreement(subject: "what was proved") }
     var (idle, failing): ([String], [String]) = ([], [])
@@ -174,6 +212,14 @@ package final class GenericInduction {
       .dropLast()
   }
 
+  /// False only where Z3 has refuted the formulas.
+  private func isPossible(_ formulas: [Term], _ effort: Int) throws -> Bool {
+    guard !formulas.contains(.no), case let query = Query(formulas) else { return false }
+    guard try ask(query.script, effort: effort) == "unsat" else { return true }
+    try validation.validate(query)
+    return false
+  }
+
   private func words(_ command: String) -> [Substring] {
     solver.evaluate(Self.unlimited + command).split { "() \n".contains($0) }
   }
@@ -184,19 +230,23 @@ package final class GenericInduction {
     if let known = arguments[step], known.premises.isSubset(of: premises) { return known }
     var allowing = 0
     for (number, attempt) in Attempt.all.enumerated() where !isStopped() && (number < 5 || isPatient()) {
-      func script(_ premises: [Term]) -> String {
-        Encoding(splitsCounts: attempt.splitsCounts).script(premises + [step], extras: attempt.extras)
+      func query(_ premises: [Term]) -> Query {
+        Query(premises + [step], splitsCounts: attempt.splitsCounts, extras: attempt.extras)
       }
-      let answer = try ask(script(premises), effort: attempt.effort, seed: number)
+      let whole = query(premises)
+      let answer = try ask(whole.script, effort: attempt.effort, seed: number)
       if answer == "unsat" {
         // A solver that was stopped gives no core, which is not an empty one.
         guard case let core = words("(get-unsat-core)"), !core.isEmpty, !core.contains("error") else { continue }
         let used = premises.indices.filter { core.contains("f\($0)") }.map { premises[$0] }
         let axioms = Axiom.allCases.filter { core.contains("\($0)") }
         // The axioms also speak of the counts in the other premises.
+        let short = query(used)
         let needed =
-          try axioms.isEmpty || ask(script(used), effort: attempt.effort, seed: number) == "unsat" ? used : premises
-        arguments[step] = Argument(premises: Set(needed), axioms: axioms, script: script(needed))
+          try axioms.isEmpty || ask(short.script, effort: attempt.effort, seed: number) == "unsat" ? short : whole
+        arguments[step] = Argument(
+          premises: Set(needed.formulas.dropLast()), axioms: axioms, script: needed.script,
+          query: axioms.isEmpty ? whole : needed)
         return arguments[step]
       }
       if number == 3, !hasHesitated, isPatient() {
@@ -232,6 +282,8 @@ package final class GenericInduction {
         && ask(Encoding(at: sizes).script([formula]), effort: 2000) == "sat"
     }
     guard let found = try candidates.first(where: isPossible) else { return nil }
-    return try system.openSizes.reduce(found) { try system.lowering($1, in: $0).first(where: isPossible) ?? $0 }
+    return try system.openSizes.reduce(found) {
+      try system.lowering($1, in: $0).prefix(8).first(where: isPossible) ?? $0
+    }
   }
 }

@@ -8,12 +8,14 @@ import Foundation
 /// `prove --any-size`. Single sizes suggest lemmas and confirm counterexamples; only the induction with open sizes proves.
 final class AnySizeProof {
   private let command: ProveCommand
-  private let chosen: CompiledModel
+  private var chosen: CompiledModel
   private let (start, deadline): (ContinuousClock.Instant, ContinuousClock.Instant)
   private var system: GenericSystem!
   private var summary: AnySizeReport = AnySizeReport()
   private var validations: [Validation] = []
   private var sampled: [Build.Kind: Set<Sizes>] = [:]
+  /// The sizes at which a search has run, complete or not.
+  private var searched: Set<Sizes> = []
   private var violation: (sizes: Sizes, report: ProofReport)?
   /// The best result of the prover for one size.
   private var fixedReport: ProofReport?
@@ -40,11 +42,14 @@ final class AnySizeProof {
     defer { ProgressLine.clear() }
     var report: ProofReport
     do {
-      let (first, violated) = try await sample(chosen)
+      var (first, violated) = try await sample(chosen)
       do {
-        system = try GenericSystem(
-          sil: await sil(of: chosen.runner.file), name: chosen.model.specification, sizeNames: sizeNames, first,
-          isStopped: isStopped)
+        let sil = try await sil(of: chosen.runner.file)
+        system = try translate(sil, first)
+        if try await pinConstants(first) {
+          (first, violated) = try await sample(chosen)
+          system = try translate(sil, first)
+        }
         try take(first, violated)
         report = try await decide()
       } catch let refusal as Refusal {
@@ -60,6 +65,29 @@ final class AnySizeProof {
     }
     (report.anySize, report.seconds) = (summary, (.now - start) / .seconds(1))
     return report
+  }
+
+  private func translate(_ sil: String, _ sample: Sample) throws -> GenericSystem {
+    try GenericSystem(
+      sil: sil, name: chosen.model.specification, sizeNames: sizeNames,
+      model: (chosen.model.name, chosen.model.sizes.members.compactMap(\.value.integer)),
+      defined: chosen.values.map(\.name), sample, isStopped: isStopped)
+  }
+
+  /// A program for other sizes takes a constant that equals its default for that default. So it is told the value, as by `-D`.
+  ///
+  /// - Returns: Whether the sample was taken with another value, because `-D` has changed a size.
+  private func pinConstants(_ sample: Sample) async throws -> Bool {
+    let written = chosen.model.constants
+    let pinned = try system.pinnedConstants.map { name in
+      guard written[name].members.isEmpty else {
+        throw CommandError(
+          .inconclusive, "\(chosen.title): no proof for all sizes: give the parts of \(name) as constants of their own")
+      }
+      return (name: name, value: written[name].string ?? written[name].description)
+    }
+    chosen = try await chosen.runner.configure(chosen.model, chosen.values + pinned)
+    return system.pinnedConstants.contains { written[$0] != sample.json["constants"][$0] }
   }
 
   private func decide() async throws -> ProofReport {
@@ -208,7 +236,7 @@ final class AnySizeProof {
     request.onlySamples = true
     let (lines, report) = try await ask(model, request)
     guard let json = lines.first else { throw CommandError.noReport }
-    return (Sample(json, sizeNames: sizeNames, holds: lines.last == true), report)
+    return (Sample(json, sizeNames: sizeNames, holds: lines.last?.boolean), report)
   }
 
   /// A specification need not run at every size: its types have limits, and its constants can fail.
@@ -224,6 +252,7 @@ final class AnySizeProof {
   private func take(_ sample: Sample, _ violated: ProofReport?) throws {
     sampled[.unoptimized, default: []].insert(sample.sizes)
     if let violated { violation = (sample.sizes, violated) }
+    if sample.isSearched { searched.insert(sample.sizes) }
     if sample.holds { summary.searched = (summary.searched + [label(sample.sizes)]).sorted() }
     guard violation == nil, !summary.compared.contains(label(sample.sizes)),
       let validation = try Validation(system, sample, isStopped: isStopped)
@@ -281,16 +310,34 @@ final class AnySizeProof {
   }
 
   private func smallestViolation() async throws -> ProofReport {
-    for name in system.openSizes {
-      let known = violation!.sizes
-      for sizes in system.lowering(name, in: known) where violation!.sizes == known { try await sample(at: sizes) }
-    }
+    var known: Sizes
+    repeat {
+      known = violation!.sizes
+      for name in system.openSizes { try await lower(name) }
+    } while violation!.sizes != known
+    let lower = system.openSizes.flatMap { system.lowering($0, in: known) }
+    let skipped = lower.filter { !searched.contains($0) }.map(label)
     summary.obstacles = [
-      "it breaks at \(label(violation!.sizes))"
-        + (isStopped() ? "" : "; short searches find nothing with a lower value")
+      "it breaks at \(label(known))"
+        + (lower.isEmpty || !skipped.isEmpty ? "" : "; short searches find nothing with a lower value")
     ]
+    if !skipped.isEmpty {
+      let more = skipped.count > 4 ? ["\(skipped.count - 4) more"] : []
+      summary.obstacles.append("not searched: \((skipped.prefix(4) + more).joined(separator: "; "))")
+    }
     violation!.report.properties.removeAll(where: \.isStrengthening)
     return violation!.report
+  }
+
+  /// Each value costs a compilation. So the first values are tried in turn, and the others by bisection.
+  private func lower(_ name: String) async throws {
+    let all = system.lowering(name, in: violation!.sizes)
+    var open = all.indices
+    while !open.isEmpty {
+      let next = open.lowerBound < 10 ? open.lowerBound : (open.lowerBound + open.upperBound) / 2
+      try await sample(at: all[next])
+      open = violation!.sizes == all[next] ? open.lowerBound..<next : next + 1..<open.upperBound
+    }
   }
 
   private func text(_ gap: GenericInduction.Gap) -> String {
@@ -332,8 +379,14 @@ final class AnySizeProof {
     {
       (result, (idle, failing)) = (wider, try induction.examineActions(given: wider.proved, validations))
     }
+    show("evaluating the queries")
+    try induction.validate(result)
+    let lacksStates = try induction.someSizeLacksInitialStates()
+    if lacksStates { summary.conditions.append("if there is an initial state") }
+    summary.excludesSizes = try lacksStates || induction.excludesSizes()
+    summary.limits = try induction.limitsOfSizes()
     guard !isStopped() else {
-      throw CommandError(.inconclusive, "\(chosen.title): stopped while the proof was tested for vacuity")
+      throw CommandError(.inconclusive, "\(chosen.title): stopped while the proof was tested")
     }
     var report = report(result.proved, .proved, induction)
     (report.found, report.idleActions, report.failures) = (
@@ -342,6 +395,17 @@ final class AnySizeProof {
     (summary.isProved, summary.axioms, summary.obstacles) = (true, result.axioms, [])
     summary.conditions += system.assumptions.map { "if \"\($0)\"" }
     summary.leftOut += system.claims.map(\.name).filter { !result.proved.map(\.name).contains($0) }
+    if !summary.limits.isEmpty {
+      report.notes.append(
+        "the assumptions, constants, types and initial states leave only \(summary.limits.joined(separator: ", "))")
+    }
+    for sizes in induction.validation.sizes {
+      if induction.validation.incomplete.contains(sizes) {
+        report.notes.append("some queries to Z3 are too large to be evaluated at \(label(sizes))")
+      } else {
+        summary.evaluated.append(label(sizes))
+      }
+    }
     for name in system.givenNumbers.sorted() {
       report.notes.append("\(name) keeps this model's value at every size; only a default can follow the sizes")
     }

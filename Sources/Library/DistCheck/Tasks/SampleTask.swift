@@ -81,12 +81,12 @@ struct SampleTask: ModelTask {
     ])
   }
 
-  /// Sends a line that says whether all properties hold, and a report only if one is violated.
+  /// Sends a line that says whether all properties hold unless the specification fails, and a report only if one is violated.
   private func search(since start: ContinuousClock.Instant) {
     var searched = system
     (searched.properties, searched.mayStop) = (claims.filter { !$0.isStrengthening }, { _ in true })
     let result = Checker.search(searched, Bounds(maxStates: 100_000, timeout: .seconds(2)), threads: nil)
-    channel.send(.line(JSON.boolean(result.verdict == .holds).description))
+    if result.verdict != .specificationError { channel.send(.line(JSON.boolean(result.verdict == .holds).description)) }
     var found = result.properties.first { $0.verdict == .violated }.map { (name: $0.name, trace: $0.trace) }
     // With many nodes, a search does not get deep enough for two quorums.
     if found == nil, result.verdict == .inconclusive {

@@ -62,7 +62,8 @@ extension Encoding {
   func lift(_ term: Term, _ binder: Term.Binder) -> String {
     var (arguments, parameters): ([Term], [Term]) = ([], [])
     let pattern = term.rewritten(simplifies: false) { part in
-      guard part != term, !part.free.isEmpty, part.free.isSubset(of: term.free),
+      if part.free.isDisjoint(with: term.free) { return part }
+      guard part != term, part.free.isSubset(of: term.free),
         part.sort != .boolean || part.isVariable
       else { return nil }
       arguments.append(part)
@@ -73,7 +74,7 @@ extension Encoding {
     let (element, body) = pattern.opened
     let new = Lifted(name: "\(binder)\(lifted.count)", variables: parameters, pattern: pattern)
     lifted[pattern] = new
-    declare(new.name, new.parameters, term.sort)
+    declare(new.name, parameters, meaning: pattern)
     let names = parameters.map(text)
     let value = call(new.name, names)
     func state(_ kind: Axiom, _ claim: String) {
@@ -90,7 +91,7 @@ extension Encoding {
       state(
         .pairs, forAll(["e"], [element.sort], "(and (=> \(isIn) (< 0 \(value))) (=> \(isOut) (< \(value) \(size))))"))
     case .set:
-      declare("member" + text(term.sort), [element.sort, term.sort], .boolean)
+      declare("member" + text(term.sort), .member, [element.sort, term.sort], .boolean)
       state(
         .comprehension, forAll(["e"], [element.sort], "(= (member\(text(term.sort)) e \(value)) \(test("in", body)))"))
     case .least, .greatest:
@@ -158,7 +159,7 @@ extension Encoding {
     let (set, element) = (Term.variable(.set(count.element)), Term.variable(count.element))
     guard !count.parameters.contains(set.sort) else { return }
     let (names, isMember) = (count.parameters.indices.map { "p\($0)" }, Term.make(.member, [element, set], .boolean))
-    declare(count.name + "set", count.parameters, set.sort)
+    declare(count.name + "set", count.variables, meaning: .make(.bind(.set), count.pattern.parts, set.sort))
     let value = call(count.name, names)
     let members = forAll(
       [text(element)], [element.sort], "(= \(text(isMember)) \(call(count.name + "in", names + [text(element)])))")
@@ -188,18 +189,18 @@ extension Encoding {
   /// The name of a function of a ring. Its axioms are those of Padon et al., "Ivy", 2016.
   func ring(_ operation: Term.Operator, _ sort: Sort) -> String {
     let name = "\(operation)" + text(sort)
-    guard !declared.contains(name) else { return name }
+    guard meanings[name] == nil else { return name }
     func state(_ names: String..., claim: String) {
       let axiom = forAll(names, names.map { _ in sort }, claim)
       axioms[.ring, default: []].append(axiom)
     }
     if operation == .between {
-      declare(name, [sort, sort, sort], .boolean)
+      declare(name, operation, [sort, sort, sort], .boolean)
       state("a", "b", "c", claim: "(=> (\(name) a b c) (and (\(name) b c a) (not (\(name) a c b))))")
       state("a", "b", "c", claim: "(=> (distinct a b c) (or (\(name) a b c) (\(name) a c b)))")
       state("a", "b", "c", "d", claim: "(=> (and (\(name) a b c) (\(name) a c d)) (\(name) a b d))")
     } else {
-      declare(name, [sort], sort)
+      declare(name, operation, [sort], sort)
       state(
         "a", "b",
         claim:

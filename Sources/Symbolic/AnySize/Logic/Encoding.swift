@@ -14,7 +14,12 @@ final class Encoding {
   private let finite: Structure?
   private let splitsCounts: Bool
   private var lines: [String] = []
-  var declared: Set<String> = []
+  /// By the name of an unknown function, the term of some variables that it stands for. The solver is not told these.
+  private(set) var meanings: [String: (variables: [Term], term: Term)] = [:]
+  /// By the name of a bound variable, the sorts that it has. The solver is only told `Int` for a range.
+  private(set) var variableSorts: [String: Set<Sort>] = [:]
+  /// By formula of the script, those of its binders that no earlier formula has.
+  private(set) var binders: [[Term]] = []
   var sorts: [Sort: String] = [:]
   private var texts: [Term: String] = [:]
   var lifted: [Term: Lifted] = [:]
@@ -32,9 +37,12 @@ final class Encoding {
   /// The commands that assert some formulas. In an unsatisfiable core, formula 3 is `f3`, and the axioms of a kind have its name.
   func script(_ formulas: [Term], extras: Set<Extra> = []) -> String {
     for variable in Set(formulas.flatMap(\.free)).sorted(by: { $0.number < $1.number }) {
-      declare(text(variable), [], variable.sort)
+      declare(text(variable), [], meaning: variable)
     }
-    var named = formulas.enumerated().map { ("f\($0)", text($1)) }
+    var named = formulas.enumerated().map { index, formula in
+      binders.append([])
+      return ("f\(index)", text(formula))
+    }
     relateCounts(extras)
     named += Axiom.allCases.compactMap { kind in axioms[kind].map { ("\(kind)", call("and true", $0)) } }
     return (lines + named.map { "(assert (! \($1) :named \($0)))" }).joined(separator: "\n") + "\n"
@@ -54,7 +62,8 @@ final class Encoding {
   }
 
   func list(_ names: [String], _ sorts: [Sort]) -> String {
-    "(" + zip(names, sorts).map { "(\($0) \(text($1)))" }.joined() + ")"
+    for (name, sort) in zip(names, sorts) { variableSorts[name, default: []].insert(sort) }
+    return "(" + zip(names, sorts).map { "(\($0) \(text($1)))" }.joined() + ")"
   }
 
   func forAll(_ names: [String], _ sorts: [Sort], _ body: String, triggers: [String] = []) -> String {
@@ -77,8 +86,16 @@ final class Encoding {
     return sorts[sort]!
   }
 
-  func declare(_ name: String, _ arguments: [Sort], _ sort: Sort) {
-    guard declared.insert(name).inserted else { return }
+  func declare(_ name: String, _ operation: Term.Operator, _ arguments: [Sort], _ sort: Sort) {
+    guard meanings[name] == nil else { return }
+    let variables = arguments.enumerated().map { Term.make(.variable("a\($0)"), [], $1) }
+    declare(name, variables, meaning: .make(operation, variables, sort))
+  }
+
+  func declare(_ name: String, _ variables: [Term], meaning: Term) {
+    guard meanings.updateValue((variables, meaning), forKey: name) == nil else { return }
+    let arguments = variables.map(\.sort)
+    let sort = meaning.sort
     lines.append("(declare-fun \(name) (\(arguments.map(text).joined(separator: " "))) \(text(sort)))")
     if let finite, sort != .boolean, sort != .integer, case let all = finite.values(of: sort) {
       for keys in finite.tuples(of: arguments) {
@@ -110,8 +127,8 @@ final class Encoding {
   }
 
   /// The free variables of a term that a binder around it gives values to. The others are constants of the query.
-  private func parameters(of term: Term) -> [Term] {
-    term.free.filter { !declared.contains(text($0)) }.sorted { $0.number < $1.number }
+  func parameters(of term: Term) -> [Term] {
+    term.free.filter { meanings[text($0)] == nil }.sorted { $0.number < $1.number }
   }
 
   func text(_ term: Term) -> String {
@@ -121,13 +138,14 @@ final class Encoding {
       result = call(define(free, term.sort, result), free.map(text))
     }
     texts[term] = result
+    if case .bind = term.operation { binders[binders.count - 1].append(term) }
     return result
   }
 
   private func generalText(_ term: Term) -> String {
     func applied(_ name: String) -> String { call(name, term.parts.map(text)) }
     func unknown(_ name: String, _ arguments: [Sort] = []) -> String {
-      declare(name, arguments, term.sort)
+      declare(name, term.operation, arguments, term.sort)
       return applied(name)
     }
     switch term.operation {

@@ -5,8 +5,11 @@ package typealias Sizes = [String: Int]
 final class Structure {
   let sizes: Sizes
   var variables: [Term: Int] = [:]
-  /// What is missing is 0.
   var functions: [Symbol: [[Int]: Int]] = [:]
+  /// Gives a function its value where that is missing and first needed. Without this, the value is 0.
+  var draw: ((Sort) -> Int)?
+  /// How many more values of bound variables may be tried. Once that is negative, the values of terms mean nothing.
+  var fuel: Int = .max
   /// By the variables of a table, all its keys.
   var knownKeys: [[Term]: [[Int]]] = [:]
 
@@ -20,6 +23,12 @@ final class Structure {
 
   func tuples(of sorts: [Sort]) -> [[Int]] { product(sorts.map { values(of: $0).map { [$0] } }) }
 
+  /// Takes fuel, and says whether there was enough.
+  func spend(_ amount: Int) -> Bool {
+    fuel = max(-1, fuel - amount)
+    return fuel >= 0
+  }
+
   func holds(_ formula: Term) -> Bool { self[formula] != 0 }
 
   subscript(term: Term) -> Int {
@@ -28,7 +37,12 @@ final class Structure {
     case .literal(let value): return value
     case .variable: return variables[term]!
     case .size(let name): return sizes[name]!
-    case .function(let symbol): return functions[symbol]?[parts.map { self[$0] }] ?? 0
+    case .function(let symbol):
+      let keys = parts.map { self[$0] }
+      if let value = functions[symbol]?[keys] { return value }
+      guard let value = draw?(symbol.sort) else { return 0 }
+      functions[symbol, default: [:]][keys] = value
+      return value
     case .not: return 1 - self[parts[0]]
     case .and: return holds(parts[0]) ? self[parts[1]] : 0
     case .choose: return self[parts[holds(parts[0]) ? 1 : 2]]
@@ -45,6 +59,7 @@ final class Structure {
       return self[parts[1]] >> (self[parts[0]] - values(of: element).lowerBound) & 1
     case .bind(let binder):
       let all = values(of: parts[0].sort)
+      guard spend(all.count) else { return 0 }
       func body(at value: Int) -> Int {
         variables[parts[0]] = value
         return self[parts[1]]

@@ -162,7 +162,7 @@ extension Term {
     return all(others).choose(closing(.sum, variable, all(own).choose(term, else: zero)), else: zero)
   }
 
-  private static func closing(_ binder: Binder, _ variable: Term, _ body: Term) -> Term {
+  static func closing(_ binder: Binder, _ variable: Term, _ body: Term) -> Term {
     // Named by its height, so that formulas that differ only in such names are equal (Axelsson and Claessen 2013).
     let bound = make(.variable("b\(body.height)"), [], variable.sort)
     return make(

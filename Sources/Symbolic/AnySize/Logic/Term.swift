@@ -128,17 +128,16 @@ final class Term: Hashable, Sendable {
     return nil
   }
 
-  /// Replaces parts from the outside in.
-  ///
-  /// - Parameter simplifies: If not, the change also sees bound variables, and must not bring new binders.
+  /// Replaces parts from the outside in. Binders are opened and closed again, since the name of a bound variable follows from the
+  /// height of its formula.
   func rewritten(simplifies: Bool = true, _ change: (Term) -> Term?) -> Term {
     var known: [Term: Term] = [:]
     func visit(_ term: Term) -> Term {
       if let result = known[term] { return result }
       var result = change(term)
-      if result == nil, simplifies, case .bind(let binder) = term.operation {
+      if result == nil, case .bind(let binder) = term.operation {
         let (variable, body) = term.opened
-        result = .bind(binder, variable, visit(body))
+        result = simplifies ? .bind(binder, variable, visit(body)) : .closing(binder, variable, visit(body))
       }
       known[term] =
         result
@@ -163,8 +162,15 @@ final class Term: Hashable, Sendable {
     rewritten { $0.operation == .equal && Set($0.parts) == [one, other] ? .no : nil }
   }
 
+  /// Replaces one variable by another, which no binder in the term has. That changes no height.
   func renaming(_ old: Term, to new: Term) -> Term {
-    rewritten(simplifies: false) { $0 == old ? new : $0.free.contains(old) ? nil : $0 }
+    var known: [Term: Term] = [old: new]
+    func visit(_ term: Term) -> Term {
+      guard term.free.contains(old) else { return term }
+      if known[term] == nil { known[term] = .make(term.operation, term.parts.map(visit), term.sort) }
+      return known[term]!
+    }
+    return visit(self)
   }
 
   /// The formula of a binder, with a fresh variable. So a bound variable is never free elsewhere, and cannot be captured.

@@ -112,7 +112,9 @@ final class Frame {
     switch (last.name, values.count, last.targets.count) {
     case ("return", 1, 0): return [edge(nil, .yes, values)]
     case ("br", _, 1): return [edge(0, .yes, values)]
-    case ("cond_br", 1, 2): return [edge(0, try values[0].term), edge(1, try !values[0].term)]
+    case ("cond_br", 1, 2):
+      let condition = try machine.modelListing?.condition(values[0]) ?? values[0].term
+      return [edge(0, condition), edge(1, !condition)]
     // Since `throw` is refused, nothing comes to the second target.
     case ("try_apply", 1..., 2): return [edge(0, .yes, [try apply(last, values)])]
     case ("switch_value", 3, 2): return try (0..<2).map { edge($0, try values[0].term.equals(values[$0 + 1].term)) }

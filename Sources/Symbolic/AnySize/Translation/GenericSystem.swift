@@ -23,7 +23,7 @@ package final class GenericSystem {
   private(set) var state: Symbolic = .undefined
   private(set) var transitions: [Transition] = []
   private(set) var constraint: Term = .yes
-  private var assumed: Term = .yes
+  private(set) var assumed: Term = .yes
   package private(set) var claims: [Claim] = []
   /// Properties that are neither invariants nor about steps.
   package private(set) var leftOut: [String] = []
@@ -33,11 +33,21 @@ package final class GenericSystem {
   package private(set) var derivedConstants: [String] = []
   /// Fixed constants with a number that the model may have computed from its own sizes.
   package private(set) var givenNumbers: Set<String> = []
+  /// The constants that the model gives the value which their default has at these sizes. Other sizes have to be told these values.
+  package private(set) var pinnedConstants: [String] = []
+  /// What the values of constants demand of the sizes.
+  private var fittingConstants: Set<String> = []
   package let start: Sizes
 
-  /// - Parameter sample: Of the model, for its constants and the properties that it checks.
-  package init(sil: String, name: String, sizeNames: [String], _ sample: Sample, isStopped: @escaping () -> Bool) throws
-  {
+  /// - Parameters:
+  ///   - model: As it is written, whatever `-D` says.
+  ///   - defined: The constants that `-D` gives.
+  ///   - sample: Of the model, for its constants and the properties that it checks.
+  package init(
+    sil: String, name: String, sizeNames: [String], model: (name: String, sizes: [Int]), defined: [String],
+    _ sample: Sample,
+    isStopped: @escaping () -> Bool
+  ) throws {
     (machine, type, start) = (
       Machine(try SILModule(sil), isStopped: isStopped),
       SwiftType(name: name, arguments: sizeNames.map(SwiftType.size)), sample.sizes
@@ -46,7 +56,17 @@ package final class GenericSystem {
       // If the state is not covered, the code that makes it gives the refusal its line.
       let stateShape = Result { try machine.types.shape(of: machine.types.type("Self.State", ["Self": type])) }
       machine.types.isReadingState = false
-      try readConstants(sample.json["constants"])
+      lazy var listing = ModelListing(machine.module, type, model: model, isStopped: isStopped)
+      try readConstants(sample.json["constants"]) { name, value in
+        if defined.contains(name) { return true }
+        guard let hasDefault = listing.hasDefault(name, value) else {
+          throw Refusal(
+            "it is not known whether the model gives \(name) a value; list that model first, with a literal name, or use -D",
+            quoting: "var models")
+        }
+        if !hasDefault { pinnedConstants.append(name) }
+        return !hasDefault
+      }
       try readAssumptions()
       try readTransitions(stateShape)
       try readClaims(sample.json["properties"])
@@ -72,30 +92,49 @@ package final class GenericSystem {
     let known = machine.types.conditions.keys
     return Set(known + openSizes.map { "\($0) ≥ 0" }).filter {
       !$0.hasSuffix(" ≥ 0") || !known.contains($0.dropLast() + "1")
-    }.sorted()
+    }.sorted() + fittingConstants.sorted()
   }
 
   /// What is known of the sizes.
-  var premise: Term {
+  var premise: Term { demandsOfTypes & assumed }
+
+  var demandsOfTypes: Term {
     .all(
       openSizes.map { Term.number(0).isAtMost(.make(.size($0), [], .integer)) }
-        + machine.types.conditions.sorted { $0.key < $1.key }.map(\.value) + [assumed])
+        + machine.types.conditions.sorted { $0.key < $1.key }.map(\.value))
+  }
+
+  /// That there is an initial state, for some values of the maps that the initial states choose.
+  var hasInitialState: Term {
+    .any(transitions.filter { $0.name == nil }.map { .exists($0.unknowns.variables, $0.isTaken) })
   }
 
   var obligations: [String: (condition: Term, place: Place?)] { machine.types.obligations }
 
   func allows(_ sizes: Sizes) -> Bool { Structure(sizes).holds(premise) }
 
+  package private(set) lazy var ladder: [Sizes] = ladder(where: premise)
+
+  /// The first three sizes at which all types have values. Axioms are true there, whatever is assumed.
+  var smallSizes: [Sizes] {
+    let ladder = ladder(where: demandsOfTypes & .all(obligations.sorted { $0.key < $1.key }.map(\.value.condition)))
+    return ladder.isEmpty ? [start] : Array(ladder.prefix(3))
+  }
+
   /// For each limit from 1 to 8, the largest sizes within it.
-  package private(set) lazy var ladder: [Sizes] = (1...8).reduce(into: []) { ladder, limit in
-    let choices = product(openSizes.prefix(5).map { _ in (0...limit).reversed().map { [$0] } })
-    let found = choices.lazy.map { self.start.merging(zip(self.openSizes, $0)) { $1 } }.first(where: allows)
-    if let found, !ladder.contains(found) { ladder.append(found) }
+  private func ladder(where condition: Term) -> [Sizes] {
+    (1...8).reduce(into: []) { ladder, limit in
+      let choices = product(openSizes.prefix(5).map { _ in (0...limit).reversed().map { [$0] } })
+      let found = choices.lazy.map { self.start.merging(zip(self.openSizes, $0)) { $1 } }.first {
+        Structure($0).holds(condition)
+      }
+      if let found, !ladder.contains(found) { ladder.append(found) }
+    }
   }
 
   /// The sizes that have less of one thing, the least first.
   package func lowering(_ name: String, in sizes: Sizes) -> [Sizes] {
-    (0..<min(8, sizes[name]!)).map { sizes.merging([name: $0]) { $1 } }.filter(allows)
+    (0..<sizes[name]!).map { sizes.merging([name: $0]) { $1 } }.filter(allows)
   }
 
   // MARK: Translation
@@ -110,8 +149,22 @@ package final class GenericSystem {
     }
   }
 
-  /// As with `-D`, a constant that has its default follows the sizes, and any other keeps its value.
-  private func readConstants(_ values: JSON) throws {
+  /// Whether a value is another one at other sizes, as a majority is, or the set of all nodes.
+  private static func followsSizes(_ value: Symbolic) -> Bool {
+    var follows = false
+    _ = value.zipped(with: value) { term, _, keys in
+      let hasOpenKeys = keys.contains { $0.sort != .boolean && $0.sort.size?.literal == nil }
+      let hasSize = term!.height > 0 || term!.first { $0.parts.isEmpty && $0.literal == nil && !$0.isVariable } != nil
+      follows = follows || hasOpenKeys && term != .no || hasSize && term!.operation != .first
+      return .yes
+    }
+    return follows
+  }
+
+  /// A constant that is given keeps its value, and any other follows the sizes.
+  ///
+  /// - Parameter isGiven: Asked with the default, where that has the same value at the first sizes.
+  private func readConstants(_ values: JSON, isGiven: (String, Symbolic) throws -> Bool) throws {
     specification = try member("init", [.type(type)])
     for case (let name, let own?) in try machine.types.members(of: type) {
       var symbols: [Symbol] = []
@@ -123,7 +176,9 @@ package final class GenericSystem {
         continue
       }
       try structure.assign(values[name], to: given, shape)
-      if try structure.numbers(of: given, shape) != structure.numbers(of: specification[name], shape) {
+      if try structure.numbers(of: given, shape) != structure.numbers(of: specification[name], shape)
+        || Self.followsSizes(specification[name]) && isGiven(name, specification[name])
+      {
         specification[[name]] = try given.mapped { term in
           guard term.parts.isEmpty, term.sort.bounds != nil || [.boolean, .integer].contains(term.sort) else {
             throw Refusal(
@@ -131,7 +186,9 @@ package final class GenericSystem {
               quoting: "var \(name)")
           }
           if term.sort != .boolean, values[name].string == nil { givenNumbers.insert(name) }
-          assumed = assumed & term.sort.contains(.number(structure[term]))
+          let fits = term.sort.contains(.number(structure[term]))
+          if fits != .yes { fittingConstants.insert("\(name) within its type") }
+          assumed = assumed & fits
           return term.sort == .boolean ? .truth(structure.holds(term)) : .number(structure[term])
         }
       }

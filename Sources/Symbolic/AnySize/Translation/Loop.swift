@@ -31,6 +31,9 @@ final class Loop {
   /// - Returns: The edges that leave the loop early.
   func run(over sequence: Symbolic) throws -> [Frame.Edge] {
     if case .array(let elements) = sequence { return try unroll(elements) }
+    if case .opaque = sequence, let listing = machine.modelListing {
+      return try listing.repeating(on: machine) { try unroll([Element(.opaque)]) }
+    }
     if case .allMaps(let shape) = sequence { return try summarize(unknowns.choose(shape)) }
     let set = if case .unordered(let set, _) = sequence { set } else { try sequence.table }
     let element = try unknowns.choose(set.key)

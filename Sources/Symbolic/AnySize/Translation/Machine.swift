@@ -27,6 +27,8 @@ final class Machine {
   var placesOfTransports: [Term: Place] = [:]
   /// Whether the list of properties is being made. The names of those that a proof leaves out often show an index.
   var isListingProperties: Bool = false
+  /// Set while the list of models is being made.
+  var modelListing: ModelListing?
   private var failure: Failure = Failure()
   private var (cells, depth): (Int, Int) = (0, 0)
   private let isStopped: () -> Bool
@@ -110,7 +112,7 @@ final class Machine {
   func call(_ function: Symbolic, _ given: [Symbolic] = []) throws -> Symbolic {
     // The only closure with a default that is ever called is the guard of an action.
     if case .defaulted = function { return .scalar(.yes) }
-    guard case .closure(let closure) = function else {
+    guard case .closure(var closure) = function else {
       throw Refusal("it is not known which function is called; call it by its name")
     }
     guard !isStopped() else { throw Refusal("stopped during the translation") }
@@ -122,10 +124,11 @@ final class Machine {
       return .scalar(try types.equatable(type).equal(arguments[0], arguments[1]))
     }
     guard let body = try module.function(closure.callee) else {
-      return try LibraryCall(
-        machine: self, callee: closure.callee, types: closure.types, arguments: arguments, place: place
-      ).result()
+      let call = LibraryCall(
+        machine: self, callee: closure.callee, types: closure.types, arguments: arguments, place: place)
+      return try modelListing?.result(of: call) ?? call.result()
     }
+    modelListing?.openSizes(of: &closure)
     let convention = body.convention
     guard convention.generics.count == closure.types.count, convention.parameters.count == arguments.count else {
       throw Refusal.unknown(closure.callee.text)

@@ -304,7 +304,8 @@ struct Primitives {
       try $0.finds(true, in: $0[1])
     }
     term("Swift.Sequence.allSatisfy(_:) Map.allSatisfy(_:) ValueSet.allSatisfy(_:)") { try !$0.finds(false, in: $0[1]) }
-    term("Swift.Sequence.count(where:) Map.count(where:)") { try $0.select($0[1]).count($0[1].copies) }
+    term("Swift.Sequence.count(where:)") { try $0.select($0[1]).count($0.sequence($0[1]).copies) }
+    term("Map.count(where:)") { try $0.select($0[1]).count() }
     term("Swift.Sequence.contains(_:)") { call in
       guard case .array = call[1] else {
         let set = try call.members(call[1])

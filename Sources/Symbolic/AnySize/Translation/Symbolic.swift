@@ -46,7 +46,13 @@ indirect enum Symbolic {
   }
   var text: String { if case .text(let text) = self { text } else { Self.unknownText } }
   /// Of a set or a sequence.
-  var copies: Copies { if case .unordered(_, let copies) = self { copies } else { .one } }
+  var copies: Copies {
+    switch self {
+    case .table: .one
+    case .unordered(_, let copies): copies
+    default: .unknown
+    }
+  }
   var isPresent: Term { get throws { try self["#"].term.equals(.number(1)) } }
   var isUndefined: Bool { if case .undefined = self { true } else { false } }
 

@@ -5,12 +5,16 @@ package struct Sample {
   package let sizes: Sizes
   /// Whether a search has explored all states, and found no violation.
   package let holds: Bool
-  let json: JSON
+  /// Whether a search has ended without a failure of the specification, complete or not.
+  package let isSearched: Bool
+  package let json: JSON
   /// What every report of a proof says about this model.
   package var notes: [String] { json["notes"].array.compactMap(\.string) }
 
-  package init(_ json: JSON, sizeNames: [String], holds: Bool) {
-    self.holds = holds
+  /// - Parameter holds: Nil if the search has failed.
+  package init(_ json: JSON, sizeNames: [String], holds: Bool?) {
+    self.holds = holds == true
+    isSearched = holds != nil
     (sizes, self.json) = (Dictionary(sizeNames.map { ($0, json["constants"][$0].integer ?? 0) }) { $1 }, json)
   }
 }

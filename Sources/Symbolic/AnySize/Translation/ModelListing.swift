@@ -1,0 +1,111 @@
+/// Finds out which constants a model leaves at their defaults. Their values cannot tell: at three nodes, 2 is also `nodes / 2 + 1`.
+///
+/// It runs `models` on formulas, with open sizes in the initialisers of the specification. So a default stays a term of the sizes.
+final class ModelListing {
+  private struct Found: Error {}
+
+  private let type: SwiftType
+  private let name: String
+  private let writtenSizes: [SwiftType]
+  /// Whether a condition was not known, and whether a closure was not run. Such a closure may make the model.
+  private var hasGuessed: Bool = false
+  private var hasSkipped: Bool = false
+  /// The specifications of the models that may have the name.
+  private var candidates: [Symbolic] = []
+
+  init(_ module: SILModule, _ type: SwiftType, model: (name: String, sizes: [Int]), isStopped: @escaping () -> Bool) {
+    self.type = type
+    name = model.name
+    writtenSizes = model.sizes.map { SwiftType(name: "\($0)") }
+    let machine = Machine(module, isStopped: isStopped)
+    machine.modelListing = self
+    // The command asks for the models at these sizes.
+    let listed = SwiftType(name: type.name, arguments: type.arguments.map { _ in SwiftType(name: "1") })
+    do {
+      _ = try machine.call(.closure(module.witness("Specification.models", of: listed)), [.type(listed)])
+      if hasSkipped { candidates = [] }
+    } catch {
+      if !(error is Found) { candidates = [] }
+    }
+  }
+
+  /// Nil if the model's specification was not found.
+  func hasDefault(_ constant: String, _ value: Symbolic) -> Bool? {
+    let answers = Set(
+      candidates.map { specification -> Bool? in
+        guard case .record = specification else { return nil }
+        var isSame = true
+        var isKnown = true
+        let joined = value.zipped(with: specification[constant]) { own, given, keys in
+          isSame = isSame && own == given
+          isKnown = isKnown && given?.free.isSubset(of: keys) ?? true
+          return .yes
+        }
+        return isKnown ? isSame && !joined.hasOpaquePart : nil
+      })
+    return answers.count == 1 ? answers.first! : nil
+  }
+
+  /// A condition that is not known can be true or false.
+  func condition(_ value: Symbolic) -> Term {
+    if let known = try? value.term { return known }
+    hasGuessed = true
+    return .variable(.boolean)
+  }
+
+  /// Runs a loop over a sequence that is not known. Whatever a round changes is opaque to the next round, and after the loop.
+  func repeating(on machine: Machine, _ round: () throws -> [Frame.Edge]) rethrows -> [Frame.Edge] {
+    var changed: Set<Int> = []
+    while true {
+      let before = machine.memory
+      let exits = try round()
+      let known = changed.count
+      changed.formUnion(before.keys.filter { machine.memory[$0] !== before[$0] })
+      for cell in changed { machine.memory[cell] = Machine.Cell(.opaque) }
+      if changed.count == known { return exits }
+    }
+  }
+
+  func openSizes(of closure: inout Closure) {
+    let member = "\(Callee.ownModule).\(type.name)."
+    let text = closure.callee.text
+    let isInitializer =
+      closure.callee.name.hasPrefix(member + "init(")
+      || text.hasPrefix("variable initialization expression of " + member)
+      || text.hasPrefix("default argument ") && text.includes(member + "init(")
+    if isInitializer, closure.types == writtenSizes { closure.types = type.arguments }
+  }
+
+  /// Expectations, budgets and scenarios have no formulas. Whatever comes of such calls, or may be changed by them, is opaque.
+  func result(of call: LibraryCall) throws -> Symbolic {
+    if call.baseName == "Model.init", call.types.first?.name == type.name {
+      if call.title == name && !hasGuessed {
+        candidates = [call[1]]
+        throw Found()
+      }
+      let pieces = call.title.split(separator: Symbolic.unknownText, omittingEmptySubsequences: false)
+      if pieces.count > 1 || call.title == name, name.hasPrefix(pieces[0]), name.hasSuffix(pieces[pieces.count - 1]) {
+        candidates.append(call[1])
+      }
+    }
+    do { return try call.result() } catch is Refusal {
+      for argument in call.arguments { try? call.machine.store(.opaque, at: argument) }
+      for case .closure in call.arguments {
+        call.machine.escaped = call.machine.captured
+        hasSkipped = hasSkipped || call.callee.name.hasPrefix("Swift.") && !call.baseName.hasPrefix("Bool.")
+      }
+      return call.callee.name.hasSuffix(".unsafeMutableAddressor") ? call.machine.allocate(.opaque) : .opaque
+    }
+  }
+}
+
+extension Symbolic {
+  fileprivate var hasOpaquePart: Bool {
+    switch self {
+    case .scalar, .undefined: false
+    case .record(let fields): fields.values.contains(where: \.hasOpaquePart)
+    case .table(let table): table.body.hasOpaquePart
+    default: true
+    }
+  }
+}

@@ -1,0 +1,109 @@
+/// Some formulas, and the text that the solver gets for them.
+struct Query {
+  let formulas: [Term]
+  let encoding: Encoding
+  let script: String
+
+  init(_ formulas: [Term], splitsCounts: Bool = true, extras: Set<Encoding.Extra> = []) {
+    self.formulas = formulas
+    encoding = Encoding(splitsCounts: splitsCounts)
+    script = encoding.script(formulas, extras: extras)
+  }
+}
+
+/// Tests the fact on which an answer "unsat" relies: every finite structure satisfies the axioms of the query, and gives the text of
+/// each formula the value of that formula.
+package final class QueryValidation {
+  /// A piece of text, and the term whose value it must have.
+  private struct Check {
+    var subject: String
+    var term: Term
+    var value: ScriptInterpreter.Value
+    var variables: [(Term, ScriptInterpreter.Variable)] = []
+  }
+
+  package let sizes: [Sizes]
+  /// The sizes at which some formula was too large to evaluate.
+  package private(set) var incomplete: Set<Sizes> = []
+  private let isStopped: () -> Bool
+  /// The formulas whose binders were compared one by one.
+  private var dissected: Set<Term> = []
+  private var seed: Int = 0
+
+  /// Counted in values of bound variables: the most for one check, and the work after which a query gets no further structure.
+  private static let fuel: Int = 50_000
+  private static let enoughWork: Int = 2000
+  private static let mostStructures: Int = 6
+
+  init(sizes: [Sizes], isStopped: @escaping () -> Bool) {
+    self.sizes = sizes
+    self.isStopped = isStopped
+  }
+
+  /// - Parameter core: The formulas that the answer needs; by default all.
+  func validate(_ query: Query, core: Set<Term>? = nil) throws {
+    let interpreter = try ScriptInterpreter(query.script, query.encoding)
+    let checks = try checks(of: query, core: core ?? Set(query.formulas), interpreter)
+    for sizes in sizes {
+      var work = 0
+      for _ in 0..<Self.mostStructures where work < Self.enoughWork {
+        seed += 1
+        interpreter.world = RandomStructure(sizes, seed: seed)
+        work += try run(checks, of: query, in: interpreter.world)
+      }
+    }
+  }
+
+  private func checks(of query: Query, core: Set<Term>, _ interpreter: ScriptInterpreter) throws -> [Check] {
+    var checks: [Check] = []
+    for (name, text) in interpreter.assertions {
+      guard let index = name.flatMap({ Int($0.dropFirst()) }) else {
+        let axiom = Axiom.allCases.first { "\($0)" == name }?.rawValue ?? "a field keeps to its range"
+        checks.append(Check(subject: "the axiom that \(axiom)", term: .yes, value: try interpreter.compile(text)))
+        continue
+      }
+      let formula = query.formulas[index]
+      guard core.contains(formula) else { continue }
+      checks.append(Check(subject: "a formula", term: formula, value: try interpreter.compile(text)))
+      // A whole formula is nearly always false in a random structure, whatever its parts are.
+      for binder in dissected.insert(formula).inserted ? query.encoding.binders[index] : [] {
+        let variables = query.encoding.parameters(of: binder).map { ($0, ScriptInterpreter.Variable()) }
+        let scope = Dictionary(variables.map { (query.encoding.text($0), $1) }) { $1 }
+        let value = try interpreter.compile(SExpression.all(in: query.encoding.text(binder))[0], scope)
+        checks.append(Check(subject: "a part of a formula", term: binder, value: value, variables: variables))
+      }
+    }
+    return checks
+  }
+
+  /// - Returns: The fuel that it took.
+  private func run(_ checks: [Check], of query: Query, in world: RandomStructure) throws -> Int {
+    let structure = world.structure
+    // A structure keeps a set in one word.
+    for case .set(let element) in query.encoding.sorts.keys where structure.values(of: element).count > 62 {
+      incomplete.insert(structure.sizes)
+      return Self.enoughWork
+    }
+    for constant in Set(query.formulas.flatMap(\.free)).sorted(by: { $0.number < $1.number }) {
+      structure.variables[constant] = world.value(of: constant.sort)
+    }
+    var work = 0
+    for check in checks where !isStopped() {
+      structure.fuel = incomplete.contains(structure.sizes) ? Self.enoughWork : Self.fuel
+      work += structure.fuel
+      for (term, variable) in check.variables {
+        variable.value = world.value(of: term.sort)
+        structure.variables[term] = variable.value
+      }
+      let agrees = structure[check.term] == check.value()
+      work -= structure.fuel
+      if structure.fuel < 0 {
+        incomplete.insert(structure.sizes)
+      } else if !agrees {
+        let sizes = structure.sizes.map { "\($0)=\($1)" }.sorted().joined(separator: ", ")
+        throw Disagreement(subject: "Z3 has got a wrong text for \(check.subject), as \(sizes) shows")
+      }
+    }
+    return work
+  }
+}

@@ -1,0 +1,135 @@
+import TestSupport
+import Testing
+
+@testable import DistCheckAnySize
+
+/// Makes random terms with nested binders, each with Swift code that computes its value without any term.
+private struct Generator {
+  typealias Values = [Term: Int]
+  typealias Made = (term: Term, value: (Values) -> Int)
+
+  static let size = Term.make(.size("nodes"), [], .integer)
+  static let node = Sort.identity("Nodes", size: size)
+  static let level = Sort.range(.number(0), size)
+  static let rank = Symbol("rank", [node], level)
+  static let knows = Symbol("knows", [node, level], .boolean)
+
+  static func rank(_ node: Int, of nodes: Int) -> Int { (2 * node + 1) % (nodes + 1) }
+  static func knows(_ node: Int, _ level: Int) -> Int { (node + level) % 3 == 1 ? 0 : 1 }
+
+  var random: SplitMix64
+
+  private mutating func below(_ count: Int) -> Int { Int.random(in: 0..<count, using: &random) }
+
+  private mutating func variable(_ sort: Sort, _ scope: [Term]) -> Made {
+    let all = scope.filter { $0.sort == sort }
+    let chosen = all[max(below(all.count), below(all.count))]
+    guard sort == Self.node, case let turn = below(8), turn < 2 else { return (chosen, { $0[chosen]! }) }
+    let step = turn == 0 ? 1 : -1
+    return (
+      .make(turn == 0 ? .next : .previous, [chosen], sort), { ($0[chosen]! + $0[Self.size]! + step) % $0[Self.size]! }
+    )
+  }
+
+  private mutating func bound(_ binder: Term.Binder, _ scope: [Term], _ depth: Int) -> Made {
+    let isLevel = binder == .least || binder == .greatest || below(2) == 0
+    let variable = Term.variable(isLevel ? Self.level : Self.node)
+    let body = binder == .sum ? number(scope + [variable], depth - 1) : formula(scope + [variable], depth - 1)
+    func value(_ outer: Values) -> Int {
+      let all = (0..<outer[Self.size]! + (isLevel ? 1 : 0)).map { body.value(outer.merging([variable: $0]) { $1 }) }
+      return switch binder {
+      case .exists: all.max()!
+      case .least: all.firstIndex(of: 1) ?? 0
+      case .greatest: all.lastIndex(of: 1) ?? 0
+      default: all.reduce(0, +)
+      }
+    }
+    return (.bind(binder, variable, body.term), value)
+  }
+
+  mutating func number(_ scope: [Term], _ depth: Int) -> Made {
+    switch depth <= 0 ? below(3) : 3 + below(5) {
+    case 0: return variable(Self.level, scope)
+    case 1:
+      let literal = below(5) - 1
+      return (.number(literal), { _ in literal })
+    case 2:
+      let node = variable(Self.node, scope)
+      return (Self.rank([node.term]), { Self.rank(node.value($0), of: $0[Self.size]!) })
+    case 3:
+      let one = number(scope, depth - 1)
+      let other = number(scope, 0)
+      return (one.term - other.term, { one.value($0) - other.value($0) })
+    case 4:
+      let test = formula(scope, depth - 1)
+      let one = number(scope, 0)
+      let other = number(scope, 0)
+      return (test.term.choose(one.term, else: other.term), { (test.value($0) == 1 ? one : other).value($0) })
+    default: return bound([.count, .count, .sum, .sum, .least, .greatest][below(6)], scope, depth)
+    }
+  }
+
+  mutating func formula(_ scope: [Term], _ depth: Int) -> Made {
+    switch depth <= 0 ? below(4) : 2 + below(4) {
+    case 0:
+      let node = variable(Self.node, scope)
+      let level = variable(Self.level, scope)
+      return (Self.knows([node.term, level.term]), { Self.knows(node.value($0), level.value($0)) })
+    case 1:
+      let one = variable(Self.node, scope)
+      let other = variable(Self.node, scope)
+      return (one.term.equals(other.term), { one.value($0) == other.value($0) ? 1 : 0 })
+    case let kind where kind < 4:
+      let one = number(scope, 0)
+      // A number that was computed outside of the binders around it, as a closure captures one.
+      let other = below(4) == 0 ? number(Array(scope.prefix(2)), 1) : number(scope, depth)
+      return kind == 2
+        ? (one.term.equals(other.term), { one.value($0) == other.value($0) ? 1 : 0 })
+        : (one.term.isAtMost(other.term), { one.value($0) <= other.value($0) ? 1 : 0 })
+    case 4:
+      let one = formula(scope, depth - 1)
+      let other = formula(scope, 0)
+      return (!one.term & other.term, { (1 - one.value($0)) * other.value($0) })
+    default: return bound(.exists, scope, depth)
+    }
+  }
+}
+
+@Suite(.timed) struct AnySizeLogicTests {
+  private let free = [Term.variable(Generator.node), .variable(Generator.level)]
+
+  private func formula(seed: Int) -> Generator.Made {
+    var generator = Generator(random: SplitMix64(seed: seed))
+    return generator.formula(free, 1 + seed % 3)
+  }
+
+  @Test func simplificationKeepsValues() {
+    for seed in 0..<1500 * Scale.factor {
+      let made = formula(seed: seed)
+      for nodes in 1...3 {
+        let structure = Structure(["nodes": nodes])
+        for node in 0..<nodes {
+          structure.functions[Generator.rank, default: [:]][[node]] = Generator.rank(node, of: nodes)
+          for level in 0...nodes {
+            structure.functions[Generator.knows, default: [:]][[node, level]] = Generator.knows(node, level)
+          }
+        }
+        let values = [free[0]: seed / 3 % nodes, free[1]: seed / 9 % (nodes + 1), Generator.size: nodes]
+        structure.variables = values
+        #expect(structure[made.term] == made.value(values), "seed \(seed), \(nodes) nodes")
+      }
+    }
+  }
+
+  @Test func axiomsAreTrueAndTextsKeepValues() {
+    let validation = QueryValidation(sizes: [["nodes": 1], ["nodes": 3]]) { false }
+    var axioms: Set<Axiom> = []
+    for seed in 0..<200 * Scale.factor {
+      let query = Query(
+        [formula(seed: seed).term], splitsCounts: seed % 4 > 0, extras: seed % 15 == 0 ? [.quorums, .smallCounts] : [])
+      #expect(throws: Never.self, "seed \(seed)") { try validation.validate(query) }
+      axioms.formUnion(query.encoding.axioms.keys)
+    }
+    #expect(axioms == Set(Axiom.allCases).subtracting([.comprehension]) && validation.incomplete.isEmpty)
+  }
+}
