@@ -47,6 +47,8 @@ struct ClosureInliningTests {
     // Another context, one from elsewhere, and none that can be seen.
     #"call void @add(ptr @"$sloopTA", ptr %4)"#, #"call void @add(ptr @"$sloopTA", ptr null)"#,
     #"store ptr @"$sloopTA", ptr %5, align 8"#,
+    // An unknown instruction may have changed the context.
+    "exchange ptr %.fn\n" + #"  call void @add(ptr @"$sloopTA", ptr %1)"#,
   ])
   func unknown(use: String) {
     #expect(ClosureInlining.apply(to: maker(use) + forwarder).contains("%3 = load ptr, ptr %.fn, align 8"))

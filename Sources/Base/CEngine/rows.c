@@ -64,9 +64,14 @@ INLINE const ce_outcome *outcome_at(const ce_walk *walk, uint32_t offset) { retu
 INLINE const ce_question *questions_of(const ce_outcome *outcome) { return (const ce_question *)(outcome + 1); }
 INLINE const uint64_t *views_in(const ce_walk *walk, const uint64_t *record) { return record + TALLY_WORDS * walk->tables->tallyCount; }
 
+static void add_tally(ce_tally *sum, const ce_tally *tally) {
+  for (size_t k = 0; k < CE_TALLIED_PREDICATES; k++) sum->classes[k] |= tally->classes[k];
+  for (size_t k = 0; k < CE_TALLIED_ACTIONS; k++) sum->counts[k] += tally->counts[k];
+}
+
 /// Lists the outcomes of a source in `scratch`: the offset of each, below that of its step if it has one. Returns how many there
-/// are, or -1.
-static ptrdiff_t gather(ce_walk *walk, size_t source, const uint64_t *record) {
+/// are, or -1. Adds the tallies of its rows to `sums`, unless that is NULL.
+static ptrdiff_t gather(ce_walk *walk, size_t source, const uint64_t *record, ce_tally *sums) {
   const uint64_t *rows = walk->tables->rows;
   // Each row on a path has fewer edges than the one before.
   uint64_t tags[CE_MOST_DIMENSIONS * CE_MOST_DIMENSIONS];
@@ -76,6 +81,7 @@ static ptrdiff_t gather(ce_walk *walk, size_t source, const uint64_t *record) {
     const uint64_t row = ce_find_or_fill(walk, source, tags[--tagCount]), body = row >> 32;
     if (row == 0 || count > CE_WALK_ITEMS) return -1;
     const ce_shape *shape = (const ce_shape *)(rows + (uint32_t)row);
+    for (size_t t = 0; sums != NULL && t < walk->tables->tallyCount; t++) add_tally(sums + t, (const ce_tally *)shape - (t + 1));
     uint64_t offset = (uint32_t)row + SHAPE_WORDS, step = body + shape->edgeCount;
     for (uint64_t edge = body; edge < step; edge++) tags[tagCount++] = edge << CE_KEY_BITS | record[rows[offset++] >> 32];
     for (size_t k = 0; k < shape->outcomeCount; k++) {
@@ -114,7 +120,7 @@ ce_answer ce_ask_step(ce_walk *walk, size_t source, const uint64_t *record, uint
   const uint64_t key = views_in(walk, record)[0] ^ change;
   const ce_answer answer = known_constraint(walk, key);
   if (answer != CE_NO_ANSWER) return answer;
-  for (ptrdiff_t k = gather(walk, source, record); k-- > 0;) {
+  for (ptrdiff_t k = gather(walk, source, record, NULL); k-- > 0;) {
     const uint64_t gathered = walk->scratch[k];
     if (gathered >> 32 != 0 && step_of(walk, gathered)->constraintChange == change)
       return ask_constraint(walk, source, (uint32_t)gathered, key);
@@ -144,7 +150,7 @@ bool ce_ask_predicates(ce_walk *walk, size_t source, const uint64_t *record, uin
     const uint64_t predicate = (uint64_t)__builtin_ctzll(rest);
     if (ask(walk, source, 0, predicate << CE_PREDICATE_SHIFT | views[predicate]) != CE_YES) return false;
   }
-  const ptrdiff_t count = gather(walk, source, record);
+  const ptrdiff_t count = gather(walk, source, record, NULL);
   if (count < 0) return false;
   uint64_t settled = predicates;
   for (ptrdiff_t k = 0; k < count; k++) {
@@ -167,12 +173,18 @@ bool ce_ask_predicates(ce_walk *walk, size_t source, const uint64_t *record, uin
 
 // MARK: Lists
 
-bool ce_list_outcomes(ce_walk *walk, size_t source) {
+/// Writes the dimensions of a source into the record behind those of a batch.
+static const uint64_t *spare_record(ce_walk *walk, size_t source) {
   uint64_t *record = walk->records + CE_WALK_BATCH * record_words(walk->tables);
+  find_dimensions(walk->tables, walk->sources + source, 1, record, ce_has_fast_bmi2());
+  return record;
+}
+
+bool ce_list_outcomes(ce_walk *walk, size_t source) {
+  const uint64_t *record = spare_record(walk, source);
   const ce_numbers state = walk->sources[source];
-  find_dimensions(walk->tables, &state, 1, record, ce_has_fast_bmi2());
   const uint64_t key = views_in(walk, record)[0];
-  const ptrdiff_t count = gather(walk, source, record);
+  const ptrdiff_t count = gather(walk, source, record, NULL);
   if (count < 0) return false;
   for (ptrdiff_t k = 0; k < count; k++) {
     const uint32_t offset = (uint32_t)walk->scratch[k];
@@ -191,3 +203,5 @@ bool ce_list_outcomes(ce_walk *walk, size_t source) {
   walk->listedCount = (size_t)count;
   return true;
 }
+
+bool ce_sum_tallies(ce_walk *walk, size_t source, ce_tally *sums) { return gather(walk, source, spare_record(walk, source), sums) >= 0; }

@@ -25,10 +25,12 @@ static pair *find(const void *function) {
   return pairs + slot;
 }
 
+bool ce_has_twins(void) { return *(const void *volatile *)ce_traced_functions != NULL; }
+
 const void *ce_twin(const void *function) {
   // Through pointers that the optimiser cannot follow, since the lists are longer than they are declared here.
   const void **volatile plain = ce_plain_functions, **volatile twins = ce_traced_functions;
-  if (twins[0] == NULL) return NULL;
+  if (!ce_has_twins()) return NULL;
   if (pairs == NULL) {
     size_t count = 0;
     while (twins[count] != NULL) count++;
@@ -93,18 +95,23 @@ void ce_clear_labels(const void *bytes, size_t count) {
 }
 
 /// Whether bytes of the source go to the same place in the successor. Every step begins with such a copy.
-static bool changes_nothing(const void *target, const void *source) {
+static bool changes_nothing(const void *target, const void *source, size_t count) {
+  // An insertion has not touched its list, so a copy that undoes the insertion has to.
+  for (size_t k = 0; ce_tracing.hasInserted && k < ce_tracing.splitCount; k++) {
+    const uintptr_t list = ce_tracing.source + ce_tracing.splits[k].offset;
+    if ((uintptr_t)source < list + ce_tracing.splits[k].size && list < (uintptr_t)source + count) return false;
+  }
   return (uintptr_t)target - (uintptr_t)source == ce_tracing.size && (uintptr_t)source - ce_tracing.source < ce_tracing.size;
 }
 
 void ce_trace_copy(const void *target, const void *source, size_t count) {
-  if (changes_nothing(target, source)) return;
+  if (changes_nothing(target, source, count)) return;
   ce_touch(source, count);
   ce_touch(target, count);
 }
 
 void ce_trace_store(const void *target, const void *source, size_t count, uint64_t labels) {
-  if (changes_nothing(target, source)) return;
+  if (changes_nothing(target, source, count)) return;
   if (ce_tracing.touched == 0) ce_tracing.touched = labels;
   ce_touch(target, count);
 }
@@ -140,11 +147,23 @@ static uint64_t element_at(const ce_split *split, const uint8_t *list, size_t in
   return word & UINT64_MAX >> (64 - 8 * split->elementSize);
 }
 
-size_t ce_count_element(const ce_split *split, __attribute__((noescape)) const void *list, uint64_t element) {
-  size_t index = 0, count = 0;
+/// The index of an element among those that have a count; `elementCount` for any other.
+static size_t index_of(const ce_split *split, uint64_t element) {
+  size_t index = 0;
   for (size_t size = split->elementCount; size > 1; size -= size / 2)
     index += ce_choose(split->elements[index + size / 2] <= element, size / 2, 0);
-  if (index < split->elementCount && split->elements[index] == element) {
+  return index < split->elementCount && split->elements[index] == element ? index : split->elementCount;
+}
+
+const ce_split *ce_unlisted_element(uint64_t *element) {
+  *element = ce_tracing.unlistedElement;
+  return ce_tracing.unlisted;
+}
+
+size_t ce_count_element(const ce_split *split, __attribute__((noescape)) const void *list, uint64_t element) {
+  const size_t index = index_of(split, element);
+  size_t count = 0;
+  if (index < split->elementCount) {
     ce_touch((const uint8_t *)ce_tracing.source + split->counts + index, 1);
     ce_tracing.askedAtoms[(split->firstAtom + index) / 64] |= 1ull << (split->firstAtom + index) % 64;
   }
@@ -156,7 +175,11 @@ bool ce_add_element(__attribute__((noescape)) void *list, uint64_t element, bool
   for (size_t k = 0; k < ce_tracing.splitCount; k++) {
     const ce_split *split = ce_tracing.splits + k;
     if ((uintptr_t)list != ce_tracing.source + ce_tracing.size + split->offset) continue;
-    ce_tracing.hasWritten = true;
+    ce_tracing.hasWritten = ce_tracing.hasInserted = true;
+    if (index_of(split, element) == split->elementCount) {
+      ce_tracing.unlisted = split;
+      ce_tracing.unlistedElement = element;
+    }
     if (ce_count_element(split, list, element) > 0 && isSet) return true;
     uint8_t *bytes = list;
     const size_t length = length_of(split, bytes);
@@ -172,7 +195,15 @@ bool ce_add_element(__attribute__((noescape)) void *list, uint64_t element, bool
 }
 
 void ce_begin_scan(void) {
-  if (ce_tracing.scanDepth++ == 0) ce_tracing.hasWritten = false;
+  // A scan visits only the elements that have a count.
+  if (ce_tracing.unlisted != NULL) ce_end_trace(false);
+  if (ce_tracing.scanDepth++ > 0) return;
+  ce_tracing.hasWritten = false;
+  ce_tracing.scanRounds = 0;
+}
+
+void ce_count_round(void) {
+  if (ce_tracing.scanDepth > 0 && ++ce_tracing.scanRounds > CE_SCAN_ROUNDS) ce_end_trace(false);
 }
 
 void ce_end_scan(void) {

@@ -47,6 +47,20 @@ final class ChangeClasses: Sendable {
     }
   }
 
+  /// The changes that some classes stand for in a state; nil if they stand for any change.
+  ///
+  /// - Parameter key: Tells what a part of that state adds to the key of the predicate's view.
+  func changes(in tally: UInt64, of predicate: Int, key: (Int) -> UInt64) -> Set<UInt64>? {
+    guard tally >> Self.unclassified == 0 else { return nil }
+    let parts = Array(classes.withLock { $0.parts[predicate] }.bits)
+    return Set(
+      tally.bits.compactMap { number in
+        let (position, index) = number.quotientAndRemainder(dividingBy: Self.unclassified / parts.count)
+        let owner = Owner(predicate: predicate, word: parts[position].word << CE_PREDICATE_SHIFT | key(parts[position]))
+        return classes.withLock { $0.changes[owner]?.dropFirst(index).first }
+      })
+  }
+
   private func `class`(of change: UInt64, _ owner: Owner) -> Int {
     // An outcome can lead outside without changing the constraint's view, as long as that view lacks something.
     guard change != 0 else { return Self.unclassified }

@@ -133,12 +133,17 @@ final class PartNumbers {
     var areKnown = true
     for list in splitLists {
       list.count(in: state) { element in
-        unknownElements.withLock { _ = $0[list.shape.offset, default: []].insert(element) }
-        isExhausted.store(true, ordering: .releasing)
+        note(unknown: element, of: list.shape)
         areKnown = false
       }
     }
     return areKnown
+  }
+
+  /// The tables that replace these will have a count for the element.
+  func note(unknown element: UInt64, of list: ce_split) {
+    unknownElements.withLock { _ = $0[list.offset, default: []].insert(element) }
+    isExhausted.store(true, ordering: .releasing)
   }
 
   /// The number of the value that a part has in a state; nil if it is new and cannot get one.
@@ -196,12 +201,13 @@ final class PartNumbers {
 
   private func add(_ part: Int, _ state: UnsafePointer<UInt64>) -> Int? {
     guard let counters = counterSets.set(of: part, in: state), values[part].count < values[part].capacity,
-      makeRoom(in: part)
+      partition.keepsSets(in: state), makeRoom(in: part)
     else {
       isExhausted.store(true, ordering: .releasing)
       return nil
     }
     let number = values[part].add(state)
+    EngineBug.require(number >> parts[part].bits.count == 0, "the number of a value does not fit the bits of its part")
     byteCount.add(values[part].bytesPerValue + 8 * viewCount + 24 * imageCount, ordering: .relaxed)
     if counters != 0 { parts[part].counters[number] = counters }
     for view in 0..<viewCount { parts[part].views[number * viewCount + view] = makeKey(of: view, part, in: state) }
@@ -266,6 +272,28 @@ final class PartNumbers {
   }
 
   // MARK: While no worker is at work
+
+  /// Checks the bits of all parts, and some values of each.
+  func checkInvariants() {
+    let allBits = (0..<partCount).reduce(into: ce_numbers()) { $0.formUnion(parts[$1].bits) }
+    EngineBug.require(allBits.count == (0..<partCount).reduce(0) { $0 + parts[$1].bits.count }, "two parts share a bit")
+    for view in 0..<viewCount {
+      let bits = (0..<partCount).compactMap { projections[view * partCount + $0]?.bits.low }
+      EngineBug.require(bits.reduce(0, |) == bits.reduce(0, &+), "two parts share a bit of a view")
+    }
+    var state = example
+    for part in 0..<partCount {
+      for number in stride(from: values[part].count - 1, through: 0, by: -1 - values[part].count / 8) {
+        write(number, of: part, to: &state)
+        EngineBug.require(values[part].number(in: state) == number, "a value has two numbers")
+        for view in 0..<viewCount {
+          let stored = keys(of: number, of: part)[view]
+          EngineBug.require(stored == key(of: view, part, in: state), "a value has the key of an earlier view")
+          EngineBug.require(number > 0 || stored == 0, "the first value of a part adds to a key")
+        }
+      }
+    }
+  }
 
   /// Says which atoms a view consists of, and computes its keys anew.
   func define(view: Int, atoms: Set<Int>, keyBits: Int) throws(OutOfMemory) {

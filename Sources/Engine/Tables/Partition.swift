@@ -8,7 +8,8 @@ import DistCheckRuntime
 /// variables share a part if one action writes them together. A field is a variable across all keys of its maps: `log` of all servers. The
 /// length of a list is a field of its own, since a state constraint often reads nothing else.
 ///
-/// The division decides only how often rows are used again. Any division gives the same results.
+/// Without symmetry, the division decides only how often rows are used again. Under symmetry, the image of a part must depend on no
+/// other part. The order of permuted messages depends on the transport, so a network then has its transport in its own part.
 final class Partition {
   enum Owner: Hashable {
     case identity(Layout.IdentityKind, Int)
@@ -42,6 +43,7 @@ final class Partition {
   let splitLists: UnsafeMutableBufferPointer<SplitList>
   /// The field of their totals.
   let totals: Int?
+  private let splitNetworks: [(list: Layout.List, offset: Int, size: Int)]
 
   /// Nil where a state has too many parts or fields.
   ///
@@ -59,6 +61,8 @@ final class Partition {
     }
     places.joinSmallVariables(writes)
     var lists = elements.map { places.splitLists($0, example: system.initialStates[0]) } ?? []
+    splitNetworks = places.lists.filter { $0.list.links != nil && places.bytes[$0.offset].owner == nil }
+    if system.isSymmetric { places.joinTransportsWithMessages() }
     // The last element of a list is read as a whole word.
     let padding = lists.isEmpty ? 0 : 8 + -places.bytes.count & 7
     bits += Array(repeating: 255, count: places.bytes.count - bits.count) + Array(repeating: 0, count: padding)
@@ -86,6 +90,9 @@ final class Partition {
     splitLists.deallocate()
   }
 
+  /// Whether all split networks have a growing transport. Counts say nothing of an order.
+  func keepsSets(in state: UnsafeRawPointer) -> Bool { splitNetworks.allSatisfy { $0.list.isSet(state + $0.offset) } }
+
   func atoms(ofField field: Int?) -> Set<Int> { Set(atoms.indices.filter { atoms[$0].field == field }) }
 
   /// The significant bits of some atoms, by word of a state.
@@ -110,6 +117,9 @@ private struct Places {
   /// Those without order that are variables of the state itself.
   var lists: [(list: Layout.List, offset: Int, size: Int)] = []
 
+  /// The bytes of each transport, and the offset of the length of its network.
+  var transports: [(bytes: Range<Int>, length: Int)] = []
+
   static let totals = "totals"
 
   /// A variable with more bits than this has too many values to share a part with others.
@@ -123,6 +133,13 @@ private struct Places {
 
   mutating func assign(_ offset: Int, _ size: Int, _ owner: Partition.Owner?, _ field: String) {
     for byte in offset..<offset + size { bytes[byte] = (owner, field) }
+  }
+
+  /// A split network has no part, and only one kind of transport.
+  mutating func joinTransportsWithMessages() {
+    for (transport, length) in transports {
+      for byte in transport { bytes[byte].owner = bytes[length].owner ?? .constants }
+    }
   }
 
   /// Variables that no action was seen to change share a part, too.
@@ -190,6 +207,9 @@ private struct Places {
       visit(shown.layout, at: offset + shown.offset, owner: inner, field: field)
       if Self.isConstant(hidden, in: layout) {
         assign(offset + hidden.offset, hidden.layout.size, .constants, "constants")
+        if case .list(let list) = shown.layout.kind, list.links != nil, case let first = offset + hidden.offset {
+          transports.append((first..<first + hidden.layout.size, offset + shown.offset + list.countOffset))
+        }
       } else {
         visit(hidden.layout, at: offset + hidden.offset, owner: inner, field: field)
       }

@@ -10,7 +10,7 @@ struct RowBuilder {
   /// Words of outcomes and their questions.
   private static var mostWords: Int { 8 * capacity }
   /// No row has this edge. The index keeps shapes under it, by their hashes.
-  private static var shapeEdge: UInt64 { 1 }
+  static var shapeEdge: UInt64 { 1 }
 
   /// By view, what the outcome that is added next does to its key.
   let questions = UnsafeMutablePointer<ce_question>.allocate(capacity: Int(CE_MOST_DIMENSIONS))

@@ -32,7 +32,7 @@ struct RowFiller {
   private unowned(unsafe) let numbers: PartNumbers
   private let walk: UnsafeMutablePointer<ce_walk>
   /// Has room for counters that are not renumbered.
-  private let packing: Packing
+  let packing: Packing
   private let renumber: ((UnsafeMutableRawPointer) -> Void)?
   private let mayStop: Closure
   private let significantBits: UnsafeMutableBufferPointer<UInt64>
@@ -119,7 +119,15 @@ struct RowFiller {
       }
     }
     if isDone { return filler.pointee.result }
-    if ce_trace_is_incomplete() { filler.pointee.tables.giveUp() } else { filler.pointee.hasFailed = true }
+    var element: UInt64 = 0
+    if ce_trace_is_incomplete(), let list = ce_unlisted_element(&element) {
+      filler.pointee.numbers.note(unknown: element, of: list.pointee)
+    } else if ce_trace_is_incomplete() {
+      let code = filler.pointee.tables.code
+      filler.pointee.tables.giveUp(.untraceable(code.part(of: filler.pointee.tracer.running), in: code.system))
+    } else {
+      filler.pointee.hasFailed = true
+    }
     return 0
   }
 

@@ -42,6 +42,7 @@ struct SplitList {
     var length = 0
     for index in 0..<shape.elementCount {
       for _ in 0..<bytes[shape.counts &+ index] {
+        EngineBug.require(length < shape.capacity, "a split list overflows")
         (list + length &* shape.stride).copyMemory(from: shape.elements + index, byteCount: shape.elementSize)
         length &+= 1
       }

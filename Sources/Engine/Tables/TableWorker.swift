@@ -26,6 +26,7 @@ package final class TableWorker {
   let filler: UnsafeMutablePointer<RowFiller>
   private let lists: PagedMemory
   let symmetry: Symmetry?
+  private lazy var comparison: TableComparison = TableComparison(self)
   private let canonicalizer: Canonicalizer?
   private let scratch: UnsafeMutablePointer<UInt64>
   /// How often an invariant and a step property would have been evaluated without answers, since these were forgotten.
@@ -146,6 +147,9 @@ package final class TableWorker {
   /// Evaluates the properties whose answers are not remembered.
   package func checkDirectly() -> Outcome { outcome(RowFiller.evaluateDirectly(filler)) }
 
+  /// Compares a source of the last walk, which was `done`, with the compiled code.
+  package func compare(source: Int) -> TableComparison.Result { comparison.result(at: source) }
+
   /// The successors that violate an invariant or reach a goal, in no canonical form.
   package var findings: [(property: Int, state: [UInt64])] { filler.pointee.findings }
 
@@ -166,8 +170,8 @@ package final class TableWorker {
     return isDone ? .done : .needsCode
   }
 
-  /// That can change in the midst of a walk: a view can run out of bits, and a part can get its second value.
-  private var isReliable: Bool { !tables.isGivenUp && !tables.isOutdated }
+  /// Tables can become unreliable in the midst of a walk: a view can run out of bits, and a part can get its second value.
+  var isReliable: Bool { !tables.isGivenUp && !tables.isOutdated }
 
   private func begin(isExploring: Bool) -> Bool {
     filler.pointee.beginWalk(isExploring: isExploring)
@@ -195,10 +199,7 @@ package final class TableWorker {
 
   /// The part of the specification that has failed in the last walk, or was taken out of an endless loop.
   package var failedPart: SpecificationPart? {
-    guard filler.pointee.hasFailed else { return nil }
-    let (running, actionCount) = (filler.pointee.tracer.running, tables.code.actions.count)
-    guard running >= actionCount else { return .action(running) }
-    return tables.code.predicates[running - actionCount].property.map { .property($0) } ?? .constraint
+    filler.pointee.hasFailed ? tables.code.part(of: filler.pointee.tracer.running) : nil
   }
 }
 

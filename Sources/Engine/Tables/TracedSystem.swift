@@ -35,10 +35,10 @@ final class TracedSystem {
   let system: TransitionSystem
   private let wrappers: [ActionTable]
 
-  /// Nil where something has no twin.
-  ///
   /// - Parameter goals: The indices of the goals that have no witness yet.
-  init?(_ system: TransitionSystem, goals: [Int]) {
+  /// - Throws: Where something has no twin.
+  init(_ system: TransitionSystem, goals: [Int], isTracedByHand: Bool) throws(TableObstacle) {
+    guard isTracedByHand || ce_has_twins() else { throw .noTwins }
     let checks = PropertyChecks(system)
     var predicates: [Predicate] = []
     let steps = checks.steps.map { check -> (holds: Closure, index: Int) in
@@ -47,19 +47,25 @@ final class TracedSystem {
       }
       return (Closure(ofStep: written), check.index)
     }
-    func add(_ plain: Closure, _ property: Int?, isUsuallyTrue: Bool = true) -> Bool {
-      guard let twin = plain.twin else { return false }
+    func add(_ plain: Closure, _ property: Int?, isUsuallyTrue: Bool = true) throws(TableObstacle) {
+      guard let twin = isTracedByHand ? plain : plain.twin else {
+        throw .untraceable(property.map { .property($0) } ?? .constraint, in: system)
+      }
       predicates.append(
         Predicate(holds: Function(plain: plain, twin: twin), property: property, isUsuallyTrue: isUsuallyTrue))
-      return true
     }
-    let open = checks.goals.filter { goals.contains($0.index) }
-    let wrappers = system.actions.compactMap { Self.twin(of: $0, in: system) }
-    guard wrappers.count == system.actions.count, add(Closure(of: system.isWithinConstraint), nil),
-      checks.invariants.allSatisfy({ add(Closure(of: $0.holds), $0.index) }),
-      open.allSatisfy({ add(Closure(of: $0.holds), $0.index, isUsuallyTrue: false) }),
-      steps.allSatisfy({ add($0.holds, $0.index) })
-    else { return nil }
+    let wrappers = try system.actions.enumerated().map { index, action throws(TableObstacle) in
+      guard let twin = isTracedByHand ? action : Self.twin(of: action, in: system) else {
+        throw .untraceable(.action(index), in: system)
+      }
+      return twin
+    }
+    try add(Closure(of: system.isWithinConstraint), nil)
+    for invariant in checks.invariants { try add(Closure(of: invariant.holds), invariant.index) }
+    for goal in checks.goals where goals.contains(goal.index) {
+      try add(Closure(of: goal.holds), goal.index, isUsuallyTrue: false)
+    }
+    for step in steps { try add(step.holds, step.index) }
     (self.system, self.wrappers) = (system, wrappers)
     self.predicates = .copy(of: predicates)
     firstStepProperty = predicates.count - checks.steps.count
@@ -70,6 +76,12 @@ final class TracedSystem {
           expand: Function(plain: plain, twin: plain.twin ?? Closure(of: wrapper.expand)),
           instanceCount: Closure(ofCount: action.instanceCount))
       })
+  }
+
+  /// - Parameter function: The number of an action, or that of a predicate behind all actions.
+  func part(of function: Int) -> SpecificationPart {
+    guard function >= actions.count else { return .action(function) }
+    return predicates[function - actions.count].property.map { .property($0) } ?? .constraint
   }
 
   /// By action, the bytes that it changes in some states.
@@ -112,7 +124,7 @@ final class TracedSystem {
     twin.expand = { expand.expand($0, $1, $2, $3) }
     if limits.allowsAnyNumber(of: action.fault) {
       (twin.fault, twin.isFaulty) = (nil, nil)
-    } else if let plain = action.isFaulty {
+    } else if let plain = action.isFaulty, !action.isFaultyByOrdinal {
       if let isFaulty = Closure(ofInstance: plain).twin {
         twin.isFaulty = { isFaulty.call($0.word, $1.word) & 1 == 1 }
       } else if action.fault != .duplication || action.messageOffset == nil {

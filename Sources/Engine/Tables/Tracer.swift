@@ -131,6 +131,7 @@ struct Tracer {
     let function = isTraced ? actions[action].expand.twin : actions[action].expand.plain
     var ordinal: UInt32 = 0
     trace.pointee.askedAtoms = (0, 0, 0, 0)
+    trace.pointee.hasInserted = false
     let (next, room) = withUnsafeMutablePointer(to: &ordinal) { [source, successor, words] ordinal in
       var buffer = SuccessorBuffer(next: successor, room: 1, stride: 8 &* words, ordinals: ordinal)
       let next = withUnsafeMutablePointer(to: &buffer) { buffer in

@@ -55,25 +55,30 @@ package final class TransitionTables {
   private var clearedRows = 0
   private let workerCount: Int
   private let givesUp = Atomic(false)
+  private let cause: Mutex<TableObstacle?> = Mutex(nil)
   package private(set) var workers: [TableWorker] = []
 
   private static let mostStateBytes = 1 << 13
   private static let leastIndexBytes = 1 << 17
 
-  /// Nil where the system cannot be traced, or is too large.
-  ///
   /// - Parameters:
   ///   - goals: The indices of the goals that have no witness yet.
   ///   - sample: States that are about to be explored.
   ///   - mostBytes: What the rows may take.
-  package convenience init?(
+  package static func make(
     _ system: TransitionSystem, goals: [Int], sample: [[UInt64]], workers: Int, mostBytes: Int,
     _ thresholds: TableThresholds
-  ) {
-    guard system.layout.size <= Self.mostStateBytes, (1...1024).contains(system.actions.count),
-      system.symmetry?.permutationCount ?? 1 <= Double(CE_MOST_IMAGES), let code = TracedSystem(system, goals: goals)
-    else { return nil }
-    self.init(code, [:], code.writes(in: sample), workers: workers, mostBytes: mostBytes, thresholds)
+  ) throws(TableObstacle) -> TransitionTables {
+    guard system.layout.size <= mostStateBytes, (1...1024).contains(system.actions.count) else { throw .tooLarge }
+    guard system.symmetry?.permutationCount ?? 1 <= Double(CE_MOST_IMAGES) else {
+      throw TableObstacle("the symmetry has more than \(CE_MOST_IMAGES) permutations")
+    }
+    let code = try TracedSystem(system, goals: goals, isTracedByHand: thresholds.isTracedByHand)
+    let writes = code.writes(in: sample)
+    guard let tables = TransitionTables(code, [:], writes, workers: workers, mostBytes: mostBytes, thresholds) else {
+      throw .tooLarge
+    }
+    return tables
   }
 
   /// New tables for ones that were given up: with the elements that these have met, or else without split lists. Nil if
@@ -151,6 +156,8 @@ package final class TransitionTables {
   package var isGivenUp: Bool {
     givesUp.load(ordering: .acquiring) || wideViews & ~(shared.pointee.askedPredicates) != 0 || isExhausted
   }
+  /// Why the tables are given up.
+  package var obstacle: TableObstacle { cause.withLock { $0 } ?? .noRoom }
   package var isExhausted: Bool { numbers.isExhausted.load(ordering: .acquiring) }
 
   /// Numbered states below 2 to this power are short enough to be keys of a store.
@@ -183,7 +190,10 @@ package final class TransitionTables {
   /// The limit on each worker's memo. All memos together take at most a quarter of the memory allowed for rows.
   var mostMemoSlots: Int { mostWords / 8 / workerCount }
 
-  func giveUp() { givesUp.store(true, ordering: .releasing) }
+  func giveUp(_ obstacle: TableObstacle = .tooLarge) {
+    cause.withLock { $0 = $0 ?? obstacle }
+    givesUp.store(true, ordering: .releasing)
+  }
 
   func numberAllSuccessors() { wantsAllNumbered.store(true, ordering: .relaxed) }
 
@@ -212,6 +222,10 @@ package final class TransitionTables {
   ///
   /// - Parameter mostBytes: What the rows may take from now on.
   package func maintain(mostBytes: Int) {
+    if thresholds.checksInvariants && !isGivenUp && !isOutdated {
+      numbers.checkInvariants()
+      RowCheck(tables: shared.pointee, usedWords: usedWords.load(ordering: .relaxed), code: code).checkIndex()
+    }
     mostWords = mostBytes / 8
     let wishes = wishes.withLock { wishes in
       defer { wishes = [] }
@@ -222,7 +236,7 @@ package final class TransitionTables {
       if changesViews { try grant(wishes) }
       if changesViews || wasOutdated || isFull { return clear() }
       if needsMaintenance { try enlargeIndex() }
-    } catch { giveUp() }
+    } catch { giveUp(.noRoom) }
   }
 
   /// Forgets all rows, and gives their memory back.
@@ -327,8 +341,8 @@ package final class TransitionTables {
   }
 }
 
-/// One instance of an action, or all from one ordinal on. An edge lists the dimensions that are known, the number of
-/// these, and then these.
+/// One instance of an action, or all from one ordinal on. The list of an edge has a word for the known dimensions,
+/// a count, and then that many `Instances`.
 struct Instances {
   let word: UInt64
 

@@ -1,4 +1,5 @@
 internal import CDistCheckEngine
+import DistCheckKernel
 import DistCheckRuntime
 
 /// Numbers for the values that some bits of a state have, in the order in which they come.
@@ -60,6 +61,7 @@ struct ValueTable {
 
   /// Gives a new value the next number. There is room for it.
   mutating func add(_ state: UnsafePointer<UInt64>) -> Int {
+    EngineBug.require(count < capacity, "a table of values overflows")
     for k in words.indices { values[count * words.count + k] = state[words[k].index] & words[k].mask }
     count += 1
     let grows = 2 * count > slots[0]

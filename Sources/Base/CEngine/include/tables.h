@@ -184,3 +184,6 @@ void ce_count_deeper_steps(ce_walk *walk, uint8_t nextLabel);
 
 /// Lists the outcomes of one source, and leaves what `ce_find_successors` has found alone. Returns false where that would.
 bool ce_list_outcomes(ce_walk *walk, size_t source);
+
+/// Adds the tallies of the rows of one source to `sums`, for a comparison. Returns false where `ce_list_outcomes` would.
+bool ce_sum_tallies(ce_walk *walk, size_t source, ce_tally *sums);

@@ -11,7 +11,8 @@
 
 enum {
   CE_TRACED_BYTES = 1 << 28,  // of the stack, up to the end of the two states
-  CE_TRACED_MARGIN = 4096     // labels behind these that stay 0
+  CE_TRACED_MARGIN = 4096,    // labels behind these that stay 0
+  CE_SCAN_ROUNDS = 1 << 22    // calls and rounds of loops after which a scan is taken to be endless
 };
 
 // A *split list* is a set or a bag of the state whose elements are variables of their own: behind the state there is a byte for
@@ -39,8 +40,11 @@ typedef struct {
   uintptr_t source;   // the successor follows it
   size_t size;
   const ce_split *splits;
-  size_t splitCount, scanDepth;
-  uint64_t askedAtoms[4];  // a bit for each element that was asked for, with or without a label
+  size_t splitCount, scanDepth, scanRounds;
+  uint64_t askedAtoms[4];    // a bit for each element that was asked for, with or without a label
+  bool hasInserted;          // whether the running action has changed a split list
+  const ce_split *unlisted;  // a list that has got an element which is not among its `elements`
+  uint64_t unlistedElement;
 } ce_trace;
 
 /// Calls the body, under a `ce_guard`, with room for a source and a successor. Their labels are the last of `CE_TRACED_BYTES`.
@@ -49,6 +53,11 @@ bool ce_with_trace(const ce_trace *setting, void (*body)(void *context, ce_trace
 
 /// Whether the last `ce_with_trace` of this thread was ended at code without a twin.
 bool ce_trace_is_incomplete(void);
+
+/// The list and the element, if the last action of this thread has inserted an element that has no count; otherwise NULL.
+const ce_split *ce_unlisted_element(uint64_t *element);
+
+bool ce_has_twins(void);
 
 /// The twin of a function; NULL if it has none. The first call must not overlap with another.
 const void *ce_twin(const void *function);
@@ -79,7 +88,10 @@ size_t ce_count_element(const ce_split *split, __attribute__((noescape)) const v
 /// Returns false, and does nothing, unless the list is a split list of the successor and has room.
 bool ce_add_element(__attribute__((noescape)) void *list, uint64_t element, bool isSet);
 
-/// Between these, a predicate is applied to elements that the list need not have. If it fails or has an effect, the trace is
-/// incomplete.
+/// Between these, a predicate is applied to elements that the list need not have. If it fails, has an effect or does not
+/// end, the trace is incomplete.
 void ce_begin_scan(void);
 void ce_end_scan(void);
+
+/// A twin calls this at its beginning, and before each jump back.
+void ce_count_round(void);

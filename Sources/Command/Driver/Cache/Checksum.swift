@@ -16,28 +16,44 @@ package enum Checksum {
 
 /// A hash of the contents of many files, whatever their folder and their times.
 ///
-/// Reading the library takes longer than a small search. So a file in the cache remembers the digest for the last few sets
-/// of paths, sizes and times.
+/// Reading the library takes longer than a small search, so the cache remembers the digest.
 enum ContentDigest {
-  static let memoName = ".digests"
-  private static let memoLines = 16
-
   static func of(_ files: [String], rememberedIn folder: URL) -> String {
-    let memo = folder.appending(path: memoName)
-    let key = "\(Checksum.ofFile(Data(files.map(stamp).joined(separator: "\n").utf8))) "
-    let lines = ((try? String(contentsOf: memo, encoding: .utf8)) ?? "").split(separator: "\n")
-    if let line = lines.last(where: { $0.hasPrefix(key) }) { return String(line.dropFirst(key.count)) }
+    let memo = CacheMemo(about: files, in: folder)
+    if let digest = memo.read() { return digest }
     let sums = files.map { file in
       (try? Data(contentsOf: URL(fileURLWithPath: file), options: .alwaysMapped)).map(Checksum.ofFile) ?? 0
     }
     let digest = String(Checksum.ofFile(sums.withUnsafeBytes { Data($0) }))
-    let text = (lines.suffix(memoLines - 1) + ["\(key)\(digest)\n"]).joined(separator: "\n")
+    memo.write(digest)
+    return digest
+  }
+}
+
+/// A line of text that the cache remembers for as long as some files keep their paths, sizes and times. The last few lines are kept.
+struct CacheMemo {
+  static let fileName: String = ".digests"
+  private static let mostLines: Int = 16
+
+  private let file: URL
+  let key: String
+
+  init(about files: [String], in folder: URL) {
+    file = folder.appending(path: Self.fileName)
+    key = "\(Checksum.ofFile(Data(files.map(Self.stamp).joined(separator: "\n").utf8))) "
+  }
+
+  private var lines: [Substring] { ((try? String(contentsOf: file, encoding: .utf8)) ?? "").split(separator: "\n") }
+
+  func read() -> String? { lines.last { $0.hasPrefix(key) }.map { String($0.dropFirst(key.count)) } }
+
+  func write(_ line: String) {
+    let text = (lines.suffix(Self.mostLines - 1) + ["\(key)\(line)\n"]).joined(separator: "\n")
     // Under a name of its own first, so that no other distcheck reads half of it.
-    let draft = WholeFile.draftName(for: memo.path)
-    if (try? Data(text.utf8).write(to: URL(fileURLWithPath: draft))) == nil || rename(draft, memo.path) != 0 {
+    let draft = WholeFile.draftName(for: file.path)
+    if (try? Data(text.utf8).write(to: URL(fileURLWithPath: draft))) == nil || rename(draft, file.path) != 0 {
       unlink(draft)
     }
-    return digest
   }
 
   /// Changes whenever the contents do: unlike the time of modification, the time of change cannot be set.

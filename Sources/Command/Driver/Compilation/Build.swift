@@ -59,11 +59,10 @@ package struct Build: Hashable, Sendable {
   /// The rest avoids bugs of Swift 6.3, and costs nothing that could be measured. Where a map is handed to a function
   /// the optimiser takes it apart, and code generation dies of the bare array; so it is to leave arguments whole. An element
   /// of an `InlineArray` is written, and two passes take loads and stores of the whole array to be independent of that.
-  var flags: [String] {
-    [kind == .unoptimized ? "-Onone" : "-O", "-wmo", "-gline-tables-only", "-swift-version", "6", "-parse-as-library"]
-      + [
-        "-sil-fso-disable-arg-explosion", "-sil-disable-pass=redundant-load-elimination",
-        "-sil-disable-pass=dead-store-elimination",
-      ].flatMap { ["-Xllvm", $0] } + Platform.nativeProcessorFlags
+  func flags(mayOptimize: Bool) -> [String] {
+    let level = mayOptimize && kind != .unoptimized ? ["-O", "-Xllvm", "-sil-fso-disable-arg-explosion"] : ["-Onone"]
+    return level + ["-wmo", "-gline-tables-only", "-swift-version", "6", "-parse-as-library"]
+      + ["redundant-load-elimination", "dead-store-elimination"].flatMap { ["-Xllvm", "-sil-disable-pass=\($0)"] }
+      + Platform.nativeProcessorFlags
   }
 }

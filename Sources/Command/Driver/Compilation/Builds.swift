@@ -47,7 +47,7 @@ package final class Builds: Sendable {
     set { state.withLock { $0.earlyBlocks[model] = newValue } }
   }
 
-  package var canMakeDrafts: Bool { compiler.toolchain.optimizer != nil }
+  package var canMakeDrafts: Bool { compiler.toolchain.optimizer != nil && !compiler.omittedStages.contains(.tracing) }
 
   package func isCached(_ build: Build) -> Bool { compiler.cached(build) != nil }
 

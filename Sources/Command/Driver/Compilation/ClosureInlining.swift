@@ -34,6 +34,7 @@ struct ClosureInlining {
     var contexts: [Substring: Substring] = [:]
     for line in LLVMIR.lines(of: function).dropFirst() {
       places.note(line)
+      if !functions.isEmpty && !LLVMInstruction(line).isKnown { functions = [:] }
       if line.hasPrefix("  store ptr @"), let place = LLVMIR.names(in: line).last.flatMap({ places[$0] }) {
         functions[place.context, default: [:]][place.field] = LLVMIR.symbols(in: line)[0]
       } else if line.hasSyntax(" = ptrtoint ptr %") {

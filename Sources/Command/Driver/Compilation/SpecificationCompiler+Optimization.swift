@@ -15,7 +15,7 @@ extension SpecificationCompiler {
     guard let output = try await translate(prepared, by: optimizer, ["-O1", "-S", "-emit-llvm"], in: work),
       let inlined = try? String(contentsOfFile: output, encoding: .utf8)
     else { return false }
-    let module = TracedModule(CopyRemoval.apply(to: inlined))
+    let module = TracedModule(CopyRemoval.apply(to: inlined), hasTwins: !omittedStages.contains(.tracing))
     receiveModule(module)
     return try await finish(module, as: build, in: work, with: optimizer)
   }

@@ -2,7 +2,7 @@ import DistCheckReporting
 import DistCheckSystem
 import Foundation
 
-/// Turns one specification file into programs, or finds them in the cache. It prints nothing.
+/// Turns one specification file into programs, or finds them in the cache. It prints no diagnostics.
 struct SpecificationCompiler: Sendable {
   let file: SpecificationFile
   var toolchain: Toolchain
@@ -34,6 +34,8 @@ struct SpecificationCompiler: Sendable {
     identity = cache.identity(of: toolchain)
   }
 
+  var omittedStages: Set<CompilerStage> { CompilerTrial(toolchain).omittedStages ?? [] }
+
   /// From the cache; nil where it has to be compiled.
   func cached(_ build: Build) -> Outcome? {
     for earlier in [false, true] {
@@ -49,6 +51,12 @@ struct SpecificationCompiler: Sendable {
 
   /// From the cache, or newly compiled.
   func make(_ build: Build) async -> Outcome {
+    do {
+      if build.kind != .unoptimized { try await CompilerTrial(toolchain).settle() }
+      if build.kind == .ir && omittedStages.contains(.translation) {
+        throw CommandError(.inconclusive, "\(file.path): the output of this compiler cannot be translated to formulas")
+      }
+    } catch { return Outcome(program: .failure(CommandError(error))) }
     if let outcome = cached(build) { return outcome }
     let first = await make(build, earlierOperators: false)
     guard case .failure(let error) = first.program, error.status == .notASpecification,
@@ -103,8 +111,9 @@ struct SpecificationCompiler: Sendable {
   private func inputs(_ build: Build, main: String) -> String {
     // A program names the shared library by its path.
     let kind = sharesLibrary(build) ? "\(build.kind) in \(cache.folder.path)" : "\(build.kind)"
+    let omitted = build.kind == .unoptimized ? "" : CompilerTrial.text(omittedStages)
     return
-      ([identity, Machine.processorIdentity, kind, main]
+      ([identity, Machine.processorIdentity, kind + omitted, main]
       + file.sources.flatMap { [$0.knowsItsPath ? $0.original.standardizedFileURL.path : $0.name, $0.source] })
       .joined(separator: "\n--\n")
   }
@@ -138,7 +147,8 @@ struct SpecificationCompiler: Sendable {
     let sources = try file.sources.map {
       (path: $0.path, compiled: $0.knowsItsPath ? $0.url.path : try work.write($0.source, to: $0.name))
     }
-    let optimizer = [.optimized, .draft].contains(build.kind) ? toolchain.optimizer : nil
+    let optimizer =
+      [.optimized, .draft].contains(build.kind) && !omittedStages.contains(.inlining) ? toolchain.optimizer : nil
     let product =
       optimizer != nil || build.kind == .ir
       ? ["-emit-irgen"]
@@ -149,7 +159,8 @@ struct SpecificationCompiler: Sendable {
     let limit = hasPrograms && limitsTypeChecker ? ["-Xfrontend", "-solver-scope-threshold=10000"] : []
     let result = try await run(
       toolchain.compiler,
-      build.flags + limit + moduleArguments + [generated] + sources.map(\.compiled) + ["-o", work.program.path]
+      build.flags(mayOptimize: !omittedStages.contains(.optimization)) + limit + moduleArguments + [generated]
+        + sources.map(\.compiled) + ["-o", work.program.path]
         + product,
       in: work)
     let output = result.output + result.errors
@@ -190,6 +201,8 @@ struct SpecificationCompiler: Sendable {
       throw CommandError(.notASpecification, "\(file.path): does not compile\(reason)")
     }
     if let optimizer, try await !optimize(build, in: work, with: optimizer) {
+      // A trial has to see the failure.
+      if CompilerTrial.given != nil { throw CommandError(.internalError, "\(file.path): \(optimizer.path) failed") }
       plain.toolchain.optimizer = nil
       try await plain.compile(build, main: main, in: work, &diagnostics)
     }

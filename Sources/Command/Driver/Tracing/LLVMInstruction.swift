@@ -3,7 +3,7 @@ struct LLVMInstruction {
   /// Without metadata.
   let line: Substring
   let result: Substring?
-  /// Empty for a label and for the closing brace.
+  /// Empty for a label, a case of a `switch`, and the closing brace.
   let opcode: Substring
   /// The rest of the line, after the opcode.
   let text: Substring
@@ -20,6 +20,21 @@ struct LLVMInstruction {
     rest = rest.droppingWords("tail ", "musttail ", "notail ")
     opcode = rest[..<(rest.utf8.firstIndex(of: UInt8(ascii: " ")) ?? rest.endIndex)]
     text = rest[opcode.endIndex...].dropFirst().droppingWords("atomic ", "volatile ")
+  }
+
+  /// The instructions that use no memory but as their opcodes say: `load`, `store` and `call`.
+  private static let knownOpcodes: Set<Substring> = Set(
+    """
+    load store call alloca br switch ] ret unreachable phi select freeze getelementptr icmp fcmp add sub mul udiv sdiv urem \
+    srem shl lshr ashr and or xor fneg fadd fsub fmul fdiv frem trunc zext sext fptrunc fpext fptoui fptosi uitofp sitofp \
+    ptrtoint inttoptr bitcast extractvalue insertvalue extractelement insertelement shufflevector
+    """.split(separator: " "))
+
+  /// Whoever edits a function has to give up on a line that is not known, since that line may read or write anything.
+  var isKnown: Bool {
+    guard opcode.isEmpty else { return Self.knownOpcodes.contains(opcode) }
+    if line.hasPrefix("    ") { return line.hasPrefix("    i") && line.has(", label %") || line.hasPrefix("    #dbg_") }
+    return line.isEmpty || line == "}" || line.last { $0 != " " } == ":"
   }
 
   /// The type that is loaded, stored or allocated.

@@ -23,6 +23,7 @@ struct TracedFunction {
   /// The first labels that were touched since `ce_tracing` was last written.
   private var touched: String?
   private var valueCount = 0
+  private var passedBlocks: Set<Substring> = []
 
   static let declarations = """
     @ce_tracing = external thread_local(initialexec) global [4 x i64]
@@ -32,6 +33,7 @@ struct TracedFunction {
     declare void @ce_trace_store(ptr, ptr, i64, i64)
     declare void @ce_trace_stack_copy(ptr, ptr, i64)
     declare void @ce_end_trace(i1 zeroext)
+    declare void @ce_count_round()
     declare ptr @ce_enter_twin(ptr)
     """
 
@@ -67,6 +69,8 @@ struct TracedFunction {
       "  %t-base = ptrtoint ptr %t-labels to i64", "  %t-shift = sub i64 %t-base, %t-origin",
     ]
     let hasLabel = instructions[0].opcode.isEmpty
+    if !instructions.allSatisfy(\.isKnown) { endTrace() }
+    countRound()
     for index in instructions.indices.dropFirst(hasLabel ? 1 : 0) { trace(index, &references) }
     let label = hasLabel ? [String(instructions[0].line)] : []
     return ([twinHead] + label + prologue + body).joined(separator: "\n") + "\n"
@@ -101,12 +105,24 @@ struct TracedFunction {
       body.append(String(instruction.line))
       if let name = instruction.result, !stack.hasLifetime(name), let size = stack.size(at: name) { clear(name, size) }
       return
-    case "br", "switch", "ret", "unreachable": flush()
-    case "atomicrmw", "cmpxchg", "va_arg", "indirectbr", "callbr": endTrace()
-    default: break
+    case "br", "switch":
+      let cases = instructions[(index + 1)...].prefix { $0.line.hasPrefix("    i") }
+      if symbols.hasScans && ([instruction] + cases).contains(where: jumpsBack) { countRound() }
+      flush()
+    case "ret", "unreachable": flush()
+    case "" where symbols.hasScans:
+      if let colon = instruction.line.lastIndex(of: ":") { passedBlocks.insert("%" + instruction.line[..<colon]) }
+    default: break  // the other known instructions compute a value from their operands
     }
     body.append(String(instruction.line))
   }
+
+  private func jumpsBack(_ jump: LLVMInstruction) -> Bool {
+    LLVMIR.names(in: jump.line).contains(where: passedBlocks.contains)
+  }
+
+  /// A scan applies its predicate to elements that the list does not have, and for these the predicate need not end.
+  private mutating func countRound() { if symbols.hasScans { emit("ce_count_round()") } }
 
   /// A line whose variables and function addresses are those of the plain module. A callee stays as it is.
   private mutating func linking(_ line: Substring, _ references: inout TracedModule.References) -> Substring {
@@ -163,7 +179,7 @@ struct TracedFunction {
     _ call: LLVMInstruction, fails: Bool, _ references: inout TracedModule.References
   ) -> Substring? {
     flush()
-    // Swift keeps traps apart with it.
+    // Swift writes empty assembly so that LLVM does not merge traps.
     if call.text.hasPrefix("void asm sideeffect \"\", \"n\"(") { return nil }
     // In any other function, the variables that a predicate writes could be that function's own.
     if call.callee == "@ce_begin_scan" && !SwiftSymbol(definedBy: head).isScan { endTrace() }
@@ -228,7 +244,7 @@ struct TracedFunction {
     } else if isOne(of: "memset.p0.i64") {
       if !stack.contains(arguments[0]) { emit("ce_touch(ptr \(arguments[0]), i64 \(arguments[2]))") }
       return call.line  // it is among the declarations
-    } else if call.line[callee.endIndex...].hasSyntax("ptr"), !isOne(of: "stackrestore", "threadlocal.address") {
+    } else if !LibraryFunction.isHarmless(intrinsic: callee) {
       endTrace()
     }
     references.globals.insert(callee)
@@ -321,6 +337,18 @@ private enum LibraryFunction {
     "ce_begin_scan", "ce_end_scan",
   ]
 
+  /// By the first word of their names, the intrinsics that neither read nor write a state.
+  private static let intrinsics: Set<Substring> = Set(
+    """
+    sadd uadd ssub usub smul umul smin smax umin umax scmp ucmp abs ctpop ctlz cttz bswap bitreverse fshl fshr expect trap \
+    fabs sqrt floor ceil trunc round rint copysign minnum maxnum fma fmuladd stacksave stackrestore threadlocal
+    """.split(separator: " "))
+
+  static func isHarmless(intrinsic: Substring) -> Bool {
+    let name = intrinsic.dropFirst("@llvm.".count)
+    return intrinsics.contains(name.prefix { $0 != "." }) || name.hasPrefix("vector.reduce.")
+  }
+
   /// The arguments that point to values which a function reads; nil if it might read anything else of a state.
   static func arguments(readBy function: Substring) -> [Int]? {
     if function == "@memcmp" || function == "@bcmp" { return [0, 1] }
@@ -329,6 +357,7 @@ private enum LibraryFunction {
     let readsNothing =
       runtime.contains(function.dropFirst()) || SwiftSymbol(function).isTypeAccessor
       || function.hasPrefix("@\"$s15DistCheckKernel6BlanksV8isPadded")
+      || function.hasPrefix("@\"$s17DistCheckLanguage7RepliesO21__derived_enum_equals")
       || function.hasPrefix("@\"$s17DistCheckLanguage11UnusedBytesO8discover")
       || function.hasPrefix("@\"$s17DistCheckLanguage11UnusedBytesO8register")
     return readsNothing ? [] : nil

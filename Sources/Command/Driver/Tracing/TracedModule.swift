@@ -9,7 +9,12 @@ struct TracedModule {
   let traced: String
 
   /// - Parameter text: As LLVM writes it after it has inlined guards and effects.
-  init(_ text: String) {
+  init(_ text: String, hasTwins: Bool = true) {
+    guard hasTwins else {
+      plain = text
+      traced = ""
+      return
+    }
     let symbols = ModuleSymbols(text)
     let entries = symbols.closures.filter(symbols.isTraceable)
     var references = References(listed: entries)

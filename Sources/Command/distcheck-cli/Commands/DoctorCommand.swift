@@ -26,7 +26,8 @@ struct DoctorCommand: AsyncParsableCommand {
       "distcheck": executable, "compiler": await compiler(), "cache": cache,
       "memory": .found("\(formatted(bytes: Bounds().memory)) for states, unless --memory says otherwise"),
       "processors": .found("\(Machine.processors): threads of a search"),
-      "optimizer": optimizer, "symbolizer": symbolizer, "Z3": solver, "Graphviz": await graphviz(), "MPI": await mpi(),
+      "optimizer": optimizer, "stages": try await stages(), "symbolizer": symbolizer, "Z3": solver,
+      "Graphviz": await graphviz(), "MPI": await mpi(),
     ]
     let width = findings.map { $0.key.count }.max() ?? 0
     let style = Terminal.outputStyle
@@ -75,9 +76,26 @@ struct DoctorCommand: AsyncParsableCommand {
   private var optimizer: Finding {
     guard let toolchain = try? Toolchain.shared.get(), let tool = toolchain.optimizer else {
       let reason = Platform.hasMatchingLLVM ? "clang is not beside swiftc" : "used on Linux only"
-      return .absent("\(reason): searches can take twice as long")
+      return .absent("\(reason): searches have no tables, and can take several times as long")
     }
-    return .found("\(tool.path): makes compiled specifications faster")
+    return .found("\(tool.path): for the stages inlining and tracing")
+  }
+
+  private func stages() async throws -> Finding {
+    guard let toolchain = try? Toolchain.shared.get(), await toolchain.mismatch == nil else {
+      return .absent("not tried")
+    }
+    let trial = CompilerTrial(toolchain)
+    let failing: Set<CompilerStage>
+    do { failing = try await trial.failingStages() } catch let error as CommandError where Interrupts.count == 0 {
+      return .broken(error.message)
+    }
+    let isTested = await trial.isTested
+    if !isTested { trial.remember(failing) }
+    let compiler = isTested ? "this compiler is tested" : "this compiler is not tested"
+    let losses = CompilerStage.allCases.filter(failing.contains).map { "\($0) fails, so \($0.loss)" }
+    return failing.isEmpty
+      ? .found("a small model passes each stage; \(compiler)") : .absent((losses + [compiler]).joined(separator: "; "))
   }
 
   private var symbolizer: Finding {

@@ -45,10 +45,18 @@ package struct Flaw: Equatable {
         + "specification differs from run to run; check without --reduce", namesState: true)
   }
 
-  package static let tablesDisagree = Flaw(
+  /// - Parameter subject: The fact that is not so: `the steps of a state`.
+  package static func tablesDisagree(about subject: String) -> Flaw {
+    Flaw(
+      place: "distcheck",
+      message: "the tables and the compiled code disagree about \(subject); this is a fault of distcheck, unless the "
+        + "specification is not deterministic; check with --tables never", namesState: true)
+  }
+
+  package static let cycleMissed = Flaw(
     place: "distcheck",
-    message: "the tables and the compiled code disagree about a state; this is a fault of distcheck, unless the "
-      + "specification is not deterministic; check with --tables never", namesState: true)
+    message: "the search has overlooked a step that may lie on a cycle; this is a fault of distcheck, unless the "
+      + "specification is not deterministic", namesState: true)
 
   package static let sieveDisagrees = Flaw(
     place: "distcheck",

@@ -24,13 +24,21 @@ package struct TableThresholds: Equatable, Sendable {
   package var viewBits = 44
   /// A numbered state with more bits is stored as two nodes. At most 55.
   package var directBits = 55
-  /// One of so many explored states is compared with the compiled code.
+  /// At least one of so many explored states is compared with the compiled code.
   package var comparisonInterval = 4096
+  /// Whether all rows are checked whenever the tables are maintained.
+  package var checksInvariants: Bool = false
+  /// Whether the closures of the system call `ce_touch` themselves, and so need no twins. Tests in one process have no others.
+  package var isTracedByHand: Bool = false
 
   package init() {}
 
-  /// Tables that are always used and always full, with every boundary in reach of a small search.
+  /// Tables that are always used and always checked. With few rows, every boundary is in reach of a small search.
   package init(rows: Int) {
-    (use, mostRows, directBits, comparisonInterval) = (.always, rows, rows, 1)
+    use = .always
+    mostRows = rows
+    directBits = min(rows, directBits)
+    comparisonInterval = 1
+    checksInvariants = true
   }
 }

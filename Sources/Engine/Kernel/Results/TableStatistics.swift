@@ -9,6 +9,8 @@ package struct TableStatistics: Equatable, Sendable {
   package var values = 0
   /// Why the search has gone on without the tables; nil if it has used them to its end.
   package var givenUp: Reason?
+  /// For the user, why the tables are `unfit`.
+  package var obstacle: String?
 
   package enum Reason: String, Sendable {
     /// Too few rows were used twice.
@@ -18,4 +20,10 @@ package struct TableStatistics: Equatable, Sendable {
   }
 
   package init() {}
+
+  /// Of tables that could not begin.
+  package init(obstacle: String) {
+    givenUp = .unfit
+    self.obstacle = obstacle
+  }
 }

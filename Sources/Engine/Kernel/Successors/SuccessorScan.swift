@@ -11,8 +11,8 @@ package struct SuccessorScan {
 
   @usableFromInline let system: TransitionSystem
   @usableFromInline let words: Int
-  @usableFromInline let successors: UnsafeMutablePointer<UInt64>
-  @usableFromInline let ordinals: UnsafeMutablePointer<UInt32>
+  @usableFromInline package let successors: UnsafeMutablePointer<UInt64>
+  @usableFromInline package let ordinals: UnsafeMutablePointer<UInt32>
 
   package init(_ system: TransitionSystem) {
     self.system = system

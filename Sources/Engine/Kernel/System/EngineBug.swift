@@ -12,7 +12,17 @@ package enum EngineBug {
     guard let functions = functions(at: error.frames),
       !functions.prefix(while: { $0 != "ce_guard" }).contains(where: isOfSpecification)
     else { return }
-    let line = "distcheck: a bug in the engine: \(error.message)\n"
+    endProcess(because: error.message)
+  }
+
+  /// An assertion that the optimiser keeps, and that no guard takes for an evaluation error.
+  @inline(__always)
+  package static func require(_ invariant: Bool, _ violation: StaticString) {
+    if !invariant { endProcess(because: violation.description) }
+  }
+
+  private static func endProcess(because reason: String) -> Never {
+    let line = "distcheck: a bug in the engine: \(reason)\n"
     _ = write(2, line, line.utf8.count)
     // An outer guard would catch it.
     signal(SIGABRT, SIG_DFL)

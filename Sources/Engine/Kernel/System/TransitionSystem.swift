@@ -184,6 +184,8 @@ public struct ActionTable {
   public var fault: FaultKind?
   /// Of which instances that is so, by state and ordinal; nil for all.
   public var isFaulty: ((UnsafeRawPointer, Int) -> Bool)?
+  /// Whether `isFaulty` ignores the state.
+  package var isFaultyByOrdinal: Bool = false
   /// Whether an instance takes a message off its network; nil for an action that receives none.
   public var takesMessage: ((UnsafeRawPointer, Int) -> Bool)?
   /// Identifies its instances across states.

@@ -11,6 +11,7 @@ final class LivenessRound<Store: NumberedStore> {
   /// Whether no step leads out of the stored states.
   private let isClosed: Bool
   private let excludesMany: Bool
+  private let shortcuts: CycleShortcuts
   /// The numbers of the initial states that are stored.
   private let initial: [Int]
   private let frontierRuns: [FrontierRun]
@@ -55,11 +56,14 @@ final class LivenessRound<Store: NumberedStore> {
     self.excludesMany = excludesMany
     let oneWayBits = isFinal ? BitChanges.oneWayBits(search.workers.map { $0.cycleHints.pointee.changes }) : []
     let seeksCycles = isFinal && search.isExplored && !search.isAcyclic && liveness.entersCycles
-    let partComponents = seeksCycles ? search.tableSupervisor?.findPartComponents() : nil
+    let shortcuts = CycleShortcuts(
+      isAcyclic: search.isAcyclic, oneWayBits: oneWayBits,
+      partComponents: seeksCycles ? search.tableSupervisor?.findPartComponents() : nil)
+    self.shortcuts = shortcuts
     expansions = (0..<min(search.pool.count, NodeOrder.mostSearches)).map { worker in
       NumberedExpansion(
         search.system.copy(), search.packing, search.store, worker: worker, excludesMany: excludesMany,
-        oneWayBits: oneWayBits, partComponents: partComponents)
+        shortcuts: shortcuts)
     }
     outcomes = .filled(with: LivenessOutcome(obstacle: .stopped), count: liveness.properties.count)
     evaluationErrors = .filled(with: nil, count: liveness.properties.count)
@@ -75,6 +79,10 @@ final class LivenessRound<Store: NumberedStore> {
   }
 
   private func run(_ mostVisits: Int?) {
+    if isFinal, let (flaw, state) = shortcuts.flaw(in: search, frontierRuns: frontierRuns) {
+      search.findings.note(flaw, at: .state(state, depth: depth(of: state), nil))
+      return liveness.refuse(.stopped)
+    }
     if isFinal && !search.isAcyclic && !search.system.hasFairnessWithinOrbits {
       let automata = liveness.properties.map { $0.beginsWithEnding(isClosed: isClosed) ? $0.ending! : $0.automaton }
       entries = EntryStates.find(for: automata, by: makePool())

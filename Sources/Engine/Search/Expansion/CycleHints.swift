@@ -57,13 +57,16 @@ final class BitChanges {
     }
   }
 
-  /// By word, the bits that have changed in one direction only. Empty if there are none, or a worker has missed steps.
-  static func oneWayBits(_ workers: [BitChanges?]) -> [UInt64] {
+  /// By word, the bits that steps have only set, and those that they have only cleared. Empty if there are none, or a worker has
+  /// missed steps.
+  static func oneWayBits(_ workers: [BitChanges?]) -> [(rising: UInt64, falling: UInt64)] {
     let all = workers.compactMap { $0 }
     guard all.count == workers.count else { return [] }
     let bits = (0..<all[0].width).map { word in
-      all.reduce(0) { $0 | $1.words[word].set } ^ all.reduce(0) { $0 | $1.words[word].cleared }
+      let set = all.reduce(0) { $0 | $1.words[word].set }
+      let cleared = all.reduce(0) { $0 | $1.words[word].cleared }
+      return (rising: set & ~cleared, falling: cleared & ~set)
     }
-    return bits.contains { $0 != 0 } ? bits : []
+    return bits.contains { $0 != (0, 0) } ? bits : []
   }
 }

@@ -27,6 +27,7 @@ final class NumberedExpansion<Store: NumberedStore> {
   private let asksConstraint: Bool
   private let oneWayBits: [UInt64]
   private let partComponents: PartComponents?
+  private let usesTables: Bool
   /// Which of the states that were written are not to be looked up.
   private let isExcluded: UnsafeMutablePointer<Bool>
   private let scratch: UnsafeMutablePointer<UInt64>
@@ -66,10 +67,10 @@ final class NumberedExpansion<Store: NumberedStore> {
 
   /// - Parameters:
   ///   - excludesMany: Whether it pays to ask the constraint before successors are packed and looked up.
-  ///   - oneWayBits: See `BitChanges`.
+  ///   - usesTables: Whether steps come from the tables, where the store has any.
   init(
     _ system: TransitionSystem, _ packing: Packing, _ store: Store, worker: Int = 0, excludesMany: Bool = false,
-    oneWayBits: [UInt64] = [], partComponents: PartComponents? = nil
+    shortcuts: CycleShortcuts = CycleShortcuts(), usesTables: Bool = true
   ) {
     self.system = system
     functions = system.actions.map { .passRetained(ActionFunction($0.expand)) }
@@ -79,7 +80,9 @@ final class NumberedExpansion<Store: NumberedStore> {
     canonicalizer = system.symmetry.map { Canonicalizer($0) }
     isSymmetric = canonicalizer != nil
     asksConstraint = excludesMany && !system.isSymmetric
-    (self.oneWayBits, self.partComponents) = (oneWayBits, partComponents)
+    oneWayBits = shortcuts.oneWayBits.map { $0.rising | $0.falling }
+    partComponents = shortcuts.partComponents
+    self.usesTables = usesTables
     isExcluded = memory.allocate(Self.capacity)
     words = packing.stateWords
     numberLimit = store.numberLimit
@@ -147,11 +150,16 @@ final class NumberedExpansion<Store: NumberedStore> {
   }
 
   /// The number of a packed state; -1 when it is not stored.
-  func number(of state: [UInt64]) -> Int {
+  func number(of state: [UInt64]) -> Int { probe.number(key: key(of: state), state) }
+
+  /// The `DepthLabel` of a packed state.
+  func label(of state: [UInt64]) -> UInt64 { probe.find(key: key(of: state), state) }
+
+  private func key(of state: [UInt64]) -> UInt64 {
     run.pointee = SuccessorRun(end: 1, source: -1, action: -1)
     for word in 0..<packing.width { packed[word] = state[word] }
     encode(1)
-    return probe.number(key: keys[0], packed)
+    return keys[0]
   }
 
   private func encode(_ count: Int, excluded: UnsafeMutablePointer<Bool>? = nil) {
@@ -203,7 +211,7 @@ final class NumberedExpansion<Store: NumberedStore> {
   func advance(onCyclesOf automaton: ProductAutomaton? = nil) -> Int {
     // Atoms about steps can fail. Whether that is found must not depend on what is known of cycles.
     let needsCyclesOnly = automaton?.hasSteps == false
-    if let partKeys = probe.partKeys, cursor.pointee.action == 0, cursor.pointee.ordinal == 0,
+    if usesTables, let partKeys = probe.partKeys, cursor.pointee.action == 0, cursor.pointee.ordinal == 0,
       let count = partKeys.steps(
         ofSlot: cursor.pointee.state, within: needsCyclesOnly ? partComponents : nil, atMost: Self.capacity,
         actions: actions, ordinals: ordinals, slots: numbers)

@@ -6,7 +6,7 @@ import DistCheckTables
 /// For each part of a state, the strongly connected components of the graph in which steps lead from value to value.
 ///
 /// A cycle of states brings each part back to its value. So a step that takes a part to another component lies on no
-/// cycle. A search without tables has `BitChanges` for the same purpose.
+/// cycle. A search without tables has `BitChanges` for the same purpose. `CycleShortcuts` tests that no step is missing here.
 final class PartComponents {
   private typealias Part = (bits: ce_numbers, components: UnsafeMutableBufferPointer<Int>)
 
@@ -39,6 +39,15 @@ final class PartComponents {
     return true
   }
 
+  /// Whether a step keeps to the order of the components, as each edge of the graphs does.
+  func admits(from source: ce_numbers, to successor: ce_numbers) -> Bool {
+    parts.allSatisfy { bits, components in
+      let from = Int(ce_extract_number(source, bits))
+      let to = Int(ce_extract_number(successor, bits))
+      return from == to || max(from, to) < components.count && components[to] <= components[from]
+    }
+  }
+
   private struct Edge: Hashable {
     var from: Int32
     var to: Int32
@@ -51,7 +60,7 @@ final class PartComponents {
     // Most edges come many times, and this array is faster than a set.
     var recent = [UInt64](repeating: 0, count: 1 << 16)
     for slot in 0..<keys.table.count where keys.table[slot] != 0 {
-      let source = keys.state(of: keys.table[slot] & KeyTable.keyMask)
+      let source = keys.state(inSlot: slot)
       guard !isStopped(), let outcomes = keys.worker.outcomes(of: source) else { return nil }
       for listed in outcomes where listed.kind == CE_STEP {
         let changed = ce_numbers(low: source.low ^ listed.successor.low, high: source.high ^ listed.successor.high)

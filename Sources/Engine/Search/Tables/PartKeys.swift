@@ -88,6 +88,9 @@ struct PartKeys {
     return state
   }
 
+  @inline(__always)
+  func state(inSlot slot: Int) -> ce_numbers { state(of: table[slot] & KeyTable.keyMask) }
+
   private func left(of key: UInt64) -> UInt64 { (key & ~Self.halvedFlag) &>> Self.nodeBits }
   private func right(of key: UInt64) -> UInt64 { key & (1 << Self.nodeBits - 1) }
 
@@ -117,7 +120,7 @@ struct PartKeys {
     ofSlot slot: Int, within components: PartComponents?, atMost capacity: Int, actions: UnsafeMutablePointer<Int32>,
     ordinals: UnsafeMutablePointer<UInt32>, slots: UnsafeMutablePointer<Int>
   ) -> Int? {
-    let source = state(of: table[slot] & KeyTable.keyMask)
+    let source = state(inSlot: slot)
     guard let outcomes = worker.outcomes(of: source), outcomes.count <= capacity else { return nil }
     var count = 0
     for listed in outcomes where listed.kind != CE_UNCHANGED {

@@ -44,16 +44,25 @@ final class TableSupervisor {
     guard trial.beginLevel(size: size, storedStates: search.storedStates, work: workDone, isTypical: isTypical) else {
       return maintain()
     }
-    // The check of temporal properties has to know which permutation leads to a representative. And a search for cycles
-    // visits states in an order in which few rows are in the processor's cache, so it is faster without tables.
+    // A search for cycles visits states in an order in which few rows are in the processor's cache, so it is faster
+    // without tables.
     let notesChanges = search.workers[0].cycleHints.pointee.changes != nil
-    let seeksCycles = trial.thresholds.use == .auto && notesChanges && !search.isAcyclicSoFar
-    guard !(search.system.isSymmetric && search.liveness?.isWanted ?? false), !seeksCycles,
-      adopt(
-        TransitionTables(
-          search.system, goals: search.goals.map(\.index), sample: sampleOfLevel, workers: search.pool.count,
-          mostBytes: rowBytes, trial.thresholds))
-    else { return search.tableSupervisor = nil }
+    if trial.thresholds.use == .auto && notesChanges && !search.isAcyclicSoFar { return search.tableSupervisor = nil }
+    do { try beginTables() } catch {
+      if trial.thresholds.use == .auto { return search.tableSupervisor = nil }
+      trial.statistics = TableStatistics(obstacle: error.text)
+    }
+  }
+
+  private func beginTables() throws(TableObstacle) {
+    // That check has to know which permutation leads to a representative.
+    if search.system.isSymmetric && search.liveness?.isWanted ?? false {
+      throw TableObstacle("temporal properties are checked under symmetry; add --safety")
+    }
+    let tables = try TransitionTables.make(
+      search.system, goals: search.goals.map(\.index), sample: sampleOfLevel, workers: search.pool.count,
+      mostBytes: rowBytes, trial.thresholds)
+    guard adopt(tables) else { throw .noRoom }
     // Tables do not tell how a step changes the bits of a packed state. `PartComponents` takes their place.
     for worker in search.workers { worker.cycleHints.pointee.changes = nil }
   }
@@ -148,6 +157,7 @@ final class TableSupervisor {
   private func giveUpTables(_ reason: TableStatistics.Reason) -> Bool {
     var statistics = tableStatistics
     statistics?.givenUp = reason
+    statistics?.obstacle = reason == .unfit ? tables?.obstacle.text : nil
     trial.statistics = statistics
     for expander in search.expanders { expander.worker.tabled.handOver(to: expander) }
     tables?.shrink()

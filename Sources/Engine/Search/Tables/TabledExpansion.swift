@@ -145,17 +145,17 @@ final class TabledExpansion: WorkerFeature {
     let first = exploredStates
     while nextComparison < first + sourceCount {
       let source = nextComparison - first
-      nextComparison += keys.tables.comparisonInterval
+      // The sample is dense at first, so that a small search has one too.
+      nextComparison += min(keys.tables.comparisonInterval, 1 + nextComparison / 4)
       expander.begin(sources + source, count: 1, depth: workerState.pointee.depth)
       if !samples.samplesSymmetryOften { samples.checkSymmetry(isSample: true) }
       samples.checkCanonical(source: 0)
       // A specification that is not deterministic disagrees with any table, and the report has to name that cause.
       var flaw = samples.determinism.examine(block.packedSources, workspace.position(ofSource: 0))
-      let agrees = flaw == nil ? keys.worker.agreesWithCode(at: source) : true
-      // Where the tables cannot list the outcomes at present, the next state takes the place of this one.
-      if agrees == nil { nextComparison = first + source + 1 }
-      if agrees == false && !control.pointee.isStopped {
-        flaw = samples.asymmetry(of: 0, isThorough: true, seed: 0) ?? .tablesDisagree
+      let result = flaw == nil ? keys.worker.compare(source: source) : .agrees
+      if result == .postponed { nextComparison = first + source + 1 }
+      if case .contradicts(let fact) = result, !control.pointee.isStopped {
+        flaw = samples.asymmetry(of: 0, isThorough: true, seed: 0) ?? .tablesDisagree(about: fact.rawValue)
       }
       workspace.note(flaw, atSource: 0)
       workerState.pointee.sourceCount = 0

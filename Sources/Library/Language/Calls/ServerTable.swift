@@ -10,6 +10,8 @@ final class StateTest {
 }
 
 /// Everything that answers one service or method without a fault. Lowering fills it in.
+///
+/// Its functions are compiled with each specification, because the tables cannot trace code of the library.
 @frozen @usableFromInline
 struct ServerTable {
   /// A `Serve`, or a line of a role.
@@ -56,7 +58,7 @@ struct ServerTable {
   init() {}
 
   /// Whether a target can take a request now or later. The target -1 stands for any.
-  @inlinable @inline(never)
+  @_alwaysEmitIntoClient @inline(never)
   func isReady(_ target: Int, for request: Int, in state: UnsafeRawPointer, depth: Int) -> Bool {
     for server in servers {
       if server.count == 0 && server.accepts(request, 0, in: state) { return true }
@@ -72,7 +74,7 @@ struct ServerTable {
   }
 
   /// Whether a thread waits at a false guard, or for a reply that cannot come. A method has one role, which -1 stands for.
-  @inlinable @inline(never)
+  @_alwaysEmitIntoClient @inline(never)
   func isStalled(_ process: Int, of role: Int = -1, thread: Int, in state: UnsafeRawPointer, depth: Int) -> Bool {
     for wait in waits
     where (role < 0 || wait.role == role) && wait.thread == thread && wait.line(of: process, in: state) == wait.line {
@@ -82,7 +84,7 @@ struct ServerTable {
   }
 
   /// Whether a process, and no other, can take a request now.
-  @inlinable @inline(never)
+  @_alwaysEmitIntoClient @inline(never)
   func isOnly(for own: Int, of role: Int, _ request: Int, in state: UnsafeRawPointer) -> Bool {
     var isAccepted = false
     for server in servers {

@@ -65,6 +65,7 @@ extension ActionTable {
     let (before, count) = (counts[..<position].reduce(1, *), counts[position])
     table.fault = .crash
     table.isFaulty = { _, ordinal in ordinal / before % count != 0 }
+    table.isFaultyByOrdinal = true
     return table
   }
 }

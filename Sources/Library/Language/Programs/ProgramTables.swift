@@ -71,7 +71,7 @@ struct RoleTable {
   }
 
   /// Gives some locals their defaults.
-  @inlinable @inline(never)
+  @_alwaysEmitIntoClient @inline(never)
   static func reset(_ locals: UInt64, at address: UnsafeMutableRawPointer, _ role: UnsafePointer<RoleTable>) {
     var rest = locals
     while rest != 0 {

@@ -56,6 +56,8 @@ extension CheckCommand {
     selfCheck || strategy ?? .breadthFirst != .breadthFirst ? .never : sieve ?? .auto
   }
 
+  var demandsTables: Bool { tables == .always || tableRows != nil }
+
   /// Whether a search can have tables, and can begin again in another build without changing what its time limit means.
   var suitsDraft: Bool {
     tables != .never && strategy ?? .breadthFirst == .breadthFirst && storage != .full && timeout.limit == nil

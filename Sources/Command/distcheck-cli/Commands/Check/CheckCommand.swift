@@ -273,6 +273,7 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited, Shardable 
 
   func validate() throws {
     if let maxDepth, maxDepth < 1 { throw ValidationError("--max-depth \(maxDepth): must be at least 1") }
+    if let tableRows, tableRows < 1 { throw ValidationError("--table-rows \(tableRows): must be at least 1") }
     if let fewestFaults, !(1...64).contains(fewestFaults) {
       throw ValidationError("--fewest-faults \(fewestFaults): must be 1 to 64")
     }

@@ -1,0 +1,158 @@
+import DistCheckReporting
+import Foundation
+import Synchronization
+
+/// A part of the compilation that relies on details of the compiler.
+package enum CompilerStage: String, CaseIterable, Sendable {
+  /// Swift's optimiser, without the passes that are known to be wrong.
+  case optimization
+  /// `ClosureInlining` and `CopyRemoval`.
+  case inlining
+  /// The twins of `TracedModule`.
+  case tracing
+  /// From LLVM IR to formulas.
+  case translation
+
+  /// The stages that cannot run without this one, and this one.
+  fileprivate var withDependants: [Self] {
+    self == .optimization ? Self.allCases : self == .inlining ? [.inlining, .tracing] : [self]
+  }
+
+  package var loss: String {
+    switch self {
+    case .optimization: "searches are many times slower"
+    case .inlining: "searches can take twice as long"
+    case .tracing: "searches have no tables"
+    case .translation: "there is no sieve, and prove, --reduce and explanations of guards are refused"
+    }
+  }
+}
+
+/// Finds the stages that do not work with a compiler. It has the command check a small model whose result is known.
+package struct CompilerTrial: Sendable {
+  /// The compilers with which all tests have passed.
+  package static let testedVersions: [String] = ["Swift version 6.3.1 (swift-6.3.1-RELEASE)"]
+
+  /// Names the stages to leave out, and so replaces the trial.
+  private static let variable: String = "DISTCHECK_WITHOUT_STAGES"
+  static let given: Set<CompilerStage>? = ProcessInfo.processInfo.environment[variable].map(stages)
+  private static let isRunning: Atomic<Bool> = Atomic(false)
+  private static let known: Mutex<Set<CompilerStage>?> = Mutex(given)
+  private static let hasTold: Atomic<Bool> = Atomic(false)
+
+  private let toolchain: Toolchain
+  private let command: String = Bundle.main.executablePath ?? CommandLine.arguments[0]
+
+  package init(_ toolchain: Toolchain) { self.toolchain = toolchain }
+
+  private static func stages(_ text: String) -> Set<CompilerStage> {
+    Set(text.split(separator: ",").compactMap { CompilerStage(rawValue: String($0)) }.flatMap(\.withDependants))
+  }
+
+  static func text(_ stages: some Sequence<CompilerStage>) -> String {
+    stages.map(\.rawValue).sorted().joined(separator: ",")
+  }
+
+  private var memo: CacheMemo? {
+    let tools = [command, toolchain.compilerIdentity, toolchain.companion("clang")?.path ?? ""]
+    return (try? SpecificationCache.shared.get()).map { CacheMemo(about: tools, in: $0.folder) }
+  }
+
+  /// The stages to leave out; nil until `settle` has been called for this compiler.
+  var omittedStages: Set<CompilerStage>? {
+    Self.known.withLock { known in
+      known = known ?? memo?.read().map(Self.stages)
+      return known
+    }
+  }
+
+  /// Runs the trial, unless the compiler is tested or has been tried. Tells the user once which stages are left out.
+  func settle() async throws {
+    for name in ProcessInfo.processInfo.environment[Self.variable]?.split(separator: ",") ?? []
+    where Self.stages(String(name)).isEmpty {
+      throw CommandError(.usage, "\(Self.variable): \"\(name)\" is none of \(Self.text(CompilerStage.allCases))")
+    }
+    // Several builds can begin at once, and each of them can be cancelled.
+    while Self.isRunning.exchange(true, ordering: .acquiring) { try await Task.sleep(for: .milliseconds(20)) }
+    defer { Self.isRunning.store(false, ordering: .releasing) }
+    if omittedStages == nil { remember(await isTested ? [] : try await failingStages()) }
+    guard let omitted = omittedStages, !omitted.isEmpty, !Self.hasTold.exchange(true, ordering: .relaxed) else {
+      return
+    }
+    let cause = Self.given == nil ? "fails with this untested compiler" : "is off by \(Self.variable)"
+    ProgressLine.clear()
+    for stage in CompilerStage.allCases where omitted.contains(stage) {
+      Terminal.complain("the stage \"\(stage)\" \(cause), so \(stage.loss)")
+    }
+  }
+
+  package var isTested: Bool { get async { await toolchain.version.map(Self.testedVersions.contains) ?? false } }
+
+  package func remember(_ omitted: Set<CompilerStage>) {
+    Self.known.withLock { $0 = omitted }
+    memo?.write(Self.text(omitted))
+  }
+
+  /// - Throws: If the model fails even without any of the stages.
+  package func failingStages() async throws -> Set<CompilerStage> {
+    let file = try PrivateFolder.make().appending(path: "trial.swift")
+    // So the cache has no program that other tools have made.
+    try Data("// \(memo?.key ?? "")\n\(Self.model)".utf8).write(to: file)
+    var failing: [CompilerStage] = []
+    func report(_ options: String...) async throws -> JSON {
+      let arguments = ["check", file.path, "--json", "--optimize", "always", "--no-self-check", "--timeout", "1m"]
+      var process = ChildProcess(command, arguments + options, role: .disposable)
+      process.environment = [
+        Self.variable: Self.text(failing), "DISTCHECK_CACHE": try SpecificationCache.shared.get().folder.path,
+      ]
+      let result = try await process.run()
+      if Interrupts.count > 0 { throw CommandError(.inconclusive, "interrupted while the compiler was tried") }
+      return result.isSuccess ? JSON(parsing: result.output) ?? .null : .null
+    }
+    if toolchain.optimizer != nil {
+      let tables = try await report("--table-rows", "10000")["tables"]
+      if tables["states"].integer ?? 0 == 0 || tables["givenUp"] != .null { failing = [.tracing] }
+    }
+    var suspects: [CompilerStage] = toolchain.optimizer == nil ? [.optimization] : [.optimization, .inlining]
+    while try await report("--tables", "never") == .null {
+      guard let stage = suspects.popLast() else {
+        throw CommandError(
+          .internalError,
+          await toolchain.mismatch ?? "\(toolchain.compiler.path) fails on a small model; use \(Self.testedVersions[0])"
+        )
+      }
+      failing += stage.withDependants
+    }
+    if try await report("--sieve", "always")["sievedStates"].integer ?? 0 == 0 { failing.append(.translation) }
+    return Set(failing)
+  }
+
+  /// Each node has five states, and one step in each. The write to `stamp` is one that Swift's optimiser is known to lose.
+  private static let model: String = """
+    import DistCheck
+    struct Trial: Specification {
+      typealias Node = ID<Nodes, 3>
+      struct Done: NetworkMessage { var node: Node }
+      struct State: Variables {
+        var count = Node.Map<Bounded<0, 3>>(0)
+        var stamp = InlineArray<2, UInt8>(repeating: 0)
+        var stamps = Node.Map(InlineArray<2, UInt8>(repeating: 0))
+        var sent = Network<9, Done>(.growing)
+      }
+      var limit = 3
+      var actions: Actions<State> {
+        Action("Count", for: Node.self) { s, n in s.count[n] < limit } then: { s, n in
+          s.stamp[1] = 7
+          s.stamps[n] = s.stamp
+          s.count[n] += 1
+        }
+        Action("Tell", for: Node.self) { s, n in s.count[n] == limit } then: { s, n in s.sent.send(Done(node: n)) }
+      }
+      var properties: Properties<State> {
+        Always("stamped") { s in Node.all.allSatisfy { s.count[$0] == 0 || s.stamps[$0][1] == 7 } }
+        Always("done") { s in s.sent.allSatisfy { s.count[$0.node] == limit } }
+      }
+      static var models: Models { Model("trial", Trial()).expects(.holds, distinctStates: 125, generatedStates: 376) }
+    }
+    """
+}

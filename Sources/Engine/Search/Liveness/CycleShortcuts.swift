@@ -1,0 +1,65 @@
+import DistCheckKernel
+
+/// The facts by which the check of temporal properties knows that a step lies on no cycle. Each says that all steps keep to an order.
+struct CycleShortcuts {
+  /// Every step leads to the next level.
+  var isAcyclic: Bool = false
+  /// No step clears a rising bit, or sets a falling one.
+  var oneWayBits: [(rising: UInt64, falling: UInt64)] = []
+  /// No step takes a part back to an earlier component.
+  var partComponents: PartComponents?
+
+  /// Tests the facts on the steps that the compiled code takes from a sample of the stored states.
+  ///
+  /// - Returns: The first fact that is false, with its packed state.
+  func flaw<Store: NumberedStore>(in search: BreadthFirstSearch<Store>, frontierRuns: [FrontierRun]) -> (
+    Flaw, [UInt64]
+  )? {
+    let compiled = NumberedExpansion(search.system, search.packing, search.store, usesTables: false)
+    let tabled = compiled.probe.partKeys.map { _ in NumberedExpansion(search.system, search.packing, search.store) }
+    guard isAcyclic || !oneWayBits.isEmpty || tabled != nil else { return nil }
+    let interval = min(
+      search.tableSupervisor?.trial.thresholds.comparisonInterval ?? 4096, 1 + search.storedStates / 64)
+    var sample: [Int] = []
+    var distance = 0
+    search.store.forEachNumber(frontierRuns: frontierRuns) { number in
+      if distance == 0 { sample.append(number) }
+      distance = (distance == 0 ? interval : distance) - 1
+      return true
+    }
+    // The check itself meets an evaluation error again, and reports it.
+    return unlessFailing {
+      for number in sample where !search.isStopped {
+        if let flaw = flaw(at: number, compiled, tabled) { return (flaw, compiled.loadPacked(number)) }
+      }
+      return nil
+    }
+  }
+
+  private func flaw<Store>(at number: Int, _ compiled: NumberedExpansion<Store>, _ tabled: NumberedExpansion<Store>?)
+    -> Flaw?
+  {
+    func steps(_ expansion: NumberedExpansion<Store>) -> [(action: Int32, ordinal: UInt32, target: Int)] {
+      var steps: [(action: Int32, ordinal: UInt32, target: Int)] = []
+      expansion.load(number)
+      expansion.forEachStep { steps.append((expansion.actions[$0], expansion.ordinals[$0], expansion.numbers[$0])) }
+      return steps
+    }
+    let real = steps(compiled)
+    if let tabled, !steps(tabled).elementsEqual(real, by: ==) { return .tablesDisagree(about: "where a step leads") }
+    let before = compiled.packedState
+    for (_, _, target) in real where target >= 0 {
+      let after = compiled.loadPacked(target)
+      if isAcyclic && compiled.label(of: after) != compiled.label(of: before) + 1 { return .cycleMissed }
+      for (word, (rising, falling)) in oneWayBits.enumerated() {
+        if before[word] & ~after[word] & rising | after[word] & ~before[word] & falling != 0 { return .cycleMissed }
+      }
+      if let partComponents, let keys = compiled.probe.partKeys,
+        !partComponents.admits(from: keys.state(inSlot: number), to: keys.state(inSlot: target))
+      {
+        return .tablesDisagree(about: "the steps that lie on cycles")
+      }
+    }
+    return nil
+  }
+}

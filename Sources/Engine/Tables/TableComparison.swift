@@ -1,0 +1,217 @@
+internal import CDistCheckEngine
+import DistCheckKernel
+import DistCheckSymmetry
+
+/// Tests the facts on which the tables rely against the compiled code, in single states. For one thread.
+package final class TableComparison {
+  /// The raw value names the fact in a report.
+  package enum Fact: String {
+    /// The counts of a split list describe that list completely.
+    case splitLists = "the elements of a set"
+    /// The image of a state consists of the images of its parts, and all images have one representative.
+    case images = "the images of a state under symmetry"
+    /// An instance does the same in all states that agree in the dimensions of its row. Counters are renumbered part by part.
+    case steps = "the steps of a state"
+    /// The tallies of a state count its steps by action.
+    case counts = "the number of enabled instances"
+    /// With the key of a view, a class stands for one change, and the tallies of a state have the classes of all its steps.
+    case classes = "how a step changes what a property reads"
+    /// The key of a view decides the value of its property.
+    case answers = "the value of a property"
+  }
+
+  package enum Result: Equatable {
+    case agrees
+    case contradicts(Fact)
+    /// The tables cannot list the outcomes at present.
+    case postponed
+  }
+
+  /// A step as the compiled code takes it.
+  private struct Step {
+    var choice: Path.Choice
+    var target: [UInt64]
+    var kind: Int
+    /// Whether another block has found the target, and all that is to be reported of it.
+    var isStored: Bool = false
+  }
+
+  private unowned let worker: TableWorker
+  private let code: TracedSystem
+  private let scan: SuccessorScan
+  private let packer: StatePacker
+  private let group: SmallGroup?
+
+  private var walk: UnsafeMutablePointer<ce_walk> { worker.walk }
+  private var numbers: PartNumbers { worker.numbers }
+  private var packing: Packing { worker.packing }
+
+  init(_ worker: TableWorker) {
+    self.worker = worker
+    code = worker.tables.code
+    scan = SuccessorScan(code.system)
+    packer = StatePacker(worker.packing, worker.symmetry)
+    group = worker.symmetry.map(SmallGroup.init)
+  }
+
+  deinit {
+    scan.deallocate()
+    packer.deallocate()
+  }
+
+  func result(at source: Int) -> Result {
+    var tallies = [ce_tally](repeating: ce_tally(), count: walk.pointee.tables.pointee.tallyCount)
+    guard ce_sum_tallies(walk, source, &tallies), let listed = worker.listOutcomes(of: source) else {
+      return .postponed
+    }
+    let result = unlessFailing { [self] in
+      falseFact(at: source, Array(listed), tallies).map(Result.contradicts) ?? .agrees
+    }
+    // Another worker can have outdated the tables meanwhile.
+    return worker.isReliable ? result ?? .contradicts(.steps) : .postponed
+  }
+
+  private func falseFact(at source: Int, _ listed: [ce_listed], _ tallies: [ce_tally]) -> Fact? {
+    let state = state(walk.pointee.sources[source])
+    var steps = steps(from: state)
+    guard counted(state) == state, steps.allSatisfy({ survivesSplitting($0.target) }) else { return .splitLists }
+    guard hasTrueImages(walk.pointee.sources[source], state) else { return .images }
+    guard match(steps, listed), match(&steps, withSuccessorsOf: source) else { return .steps }
+    guard areCounted(steps, in: tallies) else { return .counts }
+    guard areClassified(steps, from: state, in: tallies) else { return .classes }
+    return steps.allSatisfy { isUneventful($0, from: state) } ? nil : .answers
+  }
+
+  /// With the counts of its split lists.
+  private func state(_ numbered: ce_numbers) -> [UInt64] {
+    var state = [UInt64](repeating: 0, count: numbers.words)
+    worker.write(numbered, to: &state)
+    return state
+  }
+
+  private func packed(_ state: [UInt64]) -> [UInt64] { packing.pack(Array(state.prefix(packing.stateWords))) }
+
+  private func steps(from state: [UInt64]) -> [Step] {
+    let before = packed(state)
+    var steps: [Step] = []
+    scan.forEachSuccessor(of: state) { choice, successor in
+      let target = Array(UnsafeBufferPointer(start: successor, count: packing.stateWords))
+      let isInside = evaluating { code.system.isWithinConstraint(successor) }
+      let kind = !isInside ? CE_OUTSIDE : packed(target) == before ? CE_UNCHANGED : CE_STEP
+      steps.append(Step(choice: choice, target: target, kind: Int(kind)))
+      return true
+    }
+    return steps
+  }
+
+  // MARK: Split lists and symmetry
+
+  /// A state with new counts; nil if it has an element that the tables have never met.
+  private func counted(_ given: [UInt64]) -> [UInt64]? {
+    var state = Array(given.prefix(packing.stateWords) + repeatElement(0, count: numbers.words - packing.stateWords))
+    var areKnown = true
+    for list in worker.tables.partition.splitLists { list.count(in: &state) { _ in areKnown = false } }
+    return areKnown ? state : nil
+  }
+
+  private func survivesSplitting(_ state: [UInt64]) -> Bool {
+    guard numbers.words > packing.stateWords else { return true }
+    guard var composed = counted(state) else { return false }
+    numbers.composeLists(in: &composed)
+    return packed(composed) == packed(state)
+  }
+
+  private func hasTrueImages(_ numbered: ce_numbers, _ state: [UInt64]) -> Bool {
+    guard let group else { return true }
+    var expected = state
+    return (0..<group.count).allSatisfy { permutation in
+      group.permute(state, by: permutation, into: &expected)
+      var image = ce_numbers()
+      for part in UnsafeBufferPointer(start: numbers.parts, count: numbers.partCount) {
+        image.formUnion(part.images[Int(ce_extract_number(numbered, part.bits)) * numbers.imageCount + permutation + 1])
+      }
+      guard packed(self.state(image)) == packed(expected) else { return false }
+      ce_least_images(walk.pointee.tables, &image, 1)
+      return image.low == numbered.low && image.high == numbered.high
+    }
+  }
+
+  // MARK: Steps
+
+  /// The check of temporal properties follows the listed outcomes.
+  private func match(_ steps: [Step], _ listed: [ce_listed]) -> Bool {
+    let outcomes = listed.map { (listed: $0, instance: walk.pointee.outcome(at: $0.outcome)) }
+      .sorted { ($0.instance.action, $0.instance.ordinal) < ($1.instance.action, $1.instance.ordinal) }
+    return steps.elementsEqual(outcomes) { step, outcome in
+      step.choice == Path.Choice(action: Int(outcome.instance.action), ordinal: Int(outcome.instance.ordinal))
+        && step.kind == outcome.listed.kind
+        && (step.kind != CE_STEP || packed(state(outcome.listed.successor)) == packed(step.target))
+    }
+  }
+
+  /// The search stores the successors of the walk.
+  private func match(_ steps: inout [Step], withSuccessorsOf source: Int) -> Bool {
+    var found = (0..<walk.pointee.stepCount).filter { walk.pointee.steps[$0] >> 16 == source }.map { step in
+      var packed = [UInt64](repeating: 0, count: packing.width)
+      worker.restore(walk.pointee.successors[step], into: &packed)
+      return (action: Int(walk.pointee.steps[step] & 0xFFFF), packed: packed, isStored: walk.pointee.labels[step] != 0)
+    }
+    for (index, step) in steps.enumerated() where step.kind == CE_STEP {
+      let packed = packer.pack(step.target)
+      guard let same = found.firstIndex(where: { $0.action == step.choice.action && $0.packed == packed }) else {
+        return false
+      }
+      steps[index].isStored = found.remove(at: same).isStored
+    }
+    return found.isEmpty
+  }
+
+  private func areCounted(_ steps: [Step], in tallies: [ce_tally]) -> Bool {
+    var counts = tallies.flatMap { withUnsafeBytes(of: $0.counts) { Array($0.bindMemory(to: UInt16.self)) } }
+    for step in steps { counts[step.choice.action] &-= 1 }
+    return counts.allSatisfy { $0 == 0 }
+  }
+
+  // MARK: Properties
+
+  /// A successor as rows describe it: with counts, and before its counters are renumbered.
+  private func unnumberedTarget(of step: Step, from state: [UInt64]) -> [UInt64]? {
+    guard code.system.renumber != nil, let expand = code.system.actions[step.choice.action].unnumbered else {
+      return counted(step.target)
+    }
+    var buffer = SuccessorBuffer(next: scan.successors, room: 1, stride: 8 * state.count, ordinals: scan.ordinals)
+    _ = evaluating { expand(state, &buffer, step.choice.ordinal, step.choice.ordinal + 1) }
+    worker.filler.pointee.packing.clearUnusedPayloads(scan.successors)
+    return counted(Array(UnsafeBufferPointer(start: scan.successors, count: packing.stateWords)))
+  }
+
+  private func areClassified(_ steps: [Step], from state: [UInt64], in tallies: [ce_tally]) -> Bool {
+    let classes = tallies.flatMap { withUnsafeBytes(of: $0.classes) { Array($0.bindMemory(to: UInt64.self)) } }
+    let targets = steps.compactMap { unnumberedTarget(of: $0, from: state) }
+    return walk.pointee.tables.pointee.askedPredicates.bits.allSatisfy { view in
+      func key(_ state: [UInt64]) -> UInt64 {
+        (0..<numbers.partCount).reduce(0) { $0 | numbers.key(of: view, $1, in: state) }
+      }
+      let before = key(state)
+      let shift = view >= code.firstStepProperty ? Int(CE_STEP_VIEW_BITS) : 0
+      let real = targets.map { key($0) ^ before }.filter { $0 != 0 }
+      let tallied = worker.tables.classes.changes(in: classes[view], of: view) { numbers.key(of: view, $0, in: state) }
+      return tallied.map { $0 == Set(real.map { view.word << CE_PREDICATE_SHIFT | $0 << shift }) } ?? true
+    }
+  }
+
+  private func isUneventful(_ step: Step, from state: [UInt64]) -> Bool {
+    (walk.pointee.tables.pointee.askedPredicates | worker.tables.directPredicates).bits.allSatisfy { number in
+      if number < code.firstStepProperty && (step.isStored || step.kind == CE_UNCHANGED) { return true }
+      guard let property = code.predicates[number].property,
+        !worker.findings.contains(where: { $0.property == property })
+      else { return true }
+      switch code.system.properties[property].predicate {
+      case .always(let holds): return evaluating { holds(step.target) }
+      case .sometimes(let holds): return !evaluating { holds(step.target) }
+      case .step(let holds): return evaluating { holds(state, step.target) }
+      case .possible, .temporal: return true
+      }
+    }
+  }
+}

@@ -1,0 +1,42 @@
+import DistCheckReporting
+import Foundation
+import TestSupport
+import Testing
+
+/// The models of `Shapes/table-facts.swift` meet their expectations with tables.
+@Suite(.timed, .serialized, .needs(.slow)) struct TableFactTests {
+  private func check(_ options: String, optimize: String = "always") async throws -> (Outcome, tables: [JSON]) {
+    let outcome = try await Workspace().shell(
+      #""$distcheck" "$file" --json --no-self-check --timeout 5m --optimize \#(optimize) \#(options)"#,
+      environment: ["file": Checkout.root.appending(path: "Tests/CommandTests/Shapes/table-facts.swift").path])
+    let reports = outcome.output.split(separator: "\n").compactMap { JSON(parsing: String($0)) }
+    return (outcome, reports.filter { $0["verdict"] != "not-checked" }.map { $0["tables"] })
+  }
+
+  @Test(arguments: ["--table-rows 100000", "--table-rows 64", "--table-rows 2", "--tables always"])
+  func tablesServeToTheEnd(options: String) async throws {
+    let (outcome, tables) = try await check(options)
+    #expect(outcome.code == 0 && outcome.errors.isEmpty, "\(outcome)")
+    #expect(
+      tables.count == 13 && tables.allSatisfy { $0["states"].integer ?? 0 > 0 && $0["givenUp"] == .null }, "\(tables)")
+  }
+
+  @Test func theDefaultSearchFindsALateLivelock() async throws {
+    let (outcome, tables) = try await check("--model 'late retry'")
+    #expect(outcome.output.contains(#""verdict":"violated""#) && tables.count == 1 && tables[0] != .null, "\(outcome)")
+  }
+
+  @Test(arguments: [("always", "the code of action Count cannot be traced"), ("never", "this build is not traced")])
+  func theUserIsToldOfMissingTables(optimize: String, reason: String) async throws {
+    let (outcome, tables) = try await check("--model text --tables always", optimize: optimize)
+    #expect(
+      outcome.code == 0 && outcome.errors.contains("text: in spite of --tables always, no tables were used: \(reason)"),
+      "\(outcome)")
+    #expect(tables.first?["givenUp"] == "unfit" && tables.first?["obstacle"].string?.hasPrefix(reason) == true)
+  }
+
+  @Test func tablesNeedARow() async throws {
+    let outcome = try await check("--table-rows 0").0
+    #expect(outcome.code == 64 && outcome.errors.contains("--table-rows 0: must be at least 1"))
+  }
+}

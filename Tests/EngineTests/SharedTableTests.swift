@@ -1,0 +1,63 @@
+import CDistCheckEngine
+import DistCheck
+import TestSupport
+import Testing
+
+@testable import DistCheckKernel
+@testable import DistCheckSearch
+
+/// Each clock runs up to its limit, or takes the time of its neighbour.
+private struct Clocks: Specification {
+  typealias Node = ID<Nodes, 3>
+  var limit = 0
+  struct State: Variables { var time = Node.Map<Bounded<0, 40>>(0) }
+  var actions: Actions<State> {
+    Action("Tick", for: Node.self) { s, n in
+      s.time[n] < limit
+    } then: { s, n in
+      s.time[n] += 1
+    }
+    Action("Adopt", for: Node.self) { s, n in s.time[n] = s.time[n.next] }
+  }
+}
+
+/// Several workers fill and read the same tables, in this process, where the thread sanitizer sees them.
+@Suite(.timed) struct SharedTableTests {
+  /// - Parameter reads: How many clocks each action admits to reading.
+  private func search(limit: Int, _ thresholds: TableThresholds, reads: [Int] = [1, 2]) throws -> CheckResult {
+    var system = try Clocks(limit: limit).lowered()
+    for (index, action) in system.actions.enumerated() {
+      system.actions[index].expand = { state, buffer, first, limit in
+        for node in 0..<3 where node >= first && node < limit {
+          for other in node..<node + reads[index] { ce_touch(state + other % 3, 1) }
+        }
+        return action.expand(state, buffer, first, limit)
+      }
+    }
+    var options = SearchOptions(threads: 3)
+    options.searchThresholds.sources = 2
+    options.tables = thresholds
+    options.tables.isTracedByHand = true
+    return Checker(system, options: options).check()
+  }
+
+  /// With the highest limit, the index has to grow.
+  @Test(arguments: [(1, 4), (2, 4), (3, 4), (100, 9), (100_000, 35)]) func workersShareRows(rows: Int, limit: Int)
+    throws
+  {
+    var thresholds = TableThresholds(rows: rows)
+    thresholds.comparisonInterval = rows
+    let result = try search(limit: limit, thresholds)
+    let pairs = (limit + 1) * (limit + 1)
+    #expect(result.verdict == .holds && result.distinctStates == pairs * (limit + 1))
+    #expect(result.generatedStates == 1 + 3 * pairs * (2 * limit + 1))
+    #expect(result.tables?.givenUp == nil && 2 * (result.tables?.states ?? 0) > result.distinctStates)
+  }
+
+  @Test func theUsualSampleNoticesAForgottenRead() throws {
+    var thresholds = TableThresholds()
+    thresholds.use = .always
+    let result = try search(limit: 9, thresholds, reads: [1, 1])
+    #expect(result.isEngineFault && result.fault?.fault.message.contains("disagree about the steps of a state") == true)
+  }
+}
