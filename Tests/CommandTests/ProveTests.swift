@@ -173,7 +173,7 @@ import Testing
   }
 
   /// What is said of constants is true of their values, or no model.
-  @Test(.needs(.deep)) func assumptionsAreProvedByTheirValues() async throws {
+  @Test(.needs(.slow)) func assumptionsAreProvedByTheirValues() async throws {
     let assumption = "var assumptions: Assumptions { Assume(\"somebody is there\") { clients > 1 } }\n  func mayStop"
     let source = Self.specification("").replacing("func mayStop", with: assumption)
     let outcome = try await run(source, "--property 'somebody is there'")
@@ -218,7 +218,7 @@ import Testing
 
   /// Only the last of many initial states leads to a violation, and only after four million states. No invariant that is true
   /// of the first states only may prove that it does not.
-  @Test(.needs(.z3, .nightly)) func nothingIsProvedFromTheFirstStatesAlone()
+  @Test(.needs(.z3, .slow)) func nothingIsProvedFromTheFirstStatesAlone()
     async throws
   {
     let workspace = try Workspace()
@@ -258,7 +258,7 @@ import Testing
 
   /// Formulas speak of the transport that the first initial state has.
   @Test(
-    .needs(.z3, .nightly),
+    .needs(.z3, .slow),
     arguments: [
       ("State()", ".unordered", "the state after Switch"),
       ("State(); State(network: Network(.unordered))", ".fifo", "an initial state"),
@@ -310,7 +310,7 @@ import Testing
   }
 
   /// Of the second element's place it is only known that it is one less than a count.
-  @Test(.needs(.deep)) func indicesBelowACount() async throws {
+  @Test(.needs(.slow)) func indicesBelowACount() async throws {
     let workspace = try Workspace()
     let source = """
       import DistCheck

@@ -80,7 +80,7 @@ import Testing
     #expect(try await report(workspace, "--model stuck --replay \(token)")["violated"] as? [String] == ["deadlock"])
   }
 
-  @Test(.needs(.deep)) func whatHasNoTranslationIsSearchedWhole() async throws {
+  @Test(.needs(.slow)) func whatHasNoTranslationIsSearchedWhole() async throws {
     let workspace = try Workspace()
     let untranslatable = Self.retries.replacing("s.number < 3 &&", with: "\"\\(s.number.value)\" != \"3\" &&")
     try workspace.write("retries.swift", untranslatable)

@@ -23,7 +23,7 @@ import Testing
   @Test(.needs(.slow), arguments: try Set(Example.all().map(\.file)).subtracting(optimized).sorted())
   func saysWhatTheTableSays(file: String) async throws { try await compare(file, environment: [:]) }
 
-  @Test(.needs(.deep), arguments: optimized.sorted())
+  @Test(.needs(.slow), arguments: optimized.sorted())
   func optimizedBuildSaysWhatTheTableSays(file: String) async throws {
     try await compare(file, environment: Workspace.optimized)
   }

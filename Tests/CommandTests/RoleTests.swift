@@ -114,7 +114,7 @@ import Testing
     #expect(try workspace.contents(of: "run.ndjson").contains("toss"))
   }
 
-  @Test(.needs(.z3, .nightly)) func proofsAndReductionsSeeThePrograms() async throws {
+  @Test(.needs(.z3, .slow)) func proofsAndReductionsSeeThePrograms() async throws {
     let found = try await workspace.run("prove", "lock.swift", "--timeout", "1h")
     #expect(found.code == 0, "\(found.output)\(found.errors)")
     let lemmas = found.output.split(separator: "\n").filter { $0.contains("Inductive(") }
@@ -127,7 +127,7 @@ import Testing
   }
 
   /// The server's address and `Mode` take no memory, and the index of a lost reply is a difference of two counts.
-  @Test(.needs(.z3, .nightly)) func proofsSeeServices() async throws {
+  @Test(.needs(.z3, .slow)) func proofsSeeServices() async throws {
     try workspace.write(
       "service.swift",
       """
@@ -162,7 +162,7 @@ import Testing
   }
 
   /// By ranks, `b` falls from 2 to 1 when `a` overtakes it. No short search gets that far.
-  @Test(.needs(.z3, .nightly)) func proofsSeeCountersBeforeTheyAreRenumbered() async throws {
+  @Test(.needs(.z3, .slow)) func proofsSeeCountersBeforeTheyAreRenumbered() async throws {
     try workspace.write(
       "late.swift",
       """

@@ -143,7 +143,7 @@ import TestSupport
   }
 
   /// Orbits that do not fit in memory: states and items on disk, in every number of threads.
-  @Test(.needs(.nightly), arguments: 0..<6) func symmetryOnDisk(seed: Int) throws {
+  @Test(.needs(.slow), arguments: Scale.first(1, of: 0..<6)) func symmetryOnDisk(seed: Int) throws {
     var generator = SplitMix64(seed: seed)
     let specification = Walkers(using: &generator)
     var system = try specification.lowered()

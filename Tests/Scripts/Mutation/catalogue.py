@@ -1,7 +1,8 @@
-"""Finds the files of Specs, reads their lists and runs the command, for the scripts known-bugs and mutants."""
+"""Finds the files of Specs, reads their lists and runs the command, for the scripts that go through the catalogue."""
 
 import json
 import os
+import shutil
 import subprocess
 import sys
 import tomllib
@@ -40,6 +41,19 @@ def check_keys(table: Table, required: set[str], optional: set[str]) -> None:
         raise Failure(f"`{missing[0]}` is missing")
     if unknown := sorted(set(table) - required - optional):
         raise Failure(f"`{unknown[0]}` is no key of such a list")
+
+
+def write_with_bug(name: str, bug: Table, folder: Path) -> Path:
+    """Copies the catalogue, since a file may be compiled with others, and edits the copy."""
+    shutil.copytree(SPECS, folder, dirs_exist_ok=True)
+    for edit in bug["edit"]:
+        check_keys(edit, {"old"}, {"new", "file"})
+        file = folder / edit.get("file", f"{name}.swift")
+        text = file.read_text()
+        if (count := text.count(edit["old"])) != 1:
+            raise Failure(f"{file.name} has this text {count} times, not once: {edit['old'].strip()}")
+        file.write_text(text.replace(edit["old"], edit.get("new", "")))
+    return folder / f"{name}.swift"
 
 
 def results(*arguments: str | Path) -> list[Table]:

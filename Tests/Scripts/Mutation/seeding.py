@@ -1,8 +1,8 @@
-"""Builds and tests a copy with seeded faults, for the scripts seed-faults and seed-engine-faults.
+"""Builds and tests a copy with seeded faults, for the scripts seed-….
 
 All faults are compiled into one copy of the checkout, and the environment variable DISTCHECK_FAULT chooses one of them.
 The copy is built and tested as CI does it: without the optimiser, and at scale 1. It stays in .build-seeded, so
-that both scripts share one build. `python3 Tests/Scripts/Mutation/seeding.py` only builds it.
+that seed-faults and seed-engine-faults share one build. `python3 Tests/Scripts/Mutation/seeding.py` only builds it.
 """
 
 import contextlib
@@ -32,6 +32,11 @@ SWITCH = """
 #endif
 @usableFromInline let seededFault = getenv("DISTCHECK_FAULT").map { strtol($0, nil, 10) } ?? 0
 """
+C_SWITCH = """#include <stdlib.h>
+static long seededFault;
+__attribute__((constructor)) static void seed(void) { seededFault = atol(getenv("DISTCHECK_FAULT") ?: "0"); }
+"""
+DRIVER = "Sources/Command/Driver/"
 
 
 def all_faults() -> list[Fault]:
@@ -40,33 +45,39 @@ def all_faults() -> list[Fault]:
     return [fault for script in scripts for fault in script["FAULTS"]]
 
 
-def seeded_files() -> dict[str, str]:
+def seeded_files(faults: Sequence[Fault]) -> dict[str, str]:
     files: dict[str, str] = {}
-    for number, (name, _, path, text, replacement) in enumerate(all_faults(), 1):
-        before = files.get(path) or (ROOT / path).read_text()
+    for number, (name, _, path, text, replacement) in enumerate(faults, 1):
+        before = files.get(path) or C_SWITCH * path.endswith(".c") + (ROOT / path).read_text()
         if before.count(text) != 1:
             sys.exit(f'{name}: {path} has "{text}" {before.count(text)} times')
         files[path] = before.replace(text, replacement.replace("FAULT", f"(seededFault == {number})"))
-        files[str(Path(*Path(path).parts[:3], "SeededFault.swift"))] = SWITCH
+        if path.endswith(".swift"):
+            files[str(Path(*Path(path).parts[:3], "SeededFault.swift"))] = SWITCH
+    # A fault of the compilation has to be part of the cache's key.
+    if numbers := [number for number, fault in enumerate(faults, 1) if fault[2].startswith(DRIVER)]:
+        path = DRIVER + "Compilation/SpecificationCompiler.swift"
+        key = "cache.identity(of: toolchain)"
+        files[path] = (ROOT / path).read_text().replace(key, rf'{key} + "\({numbers}.firstIndex(of: seededFault) ?? -1)"')
     return files
 
 
-def build() -> None:
+def build(faults: Sequence[Fault], copy: Path) -> None:
     """Writes only the files that have changed, so that a second call compiles nothing."""
-    seeded = {name: text.encode() for name, text in seeded_files().items()}
+    seeded = {name: text.encode() for name, text in seeded_files(faults).items()}
     tracked = subprocess.check_output(["git", "ls-files", "-z"], cwd=ROOT, text=True).split("\0")
     files = {name: (ROOT / name).read_bytes() for name in tracked if (ROOT / name).is_file()} | seeded
-    for file in COPY.glob("[A-Z]*/**/*"):
-        if file.is_file() and str(file.relative_to(COPY)) not in files:
+    for file in copy.glob("[A-Z]*/**/*"):
+        if file.is_file() and str(file.relative_to(copy)) not in files:
             file.unlink()
     for name, content in files.items():
-        file = COPY / name
+        file = copy / name
         if not file.exists() or file.read_bytes() != content:
             file.parent.mkdir(parents=True, exist_ok=True)
             file.write_bytes(content)
             file.chmod(0o755 if os.access(ROOT / name, os.X_OK) else 0o644)
     command = ["swift", "build", "--build-tests"]
-    built = subprocess.run(command, cwd=COPY, env=os.environ | SETTINGS, text=True, capture_output=True, check=False)
+    built = subprocess.run(command, cwd=copy, env=os.environ | SETTINGS, text=True, capture_output=True, check=False)
     if built.returncode != 0:
         sys.exit((built.stdout + built.stderr)[-3000:])
 
@@ -96,6 +107,21 @@ def output_of_tests(copy: Path, pattern: str, variables: dict[str, str]) -> Iter
         process.wait()
 
 
+def first_failure(copy: Path, variables: dict[str, str], pattern: str) -> str | None:
+    """The first of the matching tests that fails; None when all pass."""
+    has_begun = False
+    with output_of_tests(copy, pattern, variables) as lines:
+        for line in lines:
+            has_begun = has_begun or bool(re.search(r"◇ Test \w+\(.* started", line))
+            if match := re.search(r"✘ Test (\w+)\(.*? recorded an issue", line):
+                return f"`{match[1]}`"
+            if "✔ Test run with" in line and has_begun:
+                return None
+    if not has_begun:
+        sys.exit(f"no test matches {pattern}")
+    return "a crash"
+
+
 def documented(what: str) -> str | None:
     """What Documentation/Engine/Testing.md says notices a fault. That is tried first."""
     row = re.search(
@@ -104,23 +130,28 @@ def documented(what: str) -> str | None:
     return row[1] if row else None
 
 
-def run(own_faults: Sequence[Fault], noticed: Callable[[Path, dict[str, str], str | None], str | None]) -> None:
+def run(
+    own_faults: Sequence[Fault], noticed: Callable[[Path, dict[str, str], str | None], str | None], own_copy: str = ""
+) -> None:
     """Prints the rows of a table in Markdown, for the faults that the command line names, or for all.
 
-    `noticed` runs the given test, or all for None, and says what has failed.
+    `noticed` runs the given test, or all for None, and says what has failed. `own_copy` names a folder for a copy
+    with no other faults.
     """
     faults = [fault for fault in own_faults if fault[0] in sys.argv[1:] or len(sys.argv) == 1]
     if unknown := set(sys.argv[1:]) - {fault[0] for fault in faults}:
         sys.exit(f"there is no fault {', '.join(sorted(unknown))}")
-    build()
-    shutil.rmtree(COPY / "cache", ignore_errors=True)
+    seeded = own_faults if own_copy else all_faults()
+    copy = ROOT / own_copy if own_copy else COPY
+    build(seeded, copy)
+    shutil.rmtree(copy / "cache", ignore_errors=True)
     passing: set[str | None] = set()
 
     def attempt(fault: Fault, test: str | None) -> str | None:
-        if test not in passing and (found := noticed(COPY, {}, test)):
+        if test not in passing and (found := noticed(copy, {}, test)):
             sys.exit(f"without any fault, {found} fails")
         passing.add(test)
-        return noticed(COPY, {"DISTCHECK_FAULT": str(all_faults().index(fault) + 1)}, test)
+        return noticed(copy, {"DISTCHECK_FAULT": str(seeded.index(fault) + 1)}, test)
 
     unnoticed = []
     for fault in faults:
@@ -133,4 +164,4 @@ def run(own_faults: Sequence[Fault], noticed: Callable[[Path, dict[str, str], st
 
 
 if __name__ == "__main__":
-    build()
+    build(all_faults(), COPY)
