@@ -58,7 +58,8 @@ def seeded_files(faults: Sequence[Fault]) -> dict[str, str]:
     if numbers := [number for number, fault in enumerate(faults, 1) if fault[2].startswith(DRIVER)]:
         path = DRIVER + "Compilation/SpecificationCompiler.swift"
         key = "cache.identity(of: toolchain)"
-        files[path] = (ROOT / path).read_text().replace(key, rf'{key} + "\({numbers}.firstIndex(of: seededFault) ?? -1)"')
+        longer_key = rf'{key} + "\({numbers}.firstIndex(of: seededFault) ?? -1)"'
+        files[path] = (ROOT / path).read_text().replace(key, longer_key)
     return files
 
 
