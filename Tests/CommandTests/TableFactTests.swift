@@ -5,9 +5,9 @@ import Testing
 
 /// The models of `Shapes/table-facts.swift` meet their expectations with tables.
 @Suite(.timed, .serialized, .needs(.slow)) struct TableFactTests {
-  private func check(_ options: String, optimize: String = "always") async throws -> (Outcome, tables: [JSON]) {
+  private func check(_ options: String) async throws -> (Outcome, tables: [JSON]) {
     let outcome = try await Workspace().shell(
-      #""$distcheck" "$file" --json --no-self-check --timeout 5m --optimize \#(optimize) \#(options)"#,
+      #""$distcheck" "$file" --json --no-self-check --timeout 5m --optimize always \#(options)"#,
       environment: ["file": Checkout.root.appending(path: "Tests/CommandTests/Shapes/table-facts.swift").path])
     let reports = outcome.output.split(separator: "\n").compactMap { JSON(parsing: String($0)) }
     return (outcome, reports.filter { $0["verdict"] != "not-checked" }.map { $0["tables"] })
@@ -26,9 +26,9 @@ import Testing
     #expect(outcome.output.contains(#""verdict":"violated""#) && tables.count == 1 && tables[0] != .null, "\(outcome)")
   }
 
-  @Test(arguments: [("always", "the code of action Count cannot be traced"), ("never", "this build is not traced")])
-  func theUserIsToldOfMissingTables(optimize: String, reason: String) async throws {
-    let (outcome, tables) = try await check("--model text --tables always", optimize: optimize)
+  @Test func theUserIsToldOfMissingTables() async throws {
+    let reason = "the code of action Count cannot be traced"
+    let (outcome, tables) = try await check("--model text --tables always")
     #expect(
       outcome.code == 0 && outcome.errors.contains("text: in spite of --tables always, no tables were used: \(reason)"),
       "\(outcome)")

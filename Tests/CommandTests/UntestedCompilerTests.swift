@@ -55,6 +55,7 @@ import Testing
     let first = try await run()
     let stages = first.errors.matches(of: /the stage "(\w+)" fails with this untested compiler/).map(\.1)
     #expect(first.code == 12 && stages == ["inlining", "tracing"], "\(first)")
+    #expect(first.errors.contains("no tables were used: this build is not traced"))
     let calls = try workspace.contents(of: "calls")
     let second = try await run()
     #expect(

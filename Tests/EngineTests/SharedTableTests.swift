@@ -26,10 +26,11 @@ private struct Clocks: Specification {
   /// - Parameter reads: How many clocks each action admits to reading.
   private func search(limit: Int, _ thresholds: TableThresholds, reads: [Int] = [1, 2]) throws -> CheckResult {
     var system = try Clocks(limit: limit).lowered()
+    let size = system.layout.size / 3
     for (index, action) in system.actions.enumerated() {
       system.actions[index].expand = { state, buffer, first, limit in
         for node in 0..<3 where node >= first && node < limit {
-          for other in node..<node + reads[index] { ce_touch(state + other % 3, 1) }
+          for other in node..<node + reads[index] { ce_touch(state + other % 3 * size, size) }
         }
         return action.expand(state, buffer, first, limit)
       }

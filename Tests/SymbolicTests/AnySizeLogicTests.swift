@@ -124,9 +124,9 @@ private struct Generator {
   @Test func axiomsAreTrueAndTextsKeepValues() {
     let validation = QueryValidation(sizes: [["nodes": 1], ["nodes": 3]]) { false }
     var axioms: Set<Axiom> = []
-    for seed in 0..<200 * Scale.factor {
+    for seed in 0..<1000 * Scale.factor {
       let query = Query(
-        [formula(seed: seed).term], splitsCounts: seed % 4 > 0, extras: seed % 15 == 0 ? [.quorums, .smallCounts] : [])
+        [formula(seed: seed).term], splitsCounts: seed % 4 > 0, extras: seed % 7 == 0 ? [.quorums, .smallCounts] : [])
       #expect(throws: Never.self, "seed \(seed)") { try validation.validate(query) }
       axioms.formUnion(query.encoding.axioms.keys)
     }

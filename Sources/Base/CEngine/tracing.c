@@ -66,7 +66,10 @@ bool ce_with_trace(const ce_trace *setting, void (*body)(void *, ce_trace *), vo
   ce_tracing.source = (uintptr_t)states;
   ce_tracing.origin = ce_tracing.source + 2 * setting->size - CE_TRACED_BYTES;
   ce_fault fault;
-  return ce_guard(call_body, &(call){body, context}, &fault, false) == CE_OK;
+  const bool isDone = ce_guard(call_body, &(call){body, context}, &fault, false) == CE_OK;
+  // The labels can be freed from now on, so no address may have one.
+  ce_tracing.origin = -(uintptr_t)CE_TRACED_BYTES;
+  return isDone;
 }
 
 bool ce_trace_is_incomplete(void) { return ce_tracing.isIncomplete || ce_tracing.scanDepth > 0; }

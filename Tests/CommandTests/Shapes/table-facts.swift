@@ -203,9 +203,9 @@ struct Budgets: Specification {
 /// A step looks at a set into which it has just inserted a new element, and may take that back.
 struct Undo: Specification {
   var limit = 0
-  struct State: Variables { var seen = ValueSet<9, Bounded<0, 3>>() }
+  struct State: Variables { var seen = ValueSet<9, Bounded<0, 7>>() }
   var actions: Actions<State> {
-    Action("Try", for: Bounded<0, 3>.self) { s, number in
+    Action("Try", for: Bounded<0, 7>.self) { s, number in
       let old = s.seen
       s.seen.insert(number)
       if !s.seen.contains(where: { $0 == number && $0 >= limit }) { s.seen = old }
@@ -213,7 +213,7 @@ struct Undo: Specification {
   }
   static var models: Models {
     for limit in [0, 2] {
-      Model("undo below \(limit)", Undo(limit: limit)).expects(.holds, distinctStates: 16 >> limit)
+      Model("undo below \(limit)", Undo(limit: limit)).expects(.holds, distinctStates: 256 >> limit)
     }
   }
 }

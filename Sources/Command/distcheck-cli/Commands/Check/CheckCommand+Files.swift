@@ -52,7 +52,7 @@ extension CheckCommand {
     get throws {
       let asked = try compilation.optimization.value
       return reduce || coverage.isSet || whyNot != nil || explainGuards || selfCheck || sieve == .always
-        || tables == .always
+        || demandsTables
         ? .always : asked
     }
   }

@@ -36,7 +36,7 @@ struct PreparedFile {
     let runner = usesDraft ? plain.with(.draft) : plain
     (self.runner, self.settings, self.share, self.isAlone) = (runner, settings, share, isAlone)
     let isCompiled = isOptimized || usesDraft && runner.builds.isCached(Build(.draft))
-    guard optimization == .auto, mayRepeat, !isCompiled, !options.demandsTables else {
+    guard optimization == .auto, mayRepeat, !isCompiled else {
       early = nil
       let willCompare =
         !isCompiled && !isAhead && runner.kind == .optimized && options.comparesBuilds && settings.isEmpty
