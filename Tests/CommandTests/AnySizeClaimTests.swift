@@ -26,6 +26,7 @@ import Testing
   func aGivenConstantKeepsItsValue(options: String) async throws {
     let outcome = try await prove(options)
     #expect(outcome.code == 12 && outcome.output.contains("it breaks at nodes=4"), "\(outcome)")
+    #expect(outcome.output.contains("quorum keeps this model's value at every size"))
   }
 
   @Test(arguments: ["default", "round 2"]) func aDefaultFollowsTheSizes(model: String) async throws {
@@ -37,7 +38,7 @@ import Testing
   }
 
   @Test(arguments: [
-    ("third round", ""), ("closure", #"Model("closure", byClosure())"#),
+    ("third round", ""), ("twice", ""), ("closure", #"Model("closure", byClosure())"#),
     ("round 9", #"[2].map { Model("round 9", Claims<2>(quorum: $0)) }"#),
   ])
   func aConstantOfUnknownOriginIsRefused(model: String, line: String) async throws {
@@ -47,11 +48,12 @@ import Testing
 
   @Test(arguments: [
     ("pinned", "only for nodes = 2"), ("bounded", "only for nodes ≤ 3"), ("empty", "only for nodes ≤ 3"),
+    ("halves", "for the sizes that it assumes"), ("declared", "for the sizes that it assumes"),
     ("odd", "for the sizes that it assumes"),
   ])
   func theHeadlineNamesTheSizes(twist: String, extent: String) async throws {
     let outcome = try await prove("-D twist=\(twist)")
-    #expect(outcome.code == 0 && outcome.output.contains(#"proves "claim" \#(extent), and"#), "\(outcome)")
+    #expect(outcome.code == 0 && outcome.output.contains("\" \(extent), and"), "\(outcome)")
   }
 
   @Test func largeSizesAreLoweredToo() async throws {

@@ -74,7 +74,7 @@ package struct Requirement: Sendable {
   /// For tests that take too long for every run, but not for CI.
   package static let slow = Requirement(name: "CI=true, or DISTCHECK_TEST_SCALE=2 or more") { isCI || Scale.factor > 1 }
 
-  /// For tests that go deeper than their neighbours, and do not fit into the half hour of CI.
+  /// For tests that go deeper than their neighbours, and take too long for CI.
   package static let deep = Requirement(name: "DISTCHECK_TEST_DEEP=1, or DISTCHECK_TEST_SCALE=2 or more") {
     ProcessInfo.processInfo.environment["DISTCHECK_TEST_DEEP"] != nil || Scale.factor > 1
   }

@@ -132,10 +132,26 @@ package final class GenericInduction {
   /// Whether the assumptions rule out sizes that the types allow.
   package func excludesSizes() throws -> Bool { try isPossible([system.demandsOfTypes, !system.assumed], 500) }
 
-  /// Everything is true of such a size. Where initial states choose whole maps, only `limitsOfSizes` can tell.
-  package func someSizeLacksInitialStates() throws -> Bool {
-    try system.hasInitialState != .yes && system.hasInitialState.first { $0.symbol != nil } == nil
-      && ask(Query([system.premise, !system.hasInitialState]).script, effort: 500) == "sat"
+  /// The properties that the specification may not have at every size.
+  package func partlyDeclaredProperties() throws -> [String] {
+    try system.claims.filter { try $0.kind == .property && isPossible([system.premise, !$0.isDeclared], 500) }.map(
+      \.name)
+  }
+
+  /// Whether every size has an initial state; nil if that is not known. Everything is true of a size without one.
+  package func hasInitialStates() throws -> Bool? {
+    let exists = system.hasInitialState
+    if try !isPossible([system.premise, !exists], 500) { return true }
+    // Z3 could choose a map that is not initial, although another one is. So only single sizes can tell there.
+    if exists.first(where: { $0.symbol != nil }) == nil,
+      try ask(Query([system.premise, !exists]).script, effort: 500) == "sat"
+    {
+      return false
+    }
+    let isLacking = try system.ladder.contains {
+      try Structure($0).cost(of: exists) < 50_000 && ask(Encoding(at: $0).script([exists]), effort: 200) == "unsat"
+    }
+    return isLacking ? false : nil
   }
 
   /// The open sizes that cannot grow without end, as `nodes ≤ 5` or `nodes = 3`.

@@ -7,7 +7,8 @@ struct Claims<let nodes: Int>: Specification {
   typealias Tick = Bounded<0, nodes>
   enum Message: NetworkMessage { case yes, no(Node) }
   enum Twist: Enumeration {
-    case quorum, maximum, generic, filter, premise, assumed, pinned, bounded, odd, nine, crowded, empty
+    case quorum, maximum, generic, filter, premise, assumed, pinned, bounded, odd, nine, crowded, empty, halves,
+      declared
   }
   var twist = Twist.quorum
   var quorum = nodes / 2 + 1
@@ -25,7 +26,15 @@ struct Claims<let nodes: Int>: Specification {
     default: return []
     }
   }
-  var initial: Initial<State> { if twist != .empty || nodes < 4 { State() } }
+  var initial: Initial<State> {
+    if twist == .halves {
+      for isIn in Node.Map<Bool>.allValues where 2 * isIn.count(where: { $0 }) == nodes {
+        State(voters: isIn.keys { $0 })
+      }
+    } else if twist != .empty || nodes < 4 {
+      State()
+    }
+  }
   var actions: Actions<State> {
     Action("Vote", for: Node.self) { s, n in
       !s.voters.contains(n)
@@ -50,11 +59,14 @@ struct Claims<let nodes: Int>: Specification {
       case .generic: s.sent.tally { _ in true } < 4
       case .filter: s.sent.filter { _ in true }.count < 4
       case .assumed, .pinned, .bounded, .crowded: s.voters.count < 4
+      case .halves: nodes != 5
+      case .declared: true
       case .empty: nodes < 4
       case .odd: s.voters.count != s.voters.complement.count + 1
       case .nine: s.voters.count < 9
       }
     }
+    if twist == .declared && nodes < 4 { Always("small") { _ in nodes < 4 } }
     Inductive("starts") { s in s.starts.allSatisfy { $0 == 0 } }
     if twist == .premise { Inductive("few voters") { s in s.voters.count < 4 } }
     if twist == .generic || twist == .filter {
@@ -82,6 +94,8 @@ struct Claims<let nodes: Int>: Specification {
     Model("changed", changed())
     Model("borrowed", Claims<2>(quorum: Claims<3>().quorum))
     for number in 1...3 where number != 1 { Model("round \(number)", Claims<2>(twist: .quorum)) }
+    let versions = (usual: Model("twice", Claims<2>()), tuned: Model("twice", Claims<2>(quorum: 2)))
+    versions.tuned
     Model("third round", inThirdRound())
   }
 }

@@ -218,6 +218,34 @@ struct Undo: Specification {
   }
 }
 
+/// The value of each part names another identity. Up to symmetry, there are 19 functions on four points.
+struct Pointers: Specification {
+  typealias Node = ID<Nodes, 4>
+  struct State: Variables { var target = Node.Map<Node> { $0 } }
+  var interchangeable: Interchangeable { Node.self }
+  var actions: Actions<State> { Action("Point", for: Node.self, Node.self) { s, n, other in s.target[n] = other } }
+  static var models: Models { Model("pointers", Pointers()).symmetric().expects(.holds, distinctStates: 19) }
+}
+
+/// "Pass" reads one field of all nodes, and writes that field of a node that has another field too.
+struct Barrier: Specification {
+  typealias Node = ID<Nodes, 3>
+  struct State: Variables {
+    var round = Node.Map<Bounded<0, 2>>(0)
+    var work = Node.Map<Bounded<0, 2>>(0)
+  }
+  var actions: Actions<State> {
+    Action("Work", for: Node.self) { s, n in s.work[n] = s.work[n].next }
+    Action("Pass", for: Node.self) { s, n in
+      s.round[n.next] >= s.round[n] && s.round.min == s.round[n] && s.round[n] < 2
+    } then: { s, n in
+      s.round[n] += 1
+    }
+  }
+  // The rounds are all in 0...1, or all in 1...2.
+  static var models: Models { Model("barrier", Barrier()).expects(.holds, distinctStates: (8 + 8 - 1) * 27) }
+}
+
 struct Text: Specification {
   struct State: Variables { var number = Bounded<0, 12>(0) }
   var actions: Actions<State> {

@@ -52,6 +52,9 @@ final class AnySizeProof {
         }
         try take(first, violated)
         report = try await decide()
+        for name in system.givenNumbers.sorted() {
+          report.notes.append("\(name) keeps this model's value at every size; only a default can follow the sizes")
+        }
       } catch let refusal as Refusal {
         guard let violated else {
           throw CommandError(.inconclusive, "\(place(of: refusal)): no proof for all sizes: \(refusal.reason)")
@@ -381,9 +384,11 @@ final class AnySizeProof {
     }
     show("evaluating the queries")
     try induction.validate(result)
-    let lacksStates = try induction.someSizeLacksInitialStates()
-    if lacksStates { summary.conditions.append("if there is an initial state") }
-    summary.excludesSizes = try lacksStates || induction.excludesSizes()
+    let hasStates = try induction.hasInitialStates()
+    if hasStates != true { summary.conditions.append("if there is an initial state") }
+    let partial = try induction.partlyDeclaredProperties()
+    summary.conditions += partial.map { "if \"\($0)\" is declared" }
+    summary.excludesSizes = try hasStates == false || !partial.isEmpty || induction.excludesSizes()
     summary.limits = try induction.limitsOfSizes()
     guard !isStopped() else {
       throw CommandError(.inconclusive, "\(chosen.title): stopped while the proof was tested")
@@ -405,9 +410,6 @@ final class AnySizeProof {
       } else {
         summary.evaluated.append(label(sizes))
       }
-    }
-    for name in system.givenNumbers.sorted() {
-      report.notes.append("\(name) keeps this model's value at every size; only a default can follow the sizes")
     }
     if system.hasCapacities { report.notes.append("networks and sets of values have no capacity in this proof") }
     if system.hasConstraint { report.notes.append("no step is taken from a state outside the constraint") }

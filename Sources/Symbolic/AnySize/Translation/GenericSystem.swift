@@ -14,6 +14,8 @@ package final class GenericSystem {
     var after: [Term]
     /// Where the formula is the value of the code, which may trap elsewhere.
     var isExact: Term = .yes
+    /// For which sizes the specification has it.
+    var isDeclared: Term = .yes
   }
 
   private let machine: Machine
@@ -61,7 +63,7 @@ package final class GenericSystem {
         if defined.contains(name) { return true }
         guard let hasDefault = listing.hasDefault(name, value) else {
           throw Refusal(
-            "it is not known whether the model gives \(name) a value; list that model first, with a literal name, or use -D",
+            "it is not known whether the model gives \(name) a value; list it first, as Model(\"name\", \(type.name)<…>()), or use -D",
             quoting: "var models")
         }
         if !hasDefault { pinnedConstants.append(name) }
@@ -282,6 +284,7 @@ package final class GenericSystem {
           try claim(
             property, element, name,
             property.baseName == "Inductive" && checked[property.title] != false ? .written : .property))
+        claims[claims.count - 1].isDeclared = element.condition
       } else {
         leftOut.append(name)
       }

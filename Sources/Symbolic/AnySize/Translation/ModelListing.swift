@@ -2,16 +2,14 @@
 ///
 /// It runs `models` on formulas, with open sizes in the initialisers of the specification. So a default stays a term of the sizes.
 final class ModelListing {
-  private struct Found: Error {}
-
   private let type: SwiftType
   private let name: String
   private let writtenSizes: [SwiftType]
-  /// Whether a condition was not known, and whether a closure was not run. Such a closure may make the model.
-  private var hasGuessed: Bool = false
+  /// Whether some code was not run. That code may make the model.
   private var hasSkipped: Bool = false
-  /// The specifications of the models that may have the name.
-  private var candidates: [Symbolic] = []
+  /// The specifications of the models with the name, and of those whose computed names may be the same.
+  private var named: [Symbolic] = []
+  private var similar: [Symbolic] = []
 
   init(_ module: SILModule, _ type: SwiftType, model: (name: String, sizes: [Int]), isStopped: @escaping () -> Bool) {
     self.type = type
@@ -23,14 +21,12 @@ final class ModelListing {
     let listed = SwiftType(name: type.name, arguments: type.arguments.map { _ in SwiftType(name: "1") })
     do {
       _ = try machine.call(.closure(module.witness("Specification.models", of: listed)), [.type(listed)])
-      if hasSkipped { candidates = [] }
-    } catch {
-      if !(error is Found) { candidates = [] }
-    }
+    } catch { hasSkipped = true }
   }
 
-  /// Nil if the model's specification was not found.
+  /// Nil if the model's specification was not found, or if several that may be the model's differ.
   func hasDefault(_ constant: String, _ value: Symbolic) -> Bool? {
+    let candidates = named.isEmpty && !hasSkipped ? similar : named
     let answers = Set(
       candidates.map { specification -> Bool? in
         guard case .record = specification else { return nil }
@@ -47,11 +43,7 @@ final class ModelListing {
   }
 
   /// A condition that is not known can be true or false.
-  func condition(_ value: Symbolic) -> Term {
-    if let known = try? value.term { return known }
-    hasGuessed = true
-    return .variable(.boolean)
-  }
+  func condition(_ value: Symbolic) -> Term { (try? value.term) ?? .variable(.boolean) }
 
   /// Runs a loop over a sequence that is not known. Whatever a round changes is opaque to the next round, and after the loop.
   func repeating(on machine: Machine, _ round: () throws -> [Frame.Edge]) rethrows -> [Frame.Edge] {
@@ -79,13 +71,10 @@ final class ModelListing {
   /// Expectations, budgets and scenarios have no formulas. Whatever comes of such calls, or may be changed by them, is opaque.
   func result(of call: LibraryCall) throws -> Symbolic {
     if call.baseName == "Model.init", call.types.first?.name == type.name {
-      if call.title == name && !hasGuessed {
-        candidates = [call[1]]
-        throw Found()
-      }
+      if call.title == name { named.append(call[1]) }
       let pieces = call.title.split(separator: Symbolic.unknownText, omittingEmptySubsequences: false)
-      if pieces.count > 1 || call.title == name, name.hasPrefix(pieces[0]), name.hasSuffix(pieces[pieces.count - 1]) {
-        candidates.append(call[1])
+      if pieces.count > 1, name.hasPrefix(pieces[0]), name.hasSuffix(pieces[pieces.count - 1]) {
+        similar.append(call[1])
       }
     }
     do { return try call.result() } catch is Refusal {
