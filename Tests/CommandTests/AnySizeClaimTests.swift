@@ -14,7 +14,7 @@ import Testing
       #""$distcheck" prove claims.swift --any-size --no-inference --timeout 10m \#(options)"#)
   }
 
-  @Test(arguments: ["maximum", "generic", "filter", "premise", "assumed"]) func whatIsFalseFromFourNodesOn(
+  @Test(arguments: ["maximum", "generic", "filter", "premise", "assumed", "repeated"]) func whatIsFalseFromFourNodesOn(
     twist: String
   ) async throws {
     let outcome = try await prove("-D twist=\(twist)")

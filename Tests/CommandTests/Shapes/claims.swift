@@ -32,7 +32,7 @@ struct Claims<let nodes: Int>: Specification {
         State(voters: isIn.keys { $0 })
       }
     } else if twist != .empty || nodes < 4 {
-      State()
+      State(sent: Network(twist == .repeated ? .unordered.duplicating : .unordered))
     }
   }
   var actions: Actions<State> {
@@ -40,8 +40,13 @@ struct Claims<let nodes: Int>: Specification {
       !s.voters.contains(n)
     } then: { s, n in
       s.voters.insert(n)
-      if twist == .generic || twist == .filter { s.sent.send(.yes) }
+      if twist == .generic || twist == .filter || twist == .repeated { s.sent.send(.yes) }
       precondition(twist != .crowded || nodes != 3)
+    }
+    Action("Take", receiving: \.sent) { s, _ in
+      twist == .repeated && s.horizon < nodes
+    } then: { s, _ in
+      s.horizon += 1
     }
     Action("Announce", for: Node.self) { _, _ in
       twist == .maximum || twist == .premise
@@ -60,6 +65,7 @@ struct Claims<let nodes: Int>: Specification {
       case .filter: s.sent.filter { _ in true }.count < 4
       case .assumed, .pinned, .bounded, .crowded: s.voters.count < 4
       case .halves: nodes != 5
+      case .repeated: nodes < 4 || s.horizon <= s.voters.count
       case .declared: true
       case .empty: nodes < 4
       case .odd: s.voters.count != s.voters.complement.count + 1
