@@ -8,7 +8,7 @@ struct Claims<let nodes: Int>: Specification {
   enum Message: NetworkMessage { case yes, no(Node) }
   enum Twist: Enumeration {
     case quorum, maximum, generic, filter, premise, assumed, pinned, bounded, odd, nine, crowded, empty, halves,
-      declared
+      declared, repeated
   }
   var twist = Twist.quorum
   var quorum = nodes / 2 + 1
