@@ -1,3 +1,4 @@
+import DistCheckDriver
 import Foundation
 import TestSupport
 import Testing
@@ -160,6 +161,7 @@ import Testing
       "bin/swiftc",
       """
       #!/bin/sh
+      [ "$1" = --version ] && exec echo '\(CompilerTrial.testedVersions[0])'
       while [ $# -gt 0 ]; do [ "$1" = -o ] && output="$2"; shift; done
       touch arrived.$$
       until [ "$(ls arrived.* | wc -l)" -ge 10 ]; do sleep 0.05; done
