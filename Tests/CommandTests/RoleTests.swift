@@ -183,7 +183,7 @@ import Testing
       """)
     let output = try await workspace.run("prove", "late.swift", "--no-inference", "--timeout", "1h").output
     #expect(
-      output.contains("proves \"none falls\"") && output.contains("\"the largest stays\" can become false"), "\(output)"
+      output.contains("proved: \"none falls\"") && output.contains("cannot prove \"the largest stays\""), "\(output)"
     )
   }
 

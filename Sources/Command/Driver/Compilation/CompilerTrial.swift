@@ -105,8 +105,9 @@ package struct CompilerTrial: Sendable {
       process.environment = [
         Self.variable: Self.text(failing), "DISTCHECK_CACHE": try SpecificationCache.shared.get().folder.path,
       ]
-      let result = try await process.run()
-      if Interrupts.count > 0 { throw CommandError(.inconclusive, "interrupted while the compiler was tried") }
+      guard Interrupts.count == 0, case let result = try await process.run(), Interrupts.count == 0 else {
+        throw CommandError(.inconclusive, "interrupted while the compiler was tried")
+      }
       return result.isSuccess ? JSON(parsing: result.output) ?? .null : .null
     }
     if toolchain.optimizer != nil {

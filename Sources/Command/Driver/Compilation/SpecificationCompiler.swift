@@ -56,7 +56,7 @@ struct SpecificationCompiler: Sendable {
       if build.kind == .ir && omittedStages.contains(.translation) {
         throw CommandError(.inconclusive, "\(file.path): the output of this compiler cannot be translated to formulas")
       }
-    } catch { return Outcome(program: .failure(CommandError(error))) }
+    } catch { return Outcome(program: .failure(Interrupts.count > 0 ? interruption : CommandError(error))) }
     if let outcome = cached(build) { return outcome }
     let first = await make(build, earlierOperators: false)
     guard case .failure(let error) = first.program, error.status == .notASpecification,
@@ -223,6 +223,10 @@ struct SpecificationCompiler: Sendable {
     return Diagnostics.filter(errors, sources: sources, generated: generated)
   }
 
+  private var interruption: CommandError {
+    CommandError(.inconclusive, "\(file.path): interrupted while it was compiled")
+  }
+
   /// Runs the compiler, or what else turns a specification into a program.
   func run(_ tool: URL, _ arguments: [String], in work: WorkFolder) async throws -> ChildProcess.Result {
     var process = ChildProcess(tool.path, arguments, role: role)
@@ -232,7 +236,7 @@ struct SpecificationCompiler: Sendable {
     do { result = try await process.run() } catch {
       throw CommandError(.internalError, "\(tool.path): cannot be run: \(error)")
     }
-    if Interrupts.count > 0 { throw CommandError(.inconclusive, "\(file.path): interrupted while it was compiled") }
+    if Interrupts.count > 0 { throw interruption }
     return result
   }
 

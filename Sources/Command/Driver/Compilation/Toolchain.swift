@@ -33,7 +33,11 @@ package struct Toolchain: Sendable {
 
   /// `Swift version 6.3.1 (swift-6.3.1-RELEASE)`; nil if the compiler does not say.
   package var version: String? {
-    get async { (try? await ChildProcess(compiler.path, ["--version"]).run()).flatMap { Self.version(in: $0.output) } }
+    get async {
+      (try? await ChildProcess(compiler.path, ["--version"], role: .disposable).run()).flatMap {
+        Self.version(in: $0.output)
+      }
+    }
   }
 
   static func version(in text: String) -> String? {
