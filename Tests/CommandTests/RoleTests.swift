@@ -119,7 +119,8 @@ import Testing
     #expect(found.code == 0, "\(found.output)\(found.errors)")
     let lemmas = found.output.split(separator: "\n").filter { $0.contains("Inductive(") }
     #expect(lemmas.contains { $0.contains(".isAt(\"unlock\")") }, "\(found.output)")
-    let reduced = try await workspace.run("lock.swift", "--reduce", "--analyze-first", environment: Workspace.optimized)
+    let reduced = try await workspace.run(
+      "lock.swift", "--reduce", "--analyze-first", "--verbose", environment: Workspace.optimized)
     #expect(reduced.code == 0 && reduced.output.contains("left out of the search: entries"), "\(reduced.errors)")
     let head = "var properties: Properties<State> {"
     try workspace.write("lock.swift", Self.lock.replacing(head, with: ([head[...]] + lemmas).joined(separator: "\n")))
