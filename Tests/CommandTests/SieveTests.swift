@@ -122,7 +122,8 @@ import Testing
         static var models: Models { Model("grid", Grid()) }
       }
       """)
-    let check = "\"$distcheck\" grid.swift --sieve always --no-self-check"
+    // The shared cache may have a sieve from an earlier run of this test.
+    let check = "DISTCHECK_CACHE=\"$PWD/cache\" \"$distcheck\" grid.swift --sieve always --no-self-check"
     // The walks of the checksum see the first difference. Only the search comes as far as the second.
     let stale = try await workspace.shell("EDGE=2 \(check) > /dev/null; EDGE=251 \(check)")
     #expect(stale.code == 0 && stale.output.contains("63,001 distinct, 125,501 generated"), "\(stale)")
