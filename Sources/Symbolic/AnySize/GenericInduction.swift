@@ -1,7 +1,7 @@
 import DistCheckFormulas
 
-/// Finds the claims that are inductive together at all sizes. It drops those that a step can break (Houdini), and looks only at
-/// those on which a property rests.
+/// Finds the claims that are inductive together at all sizes. The induction drops each claim that a step can break
+/// (Houdini), and examines only the claims on which a property rests.
 package final class GenericInduction {
   package typealias Claim = GenericSystem.Claim
 
@@ -9,7 +9,7 @@ package final class GenericInduction {
     package var claim: Claim
     /// Nil for the initial states.
     package var action: String?
-    /// The smallest sizes at which a step breaks the claim; nil if the solver has neither found such nor excluded them.
+    /// The smallest sizes at which a step breaks the claim; nil if the solver has neither found nor excluded the step.
     package var sizes: Sizes?
     /// Whether the axioms allow such a step, although none was found at a small size. More time does not help then.
     package var isBeyondAxioms: Bool = false
@@ -17,7 +17,7 @@ package final class GenericInduction {
 
   package struct Result {
     package var proved: [Claim] = []
-    /// In the order in which they were found. A later one may be due to an earlier one.
+    /// The gaps in the order of their discovery. A later gap may be due to an earlier gap.
     package var gaps: [Gap] = []
     package var axioms: [String] = []
     /// The queries on which the proof rests, and those without an answer.
@@ -25,31 +25,37 @@ package final class GenericInduction {
     fileprivate var arguments: [Argument] = []
   }
 
-  /// Z3 has no quick answer about a property or a written lemma. This is thrown once, and a later run waits longer.
+  /// Z3 has no quick answer about a property or a written lemma. `run` throws this error once, and then waits longer.
   package struct Hesitation: Error {}
 
   fileprivate struct Argument {
     var premises: Set<Term>
     var axioms: [Axiom] = []
     var script: String = ""
-    /// The query that Z3 has refuted.
-    var query: Query?
+    var refutedQuery: Query?
   }
 
   /// One way to put a query. With quantifiers, a new start helps more often than more time.
   private struct Attempt {
+    enum SizeRange { case small, large }
+
     var effort: Int
     var splitsCounts: Bool = true
     var extras: Set<Encoding.Extra> = []
+    /// The sizes at which a counterexample is sought if the attempt fails.
+    var searches: SizeRange?
+    var hesitates: Bool = false
+    var needsPatience: Bool = false
 
     var hasAllAxioms: Bool { extras.count == Encoding.Extra.allCases.count }
 
     static let all: [Attempt] = [
-      Attempt(effort: 300), Attempt(effort: 300, splitsCounts: false, extras: [.quorums]),
-      Attempt(effort: 1000, extras: [.smallCounts]), Attempt(effort: 1000, extras: [.quorums, .smallCounts]),
+      Attempt(effort: 300), Attempt(effort: 300, splitsCounts: false, extras: [.quorums], searches: .small),
+      Attempt(effort: 1000, extras: [.smallCounts]),
+      Attempt(effort: 1000, extras: [.quorums, .smallCounts], searches: .large, hesitates: true),
       Attempt(effort: 3000, splitsCounts: false, extras: [.quorums, .smallCounts]),
-      Attempt(effort: 3000, extras: [.quorums]), Attempt(effort: 10_000),
-      Attempt(effort: 10_000, splitsCounts: false, extras: [.quorums]),
+      Attempt(effort: 3000, extras: [.quorums], needsPatience: true), Attempt(effort: 10_000, needsPatience: true),
+      Attempt(effort: 10_000, splitsCounts: false, extras: [.quorums], needsPatience: true),
     ]
   }
 
@@ -57,10 +63,10 @@ package final class GenericInduction {
   private let solver: Z3
   private let isStopped: () -> Bool
   package let validation: QueryValidation
-  /// By the formula of a step that breaks a claim, why there is none.
+  /// The argument that excludes each claim-breaking step, by the step's formula.
   private var arguments: [Term: Argument] = [:]
   private var hasHesitated: Bool = false
-  /// What the latest query of an induction was about.
+  /// The claim and the action that `run` has examined last.
   package private(set) var pending: Gap?
   package private(set) var questions: Int = 0
 
@@ -124,7 +130,7 @@ package final class GenericInduction {
   /// Evaluates the queries on which a proof rests in small structures.
   package func validate(_ result: Result) throws {
     for argument in result.arguments {
-      guard let query = argument.query, !isStopped() else { continue }
+      guard let query = argument.refutedQuery, !isStopped() else { continue }
       try validation.validate(query, core: argument.premises.union(query.formulas.suffix(1)))
     }
   }
@@ -138,11 +144,11 @@ package final class GenericInduction {
       \.name)
   }
 
-  /// Whether every size has an initial state; nil if that is not known. Everything is true of a size without one.
+  /// Whether every size has an initial state; nil if unknown. Without an initial state, every claim holds vacuously.
   package func hasInitialStates() throws -> Bool? {
     let exists = system.hasInitialState
     if try !isPossible([system.premise, !exists], 500) { return true }
-    // Z3 could choose a map that is not initial, although another one is. So only single sizes can tell there.
+    // Z3 could choose a map that is not initial although another map is. With maps, only single sizes can decide.
     if exists.first(where: { $0.symbol != nil }) == nil,
       try ask(Query([system.premise, !exists]).script, effort: 500) == "sat"
     {
@@ -161,9 +167,7 @@ package final class GenericInduction {
       let size = Term.make(.size(name), [], .integer)
       var possible = system.start[name]!
       var excluded = 1 << 20
-      func reaches(_ value: Int) throws -> Bool {
-        try isPossible([premise, Term.number(value).isAtMost(size)], 500)
-      }
+      func reaches(_ value: Int) throws -> Bool { try isPossible([premise, Term.number(value).isAtMost(size)], 500) }
       if try reaches(excluded) { return nil }
       while possible + 1 < excluded {
         let middle = min(2 * possible + 1, (possible + excluded) / 2)
@@ -173,8 +177,8 @@ package final class GenericInduction {
     }
   }
 
-  /// Whether an inferred lemma is shown to hold initially. One that needs an argument by counting is true at each size, and so no
-  /// counterexample ever removes it.
+  /// Whether an inferred lemma is shown to hold initially. A lemma that needs a counting argument can be unprovable
+  /// but true at each size, so that no counterexample ever removes the lemma.
   package func holdsInitially(_ lemma: Claim) throws -> Bool {
     var gap = Gap(claim: lemma)
     return try zip(system.transitions, lemma.after).allSatisfy { transition, after in
@@ -183,8 +187,8 @@ package final class GenericInduction {
     }
   }
 
-  /// The actions that are never enabled, and those that may trap. An action that the code takes must not be among the first, or
-  /// the proof would be vacuous.
+  /// The actions that are never enabled, and the actions that may trap. An action that the code takes must not be
+  /// idle, or the proof would be vacuous.
   package func examineActions(given proved: [Claim], _ validations: [Validation]) throws -> (
     idle: [String], failing: [String]
   ) {
@@ -212,12 +216,12 @@ package final class GenericInduction {
 
   private static let unlimited: String = "(set-option :timeout 4294967295)(set-option :rlimit 0)"
 
-  /// - Parameter effort: About so many milliseconds. Z3 counts its own steps, so that a busy machine finds the same proof as an idle
-  ///   one. The clock only ends the work that Z3 does not count.
+  /// - Parameter effort: The budget, roughly in milliseconds. Z3 counts its own steps, so that a busy machine finds the
+  ///   same proof as an idle machine. The clock only ends the work that Z3 does not count.
   private func ask(_ script: String, effort: Int, seed: Int = 0) throws -> Substring {
     guard !isStopped() else { return "unknown" }
     questions += 1
-    // Some proofs need instances for terms that Z3 takes for irrelevant, and others drown in them.
+    // Relevancy varies with the seed: some proofs need instances for "irrelevant" terms, which slow other proofs.
     let errors = solver.evaluate(
       "(reset)\(Self.unlimited)(set-option :unsat_core true)(set-option :smt.random_seed \(seed))(set-option :smt.relevancy \(seed & 2))\n"
         + script)
@@ -240,38 +244,38 @@ package final class GenericInduction {
     solver.evaluate(Self.unlimited + command).split { "() \n".contains($0) }
   }
 
-  /// Why no step satisfies a formula. If there is no such argument, the gap says what is known.
+  /// Returns an argument that no step satisfies a formula, or else nil with the findings in `gap`.
   private func exclude(_ step: Term, _ premises: [Term], _ gap: inout Gap, isPatient: () -> Bool) throws -> Argument? {
     if step == .no { return Argument(premises: []) }
     if let known = arguments[step], known.premises.isSubset(of: premises) { return known }
     var allowing = 0
-    for (number, attempt) in Attempt.all.enumerated() where !isStopped() && (number < 5 || isPatient()) {
+    for (seed, attempt) in Attempt.all.enumerated() where !isStopped() && (!attempt.needsPatience || isPatient()) {
       func query(_ premises: [Term]) -> Query {
         Query(premises + [step], splitsCounts: attempt.splitsCounts, extras: attempt.extras)
       }
       let whole = query(premises)
-      let answer = try ask(whole.script, effort: attempt.effort, seed: number)
+      let answer = try ask(whole.script, effort: attempt.effort, seed: seed)
       if answer == "unsat" {
-        // A solver that was stopped gives no core, which is not an empty one.
+        // A stopped solver gives no core. A missing core must not count as an empty core.
         guard case let core = words("(get-unsat-core)"), !core.isEmpty, !core.contains("error") else { continue }
         let used = premises.indices.filter { core.contains("f\($0)") }.map { premises[$0] }
         let axioms = Axiom.allCases.filter { core.contains("\($0)") }
-        // The axioms also speak of the counts in the other premises.
+        // The axioms may rest on counts in premises outside the core, so Z3 has to refute the short query too.
         let short = query(used)
         let needed =
-          try axioms.isEmpty || ask(short.script, effort: attempt.effort, seed: number) == "unsat" ? short : whole
+          try axioms.isEmpty || ask(short.script, effort: attempt.effort, seed: seed) == "unsat" ? short : whole
         arguments[step] = Argument(
           premises: Set(needed.formulas.dropLast()), axioms: axioms, script: needed.script,
-          query: axioms.isEmpty ? whole : needed)
+          refutedQuery: axioms.isEmpty ? whole : needed)
         return arguments[step]
       }
-      if number == 3, !hasHesitated, isPatient() {
+      if attempt.hesitates, !hasHesitated, isPatient() {
         hasHesitated = true
         throw Hesitation()
       }
-      if number == 1 || number == 3 {
-        let candidates =
-          number == 1 ? system.ladder.prefix(4) : system.ladder.dropFirst(4) + (answer == "sat" ? sizesOfModel() : [])
+      if let range = attempt.searches {
+        var candidates = range == .small ? system.ladder.prefix(4) : system.ladder.dropFirst(4)
+        if range == .large, answer == "sat" { candidates += sizesOfModel() }
         gap.sizes = try smallest(.all(premises + [step]), among: candidates)
         if gap.sizes != nil { return nil }
       }
@@ -290,7 +294,7 @@ package final class GenericInduction {
     return found.allSatisfy { $1 <= 64 } ? [system.start.merging(found) { $1 }].filter(system.allows) : []
   }
 
-  /// Here counts are real counts, and rings are real rings.
+  /// Finds a candidate that satisfies the formula, and lowers its sizes. Counts and rings are exact at given sizes.
   private func smallest(_ formula: Term, among candidates: ArraySlice<Sizes>) throws -> Sizes? {
     func isPossible(_ sizes: Sizes) throws -> Bool {
       let structure = Structure(sizes)

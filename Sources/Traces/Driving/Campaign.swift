@@ -14,7 +14,7 @@ package final class Campaign {
   package struct Source {
     var name: String
     var isScenario: Bool
-    /// Nil if it has no execution, or none within the time.
+    /// Returns nil if the source has no execution, or if none is found within the given time.
     var plan: (Duration) -> Plan?
 
     package init(name: String, isScenario: Bool, plan: @escaping (Duration) -> Plan?) {
@@ -35,7 +35,7 @@ package final class Campaign {
   private var graph: StateGraph?
   private let isOver: Atomic<Bool> = Atomic(false)
 
-  /// Guards what follows it, and the tour.
+  /// Guards `report`, `failure` and the tour, which the workers share.
   private let lock: ConditionVariable = ConditionVariable()
   private var report: DriveReport
   private var failure: (halt: Halt, session: DriverSession, origin: String)?
@@ -90,7 +90,7 @@ package final class Campaign {
     return tracking
   }
 
-  /// Makes one run, and takes note of how it ends.
+  /// Makes one run, and records a failure or an early end.
   ///
   /// - Returns: Whether the work goes on.
   @discardableResult

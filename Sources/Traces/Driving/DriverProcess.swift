@@ -2,13 +2,13 @@ import DistCheckMessages
 import DistCheckReporting
 import DistCheckSystem
 
-/// Something that answers a line of JSON with another.
+/// A connection to a driver, which answers each line of JSON with one line.
 package protocol DriverConnection: AnyObject {
-  /// - Returns: The reply without its line feed. It is valid until the next call.
+  /// - Returns: The reply without its line feed, valid until the next call.
   func exchange(_ request: [UInt8], isImpatient: Bool) throws(Halt) -> UnsafeRawBufferPointer
   /// Ends the driver. The next exchange starts another.
   ///
-  /// - Returns: The last lines of its standard error, and what it has written without being asked.
+  /// - Returns: The last lines of the driver's standard error, and a complaint about any unrequested output.
   @discardableResult func close() -> (errors: [String], surplus: String?)
 }
 
@@ -18,7 +18,7 @@ package final class DriverProcess: DriverConnection {
     let process: SystemProcess
     var input: Descriptor?
     let (output, errors): (Descriptor, Descriptor)
-    /// It kills the driver's group when its input ends, which happens even if this process is killed.
+    /// The guardian kills the driver's group when the lifeline closes, which happens even if this process is killed.
     let (guardian, lifeline): (SystemProcess?, Descriptor)
 
     init(_ command: [String], number: Int) throws(SystemError) {
@@ -80,7 +80,7 @@ package final class DriverProcess: DriverConnection {
     while true {
       if sent < request.count {
         let written = request.withUnsafeBytes { write(watched[2].fd, $0.baseAddress! + sent, $0.count - sent) }
-        // A driver that has closed its input is dying, and its output will say so.
+        // A driver that has closed its input is dying. The end of its output reports the death below.
         sent = written < 0 && errno == EPIPE ? request.count : sent + max(0, written)
       }
       let isReady = wait(toWrite: sent < request.count)
@@ -117,7 +117,7 @@ package final class DriverProcess: DriverConnection {
     }
   }
 
-  /// To sleep and wake costs more than a fast driver's step. So it first looks a few times, unless that has lately been in vain.
+  /// Sleeping costs more than a fast driver's step, so a wait spins first. After a vain spin, 30 waits do not spin.
   private func wait(toWrite: Bool) -> Bool {
     sleeps -= 1
     if sleeps < 0 {
@@ -171,7 +171,7 @@ package final class DriverProcess: DriverConnection {
   @discardableResult package func close() -> (errors: [String], surplus: String?) {
     let count = running != nil && poll(watched, 1, 5) > 0 ? read(watched[0].fd, buffer, 120) : 0
     if running != nil { readErrors() }
-    // Its complaints about the end of its input would explain nothing.
+    // The lines are taken first, since the driver's complaints about its closed input would explain nothing.
     let lines = errorTail.suffix(4096).split(separator: 10).suffix(12).map {
       String(decoding: $0.suffix(300), as: UTF8.self)
     }

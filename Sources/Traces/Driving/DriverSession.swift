@@ -5,7 +5,7 @@ import DistCheckMessages
 import DistCheckReporting
 import DistCheckRuntime
 
-/// One driver and its judge. It makes one run at a time, and remembers the last.
+/// One driver and its judge. A session makes one run at a time, and remembers the last run.
 final class DriverSession {
   let connection: any DriverConnection
   let coverage: Coverage = Coverage()
@@ -13,14 +13,14 @@ final class DriverSession {
   private let tracking: LogTracker.Options
   private let mapping: (() throws(Halt) -> LogInterpreter)?
   private let reply: Reply = Reply()
-  /// The first reply tells which kind it is.
+  /// Nil until the first reply, which decides between `ThinJudge` and `ModelJudge`.
   @exclusivity(unchecked) private(set) var judge: (any Judge)!
   @exclusivity(unchecked) private(set) var run: Plan = Plan(seed: 0, initial: 0)
   /// The replies of the run, each with a line feed, up to a limit.
   @exclusivity(unchecked) private(set) var replies: [UInt8] = []
   @exclusivity(unchecked) private(set) var options: [Step] = []
   @exclusivity(unchecked) var isImpatient = false
-  /// Is asked before each step.
+  /// The session calls this closure before each request.
   @exclusivity(unchecked) var isStopped: () -> Bool
   private var initials: [Int: String] = [:]
 
@@ -105,8 +105,8 @@ final class DriverSession {
     try judge.options(into: &options)
   }
 
-  /// A random run. Each walk makes some actions rare (Groce et al., Swarm Testing, 2012). Every other one also holds back single
-  /// steps for a while, as a slow link or a partition does.
+  /// Makes a random run. Each walk makes some actions rare (Groce et al., Swarm Testing, 2012). Every second walk also
+  /// holds back single steps for a while, as a slow link or a partition does.
   func walk(_ number: Int, seed: Int, depth: Int) throws(Halt) {
     var random = RandomSource(seed: seed, walk: number)
     try reset(seed: random.below(1 << 31), initial: random.below(system.initialStates.count))
@@ -132,7 +132,7 @@ final class DriverSession {
     }
   }
 
-  /// Where the replies of the last run first differ from others to the same requests.
+  /// Describes the first difference between the last run's replies and earlier replies to the same requests.
   func firstDifference(from earlier: [UInt8]) -> String? {
     func describe(_ one: JSON, _ other: JSON, _ path: String) -> String {
       let keys = one.members.isEmpty || other.members.isEmpty ? [] : (one.members + other.members).map(\.key)

@@ -3,7 +3,7 @@ import DistCheckMessages
 import DistCheckReporting
 import DistCheckRuntime
 
-/// Follows one run after another: it says which steps can be asked, and whether the replies are right.
+/// A judge follows one run after another, and says which steps can be asked and whether the replies are right.
 protocol Judge: AnyObject {
   func begin(initial: Int) throws(Halt)
   func willAsk()
@@ -48,11 +48,11 @@ extension Trace {
   }
 }
 
-/// What the runs of one driver have exercised.
+/// The steps, transitions and fields that the runs of one driver have exercised.
 final class Coverage {
   @exclusivity(unchecked) var steps = 0
   @exclusivity(unchecked) var actions: [DriveReport.Action] = []
-  /// By edge of the graph, if that is known.
+  /// Whether each edge of the state graph was taken; empty without a graph.
   @exclusivity(unchecked) var isTaken: [Bool] = []
   /// A bit for each hash of a state and a step.
   @exclusivity(unchecked) private(set) var seen: [UInt64] = Array(repeating: 0, count: 1 << 18)

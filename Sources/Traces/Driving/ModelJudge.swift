@@ -16,15 +16,15 @@ final class ModelJudge: Judge {
   @exclusivity(unchecked) private var tracker: LogTracker
   @exclusivity(unchecked) private var follower: LogFollower?
   @exclusivity(unchecked) var graph: StateGraph?
-  /// By action.
+  /// Whether each action is hidden, and whether the driver can refuse the action.
   @exclusivity(unchecked) private(set) var isHidden: [Bool] = []
   @exclusivity(unchecked) private(set) var isRefusable: [Bool] = []
   private let decoder: PlainDecoder
   private let (scratch, words): (UnsafeMutablePointer<UInt64>, Int)
 
-  /// The step that is being followed. The observations below refer to it and to the reply, so that they are made once.
+  /// The step that is being followed. `usual` reads this property and the reply, and so is built only once.
   @exclusivity(unchecked) private var asked: Step = Step("", [])
-  /// By action, its asked step with the reported state.
+  /// For each action, the observation that the asked step leads to the reported state.
   @exclusivity(unchecked) private var usual: [Observation] = []
   @exclusivity(unchecked) private var stateAlone: Observation = Observation()
   @exclusivity(unchecked) private var reported: JSON?
@@ -62,7 +62,7 @@ final class ModelJudge: Judge {
     }
   }
 
-  /// Mostly the reply, written over a copy of the state, changes nothing. Only otherwise are values built.
+  /// Decodes the reply over a copy of the state. The slower comparison of values runs only if the copy differs.
   private func agrees(_ state: UnsafePointer<UInt64>) -> Bool {
     guard let value = reply.fields.state else { return true }
     let key = mix(hash(state, width: words), reply.hash)
@@ -81,7 +81,7 @@ final class ModelJudge: Judge {
     } ?? []
   }
 
-  // MARK: What can be asked
+  // MARK: Steps that can be asked
 
   var stateHash: UInt64 { hash(tracker.current[0], width: words) }
   private var hasHidden: Bool { isHidden.contains(true) }
@@ -265,7 +265,7 @@ final class ModelJudge: Judge {
     }
   }
 
-  /// The ordinals of a step's arguments, by which an explanation knows it.
+  /// The ordinals of a step's arguments, which identify the step in an explanation.
   private func arguments(of step: Step) -> [StepPattern.Argument] {
     guard let action = table.action(of: step), case .ordinals(1..., let counts) = system.actions[action].identity,
       var rest = (0..<counts().reduce(1, *)).first(where: {
@@ -300,7 +300,7 @@ final class ModelJudge: Judge {
     case .tooMany: throw .outOfBounds("more than \(grouped(tracker.options.maxStates)) states fit")
     case .fails(let error, _): throw halt(error)
     case .broken(let property):
-      // Code that does not follow the specification into its violation only differs.
+      // If the code has not followed the specification into the violating state, the finding is a difference.
       if mapping == nil, !hasHidden, !(0..<tracker.stateCount).contains(where: { agrees(tracker.current[$0]) }) {
         return true
       }

@@ -3,7 +3,7 @@ import DistCheckKernel
 import DistCheckReporting
 import DistCheckRuntime
 
-/// Writes plain JSON over a value of one layout. What the JSON leaves out stays as it is.
+/// Writes plain JSON over a value of one layout. Parts that the JSON leaves out keep their values.
 final class PlainDecoder {
   struct Failure: Error {
     var path: String = ""
@@ -18,7 +18,7 @@ final class PlainDecoder {
   private let (form, size): (Form, Int)
   /// Fields, keys, cases or the names of ordinals, with their hashes.
   private let (names, hashes): ([String], [UInt64])
-  /// Of a record and a map one for each name, of an enum one for each payload, and otherwise that of the elements.
+  /// A decoder for each field of a record, key of a map or case of an enum. Other containers have one decoder.
   private let (parts, offsets): ([PlainDecoder?], [Int])
   /// The values of an integer, or of ordinals that stand for numbers.
   private let range: ClosedRange<Int>?

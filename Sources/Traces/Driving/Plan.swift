@@ -3,11 +3,11 @@ import DistCheckKernel
 import DistCheckReporting
 import DistCheckRuntime
 
-/// A request for a step. Unlike an ordinal, it means the same in every state and in every model.
+/// A request for a step. Unlike an ordinal, a request means the same in every state and in every model.
 package final class Step: Sendable {
   let action: String
   let arguments: [JSON]
-  /// With its line feed.
+  /// The line that the driver gets, with its line feed.
   let request: [UInt8]
   let (hash, actionHash): (UInt64, UInt64)
 
@@ -18,7 +18,7 @@ package final class Step: Sendable {
     hash = mix(actionHash, fnv1a(JSON.array(arguments).sorted().description.utf8))
   }
 
-  /// What is drawn is the code's choice, and so no part of the request.
+  /// The code chooses drawn values itself, so the request leaves them out.
   convenience init(_ choice: Path.Choice, in state: UnsafePointer<UInt64>, of system: borrowing TransitionSystem) {
     var values = system.actions[choice.action].arguments(state, choice.ordinal)
     if case .variant(ActionTable.drawn, _)? = values.last { values.removeLast() }
@@ -54,7 +54,7 @@ package struct Plan {
 }
 
 extension Plan {
-  /// An execution of one model, for another. It begins in the same state if the other has that.
+  /// Turns an execution of `own` into a plan for `system`, from the same initial state if `system` has that state.
   package init?(_ path: Path, of own: TransitionSystem, for system: TransitionSystem, seed: Int) {
     let steps = unlessFailing {
       (try? path.states(in: own)).map { zip(path.choices, $0).map { Step($0, in: $1, of: own) } }

@@ -24,10 +24,10 @@ final class Reply {
   @exclusivity(unchecked) private var text: JSONText = JSONText()
   @exclusivity(unchecked) private(set) var fields: Fields = Fields()
 
-  /// Those that are there, and neither `null` nor `false`.
+  /// The tokens of the reply's members; nil if absent, `null` or `false`. `other` is the key of an unknown member.
   struct Fields { var state, steps, refused, error, action, args, refuses, lines, other: Int? }
 
-  /// - Parameter line: Has to stay valid until the next call.
+  /// - Parameter line: Bytes that have to stay valid until the next call.
   func read(_ line: UnsafeRawBufferPointer) throws(Halt) {
     (bytes, fields) = (line, Fields())
     guard (try? text.parse(line)) != nil, kind(0) == .object else {
@@ -57,7 +57,7 @@ final class Reply {
   /// The token behind a value and its contents.
   func next(_ value: Int) -> Int { Int(text.tokens[value].next) }
 
-  /// A string has no quotes.
+  /// The bytes of a value, without the quotes of a string.
   func source(_ value: Int) -> UnsafeRawBufferPointer {
     UnsafeRawBufferPointer(rebasing: bytes[Int(text.tokens[value].start)..<Int(text.tokens[value].end)])
   }
@@ -76,7 +76,7 @@ final class Reply {
       ? .string(string(value)) : JSON(parsing: string(value)) ?? .null
   }
 
-  /// Whether it has more than empty objects in it.
+  /// Whether a value contains anything besides empty objects.
   func saysSomething(_ value: Int) -> Bool {
     switch kind(value) {
     case .object: children(value).contains { saysSomething($0 + 1) }

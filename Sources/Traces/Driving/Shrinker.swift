@@ -3,8 +3,8 @@ import DistCheckRuntime
 
 /// Makes a failing run shorter. Each candidate runs on the real code, and has to fail in the same way.
 ///
-/// It begins with delta debugging (Zeller and Hildebrandt 2002). In a protocol, a step can often go only together with others, or
-/// if another takes its place. So random changes follow, which may also keep the length.
+/// Shrinking begins with delta debugging (Zeller and Hildebrandt 2002). In a protocol, a step can often be removed only
+/// with other steps, or if another step takes its place. Random changes therefore follow, which may keep the length.
 final class Shrinker {
   private let session: DriverSession
   private(set) var plan: Plan
@@ -17,7 +17,7 @@ final class Shrinker {
   }
 
   /// - Parameter shortcut: The model's shortest path to the failing step.
-  /// - Throws: Only if it is stopped. The best run so far stays.
+  /// - Throws: Only `Halt.stopped`. `plan` then holds the shortest failing run so far.
   func shrink(shortcut: Plan?) throws(Halt) {
     if let shortcut { try attempt(shortcut.steps, initial: shortcut.initial) }
     try removeSteps()
@@ -53,7 +53,7 @@ final class Shrinker {
     switch random.below(8) {
     case 0, 1: steps.remove(at: one)
     case 2:
-      // A request, and the next step of the kind that handles it.
+      // Two steps are removed together, since the later step may handle a request of the earlier step.
       let kind = steps[other].hash
       steps.remove(at: one)
       if let next = steps[one...].firstIndex(where: { $0.hash == kind }) { steps.remove(at: next) }
@@ -64,7 +64,7 @@ final class Shrinker {
       }
     case 4: steps.insert(steps.remove(at: one), at: other)
     case 5:
-      // Processes that are alike can trade their parts, so that what has brought one of them into its part can go.
+      // Swapping two processes in the later steps can make the steps that gave one process its role unnecessary.
       let values = steps.flatMap(\.arguments)
       guard !values.isEmpty else { return }
       let (a, b) = (values[random.below(values.count)], values[random.below(values.count)])

@@ -7,14 +7,14 @@ final class StepTable {
   private let system: TransitionSystem
   private let scan: SuccessorScan
   private let actionHashes: [UInt64]
-  /// By action and ordinal, where an ordinal has the same arguments in all states.
+  /// The steps by action and ordinal, for actions whose ordinals have the same arguments in all states.
   @exclusivity(unchecked) private var fixed: [[Step?]]
-  /// The others, by a hash of the state and the instance.
+  /// The steps that are not in `fixed`, by `key(of:in:)`.
   @exclusivity(unchecked) private var varying: [UInt64: Step] = [:]
   /// The first few thousand different steps, in the order in which they were met.
   @exclusivity(unchecked) private(set) var met: [Step] = []
   private var metHashes: Set<UInt64> = []
-  /// By action, what writes the bytes of its parameters, if these alone decide its arguments.
+  /// The identity of each action's instances; nil unless the parameters alone decide the arguments.
   private let identities: [InstanceIdentity?]
   private let scratch: UnsafeMutableRawPointer
 

@@ -13,7 +13,7 @@ final class ThinJudge: Judge {
   @exclusivity(unchecked) private var states: [UInt64] = []
   @exclusivity(unchecked) private var taken: [Step] = []
   @exclusivity(unchecked) private var offered: [Step] = []
-  /// By the hash of their text in a reply.
+  /// The steps that the driver has listed, by the hash of their text.
   @exclusivity(unchecked) private var known: [UInt64: Step] = [:]
   @exclusivity(unchecked) private var actionHashes: [UInt64] = []
   private let predicates: [PropertyTable.Predicate]
@@ -106,7 +106,7 @@ final class ThinJudge: Judge {
     }
     if let broken { throw violation(of: system.properties[broken]) }
     if let failure {
-      // The code has made this state, so its steps are what the user needs to see.
+      // The code has made this state, so the user needs to see the code's steps.
       var finding = Finding(.violation, "the properties cannot be evaluated in the code's state: \(failure.message)")
       finding.trace = trace(then: nil)
       throw .found(finding)

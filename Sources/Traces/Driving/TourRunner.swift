@@ -8,7 +8,7 @@ final class TourRunner {
   private let (session, judge): (DriverSession, ModelJudge)
   /// Several drivers share the tour.
   private let lock: ConditionVariable
-  /// By state, whether the steps that it forbids were asked.
+  /// Whether each state's forbidden steps were asked.
   @exclusivity(unchecked) private var isProbed: [Bool]
   private static let mostProbes: Int = 32
 
@@ -58,7 +58,7 @@ final class TourRunner {
     isProbed[state] = true
     try session.findOptions()
     let forbidden = judge.probes.filter { probe in !session.options.contains { $0.hash == probe.hash } }
-    // Where there are many, each state gets others.
+    // If there are more than `mostProbes` forbidden steps, the selection rotates from state to state.
     for index in 0..<min(Self.mostProbes, forbidden.count) {
       try session.ask(forbidden[(state * Self.mostProbes + index) % forbidden.count])
     }

@@ -4,10 +4,10 @@ import DistCheckMessages
 import DistCheckReporting
 
 extension Value {
-  /// As the key of a JSON object.
+  /// The value's text as the key of a JSON object.
   var plainKey: String { if case .identity(_, let index) = self { "\(index)" } else { description } }
 
-  /// Where plain JSON, which may leave parts out, disagrees with the value.
+  /// The parts in which plain JSON disagrees with the value. The JSON may leave parts out.
   func differences(from json: JSON, at path: String = "") -> [DriveReport.Difference] {
     func members(_ parts: [(key: String, path: String, value: Value)], of json: JSON) -> [DriveReport.Difference] {
       json.members.flatMap { member in
@@ -44,7 +44,7 @@ extension Value {
     case (.sequence(let own), .array(let all)): return own.elementsEqual(all) { $0.agrees(with: $1) }
     case (.set(let own), .array(let all)):
       guard own.count == all.count else { return false }
-      // An element with parts left out may fit several, so this is a matching, by augmenting paths.
+      // An element with parts left out may fit several elements, so augmenting paths find a bipartite matching.
       var partners = [Int?](repeating: nil, count: own.count)
       func place(_ element: Int, _ tried: inout Set<Int>) -> Bool {
         for slot in own.indices where !tried.contains(slot) && own[slot].agrees(with: all[element]) {
@@ -60,7 +60,7 @@ extension Value {
         return place(element, &tried)
       }
     case (.links(let links), .array(let all)):
-      // A message with parts left out may be the next of several links. So this keeps all ways, as numbers of messages by link.
+      // A partial message may fit the head of several links. Each way counts the messages matched on each link.
       let ways = all.reduce(Set([links.map { _ in 0 }])) { ways, message in
         Set(
           ways.flatMap { way in
@@ -79,7 +79,7 @@ extension Value {
 extension JSON {
   var brief: String { description.count <= 300 ? description : description.prefix(299) + "…" }
 
-  /// The same with members in the order of their keys, and if wanted with the elements of arrays sorted too.
+  /// Returns the JSON with its members sorted by key and, if `arrays` is set, with its arrays sorted too.
   func sorted(arrays: Bool = false) -> JSON {
     switch self {
     case .object(let members):

@@ -16,6 +16,10 @@ final class AnySizeProof {
   private var sampled: [Build.Kind: Set<Sizes>] = [:]
   /// The sizes at which a search has run, complete or not.
   private var searched: Set<Sizes> = []
+  /// The open sizes at which a complete search has found no violation.
+  private var exhausted: [Sizes] = []
+  /// The open sizes of `validations`.
+  private var compared: Set<Sizes> = []
   private var violation: (sizes: Sizes, report: ProofReport)?
   /// The best result of the prover for one size.
   private var fixedReport: ProofReport?
@@ -31,6 +35,7 @@ final class AnySizeProof {
 
   private func isStopped() -> Bool { Interrupts.count > 0 || .now > deadline }
   private var sizeNames: [String] { chosen.model.sizes.members.map(\.key) }
+  private func openPart(of sizes: Sizes) -> Sizes { sizes.filter { system.openSizes.contains($0.key) } }
   private func label(_ sizes: Sizes) -> String {
     system.openSizes.map { "\($0)=\(sizes[$0]!)" }.joined(separator: ", ")
   }
@@ -66,6 +71,8 @@ final class AnySizeProof {
       throw CommandError(
         .internalError, "the formulas are not what the compiled code does, so nothing is proved: \(error.subject)")
     }
+    summary.searched = exhausted.map(label).sorted()
+    summary.compared = compared.map(label).sorted()
     (report.anySize, report.seconds) = (summary, (.now - start) / .seconds(1))
     return report
   }
@@ -77,7 +84,7 @@ final class AnySizeProof {
       defined: chosen.values.map(\.name), sample, isStopped: isStopped)
   }
 
-  /// A program for other sizes takes a constant that equals its default for that default. So it is told the value, as by `-D`.
+  /// Passes the constants that equal their defaults as `-D` does, or programs for other sizes would use the defaults.
   ///
   /// - Returns: Whether the sample was taken with another value, because `-D` has changed a size.
   private func pinConstants(_ sample: Sample) async throws -> Bool {
@@ -113,12 +120,12 @@ final class AnySizeProof {
     var (sizes, tried, isUnanswered): (Sizes, Set<Sizes>, Bool) = (system.start, [], false)
     while violation == nil, !isStopped() {
       let result: GenericInduction.Result
-      // Half of the time is kept for the prover for one size, until that has run.
+      // Half of the time is kept for the prover for one size, until that prover has run.
       do {
         result = try prove(induction, until: tried.isEmpty ? start + (deadline - start) / 2 : deadline)
       } catch is GenericInduction.Hesitation {
         (summary.obstacles, isUnanswered) = ([text(induction.pending!)], true)
-        // Z3 is slowest on what is false, which a search at the next sizes often shows at once.
+        // Z3 is slowest on false claims, which a search at the next sizes often refutes at once.
         for more in 1...2 where violation == nil {
           try await sample(at: system.start.merging([system.openSizes[0]: more], uniquingKeysWith: +))
         }
@@ -130,17 +137,16 @@ final class AnySizeProof {
       let gaps = result.gaps[...end]
       summary.obstacles = gaps.prefix(3).enumerated().map { ($0 == 0 ? "" : "without that: ") + text($1) }
       isUnanswered = gaps[0].sizes == nil
-      // Only the first gap of a lemma is its own fault.
+      // The first lemma with a gap is blamed, since later gaps may be due to the loss of that lemma.
       let gap = gaps.first { $0.claim.kind == .inferred } ?? gaps[0]
       if let failing = gap.sizes, !tried.isEmpty || failing.contains(where: { $1 > sizes[$0]! }) {
         try await sample(at: failing)
         // One value can be enough to break a lemma, where the property needs two.
         let larger = failing.merging(system.start, uniquingKeysWith: max)
         if violation == nil { try await sample(at: larger) }
-        // Few walks find two quorums among many nodes, so it takes the fast build.
-        if violation == nil, larger.contains(where: { $1 > system.start[$0]! + 1 }),
-          !summary.searched.contains(label(larger))
-        {
+        // Few walks find two quorums among many nodes, so large sizes need the optimised build.
+        let isLarge = larger.contains { $1 > system.start[$0]! + 1 }
+        if violation == nil, isLarge, !exhausted.contains(openPart(of: larger)) {
           try await sample(at: larger, .optimized)
         }
       }
@@ -246,9 +252,7 @@ final class AnySizeProof {
   private func sample(at sizes: Sizes, _ kind: Build.Kind = .unoptimized) async throws {
     guard !isStopped(), sampled[kind, default: []].insert(sizes).inserted else { return }
     show("trying \(label(sizes))")
-    guard let model = await model(at: sizes, kind), let (sample, violated) = try? await sample(model) else {
-      return
-    }
+    guard let model = await model(at: sizes, kind), let (sample, violated) = try? await sample(model) else { return }
     try take(sample, violated)
   }
 
@@ -256,12 +260,12 @@ final class AnySizeProof {
     sampled[.unoptimized, default: []].insert(sample.sizes)
     if let violated { violation = (sample.sizes, violated) }
     if sample.isSearched { searched.insert(sample.sizes) }
-    if sample.holds { summary.searched = (summary.searched + [label(sample.sizes)]).sorted() }
-    guard violation == nil, !summary.compared.contains(label(sample.sizes)),
+    if sample.holds { exhausted.append(openPart(of: sample.sizes)) }
+    guard violation == nil, !compared.contains(openPart(of: sample.sizes)),
       let validation = try Validation(system, sample, isStopped: isStopped)
     else { return }
     validations.append(validation)
-    summary.compared = (summary.compared + [label(sample.sizes)]).sorted()
+    compared.insert(openPart(of: sample.sizes))
   }
 
   private func infer(at sizes: Sizes) async throws {
@@ -332,7 +336,7 @@ final class AnySizeProof {
     return violation!.report
   }
 
-  /// Each value costs a compilation. So the first values are tried in turn, and the others by bisection.
+  /// Each value costs a compilation, so the first values are tried in turn, and the others by bisection.
   private func lower(_ name: String) async throws {
     let all = system.lowering(name, in: violation!.sizes)
     var open = all.indices
@@ -390,9 +394,7 @@ final class AnySizeProof {
     summary.conditions += partial.map { "if \"\($0)\" is declared" }
     summary.excludesSizes = try hasStates == false || !partial.isEmpty || induction.excludesSizes()
     summary.limits = try induction.limitsOfSizes()
-    guard !isStopped() else {
-      throw CommandError(.inconclusive, "\(chosen.title): stopped while the proof was tested")
-    }
+    guard !isStopped() else { throw CommandError(.inconclusive, "\(chosen.title): stopped while the proof was tested") }
     var report = report(result.proved, .proved, induction)
     (report.found, report.idleActions, report.failures) = (
       result.proved.filter { $0.kind == .inferred }.map(\.name), idle, failing

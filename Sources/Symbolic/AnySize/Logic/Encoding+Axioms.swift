@@ -1,4 +1,4 @@
-/// What a proof takes for granted. Each is true at every size.
+/// The facts that a proof takes for granted. Each axiom is true at every size.
 enum Axiom: String, CaseIterable {
   case pairs = "two sets whose counts add up to more than all elements share one"
   case triples = "three sets whose counts add up to more than twice all elements share one"
@@ -12,7 +12,7 @@ enum Axiom: String, CaseIterable {
 
 // Counts, sums, extremes, sets and rings become unknown functions, of which only these axioms are known.
 extension Encoding {
-  /// Axioms that few proofs need, and that make the others slow.
+  /// Axioms that few proofs need, and that slow other proofs down.
   enum Extra: CaseIterable { case quorums, smallCounts }
 
   func relateCounts(_ extras: Set<Extra>) {
@@ -44,7 +44,7 @@ extension Encoding {
     }
   }
 
-  /// A count or a sum after a step, in terms of that before it: an element that the formula names is counted by itself.
+  /// Splits off an element that the formula names, which relates a count or sum after a step to the total before.
   func split(_ total: Term, _ binder: Term.Binder) -> Term? {
     let (element, body) = total.opened
     func counted(_ body: Term) -> Term { .bind(binder, element, body) }
@@ -109,7 +109,7 @@ extension Encoding {
     return call(new.name, arguments.map(text))
   }
 
-  /// The variables of nested sums, and what is added for each of their values.
+  /// The variables of nested sums, and the amount that is added for each of their values.
   private func summand(of term: Term) -> (variables: [Term], amount: Term) {
     if term.operation == .choose, term.parts[2].literal == 0 {
       let (variables, amount) = summand(of: term.parts[1])
@@ -121,9 +121,9 @@ extension Encoding {
     return ([variable] + variables, amount)
   }
 
-  /// What one or two terms say about their sum, and what the sum says about them.
+  /// States an axiom that relates a sum to any one or two of its terms.
   ///
-  /// - Parameter sum: Given the value of the function.
+  /// - Parameter sum: Computes the sum from the value of the function.
   private func bound(_ kind: Axiom, _ function: Lifted, _ variables: [Term], _ amount: Term, sum: (Term) -> Term) {
     let (result, others) = (Term.variable(.integer), variables.map { Term.variable($0.sort) })
     let (total, other, zero) = (sum(result), amount.substituting(variables, by: others), Term.number(0))
@@ -154,7 +154,7 @@ extension Encoding {
     axioms[.sums, default: []].append(axiom)
   }
 
-  /// What is counted is a set, so that "every quorum" applies to it.
+  /// States that the counted elements form a set, so that "every quorum" applies to that set.
   private func collect(_ count: Lifted) {
     let (set, element) = (Term.variable(.set(count.element)), Term.variable(count.element))
     guard !count.parameters.contains(set.sort) else { return }

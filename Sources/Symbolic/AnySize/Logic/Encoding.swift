@@ -4,7 +4,7 @@ final class Encoding {
   struct Lifted {
     let name: String
     let variables: [Term]
-    /// The binder, with those variables for its free parts.
+    /// The binder, with `variables` in place of its free parts.
     let pattern: Term
 
     var element: Sort { pattern.parts[0].sort }
@@ -14,11 +14,11 @@ final class Encoding {
   private let finite: Structure?
   private let splitsCounts: Bool
   private var lines: [String] = []
-  /// By the name of an unknown function, the term of some variables that it stands for. The solver is not told these.
+  /// The term that each unknown function stands for, by name. The solver is not told these meanings.
   private(set) var meanings: [String: (variables: [Term], term: Term)] = [:]
-  /// By the name of a bound variable, the sorts that it has. The solver is only told `Int` for a range.
+  /// The sorts of each bound variable, by name. The solver is only told `Int` for a range.
   private(set) var variableSorts: [String: Set<Sort>] = [:]
-  /// By formula of the script, those of its binders that no earlier formula has.
+  /// For each formula of the script, the binders that no earlier formula has.
   private(set) var binders: [[Term]] = []
   var sorts: [Sort: String] = [:]
   private var texts: [Term: String] = [:]
@@ -29,7 +29,7 @@ final class Encoding {
   var quantifiedSets: Set<Sort> = []
   var axioms: [Axiom: [String]] = [:]
 
-  /// - Parameter splitsCounts: Tells exactly how a step changes a count, but not which sets intersect afterwards.
+  /// - Parameter splitsCounts: Whether to state exactly how a step changes a count, but not which sets then intersect.
   init(at sizes: Sizes? = nil, splitsCounts: Bool = true) {
     (finite, self.splitsCounts) = (sizes.map(Structure.init), splitsCounts)
   }
@@ -116,7 +116,7 @@ final class Encoding {
       lines.append("(define-fun \(name) \(signature) \(body))")
       return name
     }
-    // A table of values. Z3 4.8 can take minutes to read nested macros, and its time limit does not count there.
+    // The function becomes a table, since Z3 4.8 can take minutes to read nested macros, whatever its time limit.
     lines.append("(declare-fun \(name) (\(variables.map { text($0.sort) }.joined(separator: " "))) \(text(sort)))")
     for keys in finite.tuples(of: variables.map(\.sort)) {
       let values = zip(keys, variables).map { text($0, $1.sort) }
@@ -126,7 +126,7 @@ final class Encoding {
     return name
   }
 
-  /// The free variables of a term that a binder around it gives values to. The others are constants of the query.
+  /// The free variables of a term that an enclosing binder binds. Other free variables are constants of the query.
   func parameters(of term: Term) -> [Term] {
     term.free.filter { meanings[text($0)] == nil }.sorted { $0.number < $1.number }
   }
@@ -172,7 +172,7 @@ final class Encoding {
     }
   }
 
-  /// Z3 finds no trigger for a variable that only an inner quantifier looks up, as with the fields of a message. So the two are joined.
+  /// Joins nested quantifiers, since Z3 finds no trigger for a variable that only an inner quantifier looks up.
   private func existential(_ term: Term, within outer: [Term] = [], and tests: [Term] = []) -> String {
     let (variable, body) = term.opened
     if case .set(let element) = variable.sort { quantifiedSets.insert(element) }

@@ -6,11 +6,11 @@ final class Structure {
   let sizes: Sizes
   var variables: [Term: Int] = [:]
   var functions: [Symbol: [[Int]: Int]] = [:]
-  /// Gives a function its value where that is missing and first needed. Without this, the value is 0.
+  /// Draws a function's missing value when the value is first needed. Without `draw`, missing values are 0.
   var draw: ((Sort) -> Int)?
-  /// How many more values of bound variables may be tried. Once that is negative, the values of terms mean nothing.
+  /// How many more values of bound variables may be tried. With negative fuel, the values of terms mean nothing.
   var fuel: Int = .max
-  /// By the variables of a table, all its keys.
+  /// All keys of each table, by the table's variables.
   var knownKeys: [[Term]: [[Int]]] = [:]
 
   init(_ sizes: Sizes) { self.sizes = sizes }

@@ -22,7 +22,7 @@ extension Term {
     return .make(.choose, [self, one, other], one.sort == other.sort ? one.sort : .integer)
   }
 
-  /// 1 if it is true, and else 0.
+  /// The number 1 where the formula is true, and 0 elsewhere.
   var indicator: Term { choose(.number(1), else: .number(0)) }
 
   /// Bounds of a number that depend only on the sizes; nil if none are known.
@@ -44,7 +44,7 @@ extension Term {
     }
   }
 
-  /// A product in which the tests of this factor stay outermost, where a sum finds them.
+  /// Multiplies the term by a factor. The term's tests stay outermost, where `sum` finds them.
   func scaled(by factor: Term) -> Term {
     operation == .choose && parts[2].literal == 0
       ? parts[0].choose(parts[1].scaled(by: factor), else: parts[2]) : self * factor
@@ -77,7 +77,7 @@ extension Term {
     return .make(.atMost, [self, other], .boolean)
   }
 
-  /// That a count is at least so high, without arithmetic.
+  /// A formula without arithmetic which says that this count is at least `count`.
   private func hasElements(_ count: Int, besides others: [Term] = []) -> Term {
     guard count > 0 else { return .yes }
     let (element, body) = opened
@@ -155,7 +155,7 @@ extension Term {
       return (variable.sort.contains(value) & test).choose(term, else: zero).substituting([variable], by: [value])
     }
     if !term.free.contains(variable), variable.sort.size != nil { return term * bind(.count, variable, test) }
-    // A sum around this one may have only one value that passes the other tests.
+    // Tests without the variable move outwards, where they may fix the variable of an enclosing sum.
     var seen: Set<Term> = []
     let tests = test.conjuncts.filter { seen.insert($0).inserted }
     let (own, others) = (tests.filter { $0.free.contains(variable) }, tests.filter { !$0.free.contains(variable) })
@@ -163,7 +163,7 @@ extension Term {
   }
 
   static func closing(_ binder: Binder, _ variable: Term, _ body: Term) -> Term {
-    // Named by its height, so that formulas that differ only in such names are equal (Axelsson and Claessen 2013).
+    // The variable is named by height, so that alpha-equivalent formulas are equal (Axelsson and Claessen 2013).
     let bound = make(.variable("b\(body.height)"), [], variable.sort)
     return make(
       .bind(binder), [bound, body.renaming(variable, to: bound)],
@@ -172,16 +172,16 @@ extension Term {
 
   var conjuncts: [Term] { operation == .and ? parts.flatMap(\.conjuncts) : [self] }
 
-  /// The value that one of its conjuncts demands of a variable.
+  /// The value that a conjunct of the formula demands of a variable.
   private func onlyValue(of variable: Term) -> Term? { conjuncts.lazy.compactMap { $0.solved(for: variable) }.first }
 
-  /// Whether it is an existential formula with an equation for a variable among its conjuncts.
+  /// Whether the formula is existential, with an equation for a variable among its conjuncts.
   private func determines(_ variable: Term) -> Bool {
     operation == .bind(.exists) && free.contains(variable)
       && parts[1].conjuncts.contains { $0.solved(for: variable) != nil || $0.determines(variable) }
   }
 
-  /// The other side, if this is an equation for a variable.
+  /// The other side of the equation, if the term is an equation for a variable.
   func solved(for variable: Term) -> Term? {
     operation == .equal && parts.contains(variable) ? parts.first { !$0.free.contains(variable) } : nil
   }

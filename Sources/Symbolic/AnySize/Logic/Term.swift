@@ -6,7 +6,7 @@ indirect enum Sort: Hashable, Sendable {
   case range(Term, Term)
   /// The number of a case.
   case tag(count: Int)
-  /// Things that can only be told apart.
+  /// Values that can only be compared for equality.
   case identity(String, size: Term)
   /// All subsets of a sort.
   case set(Sort)
@@ -25,7 +25,7 @@ indirect enum Sort: Hashable, Sendable {
 
   var first: Term { self == .boolean ? .no : self == .integer ? .number(0) : bounds?.lower ?? .make(.first, [], self) }
 
-  /// Its values, if they are few and the same at all sizes.
+  /// The sort's values, if they are few and the same at all sizes.
   var literals: [Term]? {
     if self == .boolean { return [.no, .yes] }
     guard let lower = bounds?.lower.literal, let upper = bounds?.upper.literal, lower <= upper else { return nil }
@@ -58,12 +58,12 @@ final class Term: Hashable, Sendable {
     /// Rounds down. The divisor is a positive literal.
     case divide
     case first, next, previous, between, member
-    /// Its parts are a variable and a formula.
+    /// A binder, whose parts are a variable and a formula.
     case bind(Binder)
   }
 
-  /// What is said of the values that satisfy a formula. If there are none, the least and the greatest are unspecified. A sum has a
-  /// number in place of the formula.
+  /// An operation on the values that satisfy a formula. Without such values, the least and the greatest are
+  /// unspecified. A sum has a number in place of the formula.
   enum Binder: Sendable { case exists, count, least, greatest, set, sum }
 
   private struct Key: Hashable {
@@ -74,9 +74,9 @@ final class Term: Hashable, Sendable {
   let parts: [Term]
   let sort: Sort
   let number: Int
-  /// The free variables of its parts.
+  /// The free variables of the term's parts.
   private let inner: Set<Term>
-  /// How deeply binders are nested in it.
+  /// The depth to which binders are nested in the term.
   let height: Int
 
   private static let all: Mutex<[Key: Term]> = Mutex([:])
@@ -91,7 +91,7 @@ final class Term: Hashable, Sendable {
     }
   }
 
-  /// Without simplification.
+  /// Returns the unique term with these parts, without simplification.
   static func make(_ operation: Operator, _ parts: [Term], _ sort: Sort) -> Term {
     let key = Key(operation: operation, parts: parts, sort: sort)
     return all.withLock { all in
@@ -157,12 +157,12 @@ final class Term: Hashable, Sendable {
     rewritten { $0 == old ? new : old.free.isSubset(of: $0.free) ? nil : $0 }
   }
 
-  /// What it is where two terms differ.
+  /// Simplifies the term on the assumption that two terms differ.
   func separating(_ one: Term, from other: Term) -> Term {
     rewritten { $0.operation == .equal && Set($0.parts) == [one, other] ? .no : nil }
   }
 
-  /// Replaces one variable by another, which no binder in the term has. That changes no height.
+  /// Replaces one variable by another, which no binder in the term binds. Renaming changes no height.
   func renaming(_ old: Term, to new: Term) -> Term {
     var known: [Term: Term] = [old: new]
     func visit(_ term: Term) -> Term {
@@ -173,7 +173,7 @@ final class Term: Hashable, Sendable {
     return visit(self)
   }
 
-  /// The formula of a binder, with a fresh variable. So a bound variable is never free elsewhere, and cannot be captured.
+  /// The formula of a binder with a fresh variable, so that a bound variable is never free elsewhere or captured.
   var opened: (variable: Term, body: Term) {
     let variable = Term.variable(parts[0].sort)
     return (variable, parts[1].renaming(parts[0], to: variable))

@@ -5,12 +5,12 @@ struct Callee {
   static let ownModule: String = "CheckedSpecification"
 
   var symbol: Substring = ""
-  /// As the demangler writes it.
+  /// The demangled declaration.
   var text: Substring = ""
-  /// With its module, without parameters: `Swift.Sequence.contains`.
+  /// The name with its module and without parameter types: `Swift.Sequence.contains(_:)`.
   var name: String
   var labels: [String] = []
-  /// The nominal type of its result.
+  /// The nominal type of the result.
   var result: Substring = ""
 
   init(name: String) { self.name = name }
@@ -21,7 +21,7 @@ struct Callee {
       "(extension in DistCheckLanguage):")
     var sign: Substring = ""
     if let (head, tail) = rest.cut(at: " infix") ?? rest.cut(at: " prefix") {
-      // The angle brackets of an operator are no brackets.
+      // The operator is cut out, so that its `<` and `>` are not read as brackets.
       let signs = head.suffix(head.reversed().prefix { "<>=!+-*/%&|^~?.".contains($0) }.count)
       sign = signs.drop { $0 != "." }
       rest = head.dropLast(sign.count) + tail
@@ -33,12 +33,12 @@ struct Callee {
         separator: ".") + sign
     labels = call?.inside.pieces().map { $0.before(" ").hasSuffix(":") ? String($0.before(":")) : "_" } ?? []
     result = words.last?.before("<") ?? ""
-    // The two differ only in their layout.
+    // `Table` and `Map` differ only in their layout.
     if name.hasPrefix("DistCheckLanguage.Table.") { name.replace(".Table.", with: ".Map.") }
     if !sign.isEmpty { labels = [] } else if call != nil { name += "(\(labels.map { "\($0):" }.joined()))" }
   }
 
-  /// The library's functions have bodies too, if they are always emitted into their clients.
+  /// Whether the function belongs to the specification. Library functions can have bodies in the SIL too.
   var isOwn: Bool {
     text.includes(Self.ownModule) || text.hasPrefix("reabstraction thunk") || text.hasPrefix("one-time initialization")
   }

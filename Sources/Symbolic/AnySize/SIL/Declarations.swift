@@ -8,13 +8,11 @@ struct Declarations {
     var aliased: Substring?
   }
 
-  /// SIL names types without their modules. These have a meaning here, or values that an action can choose.
+  /// Library types that the translation knows, or that an action can choose from. SIL names types without modules.
   private static let reserved: Set<String> = [
     "Bool", "Int", "String", "Optional", "Array", "ID", "Bounded", "Subset", "AllValues", "Map", "Table", "Network",
     "Packet", "ValueSet", "Transport", "CrashPoint", "ConsistencyModel", "SessionGuarantee",
-    "Equatable", "CaseIterable", "RawRepresentable", "Finite",
-    "Specification",
-    "Variables",
+    "Equatable", "CaseIterable", "RawRepresentable", "Finite", "Specification", "Variables",
   ]
   private static let keywords: [Substring] = [
     "struct", "enum", "class", "actor", "protocol", "extension", "typealias", "case", "var", "let", "func",
@@ -25,7 +23,7 @@ struct Declarations {
   subscript(name: String) -> Declaration? { byName[name] }
   func isTaken(_ name: String) -> Bool { byName[name] != nil || Self.reserved.contains(name) }
 
-  /// Removes the lines that it reads.
+  /// Reads the declarations, and removes their lines from `lines`.
   init(_ lines: inout ArraySlice<Substring>) throws {
     var scopes: [String] = []
     while let line = lines.first, !line.hasPrefix("sil"), !line.hasPrefix("//") {

@@ -1,7 +1,7 @@
 /// How a function takes its parameters and gives its results.
 struct Convention {
   var generics: [String] = []
-  /// For each, whether it is a value that is passed by its address.
+  /// Whether each parameter and each result is a value that is passed by its address.
   var (parameters, results): ([Bool], [Bool]) = ([], [])
   /// The number of addresses before the parameters: of results, and of an error.
   var leading: Int = 0
@@ -20,11 +20,11 @@ struct Convention {
   }
 }
 
-/// A line of SIL. Its parts are read when they are first needed.
+/// A line of SIL, whose parts are parsed on demand.
 final class SILInstruction {
   let results: [Int]
   let name: String
-  /// What follows the name, without the location.
+  /// The text after the name, without the location.
   let text: Substring
   let place: Place?
 
@@ -68,7 +68,7 @@ final class SILFunction {
   struct Block {
     var parameters: [Int]
     var instructions: [SILInstruction] = []
-    /// The blocks that it dominates immediately, each before those that it leads to.
+    /// The blocks that this block dominates immediately, in reverse postorder.
     var children: [Int] = []
     var isLoopHeader: Bool = false
   }

@@ -6,7 +6,7 @@ final class SILModule {
   private var callees: [Substring: Callee] = [:]
   /// The lines of witness tables, by type and protocol: `Raft Specification`.
   private var conformances: [String: ArraySlice<Substring>] = [:]
-  /// The functions that the compiler has written. Only they have no place in the source.
+  /// The functions that the compiler has written, which alone have no source location.
   private(set) var derived: Set<Substring> = []
   private(set) var constantGlobals: Set<Substring> = []
 
@@ -29,7 +29,7 @@ final class SILModule {
         }
         conformances[type.pieces(".").map { $0.before("<").unquoted }.joined(separator: ".") + " " + name] = block
       case "//":
-        // A type within a function is not among the declarations. Only the titles of its members tell it from another one.
+        // A local type is not among the declarations. Only the comments above its members reveal a clash of names.
         let words = line.before(", loc ").split(separator: " ")
         for (name, number) in zip(words, words.dropFirst())
         where number.hasPrefix("#") && declarations.isTaken(name.unquoted) {
@@ -82,7 +82,7 @@ final class SILModule {
       }
   }
 
-  /// - Parameter requirement: With its protocol: `Specification.actions`.
+  /// - Parameter requirement: The name with its protocol: `Specification.actions`.
   func witness(_ requirement: Substring, of type: SwiftType) throws -> Closure {
     guard
       let symbol = methods(of: requirement.before("."), by: type).first(where: { $0.requirement == requirement })?.thunk

@@ -1,6 +1,6 @@
 // SIL is cut by bytes, since a comparison of characters is slow, and would join a combining mark to a bracket.
 extension Substring {
-  /// What stands before and behind the first occurrence of a text.
+  /// The text before and after the first occurrence of a separator.
   func cut(at separator: String) -> (before: Substring, after: Substring)? {
     var rest = utf8
     while let start = rest.firstIndex(of: separator.utf8.first!) {
@@ -48,7 +48,7 @@ extension Substring {
     return (self[..<start], rest[..<end], rest[end...].dropFirst())
   }
 
-  /// The names in the lists of generic parameters with which it begins.
+  /// The names in the lists of generic parameters with which the text begins.
   var genericParameters: [String] {
     guard hasPrefix("<"), let (_, inside, after) = group("<") else { return [] }
     return inside.before(" where ").pieces().map { $0.trimmingPrefix("let ").before(" ").unquoted }

@@ -10,11 +10,11 @@ struct SwiftType: Hashable {
 final class Types {
   private let module: SILModule
   private var declarations: Declarations { module.declarations }
-  /// The instruction that is running.
+  /// The source location of the running instruction.
   var place: Place?
-  /// What identities and the types of the state demand of the sizes, by its text.
+  /// The conditions that identities and the types of the state put on the sizes, by their text.
   private(set) var conditions: [String: Term] = [:]
-  /// What other types demand. Their code may not run at every size, so these are to be shown, and not assumed.
+  /// The conditions of other types, which must be proved and not assumed: their code may not run at every size.
   private(set) var obligations: [String: (condition: Term, place: Place?)] = [:]
   var isReadingState: Bool = true
   /// The size parameters that formulas can depend on.
@@ -31,7 +31,7 @@ final class Types {
     return Dictionary(zip(names, type.arguments)) { $1 }
   }
 
-  /// What is not understood gets a name that has no shape.
+  /// Parses a type. A text that is not understood becomes a type without a shape.
   func type(_ text: Substring, _ environment: [String: SwiftType]) -> SwiftType {
     guard text.pieces(" ").count == 1 else { return SwiftType(name: String(text)) }
     if text.hasSuffix("?") { return SwiftType(name: "Optional", arguments: [type(text.dropLast(), environment)]) }

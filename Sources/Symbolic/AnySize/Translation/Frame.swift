@@ -1,6 +1,6 @@
 /// One call of a function. Outside of loops each block runs once, so registers need no merging.
 final class Frame {
-  /// A jump that is still to be followed. Its condition is relative to the block that was entered.
+  /// A jump that is still to be followed. The jump's condition is relative to the block that was entered.
   struct Edge {
     /// Nil for a return.
     var target: Int?
@@ -8,7 +8,7 @@ final class Frame {
     var arguments: [Symbolic] = []
     var memory: [Int: Machine.Cell]
 
-    /// One edge for several that exclude each other.
+    /// Merges edges that exclude each other.
     static func merge(_ edges: [Edge]) -> Edge? {
       edges.dropLast().reversed().reduce(edges.last) { rest, edge in
         Edge(
@@ -27,7 +27,7 @@ final class Frame {
   private let function: SILFunction
   private let generics: [String: SwiftType]
   private var registers: [Int: Symbolic] = [:]
-  /// Within the header of a loop: what `next()` returns, given the sequence.
+  /// The result of `next()` for a sequence; set only within the header of a loop.
   private var next: ((Symbolic) -> Symbolic)?
 
   init(_ machine: Machine, _ function: SILFunction, _ generics: [String: SwiftType]) {
@@ -59,7 +59,7 @@ final class Frame {
     for child in block.children {
       guard let joined = Edge.merge(edges.filter { $0.target == child && $0.condition != .no }) else { continue }
       edges.removeAll { $0.target == child || $0.condition == .no }
-      // All other paths have trapped.
+      // If no other edge is left, all other paths have trapped.
       let condition = edges.isEmpty ? .yes : joined.condition
       edges += try machine.assuming(condition) { try enter(joined) }.map { $0.only(if: condition) }
     }
@@ -149,11 +149,9 @@ final class Frame {
   ]
   private static let copies: Set<String> = [
     "begin_access", "begin_borrow", "copy_value", "move_value", "mark_uninitialized", "project_box", "convert_function",
-    "convert_escape_to_noescape",
-    "thin_to_thick_function", "open_existential_ref", "upcast", "address_to_pointer", "pointer_to_address",
-    "mark_dependence",
-    "mark_unresolved_non_copyable_value", "copyable_to_moveonlywrapper", "copyable_to_moveonlywrapper_addr",
-    "moveonlywrapper_to_copyable", "moveonlywrapper_to_copyable_addr",
+    "convert_escape_to_noescape", "thin_to_thick_function", "open_existential_ref", "upcast", "address_to_pointer",
+    "pointer_to_address", "mark_dependence", "mark_unresolved_non_copyable_value", "copyable_to_moveonlywrapper",
+    "copyable_to_moveonlywrapper_addr", "moveonlywrapper_to_copyable", "moveonlywrapper_to_copyable_addr",
   ]
 
   private static let iterators: Set<String> = [
@@ -218,7 +216,7 @@ final class Frame {
     case ("load", 1), ("load_borrow", 1): return try machine.load(values[0])
     case ("store", 2), ("assign", 2), ("store_borrow", 2): try machine.store(values[0], at: values[1])
     case ("tuple_addr_constructor", 3...):
-      // The parts of nested tuples come in one list, so only the tuple that is replaced tells that this one is flat.
+      // SIL flattens nested tuples into one list, so only the old value can show that the new tuple is flat.
       guard case .record(let old) = try machine.load(values[0]), old.count == values.count - 1,
         old.values.allSatisfy({ (try? $0.term) != nil })
       else { throw Refusal("this tuple is not covered; assign its parts one by one, or use a struct") }
@@ -265,7 +263,7 @@ final class Frame {
     return Self.gather(results.filter { !$1 }.map(\.0))
   }
 
-  /// Whether a register has the hidden iterator of a `for` loop. One with a name could be used again, from where it has stopped.
+  /// Whether a register has the hidden iterator of a `for` loop. A named iterator could be resumed after the loop.
   private func isGenerator(_ register: Int) -> Bool {
     guard let source = function.blocks.lazy.flatMap(\.instructions).first(where: { $0.results == [register] }) else {
       return false

@@ -5,16 +5,16 @@ package final class GenericSystem {
   package struct Claim {
     package enum Kind { case property, written, inferred }
 
-    /// Of an inferred lemma, its text.
+    /// The declared name, or the text of an inferred lemma.
     package var name: String
     package var kind: Kind
-    /// Nil for a property of steps.
+    /// The claim in the state before a step; nil for a property of steps.
     var before: Term?
-    /// By transition.
+    /// The claim after each transition.
     var after: [Term]
-    /// Where the formula is the value of the code, which may trap elsewhere.
+    /// The condition under which the formula has the value of the code. The code may trap elsewhere.
     var isExact: Term = .yes
-    /// For which sizes the specification has it.
+    /// The condition on the sizes under which the specification declares the claim.
     var isDeclared: Term = .yes
   }
 
@@ -35,20 +35,19 @@ package final class GenericSystem {
   package private(set) var derivedConstants: [String] = []
   /// Fixed constants with a number that the model may have computed from its own sizes.
   package private(set) var givenNumbers: Set<String> = []
-  /// The constants that the model gives the value which their default has at these sizes. Other sizes have to be told these values.
+  /// The constants that the model sets to a value equal to their default. Other sizes have to be given these values.
   package private(set) var pinnedConstants: [String] = []
-  /// What the values of constants demand of the sizes.
+  /// The conditions that the values of constants put on the sizes.
   private var fittingConstants: Set<String> = []
   package let start: Sizes
 
   /// - Parameters:
-  ///   - model: As it is written, whatever `-D` says.
+  ///   - model: The model's name and sizes in the source, whatever `-D` says.
   ///   - defined: The constants that `-D` gives.
-  ///   - sample: Of the model, for its constants and the properties that it checks.
+  ///   - sample: A sample of the model, which gives the constants and the checked properties.
   package init(
     sil: String, name: String, sizeNames: [String], model: (name: String, sizes: [Int]), defined: [String],
-    _ sample: Sample,
-    isStopped: @escaping () -> Bool
+    _ sample: Sample, isStopped: @escaping () -> Bool
   ) throws {
     (machine, type, start) = (
       Machine(try SILModule(sil), isStopped: isStopped),
@@ -97,7 +96,7 @@ package final class GenericSystem {
     }.sorted() + fittingConstants.sorted()
   }
 
-  /// What is known of the sizes.
+  /// The facts that are known about the sizes.
   var premise: Term { demandsOfTypes & assumed }
 
   var demandsOfTypes: Term {
@@ -106,7 +105,7 @@ package final class GenericSystem {
         + machine.types.conditions.sorted { $0.key < $1.key }.map(\.value))
   }
 
-  /// That there is an initial state, for some values of the maps that the initial states choose.
+  /// A formula which says that an initial state exists. The maps that the initial states choose stay unknown.
   var hasInitialState: Term {
     .any(transitions.filter { $0.name == nil }.map { .exists($0.unknowns.variables, $0.isTaken) })
   }
@@ -123,7 +122,7 @@ package final class GenericSystem {
     return ladder.isEmpty ? [start] : Array(ladder.prefix(3))
   }
 
-  /// For each limit from 1 to 8, the largest sizes within it.
+  /// The largest sizes that satisfy a condition within each limit from 1 to 8.
   private func ladder(where condition: Term) -> [Sizes] {
     (1...8).reduce(into: []) { ladder, limit in
       let choices = product(openSizes.prefix(5).map { _ in (0...limit).reversed().map { [$0] } })
@@ -134,7 +133,7 @@ package final class GenericSystem {
     }
   }
 
-  /// The sizes that have less of one thing, the least first.
+  /// The allowed sizes with a lower value of one parameter, in ascending order.
   package func lowering(_ name: String, in sizes: Sizes) -> [Sizes] {
     (0..<sizes[name]!).map { sizes.merging([name: $0]) { $1 } }.filter(allows)
   }
@@ -151,7 +150,7 @@ package final class GenericSystem {
     }
   }
 
-  /// Whether a value is another one at other sizes, as a majority is, or the set of all nodes.
+  /// Whether a value changes with the sizes, as a majority or the set of all nodes does.
   private static func followsSizes(_ value: Symbolic) -> Bool {
     var follows = false
     _ = value.zipped(with: value) { term, _, keys in
@@ -165,7 +164,7 @@ package final class GenericSystem {
 
   /// A constant that is given keeps its value, and any other follows the sizes.
   ///
-  /// - Parameter isGiven: Asked with the default, where that has the same value at the first sizes.
+  /// - Parameter isGiven: Decides for a constant whose default follows the sizes, and equals its value at `start`.
   private func readConstants(_ values: JSON, isGiven: (String, Symbolic) throws -> Bool) throws {
     specification = try member("init", [.type(type)])
     for case (let name, let own?) in try machine.types.members(of: type) {
@@ -269,7 +268,7 @@ package final class GenericSystem {
       isExact: before.isExact)
   }
 
-  /// - Parameter checked: By name, whether a property is only a lemma.
+  /// - Parameter checked: An object that says for each checked property whether the property is only a lemma.
   private func readClaims(_ checked: JSON) throws {
     machine.isListingProperties = true
     let properties = try declarations("properties")
@@ -290,7 +289,7 @@ package final class GenericSystem {
       }
     }
     for name in checked.members.map(\.key) where !claims.contains(where: { $0.name == name }) {
-      // The source does not have the name if that is computed.
+      // A computed name cannot be found in the source, so the refusal points to the first claim with such a name.
       machine.place =
         properties.lazy.map(\.0).first { $0.isClaim && $0.title.contains(Symbolic.unknownText) }?.place ?? machine.place
       throw Refusal(
@@ -302,7 +301,7 @@ package final class GenericSystem {
 
   // MARK: Inferred lemmas
 
-  /// What to append to the specification, so that the compiler reads some lemmas as it would once they are pasted.
+  /// The source to append to the specification, so that the compiler reads some lemmas as if they were pasted.
   package func source(of lemmas: [String]) -> String {
     """
 

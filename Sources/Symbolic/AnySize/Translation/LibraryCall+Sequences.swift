@@ -1,4 +1,4 @@
-// What the functions of sets, maps and sequences have in common.
+// Helpers that the functions of sets, maps and sequences share.
 extension LibraryCall {
   static func set(_ element: Shape, _ test: (Symbolic) throws -> Term) throws -> Symbolic {
     .table(try Table(element) { .scalar(try test($0)) })
@@ -9,11 +9,11 @@ extension LibraryCall {
     if try array.elements.allSatisfy(\.unknowns.isEmpty) { try array.elements } else { throw refusal }
   }
 
-  /// A sequence as a loop sees it. Any other type is a sequence only by code of the user's.
+  /// The sequence that a loop goes through. Other types are refused, since only the user's code makes them sequences.
   func sequence(_ value: Symbolic, of type: SwiftType? = nil) throws -> Symbolic {
     switch (type ?? types[0]).name {
     case "Subset", "AllValues", "Array": value
-    // These are in the order of their bytes.
+    // A `ValueSet` and a `Network` order their elements by bytes, which formulas do not know.
     case "ValueSet": .unordered(try value.table, .one)
     case "Network": try SymbolicNetwork(value).sequence
     default: throw refusal
@@ -42,7 +42,7 @@ extension LibraryCall {
     _ = try loop.run(over: sequence(arguments.last!))
   }
 
-  /// What the closure in the first argument makes of the elements of the sequence in the second.
+  /// The results of the closure in the first argument for the elements of the sequence in the second argument.
   ///
   /// - Parameter dropsNil: Whether the closure returns an optional, as that of `compactMap` does.
   func image(dropsNil: Bool) throws -> Symbolic {
@@ -76,7 +76,7 @@ extension LibraryCall {
     return table
   }
 
-  /// The elements of a set, or the keys of a map's values, for which the closure in the first argument gives a result.
+  /// The elements of a set, or the keys of a map's values, for which the closure in the first argument gives `wanted`.
   func select(_ collection: Symbolic, _ wanted: Bool = true, stops: Bool = false) throws -> Table {
     let (table, isMap) = (try members(collection), baseName.hasPrefix("Map."))
     return try tabulate(table.key, stops: stops) { key in

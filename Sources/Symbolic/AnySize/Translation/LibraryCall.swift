@@ -8,10 +8,10 @@ struct LibraryCall {
 
   subscript(index: Int) -> Symbolic { arguments[index] }
   subscript(label: String) -> Symbolic? { callee.labels.firstIndex(of: label).map { arguments[$0] } }
-  /// Without the module and the labels: `Subset.insert`.
+  /// The name without the module and the labels: `Subset.insert`.
   var baseName: Substring { callee.name[...].after(".").before("(") }
   var title: String { arguments.first?.text ?? Symbolic.unknownText }
-  /// Whether it declares a property that a proof is about.
+  /// Whether the call declares a property that a proof is about.
   var isClaim: Bool { ["Always", "Inductive", "Step"].contains(baseName) }
 
   func result() throws -> Symbolic {
@@ -20,7 +20,7 @@ struct LibraryCall {
     }
     if callee.text.hasPrefix("default argument ") { return .defaulted }
     if !isClaim { ignoreClosures() }
-    // These have no bearing on invariants.
+    // Fairness, kinds of faults and temporal formulas have no bearing on invariants.
     if ["DistCheckKernel.Fairness", "DistCheckKernel.FaultKind", "DistCheckLanguage.Formula"].contains(callee.result) {
       return callee.name.hasSuffix(".unsafeMutableAddressor") ? machine.allocate(.opaque) : .opaque
     }
@@ -100,7 +100,7 @@ struct LibraryCall {
     get throws { if let bounds = try ownSort.bounds { bounds } else { throw refusal } }
   }
 
-  /// Any other type could have an order of its own.
+  /// Refuses types other than `Int` and `Bounded`, which could have an order of their own.
   func requireNumber(_ type: SwiftType) throws {
     guard ["Int", "Bounded"].contains(type.name) else {
       throw Refusal("the order of \(type.name) is not covered; compare Bounded numbers")

@@ -1,7 +1,7 @@
 /// The effect of a `for` loop with any number of rounds.
 ///
-/// The body runs for an unknown element. Each term that it changes is first replaced by an unknown function, which stands for what the
-/// earlier rounds have left. The loop is accepted only if these functions can be eliminated, so no order of identities can show.
+/// The body runs for an unknown element. Each changed term is first replaced by an unknown function, its value after
+/// the earlier rounds. The loop is accepted only if these functions can be eliminated, so no order of identities shows.
 final class Loop {
   typealias Round = (Symbolic) throws -> (again: Frame.Edge?, exits: [Frame.Edge])
 
@@ -11,11 +11,11 @@ final class Loop {
   private var isMember: Term = .yes
   /// The element, if it is one term and each value has one round at most, in the order of their type.
   private var single: Term?
-  /// How many rounds a member has, if that is known.
+  /// The number of rounds for one member; nil if unknown.
   private var rounds: Term?
   /// The terms that rounds change, with their values before the loop.
   private var carried: [Symbol: (keys: [Term], initial: Term)] = [:]
-  /// For those that each round changes only at its own element, which of their keys that is.
+  /// For each carried term that a round changes only at its own element, the index of the key that is the element.
   private var ownKeys: [Symbol: Int] = [:]
 
   private static var refusal: Refusal {
@@ -70,7 +70,7 @@ final class Loop {
       let ((again, exits), failure) = try machine.isolated { try round(element) }
       let (end, known) = (again?.memory ?? start, changed.count + carried.count)
       var next = start
-      // Swift lets neither a later round nor the code behind the loop read what had no value before it.
+      // A cell without a value before the loop is skipped: Swift lets neither later rounds nor later code read it.
       for cell in start.keys.sorted() where end[cell] !== start[cell] && !initial[cell]!.value.isUndefined {
         guard let after = end[cell]?.value else { throw Self.refusal }
         if !changed.contains(cell) { changed.append(cell) }
@@ -97,7 +97,7 @@ final class Loop {
   }
 
   private func generalized(_ before: Symbolic, _ after: Symbolic) -> Symbolic {
-    // Whoever reads an array refuses an element with unknowns.
+    // The placeholder has unknowns, so a round that reads the array is refused.
     if case .array = before { return .array([Element(.opaque, for: Unknowns(variables: [.variable(.boolean)]))]) }
     return before.zipped(with: after) { old, new, keys in
       if let old, old == new ?? old || isCarried(old) { return old }
@@ -121,7 +121,7 @@ final class Loop {
     carried[read.symbol!]!.initial.substituting(carried[read.symbol!]!.keys, by: read.parts)
   }
 
-  /// No earlier round has written what a round reads at its own key.
+  /// Replaces reads at a round's own key by their initial values, since no earlier round has written there.
   private func resolved(_ term: Term, at element: Term?) -> Term {
     term.rewritten { read in
       guard let index = read.symbol.flatMap({ ownKeys[$0] }), read.parts[index] == element else { return nil }
@@ -146,7 +146,7 @@ final class Loop {
     }
   }
 
-  /// A term that all rounds can write: it only grows or shrinks, is added to, or is overwritten.
+  /// The final value of a term that all rounds can write. The term may only grow, shrink, be added to or overwritten.
   private func accumulated(_ old: Term, _ new: Term) throws -> Term {
     let initial = initialValue(old)
     func independent(_ term: Term) throws -> Term { if isCarried(term) { throw Self.refusal } else { term } }
@@ -176,7 +176,7 @@ final class Loop {
         ? value : at(extreme(.greatest, condition), value), else: initial)
   }
 
-  /// A number that is overwritten only by greater ones, or only by lesser ones.
+  /// The final value of a number that is overwritten only by greater numbers, or only by lesser numbers.
   private func limit(of value: Term, writtenTo old: Term, if condition: Term) throws -> Term {
     let (ifGreater, ifLess) = (
       condition.replacing(old.isAtMost(value), by: .yes).replacing(value.isAtMost(old), by: .no),
@@ -196,7 +196,7 @@ final class Loop {
     var amount: Term
   }
 
-  /// What a round adds to a number; nil if it does anything else to it, or if that depends on other rounds.
+  /// The amounts that a round adds to a number; nil for any other change, or if the amounts depend on other rounds.
   private func summands(in new: Term, after old: Term) -> [Summand]? {
     if new == old { return [] }
     switch new.operation {
@@ -215,7 +215,7 @@ final class Loop {
     }
   }
 
-  /// The first or last round in which something happens. Only numbers have an order.
+  /// The element of the first or last round in which a condition holds. Only numbers have an order.
   private func extreme(_ binder: Term.Binder, _ condition: Term) throws -> Term {
     guard let single, single.sort.bounds != nil else { throw Self.refusal }
     return .bind(binder, single, isMember & condition)

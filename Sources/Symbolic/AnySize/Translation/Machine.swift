@@ -1,13 +1,13 @@
-/// Runs the functions of a specification on formulas. It takes both sides of each branch, and merges them.
+/// Runs the functions of a specification on formulas. The machine takes both sides of each branch, and merges them.
 final class Machine {
-  /// The content of a variable. A write makes a new one, so that changes are found without comparing values.
+  /// The content of a variable. A write makes a new cell, so that changes are found without comparing values.
   final class Cell {
     let value: Symbolic
     init(_ value: Symbolic) { self.value = value }
   }
 
-  /// When the code traps. That can depend on the order of identities, so there is a bound from each side. Values are exact wherever
-  /// the code does not trap.
+  /// The condition under which the code traps. A trap can depend on the order of identities, so the condition has a
+  /// lower and an upper bound. Values are exact wherever the code does not trap.
   struct Failure {
     var (certain, possible): (Term, Term) = (.no, .no)
   }
@@ -23,11 +23,11 @@ final class Machine {
   /// The variables that closures have captured, and those of them that a closure may change without being followed.
   var (captured, escaped): (Set<Int>, Set<Int>) = ([], [])
   var hasRing: Bool = false
-  /// By transport, where a network has got it first.
+  /// The source location at which each transport is first given to a network.
   var placesOfTransports: [Term: Place] = [:]
-  /// Whether the list of properties is being made. The names of those that a proof leaves out often show an index.
+  /// Whether the properties are being listed. The name of a property that a proof leaves out often shows an index.
   var isListingProperties: Bool = false
-  /// Set while the list of models is being made.
+  /// The listing that is running `models`, if any.
   var modelListing: ModelListing?
   private var failure: Failure = Failure()
   private var (cells, depth): (Int, Int) = (0, 0)
@@ -71,7 +71,7 @@ final class Machine {
     failure = Failure(certain: failure.certain | certain, possible: failure.possible | (possible ?? certain))
   }
 
-  /// Keeps the failures of some code apart.
+  /// Runs some code, and returns its failures instead of recording them.
   func isolated<Result>(_ body: () throws -> Result) rethrows -> (result: Result, failure: Failure) {
     let outer = failure
     defer { failure = outer }
@@ -79,14 +79,14 @@ final class Machine {
     return (try body(), failure)
   }
 
-  /// Code whose failures count only under a condition.
+  /// Runs code whose failures count only under a condition.
   func assuming<Result>(_ condition: Term, _ body: () throws -> Result) rethrows -> Result {
     let (result, failure) = try isolated(body)
     fail(if: condition & failure.certain, possibly: condition & failure.possible)
     return result
   }
 
-  /// Code that runs only under a condition.
+  /// Runs code whose writes, result and failures count only under a condition.
   func branch(if condition: Term, else other: Symbolic, _ body: () throws -> Symbolic) rethrows -> Symbolic {
     guard condition != .no else { return other }
     let before = memory
@@ -95,7 +95,7 @@ final class Machine {
     return result.merged(if: condition, else: other)
   }
 
-  /// Code that runs any number of times, in any order. So it must not write to what it has captured.
+  /// Runs code that may be called any number of times in any order, and so must not write to captured variables.
   func pure<Result>(_ body: () throws -> Result) throws -> (result: Result, failure: Failure) {
     let before = memory
     defer { memory = before }

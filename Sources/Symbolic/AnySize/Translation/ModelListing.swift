@@ -1,11 +1,11 @@
-/// Finds out which constants a model leaves at their defaults. Their values cannot tell: at three nodes, 2 is also `nodes / 2 + 1`.
+/// Finds the constants that a model leaves at their defaults. Values cannot tell: at 3 nodes, 2 is `nodes / 2 + 1`.
 ///
-/// It runs `models` on formulas, with open sizes in the initialisers of the specification. So a default stays a term of the sizes.
+/// The listing runs `models` with open sizes in the specification's initialisers, so defaults stay terms of the sizes.
 final class ModelListing {
   private let type: SwiftType
   private let name: String
   private let writtenSizes: [SwiftType]
-  /// Whether some code was not run. That code may make the model.
+  /// Whether code was skipped that may make the model.
   private var hasSkipped: Bool = false
   /// The specifications of the models with the name, and of those whose computed names may be the same.
   private var named: [Symbolic] = []
@@ -17,7 +17,7 @@ final class ModelListing {
     writtenSizes = model.sizes.map { SwiftType(name: "\($0)") }
     let machine = Machine(module, isStopped: isStopped)
     machine.modelListing = self
-    // The command asks for the models at these sizes.
+    // The command also asks for the models with every size at 1.
     let listed = SwiftType(name: type.name, arguments: type.arguments.map { _ in SwiftType(name: "1") })
     do {
       _ = try machine.call(.closure(module.witness("Specification.models", of: listed)), [.type(listed)])
@@ -45,7 +45,7 @@ final class ModelListing {
   /// A condition that is not known can be true or false.
   func condition(_ value: Symbolic) -> Term { (try? value.term) ?? .variable(.boolean) }
 
-  /// Runs a loop over a sequence that is not known. Whatever a round changes is opaque to the next round, and after the loop.
+  /// Runs a loop over an unknown sequence. A variable that a round changes is opaque from then on.
   func repeating(on machine: Machine, _ round: () throws -> [Frame.Edge]) rethrows -> [Frame.Edge] {
     var changed: Set<Int> = []
     while true {
@@ -68,7 +68,7 @@ final class ModelListing {
     if isInitializer, closure.types == writtenSizes { closure.types = type.arguments }
   }
 
-  /// Expectations, budgets and scenarios have no formulas. Whatever comes of such calls, or may be changed by them, is opaque.
+  /// Expectations, budgets and scenarios have no formulas. Such calls make their results and `inout` arguments opaque.
   func result(of call: LibraryCall) throws -> Symbolic {
     if call.baseName == "Model.init", call.types.first?.name == type.name {
       if call.title == name { named.append(call[1]) }

@@ -1,4 +1,4 @@
-/// The meanings of library functions, by module and declaration. Whatever is not in this table is refused.
+/// The meanings of library functions, by module and declaration. `LibraryCall.result` refuses nearly all other calls.
 struct Primitives {
   typealias Meaning = @Sendable (LibraryCall) throws -> Symbolic
 
@@ -17,7 +17,7 @@ struct Primitives {
 
   private var meanings: [String: Meaning] = [:]
 
-  /// - Parameter names: Separated by spaces. Those without `Swift.` are ours, and `(…)` stands for any labels.
+  /// - Parameter names: Names separated by spaces, by default in `DistCheckLanguage`. `(…)` stands for any labels.
   private mutating func add(_ names: String, _ meaning: @escaping Meaning) {
     for name in names.split(separator: " ") {
       meanings[(name.hasPrefix("Swift.") ? "" : "DistCheckLanguage.") + name] = meaning
@@ -33,9 +33,9 @@ struct Primitives {
     add("Swift.StaticString.init(…) Swift.UInt.init(_builtinIntegerLiteral:) Swift._diagnoseUnexpectedNilOptional(…)") {
       _ in .opaque
     }
-    // An `unreachable` follows these.
+    // An `unreachable` follows these calls, and records the trap.
     add("Swift.fatalError(_:file:line:) Swift.preconditionFailure(_:file:line:)") { _ in .opaque }
-    // The optimiser drops one that is written `Swift.assert`, so a proof must not rely on it.
+    // The optimiser drops a call of `Swift.assert`, so a proof must not rely on the assertion.
     add("Swift.assert(_:_:file:line:)") { call in
       let (holds, failure) = try call.machine.pure { try call.machine.call(call[0]).term }
       call.machine.fail(if: .no, possibly: !holds | failure.possible)
@@ -57,7 +57,7 @@ struct Primitives {
     add("Swift._OptionalNilComparisonType.init(nilLiteral:)") { _ in .optional(.undefined, if: .no) }
     for (sign, result) in [("==", Term.yes), ("!=", .no)] {
       term("Swift.Equatable.\(sign)") { try $0.machine.types.equatable($0.types[0]).equal($0[0], $0[1]).equals(result) }
-      // Of enums with raw values, and of tuples, whose parts come one by one.
+      // The free operators compare enums with raw values, and tuples, whose parts are separate arguments.
       term("Swift.\(sign)") { call in
         let count = call.types.count
         guard count > 0, call.arguments.count == 2 * count,
@@ -115,7 +115,7 @@ struct Primitives {
     add("Swift.Array.+") { .array(try $0[0].elements + $0[1].elements) }
   }
 
-  /// Strings can be put together, but not looked at.
+  /// Strings can be concatenated, but not inspected.
   private mutating func addNames() {
     add("Swift.String.init(_builtinStringLiteral:utf8CodeUnitCount:isASCII:) Swift.String.init(stringInterpolation:)") {
       $0[0]
@@ -144,7 +144,7 @@ struct Primitives {
         return try compare(call[0].term, call[1].term)
       }
     }
-    // Tuples, such as a term and an index: the first parts that differ decide.
+    // Tuples, such as a term and an index, are compared lexicographically.
     for (sign, compare) in comparisons where !["==", "!="].contains(sign) {
       term("Swift.\(sign)") { call in
         try call.types.forEach(call.requireNumber)
@@ -240,7 +240,7 @@ struct Primitives {
         try call.update { .table(try $0.table.combined(with: call[0].table, combine)) }
       }
     }
-    // No element is in the two sets in this way.
+    // Each relation holds if no element has the membership `own` in the receiver and `other` in the argument.
     for (name, own, other) in [
       ("isSubset(of:)", Term.yes, Term.no), ("isSuperset(of:)", .no, .yes), ("isDisjoint(with:)", .yes, .yes),
     ] {

@@ -9,7 +9,7 @@ indirect enum Shape {
   case network(Shape)
   case transport
 
-  /// In the order of the library's numbers.
+  /// The names of the transports, in the order of the library's numbers.
   static let transports: [String] = ["growing", "unordered", "fifo"].flatMap { order in
     ["", ".losing", ".duplicating", ".losing.duplicating"].map { order + $0 }
   }
@@ -27,7 +27,7 @@ indirect enum Shape {
     }
   }
 
-  /// The tag with which a field has a meaning; nil if it always has one.
+  /// The tag of the case whose payload is a field; nil if the field is no payload.
   func tag(of field: String) -> Int? {
     if case .choice(let cases) = self { cases.firstIndex { $0.name == field } } else { nil }
   }
@@ -36,7 +36,7 @@ indirect enum Shape {
   var sort: Sort? { (try? generic().variables).flatMap { $0.count == 1 ? $0[0].sort : nil } }
   var size: Term? { sort == .boolean ? .number(2) : sort?.size }
 
-  /// A value that is made of new variables, as that of a key or a parameter.
+  /// A value that is made of new variables, for a key or a parameter.
   func generic() throws -> (variables: [Term], value: Symbolic) {
     switch self {
     case .scalar(let sort) where sort != .integer:
@@ -111,7 +111,7 @@ indirect enum Shape {
     }
   }
 
-  /// That some value passes a test.
+  /// A formula which says that some value of the shape passes a test.
   func some(_ test: (Symbolic) throws -> Term) throws -> Term {
     let (variables, value) = try generic()
     return .exists(variables, try test(value))

@@ -15,11 +15,11 @@ indirect enum Symbolic {
   case keyPath([String], to: SwiftType)
   /// An action, a property or an assumption.
   case declared(LibraryCall)
-  /// What a loop over all maps of a type goes through.
+  /// The sequence of all maps of a type.
   case allMaps(Shape)
   /// An argument that a call of the library has left out.
   case defaulted
-  /// Something that is not followed. It can be passed on, but any use of it is refused.
+  /// A value that is not followed. Code can pass the value on, but any other use is refused.
   case opaque
   /// Memory that nobody will read.
   case undefined
@@ -45,7 +45,7 @@ indirect enum Symbolic {
     get throws { if case .array(let elements) = self { elements } else { throw Self.unusable } }
   }
   var text: String { if case .text(let text) = self { text } else { Self.unknownText } }
-  /// Of a set or a sequence.
+  /// The multiplicity of the elements of a set or a sequence.
   var copies: Copies {
     switch self {
     case .table: .one
@@ -94,7 +94,7 @@ indirect enum Symbolic {
     }
   }
 
-  /// - Parameter change: Must leave the variables of tables alone.
+  /// - Parameter change: A function that leaves the variables of tables alone.
   func mapped(_ change: (Term) throws -> Term) rethrows -> Symbolic {
     switch self {
     case .scalar(let term): .scalar(try change(term))
@@ -107,7 +107,7 @@ indirect enum Symbolic {
     }
   }
 
-  /// This value where a condition is true, and the other one elsewhere.
+  /// Returns a value that is `self` where a condition is true, and `other` elsewhere.
   func merged(if condition: Term, else other: Symbolic) -> Symbolic {
     if condition == .yes || other.isUndefined { return self }
     if condition == .no || isUndefined { return other }
@@ -126,7 +126,7 @@ struct Closure {
   var captured: [Symbolic] = []
 }
 
-/// What a formula leaves to choose: the parameters of an action, or the variables of the loops that list initial states.
+/// The open choices of a formula: the parameters of an action, or the variables of the loops that list initial states.
 struct Unknowns {
   var variables: [Term] = []
   var functions: [Symbol] = []
@@ -142,7 +142,7 @@ struct Unknowns {
   }
 }
 
-/// An element of an array. It is there once for each choice of its unknowns that satisfies the condition.
+/// An element of an array, which occurs once for each choice of its unknowns that satisfies the condition.
 final class Element {
   let (value, condition, unknowns): (Symbolic, Term, Unknowns)
 

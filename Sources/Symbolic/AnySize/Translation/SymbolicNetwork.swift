@@ -1,6 +1,6 @@
 /// An unordered or growing network without a capacity.
 ///
-/// It keeps the set of its messages beside their numbers of copies. So a query that only asks which messages there are needs no
+/// The network keeps the set of its messages beside their numbers of copies, so a query about membership needs no
 /// arithmetic. A growing network has each message once, and ignores the numbers.
 struct SymbolicNetwork {
   private(set) var messages: Table
@@ -28,14 +28,14 @@ struct SymbolicNetwork {
     copies = try value["copies"].table
   }
 
-  /// An empty one.
+  /// Makes an empty network.
   init(of message: Shape, transport: Symbolic) throws {
     self.transport = try Self.number(of: transport)
     messages = try Table(message) { _ in .scalar(.no) }
     copies = try Table(message) { _ in .scalar(.number(0)) }
   }
 
-  /// The numbers of copies in an unknown state. Whatever values the unknowns have, they agree with the set.
+  /// The numbers of copies in an unknown state, which agree with the set of messages for all values of the unknowns.
   static func copies(of messages: Symbolic, unknown numbers: Symbolic) -> Symbolic {
     messages.zipped(with: numbers) { isThere, number, _ in
       isThere!.choose(number!.isAtMost(.number(0)).choose(.number(1), else: number!), else: .number(0))
@@ -55,18 +55,18 @@ struct SymbolicNetwork {
     if !isGrowing { copies = try copies.combined(with: sent) { $0 + $1.indicator } }
   }
 
-  /// Takes one copy of a message that is there.
+  /// Removes one copy of a message that is in the network.
   mutating func remove(_ message: Symbolic) throws {
     let number = isGrowing ? .number(1) : try copies[message].term
     messages = try messages.setting(message, to: .scalar(Term.number(2).isAtMost(number)))
     if !isGrowing { copies = try copies.setting(message, to: .scalar(number - .number(1))) }
   }
 
-  /// - Parameter kept: Some of its messages.
+  /// - Parameter kept: A subset of the network's messages.
   mutating func keep(_ kept: Table) throws {
     defer { messages = kept }
     if isGrowing { return }
-    // An absent message has no copies anyway. Without that question, a loop can remove messages in any order.
+    // An absent message has no copies anyway. Without the test of membership, a loop can remove messages in any order.
     copies = try Symbolic.table(kept).zipped(with: .table(copies)) { isKept, number, keys in
       isKept!.replacing(try messages.at(keys).term, by: .yes).choose(number!, else: .number(0))
     }.table

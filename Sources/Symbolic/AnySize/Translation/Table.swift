@@ -1,7 +1,7 @@
 /// A map as a function of its key. A set is a map to truth values.
 struct Table {
   let key: Shape
-  /// One for each term of a key.
+  /// A variable for each term of a key.
   let variables: [Term]
   let body: Symbolic
 
@@ -14,7 +14,7 @@ struct Table {
     let isThere = Term.all(zip(fresh, terms).map { $0.equals($1) })
     let body = value.zipped(with: at(fresh)) { new, old, _ in
       guard let new, let old else { return new ?? old! }
-      // What was read at the key and written back must be seen to be unchanged.
+      // A part that is read at the key and written back must stay the same term, to be recognised as unchanged.
       let read = old.substituting(fresh, by: terms)
       return isThere.choose(read.parts.isEmpty ? new : new.replacing(read, by: old), else: old)
     }
@@ -42,13 +42,11 @@ extension Table {
   func count(_ copies: Copies = .one) throws -> Term {
     let (variables, element) = try key.generic()
     if case .one = copies, key.size != nil { return .bind(.count, variables[0], try at(variables).term) }
-    guard let rounds = try rounds(of: element, variables, copies) else {
-      throw Copies.refusal
-    }
+    guard let rounds = try rounds(of: element, variables, copies) else { throw Copies.refusal }
     return .sum(variables, where: try contains(element), of: rounds)
   }
 
-  /// How often a sequence has an element that is made of variables. The payloads of other cases must not make it count twice.
+  /// The multiplicity of an element that is made of variables. Payloads of other cases must not count it twice.
   func rounds(of element: Symbolic, _ variables: [Term], _ copies: Copies) throws -> Term? {
     let isCleared = Term.all(zip(variables, try key.terms(of: element)).map { $0.equals($1) })
     return switch copies {

@@ -30,7 +30,7 @@ package final class QueryValidation {
   private var dissected: Set<Term> = []
   private var seed: Int = 0
 
-  /// Counted in values of bound variables: the most for one check, and the work after which a query gets no further structure.
+  /// The limit for one check, and the work after which a query gets no further structure, in values of bound variables.
   private static let fuel: Int = 50_000
   private static let enoughWork: Int = 2000
   private static let mostStructures: Int = 6
@@ -76,7 +76,7 @@ package final class QueryValidation {
     return checks
   }
 
-  /// - Returns: The fuel that it took.
+  /// - Returns: The fuel that the checks have used.
   private func run(_ checks: [Check], of query: Query, in world: RandomStructure) throws -> Int {
     let structure = world.structure
     // A structure keeps a set in one word.

@@ -4,7 +4,7 @@ import DistCheckRuntime
 final class RandomStructure {
   let structure: Structure
   private var random: RandomSource
-  /// In eighths. Universal formulas are true only where nearly all atoms agree.
+  /// The probability of a true atom, in eighths. Universal formulas are true only where nearly all atoms agree.
   private let truthRate: Int
 
   init(_ sizes: Sizes, seed: Int) {

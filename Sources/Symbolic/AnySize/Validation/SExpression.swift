@@ -1,6 +1,6 @@
 /// The syntax of SMT-LIB, without the strings, quoted names and comments that `Encoding` never writes.
 struct SExpression {
-  /// Empty for a list.
+  /// The text of an atom; empty for a list.
   var word: String = ""
   var items: [SExpression] = []
 

@@ -1,6 +1,6 @@
 import DistCheckJSON
 
-/// What the compiled specification does at one size, as `SampleTask` writes it.
+/// The states and steps of the compiled specification at one size, which `SampleTask` writes.
 package struct Sample {
   package let sizes: Sizes
   /// Whether a search has explored all states, and found no violation.
@@ -8,7 +8,7 @@ package struct Sample {
   /// Whether a search has ended without a failure of the specification, complete or not.
   package let isSearched: Bool
   package let json: JSON
-  /// What every report of a proof says about this model.
+  /// The notes about this model that every report of a proof includes.
   package var notes: [String] { json["notes"].array.compactMap(\.string) }
 
   /// - Parameter holds: Nil if the search has failed.
@@ -84,7 +84,7 @@ package final class Validation {
     }
   }
 
-  /// Each real step must be one of the formulas. Where these are exact, they must have no others.
+  /// The formulas must allow each real step. With `areAll`, they may allow other steps only where a trap can occur.
   private func compare(_ name: String?, from state: JSON?, to steps: [JSON], areAll: Bool) throws {
     var real: [[Int]: JSON] = [:]
     for step in steps {

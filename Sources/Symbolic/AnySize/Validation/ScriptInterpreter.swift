@@ -1,13 +1,13 @@
 /// Evaluates the text of a query in a finite structure, in which each unknown function has the meaning that `Encoding` intends.
 ///
 /// A quantifier over `Int` goes one beyond both ends of its variable's range, so a missing bound shows. A universal quantifier
-/// tries only a sample of its values. It occurs only in axioms and never under a negation, so a true axiom stays true.
+/// occurs only in axioms and never negated, and so can try only a sample of its values: a true axiom stays true.
 final class ScriptInterpreter {
   typealias Value = () -> Int
   final class Variable { var value: Int = 0 }
   typealias Scope = [String: Variable]
 
-  /// The bounds of functions have no name.
+  /// The script's assertions. An assertion of a function's bounds has no name.
   private(set) var assertions: [(name: String?, formula: SExpression)] = []
   var world: RandomStructure = RandomStructure([:], seed: 0) {
     didSet { results = [:] }

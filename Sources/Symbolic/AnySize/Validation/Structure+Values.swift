@@ -1,6 +1,6 @@
 import DistCheckJSON
 
-// Values of the compiled specification, which come as JSON, beside those of the formulas.
+// Conversions between the compiled specification's values, which come as JSON, and the values of formulas.
 extension Structure {
   /// The fields of a record, or the tag and the payload of an enum.
   private func parts(of json: JSON, _ shape: Shape) throws -> [String: JSON] {
