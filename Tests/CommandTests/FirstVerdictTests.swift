@@ -56,15 +56,15 @@ import Testing
       return outcome
     }
 
-    /// The second command finds the draft in the cache, and compiles nothing.
+    /// The optimised build never comes. The second command finds the draft in the cache.
     @Test(.needs(.slow)) func draftIsEnoughWithTables() async throws {
       let source = try workspace.contents(of: "counters.swift")
       try workspace.write("counters.swift", source.replacing(/if top > 1 && .*/, with: "").replacing("8>", with: "9>"))
       for swiftc in ["", "-O|-Onone) exit 1"] {
-        let outcome = try await run(swiftc: swiftc, clang: "-O2) touch optimized", "--model medium --json | cat")
+        let outcome = try await run(swiftc: swiftc, clang: "-O2) sleep 1000", "--model medium --json | cat")
         #expect(outcome.code == 0 && outcome.output.contains(#""distinctStates":262144"#))
+        #expect(outcome.output.contains(/"tables":\{"states":[1-9]/))
       }
-      #expect(!workspace.names().contains("optimized"))
     }
 
     @Test(.needs(.slow)) func optimizedBuildOvertakesADraftWithoutTables() async throws {
