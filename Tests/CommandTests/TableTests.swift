@@ -199,8 +199,8 @@ import Testing
     }
   }
 
-  /// The twin of this property copies whole processes to the stack. Their labels must not count as reads of later actions.
-  @Test(.needs(.slow)) func labelsThatAPropertyLeavesBehind() async throws {
+  /// The twin of this property copies whole processes to the stack. Their taints must not count as reads of later actions.
+  @Test(.needs(.slow)) func taintsThatAPropertyLeavesBehind() async throws {
     let incident = try String(
       contentsOf: Checkout.root.appending(path: "Examples/Incidents/lost-lease.swift"), encoding: .utf8)
     let step = #"Step("token") { a, b in Client.all.allSatisfy { a.client[$0].token <= b.client[$0].token } }"#

@@ -1,14 +1,11 @@
 #include "keys.h"
-#include "cengine.h"
-#include "processor.h"
+#include "descent.h"
 
 enum { LINE = 8, GROUP = 512 };
 static const uint64_t KEY_MASK = (1ull << 56) - 1;
 
-#define INLINE static inline __attribute__((always_inline))
-
-/// As `Slots.home` has it.
-INLINE size_t home(ce_key_table table, uint64_t key) {
+/// The first slot of the line where a search for a key begins. `Slots.home` has to agree.
+INLINE size_t home_line(ce_key_table table, uint64_t key) {
   const uint64_t hash = ce_permute_key(key, (1ull << table.keyBits) - 1, (table.keyBits + 1) / 2) << (64 - table.keyBits);
   return (size_t)((__uint128_t)hash * table.count >> 64) & ~(size_t)(LINE - 1);
 }
@@ -60,7 +57,7 @@ INLINE size_t look_up(ce_key_table table, const uint64_t *keys, size_t count, ui
     openCount += isFull;                                                                 \
   }
     for (size_t k = 0; k < size + DISTANCE; k++) {
-      if (k < size) __builtin_prefetch(table.slots + (slots[k] = home(table, keys[k])));
+      if (k < size) __builtin_prefetch(table.slots + (slots[k] = home_line(table, keys[k])));
       if (k >= DISTANCE) LOOK(k - DISTANCE)
     }
     while (openCount > 0) {
@@ -87,15 +84,12 @@ INLINE size_t look_up(ce_key_table table, const uint64_t *keys, size_t count, ui
   return insertedCount;
 }
 
-#if defined(__x86_64__)
-__attribute__((target("avx2,bmi,bmi2")))
-#endif
-static size_t look_up_fast(ce_key_table table, const uint64_t *keys, size_t count, uint8_t *labels, uint64_t label, uint64_t *inserted) {
+FAST static size_t look_up_fast(ce_key_table table, const uint64_t *keys, size_t count, uint8_t *labels, uint64_t label, uint64_t *inserted) {
   return look_up(table, keys, count, labels, label, inserted);
 }
 
 size_t ce_insert_keys(ce_key_table table, const uint64_t *keys, size_t count, uint8_t *labels, uint64_t label, uint64_t *inserted) {
-  if (ce_has_avx2() && ce_has_fast_bmi2()) return look_up_fast(table, keys, count, labels, label, inserted);
+  if (is_fast()) return look_up_fast(table, keys, count, labels, label, inserted);
   return look_up(table, keys, count, labels, label, inserted);
 }
 
@@ -115,7 +109,7 @@ void ce_enter_slots(ce_key_table table, const uint64_t *slots, size_t count) {
       size += slots[slot] != 0;
     }
     for (size_t k = 0; k < size; k++) {
-      const size_t line = home(table, entries[k] & KEY_MASK), recent = line / LINE % RECENT;
+      const size_t line = home_line(table, entries[k] & KEY_MASK), recent = line / LINE % RECENT;
       // All slots from the line up to this one are taken.
       const size_t slot = ce_choose(lines[recent] == line, nextSlots[recent], line);
       lines[recent] = line;

@@ -1,5 +1,5 @@
 // Numbered states: their parts, their images under symmetry, and the ranks of their counters.
-#include "walk.h"
+#include "descent.h"
 
 uint64_t ce_extract_number(ce_numbers numbers, ce_numbers bits) { return number_in(numbers, bits, ce_has_fast_bmi2()); }
 
@@ -20,7 +20,7 @@ void ce_extract_halves(const ce_numbers *states, size_t count, ce_numbers first,
 
 // MARK: Symmetry
 
-/// Of the images with the least rank it takes the least. Mostly there is one, and the others are never put together.
+/// Takes the least of the images with the least rank. Mostly one image has that rank, and the others are never put together.
 INLINE void least_images(const ce_tables *tables, ce_numbers *states, size_t count, size_t imageCount, bool isFast) {
   enum { GROUP = 64 };
   const size_t partCount = tables->partCount;
@@ -91,31 +91,31 @@ INLINE uint64_t renumbering(uint64_t part, uint64_t number, uint64_t counters) {
 }
 
 /// Takes what becomes of the values from the memo, or else from the specification's code.
-INLINE bool renumber(ce_walk *walk, ce_numbers *state, uint32_t all, bool isFast) {
-  const ce_part *parts = walk->tables->parts;
+INLINE bool renumber(ce_descent *descent, ce_numbers *state, uint32_t all, bool isFast) {
+  const ce_part *parts = descent->tables->parts;
   const ce_numbers before = *state;
-  uint64_t rest = walk->tables->counterParts;
+  uint64_t rest = descent->tables->counterParts;
   for (; rest != 0; rest &= rest - 1) {
     const int p = __builtin_ctzll(rest);
-    const ce_slot *slot = recall(&walk->memo, renumbering(p, number_in(before, parts[p].bits, isFast), all));
+    const ce_slot *slot = recall(&descent->memo, renumbering(p, number_in(before, parts[p].bits, isFast), all));
     if (slot->tag == 0) break;
     const ce_numbers change = deposited(slot->row, parts[p].bits, isFast);
     *state = (ce_numbers){state->low ^ change.low, state->high ^ change.high};
   }
   if (rest == 0) return true;
   *state = before;
-  if (!walk->renumber(walk->context, state)) return false;
+  if (!descent->renumber(descent->context, state)) return false;
   for (; rest != 0; rest &= rest - 1) {
     const int p = __builtin_ctzll(rest);
     const uint64_t number = number_in(before, parts[p].bits, isFast);
-    ce_remember(&walk->memo, renumbering(p, number, all))->row = number ^ number_in(*state, parts[p].bits, isFast);
+    ce_remember(&descent->memo, renumbering(p, number, all))->row = number ^ number_in(*state, parts[p].bits, isFast);
   }
   return true;
 }
 
-INLINE bool renumber_all(ce_walk *walk, ce_numbers *states, size_t count, bool isFast) {
+INLINE bool renumber_all(ce_descent *descent, ce_numbers *states, size_t count, bool isFast) {
   enum { GROUP = 256 };
-  const ce_tables *tables = walk->tables;
+  const ce_tables *tables = descent->tables;
   for (size_t size = 0; count > 0; states += size, count -= size) {
     size = count < GROUP ? count : GROUP;
     uint32_t sets[GROUP];
@@ -131,13 +131,13 @@ INLINE bool renumber_all(ce_walk *walk, ce_numbers *states, size_t count, bool i
       gapCount += (sets[s] & (tables->freshCounters | (sets[s] + tables->leastCounters))) != 0;
     }
     for (size_t n = 0; n < gapCount; n++)
-      if (!renumber(walk, states + gaps[n], sets[gaps[n]], isFast)) return false;
+      if (!renumber(descent, states + gaps[n], sets[gaps[n]], isFast)) return false;
   }
   return true;
 }
 
-FAST static bool renumber_fast(ce_walk *walk, ce_numbers *states, size_t count) { return renumber_all(walk, states, count, true); }
+FAST static bool renumber_fast(ce_descent *descent, ce_numbers *states, size_t count) { return renumber_all(descent, states, count, true); }
 
-bool ce_renumber(ce_walk *walk, ce_numbers *states, size_t count) {
-  return walk->tables->counterParts == 0 || (is_fast() ? renumber_fast(walk, states, count) : renumber_all(walk, states, count, false));
+bool ce_renumber(ce_descent *descent, ce_numbers *states, size_t count) {
+  return descent->tables->counterParts == 0 || (is_fast() ? renumber_fast(descent, states, count) : renumber_all(descent, states, count, false));
 }

@@ -1,5 +1,5 @@
-// The index of rows, and what the walk does for one source at a time: it lists outcomes, and asks what is not known yet.
-#include "walk.h"
+// The index of rows, and what the descent does for one source at a time: it lists outcomes, and asks what is not known yet.
+#include "descent.h"
 #include <stdlib.h>
 #include <string.h>
 
@@ -26,9 +26,9 @@ void ce_publish_rows(const ce_tables *tables, const ce_slot *index, size_t slots
     if (index[k].tag != 0) ce_publish_row(tables, index[k]);
 }
 
-uint64_t ce_find_or_fill(ce_walk *walk, size_t source, uint64_t tag) {
-  const uint64_t row = ce_find_row(walk->tables, tag);
-  return row != 0 ? row : walk->fill(walk->context, source, tag);
+uint64_t ce_find_or_fill(ce_descent *descent, size_t source, uint64_t tag) {
+  const uint64_t row = ce_find_row(descent->tables, tag);
+  return row != 0 ? row : descent->fill(descent->context, source, tag);
 }
 
 // MARK: The memo
@@ -60,9 +60,9 @@ ce_slot *ce_remember(ce_memo *memo, uint64_t key) {
 
 // MARK: Outcomes
 
-INLINE const ce_outcome *outcome_at(const ce_walk *walk, uint32_t offset) { return (const ce_outcome *)(walk->tables->rows + offset); }
+INLINE const ce_outcome *outcome_at(const ce_descent *descent, uint32_t offset) { return (const ce_outcome *)(descent->tables->rows + offset); }
 INLINE const ce_question *questions_of(const ce_outcome *outcome) { return (const ce_question *)(outcome + 1); }
-INLINE const uint64_t *views_in(const ce_walk *walk, const uint64_t *record) { return record + TALLY_WORDS * walk->tables->tallyCount; }
+INLINE const uint64_t *projections_in(const ce_descent *descent, const uint64_t *record) { return record + TALLY_WORDS * descent->tables->tallyCount; }
 
 static void add_tally(ce_tally *sum, const ce_tally *tally) {
   for (size_t k = 0; k < CE_TALLIED_PREDICATES; k++) sum->classes[k] |= tally->classes[k];
@@ -71,23 +71,24 @@ static void add_tally(ce_tally *sum, const ce_tally *tally) {
 
 /// Lists the outcomes of a source in `scratch`: the offset of each, below that of its step if it has one. Returns how many there
 /// are, or -1. Adds the tallies of its rows to `sums`, unless that is NULL.
-static ptrdiff_t gather(ce_walk *walk, size_t source, const uint64_t *record, ce_tally *sums) {
-  const uint64_t *rows = walk->tables->rows;
+static ptrdiff_t gather(ce_descent *descent, size_t source, const uint64_t *record, ce_tally *sums) {
+  const uint64_t *rows = descent->tables->rows;
   // Each row on a path has fewer edges than the one before.
   uint64_t tags[CE_MOST_DIMENSIONS * CE_MOST_DIMENSIONS];
   size_t tagCount = 1, count = 0;
-  tags[0] = (uint64_t)CE_FIRST_EDGE << CE_KEY_BITS;
+  tags[0] = tag_of(CE_FIRST_EDGE, 0);
   while (tagCount > 0) {
-    const uint64_t row = ce_find_or_fill(walk, source, tags[--tagCount]), body = row >> 32;
-    if (row == 0 || count > CE_WALK_ITEMS) return -1;
-    const ce_shape *shape = (const ce_shape *)(rows + (uint32_t)row);
-    for (size_t t = 0; sums != NULL && t < walk->tables->tallyCount; t++) add_tally(sums + t, (const ce_tally *)shape - (t + 1));
-    uint64_t offset = (uint32_t)row + SHAPE_WORDS, step = body + shape->edgeCount;
-    for (uint64_t edge = body; edge < step; edge++) tags[tagCount++] = edge << CE_KEY_BITS | record[rows[offset++] >> 32];
-    for (size_t k = 0; k < shape->outcomeCount; k++) {
-      const ce_outcome *outcome = outcome_at(walk, (uint32_t)offset);
+    const uint64_t row = ce_find_or_fill(descent, source, tags[--tagCount]), body = body_of(row);
+    if (row == 0 || count > CE_DESCENT_ITEMS) return -1;
+    const ce_pattern *pattern = (const ce_pattern *)pattern_of(rows, row);
+    for (size_t t = 0; sums != NULL && t < descent->tables->tallyCount; t++) add_tally(sums + t, (const ce_tally *)pattern - (t + 1));
+    const ce_edge *edges = (const ce_edge *)(pattern + 1);
+    uint64_t offset = (uint32_t)row + PATTERN_WORDS + pattern->edgeCount, step = body + pattern->edgeCount;
+    for (size_t k = 0; k < pattern->edgeCount; k++) tags[tagCount++] = tag_of(body + k, record[edges[k].position]);
+    for (size_t k = 0; k < pattern->outcomeCount; k++) {
+      const ce_outcome *outcome = outcome_at(descent, (uint32_t)offset);
       const uint64_t isStep = outcome->kind == CE_STEP;
-      walk->scratch[count++] = isStep * step << 32 | offset;
+      descent->scratch[count++] = isStep * step << 32 | offset;
       step += isStep * STEP_WORDS;
       offset += 1 + 2 * outcome->questionCount;
     }
@@ -95,70 +96,70 @@ static ptrdiff_t gather(ce_walk *walk, size_t source, const uint64_t *record, ce
   return (ptrdiff_t)count;
 }
 
-INLINE const ce_step *step_of(const ce_walk *walk, uint64_t gathered) { return (const ce_step *)(walk->tables->rows + (gathered >> 32)); }
+INLINE const ce_step *step_of(const ce_descent *descent, uint64_t gathered) { return (const ce_step *)(descent->tables->rows + (gathered >> 32)); }
 
 // MARK: Answers
 
-// The memo has the key of a property's view once the property is known to hold for it. Its value is the classes of changes after
+// The memo has the key of a property's projection once the property is known to hold for it. The entry holds the classes of changes after
 // which the property holds, too. For the constraint, these are the classes that lead outside.
 
-static ce_answer known_constraint(const ce_walk *walk, uint64_t key) {
-  if (key < CE_SHORT_CONSTRAINT_KEYS) return walk->constraintAnswers[key];
-  return (ce_answer)recall(&walk->memo, 1ull << CE_CONSTRAINT_VIEW_BITS | key)->row;
+static ce_answer known_constraint(const ce_descent *descent, uint64_t key) {
+  if (key < CE_SHORT_CONSTRAINT_KEYS) return descent->constraintAnswers[key];
+  return (ce_answer)recall(&descent->memo, 1ull << CE_CONSTRAINT_PROJECTION_BITS | key)->row;
 }
 
-static ce_answer ask_constraint(ce_walk *walk, size_t source, uint32_t outcome, uint64_t key) {
-  ce_answer answer = known_constraint(walk, key);
+static ce_answer ask_constraint(ce_descent *descent, size_t source, uint32_t outcome, uint64_t key) {
+  ce_answer answer = known_constraint(descent, key);
   if (answer != CE_NO_ANSWER) return answer;
-  answer = walk->evaluate(walk->context, source, outcome, 0);
-  if (key < CE_SHORT_CONSTRAINT_KEYS) walk->constraintAnswers[key] = (uint8_t)answer;
-  else ce_remember(&walk->memo, 1ull << CE_CONSTRAINT_VIEW_BITS | key)->row = answer;
+  answer = descent->evaluate(descent->context, source, outcome, 0);
+  if (key < CE_SHORT_CONSTRAINT_KEYS) descent->constraintAnswers[key] = (uint8_t)answer;
+  else ce_remember(&descent->memo, 1ull << CE_CONSTRAINT_PROJECTION_BITS | key)->row = answer;
   return answer;
 }
 
-ce_answer ce_ask_step(ce_walk *walk, size_t source, const uint64_t *record, uint32_t change) {
-  const uint64_t key = views_in(walk, record)[0] ^ change;
-  const ce_answer answer = known_constraint(walk, key);
+ce_answer ce_ask_step(ce_descent *descent, size_t source, const uint64_t *record, uint32_t change) {
+  const uint64_t key = projections_in(descent, record)[0] ^ change;
+  const ce_answer answer = known_constraint(descent, key);
   if (answer != CE_NO_ANSWER) return answer;
-  for (ptrdiff_t k = gather(walk, source, record, NULL); k-- > 0;) {
-    const uint64_t gathered = walk->scratch[k];
-    if (gathered >> 32 != 0 && step_of(walk, gathered)->constraintChange == change)
-      return ask_constraint(walk, source, (uint32_t)gathered, key);
+  for (ptrdiff_t k = gather(descent, source, record, NULL); k-- > 0;) {
+    const uint64_t gathered = descent->scratch[k];
+    if (gathered >> 32 != 0 && step_of(descent, gathered)->constraintChange == change)
+      return ask_constraint(descent, source, (uint32_t)gathered, key);
   }
   return CE_NO_ANSWER;
 }
 
 /// `CE_YES` if there is nothing to report.
-static ce_answer ask(ce_walk *walk, size_t source, uint32_t outcome, uint64_t question) {
+static ce_answer ask(ce_descent *descent, size_t source, uint32_t outcome, uint64_t question) {
   const size_t predicate = question >> CE_PREDICATE_SHIFT;
   if (predicate == 0) {
-    const ce_answer answer = ask_constraint(walk, source, outcome, question);
-    walk->isMisjudged |= answer == CE_YES;
+    const ce_answer answer = ask_constraint(descent, source, outcome, question);
+    descent->isMisjudged |= answer == CE_YES;
     return answer == CE_NO_ANSWER ? answer : answer == CE_YES ? CE_NO : CE_YES;
   }
-  if (recall(&walk->memo, question)->tag != 0) return CE_YES;
-  const ce_answer answer = walk->evaluate(walk->context, source, outcome, predicate);
-  if (answer == CE_YES) ce_remember(&walk->memo, question);
+  if (recall(&descent->memo, question)->tag != 0) return CE_YES;
+  const ce_answer answer = descent->evaluate(descent->context, source, outcome, predicate);
+  if (answer == CE_YES) ce_remember(&descent->memo, question);
   return answer;
 }
 
-bool ce_ask_predicates(ce_walk *walk, size_t source, const uint64_t *record, uint64_t predicates) {
-  const uint64_t *views = views_in(walk, record);
-  // A step that changes nothing of a view has no question about it. So the source itself is asked, which also shows that the
-  // property reads nothing outside its view there.
+bool ce_ask_predicates(ce_descent *descent, size_t source, const uint64_t *record, uint64_t predicates) {
+  const uint64_t *projections = projections_in(descent, record);
+  // A step that changes nothing of a projection has no question about it. So the source itself is asked, which also shows that the
+  // property reads nothing outside its projection there.
   for (uint64_t rest = predicates & ~1ull; rest != 0; rest &= rest - 1) {
     const uint64_t predicate = (uint64_t)__builtin_ctzll(rest);
-    if (ask(walk, source, 0, predicate << CE_PREDICATE_SHIFT | views[predicate]) != CE_YES) return false;
+    if (ask(descent, source, 0, predicate << CE_PREDICATE_SHIFT | projections[predicate]) != CE_YES) return false;
   }
-  const ptrdiff_t count = gather(walk, source, record, NULL);
+  const ptrdiff_t count = gather(descent, source, record, NULL);
   if (count < 0) return false;
   uint64_t settled = predicates;
   for (ptrdiff_t k = 0; k < count; k++) {
-    const ce_outcome *outcome = outcome_at(walk, (uint32_t)walk->scratch[k]);
+    const ce_outcome *outcome = outcome_at(descent, (uint32_t)descent->scratch[k]);
     for (size_t q = 0; q < outcome->questionCount; q++) {
       const uint64_t change = questions_of(outcome)[q].change, predicate = change >> CE_PREDICATE_SHIFT;
       if ((predicates >> predicate & 1) == 0) continue;
-      const ce_answer answer = ask(walk, source, (uint32_t)walk->scratch[k], change ^ views[predicate]);
+      const ce_answer answer = ask(descent, source, (uint32_t)descent->scratch[k], change ^ projections[predicate]);
       if (answer == CE_NO_ANSWER) return false;
       if (answer == CE_NO) settled &= ~(1ull << predicate);
     }
@@ -166,7 +167,7 @@ bool ce_ask_predicates(ce_walk *walk, size_t source, const uint64_t *record, uin
   for (; settled != 0; settled &= settled - 1) {
     const uint64_t predicate = (uint64_t)__builtin_ctzll(settled);
     const uint64_t classes = ((const ce_tally *)record)[predicate / CE_TALLIED_PREDICATES].classes[predicate % CE_TALLIED_PREDICATES];
-    ce_remember(&walk->memo, predicate << CE_PREDICATE_SHIFT | views[predicate])->row |= classes & INT64_MAX;
+    ce_remember(&descent->memo, predicate << CE_PREDICATE_SHIFT | projections[predicate])->row |= classes & INT64_MAX;
   }
   return true;
 }
@@ -174,34 +175,34 @@ bool ce_ask_predicates(ce_walk *walk, size_t source, const uint64_t *record, uin
 // MARK: Lists
 
 /// Writes the dimensions of a source into the record behind those of a batch.
-static const uint64_t *spare_record(ce_walk *walk, size_t source) {
-  uint64_t *record = walk->records + CE_WALK_BATCH * record_words(walk->tables);
-  find_dimensions(walk->tables, walk->sources + source, 1, record, ce_has_fast_bmi2());
+static const uint64_t *spare_record(ce_descent *descent, size_t source) {
+  uint64_t *record = descent->records + CE_DESCENT_BATCH * record_words(descent->tables);
+  find_dimensions(descent->tables, descent->sources + source, 1, record, ce_has_fast_bmi2());
   return record;
 }
 
-bool ce_list_outcomes(ce_walk *walk, size_t source) {
-  const uint64_t *record = spare_record(walk, source);
-  const ce_numbers state = walk->sources[source];
-  const uint64_t key = views_in(walk, record)[0];
-  const ptrdiff_t count = gather(walk, source, record, NULL);
+bool ce_list_outcomes(ce_descent *descent, size_t source) {
+  const uint64_t *record = spare_record(descent, source);
+  const ce_numbers state = descent->sources[source];
+  const uint64_t key = projections_in(descent, record)[0];
+  const ptrdiff_t count = gather(descent, source, record, NULL);
   if (count < 0) return false;
   for (ptrdiff_t k = 0; k < count; k++) {
-    const uint32_t offset = (uint32_t)walk->scratch[k];
-    const ce_outcome *outcome = outcome_at(walk, offset);
-    ce_listed *listed = walk->listed + k;
+    const uint32_t offset = (uint32_t)descent->scratch[k];
+    const ce_outcome *outcome = outcome_at(descent, offset);
+    ce_listed *listed = descent->listed + k;
     *listed = (ce_listed){state, offset, outcome->kind};
-    if (outcome->kind == CE_OUTSIDE && ask_constraint(walk, source, offset, key ^ questions_of(outcome)->change) != CE_NO) return false;
+    if (outcome->kind == CE_OUTSIDE && ask_constraint(descent, source, offset, key ^ questions_of(outcome)->change) != CE_NO) return false;
     if (outcome->kind != CE_STEP) continue;
-    const ce_step *step = step_of(walk, walk->scratch[k]);
-    const ce_answer answer = ask_constraint(walk, source, offset, key ^ step->constraintChange);
+    const ce_step *step = step_of(descent, descent->scratch[k]);
+    const ce_answer answer = ask_constraint(descent, source, offset, key ^ step->constraintChange);
     listed->successor = (ce_numbers){state.low ^ step->change.low, state.high ^ step->change.high};
-    if (answer == CE_NO_ANSWER || (answer == CE_YES && !ce_renumber(walk, &listed->successor, 1))) return false;
+    if (answer == CE_NO_ANSWER || (answer == CE_YES && !ce_renumber(descent, &listed->successor, 1))) return false;
     const bool isSame = listed->successor.low == state.low && listed->successor.high == state.high;
     listed->kind = answer == CE_NO ? CE_OUTSIDE : isSame ? CE_UNCHANGED : CE_STEP;
   }
-  walk->listedCount = (size_t)count;
+  descent->listedCount = (size_t)count;
   return true;
 }
 
-bool ce_sum_tallies(ce_walk *walk, size_t source, ce_tally *sums) { return gather(walk, source, spare_record(walk, source), sums) >= 0; }
+bool ce_sum_tallies(ce_descent *descent, size_t source, ce_tally *sums) { return gather(descent, source, spare_record(descent, source), sums) >= 0; }

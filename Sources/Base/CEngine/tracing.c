@@ -8,7 +8,7 @@ const bool ce_is_traced = false;
 
 // MARK: Twins
 
-// The compiler of a specification replaces these. The list of twins ends with NULL.
+// The compiler of a specification replaces these two lists. The list of twins ends with NULL.
 __attribute__((weak)) const void *ce_plain_functions[1];
 __attribute__((weak)) const void *ce_traced_functions[1];
 
@@ -28,7 +28,7 @@ static pair *find(const void *function) {
 bool ce_has_twins(void) { return *(const void *volatile *)ce_traced_functions != NULL; }
 
 const void *ce_twin(const void *function) {
-  // Through pointers that the optimiser cannot follow, since the lists are longer than they are declared here.
+  // The lists are read through pointers that the optimiser cannot follow, since the lists are longer than they are declared here.
   const void **volatile plain = ce_plain_functions, **volatile twins = ce_traced_functions;
   if (!ce_has_twins()) return NULL;
   if (pairs == NULL) {
@@ -67,7 +67,7 @@ bool ce_with_trace(const ce_trace *setting, void (*body)(void *, ce_trace *), vo
   ce_tracing.origin = ce_tracing.source + 2 * setting->size - CE_TRACED_BYTES;
   ce_fault fault;
   const bool isDone = ce_guard(call_body, &(call){body, context}, &fault, false) == CE_OK;
-  // The labels can be freed from now on, so no address may have one.
+  // The taints can be freed from now on, so no address may have one.
   ce_tracing.origin = -(uintptr_t)CE_TRACED_BYTES;
   return isDone;
 }
@@ -79,22 +79,22 @@ void ce_end_trace(bool isFailure) {
   ce_raise("the trace has ended", NULL, 0);
 }
 
-// MARK: Labels
+// MARK: Taints
 
-/// The labels of some bytes; NULL outside the traced part of the stack.
-static uint8_t *labels_of(const void *bytes, size_t count) {
+/// The taints of some bytes; NULL outside the traced part of the stack.
+static uint8_t *taints_of(const void *bytes, size_t count) {
   const uintptr_t offset = (uintptr_t)bytes - ce_tracing.origin;
-  return offset < CE_TRACED_BYTES && count <= CE_TRACED_BYTES - offset ? ce_tracing.labels + offset : NULL;
+  return offset < CE_TRACED_BYTES && count <= CE_TRACED_BYTES - offset ? ce_tracing.taints + offset : NULL;
 }
 
 void ce_touch(const void *bytes, size_t count) {
-  const uint8_t *labels = labels_of(bytes, count);
-  for (size_t k = 0; labels != NULL && k < count && ce_tracing.touched == 0; k++) ce_tracing.touched = labels[k];
+  const uint8_t *taints = taints_of(bytes, count);
+  for (size_t k = 0; taints != NULL && k < count && ce_tracing.touched == 0; k++) ce_tracing.touched = taints[k];
 }
 
-void ce_clear_labels(const void *bytes, size_t count) {
-  uint8_t *labels = labels_of(bytes, count);
-  if (labels != NULL) memset(labels, 0, count);
+void ce_clear_taints(const void *bytes, size_t count) {
+  uint8_t *taints = taints_of(bytes, count);
+  if (taints != NULL) memset(taints, 0, count);
 }
 
 /// Whether bytes of the source go to the same place in the successor. Every step begins with such a copy.
@@ -113,15 +113,15 @@ void ce_trace_copy(const void *target, const void *source, size_t count) {
   ce_touch(target, count);
 }
 
-void ce_trace_store(const void *target, const void *source, size_t count, uint64_t labels) {
+void ce_trace_store(const void *target, const void *source, size_t count, uint64_t taints) {
   if (changes_nothing(target, source, count)) return;
-  if (ce_tracing.touched == 0) ce_tracing.touched = labels;
+  if (ce_tracing.touched == 0) ce_tracing.touched = taints;
   ce_touch(target, count);
 }
 
 void ce_trace_stack_copy(const void *target, const void *source, size_t count) {
-  uint8_t *to = labels_of(target, count);
-  const uint8_t *from = labels_of(source, count);
+  uint8_t *to = taints_of(target, count);
+  const uint8_t *from = taints_of(source, count);
   if (to == NULL) ce_end_trace(false);
   if (from != NULL) memmove(to, from, count);
 }
@@ -129,10 +129,10 @@ void ce_trace_stack_copy(const void *target, const void *source, size_t count) {
 // MARK: Split lists
 
 const ce_split *ce_find_split(__attribute__((noescape)) const void *list, size_t size) {
-  const uint8_t *labels = labels_of(list, size), *ofSource = ce_tracing.labels + CE_TRACED_BYTES - 2 * ce_tracing.size;
-  for (size_t k = 0; labels != NULL && k < ce_tracing.splitCount; k++) {
+  const uint8_t *taints = taints_of(list, size), *ofSource = ce_tracing.taints + CE_TRACED_BYTES - 2 * ce_tracing.size;
+  for (size_t k = 0; taints != NULL && k < ce_tracing.splitCount; k++) {
     const ce_split *split = ce_tracing.splits + k;
-    if (split->size == size && memcmp(labels, ofSource + split->offset, size) == 0) return split;
+    if (split->size == size && memcmp(taints, ofSource + split->offset, size) == 0) return split;
   }
   return NULL;
 }
@@ -143,7 +143,7 @@ static size_t length_of(const ce_split *split, const uint8_t *list) {
   return length;
 }
 
-/// It may read a few bytes behind the list, which lies on the stack.
+/// This function may read a few bytes behind the list, which lies on the stack.
 static uint64_t element_at(const ce_split *split, const uint8_t *list, size_t index) {
   uint64_t word;
   memcpy(&word, list + index * split->stride, sizeof word);

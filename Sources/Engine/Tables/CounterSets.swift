@@ -4,8 +4,8 @@ import DistCheckRuntime
 
 /// Which counters the value of a part has, as bits: for each kind of counters some ranks, and then the fresh counters of a step.
 ///
-/// Renumbering reads every counter of a state, so rows hold steps without it. The walk renumbers a successor afterwards, if the
-/// union of these sets has a gap. Predicates only compare counters, so the views of such a step decide their answers all the same.
+/// Renumbering reads every counter of a state, so rows hold steps without it. The descent renumbers a successor afterwards, if the
+/// union of these sets has a gap. Predicates only compare counters, so the projections of such a step decide their answers all the same.
 struct CounterSets {
   /// How many fresh counters of a step there are bits for.
   private static let freshCount = 3
@@ -14,24 +14,24 @@ struct CounterSets {
   private let width: Int
   private let kindCount: Int
 
-  /// Nil where there are too many kinds.
+  /// Fails if there are too many kinds of counters.
   init?(_ layout: Layout, _ partition: Partition) {
     var kinds: [Layout.Feature?] = []
     for site in layout.sites(where: \.isCounter) {
       if !kinds.contains(site.layout.feature) { kinds.append(site.layout.feature) }
-      let part = partition.atoms[Int(partition.labels[site.offset]) - 1].part
+      let part = partition.atoms[Int(partition.taints[site.offset]) - 1].part
       sites.append((part, kinds.firstIndex(of: site.layout.feature)!, site))
     }
     (kindCount, width) = (kinds.count, Int(CE_COUNTER_BITS) / max(1, kinds.count))
     guard width > Self.freshCount else { return nil }
   }
 
-  /// As `ce_tables` has them.
+  /// The masks `counterParts`, `leastCounters` and `freshCounters` of `ce_tables`.
   var parts: UInt64 { sites.reduce(0) { $0 | 1 << $1.part } }
   var least: UInt32 { (0..<kindCount).reduce(0) { $0 | 1 << ($1 * width) } }
   var fresh: UInt32 { (least * (1 << Self.freshCount - 1)) << (width - Self.freshCount) }
 
-  /// Nil where a counter has no bit.
+  /// The set of the counters in a part; nil if some counter has no bit.
   func set(of part: Int, in state: UnsafeRawPointer) -> UInt32? {
     var set: UInt32 = 0
     for (owner, kind, site) in sites where owner == part && site.tests?.allSatisfy({ $0.passes(state) }) ?? true {

@@ -4,29 +4,29 @@ import DistCheckRuntime
 import DistCheckSymmetry
 import Synchronization
 
-/// Numbers for the values of each part, and the keys that these values add to each view. All workers share it.
+/// Numbers for the values of each part, and the keys that these values add to each projection. All workers share the numbers.
 ///
 /// Nobody knows beforehand how many values a part will have. So a part takes the next free bit of the numbered state whenever
-/// its values have doubled. Earlier states have 0 there, and stay as they are. The key of a view gets its bits in the same way.
+/// its values have doubled. Earlier states have 0 there, and stay as they are. The key of a projection gets its bits in the same way.
 final class PartNumbers {
   /// A `ValueTable`, and the bits that its numbers have got so far.
-  private struct Projection {
+  private struct Share {
     var values: ValueTable
     var bits = ce_numbers()
   }
 
   let partCount: Int
-  let viewCount: Int
+  let projectionCount: Int
   let imageCount: Int
-  /// The parts as the walk in C reads them.
+  /// The parts as the descent in C reads them.
   let parts: UnsafeMutablePointer<ce_part>
   /// The bits of two groups of parts, once numbered states have more than `directBits`.
   let halves = UnsafeMutablePointer<(ce_numbers, ce_numbers)>.filled(with: (ce_numbers(), ce_numbers()))
   let directBits: Int
   /// Whether a value could not be numbered.
   let isExhausted = Atomic(false)
-  /// A bit for each view whose keys have run out of bits, and are wrong from then on.
-  let wideViews = Atomic<UInt64>(0)
+  /// A bit for each projection whose keys have run out of bits, and are wrong from then on.
+  let wideProjections = Atomic<UInt64>(0)
   /// Elements of split lists that have no count.
   let unknownElements = Mutex(SplitList.Elements())
   /// The words of a state with the counts of its split lists, and without them.
@@ -39,9 +39,9 @@ final class PartNumbers {
   private let thresholds: TableThresholds
   private let values: UnsafeMutablePointer<ValueTable>
   private var valueTableCount = 0
-  /// By view and part; nil where a view has nothing of a part.
-  private let projections: UnsafeMutablePointer<Projection?>
-  /// By view, the bits of its keys that no part has got yet.
+  /// The share of each part in each projection; nil where a projection has nothing of a part.
+  private let shares: UnsafeMutablePointer<Share?>
+  /// For each projection, the bits of the key that no part has got yet.
   private let freeBits: UnsafeMutablePointer<Range<Int>>
   private var records: [PagedMemory] = []
   private var usedBits = 0
@@ -49,17 +49,17 @@ final class PartNumbers {
   private var split: Int?
   private let group: SmallGroup?
   let counterSets: CounterSets
-  /// By permutation and part, the part that it becomes.
+  /// For each permutation, the part that each part becomes.
   private let imageParts: [[Int?]]
   /// Some state, so that the other parts have valid values while one part is permuted.
   private let example: [UInt64]
 
   init(
-    _ partition: Partition, _ system: TransitionSystem, _ counterSets: CounterSets, viewCount: Int,
+    _ partition: Partition, _ system: TransitionSystem, _ counterSets: CounterSets, projectionCount: Int,
     _ thresholds: TableThresholds
   ) throws(OutOfMemory) {
     self.counterSets = counterSets
-    (self.partition, self.thresholds, self.viewCount) = (partition, thresholds, viewCount)
+    (self.partition, self.thresholds, self.projectionCount) = (partition, thresholds, projectionCount)
     (partCount, splitLists) = (partition.owners.count, partition.splitLists)
     (words, stateWords) = (partition.significantBits.count, system.packing.stateWords)
     example = system.initialStates[0] + Array(repeating: 0, count: words - stateWords)
@@ -75,22 +75,23 @@ final class PartNumbers {
       }
     }
     (parts, values) = (.allocate(capacity: partCount), .allocate(capacity: partCount))
-    projections = .filled(with: nil, count: viewCount * partCount)
-    freeBits = .allocate(capacity: viewCount)
+    shares = .filled(with: nil, count: projectionCount * partCount)
+    freeBits = .allocate(capacity: projectionCount)
     for part in 0..<partCount {
       let most = thresholds.mostValues
-      let views = try PagedMemory.reserve(values: most, bytes: 8 * viewCount)
-      records.append(views)
+      let projections = try PagedMemory.reserve(values: most, bytes: 8 * projectionCount)
+      records.append(projections)
       let images = try PagedMemory.reserve(values: most, bytes: 24 * imageCount)
       records.append(images)
       let counters = try PagedMemory.reserve(values: most, bytes: 4)
       records.append(counters)
       let capacity = min(
-        most, views.byteCount / (8 * viewCount), counters.byteCount / 4, images.byteCount / max(1, 24 * imageCount))
+        most, projections.byteCount / (8 * projectionCount), counters.byteCount / 4,
+        images.byteCount / max(1, 24 * imageCount))
       (values + part).initialize(to: try ValueTable(bits: partition.bits(of: part), capacity: capacity))
       valueTableCount += 1
       parts[part] = ce_part(
-        bits: ce_numbers(), views: views.base.assumingMemoryBound(to: UInt64.self),
+        bits: ce_numbers(), projections: projections.base.assumingMemoryBound(to: UInt64.self),
         images: images.base.assumingMemoryBound(to: ce_numbers.self),
         ranks: (images.base + 16 * imageCount * capacity).assumingMemoryBound(to: UInt64.self),
         counters: counters.base.assumingMemoryBound(to: UInt32.self))
@@ -99,18 +100,18 @@ final class PartNumbers {
 
   deinit {
     for part in 0..<valueTableCount { values[part].deallocate() }
-    for index in 0..<viewCount * partCount { projections[index]?.values.deallocate() }
+    for index in 0..<projectionCount * partCount { shares[index]?.values.deallocate() }
     for memory in records { memory.release() }
     parts.deallocate()
     values.deallocate()
-    projections.deallocate()
+    shares.deallocate()
     freeBits.deallocate()
     halves.deallocate()
   }
 
   var valueCount: Int { locked { (0..<partCount).reduce(0) { $0 + values[$1].count } } }
 
-  /// An estimate, which takes no time.
+  /// A running estimate of the memory in use.
   let byteCount = Atomic(0)
 
   @inline(__always)
@@ -133,14 +134,14 @@ final class PartNumbers {
     var areKnown = true
     for list in splitLists {
       list.count(in: state) { element in
-        note(unknown: element, of: list.shape)
+        note(unknown: element, of: list.split)
         areKnown = false
       }
     }
     return areKnown
   }
 
-  /// The tables that replace these will have a count for the element.
+  /// Exhausts the numbers, so that new tables with a count for the element take over.
   func note(unknown element: UInt64, of list: ce_split) {
     unknownElements.withLock { _ = $0[list.offset, default: []].insert(element) }
     isExhausted.store(true, ordering: .releasing)
@@ -166,20 +167,20 @@ final class PartNumbers {
     return result
   }
 
-  /// By view, what the value with a number adds to its key.
+  /// The bits that a numbered value adds to the key of each projection.
   @inline(__always)
   func keys(of number: Int, of part: Int) -> UnsafePointer<UInt64> {
-    UnsafePointer(parts[part].views + number &* viewCount)
+    UnsafePointer(parts[part].projections + number &* projectionCount)
   }
 
-  /// The bits that a part of a state adds to the key of a view.
-  func key(of view: Int, _ part: Int, in state: UnsafePointer<UInt64>) -> UInt64 {
-    let projection = projections + (view &* partCount &+ part)
-    guard projection.pointee != nil else { return 0 }
-    guard let number = projection.pointee!.values.number(in: state) else {
-      return locked { makeKey(of: view, part, in: state) }
+  /// The bits that a part of a state adds to the key of a projection.
+  func key(of projection: Int, _ part: Int, in state: UnsafePointer<UInt64>) -> UInt64 {
+    let share = shares + (projection &* partCount &+ part)
+    guard share.pointee != nil else { return 0 }
+    guard let number = share.pointee!.values.number(in: state) else {
+      return locked { makeKey(of: projection, part, in: state) }
     }
-    return ce_deposit_number(number.word, projection.pointee!.bits).low
+    return ce_deposit_number(number.word, share.pointee!.bits).low
   }
 
   // MARK: Under the lock
@@ -208,17 +209,18 @@ final class PartNumbers {
     }
     let number = values[part].add(state)
     EngineBug.require(number >> parts[part].bits.count == 0, "the number of a value does not fit the bits of its part")
-    byteCount.add(values[part].bytesPerValue + 8 * viewCount + 24 * imageCount, ordering: .relaxed)
+    byteCount.add(values[part].bytesPerValue + 8 * projectionCount + 24 * imageCount, ordering: .relaxed)
     if counters != 0 { parts[part].counters[number] = counters }
-    for view in 0..<viewCount { parts[part].views[number * viewCount + view] = makeKey(of: view, part, in: state) }
+    for projection in 0..<projectionCount {
+      parts[part].projections[number * projectionCount + projection] = makeKey(of: projection, part, in: state)
+    }
     guard let group else { return number }
     var (value, image) = (example, example)
     write(number, of: part, to: &value)
     composeLists(in: &value)
     func note(image index: Int, _ target: Int, _ other: Int) {
       parts[part].images[number * imageCount + index] = ce_deposit_number(other.word, parts[target].bits)
-      // That sorts the identities by their numbers, so that fewer combinations of values need rows.
-      parts[part].ranks[number * imageCount + index] = other.word << (45 - 15 * (target % 4))
+      parts[part].ranks[number * imageCount + index] = Self.rank(of: other, in: target)
     }
     note(image: 0, part, number)
     for permutation in imageParts.indices {
@@ -233,6 +235,10 @@ final class PartNumbers {
     }
     return number
   }
+
+  /// The rank of an image has the numbers of its parts as four digits of 15 bits, the first part's highest. The image with the
+  /// least rank thus has its identities sorted, so that fewer combinations of values need rows. Ties and overflows do no harm.
+  private static func rank(of number: Int, in part: Int) -> UInt64 { number.word << (15 * (3 - part % 4)) }
 
   /// Gives a part another bit, if its next number needs one.
   private func makeRoom(in part: Int) -> Bool {
@@ -253,22 +259,22 @@ final class PartNumbers {
     return true
   }
 
-  private func makeKey(of view: Int, _ part: Int, in state: UnsafePointer<UInt64>) -> UInt64 {
-    let projection = projections + (view &* partCount &+ part)
-    guard projection.pointee != nil else { return 0 }
-    var number = projection.pointee!.values.number(in: state)
+  private func makeKey(of projection: Int, _ part: Int, in state: UnsafePointer<UInt64>) -> UInt64 {
+    let share = shares + (projection &* partCount &+ part)
+    guard share.pointee != nil else { return 0 }
+    var number = share.pointee!.values.number(in: state)
     if number == nil {
-      let count = projection.pointee!.values.count
-      let needsBit = count >> projection.pointee!.bits.count > 0
-      guard count < projection.pointee!.values.capacity, !needsBit || !freeBits[view].isEmpty else {
-        wideViews.bitwiseOr(1 << view, ordering: .releasing)
+      let count = share.pointee!.values.count
+      let needsBit = count >> share.pointee!.bits.count > 0
+      guard count < share.pointee!.values.capacity, !needsBit || !freeBits[projection].isEmpty else {
+        wideProjections.bitwiseOr(1 << projection, ordering: .releasing)
         return 0
       }
-      if needsBit { projection.pointee!.bits.insert(bit: freeBits[view].removeFirst()) }
-      number = projection.pointee!.values.add(state)
-      byteCount.add(projection.pointee!.values.bytesPerValue, ordering: .relaxed)
+      if needsBit { share.pointee!.bits.insert(bit: freeBits[projection].removeFirst()) }
+      number = share.pointee!.values.add(state)
+      byteCount.add(share.pointee!.values.bytesPerValue, ordering: .relaxed)
     }
-    return ce_deposit_number(UInt64(number!), projection.pointee!.bits).low
+    return ce_deposit_number(UInt64(number!), share.pointee!.bits).low
   }
 
   // MARK: While no worker is at work
@@ -277,42 +283,43 @@ final class PartNumbers {
   func checkInvariants() {
     let allBits = (0..<partCount).reduce(into: ce_numbers()) { $0.formUnion(parts[$1].bits) }
     EngineBug.require(allBits.count == (0..<partCount).reduce(0) { $0 + parts[$1].bits.count }, "two parts share a bit")
-    for view in 0..<viewCount {
-      let bits = (0..<partCount).compactMap { projections[view * partCount + $0]?.bits.low }
-      EngineBug.require(bits.reduce(0, |) == bits.reduce(0, &+), "two parts share a bit of a view")
+    for projection in 0..<projectionCount {
+      let bits = (0..<partCount).compactMap { shares[projection * partCount + $0]?.bits.low }
+      EngineBug.require(bits.reduce(0, |) == bits.reduce(0, &+), "two parts share a bit of a projection")
     }
     var state = example
     for part in 0..<partCount {
       for number in stride(from: values[part].count - 1, through: 0, by: -1 - values[part].count / 8) {
         write(number, of: part, to: &state)
         EngineBug.require(values[part].number(in: state) == number, "a value has two numbers")
-        for view in 0..<viewCount {
-          let stored = keys(of: number, of: part)[view]
-          EngineBug.require(stored == key(of: view, part, in: state), "a value has the key of an earlier view")
+        for projection in 0..<projectionCount {
+          let stored = keys(of: number, of: part)[projection]
+          EngineBug.require(
+            stored == key(of: projection, part, in: state), "a value has the key of an earlier projection")
           EngineBug.require(number > 0 || stored == 0, "the first value of a part adds to a key")
         }
       }
     }
   }
 
-  /// Says which atoms a view consists of, and computes its keys anew.
-  func define(view: Int, atoms: Set<Int>, keyBits: Int) throws(OutOfMemory) {
-    freeBits[view] = 0..<min(keyBits, thresholds.viewBits)
-    wideViews.bitwiseAnd(~(1 << view), ordering: .relaxed)
+  /// Says which atoms a projection consists of, and computes its keys anew.
+  func define(projection: Int, atoms: Set<Int>, keyBits: Int) throws(OutOfMemory) {
+    freeBits[projection] = 0..<min(keyBits, thresholds.projectionBits)
+    wideProjections.bitwiseAnd(~(1 << projection), ordering: .relaxed)
     var state = example
     for part in 0..<partCount {
-      let (index, bits) = (view * partCount + part, partition.bits(of: part, where: atoms.contains))
-      if let old = projections[index]?.values {
+      let (index, bits) = (projection * partCount + part, partition.bits(of: part, where: atoms.contains))
+      if let old = shares[index]?.values {
         byteCount.subtract(old.count * old.bytesPerValue, ordering: .relaxed)
         old.deallocate()
       }
-      projections[index] = nil
+      shares[index] = nil
       if bits.contains(where: { $0 != 0 }) {
-        projections[index] = Projection(values: try ValueTable(bits: bits, capacity: thresholds.mostValues))
+        shares[index] = Share(values: try ValueTable(bits: bits, capacity: thresholds.mostValues))
       }
       for number in 0..<values[part].count {
         write(number, of: part, to: &state)
-        parts[part].views[number * viewCount + view] = makeKey(of: view, part, in: state)
+        parts[part].projections[number * projectionCount + projection] = makeKey(of: projection, part, in: state)
       }
     }
   }

@@ -2,7 +2,7 @@ internal import CDistCheckEngine
 import DistCheckKernel
 import DistCheckRuntime
 
-/// How the bytes of a state are divided into *parts*, whose values get numbers, and into *fields*, of which views consist.
+/// How the bytes of a state are divided into *parts*, whose values get numbers, and into *fields*, of which projections consist.
 ///
 /// All that maps and roles hold for one identity is a part. So is each network, bag or set, and each other large variable. Small
 /// variables share a part if one action writes them together. A field is a variable across all keys of its maps: `log` of all servers. The
@@ -22,9 +22,9 @@ final class Partition {
     case elements(offset: Int, case: Int?)
   }
 
-  /// The bytes that belong to one part and one field. Its label in a trace is its index plus 1.
+  /// The bytes that belong to one part and one field. An atom's taint in a trace is its index plus 1.
   struct Atom: Hashable {
-    /// -1 for the bytes of a split list, which belong to no part.
+    /// The atom's part; -1 for the bytes of a split list, which belong to no part.
     var part: Int
     var field: Int
     /// The offset of an element's count; each is an atom of its own.
@@ -33,23 +33,23 @@ final class Partition {
 
   static let mostParts = 32
 
-  /// Those of identities come first.
+  /// The owner of each part. Identities come first.
   let owners: [Owner]
   let atoms: [Atom]
-  /// By byte of a state; 0 for one without significant bits.
-  let labels: [UInt8]
+  /// The taint of each byte of a state; 0 for a byte without significant bits.
+  let taints: [UInt8]
   /// A mask over a state and the counts behind it.
   let significantBits: [UInt64]
   let splitLists: UnsafeMutableBufferPointer<SplitList>
-  /// The field of their totals.
+  /// The field that holds the totals of the split lists.
   let totals: Int?
   private let splitNetworks: [(list: Layout.List, offset: Int, size: Int)]
 
-  /// Nil where a state has too many parts or fields.
+  /// Fails if a state has too many parts or fields.
   ///
   /// - Parameters:
   ///   - elements: Nil where no list is to be split.
-  ///   - writes: By action, bytes that it was seen to change.
+  ///   - writes: The bytes that each action was seen to change.
   init?(_ system: TransitionSystem, _ elements: SplitList.Elements?, writes: [Set<Int>]) {
     var bits = Packing.significantBits(CounterSets.widened(system.layout)).withUnsafeBytes(Array.init)
     var places = Places(bytes: Array(repeating: (.constants, ""), count: bits.count))
@@ -72,15 +72,15 @@ final class Partition {
     let owners = all.filter(\.isIdentity) + all.filter { !$0.isIdentity }
     let atomOfByte = bits.indices.map { byte -> Atom? in
       guard bits[byte] != 0 else { return nil }
-      let isElement = lists.contains { (0..<$0.shape.elementCount).contains(byte - $0.shape.counts) }
+      let isElement = lists.contains { (0..<$0.split.elementCount).contains(byte - $0.split.counts) }
       return Atom(
         part: places.bytes[byte].owner.flatMap(owners.firstIndex) ?? -1,
         field: fields.firstIndex(of: places.bytes[byte].field)!, element: isElement ? byte : nil)
     }
     let atoms = atomOfByte.compactMap { $0 }.withoutRepetitions
     (self.owners, self.atoms, totals) = (owners, atoms, fields.firstIndex(of: Places.totals))
-    labels = atomOfByte.map { $0.map { UInt8(clamping: atoms.firstIndex(of: $0)! + 1) } ?? 0 }
-    for k in lists.indices { lists[k].shape.firstAtom = atoms.firstIndex { $0.element == lists[k].shape.counts } ?? 0 }
+    taints = atomOfByte.map { $0.map { UInt8(clamping: atoms.firstIndex(of: $0)! + 1) } ?? 0 }
+    for k in lists.indices { lists[k].split.firstAtom = atoms.firstIndex { $0.element == lists[k].split.counts } ?? 0 }
     splitLists = .copy(of: lists)
     guard owners.count <= Self.mostParts, atoms.count <= UInt8.max else { return nil }
   }
@@ -100,7 +100,7 @@ final class Partition {
     var bits = significantBits
     let wanted = [false] + atoms.indices.map { atoms[$0].part == part && isWanted($0) }
     bits.withUnsafeMutableBytes { bytes in
-      for byte in bytes.indices where !wanted[Int(labels[byte])] { bytes[byte] = 0 }
+      for byte in bytes.indices where !wanted[Int(taints[byte])] { bytes[byte] = 0 }
     }
     return bits
   }
@@ -114,7 +114,7 @@ extension Partition.Owner {
 /// The owner and the field of each byte.
 private struct Places {
   var bytes: [(owner: Partition.Owner?, field: String)]
-  /// Those without order that are variables of the state itself.
+  /// The unordered lists that are variables of the state itself.
   var lists: [(list: Layout.List, offset: Int, size: Int)] = []
 
   /// The bytes of each transport, and the offset of the length of its network.

@@ -1,7 +1,7 @@
 internal import CDistCheckEngine
 import DistCheckRuntime
 
-/// Gathers the outcomes, steps and edges of a row, and writes the row as `tables.h` describes it. For one thread.
+/// Gathers the outcomes, steps and edges of a row, and writes the row as `tables.h` draws it. Each thread has its own builder.
 struct RowBuilder {
   /// The most outcomes of a row, and the most instances that it passes on to its edges.
   static var capacity: Int { Int(CE_MOST_OUTCOMES) }
@@ -9,40 +9,38 @@ struct RowBuilder {
   private static var chunk: Int { 1024 }
   /// Words of outcomes and their questions.
   private static var mostWords: Int { 8 * capacity }
-  /// No row has this edge. The index keeps shapes under it, by their hashes.
-  static var shapeEdge: UInt64 { 1 }
 
-  /// By view, what the outcome that is added next does to its key.
+  /// For each projection, how the next outcome changes the key.
   let questions = UnsafeMutablePointer<ce_question>.allocate(capacity: Int(CE_MOST_DIMENSIONS))
   private(set) var isUnfit = false
-  private var header = ce_shape()
+  private var header = ce_pattern()
   private let outcomes = UnsafeMutablePointer<UInt64>.allocate(capacity: mostWords)
   private let steps = UnsafeMutablePointer<ce_step>.allocate(capacity: capacity)
   private let deferred = UnsafeMutablePointer<(instances: Instances, dimension: Int)>.allocate(capacity: capacity)
   private var (outcomeWords, deferredCount) = (0, 0)
   /// A bit for the dimension of each edge.
   private var edges: UInt64 = 0
-  /// The same for the dimensions on the path to the row.
+  /// A bit for each dimension on the path to the row.
   private var known: UInt64 = 0
-  /// The shape without its tallies, and where in it the instances of each edge begin.
-  private let shape = UnsafeMutablePointer<UInt64>.allocate(capacity: mostWords + 2 * capacity)
+  /// The pattern without its tallies, and the offset of each edge's instances in that pattern.
+  private let pattern = UnsafeMutablePointer<UInt64>.allocate(capacity: mostWords + 2 * capacity)
   private let lists = UnsafeMutablePointer<Int>.allocate(capacity: Int(CE_MOST_DIMENSIONS))
-  private var free = (shapes: 0..<0, bodies: 0..<0)
+  private var free = (patterns: 0..<0, bodies: 0..<0)
 
   func deallocate() {
     questions.deallocate()
     outcomes.deallocate()
     steps.deallocate()
     deferred.deallocate()
-    shape.deallocate()
+    pattern.deallocate()
     lists.deallocate()
   }
 
-  /// The tables were cleared.
+  /// Drops the reserved words, after the tables were cleared.
   mutating func forgetMemory() { free = (0..<0, 0..<0) }
 
   mutating func begin(known: UInt64) {
-    (self.known, header, outcomeWords, deferredCount, edges, isUnfit) = (known, ce_shape(), 0, 0, 0, false)
+    (self.known, header, outcomeWords, deferredCount, edges, isUnfit) = (known, ce_pattern(), 0, 0, 0, false)
   }
 
   mutating func discard() { isUnfit = true }
@@ -57,20 +55,20 @@ struct RowBuilder {
 
   /// - Parameters:
   ///   - change: Nil for an outcome that leads outside the constraint.
-  ///   - views: Those of `questions` that are valid. The others do not change.
-  mutating func add(_ action: Int, _ ordinal: Int, change: ce_numbers?, views: UInt64, firstStepProperty: Int) {
+  ///   - projections: A bit for each valid entry of `questions`. The outcome changes no other key.
+  mutating func add(_ action: Int, _ ordinal: Int, change: ce_numbers?, projections: UInt64, firstStepProperty: Int) {
     guard header.outcomeCount < Self.capacity, outcomeWords &+ 2 * Int(CE_MOST_DIMENSIONS) < Self.mostWords else {
       return isUnfit = true
     }
-    if views & 1 == 0 { questions[0] = ce_question() }
+    if projections & 1 == 0 { questions[0] = ce_question() }
     let kind = change.map { $0.low | $0.high == 0 ? CE_UNCHANGED : CE_STEP } ?? CE_OUTSIDE
     var outcome = ce_outcome(
       ordinal: UInt32(truncatingIfNeeded: ordinal), action: UInt16(action), kind: UInt8(kind), questionCount: 0)
     var next = outcomeWords &+ 1
-    for view in (views | 1).bits where view == 0 ? change == nil : questions[view].change != 0 {
-      let shift = view >= firstStepProperty ? Int(CE_STEP_VIEW_BITS) : 0
-      outcomes[next] = view.word << CE_PREDICATE_SHIFT | questions[view].change &<< shift.word
-      outcomes[next &+ 1] = questions[view].owner
+    for projection in (projections | 1).bits where projection == 0 ? change == nil : questions[projection].change != 0 {
+      let shift = projection >= firstStepProperty ? Int(CE_STEP_PROJECTION_BITS) : 0
+      outcomes[next] = ce_question.change(questions[projection].change &<< shift.word, of: projection)
+      outcomes[next &+ 1] = questions[projection].owner
       next &+= 2
       outcome.questionCount &+= 1
     }
@@ -85,53 +83,50 @@ struct RowBuilder {
   }
 
   /// - Returns: The row; nil if the tables have no room.
-  mutating func write(to tables: TransitionTables) -> UInt64? {
+  mutating func write(to tables: TransitionTables) -> Row? {
     header.edgeCount = UInt32(edges.nonzeroBitCount)
     let (edgeCount, stepWords) = (Int(header.edgeCount), Int(header.stepCount) &* MemoryLayout<ce_step>.size / 8)
-    guard let shape = share(describe(tables.shared), tables),
+    guard let pattern = share(describe(tables.shared), tables),
       let body = Self.take(edgeCount &+ stepWords, from: &free.bodies, tables)
     else { return nil }
-    let words = tables.shared.pointee.rows + body
-    for edge in 0..<edgeCount { words[edge] = (shape &+ lists[edge]).word }
-    UnsafeMutableRawPointer(words + edgeCount).copyMemory(from: steps, byteCount: 8 &* stepWords)
-    return body.word << 32 | shape.word
+    let row = Row(pattern: pattern, body: body)
+    for edge in 0..<edgeCount {
+      tables.shared.pointee.connect(edge: body &+ edge, toInstancesAt: pattern &+ lists[edge])
+    }
+    tables.shared.pointee.address(ofStep: 0, in: row).copyMemory(from: steps, byteCount: 8 &* stepWords)
+    return row
   }
 
-  // MARK: Shapes
+  // MARK: Patterns
 
-  /// Writes `shape` and `lists`, and returns the number of words.
+  /// Writes `pattern` and `lists`, and returns the number of words.
   private func describe(_ tables: UnsafeMutablePointer<ce_tables>) -> Int {
-    UnsafeMutableRawPointer(shape).storeBytes(of: header, as: ce_shape.self)
-    var next = 2 &+ Int(header.edgeCount)
-    (shape + next).update(from: outcomes, count: outcomeWords)
-    next &+= outcomeWords
-    let (partCount, views) = (tables.pointee.partCount, tables.pointee.tallyCount &* ce_tally.words)
+    let draft = RowPattern(words: pattern)
+    draft.words.storeBytes(of: header, as: ce_pattern.self)
+    draft.outcomes.copyMemory(from: outcomes, byteCount: 8 &* outcomeWords)
+    var next = (draft.outcomes - draft.words) / 8 &+ outcomeWords
     for (edge, dimension) in edges.bits.enumerated() {
-      // A record has the views before the parts.
-      let place = views &+ (dimension < partCount ? tables.pointee.viewCount &+ dimension : dimension &- partCount)
-      (shape[2 &+ edge], lists[edge]) = (place.word << 32 | edge.word, next)
-      next &+= 2
-      for k in 0..<deferredCount where deferred[k].dimension == dimension {
-        shape[next] = deferred[k].instances.word
-        next &+= 1
-      }
-      (shape[lists[edge]], shape[lists[edge] &+ 1]) = (known | 1 &<< dimension.word, (next &- lists[edge] &- 2).word)
+      draft[edge: edge] = ce_edge(number: UInt32(edge), position: tables.pointee.position(of: dimension))
+      lists[edge] = next
+      let list = InstanceList(words: pattern + next)
+      list.begin(known: known | 1 &<< dimension.word)
+      for k in 0..<deferredCount where deferred[k].dimension == dimension { list.append(deferred[k].instances) }
+      next &+= list.wordCount
     }
     return next
   }
 
-  /// The offset of a shape that equals `shape`. Few rows have a new one, so shapes stay in the processor's cache.
+  /// The offset of a pattern that equals `pattern`. Few rows have a new one, so patterns stay in the processor's cache.
   private mutating func share(_ count: Int, _ tables: TransitionTables) -> Int? {
     let (rows, tallyCount) = (tables.shared.pointee.rows!, tables.shared.pointee.tallyCount)
-    let tag = Self.shapeEdge << CE_KEY_BITS | hash(shape, width: count) >> CE_OFFSET_BITS
+    let tag = RowTag(hashOfPattern: hash(pattern, width: count)).word
     let found = Int(ce_find_row(tables.shared, tag))
-    if found != 0 && equal(rows + found, shape, width: count) { return found }
+    if found != 0 && equal(rows + found, pattern, width: count) { return found }
     let tallyWords = tallyCount * ce_tally.words
-    guard let start = Self.take((tallyWords + count + 7) & -8, from: &free.shapes, tables) else { return nil }
+    guard let start = Self.take((tallyWords + count + 7) & -8, from: &free.patterns, tables) else { return nil }
     (rows + start).update(repeating: 0, count: tallyWords)
-    (rows + start + tallyWords).update(from: shape, count: count)
-    tables.classes.tally(
-      outcomes: UnsafeBufferPointer(start: outcomes, count: outcomeWords), before: rows + start + tallyWords)
+    (rows + start + tallyWords).update(from: pattern, count: count)
+    tables.classes.tally(RowPattern(words: rows + start + tallyWords))
     if found == 0 { tables.publish(ce_slot(tag: tag, row: (start + tallyWords).word)) }
     return start + tallyWords
   }
@@ -145,10 +140,6 @@ struct RowBuilder {
     free = free.lowerBound + words..<free.upperBound
     return free.lowerBound - words
   }
-}
-
-extension ce_tally {
-  static var words: Int { MemoryLayout<ce_tally>.size / 8 }
 }
 
 /// The positions of the bits that are set in a word, from the lowest on.

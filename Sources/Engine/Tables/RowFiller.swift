@@ -2,43 +2,43 @@ internal import CDistCheckEngine
 import DistCheckKernel
 import DistCheckRuntime
 
-/// Runs the specification for what a walk does not find in the tables. For one thread.
+/// Runs the specification for what a descent does not find in the tables. Each thread has its own filler.
 ///
-/// A row belongs to an edge and to the value of that edge's dimension. It knows the dimensions on its path from the
+/// A row belongs to an edge and to the value of that edge's dimension. The row knows the dimensions on its path from the
 /// first edge, and runs the instances that the edge lists. An instance that touches nothing else does the same in all
 /// states with these values, so it becomes an outcome of the row, or is disabled for good. Every other instance goes to
-/// a new edge. Which edge that is decides only how many rows there will be.
+/// a new edge. The choice of that edge decides only how many rows there will be.
 struct RowFiller {
   private enum Task {
-    case fill(tag: UInt64)
+    case fill(tag: RowTag)
     case evaluate(predicate: Int, outcome: UInt32)
     case mayStop
-    /// In the successor of a step.
+    /// Evaluates the direct properties in the successor of a step.
     case evaluateDirectly(step: Int)
-    /// Of all outcomes that the walk has listed.
+    /// Evaluates the direct properties for all outcomes that the descent has listed.
     case evaluateListed
   }
 
   var tracer: Tracer
-  /// Whether the last walk has wished for a view. Its results may be wrong then.
+  /// Whether the last descent has wished for a projection. The results of such a descent may be wrong.
   private(set) var wishes = false
   private(set) var hasFailed = false
-  /// Successors in the last walk that violate an invariant or reach a goal.
+  /// Successors in the last descent that violate an invariant or reach a goal.
   private(set) var findings: [(property: Int, state: [UInt64])] = []
-  /// By predicate, how often its answer was not known.
+  /// How often the answer of each predicate was not known.
   let evaluations = UnsafeMutableBufferPointer<Int>.copy(of: Array(repeating: 0, count: Int(CE_MOST_DIMENSIONS)))
 
   private unowned(unsafe) let tables: TransitionTables
   private unowned(unsafe) let numbers: PartNumbers
-  private let walk: UnsafeMutablePointer<ce_walk>
-  /// Has room for counters that are not renumbered.
+  private let descent: UnsafeMutablePointer<ce_descent>
+  /// A packing with room for counters that are not renumbered.
   let packing: Packing
   private let renumber: ((UnsafeMutableRawPointer) -> Void)?
   private let mayStop: Closure
   private let significantBits: UnsafeMutableBufferPointer<UInt64>
   private let dimensionsOfByte: UnsafeMutableBufferPointer<UInt64>
   private let atoms: UnsafeMutableBufferPointer<Partition.Atom>
-  /// By part, a bit for each part of the same kind of identities.
+  /// For each part, the set of parts that belong to the same kind of identities.
   private let siblings: UnsafeMutableBufferPointer<UInt64>
   private let partCount: Int
   private let memory: ScratchMemory = ScratchMemory()
@@ -52,8 +52,8 @@ struct RowFiller {
   private var source = 0
   private var result: UInt64 = 0
 
-  init(_ tables: TransitionTables, _ tracer: Tracer, _ walk: UnsafeMutablePointer<ce_walk>) {
-    (self.tables, numbers, self.tracer, self.walk) = (tables, tables.numbers, tracer, walk)
+  init(_ tables: TransitionTables, _ tracer: Tracer, _ descent: UnsafeMutablePointer<ce_descent>) {
+    (self.tables, numbers, self.tracer, self.descent) = (tables, tables.numbers, tracer, descent)
     let system = tables.code.system
     (renumber, mayStop) = (system.renumber, Closure(of: system.mayStop))
     packing = renumber == nil ? system.packing : Packing(CounterSets.widened(system.layout))
@@ -75,36 +75,37 @@ struct RowFiller {
     memory.deallocate()
   }
 
-  // MARK: Calls from the walk
+  // MARK: Calls from the descent
 
-  static func connect(_ filler: UnsafeMutablePointer<RowFiller>, to walk: UnsafeMutablePointer<ce_walk>) {
-    walk.pointee.context = UnsafeMutableRawPointer(filler)
-    walk.pointee.fill = { RowFiller.perform(.fill(tag: $2), $0, $1) }
-    walk.pointee.evaluate = { ce_answer(UInt32(RowFiller.perform(.evaluate(predicate: $3, outcome: $2), $0, $1))) }
-    walk.pointee.renumber = { $0!.assumingMemoryBound(to: RowFiller.self).pointee.renumber(&$1!.pointee) }
-    walk.pointee.mayStop = { RowFiller.perform(.mayStop, $0, $1) != 0 }
+  static func connect(_ filler: UnsafeMutablePointer<RowFiller>, to descent: UnsafeMutablePointer<ce_descent>) {
+    descent.pointee.context = UnsafeMutableRawPointer(filler)
+    descent.pointee.fill = { RowFiller.perform(.fill(tag: RowTag(word: $2)), $0, $1) }
+    descent.pointee.evaluate = { ce_answer(UInt32(RowFiller.perform(.evaluate(predicate: $3, outcome: $2), $0, $1))) }
+    descent.pointee.renumber = { $0!.assumingMemoryBound(to: RowFiller.self).pointee.renumber(&$1!.pointee) }
+    descent.pointee.mayStop = { RowFiller.perform(.mayStop, $0, $1) != 0 }
   }
 
-  /// Evaluates the properties that have no view, once the successors have their labels. Returns false if the compiled
+  /// Evaluates the properties that have no projection, once the successors have their labels. Returns false if the compiled
   /// code has to explore the block.
   static func evaluateDirectly(_ filler: UnsafeMutablePointer<RowFiller>) -> Bool {
-    let (walk, tables) = (filler.pointee.walk, filler.pointee.tables)
+    let (descent, tables) = (filler.pointee.descent, filler.pointee.tables)
     let steps = tables.directPredicates & .max << tables.code.firstStepProperty
-    for step in 0..<walk.pointee.stepCount where tables.directPredicates != steps && walk.pointee.labels[step] == 0 {
+    for step in 0..<descent.pointee.stepCount
+    where tables.directPredicates != steps && descent.pointee.labels[step] == 0 {
       guard perform(.evaluateDirectly(step: step), filler, 0) != 0 else { return false }
     }
-    guard steps != 0 || walk.pointee.outsideCount > 0 else { return true }
-    return (0..<walk.pointee.sourceCount).allSatisfy {
-      ce_list_outcomes(walk, $0) && perform(.evaluateListed, filler, $0) != 0
+    guard steps != 0 || descent.pointee.outsideCount > 0 else { return true }
+    return (0..<descent.pointee.sourceCount).allSatisfy {
+      ce_list_outcomes(descent, $0) && perform(.evaluateListed, filler, $0) != 0
     }
   }
 
   /// - Parameter isExploring: Whether the tables can be maintained afterwards.
-  mutating func beginWalk(isExploring: Bool) {
+  mutating func beginDescent(isExploring: Bool) {
     (self.isExploring, wishes, hasFailed, findings) = (isExploring, false, false, [])
     guard generation != tables.generation else { return }
     generation = tables.generation
-    tracer.forgetLabels()
+    tracer.forgetTaints()
     row.forgetMemory()
   }
 
@@ -131,8 +132,6 @@ struct RowFiller {
     return 0
   }
 
-  private var rows: UnsafeMutablePointer<UInt64> { walk.pointee.tables.pointee.rows }
-
   private func restore(_ numbered: ce_numbers, _ numbers: PartNumbers) {
     var isChanged = partCount == 0
     for part in 0..<partCount {
@@ -146,13 +145,13 @@ struct RowFiller {
 
   private mutating func performTask(_ tables: TransitionTables) -> UInt64 {
     if case .evaluateDirectly(let step) = task {
-      restore(walk.pointee.successors[step], tables.numbers)
+      restore(descent.pointee.successors[step], tables.numbers)
     } else {
-      restore(walk.pointee.sources[source], tables.numbers)
+      restore(descent.pointee.sources[source], tables.numbers)
     }
     tracer.load(state)
     switch task {
-    case .fill(let tag): return fill(tag, tables) ?? 0
+    case .fill(let tag): return fill(tag, tables)?.word ?? 0
     case .evaluate(let predicate, let outcome): return UInt64(evaluate(predicate, after: outcome).rawValue)
     case .evaluateDirectly: return evaluate(directly: tables.directPredicates, areOfSteps: false) ? 1 : 0
     case .evaluateListed: return evaluateListed() ? 1 : 0
@@ -171,7 +170,7 @@ struct RowFiller {
 
   /// Computes the successor of an outcome once more. False if the specification is not deterministic.
   private mutating func take(_ offset: UInt32) -> Bool {
-    let outcome = walk.pointee.outcome(at: offset)
+    let outcome = descent.pointee.outcome(at: offset)
     let (action, ordinal) = (Int(outcome.action), Int(outcome.ordinal))
     guard tracer.run(action, from: ordinal, to: ordinal &+ 1, isTraced: false).ordinal != nil else { return false }
     packing.clearUnusedPayloads(tracer.successor)
@@ -200,9 +199,9 @@ struct RowFiller {
       (holds, touched) = tracer.evaluate(predicate, isStep: isStep)
     }
     // A wish that adds nothing would be made for ever.
-    if wanted.isSubset(of: tables.views[predicate]) { tables.giveUp() }
+    if wanted.isSubset(of: tables.projections[predicate]) { tables.giveUp() }
     wish(TransitionTables.Wish(predicate: predicate, atoms: wanted))
-    // The walk goes on, so that it makes all its wishes at once. This answer is forgotten when they are granted.
+    // The descent goes on, so that it makes all its wishes at once. This answer is forgotten when the wishes are granted.
     return holds || predicate > 0 ? CE_YES : CE_NO
   }
 
@@ -218,7 +217,7 @@ struct RowFiller {
   private mutating func evaluateListed() -> Bool {
     let all = tables.directPredicates
     let hasSteps = all >> tables.code.firstStepProperty != 0
-    for listed in UnsafeBufferPointer(start: walk.pointee.listed, count: walk.pointee.listedCount)
+    for listed in UnsafeBufferPointer(start: descent.pointee.listed, count: descent.pointee.listedCount)
     where hasSteps || listed.kind == CE_OUTSIDE {
       guard take(listed.outcome), evaluate(directly: all, areOfSteps: true) else { return false }
       guard listed.kind == CE_OUTSIDE else { continue }
@@ -244,17 +243,16 @@ struct RowFiller {
 
   // MARK: Rows
 
-  private mutating func fill(_ tag: UInt64, _ tables: TransitionTables) -> UInt64? {
-    let list = rows + Int(rows[Int(tag >> CE_KEY_BITS)])
-    let known = list[0]
-    row.begin(known: known)
-    for k in 0..<Int(list[1]) { guard run(Instances(word: list[2 &+ k]), known, tables) else { return nil } }
+  private mutating func fill(_ tag: RowTag, _ tables: TransitionTables) -> Row? {
+    let list = tables.shared.pointee.instances(ofEdge: tag.edge)
+    row.begin(known: list.known)
+    for instances in list { guard run(instances, list.known, tables) else { return nil } }
     guard !row.isUnfit else {
       tables.giveUp()
       return nil
     }
     guard let written = row.write(to: tables) else { return nil }
-    tables.publish(row: written, tag: tag)
+    tables.publish(written, tag: tag)
     return written
   }
 
@@ -272,7 +270,7 @@ struct RowFiller {
         return true
       }
       if let ordinal = run.ordinal {
-        // A view can show what is written, but the change needs the number of the whole part.
+        // A projection can show what is written, but the change needs the number of the whole part.
         let changed = changedDimensions
         let unknownParts = changed & ~known & (1 << partCount &- 1)
         if unknownParts != 0 {
@@ -302,31 +300,31 @@ struct RowFiller {
     return (first..<count).allSatisfy { run(Instances(action: action, first: $0), known, tables) }
   }
 
-  /// The dimension that an instance gets to know next: the part of the atom that it has touched. But one that reads a
-  /// field of several identities gets a view of that field, since all their parts together would seldom come twice.
+  /// The dimension that an instance gets to know next: the part of the atom that it has touched. But an instance that
+  /// reads a field of several identities gets a projection of that field, since all their parts together would seldom come twice.
   private mutating func dimension(for atom: Int, of instance: Instances, _ run: Tracer.Run, _ known: UInt64) -> Int {
     let (part, field) = (atoms[atom].part, atoms[atom].field)
     guard part >= 0 else {
-      // It uses a split list as a whole.
+      // The instance uses a split list as a whole.
       row.discard()
       return 0
     }
     if siblings[part] == 0 || run.ordinal != nil && changedDimensions >> part & 1 == 1 { return part }
     let isElement = atoms[atom].element != nil
     if !isElement && siblings[part] & known & ~tables.constantParts == 0 {
-      // Only the first row is worth a second trace.
+      // A second trace shows whether the instance reads this field of other identities. Below the root it costs too much.
       guard known == tables.constantParts else { return part }
       tracer.ignoreAtoms { [atoms] in atoms[$0].part >= 0 && (atoms[$0].field != field || atoms[$0].part == part) }
       guard tracer.run(instance.action, from: instance.first, to: instance.first + 1).unknownAtom != nil else {
         return part
       }
     }
-    let views = tables.views
-    let view = views[tables.code.predicates.count...].firstIndex { $0.contains(atom) }
+    let projections = tables.projections
+    let projection = projections[tables.code.predicates.count...].firstIndex { $0.contains(atom) }
     let asked = isElement ? tracer.askedAtoms.filter { atoms[$0].field == field } : []
-    if let view, views[view].isSuperset(of: asked) { return partCount + view }
-    let hasRoom = view != nil || views.count < numbers.viewCount
-    if isExploring && hasRoom && (!isElement || view != nil || asked.contains { atoms[$0].part != part }) {
+    if let projection, projections[projection].isSuperset(of: asked) { return partCount + projection }
+    let hasRoom = projection != nil || projections.count < numbers.projectionCount
+    if isExploring && hasRoom && (!isElement || projection != nil || asked.contains { atoms[$0].part != part }) {
       wish(TransitionTables.Wish(atoms: isElement ? Set(asked) : tables.partition.atoms(ofField: field)))
     }
     return part
@@ -352,8 +350,8 @@ struct RowFiller {
   {
     packing.clearUnusedPayloads(tracer.successor)
     let (numbers, questions) = (tables.numbers, row.questions)
-    let asked = changed &>> partCount.word & (walk.pointee.tables.pointee.askedPredicates | 1)
-    for view in asked.bits { questions[view] = ce_question() }
+    let asked = changed &>> partCount.word & (descent.pointee.tables.pointee.askedPredicates | 1)
+    for projection in asked.bits { questions[projection] = ce_question() }
     let isNumbered = changed == 0 || tables.numbersAll || tracer.evaluate(0, isStep: false, isTraced: false).holds
     var change = ce_numbers()
     for part in (changed & (1 &<< partCount.word &- 1)).bits {
@@ -364,13 +362,17 @@ struct RowFiller {
         change.formUnion(ce_deposit_number(number.word ^ stateNumbers[part], numbers.parts[part].bits))
         after = numbers.keys(of: number, of: part)
       }
-      for view in asked.bits {
-        if questions[view].change == 0 { questions[view].owner = part.word << CE_PREDICATE_SHIFT | before[view] }
-        questions[view].change ^= before[view] ^ (after?[view] ?? numbers.key(of: view, part, in: tracer.successor))
+      for projection in asked.bits {
+        if questions[projection].change == 0 {
+          questions[projection].owner = ce_question.owner(part, key: before[projection])
+        }
+        questions[projection].change ^=
+          before[projection] ^ (after?[projection] ?? numbers.key(of: projection, part, in: tracer.successor))
       }
     }
     row.add(
-      action, ordinal, change: isNumbered ? change : nil, views: asked, firstStepProperty: tables.code.firstStepProperty
+      action, ordinal, change: isNumbered ? change : nil, projections: asked,
+      firstStepProperty: tables.code.firstStepProperty
     )
     return true
   }

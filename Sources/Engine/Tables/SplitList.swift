@@ -5,14 +5,14 @@ import DistCheckRuntime
 /// A set or a bag that only grows, and whose elements the tables treat as variables; see `tracing.h`.
 ///
 /// Behind the state there is a byte for each known element, which says how often the list has it. One more byte for
-/// each owner of elements has their total. The totals belong to the view of the state constraint, so the
+/// each owner of elements has their total. The totals belong to the projection of the state constraint, so the
 /// specification's code takes each step that makes the list longer than before, and fails where it is full.
 struct SplitList {
-  /// By the offset of a list, the elements that it is known to hold in some state.
+  /// The elements that each list is known to hold in some state, by the list's offset.
   typealias Elements = [Int: Set<UInt64>]
 
-  var shape: ce_split
-  /// By element, the offset of the total that it adds to.
+  var split: ce_split
+  /// The offset of the total to which each element adds.
   let totals: UnsafeMutableBufferPointer<Int>
 
   static func admits(_ list: Layout.List, size: Int, at address: UnsafeRawPointer) -> Bool {
@@ -24,7 +24,7 @@ struct SplitList {
 
   init(_ list: Layout.List, at offset: Int, elements: [UInt64], counts: Int, totals: [Int]) {
     self.totals = .copy(of: totals)
-    shape = ce_split(
+    split = ce_split(
       offset: offset, size: list.countOffset + 2, capacity: list.capacity, elementSize: list.element.size,
       stride: list.element.stride, elements: UnsafeMutableBufferPointer.copy(of: elements).baseAddress,
       elementCount: elements.count, counts: counts, firstAtom: 0)
@@ -32,36 +32,36 @@ struct SplitList {
 
   func deallocate() {
     totals.deallocate()
-    shape.elements?.deallocate()
+    split.elements?.deallocate()
   }
 
   /// Writes the list that the counts describe.
   func compose(in state: UnsafeMutableRawPointer) {
-    let (bytes, list) = (state.assumingMemoryBound(to: UInt8.self), state + shape.offset)
-    list.initializeMemory(as: UInt8.self, repeating: 0, count: shape.size)
+    let (bytes, list) = (state.assumingMemoryBound(to: UInt8.self), state + split.offset)
+    list.initializeMemory(as: UInt8.self, repeating: 0, count: split.size)
     var length = 0
-    for index in 0..<shape.elementCount {
-      for _ in 0..<bytes[shape.counts &+ index] {
-        EngineBug.require(length < shape.capacity, "a split list overflows")
-        (list + length &* shape.stride).copyMemory(from: shape.elements + index, byteCount: shape.elementSize)
+    for index in 0..<split.elementCount {
+      for _ in 0..<bytes[split.counts &+ index] {
+        EngineBug.require(length < split.capacity, "a split list overflows")
+        (list + length &* split.stride).copyMemory(from: split.elements + index, byteCount: split.elementSize)
         length &+= 1
       }
     }
-    bytes[shape.offset &+ shape.size &- 2] = UInt8(truncatingIfNeeded: length)
+    bytes[split.offset &+ split.size &- 2] = UInt8(truncatingIfNeeded: length)
   }
 
-  /// Adds the list's elements to the counts and the totals. It reports those that are not known, or not in order.
+  /// Adds the list's elements to the counts and the totals. Reports the elements that are not known, or not in order.
   func count(in state: UnsafeMutableRawPointer, unknown: (UInt64) -> Void) {
-    let (bytes, mask) = (state.assumingMemoryBound(to: UInt8.self), UInt64.max &>> (64 &- 8 &* shape.elementSize))
+    let (bytes, mask) = (state.assumingMemoryBound(to: UInt8.self), UInt64.max &>> (64 &- 8 &* split.elementSize))
     var index = 0
-    for slot in 0..<Int(bytes[shape.offset &+ shape.size &- 2]) {
-      let element = state.loadUnaligned(fromByteOffset: shape.offset &+ slot &* shape.stride, as: UInt64.self) & mask
-      while index < shape.elementCount && shape.elements[index] < element { index &+= 1 }
-      guard index < shape.elementCount && shape.elements[index] == element else {
+    for slot in 0..<Int(bytes[split.offset &+ split.size &- 2]) {
+      let element = state.loadUnaligned(fromByteOffset: split.offset &+ slot &* split.stride, as: UInt64.self) & mask
+      while index < split.elementCount && split.elements[index] < element { index &+= 1 }
+      guard index < split.elementCount && split.elements[index] == element else {
         unknown(element)
         continue
       }
-      bytes[shape.counts &+ index] &+= 1
+      bytes[split.counts &+ index] &+= 1
       bytes[totals[index]] &+= 1
     }
   }

@@ -2,7 +2,7 @@ internal import CDistCheckEngine
 import DistCheckKernel
 import DistCheckSymmetry
 
-/// Tests the facts on which the tables rely against the compiled code, in single states. For one thread.
+/// Tests the facts on which the tables rely against the compiled code, in single states. Each thread has its own comparison.
 package final class TableComparison {
   /// The raw value names the fact in a report.
   package enum Fact: String {
@@ -14,9 +14,9 @@ package final class TableComparison {
     case steps = "the steps of a state"
     /// The tallies of a state count its steps by action.
     case counts = "the number of enabled instances"
-    /// With the key of a view, a class stands for one change, and the tallies of a state have the classes of all its steps.
+    /// With the key of a projection, a class stands for one change, and the tallies of a state have the classes of all its steps.
     case classes = "how a step changes what a property reads"
-    /// The key of a view decides the value of its property.
+    /// The key of a projection decides the value of its property.
     case answers = "the value of a property"
   }
 
@@ -42,7 +42,7 @@ package final class TableComparison {
   private let packer: StatePacker
   private let group: SmallGroup?
 
-  private var walk: UnsafeMutablePointer<ce_walk> { worker.walk }
+  private var descent: UnsafeMutablePointer<ce_descent> { worker.descent }
   private var numbers: PartNumbers { worker.numbers }
   private var packing: Packing { worker.packing }
 
@@ -60,8 +60,8 @@ package final class TableComparison {
   }
 
   func result(at source: Int) -> Result {
-    var tallies = [ce_tally](repeating: ce_tally(), count: walk.pointee.tables.pointee.tallyCount)
-    guard ce_sum_tallies(walk, source, &tallies), let listed = worker.listOutcomes(of: source) else {
+    var tallies = [ce_tally](repeating: ce_tally(), count: descent.pointee.tables.pointee.tallyCount)
+    guard ce_sum_tallies(descent, source, &tallies), let listed = worker.listOutcomes(of: source) else {
       return .postponed
     }
     let result = unlessFailing { [self] in
@@ -72,17 +72,17 @@ package final class TableComparison {
   }
 
   private func falseFact(at source: Int, _ listed: [ce_listed], _ tallies: [ce_tally]) -> Fact? {
-    let state = state(walk.pointee.sources[source])
+    let state = state(descent.pointee.sources[source])
     var steps = steps(from: state)
     guard counted(state) == state, steps.allSatisfy({ survivesSplitting($0.target) }) else { return .splitLists }
-    guard hasTrueImages(walk.pointee.sources[source], state) else { return .images }
+    guard hasTrueImages(descent.pointee.sources[source], state) else { return .images }
     guard match(steps, listed), match(&steps, withSuccessorsOf: source) else { return .steps }
     guard areCounted(steps, in: tallies) else { return .counts }
     guard areClassified(steps, from: state, in: tallies) else { return .classes }
     return steps.allSatisfy { isUneventful($0, from: state) } ? nil : .answers
   }
 
-  /// With the counts of its split lists.
+  /// The words of a numbered state, with the counts of its split lists.
   private func state(_ numbered: ce_numbers) -> [UInt64] {
     var state = [UInt64](repeating: 0, count: numbers.words)
     worker.write(numbered, to: &state)
@@ -131,7 +131,7 @@ package final class TableComparison {
         image.formUnion(part.images[Int(ce_extract_number(numbered, part.bits)) * numbers.imageCount + permutation + 1])
       }
       guard packed(self.state(image)) == packed(expected) else { return false }
-      ce_least_images(walk.pointee.tables, &image, 1)
+      ce_least_images(descent.pointee.tables, &image, 1)
       return image.low == numbered.low && image.high == numbered.high
     }
   }
@@ -140,7 +140,7 @@ package final class TableComparison {
 
   /// The check of temporal properties follows the listed outcomes.
   private func match(_ steps: [Step], _ listed: [ce_listed]) -> Bool {
-    let outcomes = listed.map { (listed: $0, instance: walk.pointee.outcome(at: $0.outcome)) }
+    let outcomes = listed.map { (listed: $0, instance: descent.pointee.outcome(at: $0.outcome)) }
       .sorted { ($0.instance.action, $0.instance.ordinal) < ($1.instance.action, $1.instance.ordinal) }
     return steps.elementsEqual(outcomes) { step, outcome in
       step.choice == Path.Choice(action: Int(outcome.instance.action), ordinal: Int(outcome.instance.ordinal))
@@ -149,12 +149,12 @@ package final class TableComparison {
     }
   }
 
-  /// The search stores the successors of the walk.
+  /// The search stores the successors of the descent.
   private func match(_ steps: inout [Step], withSuccessorsOf source: Int) -> Bool {
-    var found = (0..<walk.pointee.stepCount).filter { walk.pointee.steps[$0] >> 16 == source }.map { step in
+    var found = (0..<descent.pointee.stepCount).filter { descent.pointee.source(ofStep: $0) == source }.map { step in
       var packed = [UInt64](repeating: 0, count: packing.width)
-      worker.restore(walk.pointee.successors[step], into: &packed)
-      return (action: Int(walk.pointee.steps[step] & 0xFFFF), packed: packed, isStored: walk.pointee.labels[step] != 0)
+      worker.restore(descent.pointee.successors[step], into: &packed)
+      return (action: descent.pointee.action(ofStep: step), packed: packed, isStored: descent.pointee.labels[step] != 0)
     }
     for (index, step) in steps.enumerated() where step.kind == CE_STEP {
       let packed = packer.pack(step.target)
@@ -188,20 +188,22 @@ package final class TableComparison {
   private func areClassified(_ steps: [Step], from state: [UInt64], in tallies: [ce_tally]) -> Bool {
     let classes = tallies.flatMap { withUnsafeBytes(of: $0.classes) { Array($0.bindMemory(to: UInt64.self)) } }
     let targets = steps.compactMap { unnumberedTarget(of: $0, from: state) }
-    return walk.pointee.tables.pointee.askedPredicates.bits.allSatisfy { view in
+    return descent.pointee.tables.pointee.askedPredicates.bits.allSatisfy { projection in
       func key(_ state: [UInt64]) -> UInt64 {
-        (0..<numbers.partCount).reduce(0) { $0 | numbers.key(of: view, $1, in: state) }
+        (0..<numbers.partCount).reduce(0) { $0 | numbers.key(of: projection, $1, in: state) }
       }
       let before = key(state)
-      let shift = view >= code.firstStepProperty ? Int(CE_STEP_VIEW_BITS) : 0
+      let shift = projection >= code.firstStepProperty ? Int(CE_STEP_PROJECTION_BITS) : 0
       let real = targets.map { key($0) ^ before }.filter { $0 != 0 }
-      let tallied = worker.tables.classes.changes(in: classes[view], of: view) { numbers.key(of: view, $0, in: state) }
-      return tallied.map { $0 == Set(real.map { view.word << CE_PREDICATE_SHIFT | $0 << shift }) } ?? true
+      let tallied = worker.tables.classes.changes(in: classes[projection], of: projection) {
+        numbers.key(of: projection, $0, in: state)
+      }
+      return tallied.map { $0 == Set(real.map { ce_question.change($0 << shift, of: projection) }) } ?? true
     }
   }
 
   private func isUneventful(_ step: Step, from state: [UInt64]) -> Bool {
-    (walk.pointee.tables.pointee.askedPredicates | worker.tables.directPredicates).bits.allSatisfy { number in
+    (descent.pointee.tables.pointee.askedPredicates | worker.tables.directPredicates).bits.allSatisfy { number in
       if number < code.firstStepProperty && (step.isStored || step.kind == CE_UNCHANGED) { return true }
       guard let property = code.predicates[number].property,
         !worker.findings.contains(where: { $0.property == property })

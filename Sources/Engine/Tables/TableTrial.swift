@@ -1,7 +1,7 @@
 import DistCheckKernel
 import DistCheckSystem
 
-/// Whether tables pay in a search. It compares processor times, because other processes may share the cores.
+/// Decides whether tables pay in a search. The trial compares processor times, because other processes may share the cores.
 ///
 /// *Work* is the number of states that the search has explored or generated so far.
 package final class TableTrial {
@@ -12,7 +12,7 @@ package final class TableTrial {
   /// The time for a unit of work in each of the last levels without tables.
   private var plainTimes: [Duration] = []
   private var mark = (time: Duration.zero, work: 0)
-  /// With tables, since they were begun and at the last review.
+  /// Time and work since the tables were begun: until now, and until the last review.
   private var spent = (time: Duration.zero, work: 0)
   private var reviewed = (time: Duration.zero, work: 0)
   private var levelSize = 1
@@ -21,12 +21,12 @@ package final class TableTrial {
   /// The processor time that tables may lose in any case.
   private var grace: Duration
 
-  /// - Parameter workers: They take processor time while they wait for each other, too.
+  /// - Parameter workers: The number of threads. The grace grows with it, because a waiting thread also uses processor time.
   package init(_ thresholds: TableThresholds, workers: Int) {
     (self.thresholds, grace) = (thresholds, thresholds.grace * workers)
   }
 
-  /// Before a level. Returns true once, when tables are to be tried.
+  /// Starts the clock for a level. Returns true once, when tables are to be tried.
   ///
   /// - Parameter isTypical: Whether the time of this level says anything about later ones.
   package func beginLevel(size: Int, storedStates: Int, work: Int, isTypical: Bool) -> Bool {
@@ -40,7 +40,7 @@ package final class TableTrial {
     return true
   }
 
-  /// At the end of a level, so that the time between levels does not count.
+  /// Adds the time and work since the last mark. The search calls this after each level, so the time between levels does not count.
   package func note(work: Int) {
     guard work >= mark.work else { return }
     let (time, done) = (Self.now - mark.time, work - mark.work)

@@ -8,35 +8,35 @@ import DistCheckSystem
 package final class TableWorker {
   /// The result of exploring a block of sources.
   package enum Outcome {
-    /// `walk` has their successors. After `checkDirectly`, it is also known that `findings` are all there is to report.
+    /// `descent` has the successors of the sources. After `checkDirectly`, `findings` has all that is to be reported.
     case done
-    /// They are to be tried again once the tables were maintained.
+    /// The sources are to be tried again once the tables were maintained.
     case needsMaintenance
-    /// The compiled code has to explore them.
+    /// The compiled code has to explore the sources.
     case needsCode
   }
 
   /// The sources, and what was found for them.
-  package let walk = UnsafeMutablePointer<ce_walk>.allocate(capacity: 1)
+  package let descent = UnsafeMutablePointer<ce_descent>.allocate(capacity: 1)
 
   unowned(unsafe) let tables: TransitionTables
   unowned(unsafe) let numbers: PartNumbers
   let packing: Packing
-  /// All that is written while the specification runs, which an evaluation error leaves by a jump.
+  /// The filler lies behind a pointer, because an evaluation error leaves its methods by a jump.
   let filler: UnsafeMutablePointer<RowFiller>
   private let lists: PagedMemory
   let symmetry: Symmetry?
   private lazy var comparison: TableComparison = TableComparison(self)
   private let canonicalizer: Canonicalizer?
   private let scratch: UnsafeMutablePointer<UInt64>
-  /// How often an invariant and a step property would have been evaluated without answers, since these were forgotten.
+  /// How often an invariant and a step property would have been evaluated without the memo, since the memo was last emptied.
   private(set) var occasions = (states: 0, steps: 0)
   private let constraintAnswers: Range<Int> = 0..<Int(CE_SHORT_CONSTRAINT_KEYS)
 
   private static let leastMemoBits = 8
 
   init?(_ tables: TransitionTables) {
-    let items = Int(CE_WALK_ITEMS) + 2 * Int(CE_MOST_OUTCOMES)
+    let items = Int(CE_DESCENT_ITEMS) + 2 * Int(CE_MOST_OUTCOMES)
     guard let lists = PagedMemory(byteCount: 128 * items, sparse: true, largePages: false) else { return nil }
     guard let tracer = Tracer(tables) else {
       lists.release()
@@ -47,7 +47,7 @@ package final class TableWorker {
     symmetry = system.symmetry
     canonicalizer = symmetry.map { Canonicalizer($0) }
     scratch = .filled(with: 0, count: tracer.words)
-    filler = .filled(with: RowFiller(tables, tracer, walk))
+    filler = .filled(with: RowFiller(tables, tracer, descent))
 
     var next = lists.base
     func list<Element>(_ count: Int) -> UnsafeMutablePointer<Element> {
@@ -59,24 +59,24 @@ package final class TableWorker {
     let (actions, recordWords) = (
       tallyCount * Int(CE_TALLIED_ACTIONS), tallyCount * ce_tally.words + Int(CE_MOST_DIMENSIONS)
     )
-    var made = ce_walk()
+    var made = ce_descent()
     made.constraintAnswers = list(constraintAnswers.count)
     (made.tables, made.shortBits) = (UnsafePointer(tables.shared), 1 << tables.directBits - 1)
-    (made.sources, made.records) = (list(Int(CE_WALK_SOURCES)), list((Int(CE_WALK_BATCH) + 1) * recordWords))
+    (made.sources, made.records) = (list(Int(CE_DESCENT_SOURCES)), list((Int(CE_DESCENT_BATCH) + 1) * recordWords))
     (made.progress, made.enabled, made.taken, made.deeper) = (
       list(actions), list(actions), list(actions), list(actions)
     )
     (made.edges, made.stepItems, made.scratch, made.listed) = (list(items), list(items), list(items), list(items))
     (made.successors, made.steps, made.keys, made.labels) = (list(items), list(items), list(items), list(items))
     for (index, action) in system.actions.enumerated() where !action.isCrash { made.progress[index] = .max }
-    walk.initialize(to: made)
-    RowFiller.connect(filler, to: walk)
+    descent.initialize(to: made)
+    RowFiller.connect(filler, to: descent)
     forgetAnswers(shrinking: true)
   }
 
   deinit {
-    free(walk.pointee.memo.slots)
-    walk.deallocate()
+    free(descent.pointee.memo.slots)
+    descent.deallocate()
     filler.pointee.deallocate()
     filler.deinitialize(count: 1).deallocate()
     lists.release()
@@ -84,13 +84,13 @@ package final class TableWorker {
     scratch.deallocate()
   }
 
-  var byteCount: Int { MemoryLayout<ce_slot>.size << walk.pointee.memo.bits }
+  var byteCount: Int { MemoryLayout<ce_slot>.size << descent.pointee.memo.bits }
 
   func forgetAnswers(shrinking: Bool = false) {
-    let bits = shrinking ? Self.leastMemoBits : walk.pointee.memo.bits
-    free(walk.pointee.memo.slots)
+    let bits = shrinking ? Self.leastMemoBits : descent.pointee.memo.bits
+    free(descent.pointee.memo.slots)
     let slots = calloc(1 << bits, MemoryLayout<ce_slot>.size)!.assumingMemoryBound(to: ce_slot.self)
-    (walk.pointee.memo, occasions) = (ce_memo(slots: slots, bits: bits, count: 0, mostSlots: 0), (0, 0))
+    (descent.pointee.memo, occasions) = (ce_memo(slots: slots, bits: bits, count: 0, mostSlots: 0), (0, 0))
     filler.pointee.evaluations.update(repeating: 0)
     lists.clear(constraintAnswers)
   }
@@ -109,7 +109,7 @@ package final class TableWorker {
     return result
   }
 
-  /// Restores a packed state. Under symmetry that is the canonical form of the orbit, which depends on no numbers.
+  /// Restores a packed state. Under symmetry the result is the canonical form of the orbit, which depends on no numbers.
   package func restore(_ state: ce_numbers, into packed: UnsafeMutablePointer<UInt64>) {
     write(state, to: scratch)
     canonicalizer?.canonicalize(scratch)
@@ -125,43 +125,43 @@ package final class TableWorker {
 
   // MARK: Successors
 
-  /// Makes short numbered states the sources of `walk`, and returns all their bits.
+  /// Makes short numbered states the sources of `descent`, and returns all their bits.
   package func load(_ states: UnsafePointer<UInt64>, count: Int) -> UInt64 {
-    walk.pointee.sourceCount = count
-    let sources = walk.pointee.sources!
+    descent.pointee.sourceCount = count
+    let sources = descent.pointee.sources!
     for k in 0..<count { sources[k] = ce_numbers(low: states[k], high: 0) }
     return UnsafeBufferPointer(start: states, count: count).reduce(0, |)
   }
 
-  /// Finds the successors of the sources of `walk`, asks the properties, and looks for deadlocks. A search then labels
+  /// Finds the successors of the sources of `descent`, asks the properties, and looks for deadlocks. A search then labels
   /// the successors, and calls `checkDirectly`.
   package func explore() -> Outcome {
-    let isDone = begin(isExploring: true) && ce_find_successors(walk, true)
-    occasions.states += walk.pointee.sourceCount + walk.pointee.outsideCount
-    occasions.steps += walk.pointee.outcomeCount
-    // With a view that lacks something, or has run out of bits, the answers mean nothing.
-    if walk.pointee.isMisjudged && !filler.pointee.wishes && !tables.isOutdated { tables.numberAllSuccessors() }
+    let isDone = begin(isExploring: true) && ce_find_successors(descent, true)
+    occasions.states += descent.pointee.sourceCount + descent.pointee.outsideCount
+    occasions.steps += descent.pointee.outcomeCount
+    // With a projection that lacks something, or has run out of bits, the answers mean nothing.
+    if descent.pointee.isMisjudged && !filler.pointee.wishes && !tables.isOutdated { tables.numberAllSuccessors() }
     return outcome(isDone)
   }
 
   /// Evaluates the properties whose answers are not remembered.
   package func checkDirectly() -> Outcome { outcome(RowFiller.evaluateDirectly(filler)) }
 
-  /// Compares a source of the last walk, which was `done`, with the compiled code.
+  /// Compares a source of the last descent, which was `done`, with the compiled code.
   package func compare(source: Int) -> TableComparison.Result { comparison.result(at: source) }
 
   /// The successors that violate an invariant or reach a goal, in no canonical form.
   package var findings: [(property: Int, state: [UInt64])] { filler.pointee.findings }
 
-  /// The outcomes of a state; nil if that needs the compiled code. It asks no property.
+  /// The outcomes of a state; nil if that needs the compiled code. No property is asked.
   package func outcomes(of state: ce_numbers) -> UnsafeBufferPointer<ce_listed>? {
-    walk.pointee.sources[0] = state
+    descent.pointee.sources[0] = state
     return begin(isExploring: false) ? listOutcomes(of: 0) : nil
   }
 
   func listOutcomes(of source: Int) -> UnsafeBufferPointer<ce_listed>? {
-    guard ce_list_outcomes(walk, source), isReliable else { return nil }
-    return UnsafeBufferPointer(start: walk.pointee.listed, count: walk.pointee.listedCount)
+    guard ce_list_outcomes(descent, source), isReliable else { return nil }
+    return UnsafeBufferPointer(start: descent.pointee.listed, count: descent.pointee.listedCount)
   }
 
   private func outcome(_ isDone: Bool) -> Outcome {
@@ -170,42 +170,38 @@ package final class TableWorker {
     return isDone ? .done : .needsCode
   }
 
-  /// Tables can become unreliable in the midst of a walk: a view can run out of bits, and a part can get its second value.
+  /// Tables can become unreliable in the midst of a descent: a projection can run out of bits, and a part can get its second value.
   var isReliable: Bool { !tables.isGivenUp && !tables.isOutdated }
 
   private func begin(isExploring: Bool) -> Bool {
-    filler.pointee.beginWalk(isExploring: isExploring)
-    (walk.pointee.memo.mostSlots, walk.pointee.isMisjudged) = (tables.mostMemoSlots, false)
+    filler.pointee.beginDescent(isExploring: isExploring)
+    (descent.pointee.memo.mostSlots, descent.pointee.isMisjudged) = (tables.mostMemoSlots, false)
     return isReliable
   }
 
-  /// The sources of `walk` that lead to one of some states; nil if that needs the compiled code.
+  /// The sources of `descent` that lead to one of some states; nil if that needs the compiled code.
   ///
-  /// - Parameter areOutside: Whether one of the states may lie outside the constraint. Any such step may lead to it.
+  /// - Parameter areOutside: Whether one of the states may lie outside the constraint. Every step that leaves the constraint then counts.
   package func sources(leadingTo targets: [ce_numbers], areOutside: Bool) -> Set<Int>? {
-    guard begin(isExploring: false), ce_find_successors(walk, false), isReliable else { return nil }
-    let (successors, steps) = (walk.pointee.successors!, walk.pointee.steps!)
+    guard begin(isExploring: false), ce_find_successors(descent, false), isReliable else { return nil }
+    let successors = descent.pointee.successors!
     var found = Set<Int>()
     for target in targets {
-      for k in 0..<walk.pointee.stepCount where successors[k].low == target.low && successors[k].high == target.high {
-        found.insert(Int(steps[k] >> 16))
+      for k in 0..<descent.pointee.stepCount where successors[k].low == target.low && successors[k].high == target.high
+      {
+        found.insert(descent.pointee.source(ofStep: k))
       }
     }
-    withUnsafeBytes(of: &walk.pointee.leadsOutside) { leadsOutside in
-      for source in 0..<walk.pointee.sourceCount where areOutside && leadsOutside[source] != 0 { found.insert(source) }
+    withUnsafeBytes(of: &descent.pointee.leadsOutside) { leadsOutside in
+      for source in 0..<descent.pointee.sourceCount where areOutside && leadsOutside[source] != 0 {
+        found.insert(source)
+      }
     }
     return found
   }
 
-  /// The part of the specification that has failed in the last walk, or was taken out of an endless loop.
+  /// The part of the specification that has failed in the last descent, or was taken out of an endless loop.
   package var failedPart: SpecificationPart? {
     filler.pointee.hasFailed ? tables.code.part(of: filler.pointee.tracer.running) : nil
-  }
-}
-
-extension ce_walk {
-  @inline(__always)
-  package func outcome(at offset: UInt32) -> ce_outcome {
-    UnsafeRawPointer(tables.pointee.rows + Int(offset)).load(as: ce_outcome.self)
   }
 }

@@ -21,7 +21,7 @@ final class TracedSystem {
   /// The state constraint, an invariant, a goal or a step property.
   struct Predicate {
     var holds: Function
-    /// Its index among the properties; nil for the constraint.
+    /// The predicate's index among the properties; nil for the constraint.
     var property: Int?
     /// The value that the search has nothing to report about.
     var isUsuallyTrue = true
@@ -84,7 +84,7 @@ final class TracedSystem {
     return predicates[function - actions.count].property.map { .property($0) } ?? .constraint
   }
 
-  /// By action, the bytes that it changes in some states.
+  /// The bytes that each action changes in some states.
   func writes(in states: [[UInt64]]) -> [Set<Int>] {
     let (scan, packing) = (SuccessorScan(system), system.packing)
     defer { scan.deallocate() }
@@ -110,7 +110,7 @@ final class TracedSystem {
     predicates.deallocate()
   }
 
-  /// An action that can be traced. The code of a budget for faults is the engine's, and has no twin. So it is put
+  /// An action that can be traced. The code of a budget for faults is the engine's, and has no twin. So the budget is put
   /// around the twin of the action, and says itself what it reads.
   private static func twin(of action: ActionTable, in system: TransitionSystem) -> ActionTable? {
     guard system.renumber == nil || action.unnumbered != nil && action.bare != nil else { return nil }
@@ -128,7 +128,7 @@ final class TracedSystem {
       if let isFaulty = Closure(ofInstance: plain).twin {
         twin.isFaulty = { isFaulty.call($0.word, $1.word) & 1 == 1 }
       } else if action.fault != .duplication || action.messageOffset == nil {
-        // A receipt of a program needs no twin for it: that reads only the transport, as the action itself does.
+        // A receipt of a program needs no twin of `isFaulty`, which reads only the transport, as the action itself does.
         return nil
       }
     }
@@ -156,13 +156,13 @@ extension Closure {
     ce_twin(UnsafeRawPointer(bitPattern: code)).map { Closure(code: UInt(bitPattern: $0), context: context) }
   }
 
-  /// Calls an action. The buffer lies on the stack, where a twin would take old labels for reads of the state.
+  /// Calls an action. The buffer lies on the stack, where a twin would take old taints for reads of the state.
   @inline(__always)
   func expand(_ state: UnsafeRawPointer, _ buffer: UnsafeMutablePointer<SuccessorBuffer>, _ first: Int, _ limit: Int)
     -> Int
   {
-    ce_clear_labels(buffer, MemoryLayout<SuccessorBuffer>.size)
-    ce_clear_labels(buffer.pointee.ordinals, MemoryLayout<UInt32>.size)
+    ce_clear_taints(buffer, MemoryLayout<SuccessorBuffer>.size)
+    ce_clear_taints(buffer.pointee.ordinals, MemoryLayout<UInt32>.size)
     return Int(truncatingIfNeeded: call(state.word, UnsafeRawPointer(buffer).word, first.word, limit.word))
   }
 

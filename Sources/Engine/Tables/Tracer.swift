@@ -2,15 +2,15 @@ internal import CDistCheckEngine
 import DistCheckKernel
 import DistCheckRuntime
 
-/// Runs actions and predicates, and tells whether they have touched a byte outside some dimensions. For one thread.
+/// Runs actions and predicates, and tells whether they have touched a byte outside some dimensions. Each thread has its own tracer.
 ///
 /// `source` and `successor` lie on the stack, and are good only within `withStates`.
 struct Tracer {
   /// The result of running a range of instances.
   struct Run {
-    /// The first of them that is enabled. Its successor is in `successor`.
+    /// The first enabled instance, whose successor is in `successor`.
     var ordinal: Int?
-    /// The next one that is enabled; -1 if there is none.
+    /// The next enabled instance; -1 if there is none.
     var next: Int
     /// The first atom outside the known dimensions that was touched.
     var unknownAtom: Int?
@@ -26,14 +26,14 @@ struct Tracer {
   private let atoms: UnsafeMutableBufferPointer<UInt8>
   private let dimensionsOfByte: UnsafeMutableBufferPointer<UInt64>
   private let memory: PagedMemory
-  /// The labels for the sets of dimensions that were known lately, each behind its set.
+  /// The taints for the sets of dimensions that were known lately, each behind its set.
   private let recent: UnsafeMutablePointer<UInt64>
   private var known: UInt64?
   private var setting = ce_trace()
   private var trace: UnsafeMutablePointer<ce_trace>!
 
   private static var recentCount: Int { 64 }
-  /// Turns a write below the labels, by an endless recursion, into a fault.
+  /// Turns a write below the taints, by an endless recursion, into a fault.
   private static var guardBytes: Int { 1 << 20 }
 
   init?(_ tables: TransitionTables) {
@@ -44,12 +44,12 @@ struct Tracer {
     words = tables.partition.significantBits.count
     source = memory.base.assumingMemoryBound(to: UInt64.self)
     (actions, predicates, dimensionsOfByte) = (tables.code.actions, tables.code.predicates, tables.dimensionsOfByte)
-    atoms = .copy(of: tables.partition.labels)
+    atoms = .copy(of: tables.partition.taints)
     recent = .allocate(capacity: Self.recentCount * (words + 1))
-    let splits = UnsafeMutableBufferPointer.copy(of: tables.partition.splitLists.map(\.shape))
+    let splits = UnsafeMutableBufferPointer.copy(of: tables.partition.splitLists.map(\.split))
     (setting.splits, setting.splitCount) = (UnsafePointer(splits.baseAddress), splits.count)
-    (setting.labels, setting.size) = (labels, 8 * words)
-    forgetLabels()
+    (setting.taints, setting.size) = (taints, 8 * words)
+    forgetTaints()
   }
 
   func deallocate() {
@@ -59,10 +59,10 @@ struct Tracer {
     setting.splits?.deallocate()
   }
 
-  private var labels: UnsafeMutablePointer<UInt8> {
+  private var taints: UnsafeMutablePointer<UInt8> {
     (memory.base + Self.guardBytes).assumingMemoryBound(to: UInt8.self)
   }
-  private var sourceLabels: UnsafeMutablePointer<UInt8> { labels + (Int(CE_TRACED_BYTES) &- 16 &* words) }
+  private var sourceTaints: UnsafeMutablePointer<UInt8> { taints + (Int(CE_TRACED_BYTES) &- 16 &* words) }
 
   /// Calls a function with the states on its stack, and returns false if it has failed. The function calls `begin`.
   func withStates(
@@ -82,15 +82,15 @@ struct Tracer {
     successor.update(from: state, count: words)
   }
 
-  // MARK: Labels
+  // MARK: Taints
 
-  /// The dimensions have changed.
-  mutating func forgetLabels() {
+  /// Drops the remembered taints, after the dimensions have changed.
+  mutating func forgetTaints() {
     recent.initialize(repeating: .max, count: Self.recentCount * (words + 1))
     known = nil
   }
 
-  /// Labels the bytes outside some dimensions.
+  /// Taints the bytes outside some dimensions.
   mutating func know(_ dimensions: UInt64) {
     guard dimensions != known else { return }
     let entry = recent + slot(hash: hash(dimensions), of: Self.recentCount) &* (words &+ 1)
@@ -99,22 +99,22 @@ struct Tracer {
       entry.pointee = dimensions
       for byte in atoms.indices { bytes[byte] = dimensionsOfByte[byte] & dimensions == 0 ? atoms[byte] : 0 }
     }
-    sourceLabels.update(from: bytes, count: 8 &* words)
-    (sourceLabels + 8 &* words).update(from: bytes, count: 8 &* words)
+    sourceTaints.update(from: bytes, count: 8 &* words)
+    (sourceTaints + 8 &* words).update(from: bytes, count: 8 &* words)
     known = dimensions
   }
 
-  /// Takes the labels of some atoms away, until `know` is called.
+  /// Takes the taints of some atoms away, until `know` is called.
   mutating func ignoreAtoms(where isIgnored: (Int) -> Bool) {
-    for byte in 0..<16 * words where sourceLabels[byte] != 0 && isIgnored(Int(sourceLabels[byte]) - 1) {
-      sourceLabels[byte] = 0
+    for byte in 0..<16 * words where sourceTaints[byte] != 0 && isIgnored(Int(sourceTaints[byte]) - 1) {
+      sourceTaints[byte] = 0
     }
     known = nil
   }
 
   private func takeAtom() -> Int? {
-    let labels = exchange(&trace.pointee.touched, with: 0)
-    return labels == 0 ? nil : Int(labels &>> (labels.trailingZeroBitCount & 56) & 255) &- 1
+    let taints = exchange(&trace.pointee.touched, with: 0)
+    return taints == 0 ? nil : Int(taints &>> (taints.trailingZeroBitCount & 56) & 255) &- 1
   }
 
   /// The elements of split lists that the last action has asked for.
@@ -142,7 +142,7 @@ struct Tracer {
     return Run(ordinal: room == 0 ? Int(ordinal) : nil, next: next, unknownAtom: takeAtom())
   }
 
-  /// Not traced.
+  /// Counts the instances of an action in the source, without a trace.
   mutating func instanceCount(of action: Int) -> Int {
     running = action
     return Int(truncatingIfNeeded: evaluating { actions[action].instanceCount.call(UnsafeRawPointer(source).word) })

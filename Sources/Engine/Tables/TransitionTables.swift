@@ -5,18 +5,18 @@ import DistCheckSymmetry
 import Synchronization
 
 /// Remembers what the steps of a system do to the parts of a state, so that each local step is computed once. All
-/// workers share it, each through a `TableWorker`.
+/// workers share the tables, each through a `TableWorker`.
 ///
-/// `Partition` divides a state into parts, and `PartNumbers` numbers their values. A *view* is what one predicate
-/// reads, or one field of all identities. A *dimension* is the number of a part or the key of a view. The rows form a
-/// decision tree over dimensions, which `RowFiller` fills on first use and `ce_find_successors` walks.
+/// `Partition` divides a state into parts, and `PartNumbers` numbers their values. A *projection* is what one predicate
+/// reads, or one field of all identities. A *dimension* is the number of a part or the key of a projection. The rows form a
+/// decision tree over dimensions, which `RowFiller` fills on first use and `ce_find_successors` descends.
 ///
 /// (Blom, van de Pol, Weber, "LTSmin: Distributed and Symbolic Reachability", 2010, caches transitions in this way.
 /// There a static matrix says what each step reads; here each row is traced when it is filled.)
 package final class TransitionTables {
-  /// Atoms that some worker would like to have in one view.
+  /// Atoms that some worker would like to have in one projection.
   struct Wish: Hashable {
-    /// Nil for a view that instances read.
+    /// The predicate that reads the atoms; nil if instances read them.
     var predicate: Int?
     var atoms: Set<Int>
   }
@@ -26,29 +26,29 @@ package final class TransitionTables {
   let numbers: PartNumbers
   let classes = ChangeClasses()
   let thresholds: TableThresholds
-  /// The tables as the walk in C reads them.
+  /// The tables as the descent in C reads them.
   package let shared = UnsafeMutablePointer<ce_tables>.allocate(capacity: 1)
-  /// By byte of a state, a bit for each dimension that it belongs to: the parts, and behind them the views.
+  /// For each byte of a state, a bit for each dimension that includes the byte: first the parts, then the projections.
   let dimensionsOfByte: UnsafeMutableBufferPointer<UInt64>
-  /// By view, its atoms. The views of the predicates come first.
-  private(set) var views: [Set<Int>]
+  /// The atoms of each projection. The projections of the predicates come first.
+  private(set) var projections: [Set<Int>]
   /// A bit for each property that reads so much that its answers are not remembered.
   private(set) var directPredicates: UInt64 = 0
-  /// A bit for each part that had only one value when the rows were begun. All rows rely on that.
+  /// A bit for each part that had only one value when the rows were begun. All rows assume that value.
   private(set) var constantParts: UInt64 = 0
   private let elements: SplitList.Elements?
   private let writes: [Set<Int>]
-  /// Whether successors outside the constraint get numbers, too. They have to if the constraint weighs parts against each other.
+  /// Whether successors outside the constraint get numbers, too. A constraint needs these numbers if it weighs parts against each other.
   private(set) var numbersAll = false
   private let wantsAllNumbered = Atomic(false)
-  /// Changes whenever the workers have to forget what they know.
+  /// A number that grows whenever the rows are cleared.
   private(set) var generation = 0
   private let wishes = Mutex(Set<Wish>())
   private let rows: PagedMemory
   private var index: PagedMemory
   private let usedWords = Atomic(0)
   private let rowCount = Atomic(0)
-  /// The rows and shapes in the index.
+  /// The rows and patterns in the index.
   private let entryCount = Atomic(0)
   private var mostUsedWords = 0
   private var mostWords: Int
@@ -64,7 +64,7 @@ package final class TransitionTables {
   /// - Parameters:
   ///   - goals: The indices of the goals that have no witness yet.
   ///   - sample: States that are about to be explored.
-  ///   - mostBytes: What the rows may take.
+  ///   - mostBytes: The memory that the rows may take.
   package static func make(
     _ system: TransitionSystem, goals: [Int], sample: [[UInt64]], workers: Int, mostBytes: Int,
     _ thresholds: TableThresholds
@@ -81,8 +81,8 @@ package final class TransitionTables {
     return tables
   }
 
-  /// New tables for ones that were given up: with the elements that these have met, or else without split lists. Nil if
-  /// that would not help.
+  /// Tables to use after these were given up. The new tables count the elements that were met meanwhile, or else split no
+  /// lists. Returns nil if no list is split.
   package func replacement() -> TransitionTables? {
     guard let elements, !partition.splitLists.isEmpty else { return nil }
     let more = numbers.unknownElements.withLock { elements.merging($0) { $0.union($1) } }
@@ -100,10 +100,10 @@ package final class TransitionTables {
     func groups(_ count: Int, of size: some BinaryInteger) -> Int { (count + Int(size) - 1) / Int(size) }
     guard let partition = Partition(system, elements, writes: writes),
       let counters = CounterSets(system.layout, partition),
-      case let wantedViews = code.predicates.count + (partition.splitLists.isEmpty ? 2 : 4),
-      case let viewCount = groups(wantedViews, of: CE_VIEW_GROUP) * Int(CE_VIEW_GROUP),
-      partition.owners.count + viewCount < CE_MOST_DIMENSIONS,
-      let numbers = try? PartNumbers(partition, system, counters, viewCount: viewCount, thresholds),
+      case let wantedProjections = code.predicates.count + (partition.splitLists.isEmpty ? 2 : 4),
+      case let projectionCount = groups(wantedProjections, of: CE_PROJECTION_GROUP) * Int(CE_PROJECTION_GROUP),
+      partition.owners.count + projectionCount < CE_MOST_DIMENSIONS,
+      let numbers = try? PartNumbers(partition, system, counters, projectionCount: projectionCount, thresholds),
       let rows = PagedMemory.reserve(8 << CE_OFFSET_BITS)
     else { return nil }
     guard let index = PagedMemory(byteCount: Self.leastIndexBytes) else {
@@ -112,11 +112,11 @@ package final class TransitionTables {
     }
     (self.code, self.partition, self.numbers, self.thresholds) = (code, partition, numbers, thresholds)
     (self.rows, self.index, mostWords, workerCount) = (rows, index, mostBytes / 8, workers)
-    (views, self.elements, self.writes) = (code.predicates.map { _ in [] }, elements, writes)
-    dimensionsOfByte = .copy(of: partition.labels.map { _ in 0 })
+    (projections, self.elements, self.writes) = (code.predicates.map { _ in [] }, elements, writes)
+    dimensionsOfByte = .copy(of: partition.taints.map { _ in 0 })
     shared.initialize(
       to: ce_tables(
-        parts: numbers.parts, partCount: numbers.partCount, viewCount: viewCount, usedViewCount: 0,
+        parts: numbers.parts, partCount: numbers.partCount, projectionCount: projectionCount, usedProjectionCount: 0,
         tallyCount: max(
           groups(code.predicates.count, of: CE_TALLIED_PREDICATES), groups(code.actions.count, of: CE_TALLIED_ACTIONS)),
         imageCount: numbers.imageCount, rankedPartCount: partition.owners.count(where: \.isIdentity),
@@ -139,7 +139,7 @@ package final class TransitionTables {
     shared.deallocate()
   }
 
-  // MARK: What the search wants to know
+  // MARK: For the search
 
   package var byteCount: Int {
     8 * max(mostUsedWords, usedWords.load(ordering: .relaxed)) + index.byteCount
@@ -152,9 +152,9 @@ package final class TransitionTables {
   package var hasDirectPredicates: Bool { directPredicates != 0 }
   package var valueCount: Int { numbers.valueCount }
 
-  /// Whether the tables can give no more successors. States can still be numbered, unless that `isExhausted`.
+  /// Whether the tables can give no more successors. States can still be numbered, unless the numbers are exhausted.
   package var isGivenUp: Bool {
-    givesUp.load(ordering: .acquiring) || wideViews & ~(shared.pointee.askedPredicates) != 0 || isExhausted
+    givesUp.load(ordering: .acquiring) || wideProjections & ~(shared.pointee.askedPredicates) != 0 || isExhausted
   }
   /// Why the tables are given up.
   package var obstacle: TableObstacle { cause.withLock { $0 } ?? .noRoom }
@@ -162,7 +162,7 @@ package final class TransitionTables {
 
   /// Numbered states below 2 to this power are short enough to be keys of a store.
   package var directBits: Int { numbers.directBits }
-  /// The bits of two groups of parts, fewer than 64 for each. They are known as soon as some numbered state is not that short.
+  /// The bits of two groups of parts, fewer than 64 for each. The groups are chosen once a numbered state exceeds `directBits`.
   package var halves: UnsafePointer<(ce_numbers, ce_numbers)> { UnsafePointer(numbers.halves) }
 
   package var needsMaintenance: Bool {
@@ -177,11 +177,11 @@ package final class TransitionTables {
       || rowCount.load(ordering: .relaxed) > thresholds.mostRows
   }
 
-  private var wideViews: UInt64 { numbers.wideViews.load(ordering: .acquiring) }
+  private var wideProjections: UInt64 { numbers.wideProjections.load(ordering: .acquiring) }
 
   /// Whether rows or answers can be wrong until the tables are maintained.
   var isOutdated: Bool {
-    wideViews != 0 || constantParts.bits.contains { numbers.parts[$0].bits.count > 0 }
+    wideProjections != 0 || constantParts.bits.contains { numbers.parts[$0].bits.count > 0 }
       || wantsAllNumbered.load(ordering: .relaxed) != numbersAll
   }
 
@@ -207,20 +207,21 @@ package final class TransitionTables {
     return end + 64 < rows.byteCount / 8 ? end - words : nil
   }
 
-  /// Lets others find a row or a shape, if there is room in the index.
+  /// Lets other workers find a row or a pattern, if there is room in the index.
   func publish(_ slot: ce_slot) {
     if entryCount.add(1, ordering: .relaxed).newValue <= indexSlots / 4 * 3 { ce_publish_row(shared, slot) }
   }
 
-  func publish(row: UInt64, tag: UInt64) {
-    if rowCount.add(1, ordering: .relaxed).newValue <= thresholds.mostRows { publish(ce_slot(tag: tag, row: row)) }
+  func publish(_ row: Row, tag: RowTag) {
+    guard rowCount.add(1, ordering: .relaxed).newValue <= thresholds.mostRows else { return }
+    publish(ce_slot(tag: tag.word, row: row.word))
   }
 
   // MARK: While no worker is at work
 
   /// Grants the wishes, and makes room for more rows.
   ///
-  /// - Parameter mostBytes: What the rows may take from now on.
+  /// - Parameter mostBytes: The memory that the rows may take from now on.
   package func maintain(mostBytes: Int) {
     if thresholds.checksInvariants && !isGivenUp && !isOutdated {
       numbers.checkInvariants()
@@ -232,9 +233,9 @@ package final class TransitionTables {
       return wishes
     }
     do throws(OutOfMemory) {
-      let (changesViews, wasOutdated) = (!wishes.isEmpty || wastefulPredicates != 0, isOutdated)
-      if changesViews { try grant(wishes) }
-      if changesViews || wasOutdated || isFull { return clear() }
+      let (changesProjections, wasOutdated) = (!wishes.isEmpty || wastefulPredicates != 0, isOutdated)
+      if changesProjections { try grant(wishes) }
+      if changesProjections || wasOutdated || isFull { return clear() }
       if needsMaintenance { try enlargeIndex() }
     } catch { giveUp(.noRoom) }
   }
@@ -248,21 +249,21 @@ package final class TransitionTables {
     for worker in workers { worker.forgetAnswers(shrinking: true) }
   }
 
-  /// Stops asking about all goals but these.
+  /// Stops asking about all goals but the given ones.
   package func keep(goals: [Int]) {
     for (number, predicate) in code.predicates.enumerated()
     where !predicate.isUsuallyTrue && !goals.contains(predicate.property ?? -1) {
       shared.pointee.askedPredicates &= ~(1 << number)
       directPredicates &= ~(1 << number)
-      guard !views[number].isEmpty else { continue }
-      views[number] = []
-      try? numbers.define(view: number, atoms: [], keyBits: 0)
+      guard !projections[number].isEmpty else { continue }
+      projections[number] = []
+      try? numbers.define(projection: number, atoms: [], keyBits: 0)
     }
   }
 
   /// The properties whose answers are too many, or are seldom used twice.
   private var wastefulPredicates: UInt64 {
-    shared.pointee.askedPredicates.bits.reduce(wideViews & shared.pointee.askedPredicates) { all, predicate in
+    shared.pointee.askedPredicates.bits.reduce(wideProjections & shared.pointee.askedPredicates) { all, predicate in
       let isWasteful = workers.contains { worker in
         let occasions = predicate < code.firstStepProperty ? worker.occasions.states : worker.occasions.steps
         return worker.filler.pointee.evaluations[predicate] > 1 << 13 + occasions / 2
@@ -272,37 +273,42 @@ package final class TransitionTables {
   }
 
   private func grant(_ wishes: Set<Wish>) throws(OutOfMemory) {
-    let (before, first) = (views, code.predicates.count)
+    let (before, first) = (projections, code.predicates.count)
     var direct = wastefulPredicates
     for wish in wishes {
       if let predicate = wish.predicate {
-        views[predicate].formUnion(wish.atoms)
+        projections[predicate].formUnion(wish.atoms)
         if wish.atoms.contains(where: { partition.atoms[$0].part < 0 }) { direct |= 1 << predicate }
       } else {
-        let others = views[first...].filter { $0.isDisjoint(with: wish.atoms) }
-        let joined = views[first...].filter { !$0.isDisjoint(with: wish.atoms) }.reduce(wish.atoms) { $0.union($1) }
-        views = views[..<first] + others + [joined]
+        let others = projections[first...].filter { $0.isDisjoint(with: wish.atoms) }
+        let joined = projections[first...].filter { !$0.isDisjoint(with: wish.atoms) }.reduce(wish.atoms) {
+          $0.union($1)
+        }
+        projections = projections[..<first] + others + [joined]
       }
     }
     guard direct & 1 == 0 else { return giveUp() }
-    views = Array(views.prefix(numbers.viewCount))
-    for predicate in direct.bits { views[predicate] = [] }
+    projections = Array(projections.prefix(numbers.projectionCount))
+    for predicate in direct.bits { projections[predicate] = [] }
     directPredicates |= direct & shared.pointee.askedPredicates
     shared.pointee.askedPredicates &= ~direct
-    shared.pointee.usedViewCount = views.count
-    for view in 0..<max(views.count, before.count) where views.dropFirst(view).first != before.dropFirst(view).first {
-      let isStep = (code.firstStepProperty..<first).contains(view)
+    shared.pointee.usedProjectionCount = projections.count
+    for projection in 0..<max(projections.count, before.count)
+    where projections.dropFirst(projection).first != before.dropFirst(projection).first {
+      let isStep = (code.firstStepProperty..<first).contains(projection)
       let bits =
-        view == 0
-        ? CE_CONSTRAINT_VIEW_BITS : isStep ? CE_STEP_VIEW_BITS : view < first ? CE_PREDICATE_SHIFT : CE_KEY_BITS
-      try numbers.define(view: view, atoms: views.dropFirst(view).first ?? [], keyBits: Int(bits))
+        projection == 0
+        ? CE_CONSTRAINT_PROJECTION_BITS
+        : isStep ? CE_STEP_PROJECTION_BITS : projection < first ? CE_PREDICATE_SHIFT : CE_KEY_BITS
+      try numbers.define(
+        projection: projection, atoms: projections.dropFirst(projection).first ?? [], keyBits: Int(bits))
     }
-    for (byte, label) in partition.labels.enumerated() where label != 0 && partition.atoms[Int(label) - 1].part >= 0 {
-      dimensionsOfByte[byte] = views.indices.reduce(1 << partition.atoms[Int(label) - 1].part) {
-        views[$1].contains(Int(label) - 1) ? $0 | 1 << (numbers.partCount + $1) : $0
+    for (byte, taint) in partition.taints.enumerated() where taint != 0 && partition.atoms[Int(taint) - 1].part >= 0 {
+      dimensionsOfByte[byte] = projections.indices.reduce(1 << partition.atoms[Int(taint) - 1].part) {
+        projections[$1].contains(Int(taint) - 1) ? $0 | 1 << (numbers.partCount + $1) : $0
       }
     }
-    classes.reset(parts: views.map { $0.reduce(0) { $0 | 1 << partition.atoms[$1].part } })
+    classes.reset(parts: projections.map { $0.reduce(0) { $0 | 1 << partition.atoms[$1].part } })
     for worker in workers { worker.forgetAnswers() }
   }
 
@@ -316,11 +322,12 @@ package final class TransitionTables {
     index.base.initializeMemory(as: UInt8.self, repeating: 0, count: index.byteCount)
     useIndex()
     constantParts = (0..<numbers.partCount).reduce(0) { $0 | (numbers.parts[$1].bits.count == 0 ? 1 << $1 : 0) }
-    let (first, actionCount) = (Int(CE_FIRST_EDGE), code.actions.count)
-    let edge = shared.pointee.rows + first
-    (edge[0], edge[1], edge[2]) = ((first + 1).word, constantParts, actionCount.word)
-    for action in 0..<actionCount { edge[3 + action] = Instances(action: action, first: 0, isOpen: true).word }
-    usedWords.store((first + 3 + actionCount + 7) & -8, ordering: .relaxed)
+    let edge = Int(CE_FIRST_EDGE)
+    shared.pointee.connect(edge: edge, toInstancesAt: edge + 1)
+    let all = shared.pointee.instances(ofEdge: edge)
+    all.begin(known: constantParts)
+    for action in code.actions.indices { all.append(Instances(action: action, first: 0, isOpen: true)) }
+    usedWords.store((edge + 1 + all.wordCount + 7) & -8, ordering: .relaxed)
   }
 
   private func enlargeIndex() throws(OutOfMemory) {
@@ -339,18 +346,4 @@ package final class TransitionTables {
     shared.pointee.index = index.base.assumingMemoryBound(to: ce_slot.self)
     shared.pointee.indexBits = (index.byteCount / MemoryLayout<ce_slot>.size).trailingZeroBitCount
   }
-}
-
-/// One instance of an action, or all from one ordinal on. The list of an edge has a word for the known dimensions,
-/// a count, and then that many `Instances`.
-struct Instances {
-  let word: UInt64
-
-  init(word: UInt64) { self.word = word }
-
-  init(action: Int, first: Int, isOpen: Bool = false) { word = first.word | action.word << 32 | (isOpen ? 1 << 48 : 0) }
-
-  var first: Int { Int(UInt32(truncatingIfNeeded: word)) }
-  var action: Int { Int(UInt16(truncatingIfNeeded: word >> 32)) }
-  var isOpen: Bool { word >> 48 != 0 }
 }

@@ -22,7 +22,7 @@ struct ValueTable {
 
   private var slots: UnsafeMutablePointer<UInt32> { indices.base.assumingMemoryBound(to: UInt32.self) }
 
-  /// - Parameter bits: By word of a state.
+  /// - Parameter bits: A mask for each word of a state.
   init(bits: [UInt64], capacity: Int) throws(OutOfMemory) {
     let bytes = 8 * max(1, bits.count { $0 != 0 })
     memory = try PagedMemory.reserve(values: capacity, bytes: bytes)
@@ -41,7 +41,7 @@ struct ValueTable {
     indices.release()
   }
 
-  /// With its slots in all indices, on average.
+  /// The average memory of a value, with its slots in all indices.
   var bytesPerValue: Int { 8 * words.count + 24 }
 
   /// The number of the value that a state has; nil for a new value.
@@ -59,7 +59,7 @@ struct ValueTable {
     return nil
   }
 
-  /// Gives a new value the next number. There is room for it.
+  /// Gives a new value the next number. The table must have room.
   mutating func add(_ state: UnsafePointer<UInt64>) -> Int {
     EngineBug.require(count < capacity, "a table of values overflows")
     for k in words.indices { values[count * words.count + k] = state[words[k].index] & words[k].mask }
@@ -75,7 +75,7 @@ struct ValueTable {
     return count - 1
   }
 
-  /// Says that all that belongs to the values so far is written.
+  /// Tells other threads that the keys and images of all values so far are written.
   func publish() { ce_store32(slots + 1, UInt32(count)) }
 
   func isPublished(_ number: Int) -> Bool { number < ce_load32(slots + 1) }

@@ -214,12 +214,6 @@ void ce_sort_keys(const uint64_t *keys, size_t count, const uint64_t *recent, ui
 
 static inline size_t ce_recent_slot(uint64_t key) { return (size_t)((key * 0x9E3779B97F4A7C15ull) >> 52); }
 
-/// Looks for `count` of the keys in an open-addressing table whose slots are searched from the first of a line of eight on, and
-/// puts their entries into `entries`: 0 where there is none. `homes` has the slot where each begins. An entry has its key in
-/// the bits of `mask`. The table begins at a page.
-void ce_find_entries(const uint64_t *table, size_t slotCount, uint64_t mask, const uint64_t *keys, const size_t *which,
-                     const size_t *homes, size_t count, uint64_t *entries);
-
 /// The first of the 16 slots of a cache line that is 0 or has the tag in the bits of `mask`; 16 if there is none.
 static inline ptrdiff_t ce_seek_in_line(const uint32_t *line, uint32_t tag, uint32_t mask) {
   typedef uint32_t slots __attribute__((ext_vector_type(16)));

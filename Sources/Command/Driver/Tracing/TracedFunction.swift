@@ -1,6 +1,6 @@
-/// Writes the traced twin of one function. `tracing.h` describes the labels that the twin reads and writes.
+/// Writes the traced twin of one function. `tracing.h` describes the taints that the twin reads and writes.
 ///
-/// A byte that is only copied to the stack takes its label along. Every other use of a byte *touches* it, and so does a write
+/// A byte that is only copied to the stack takes its taint along. Every other use of a byte *touches* it, and so does a write
 /// to the successor. That is dynamic taint analysis, with copies as the only propagation (Newsome and Song, "Dynamic Taint
 /// Analysis for Automatic Detection, Analysis, and Signature Generation of Exploits on Commodity Software", 2005). Swift copies
 /// a whole map before it reads one value, so loads alone would say that every step reads every server.
@@ -13,14 +13,14 @@ struct TracedFunction {
   private let head: Substring
   private let instructions: [LLVMInstruction]
   private let stack: StackPointers
-  /// Swift's error registers. They look like memory, but have no address.
+  /// Swift's error registers. These registers look like memory, but have no address.
   private let errors: [Substring]
   /// Loaded values that are only stored again, with their addresses.
   private var copies: [Substring: Substring] = [:]
-  private var copiedLabels: [Substring: String] = [:]
+  private var copiedTaints: [Substring: String] = [:]
   private var prologue: [String] = []
   private var body: [String] = []
-  /// The first labels that were touched since `ce_tracing` was last written.
+  /// The first taints that were touched since `ce_tracing` was last written.
   private var touched: String?
   private var valueCount = 0
   private var passedBlocks: Set<Substring> = []
@@ -37,7 +37,7 @@ struct TracedFunction {
     declare ptr @ce_enter_twin(ptr)
     """
 
-  /// `CE_TRACED_BYTES`, and how many labels behind these are 0.
+  /// `CE_TRACED_BYTES`, and how many taints behind these are 0.
   private static let window = 1 << 28
   private static let margin = 4096
 
@@ -65,15 +65,15 @@ struct TracedFunction {
   mutating func text(_ references: inout TracedModule.References) -> String {
     prologue = [
       "  %t-origin = load i64, ptr getelementptr (i64, ptr @ce_tracing, i64 1)",
-      "  %t-labels = load ptr, ptr getelementptr (i64, ptr @ce_tracing, i64 2)",
-      "  %t-base = ptrtoint ptr %t-labels to i64", "  %t-shift = sub i64 %t-base, %t-origin",
+      "  %t-taints = load ptr, ptr getelementptr (i64, ptr @ce_tracing, i64 2)",
+      "  %t-base = ptrtoint ptr %t-taints to i64", "  %t-shift = sub i64 %t-base, %t-origin",
     ]
-    let hasLabel = instructions[0].opcode.isEmpty
+    let hasEntryName = instructions[0].opcode.isEmpty
     if !instructions.allSatisfy(\.isKnown) { endTrace() }
     countRound()
-    for index in instructions.indices.dropFirst(hasLabel ? 1 : 0) { trace(index, &references) }
-    let label = hasLabel ? [String(instructions[0].line)] : []
-    return ([twinHead] + label + prologue + body).joined(separator: "\n") + "\n"
+    for index in instructions.indices.dropFirst(hasEntryName ? 1 : 0) { trace(index, &references) }
+    let entryName = hasEntryName ? [String(instructions[0].line)] : []
+    return ([twinHead] + entryName + prologue + body).joined(separator: "\n") + "\n"
   }
 
   private var twinHead: String {
@@ -96,7 +96,7 @@ struct TracedFunction {
     case "load": load(instruction)
     case "store": store(instruction)
     case "call":
-      // What cannot return is a failure of the specification, which the plain code will report.
+      // A call that cannot return is a failure of the specification, which the plain code will report.
       guard let line = call(instruction, fails: instructions[index + 1].opcode == "unreachable", &references) else {
         return
       }
@@ -150,7 +150,7 @@ struct TracedFunction {
     }
     if let result = load.result, copies[result] != nil {
       // The value can be stored in a block that stands earlier in the text.
-      body.append("  \(labelsOfCopy(result)) = load i\(8 * size), ptr \(labelAddress(load.address)), align 1")
+      body.append("  \(taintsOfCopy(result)) = load i\(8 * size), ptr \(taintAddress(load.address)), align 1")
     } else {
       touch(load.address, size)
     }
@@ -168,10 +168,10 @@ struct TracedFunction {
       if !isOnStack { touch(store.address, size) }
       return
     }
-    let labels = labelsOfCopy(store.storedValue)
-    if isOnStack { return body.append("  store i\(8 * size) \(labels), ptr \(labelAddress(store.address)), align 1") }
+    let taints = taintsOfCopy(store.storedValue)
+    if isOnStack { return body.append("  store i\(8 * size) \(taints), ptr \(taintAddress(store.address)), align 1") }
     let from = source.hasPrefix("%") ? source : "null"
-    emit("ce_trace_store(ptr \(store.address), ptr \(from), i64 \(size), i64 \(widened(labels, size)))")
+    emit("ce_trace_store(ptr \(store.address), ptr \(from), i64 \(size), i64 \(widened(taints, size)))")
   }
 
   /// - Returns: The call as the twin makes it; nil if the twin leaves it out.
@@ -226,7 +226,7 @@ struct TracedFunction {
     let arguments = call.arguments
     if isOne(of: "mem") && !stack.contains(arguments[0]) { noteWrite() }
     if isOne(of: "lifetime.start") {
-      // Labels that an earlier variable has left there would look like reads.
+      // Taints that an earlier variable has left there would look like reads.
       if let size = stack.size(at: arguments[arguments.count - 1]) { clear(arguments[arguments.count - 1], size) }
       return nil
     }
@@ -236,14 +236,14 @@ struct TracedFunction {
       if !stack.contains(arguments[0]) {
         emit("ce_trace_copy" + operands)
       } else if Int(arguments[2]) ?? .max <= Self.margin {
-        let (target, source) = (labelAddress(arguments[0]), labelAddress(arguments[1]))
+        let (target, source) = (taintAddress(arguments[0]), taintAddress(arguments[1]))
         emit("\(callee.dropFirst())(ptr \(target), ptr \(source), i64 \(arguments[2]), i1 false)")
       } else {
         emit("ce_trace_stack_copy" + operands)
       }
     } else if isOne(of: "memset.p0.i64") {
       if !stack.contains(arguments[0]) { emit("ce_touch(ptr \(arguments[0]), i64 \(arguments[2]))") }
-      return call.line  // it is among the declarations
+      return call.line  // the callee is among the declarations
     } else if !LibraryFunction.isHarmless(intrinsic: callee) {
       endTrace()
     }
@@ -251,34 +251,34 @@ struct TracedFunction {
     return call.line
   }
 
-  // MARK: Labels
+  // MARK: Taints
 
-  /// The bytes of a type whose labels fit a register.
+  /// The bytes of a type whose taints fit a register.
   private static func size(of type: Substring) -> Int? {
     if type == "ptr" { return 8 }
     guard type.hasPrefix("i"), let bits = Int(type.dropFirst()), bits <= 64 else { return nil }
     return (bits + 7) / 8
   }
 
-  private mutating func labelAddress(_ pointer: Substring) -> String {
+  private mutating func taintAddress(_ pointer: Substring) -> String {
     if stack.contains(pointer) { return value("getelementptr i8, ptr \(pointer), i64 %t-shift") }
     let offset = value("sub i64 \(value("ptrtoint ptr \(pointer) to i64")), %t-origin")
     let isInside = value("icmp ult i64 \(offset), \(Self.window)")
     let index = value("select i1 \(isInside), i64 \(offset), i64 \(Self.window)")
-    return value("getelementptr i8, ptr %t-labels, i64 \(index)")
+    return value("getelementptr i8, ptr %t-taints, i64 \(index)")
   }
 
-  private mutating func labelsOfCopy(_ copy: Substring) -> String {
-    let name = copiedLabels[copy] ?? newValue()
-    copiedLabels[copy] = name
+  private mutating func taintsOfCopy(_ copy: Substring) -> String {
+    let name = copiedTaints[copy] ?? newValue()
+    copiedTaints[copy] = name
     return name
   }
 
   private mutating func touch(_ pointer: Substring, _ size: Int) {
-    // A global variable has no labels.
+    // A global variable has no taints.
     guard pointer.hasPrefix("%") else { return }
-    let labels = widened(value("load i\(8 * size), ptr \(labelAddress(pointer)), align 1"), size)
-    touched = touched.map { firstOf($0, labels) } ?? labels
+    let taints = widened(value("load i\(8 * size), ptr \(taintAddress(pointer)), align 1"), size)
+    touched = touched.map { firstOf($0, taints) } ?? taints
   }
 
   /// Records a write outside the stack. Only scans of lists read that flag.
@@ -287,21 +287,21 @@ struct TracedFunction {
   }
 
   private mutating func flush() {
-    guard let labels = touched else { return }
+    guard let taints = touched else { return }
     touched = nil
-    body.append("  store i64 \(firstOf(value("load i64, ptr @ce_tracing"), labels)), ptr @ce_tracing")
+    body.append("  store i64 \(firstOf(value("load i64, ptr @ce_tracing"), taints)), ptr @ce_tracing")
   }
 
   private mutating func firstOf(_ earlier: String, _ later: String) -> String {
     value("select i1 \(value("icmp eq i64 \(earlier), 0")), i64 \(later), i64 \(earlier)")
   }
 
-  private mutating func widened(_ labels: String, _ size: Int) -> String {
-    size == 8 ? labels : value("zext i\(8 * size) \(labels) to i64")
+  private mutating func widened(_ taints: String, _ size: Int) -> String {
+    size == 8 ? taints : value("zext i\(8 * size) \(taints) to i64")
   }
 
   private mutating func clear(_ variable: Substring, _ size: String) {
-    body.append("  call void @llvm.memset.p0.i64(ptr \(labelAddress(variable)), i8 0, i64 \(size), i1 false)")
+    body.append("  call void @llvm.memset.p0.i64(ptr \(taintAddress(variable)), i8 0, i64 \(size), i1 false)")
   }
 
   private mutating func endTrace(isFailure: Bool = false) { emit("ce_end_trace(i1 zeroext \(isFailure))") }
@@ -317,7 +317,7 @@ struct TracedFunction {
     return name
   }
 
-  /// The minus sign keeps it apart from values that Swift names after the user's fields.
+  /// The minus sign keeps the name apart from values that Swift names after the user's fields.
   private mutating func newValue() -> String {
     valueCount += 1
     return "%t-\(valueCount)"

@@ -19,9 +19,9 @@ package struct TableThresholds: Equatable, Sendable {
   package var mostRows = Int.max
   /// Values of one part.
   package var mostValues = 1 << 24
-  /// Bits of a numbered state, and of the key of a view.
+  /// Bits of a numbered state, and of the key of a projection.
   package var numberBits = 126
-  package var viewBits = 44
+  package var projectionBits = 44
   /// A numbered state with more bits is stored as two nodes. At most 55.
   package var directBits = 55
   /// At least one of so many explored states is compared with the compiled code.

@@ -269,7 +269,7 @@ final class BreadthFirstSearch<Store: StateStore> {
     while let segment = loadSegment(), !isStopped {
       let size = segment.reduce(0) { $0 + $1.count }
       tableSupervisor?.beginLevel(size: size)
-      let most = tables == nil ? lookForSieve(levelSize: size) : min(4 * thresholds.sources, Int(CE_WALK_SOURCES))
+      let most = tables == nil ? lookForSieve(levelSize: size) : min(4 * thresholds.sources, Int(CE_DESCENT_SOURCES))
       let blocks = FrontierBlocks(segment, workers: pool.count, most: most)
       control.pointee.nextBlock = 0
       let isSmall = isForOneWorker(blocks)

@@ -33,7 +33,8 @@ extension Expander {
     // Without branches: everything is written to the end of a list, which grows only if it belongs there.
     var newCount = 0
     for index in 0..<unknownCount {
-      let (k, found) = (block.unknown[index], block.entries[index] &>> 56)
+      let k = block.unknown[index]
+      let found = UInt64(block.foundLabels[index])
       labels[k] = UInt8(truncatingIfNeeded: found)
       block.numbers[k] = Int32(truncatingIfNeeded: newCount)
       block.newStates[newCount] = k

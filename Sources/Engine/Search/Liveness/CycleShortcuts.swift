@@ -20,19 +20,17 @@ struct CycleShortcuts {
     guard isAcyclic || !oneWayBits.isEmpty || tabled != nil else { return nil }
     let interval = min(
       search.tableSupervisor?.trial.thresholds.comparisonInterval ?? 4096, 1 + search.storedStates / 64)
-    var sample: [Int] = []
-    var distance = 0
-    search.store.forEachNumber(frontierRuns: frontierRuns) { number in
-      if distance == 0 { sample.append(number) }
-      distance = (distance == 0 ? interval : distance) - 1
-      return true
-    }
     // The check itself meets an evaluation error again, and reports it.
     return unlessFailing {
-      for number in sample where !search.isStopped {
-        if let flaw = flaw(at: number, compiled, tabled) { return (flaw, compiled.loadPacked(number)) }
+      var found: (Flaw, [UInt64])?
+      var distance = 0
+      search.store.forEachNumber(frontierRuns: frontierRuns) { number in
+        distance = (distance == 0 ? interval : distance) - 1
+        guard distance == interval - 1 else { return true }
+        found = flaw(at: number, compiled, tabled).map { ($0, compiled.loadPacked(number)) }
+        return found == nil && !search.isStopped
       }
-      return nil
+      return found
     }
   }
 

@@ -98,8 +98,8 @@ struct KeyTable {
   func findUnknown(_ block: SuccessorBlock, count: Int) {
     let (keys, unknown) = (block.keys, block.unknown)
     guard let quotients else {
-      for index in 0..<count { block.homes[index] = words.home(wordHash(keys[unknown[index]])) }
-      return ce_find_entries(words.base, words.count, Self.keyMask, keys, unknown, block.homes, count, block.entries)
+      for index in 0..<count { block.unknownKeys[index] = keys[unknown[index]] }
+      return ce_label_keys(wordTable, block.unknownKeys, count, block.foundLabels)
     }
     for index in 0..<count {
       block.quotientHomes[index] = quotients.home(permutation.hash(keys[unknown[index]]))
@@ -107,7 +107,7 @@ struct KeyTable {
     }
     @inline(__always)
     func note(_ index: Int, _ label: UInt64) {
-      block.entries[index] = ce_choose(keys[unknown[index]] > permutation.mask, 0, label &<< 56)
+      block.foundLabels[index] = UInt8(truncatingIfNeeded: ce_choose(keys[unknown[index]] > permutation.mask, 0, label))
     }
     var postponedCount = 0
     for index in 0..<count {

@@ -57,8 +57,7 @@ extension StateStore {
 protocol StateProbe {
   /// Whether a key is that of one state only, as long as the probe is good, so that `findUnknown` can be asked.
   static var hasExactKeys: Bool { get }
-  /// Looks for those keys of a block that are listed as unknown, and writes their entries, of which the labels are the
-  /// upper eight bits.
+  /// Looks for those keys of a block that are listed as unknown, and writes `foundLabels`.
   func findUnknown(_ block: SuccessorBlock, count: Int)
 
   /// Nil unless the keys are made of the numbers that tables have given to the parts of a state.

@@ -36,11 +36,11 @@ struct SuccessorBlock {
   let runOf: UnsafeMutablePointer<UInt16>
   /// Where keys tell states apart: the labels of successors that were met lately, or 0.
   let labels: UnsafeMutablePointer<UInt8>
-  /// The successors that are looked for in the store, their first slots or lines there, and what is found.
+  /// The successors that are looked for in the store, their keys or first lines there, and the labels that are found.
   let unknown: UnsafeMutablePointer<Int>
-  let homes: UnsafeMutablePointer<Int>
+  let unknownKeys: UnsafeMutablePointer<UInt64>
   let quotientHomes: UnsafeMutablePointer<QuotientSlots.LinePosition>
-  let entries: UnsafeMutablePointer<UInt64>
+  let foundLabels: UnsafeMutablePointer<UInt8>
   /// Those of them that are not decided by their first line.
   let postponed: UnsafeMutablePointer<Int>
   /// For each that is looked for, its number among the new states, if it is one.
@@ -75,9 +75,9 @@ struct SuccessorBlock {
     runOf = memory.allocate(capacity + 1)
     labels = memory.allocate(capacity)
     unknown = memory.allocate(capacity + 1)
-    homes = memory.allocate(capacity)
+    unknownKeys = memory.allocate(capacity)
     quotientHomes = memory.allocate(capacity)
-    entries = memory.allocate(capacity)
+    foundLabels = memory.allocate(capacity)
     postponed = memory.allocate(capacity)
     numbers = memory.allocate(capacity)
     repeats = memory.allocate(capacity + 1)

@@ -29,7 +29,7 @@ final class PartComponents {
     parts.deallocate()
   }
 
-  /// - Parameter successor: What a step makes of a stored state.
+  /// - Parameter successor: The target of a step from a stored state.
   @inline(__always)
   func mayLieOnCycle(from source: ce_numbers, to successor: ce_numbers) -> Bool {
     for (bits, components) in parts {
@@ -53,7 +53,7 @@ final class PartComponents {
     var to: Int32
   }
 
-  /// By part.
+  /// The edges between the values of each part.
   private static func edges(_ keys: PartKeys, _ isStopped: () -> Bool) -> [[Edge]]? {
     let tables = keys.tables.shared
     var edges = [Set<Edge>](repeating: [], count: tables.pointee.partCount)

@@ -1,7 +1,7 @@
 internal import CDistCheckEngine
 import DistCheckTables
 
-/// The keys of a `CompactStore` while the search has tables, for one worker. Good until the store grows.
+/// The keys of a `CompactStore` while the search has tables, for one worker. A `PartKeys` is valid until the store grows.
 ///
 /// A numbered state is its own key, as long as it is short enough. A longer one is split into two halves, which are
 /// numbered as the nodes of a tree are. The highest bit of a key tells the two forms apart, so no stored key ever has
@@ -14,7 +14,7 @@ struct PartKeys {
   unowned(unsafe) let tables: TransitionTables
   unowned(unsafe) let worker: TableWorker
   let table: KeyTable
-  /// Nil where packed states fit a key. Numbered states are never longer than these.
+  /// The table of halves; nil if packed states fit a key, since numbered states are then no longer.
   private let nodes: NodeTable.Probe?
   private let halves: UnsafePointer<(ce_numbers, ce_numbers)>
   private let directLimit: UInt64
@@ -52,11 +52,11 @@ struct PartKeys {
     worker.numbers(of: packed).map { key(of: $0, adds: adds) } ?? CompactProbe.noKey
   }
 
-  /// Gives the successors of the worker's walk their keys. Room has been claimed.
+  /// Gives the successors of the worker's descent their keys. Room has been claimed.
   func makeKeys() {
-    let walk = worker.walk
-    guard let nodes, walk.pointee.hasLongSuccessor else { return }
-    let (states, count) = (walk.pointee.successors!, walk.pointee.stepCount)
+    let descent = worker.descent
+    guard let nodes, descent.pointee.hasLongSuccessor else { return }
+    let (states, count) = (descent.pointee.successors!, descent.pointee.stepCount)
     // The halves of some states at a time wait for memory together.
     let group = 64
     withUnsafeTemporaryAllocation(of: UInt64.self, capacity: 4 * group) { memory in
@@ -74,7 +74,7 @@ struct PartKeys {
         for k in 0..<missedCount { nodes.prefetchCandidate(missed[k]) }
         for k in 0..<missedCount { _ = nodes.findAndRemember(missed[k]) }
         for k in 0..<size where !isDirect(states[first &+ k]) {
-          walk.pointee.keys[first &+ k] = key(ofHalves: all[2 &* k], all[2 &* k &+ 1], nodes, adds: true)
+          descent.pointee.keys[first &+ k] = key(ofHalves: all[2 &* k], all[2 &* k &+ 1], nodes, adds: true)
         }
       }
     }
@@ -94,7 +94,7 @@ struct PartKeys {
   private func left(of key: UInt64) -> UInt64 { (key & ~Self.halvedFlag) &>> Self.nodeBits }
   private func right(of key: UInt64) -> UInt64 { key & (1 << Self.nodeBits - 1) }
 
-  /// Makes some states the sources of the worker's walk.
+  /// Makes some states the sources of the worker's descent.
   func load(_ keys: UnsafePointer<UInt64>, count: Int) {
     guard worker.load(keys, count: count) & Self.halvedFlag != 0 else { return }
     if let nodes {
@@ -103,7 +103,7 @@ struct PartKeys {
         nodes.prefetchValue(right(of: keys[k]))
       }
     }
-    let sources = worker.walk.pointee.sources!
+    let sources = worker.descent.pointee.sources!
     for k in 0..<count { sources[k] = state(of: keys[k]) }
   }
 
@@ -112,10 +112,10 @@ struct PartKeys {
   }
 
   /// Lists the steps of a stored state that change something, in the order of exploration, with the slots of their
-  /// successors. The slot of a state that is not stored is -1. Not for a search under symmetry.
+  /// successors. The slot of a state that is not stored is -1. The search must have no symmetry.
   ///
-  /// - Parameter components: Where only cycles matter. A step that lies on none gets the slot -1, too.
-  /// - Returns: How many there are; nil if the tables cannot tell, or if there may be more than there is room for.
+  /// - Parameter components: Given if only cycles matter. A step that lies on no cycle then gets the slot -1, too.
+  /// - Returns: The number of steps; nil if the tables cannot tell, or if there may be more than there is room for.
   func steps(
     ofSlot slot: Int, within components: PartComponents?, atMost capacity: Int, actions: UnsafeMutablePointer<Int32>,
     ordinals: UnsafeMutablePointer<UInt32>, slots: UnsafeMutablePointer<Int>
@@ -124,7 +124,7 @@ struct PartKeys {
     guard let outcomes = worker.outcomes(of: source), outcomes.count <= capacity else { return nil }
     var count = 0
     for listed in outcomes where listed.kind != CE_UNCHANGED {
-      let outcome = worker.walk.pointee.outcome(at: listed.outcome)
+      let outcome = worker.descent.pointee.outcome(at: listed.outcome)
       let isWanted = listed.kind == CE_STEP && components?.mayLieOnCycle(from: source, to: listed.successor) ?? true
       let key = isWanted ? key(of: listed.successor, adds: false) : CompactProbe.noKey
       table.prefetch(key)

@@ -23,14 +23,14 @@ final class TableSupervisor {
     tables != nil && trial.statistics?.givenUp == nil && search.byteCount > search.bounds.memory / 3
   }
 
-  /// As `TableTrial` counts it.
+  /// The work of the search so far, in the unit of `TableTrial`.
   private var workDone: Int { search.counters.exploredStates + search.counters.generatedStates }
 
   var tableStatistics: TableStatistics? {
     guard let tables else { return trial.statistics }
     var statistics = trial.statistics ?? TableStatistics()
     statistics.states = search.workers.reduce(0) { $0 + $1.tabled.exploredStates }
-    statistics.lookups += tables.workers.reduce(0) { $0 + Int($1.walk.pointee.lookups) }
+    statistics.lookups += tables.workers.reduce(0) { $0 + Int($1.descent.pointee.lookups) }
     statistics.rows += tables.filledRows
     statistics.values = tables.valueCount
     return statistics
@@ -55,7 +55,7 @@ final class TableSupervisor {
   }
 
   private func beginTables() throws(TableObstacle) {
-    // That check has to know which permutation leads to a representative.
+    // The check of temporal properties has to know which permutation leads to a representative.
     if search.system.isSymmetric && search.liveness?.isWanted ?? false {
       throw TableObstacle("temporal properties are checked under symmetry")
     }
@@ -104,13 +104,13 @@ final class TableSupervisor {
     return true
   }
 
-  /// At a rendezvous, and between levels.
+  /// Enlarges, replaces or gives up the tables. The search calls this at a rendezvous, and between levels.
   func maintain() {
     guard let tables else { return }
     let claims = search.workers.map(\.tabled.wantedClaim)
     store.shared.pointee.largestClaim = claims.reduce(SuccessorBlock.capacity) { max($0, $1) }
     let isLost = trial.isLost(work: workDone)
-    // That is tried once. If there is no memory for it, the states keep their keys.
+    // The search tries only once to give up its tables. If memory for the conversion is lacking, the states keep their keys.
     if tables.isGivenUp || isLost || lacksMemory, trial.statistics?.givenUp == nil {
       let statistics = tableStatistics
       for expander in search.expanders { expander.worker.tabled.handOver(to: expander) }
@@ -129,7 +129,7 @@ final class TableSupervisor {
     let storedCount = numbered.count { keys.table.find(keys.key(of: $0, adds: false)).label != 0 }
     var packed = [UInt64](repeating: 0, count: search.packing.width)
     let stripe = 1 << 14
-    let most = Int(CE_WALK_SOURCES)
+    let most = Int(CE_DESCENT_SOURCES)
     for start in stride(from: part * stripe, to: keys.table.count, by: search.pool.count * stripe) {
       let slots = start..<min(start + stripe, keys.table.count)
       let level = keys.table.keys(in: slots, label: DepthLabel.label(depth: depth))

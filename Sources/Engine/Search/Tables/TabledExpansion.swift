@@ -8,7 +8,7 @@ final class TabledExpansion: WorkerFeature {
   let workspace: WorkerBlock
   private let samples: SampleChecks
   /// The keys of the block in work, and their number.
-  let sources: UnsafeMutablePointer<UInt64> = .allocate(capacity: Int(CE_WALK_SOURCES))
+  let sources: UnsafeMutablePointer<UInt64> = .allocate(capacity: Int(CE_DESCENT_SOURCES))
   @exclusivity(unchecked) private(set) var sourceCount: Int = 0
   /// States that were explored by tables, and which of them is compared with the compiled code next.
   @exclusivity(unchecked) private(set) var exploredStates: Int = 0
@@ -22,7 +22,7 @@ final class TabledExpansion: WorkerFeature {
   }
 
   func takeUp(_ entries: UnsafePointer<UInt64>, count: Int, depth: Int, _ expander: Expander<some StateStore>) {
-    // These tests need the same sample as without tables.
+    // The self-checks need the same sample as without tables.
     if samples.determinism.wantsNext(depth: depth) || samples.samplesSymmetryOften || samples.wantsAllCanonical {
       expander.begin(entries, count: count, depth: depth)
       samples.checkSymmetry()
@@ -48,9 +48,9 @@ final class TabledExpansion: WorkerFeature {
     let count = sourceCount
     keys.load(sources, count: count)
     guard goesOn(after: keys.worker.explore(), keys, expander) else { return }
-    let walk = keys.worker.walk
+    let descent = keys.worker.descent
     let label = DepthLabel.label(depth: workerState.pointee.depth &+ 1)
-    let claim = walk.pointee.stepCount
+    let claim = descent.pointee.stepCount
     // The compiled code counts the last states before the bound one by one.
     if ce_load(&control.pointee.takenStates) + UInt64(claim) > control.pointee.maxStates {
       return handOver(to: expander)
@@ -63,7 +63,7 @@ final class TabledExpansion: WorkerFeature {
     defer { expander.store.settle(claim, inserted: inserted, worker: expander.worker.number) }
     keys.makeKeys()
     if keys.tables.hasDirectPredicates {
-      keys.table.find(walk.pointee.keys, count: claim, labels: walk.pointee.labels)
+      keys.table.find(descent.pointee.keys, count: claim, labels: descent.pointee.labels)
       guard goesOn(after: keys.worker.checkDirectly(), keys, expander) else { return }
     }
     for (property, var state) in keys.worker.findings {
@@ -72,22 +72,22 @@ final class TabledExpansion: WorkerFeature {
       workerState.pointee.findings.note(property: property, position)
     }
     inserted = insertSuccessors(keys, expander, label: label)
-    ce_count_deeper_steps(walk, UInt8(label))
+    ce_count_deeper_steps(descent, UInt8(label))
     compareWithCode(keys, expander)
     var deeper = 0
     for action in workspace.system.actions.indices {
-      workerState.pointee.coverage[action].enabled &+= Int(walk.pointee.enabled[action])
-      workerState.pointee.coverage[action].taken &+= Int(walk.pointee.taken[action])
-      workerState.pointee.coverage[action].newStates &+= Int(walk.pointee.deeper[action])
-      deeper &+= Int(walk.pointee.deeper[action])
+      workerState.pointee.coverage[action].enabled &+= Int(descent.pointee.enabled[action])
+      workerState.pointee.coverage[action].taken &+= Int(descent.pointee.taken[action])
+      workerState.pointee.coverage[action].newStates &+= Int(descent.pointee.deeper[action])
+      deeper &+= Int(descent.pointee.deeper[action])
     }
-    if walk.pointee.outsideCount > 0 || deeper < walk.pointee.stepCount {
+    if descent.pointee.outsideCount > 0 || deeper < descent.pointee.stepCount {
       expander.worker.cycleHints.pointee.isAcyclicSoFar = false
     }
     workerState.pointee.storedStates &+= inserted
-    workerState.pointee.generatedStates &+= walk.pointee.outcomeCount
-    workerState.pointee.statesOutsideConstraint &+= walk.pointee.outsideCount
-    workerState.pointee.skippedStates &+= walk.pointee.outsideCount
+    workerState.pointee.generatedStates &+= descent.pointee.outcomeCount
+    workerState.pointee.statesOutsideConstraint &+= descent.pointee.outsideCount
+    workerState.pointee.skippedStates &+= descent.pointee.outsideCount
     workerState.pointee.exploredStates &+= count
     exploredStates &+= count
     sourceCount = 0
@@ -109,11 +109,11 @@ final class TabledExpansion: WorkerFeature {
 
   /// - Returns: How many of the successors were new. Another worker can have been faster.
   private func insertSuccessors(_ keys: PartKeys, _ expander: Expander<some StateStore>, label: UInt64) -> Int {
-    let walk = keys.worker.walk
+    let descent = keys.worker.descent
     let isBounded = control.pointee.maxStates != UInt64.max
-    let count = walk.pointee.stepCount
-    let labels = walk.pointee.labels!
-    if isBounded { keys.table.find(walk.pointee.keys, count: count, labels: labels) }
+    let count = descent.pointee.stepCount
+    let labels = descent.pointee.labels!
+    if isBounded { keys.table.find(descent.pointee.keys, count: count, labels: labels) }
     var first = 0
     var inserted = 0
     while first < count {
@@ -130,7 +130,7 @@ final class TabledExpansion: WorkerFeature {
       }
       let size = isBounded ? 1 : min(count - first, workerState.pointee.cursor.room)
       let added = keys.table.insert(
-        walk.pointee.keys + first, count: size, labels: labels + first, label: label,
+        descent.pointee.keys + first, count: size, labels: labels + first, label: label,
         new: workerState.pointee.cursor.address)
       workerState.pointee.cursor.commit(added)
       if isBounded && added == 0 { _ = ce_add(&control.pointee.takenStates, UInt64.max) }

@@ -1,4 +1,4 @@
-// What the files of the tables have in common.
+// Helpers that the C files of the tables and of the key table share.
 #pragma once
 
 #include "bits.h"
@@ -37,63 +37,67 @@ INLINE ce_slot *recall(const ce_memo *memo, uint64_t key) {
   return memo->slots + k;
 }
 
-/// The slot of a key, which is entered with the value 0 if it is new. That can move or remove all others.
+/// The slot of a key, which is entered with the value 0 if it is new. A new key can move or remove all other entries.
 ce_slot *ce_remember(ce_memo *memo, uint64_t key);
 
 /// Gives the counters of some successors their ranks.
-bool ce_renumber(ce_walk *walk, ce_numbers *states, size_t count);
+bool ce_renumber(ce_descent *descent, ce_numbers *states, size_t count);
 
 // MARK: Single sources
 
-enum { TALLY_WORDS = sizeof(ce_tally) / 8, SHAPE_WORDS = sizeof(ce_shape) / 8, STEP_WORDS = sizeof(ce_step) / 8 };
+enum { TALLY_WORDS = sizeof(ce_tally) / 8, PATTERN_WORDS = sizeof(ce_pattern) / 8, STEP_WORDS = sizeof(ce_step) / 8 };
+
+INLINE uint64_t tag_of(uint64_t edge, uint64_t value) { return edge << CE_KEY_BITS | value; }
+INLINE uint64_t body_of(uint64_t row) { return row >> 32; }
+INLINE const uint64_t *pattern_of(const uint64_t *rows, uint64_t row) { return rows + (uint32_t)row; }
 
 INLINE size_t record_words(const ce_tables *tables) {
-  return (TALLY_WORDS * tables->tallyCount + tables->viewCount + tables->partCount + 3) & ~(size_t)3;
+  return (TALLY_WORDS * tables->tallyCount + tables->projectionCount + tables->partCount + 3) & ~(size_t)3;
 }
 
-/// Writes the keys of the views of some states into records, and behind them the numbers of their parts.
+/// Writes the keys of the projections of some states into records, and behind them the numbers of their parts.
 INLINE void find_dimensions(const ce_tables *tables, const ce_numbers *states, size_t count, uint64_t *records, bool isFast) {
-  const size_t stride = record_words(tables), viewCount = tables->viewCount;
+  const size_t stride = record_words(tables), projectionCount = tables->projectionCount;
   uint64_t *first = records + TALLY_WORDS * tables->tallyCount;
   // The first value of a part adds nothing to any key, and its number stays 0 in the records. Parts gain bits at any time, but
   // these states have none of them.
   struct {
     ce_numbers bits;
-    const uint64_t *views;
+    const uint64_t *projections;
     size_t place;
   } varied[CE_MOST_DIMENSIONS], *end = varied;
   for (size_t p = 0; p < tables->partCount; p++) {
-    *end = (typeof(*end)){tables->parts[p].bits, tables->parts[p].views, viewCount + p};
+    *end = (typeof(*end)){tables->parts[p].bits, tables->parts[p].projections, projectionCount + p};
     if ((end->bits.low | end->bits.high) != 0) end++;
   }
   // The keys of a part with thousands of values are seldom in the processor's cache.
   for (typeof(end) part = varied; part < end; part++)
     for (size_t s = 0; s < count && __builtin_popcountll(part->bits.low) + __builtin_popcountll(part->bits.high) > 9; s++) {
-      const uint64_t *keys = part->views + number_in(states[s], part->bits, isFast) * viewCount;
+      const uint64_t *keys = part->projections + number_in(states[s], part->bits, isFast) * projectionCount;
       __builtin_prefetch(keys);
-      __builtin_prefetch(keys + CE_VIEW_GROUP - 1);
+      __builtin_prefetch(keys + CE_PROJECTION_GROUP - 1);
     }
-  for (size_t view = 0; view < tables->usedViewCount; view += CE_VIEW_GROUP) {
+  for (size_t projection = 0; projection < tables->usedProjectionCount; projection += CE_PROJECTION_GROUP) {
     uint64_t *dimensions = first;
     for (const ce_numbers *state = states; state < states + count; state++, dimensions += stride) {
       four_words a = 0, b = 0, c = 0;
       const ce_numbers numbers = *state;
       for (typeof(end) part = varied; part < end; part++) {
         const uint64_t number = dimensions[part->place] = number_in(numbers, part->bits, isFast);
-        const four_words *keys = (const four_words *)(part->views + number * viewCount + view);
+        const four_words *keys = (const four_words *)(part->projections + number * projectionCount + projection);
         a |= keys[0], b |= keys[1], c |= keys[2];
       }
-      four_words *keys = (four_words *)(dimensions + view);
+      four_words *keys = (four_words *)(dimensions + projection);
       keys[0] = a, keys[1] = b, keys[2] = c;
     }
   }
 }
 
 /// The row with a tag, which is filled if need be; 0 where that fails.
-uint64_t ce_find_or_fill(ce_walk *walk, size_t source, uint64_t tag);
+uint64_t ce_find_or_fill(ce_descent *descent, size_t source, uint64_t tag);
 
 /// Asks all that the outcomes of a source have to ask of some predicates, and remembers the classes that need no more asking.
-bool ce_ask_predicates(ce_walk *walk, size_t source, const uint64_t *record, uint64_t predicates);
+bool ce_ask_predicates(ce_descent *descent, size_t source, const uint64_t *record, uint64_t predicates);
 
-/// Whether a step of a source stays within the constraint, if it makes this change to the constraint's view.
-ce_answer ce_ask_step(ce_walk *walk, size_t source, const uint64_t *record, uint32_t change);
+/// Whether a step of a source stays within the constraint, if it makes this change to the constraint's projection.
+ce_answer ce_ask_step(ce_descent *descent, size_t source, const uint64_t *record, uint32_t change);
