@@ -19,8 +19,6 @@ extension Target {
   }
 }
 
-let isCI = Context.environment["CI"] != nil
-
 let package = Package(
   name: "distcheck",
   // Integer generic parameters and `InlineArray` need the runtime of Swift 6.2.
@@ -116,28 +114,28 @@ let package = Package(
       "Command/Driver",
       uses: ["CCommand", "Cluster", "Kernel", "Messages", "Probability", "Reporting", "Runtime", "System"],
       resources: [.embedInCode("Cluster/Resources/shim.c")]),
-    // Named apart from the library, so that a file system that ignores case keeps their build folders apart.
-    .executableTarget(
-      name: "distcheck-cli",
-      dependencies: modules([
+    .module(
+      "Command/CommandLine",
+      uses: [
         "AnySize", "Cluster", "Driver", "Exports", "Formulas", "Histories", "Kernel", "Logs", "Messages", "Reporting",
-        "Runtime",
-        "System",
-      ]) + [
-        // Not imported, but specifications are compiled against it.
-        "DistCheck",
+        "Runtime", "System",
+      ],
+      products: [
         .product(name: "ArgumentParser", package: "swift-argument-parser"),
         .product(name: "FlyingFox", package: "FlyingFox"),
-      ], path: "Sources/Command/distcheck-cli"),
+      ]),
+    // Named apart from the library, so that a file system that ignores case keeps their build folders apart. It does not import
+    // the library, but compiles specifications against it.
+    .executableTarget(
+      name: "distcheck-cli", dependencies: ["DistCheckCommandLine", "DistCheck"], path: "Sources/Command/distcheck-cli"),
 
-    // The specifications that tests import. CI compiles the whole catalogue instead, to see that none has a warning.
-    isCI
-      ? .target(name: "Specs", dependencies: ["DistCheck"], path: "Specs", exclude: ["README.md", "compile_flags.txt"])
-      : .target(name: "Specs", dependencies: ["DistCheck"], path: "Tests/ImportedSpecs"),
+    // The specifications that tests import.
+    .target(name: "Specs", dependencies: ["DistCheck"], path: "Tests/ImportedSpecs"),
     // A store that its specification watches while it runs.
     .executableTarget(name: "ReplicatedStore", dependencies: ["DistCheck"], path: "Examples/ReplicatedStore"),
     // Seeded random numbers and formulas, and how the executable is run: what tests have in common.
     .target(name: "TestSupport", dependencies: ["DistCheckTemporal"], path: "Tests/TestSupport"),
+    .testTarget(name: "CommandLineTests", dependencies: ["DistCheckCommandLine", "TestSupport"], exclude: ["Reports"]),
     .testTarget(
       name: "CommandTests", dependencies: ["distcheck-cli", "DistCheckDriver", "DistCheckReporting", "TestSupport"],
       exclude: ["Calls", "Shapes", "Translations"]),
@@ -179,52 +177,45 @@ let package = Package(
   swiftLanguageModes: [.v6]
 )
 
-// The inner loops of a search are optimised in the build of `swift run`, too. An evaluation error leaves the code of the tables
-// by a jump, which must not strand a record of an exclusive access.
+// CONTRIBUTING.md describes these variables.
+let isCI: Bool = Context.environment["DISTCHECK_CI"] != nil
+let optimizesEngine: Bool = Context.environment["DISTCHECK_OPTIMIZED_ENGINE"] != nil
+let hasDebugInfo: Bool = Context.environment["DISTCHECK_DEBUG_INFO"] != nil
+
+/// The modules in which the tests spend more time than the optimiser would. It takes five times as long as a debug build.
+let engine: Set<String> = [
+  "Conformance", "Driver", "Formulas", "Graphs", "JSON", "Kernel", "Language", "Markov", "Prover", "Reductions",
+  "Runtime",
+  "Search", "Simulation", "StateSpace", "System", "Temporal",
+]
+
+func swiftSettings(of target: Target) -> [SwiftSetting] {
+  let name = String(target.name.trimmingPrefix("DistCheck"))
+  var flags: [String] = []
+  // The inner loops of a search are optimised in the build of `swift run`, too.
+  if name == "Symmetry" || name == "Tables" { flags.append("-O") }
+  // An evaluation error leaves the code of the tables by a jump, which must not strand a record of an exclusive access.
+  if name == "Tables" { flags.append("-enforce-exclusivity=unchecked") }
+  // These modules only parse options and write files.
+  if name == "CommandLine" || name == "Exports" { flags.append("-Onone") }
+
+  // The compiler's checks of its own work take 7% of a debug build, and debug information 15%.
+  var debug = ["-Xfrontend", "-disable-llvm-verify", "-Xfrontend", "-sil-verify-none", "-index-ignore-system-modules"]
+  if !hasDebugInfo { debug += ["-Xfrontend", "-gnone"] }
+  // Each batch of files reads its whole module again. Without batches no build is incremental, and the compiler remarks on that.
+  let whole = ["-wmo", "-num-threads", "2", "-disable-batch-mode", "-no-emit-module-separately-wmo"]
+  debug += isCI || optimizesEngine ? whole : ["-driver-batch-size-limit", "200"]
+  if optimizesEngine && engine.contains(name) { debug += ["-O", "-DOPTIMIZED"] }
+  if name == "Search" { debug += ["-assert-config", "Debug"] }
+
+  // The macros of Swift 6.3's testing library expand to code that has warnings.
+  let warnings: [SwiftSetting] = isCI && target.type != .test ? [.treatAllWarnings(as: .error)] : []
+  return [.unsafeFlags(flags), .unsafeFlags(debug, .when(configuration: .debug))] + warnings
+}
+
 for target in package.targets {
   if target.name == "CDistCheckEngine" { target.cSettings = [.unsafeFlags(["-O2"])] }
-  if target.name == "DistCheckSymmetry" { target.swiftSettings = [.unsafeFlags(["-O"])] }
-  if target.name == "DistCheckTables" {
-    target.swiftSettings = [.unsafeFlags(["-O", "-enforce-exclusivity=unchecked"])]
-  }
-}
-
-// These modules parse options and write files. With the optimiser they take four times as long to build.
-for target in package.targets where ["distcheck-cli", "DistCheckExports"].contains(target.name) {
-  target.swiftSettings = [.unsafeFlags(["-Onone"])]
-}
-
-// Each batch of files reads its whole module again, so a first debug build is faster without batches. That ends incremental
-// builds, and the compiler says so for each module. So outside CI only the large modules are compiled as a whole.
-let largeModules =
-  [
-    "", "AnySize", "Driver", "Driving", "Formulas", "Histories", "Kernel", "Language", "Reporting", "Search",
-    "Symmetry", "Tables",
-  ]
-  .map {
-    "DistCheck\($0)"
-  }
-for target in package.targets where !target.name.hasPrefix("CDistCheck") {
-  let isWhole =
-    isCI
-    || (largeModules.contains(target.name) || target.type == .test)
-      && Context.environment["DISTCHECK_INCREMENTAL"] == nil
-  let batches =
-    isWhole
-    ? ["-wmo", "-num-threads", "2", "-disable-batch-mode", "-no-emit-module-separately-wmo"]
-    : ["-driver-batch-size-limit", "200"]
-  // The compiler's checks of its own work take 7% of a debug build. Release builds and specifications keep them.
-  let unverified = ["-Xfrontend", "-disable-llvm-verify", "-Xfrontend", "-sil-verify-none"]
-  let flags = SwiftSetting.unsafeFlags(
-    batches + unverified + ["-index-ignore-system-modules"], .when(configuration: .debug))
-  target.swiftSettings = (target.swiftSettings ?? []) + [flags]
-}
-
-if isCI {
-  // Not the tests: what Swift 6.3's own testing macros expand to has warnings.
-  for target in package.targets where target.type != .test {
-    target.swiftSettings = (target.swiftSettings ?? []) + [.treatAllWarnings(as: .error)]
-  }
+  if !target.name.hasPrefix("CDistCheck") { target.swiftSettings = swiftSettings(of: target) }
 }
 
 // `swift test` builds all tests, whatever its filter. This leaves one test target, and what that needs.
@@ -237,5 +228,6 @@ if let only = Context.environment["DISTCHECK_ONLY_TESTS"] {
     }
   }
   package.targets.removeAll { !needed.contains($0.name) }
-  if !needed.contains("distcheck-cli") { (package.products, package.dependencies) = ([], []) }
+  if !needed.contains("distcheck-cli") { package.products = [] }
+  if needed.isDisjoint(with: ["DistCheckCommandLine", "DistCheckProbability"]) { package.dependencies = [] }
 }

@@ -9,6 +9,21 @@ permissions:
   contents: read
 
 jobs:
+  ci:
+    name: .ci/run
+    runs-on: ubuntu-24.04
+    container:
+      image: swift:6.3.1-bookworm
+      options: --init
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v4
+        # The linter compares with a release, and some stages ask what has changed.
+        with: { fetch-depth: 0 }
+      - run: git config --global --add safe.directory "$PWD" && apt-get update && apt-get install -y python3-pip
+      - uses: mamba-org/setup-micromamba@v2
+      - run: .ci/run
+
   test:
     strategy:
       fail-fast: false
@@ -28,8 +43,8 @@ jobs:
       - if: runner.os == 'macOS'
         run: brew install z3 graphviz coreutils
       - run: swift --version
-      # Without CI, a test whose tool is missing is shown as skipped. `.ci/run` installs all tools, on Debian.
-      - run: env -u CI swift test
+      # Here a test whose tool is missing is shown as skipped. `.ci/run` installs all tools, on Debian.
+      - run: swift test
       # The installed copy, as users' workflows get it.
       - if: ${{ !cancelled() }}
         uses: ./.github/actions/check

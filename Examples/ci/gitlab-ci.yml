@@ -4,8 +4,8 @@
 # that is too long for one run.
 variables:
   DISTCHECK_REPOSITORY: https://git.example.com/distcheck.git
-  # A tag. The installed copy is cached by this name, so a branch would never be fetched again.
-  DISTCHECK_VERSION: v0.1.0
+  # A commit. The installed copy is cached by this name, so a branch would never be fetched again.
+  DISTCHECK_VERSION: c4f61c70
   # Specifications are compiled again only when they change.
   DISTCHECK_CACHE: $CI_PROJECT_DIR/.distcheck/compiled
 
@@ -17,11 +17,12 @@ variables:
     when: always
   before_script:
     - export PATH="$CI_PROJECT_DIR/.distcheck/bin:$PATH"
-    # The doctor also fails if the image has got another compiler. Where CI is set, its warnings would be errors.
+    # The doctor also fails if the image has got another compiler.
     - |
       if ! distcheck doctor; then
-        git clone --depth 1 --branch "$DISTCHECK_VERSION" "$DISTCHECK_REPOSITORY" /tmp/distcheck
-        env -u CI /tmp/distcheck/install .distcheck
+        git clone "$DISTCHECK_REPOSITORY" /tmp/distcheck
+        git -C /tmp/distcheck checkout "$DISTCHECK_VERSION"
+        /tmp/distcheck/install .distcheck
       fi
 
 specifications:

@@ -2,7 +2,7 @@ import TestSupport
 import Testing
 
 /// What takes memory each time it is evaluated is said, with its line; what does not, is not.
-struct AllocationTests {
+@Suite(.timed, .needs(.linux)) struct AllocationTests {
   static let counters = Fixture(
     name: "counters.swift",
     source: """

@@ -62,15 +62,14 @@ import Testing
 
   /// A fresh checkout has other folders and times, and a build writes the same library anew.
   @Test(.needs(.slow)) func keyedByContent() async throws {
-    let built = Executable.url.deletingLastPathComponent().path
     let copied = try await workspace.shell(
       """
       set -e
       mkdir library
-      cd '\(built)'
-      cp -s "$PWD"/Modules/DistCheck*.swiftmodule "$(mkdir "$OLDPWD/library/Modules" && echo "$OLDPWD/library/Modules")"
-      ln -s "$PWD"/distcheck.product "$PWD"/DistCheck*.build "$OLDPWD/library"
-      cp -r CDistCheckEngine.build "$OLDPWD/library"
+      ln -s '\(Executable.modules.path)'/DistCheck*.swiftmodule library
+      cd '\(Executable.folder.path)'
+      for file in distcheck.product DistCheck*.build DistCheck*.o; do ln -s "$PWD/$file" "$OLDPWD/library"; done
+      cp -r CDistCheckEngine.* "$OLDPWD/library"
       """)
     try #require(copied.code == 0)
     try await self.check()
@@ -81,7 +80,7 @@ import Testing
     }
     #expect(try await checkElsewhere() == 0)
     #expect(compilations == 1)
-    _ = try await workspace.shell("for file in library/CDistCheckEngine.build/*.o; do echo >> $file; done")
+    _ = try await workspace.shell("for file in $(find library/CDistCheckEngine.* -name '*.o'); do echo >> $file; done")
     #expect(try await checkElsewhere() == 0)
     #expect(compilations == 2)
   }

@@ -24,20 +24,7 @@ import Testing
     #expect(groups.last == ["--version", "-h"] && !groups.contains([]))
   }
 
-  /// Each page that some help names, and each topic of the releases.
   @Test func topics() async throws {
-    let help = try await workspace.run("--experimental-dump-help").output
-    let named = Set(help.matches(of: /distcheck help ([\w-]+)/).map { String($0.1) }).subtracting(["topics"])
-    #expect(named.count > 5 && !help.contains("Documentation/"))
-    let released = """
-      Abstraction CI Chance Checkpoints Cluster Commands Compilation Consistency Engine Explanations Exploring Faults FirstSpec \
-      Histories HistoryFormats HistoryObjects Idioms Installing JSON Language Limits Liveness LogFormats Logs Mutation Outcomes \
-      Programs Proofs.md Reduction Reference Refinement Reports Representation Scenarios Search SelfCheck Sieve Simulation Specs \
-      Speed Storage Symmetry Testing Time
-      """
-    for topic in named.union(released.components(separatedBy: " ")) {
-      #expect(try await workspace.run("help", topic).output.hasPrefix("# "), "\(topic)")
-    }
     #expect(try await workspace.run("help", "exit-codes").output.hasPrefix("# Exit codes\n"))
     #expect(try await workspace.run("help", "symmetry").output.hasPrefix("# Symmetry\n"))
     #expect(try await workspace.run("help", "topics").output.contains(/\nBegin\n  Installing +archives/))

@@ -11,7 +11,7 @@ import Testing
   /// A build folder of unknown layout has only the products.
   @Test(.needs(.slow)) func theArchiveAndTheModulesAreEnough() async throws {
     try workspace.write("counter.swift", Fixture.counter.source)
-    _ = try await workspace.shell("mkdir library; ln -s '\(built)'/Modules/DistCheck*.swiftmodule library")
+    _ = try await workspace.shell("mkdir library; ln -s '\(Executable.modules.path)'/DistCheck*.swiftmodule library")
     let environment: [String: String?] = ["DISTCHECK_LIBRARY": "library"]
     let without = try await workspace.run("counter.swift", environment: environment)
     #expect(without.code == 70 && without.errors.contains("swift build --product DistCheckArchive"))

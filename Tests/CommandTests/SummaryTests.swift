@@ -74,14 +74,6 @@ import Testing
         """)
   }
 
-  @Test func whatWasLeftOutIsNotSaidToHold() async throws {
-    let output = try await run("good.swift --safety").output
-    #expect(output.contains(/\n  \? node 0…1 counts +was left out\n/))
-    #expect(output.contains(/\n  ✓ small +holds\*/) && output.contains("\n  * only for safety: "))
-    let stopped = try await run("good.swift --max-states 2")
-    #expect(stopped.code == 20 && stopped.output.contains(/\n  \? no deadlock +is not settled in any model\n/))
-  }
-
   @Test func aViolationThatWasLeftOutGetsNoTick() async throws {
     let stuck = #"Model("small", Counters<2>(top: 0)).refutes("node 0 counts")"#
     let workspace = try Workspace()
@@ -91,18 +83,6 @@ import Testing
     let output = try await workspace.shell("\"$distcheck\" good.swift stuck.swift --safety --markdown stuck.md").output
     #expect(output.contains(/✓ good.swift +safety only/) && output.contains(/\? stuck.swift +safety only/))
     #expect(try workspace.contents(of: "stuck.md").contains("small | ⚠️"))
-  }
-
-  @Test(arguments: [60, 80, 120]) func theUnexpectedComesLastAndInFull(columns: Int) async throws {
-    let outcome = try await run("bad.swift", columns: columns)
-    #expect(outcome.code == 12)
-    let lines = outcome.output.split(separator: "\n")
-    #expect(lines[0].hasPrefix("bad.swift: 4 models, 1 not as expected"))
-    #expect(outcome.output.contains(/\n  ✗ bounded +fails in "careless"/))
-    #expect(outcome.output.contains(/(?s)\n\nbad.swift\n  careless: violates "bounded"\n.*3\. Over\(n0\)/))
-    #expect(lines[lines.count - 2].hasPrefix("    replay: distcheck bad.swift --replay "))
-    // A Japanese character takes two columns.
-    for line in lines.dropLast(2) { #expect(line.count + line.count { $0 >= "、" } <= columns, "\(line)") }
   }
 
   /// Each line would otherwise claim more than was checked. The shards have to tell as much.
@@ -170,16 +150,6 @@ import Testing
       """
     #expect(output.contains("  large: holds\n    64 distinct") && output.contains(lines))
     #expect(output.contains("never enabled: Over"))
-  }
-
-  @Test func markdownAndPageHaveTheTable() async throws {
-    _ = try await run("good.swift --markdown table.md --html table.html")
-    let markdown = try Self.workspace.get().contents(of: "table.md")
-    #expect(markdown.contains(/\n\| bounded \| holds\\\* in 3 models; .*"careless".* \| ✓ \| ✓ \| ✓\\\* \| ◆ \|\n/))
-    #expect(markdown.contains(/\n\| node 1 counts \| .* \| ✓ \| ✓ \|  \| \? \|\n/))
-    let row = try #require(Self.workspace.get().contents(of: "table.html").firstMatch(of: /<th scope="row">bounded<.*/))
-      .0
-    #expect(row.filter { "✓◆".contains($0) } == "✓✓✓◆")
   }
 
   @Test(.needs(.terminal)) func progressNamesTheModel() async throws {

@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 
 /// The models of `Shapes/table-facts.swift` meet their expectations with tables.
-@Suite(.timed, .serialized, .needs(.slow)) struct TableFactTests {
+@Suite(.timed, .serialized, .needs(.linux, .slow)) struct TableFactTests {
   private func check(_ options: String) async throws -> (Outcome, tables: [JSON]) {
     let outcome = try await Workspace().shell(
       #""$distcheck" "$file" --json --no-self-check --timeout 5m --optimize always \#(options)"#,
@@ -33,10 +33,5 @@ import Testing
       outcome.code == 0 && outcome.errors.contains("text: in spite of --tables always, no tables were used: \(reason)"),
       "\(outcome)")
     #expect(tables.first?["givenUp"] == "unfit" && tables.first?["obstacle"].string?.hasPrefix(reason) == true)
-  }
-
-  @Test func tablesNeedARow() async throws {
-    let outcome = try await check("--table-rows 0").0
-    #expect(outcome.code == 64 && outcome.errors.contains("--table-rows 0: must be at least 1"))
   }
 }

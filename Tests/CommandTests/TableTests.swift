@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// A search with tables says what a search without them says.
-@Suite(.timed, .serialized) struct TableTests {
+@Suite(.timed, .serialized, .needs(.linux)) struct TableTests {
   /// Its network only grows, so the tables split it. Each twist is something that they must not miss.
   private static let votes = """
     import DistCheck

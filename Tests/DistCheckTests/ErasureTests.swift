@@ -48,7 +48,7 @@ import Testing
     #expect(result.holds)
     // At "toss" or "wait" at each time, and then at "look" and done.
     #expect(result.distinctStates == 2 * (LateReader.end + 1) + 2)
-    #expect(result.ghosts == [GhostField(name: "coin", isStored: false)])
+    #expect(result.facts.ghosts == [GhostField(name: "coin", isStored: false)])
   }
 
   @Test(.needs(.slow), arguments: [LateReader.Reader.line, .property, .ghostProperty])
@@ -56,7 +56,7 @@ import Testing
     let result = try check(LateReader(reader: reader))
     #expect(result.violated.map(\.name) == ["tails"])
     #expect(result.counterexample?.steps.count == LateReader.end + 4)
-    #expect(result.ghosts.map(\.isStored) == [reader == .ghostProperty])
+    #expect(result.facts.ghosts.map(\.isStored) == [reader == .ghostProperty])
   }
 
   @Test(arguments: [LateReader.Reader.liveness, .possibility])
@@ -133,7 +133,7 @@ import Testing
   func aStateCanBeReplacedAsAWhole(beginsWithTest: Bool) throws {
     let result = try check(Wiping(beginsWithTest: beginsWithTest))
     #expect(result.holds, "\(result)")
-    #expect(result.ghosts.map(\.isStored) == [false])
+    #expect(result.facts.ghosts.map(\.isStored) == [false])
   }
 
   struct Noting: Specification {

@@ -48,9 +48,10 @@ import Testing
         let run = try await folder.distcheck(["snippet.swift"])
         #expect(run.status == block.status, "\(document.name):\(block.line)\n\(run.output)")
       } else if block.language == "swift" {
-        let sources = try Array(files.values) + Package.swiftSources()
+        let sources = try files.values.map(trimmedLines) + Package.swiftSources.get()
+        let fragment = trimmedLines(block.text)
         #expect(
-          sources.contains { contains($0, lines: block.text) },
+          sources.contains { contains($0, lines: fragment) },
           "\(document.name):\(block.line): these lines are in no Swift file")
       } else if let arguments = block.command, !block.isNightly {
         unchecked.subtract(arguments)
@@ -131,13 +132,14 @@ import Testing
 
 // MARK: Comparison
 
+private func trimmedLines(_ text: String) -> [String] {
+  text.components(separatedBy: "\n").map { $0.trimmingCharacters(in: .whitespaces) }.filter { !$0.isEmpty }
+}
+
 /// Whether the lines of a fragment occur in a source, in this order, indentation and what lies between them aside.
-private func contains(_ source: String, lines fragment: String) -> Bool {
-  func trimmed(_ text: String) -> [String] {
-    text.split(separator: "\n").map { $0.trimmingCharacters(in: .whitespaces) }.filter { !$0.isEmpty }
-  }
-  var rest = trimmed(source)[...]
-  return trimmed(fragment).allSatisfy { line in
+private func contains(_ source: [String], lines fragment: [String]) -> Bool {
+  var rest = source[...]
+  return fragment.allSatisfy { line in
     guard let place = rest.firstIndex(of: line) else { return false }
     rest = rest[(place + 1)...]
     return true
@@ -253,11 +255,11 @@ enum Package {
     return paths.filter { $0.hasSuffix(".md") && !$0.contains(".build/") }.sorted()
   }
 
-  static func swiftSources() throws -> [String] {
+  static let swiftSources: Result<[[String]], any Error> = Result {
     try ["Specs", "Tests", "Examples"].map { root.appending(path: $0) }.flatMap { folder in
       try FileManager.default.subpathsOfDirectory(atPath: folder.path)
         .filter { $0.hasSuffix(".swift") && !$0.contains(".build/") }
-        .map { try String(contentsOf: folder.appending(path: $0), encoding: .utf8) }
+        .map { trimmedLines(try String(contentsOf: folder.appending(path: $0), encoding: .utf8)) }
     }
   }
 }
@@ -279,13 +281,12 @@ extension Workspace {
 
   /// What a run prints on standard output, and after it what it prints on standard error.
   fileprivate func distcheck(_ arguments: [String]) async throws -> (status: Int32, output: String) {
-    // The documents' own specifications are small. They get the library beside the executable, as after the README's commands.
+    // The documents' own specifications are small.
     let isSmall = !arguments.contains { $0.hasPrefix("Specs/") }
     let outcome = try await Outcome.of(
       Executable.url, arguments, in: folder,
       environment: [
         "DISTCHECK_CACHE": Self.documentCache.path,
-        "DISTCHECK_LIBRARY": isSmall ? nil : ProcessInfo.processInfo.environment["DISTCHECK_LIBRARY"],
         "DISTCHECK_OPTIMIZE": isSmall ? "never" : nil,
       ],
       limit: .seconds(600))

@@ -31,12 +31,11 @@ struct SymbolGraph: Decodable {
 
   /// The declarations of these modules, also those with which they extend other modules' types.
   static func extracted(_ modules: String...) async throws -> SymbolGraph {
-    let build = Executable.url.deletingLastPathComponent().path
     let headers = ["-I", Package.root.appending(path: "Sources/Base/CEngine/include").path]
     let workspace = try Workspace()
     for module in modules {
       let arguments = [
-        "-module-name", module, "-I", "\(build)/Modules", "-minimum-access-level", "public",
+        "-module-name", module, "-I", Executable.modules.path, "-minimum-access-level", "public",
         "-skip-synthesized-members", "-output-dir", workspace.folder.path,
       ]
       let outcome = try await Outcome.of(

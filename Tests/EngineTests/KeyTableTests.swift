@@ -25,7 +25,7 @@ import Testing
       table.findUnknown(block, count: some.count)
       return some.reversed().enumerated().allSatisfy { index, key in
         let (label, found) = (labels[key] ?? 0, table.find(key))
-        guard found.label == label, block.entries[index] >> 56 == label else { return false }
+        guard found.label == label, block.foundLabels[index] == label else { return false }
         return label == 0 || table[found.slot] == label << 56 | key
       }
     }

@@ -26,17 +26,12 @@ import Testing
           let key = Bool.random(using: &generator) ? UInt64(labels.count) : generator.next() & Self.mask
           guard labels[key] == nil else { continue }
           labels[key] = UInt64.random(in: 1...255, using: &generator)
-          slots.enter(labels[key]! << 56 | key, hash(key))
+          slots.enter(labels[key]! << 56 | key, ce_permute_key(key, Self.mask, 28) << 8)
         }
         let keys = labels.keys.sorted() + [0, 3, .max, .max >> 1, generator.next() & Self.mask]
-        let places = Array(keys.indices.shuffled(using: &generator))
-        var entries = [UInt64](repeating: 7, count: places.count)
-        ce_find_entries(
-          slots.base, slotCount, Self.mask, keys, places, places.map { slots.home(hash(keys[$0])) }, places.count,
-          &entries)
-        for (place, entry) in zip(places, entries) {
-          #expect(entry == labels[keys[place]].map { $0 << 56 | keys[place] } ?? 0)
-        }
+        var found = [UInt8](repeating: 7, count: keys.count)
+        ce_label_keys(ce_key_table(slots: slots.base, count: slotCount, keyBits: 56), keys, keys.count, &found)
+        #expect(found == keys.map { UInt8(labels[$0] ?? 0) })
       }
     }
   }

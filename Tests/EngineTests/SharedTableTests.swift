@@ -52,7 +52,7 @@ private struct Clocks: Specification {
     let pairs = (limit + 1) * (limit + 1)
     #expect(result.verdict == .holds && result.distinctStates == pairs * (limit + 1))
     #expect(result.generatedStates == 1 + 3 * pairs * (2 * limit + 1))
-    #expect(result.tables?.givenUp == nil && 2 * (result.tables?.states ?? 0) > result.distinctStates)
+    #expect(result.facts.tables?.givenUp == nil && 2 * (result.facts.tables?.states ?? 0) > result.distinctStates)
   }
 
   @Test func theUsualSampleNoticesAForgottenRead() throws {

@@ -24,7 +24,7 @@ import Testing
 
   @Test func aModuleThatCannotBeReadIsAFailure() async throws {
     let build = try Workspace()
-    let modules = Executable.url.deletingLastPathComponent().appending(path: "Modules").path
+    let modules = Executable.modules.path
     for name in try FileManager.default.contentsOfDirectory(atPath: modules) where name.hasSuffix(".swiftmodule") {
       try build.write("Modules/\(name)", "no module")
     }

@@ -57,7 +57,9 @@ struct Comparison {
       if arguments.contains("--sieve"), batch.count > 2, reports.values.allSatisfy({ $0.sieved == 0 }) {
         found.append(Difference(seed: batch[0].seed, model: "all", run: "--sieve", kind: "no sieve", details: name))
       }
-      if arguments.contains("--table-rows"), batch.count > 2, reports.values.allSatisfy({ $0.tabled == 0 }) {
+      if arguments.contains("--table-rows"), batch.count > 2, reports.values.allSatisfy({ $0.tabled == 0 }),
+        await Requirement.linux.isMet()
+      {
         found.append(Difference(seed: batch[0].seed, model: "all", run: "--tables", kind: "no tables", details: name))
       }
       for (seed, expected) in batch {

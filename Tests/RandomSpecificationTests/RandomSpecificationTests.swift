@@ -33,7 +33,7 @@ import Testing
     let first = Self.variable("SEED") ?? 1
     let seconds = Self.variable("SECONDS")
     let others = (first...).lazy.filter { !Self.tellingSeeds.contains($0) }.prefix(Self.batchSize * (Scale.factor - 1))
-    let telling = await Requirement.slow.isMet() ? Self.tellingSeeds : Array(Self.tellingSeeds.prefix(3))
+    let telling = Scale.isSmall ? Array(Self.tellingSeeds.prefix(3)) : Self.tellingSeeds
     let seeds =
       seconds.map { Seeds(first..., time: .seconds($0)) }
       ?? Seeds(Self.variable("COUNT").map { Array(first..<first + $0) } ?? telling + others, time: nil)

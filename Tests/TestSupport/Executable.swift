@@ -10,14 +10,21 @@ package enum Executable {
     let starts = CommandLine.arguments.filter { $0.contains(".xctest") } + [Bundle.main.bundlePath]
     for start in starts {
       var folder = URL(fileURLWithPath: start)
-      for _ in 0..<5 {
-        folder.deleteLastPathComponent()
+      for _ in 0..<6 {
         let candidate = folder.appending(path: "distcheck")
-        let isLibraryHere = FileManager.default.fileExists(
-          atPath: folder.appending(path: "Modules/DistCheck.swiftmodule").path)
-        if isLibraryHere && FileManager.default.isExecutableFile(atPath: candidate.path) { return candidate }
+        // On a file system that ignores case, a folder `DistCheck` would pass for an executable file.
+        if (try? candidate.resourceValues(forKeys: [.isRegularFileKey]))?.isRegularFile == true { return candidate }
+        folder.deleteLastPathComponent()
       }
     }
     fatalError("no executable distcheck beside the test bundle: \(starts)")
   }()
+
+  package static var folder: URL { url.deletingLastPathComponent() }
+
+  /// The folder of the library's modules. Swift Build puts them beside the executable.
+  package static var modules: URL {
+    let native = folder.appending(path: "Modules")
+    return FileManager.default.fileExists(atPath: native.path) ? native : folder
+  }
 }

@@ -1,4 +1,5 @@
 import Foundation
+import Testing
 
 /// What the run of a program has come to.
 package struct Outcome: Sendable {
@@ -25,6 +26,9 @@ package struct Outcome: Sendable {
     limit: Duration = .seconds(300)
   ) async throws -> Outcome {
     var variables = ProcessInfo.processInfo.environment
+    if let log = variables["DISTCHECK_COMPILATION_LOG"], let file = Test.current?.sourceLocation.fileName {
+      variables["DISTCHECK_COMPILATION_LOG"] = "\(log)-\(file.prefix { $0 != "." })"
+    }
     for (name, value) in environment { variables[name] = value }
     let output = try Sink()
     let errors = try Sink()

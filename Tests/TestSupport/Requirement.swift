@@ -4,7 +4,7 @@ import Testing
 /// A tool, file or privilege that a test needs: `@Test(.needs(.z3))`. Without it the test is shown as skipped.
 package struct Requirement: Sendable {
   fileprivate let name: String
-  /// Whether its absence is a failure where `CI` is set.
+  /// Whether its absence is a failure where `DISTCHECK_CI` is set.
   fileprivate var isMandatoryInCI = false
   package let isMet: @Sendable () async -> Bool
 
@@ -55,6 +55,15 @@ package struct Requirement: Sendable {
     "histories": ["anishathalye/porcupine", "jepsen-io/knossos", "jepsen-io/elle", "lassemoldrup/AWDIT"],
   ]
 
+  /// Tables, the lines of evaluation errors and the notes on allocations need the LLVM tools of a toolchain for Linux.
+  package static let linux = Requirement(name: "Linux") {
+    #if os(Linux)
+      true
+    #else
+      false
+    #endif
+  }
+
   package static let root = Requirement(name: "to be root") { geteuid() == 0 }
   package static let notRoot = Requirement(name: "not to be root") { geteuid() != 0 }
 
@@ -72,7 +81,9 @@ package struct Requirement: Sendable {
   }
 
   /// For tests that take too long for every run, but not for CI.
-  package static let slow = Requirement(name: "CI=true, or DISTCHECK_TEST_SCALE=2 or more") { isCI || Scale.factor > 1 }
+  package static let slow = Requirement(name: "DISTCHECK_CI=1, or DISTCHECK_TEST_SCALE=2 or more") {
+    !Scale.isSmall
+  }
 
   /// For tests that go deeper than their neighbours, and take too long for CI.
   package static let deep = Requirement(name: "DISTCHECK_TEST_DEEP=1, or DISTCHECK_TEST_SCALE=2 or more") {
@@ -82,11 +93,11 @@ package struct Requirement: Sendable {
   /// For tests that take minutes without the optimiser.
   package static let nightly = Requirement(name: "DISTCHECK_TEST_SCALE=\(Scale.nightly) (nightly)") { Scale.isNightly }
 
-  fileprivate static let isCI = !(ProcessInfo.processInfo.environment["CI"] ?? "").isEmpty
+  static let isCI = !(ProcessInfo.processInfo.environment["DISTCHECK_CI"] ?? "").isEmpty
 }
 
 extension Trait where Self == ConditionTrait {
-  /// Skips a test or suite unless all requirements are met. Where `CI` is set, a tool that CI must have fails it instead.
+  /// Skips a test or suite unless all requirements are met. Where `DISTCHECK_CI` is set, a tool that CI must have fails it instead.
   package static func needs(
     _ requirements: Requirement..., sourceLocation: Testing.SourceLocation = #_sourceLocation
   ) -> Self {
@@ -105,5 +116,5 @@ extension Trait where Self == ConditionTrait {
 
 private struct MissingTool: Error, CustomStringConvertible {
   let name: String
-  var description: String { "\(name) is missing, and CI is set" }
+  var description: String { "\(name) is missing, and DISTCHECK_CI is set" }
 }

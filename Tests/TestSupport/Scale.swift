@@ -10,6 +10,9 @@ package enum Scale {
     return factor
   }()
 
+  /// Whether this is a plain `swift test`, which skips the slow tests and runs each comparison in its small form.
+  package static var isSmall: Bool { !Requirement.isCI && factor == 1 }
+
   package static var isNightly: Bool { factor >= nightly }
 
   /// The seeds or cases to try: `count` for each unit of the scale, and all at the nightly scale.

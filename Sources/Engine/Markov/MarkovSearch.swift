@@ -52,7 +52,6 @@ package final class MarkovSearch {
   }
 
   package var stateCount: Int { graph.states.count }
-  package var isSymmetric: Bool { whole.isSymmetric }
 
   package func write(to path: String) throws(FileError) { try graph.write(to: path) }
 

@@ -79,9 +79,10 @@ extension Checker {
       var result = try search(checker, isFirst)
       isFirst = false
       if show(&result, of: viewed, erased) {
-        (result.ghosts, result.view) = (system.erasure?.ghosts ?? [], view?.name)
-        result.deadFields = system.deadValues.fields.map(\.name).withoutRepetitions
-        result.deadMessages = system.deadValues.messages.map(\.name).withoutRepetitions
+        result.facts.ghosts = system.erasure?.ghosts ?? []
+        result.facts.view = view?.name
+        result.facts.deadFields = system.deadValues.fields.map(\.name).withoutRepetitions
+        result.facts.deadMessages = system.deadValues.messages.map(\.name).withoutRepetitions
         return result
       }
     }

@@ -238,7 +238,7 @@ public struct Checker {
         let tables = trees.tableSupervisor?.trial.statistics
         uncompressed.goOn()
         var migrated = result(of: uncompressed)
-        migrated.tables = tables
+        migrated.facts.tables = tables
         return migrated
       }
       trees.stayWithTrees()

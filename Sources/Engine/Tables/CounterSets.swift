@@ -1,6 +1,5 @@
 internal import CDistCheckEngine
 import DistCheckKernel
-import DistCheckRuntime
 
 /// Which counters the value of a part has, as bits: for each kind of counters some ranks, and then the fresh counters of a step.
 ///

@@ -26,8 +26,8 @@ struct Remarks {
     }
     if report.scenario != nil { return remarks }
     remarks += temporalRemarks() + report.specificationNotes.map(style.dim)
-    enumerate(report.ghosts.filter { !$0.isStored }.map(\.name), after: "ghost fields left out of the search")
-    enumerate(report.ghosts.filter(\.isStored).map(\.name), after: "ghost fields stored with each state")
+    enumerate(report.facts.ghosts.filter { !$0.isStored }.map(\.name), after: "ghost fields left out of the search")
+    enumerate(report.facts.ghosts.filter(\.isStored).map(\.name), after: "ghost fields stored with each state")
     let someHold = report.properties.contains { $0.verdict == .holds }
     if report.isComplete && report.verdict == .inconclusive && someHold { note("every other property holds") }
     if let unfinished = report.unfinished {
@@ -39,13 +39,13 @@ struct Remarks {
     {
       warn("there was no time to find the steps that lead there")
     }
-    if report.verdict == .holds, report.reductions.contains("partial-order") || !report.deadMessages.isEmpty {
+    if report.verdict == .holds, report.reductions.contains("partial-order") || !report.facts.deadMessages.isEmpty {
       note("capacities were not checked: a step that finds a container full waits")
       let title = "some branches were not compared with their formulas, for lack of an answer from Z3"
       enumerate(report.unvalidatedParts, after: title)
     }
-    enumerate(report.deadFields, after: "reset where they are dead")
-    enumerate(report.deadMessages, after: "dead messages received at once")
+    enumerate(report.facts.deadFields, after: "reset where they are dead")
+    enumerate(report.facts.deadMessages, after: "dead messages received at once")
     remarks += report.reductionNotes.map { style.dim("--reduce: \($0)") }
     if let loss = report.loss { remarks += loss.remarks.map { style.dim($0) } }
     if report.isComplete && !report.sums.isEmpty {

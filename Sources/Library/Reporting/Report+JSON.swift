@@ -15,16 +15,18 @@ extension Report: JSONRecord {
     .later("ranks", \.ranks),
   ]
   private static let counters: [JSONKey<Self>] = SearchStatistics.names.enumerated().map {
-    .later($1, \.statistics.words[$0])
+    .later($1, \.facts.statistics.words[$0])
   }
   private static let findings: [JSONKey<Self>] = [
     .key("strategy", \.strategy), .key("reductions", \.reductions), .later("unvalidated", \.unvalidatedParts),
-    .later("deadFields", \.deadFields), .later("deadMessages", \.deadMessages),
-    .later("reductionNotes", \.reductionNotes), .key("lossy", \.loss), .later("ghosts", \.ghosts), .key("view", \.view),
-    .key("from", \.start), .key("size", \.size), .key("scenario", \.scenario), .key("properties", \.properties),
-    .later("quantities", \.quantities), .key("markov", \.markov), .later("chance", \.hasChance),
+    .later("deadFields", \.facts.deadFields), .later("deadMessages", \.facts.deadMessages),
+    .later("reductionNotes", \.reductionNotes), .key("lossy", \.loss), .later("ghosts", \.facts.ghosts),
+    .key("view", \.facts.view),
+    .key("from", \.facts.start), .key("size", \.facts.size), .key("scenario", \.scenario),
+    .key("properties", \.properties),
+    .later("quantities", \.quantities), .key("markov", \.markov), .later("chance", \.facts.hasChance),
     .key("actions", \.actions), .key("error", \.fault), .key("faults", \.faults), .key("conditions", \.conditions),
-    .later("allocations", \.allocations), .key("expectation", \.expectation), .sparse("tables", \.tables),
+    .later("allocations", \.allocations), .key("expectation", \.expectation), .sparse("tables", \.facts.tables),
     .sparse("remarks", \.specificationRemarks), .sparse("sums", \.sums),
   ]
 

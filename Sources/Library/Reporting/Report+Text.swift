@@ -8,7 +8,7 @@ extension Report {
       switch verdict {
       case .holds where scenario != nil: "happens as written"
       case .holds:
-        "holds" + fromStart + inEnvironment + leftOut + (view.map { ", if the view \"\($0)\" is right" } ?? "")
+        "holds" + fromStart + inEnvironment + leftOut + (facts.view.map { ", if the view \"\($0)\" is right" } ?? "")
       case .violated: violation + lossy + fromStart + inEnvironment
       case .specificationError:
         // Without a trace, nothing else says where.
@@ -32,7 +32,7 @@ extension Report {
     fault.trace == nil || fault.message.hasPrefix("it ") ? "\(fault.place): \(fault.message)" : fault.message
   }
 
-  private var fromStart: String { start.map { " from \"\($0)\" on" } ?? "" }
+  private var fromStart: String { facts.start.map { " from \"\($0)\" on" } ?? "" }
 
   /// The number of faults under which the verdict applies.
   var inEnvironment: String {
@@ -141,7 +141,7 @@ extension Report {
       let newStates = spilledBytes > 0 ? "–" : grouped(action.coverage.newStates)
       rows.append([name, grouped(action.coverage.enabled), grouped(action.coverage.taken), newStates])
     }
-    return table(rows) + (deadMessages.isEmpty ? [] : ["receipts and losses of dead messages are not counted"])
+    return table(rows) + (facts.deadMessages.isEmpty ? [] : ["receipts and losses of dead messages are not counted"])
   }
 
   private func explain(_ stopReason: StopReason?) -> String {

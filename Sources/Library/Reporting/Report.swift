@@ -4,63 +4,29 @@ import DistCheckKernel
 /// command.
 ///
 /// The JSON form is a public format; its fields are documented in Documentation/JSON.md.
-public struct Report: Equatable, Sendable {
+public struct Report: HasSearchFacts, Equatable, Sendable {
   public static let schema = 1
 
   public var specification: String = ""
   public var model: String = ""
   public var constants: [JSON.Member] = []
-  public var strategy: SearchOptions.Strategy = .breadthFirst
-  public var verdict: CheckResult.Verdict = .inconclusive
-  public var isComplete: Bool = false
-  public var stopReason: StopReason?
-  /// The action or property that was still running when the search stopped: `action Up`.
-  public var unfinished: String?
-  public var distinctStates: Int = 0
-  public var generatedStates: Int = 0
-  public var depth: Int = 0
-  public var unexploredStates: Int = 0
-  public var statesOutsideConstraint: Int = 0
+  public var facts: SearchFacts = SearchFacts()
   public var seconds: Double = 0
-  public var peakMemory: Int = 0
-  public var searchMemory: Int = 0
-  public var spilledBytes: Int = 0
   /// Why spilling to disk stopped: the path and the reason.
   public var diskFailure: String?
   /// Whether checkpoints were written, if they were requested.
   public var checkpoint: Checkpoint?
-  public var stateBits: Int = 0
-  public var threads: Int = 0
-  /// Contention between the threads; nil if there was only one.
-  public var contention: Contention?
-  /// Of a distributed search; empty otherwise.
-  public var ranks: [RankStatistics] = []
-  package var statistics: SearchStatistics = SearchStatistics()
-  /// Explored states for which a sieve chose the instances to run.
-  public var sievedStates: Int {
-    get { statistics.sievedStates }
-    set { statistics.sievedStates = newValue }
-  }
-  /// Nil if the search has not tried tables of transitions.
-  package var tables: TableStatistics?
   /// The reductions that were applied: `symmetry`, `partial-order`, `dead-fields`, `dead-messages`.
   public var reductions: [String] = []
   /// In a reduced search, the parts that have a branch whose formula was not compared with the compiled code.
   public var unvalidatedParts: [String] = []
-  /// The fields that were reset where they were dead.
-  package var deadFields: [String] = []
-  /// The networks whose dead messages were received at once.
-  package var deadMessages: [String] = []
   /// Sentences that say which parts `--reduce` has given up, or why it has left out nothing.
   package var reductionNotes: [String] = []
-  public var loss: Loss?
   /// The checksums of the self-check. Only the command uses them.
   public var sums: [[String]] = []
   public var properties: [Property] = []
   public var actions: [Action] = []
   public var fault: Fault?
-  /// The fault budget, and the fewest faults that violate a property. Nil without a budget.
-  public var faults: FaultFindings?
   /// Conditions that the explored states do not exercise; nil if conditions were not measured.
   public var conditions: ConditionCoverage?
   /// The actions and properties that allocate on the heap each time they are evaluated.
@@ -68,18 +34,9 @@ public struct Report: Equatable, Sendable {
   public var expectation: Expectation = .blank
   /// Parts of the specification that have no effect or leave behaviour out.
   package var specificationRemarks: [Remark] = []
-  package var ghosts: [GhostField] = []
-  /// The view on which the verdict rests.
-  package var view: String?
-  /// The scenario or the token at whose end the search began.
-  package var start: String?
-  /// Which fields make the state space large, if that was looked into.
-  package var size: SizeAnalysis?
   package var quantities: [Quantity] = []
   /// Nil where quantities were not computed.
   package var markov: MarkovSummary?
-  /// Whether the specification has draws or rates.
-  package var hasChance = false
   /// Nil for a search.
   package var scenario: Scenario?
 
@@ -239,35 +196,16 @@ extension Report {
     self.model = model
     self.expectation = expectation
     constants = result.constants.map { JSON.Member(key: $0.name, value: JSON($0.value)) }
-    strategy = result.strategy
-    verdict = result.verdict
-    isComplete = result.isComplete
-    stopReason = result.stopReason
-    unfinished = result.unfinished
-    distinctStates = result.distinctStates
-    generatedStates = result.generatedStates
-    depth = result.depth
-    unexploredStates = result.unexploredStates
-    statesOutsideConstraint = result.statesOutsideConstraint
+    facts = result.facts
     seconds = (result.elapsed / .microseconds(1)).rounded() / 1e6
-    peakMemory = result.peakMemory
-    searchMemory = result.searchMemory
-    (contention, ranks) = (result.contention, result.ranks)
-    statistics = result.statistics
-    tables = result.tables
-    spilledBytes = result.spilledBytes
     diskFailure = result.diskFailure?.description
     checkpoint = result.checkpoint.map {
       Checkpoint(isWritten: $0.isWritten, failure: $0.failure?.description)
     }
-    stateBits = result.stateBits
-    threads = result.threads
     sums = result.sums.map { $0.map { String($0, radix: 36) } }
     reductions = (result.isSymmetric ? ["symmetry"] : []) + (result.isReduced ? ["partial-order"] : [])
-    if !result.deadFields.isEmpty { reductions.append("dead-fields") }
-    if !result.deadMessages.isEmpty { reductions.append("dead-messages") }
-    (deadFields, deadMessages) = (result.deadFields, result.deadMessages)
-    loss = result.loss
+    if !result.facts.deadFields.isEmpty { reductions.append("dead-fields") }
+    if !result.facts.deadMessages.isEmpty { reductions.append("dead-messages") }
     properties = result.properties.map {
       Property(
         name: $0.name, line: $0.location?.line, kind: $0.kind, verdict: $0.verdict, temporal: $0.temporal,
@@ -284,7 +222,6 @@ extension Report {
         frames: $0.fault.frames,
         trace: $0.trace.map { Trace($0, isAbridged: abridgesTraces) })
     }
-    faults = result.faults
     specificationRemarks = result.remarks.map { Remark(line: $0.location.line, text: $0.text) }
     if let faults, result.verdict == .holds, !result.isReduced {
       for action in actions
@@ -293,9 +230,7 @@ extension Report {
           Remark(line: action.line, text: "\(action.name) never happens with the faults \(faults.budget)"))
       }
     }
-    (ghosts, view, start, size) = (result.ghosts, result.view, result.start, result.size)
     quantities = result.scenarioSteps == nil ? result.questions.map { Quantity($0) } : []
-    hasChance = result.hasChance
     scenario = result.scenarioSteps.map { Scenario(steps: $0, trace: result.scenarioTrace.map { Trace($0) }) }
     self.allocations = allocations.map { Allocation(place: $0.place, line: nil, frames: $0.frames) }
   }
@@ -321,7 +256,7 @@ extension Report {
   /// Whether traces are the paths that were taken, and in general not shortest.
   public var isDepthFirst: Bool { strategy == .depthFirst }
 
-  var hasShortestPaths: Bool { !isDepthFirst && !reductions.contains("partial-order") && deadMessages.isEmpty }
+  var hasShortestPaths: Bool { !isDepthFirst && !reductions.contains("partial-order") && facts.deadMessages.isEmpty }
 
   /// The violated property that is shown: the expected one if it is among them, else the one with the shortest
   /// counterexample.

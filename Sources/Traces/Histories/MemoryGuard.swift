@@ -1,4 +1,3 @@
-import DistCheckRuntime
 import DistCheckSystem
 
 /// Tells a search when it has used up its memory, by asking the system how much the process has grown.

@@ -1,7 +1,6 @@
 import CDistCheckEngine
 import DistCheckConformance
 import DistCheckKernel
-import DistCheckLanguage
 import DistCheckLogs
 import DistCheckMessages
 import DistCheckReporting

@@ -51,7 +51,8 @@ struct Claims<let nodes: Int>: Specification {
     Action("Announce", for: Node.self) { _, _ in
       twist == .maximum || twist == .premise
     } then: { s, n in
-      let (starts, length) = (s.starts, s.voters.count { $0.next != n })
+      let starts = s.starts
+      let length = s.voters.count { $0.next != n }
       if twist == .premise { return s.horizon = Tick(max(0, s.voters.count - 2)) }
       s.horizon = Tick.all.filter { t in starts.contains { $0 <= t && t < $0 + length } }.max() ?? 0
     }

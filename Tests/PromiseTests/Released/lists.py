@@ -138,8 +138,8 @@ def write(file: Path, lines: Iterable[str]) -> None:
 
 
 def record(release: Path, checkout: Path, build: Path) -> None:
-    # The driver has no public declarations, and reading it would need the C modules of other packages.
-    names = set(symbols.folders(checkout, build)) - {"DistCheckDriver"}
+    # These modules have no public declarations, and reading them would need the C modules of other packages.
+    names = set(symbols.folders(checkout, build)) - {"DistCheckDriver", "DistCheckCommandLine"}
     for name, module in symbols.visible(names, checkout, build).items():
         write(release / f"Symbols/{name}.txt", symbols.lines(module))
     for kind in ("options", "exit-codes", "routes"):

@@ -73,13 +73,18 @@ def declaration(symbol: Symbol) -> str:
     return text + (" { set }" if is_settable else "")
 
 
+def module_folder(build: Path) -> Path:
+    """Swift Build puts the modules beside the executable."""
+    return build / "Modules" if (build / "Modules").exists() else build
+
+
 def extract(name: str, build: Path) -> list[Symbol]:
     """The symbol graphs of a module: its own, and one for each module whose types it extends."""
     compiler = shutil.which("swiftc")
     if compiler is None:
         raise FileNotFoundError("swiftc is not on PATH")
     tool = shutil.which("swift-symbolgraph-extract") or Path(compiler).resolve().with_name("swift-symbolgraph-extract")
-    command = [str(tool), "-module-name", name, "-I", str(build / "Modules"), "-minimum-access-level", "public"]
+    command = [str(tool), "-module-name", name, "-I", str(module_folder(build)), "-minimum-access-level", "public"]
     command += ["-I", str(Path(__file__).resolve().parents[3] / "Sources/Base/CEngine/include")]
     for module_map in build.glob("CDistCheck*.build/module.modulemap"):
         command += ["-Xcc", f"-fmodule-map-file={module_map}"]
@@ -127,7 +132,7 @@ def folders(root: Path, build: Path) -> dict[str, Path]:
     # Up to commit 4f62dfaa, modules were not grouped into folders.
     paths = root.glob("Sources/*/*" if (root / "Sources/Released").exists() else "Sources/*")
     names = {"DistCheck" + path.name.removeprefix("DistCheck"): path for path in paths}
-    return {name: path for name, path in names.items() if (build / f"Modules/{name}.swiftmodule").exists()}
+    return {name: path for name, path in names.items() if (module_folder(build) / f"{name}.swiftmodule").exists()}
 
 
 def exported(name: str, sources: dict[str, Path]) -> set[str]:
@@ -153,6 +158,10 @@ def visible(names: set[str], root: Path, build: Path) -> dict[str, Module]:
         targets = tuple(target + "." for target in seen[name].aliases.values())
         for module in modules.values():
             seen[name].declarations |= {each for each in module.declarations if (each[0] + ".").startswith(targets)}
+        # A conformance brings the members of its protocol along.
+        protocols = {text.removeprefix(CONFORMS) for _, text in seen[name].declarations if text.startswith(CONFORMS)}
+        for module in modules.values():
+            seen[name].declarations |= {each for each in module.declarations if each[0] in protocols}
     return seen
 
 

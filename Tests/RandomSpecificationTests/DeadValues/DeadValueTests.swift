@@ -13,9 +13,9 @@ import Testing
   }
 
   /// These notice faults of `Tests/Scripts/Mutation/seed-faults`; Documentation/Engine/Testing.md says which.
-  private static let tellingSeeds = [1, 3, 5, 14, 22, 34, 39]
+  private static let tellingSeeds = Scale.isSmall ? [34] : [1, 3, 5, 14, 22, 34, 39]
 
-  @Test(.needs(.slow)) func aReducedSearchAgreesWithThePlainOne() async throws {
+  @Test func aReducedSearchAgreesWithThePlainOne() async throws {
     let chosen = Self.variable("SEED").map { Array($0..<$0 + (Self.variable("COUNT") ?? 1)) }
     let all = chosen ?? Self.tellingSeeds + (100..<100 + 10 * (Scale.factor - 1))
     let (seeds, count) = (Seeds(all, time: nil), all.count)
@@ -23,8 +23,8 @@ import Testing
     async let other = Self.compare(seeds)
     let counts = Dictionary(try await (one + other).map { ($0, 1) }, uniquingKeysWith: +)
     print("dead values: \(count) seeds; \(counts.map { "\($1) \($0)" }.sorted().joined(separator: ", "))")
-    let required =
-      chosen != nil && count < 20 ? [] : ["dead-fields", "dead-messages", "holds", "replayed", "fewer states"]
+    let events = ["dead-fields", "dead-messages", "holds", "replayed", "fewer states"]
+    let required = chosen != nil && count < 20 ? [] : events.prefix(Scale.isSmall ? 1 : .max)
     #expect(required.allSatisfy { counts[$0] != nil }, "\(counts)")
   }
 

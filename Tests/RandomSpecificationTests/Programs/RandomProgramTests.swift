@@ -26,11 +26,12 @@ import Testing
     if let first = variable("SEED").flatMap({ Int($0) }) {
       return Array(first..<first + (variable("COUNT").flatMap { Int($0) } ?? 1))
     }
+    if Scale.isSmall { return [fixedSeeds[0]] }
     let more = 10 * (Scale.factor - 1)
     return fixedSeeds + (1...more + fixedSeeds.count).filter { !fixedSeeds.contains($0) }.prefix(more)
   }
 
-  @Test(.needs(.slow)) func searchAgreesWithTheInterpreter() async throws {
+  @Test func searchAgreesWithTheInterpreter() async throws {
     let seeds = Seeds(Self.seeds, time: nil)
     while let batch = await seeds.next(Self.batchSize) {
       try await compare(batch.map(Programs.Trial.init), [["--optimize", "never"]], Command())

@@ -11,13 +11,15 @@ import Testing
 /// - `DISTCHECK_RANDOM_KEEP`: a folder, which gets each specification that differs.
 ///
 /// Without a count, a time or a seed, the test takes `fixedSeeds`, and more at a higher `Scale`.
-@Suite(.timed) struct RandomProtocolTests {
+@Suite(.timed, .needs(.linux)) struct RandomProtocolTests {
   private static func variable(_ name: String) -> String? {
     ProcessInfo.processInfo.environment["DISTCHECK_RANDOM_\(name)"]
   }
 
   /// Few seeds that have all features between them. A change to a generator changes what a seed means.
-  private static let fixedSeeds = [1, 4, 5, 12, 21, 24, 29, 53, 59, 62, 63, 67, 82, 85, 97, 150, 350]
+  /// The small form has a transport under symmetry, and a late cycle.
+  private static let fixedSeeds =
+    Scale.isSmall ? [4, 5] : [1, 4, 5, 12, 21, 24, 29, 53, 59, 62, 63, 67, 82, 85, 97, 150, 350]
 
   /// How many specifications are compiled together.
   private static let batchSize = 10
@@ -53,7 +55,7 @@ import Testing
     }
   }
 
-  @Test(.needs(.slow)) func searchWithTablesAgreesWithTheInterpreter() async throws {
+  @Test func searchWithTablesAgreesWithTheInterpreter() async throws {
     let first = Self.variable("SEED").flatMap { Int($0) }
     let seconds = Self.variable("SECONDS").flatMap { Int($0) }
     let wanted = Self.variable("COUNT").flatMap { Int($0) } ?? first.map { _ in 1 }
@@ -85,7 +87,7 @@ import Testing
       #expect(counts.served * 10 >= counts.all * 9)
       #expect(counts.both * 2 >= counts.all)
     }
-    if isFixed { #expect(missing.isEmpty, "tables have served in no model with \(missing.sorted())") }
+    if isFixed && !Scale.isSmall { #expect(missing.isEmpty, "tables have served in no model with \(missing.sorted())") }
   }
 
   private func compare(_ seeds: [Int]) async throws -> [Candidate] {

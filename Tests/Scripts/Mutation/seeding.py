@@ -1,7 +1,7 @@
 """Builds and tests a copy with seeded faults, for the scripts seed-….
 
 All faults are compiled into one copy of the checkout, and the environment variable DISTCHECK_FAULT chooses one of them.
-The copy is built and tested as CI does it: without the optimiser, and at scale 1. It stays in .build-seeded, so
+The copy is built without the optimiser, and runs the tests of CI at scale 1. It stays in .build-seeded, so
 that seed-faults and seed-engine-faults share one build. `python3 Tests/Scripts/Mutation/seeding.py` only builds it.
 """
 
@@ -83,7 +83,7 @@ def build(faults: Sequence[Fault], copy: Path) -> None:
         sys.exit((built.stdout + built.stderr)[-3000:])
 
 
-SETTINGS = {"CI": "true", "DISTCHECK_TEST_SCALE": "1", "NO_COLOR": "1", "SWIFT_BACKTRACE": "enable=no"}
+SETTINGS = {"DISTCHECK_CI": "1", "DISTCHECK_TEST_SCALE": "1", "NO_COLOR": "1", "SWIFT_BACKTRACE": "enable=no"}
 
 
 @contextlib.contextmanager

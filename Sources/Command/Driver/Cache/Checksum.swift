@@ -1,6 +1,5 @@
 import CDistCheckCommand
 import DistCheckRuntime
-import DistCheckSystem
 import Foundation
 
 /// 64-bit hashes of bytes: against damage and for names, not against forgery.
@@ -27,40 +26,5 @@ enum ContentDigest {
     let digest = String(Checksum.ofFile(sums.withUnsafeBytes { Data($0) }))
     memo.write(digest)
     return digest
-  }
-}
-
-/// A line of text that the cache remembers for as long as some files keep their paths, sizes and times. The last few lines are kept.
-struct CacheMemo {
-  static let fileName: String = ".digests"
-  private static let mostLines: Int = 16
-
-  private let file: URL
-  let key: String
-
-  init(about files: [String], in folder: URL) {
-    file = folder.appending(path: Self.fileName)
-    key = "\(Checksum.ofFile(Data(files.map(Self.stamp).joined(separator: "\n").utf8))) "
-  }
-
-  private var lines: [Substring] { ((try? String(contentsOf: file, encoding: .utf8)) ?? "").split(separator: "\n") }
-
-  func read() -> String? { lines.last { $0.hasPrefix(key) }.map { String($0.dropFirst(key.count)) } }
-
-  func write(_ line: String) {
-    let text = (lines.suffix(Self.mostLines - 1) + ["\(key)\(line)\n"]).joined(separator: "\n")
-    // Under a name of its own first, so that no other distcheck reads half of it.
-    let draft = WholeFile.draftName(for: file.path)
-    if (try? Data(text.utf8).write(to: URL(fileURLWithPath: draft))) == nil || rename(draft, file.path) != 0 {
-      unlink(draft)
-    }
-  }
-
-  /// Changes whenever the contents do: unlike the time of modification, the time of change cannot be set.
-  private static func stamp(_ file: String) -> String {
-    var status = stat()
-    stat(file, &status)
-    let time = status.changeTime
-    return "\(file) \(status.st_size) \(time.tv_sec).\(time.tv_nsec)"
   }
 }

@@ -76,6 +76,7 @@ struct SpecificationCompiler: Sendable {
       if let knownIR {
         try Data(knownIR.utf8).write(to: work.program)
       } else {
+        log(build, inputs)
         try await compile(build, main: main, in: work, &diagnostics)
       }
       // Entries of the cache can be run, even if nobody will run this one.
@@ -83,6 +84,13 @@ struct SpecificationCompiler: Sendable {
       let program = try cache.add(work, inputs: inputs)
       return Outcome(program: .success(program), diagnostics: diagnostics, usesEarlierOperators: earlierOperators)
     } catch { return Outcome(program: .failure(CommandError(error)), diagnostics: diagnostics) }
+  }
+
+  /// CI limits the number of compilations.
+  private func log(_ build: Build, _ inputs: String) {
+    guard let path = getenv("DISTCHECK_COMPILATION_LOG"), let log = fopen(path, "a") else { return }
+    fputs("\(build.kind) \(Checksum.name(of: cache.folder.path + inputs))\n", log)
+    fclose(log)
   }
 
   /// Has the compiler look at a version of the file and at its companions where they are, and write no program.

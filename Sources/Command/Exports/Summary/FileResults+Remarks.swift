@@ -7,9 +7,9 @@ extension Report {
     guard scenario == nil else { return [] }
     var limits = statesOutsideConstraint > 0 ? [Self.constraintLimit] : []
     if faults != nil { limits.append("within a budget for faults") }
-    if let view { limits.append("if the view \(view.quoted) is right") }
-    if let start { limits.append("from \(start.quoted) on") }
-    if reductions.contains("partial-order") || !deadMessages.isEmpty {
+    if let view = facts.view { limits.append("if the view \(view.quoted) is right") }
+    if let start = facts.start { limits.append("from \(start.quoted) on") }
+    if reductions.contains("partial-order") || !facts.deadMessages.isEmpty {
       limits.append("if no container overflows, which a reduced search does not check")
     }
     if !unvalidatedParts.isEmpty { limits.append("if the formulas are right that Z3 could not compare with the code") }

@@ -25,8 +25,8 @@ extension BreadthFirstSearch {
     result.stateBits = packing.bits
     result.threads = pool.count
     result.contention = contention
-    for workerState in workerStates { result.statistics.add(workerState.pointee.statistics) }
-    result.tables = tableSupervisor?.tableStatistics
+    for workerState in workerStates { result.facts.statistics.add(workerState.pointee.statistics) }
+    result.facts.tables = tableSupervisor?.tableStatistics
     result.searchMemory = byteCount
     let lossy = store as? any LossyStore
     result.loss = lossy?.loss

@@ -271,7 +271,7 @@ final class DepthFirstSearch {
     control.pointee.beginPhase()
     result.elapsed = elapsed
     result.unfinished = counted.unfinished
-    result.statistics = counted.statistics
+    result.facts.statistics = counted.statistics
     result.distinctStates = store.count
     result.generatedStates = counted.generatedStates
     result.depth = options.strategy == .iterativeDeepening ? store.greatestDepthNow : store.deepest

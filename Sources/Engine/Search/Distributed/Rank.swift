@@ -54,12 +54,12 @@ final class Rank {
       states, world.bytesSent - start.bytesSent, Int((world.timeWaited - start.timeWaited) / .microseconds(1)),
       MachineMemory.peak, result.threads, exchange.largestInbox, result.searchMemory, result.spilledBytes,
     ]
-    for number in numbers + result.statistics.words { writer.put(number) }
+    for number in numbers + result.facts.statistics.words { writer.put(number) }
     writer.put(result.unfinished) { $0.put($1) }
     writer.put(result.diskFailure) { $1.write(to: &$0, in: world) }
     result.searchMemory = 0
     result.spilledBytes = 0
-    result.statistics = SearchStatistics()
+    result.facts.statistics = SearchStatistics()
     result.diskFailure = diskFailure
     for var reader in world.allGather(writer.words).map({ WordReader($0) }) {
       result.ranks.append(
@@ -70,7 +70,7 @@ final class Rank {
       result.spilledBytes += reader.number()
       var statistics = SearchStatistics()
       statistics.words = statistics.words.map { _ in reader.number() }
-      result.statistics.add(statistics)
+      result.facts.statistics.add(statistics)
       let (unfinished, failure) = (reader.optional { $0.text() }, reader.optional { FileError(&$0) })
       (result.unfinished, result.diskFailure) = (result.unfinished ?? unfinished, result.diskFailure ?? failure)
     }

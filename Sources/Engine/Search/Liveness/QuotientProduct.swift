@@ -1,5 +1,4 @@
 import DistCheckGraphs
-import DistCheckKernel
 import DistCheckRuntime
 
 /// The product of the stored orbits with an automaton, with its edges in memory. Its nodes are numbered breadth-first.

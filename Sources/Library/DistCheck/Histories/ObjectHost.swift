@@ -1,4 +1,3 @@
-import DistCheckLanguage
 import DistCheckLogs
 import DistCheckMappings
 

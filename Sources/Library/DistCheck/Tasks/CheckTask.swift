@@ -117,13 +117,13 @@ struct CheckTask: ModelTask {
   /// Finds out why the state space is large, if that is asked for or the search was stopped.
   private func analyzeSize(of result: inout CheckResult, _ checker: Checker) {
     if request.analyzesSize, result.fault == nil {
-      result.size = checker.analyzeSize(states: min(result.distinctStates, 2_000_000), within: .seconds(60))
+      result.facts.size = checker.analyzeSize(states: min(result.distinctStates, 2_000_000), within: .seconds(60))
     } else if [.maxStates, .maxDepth, .timeout, .interrupt, .memory].contains(result.stopReason),
       result.verdict == .inconclusive, !result.isComplete, result.unfinished == nil, result.distinctStates >= 1_000
     {
       // After a signal or a time limit, the user is waiting. After another bound, the answer must not depend on timing.
       let isWaitedFor = [.timeout, .interrupt].contains(result.stopReason)
-      result.size = checker.analyzeSize(
+      result.facts.size = checker.analyzeSize(
         states: min(result.distinctStates, isWaitedFor ? 20_000 : 5_000),
         within: .milliseconds(isWaitedFor ? 200 : 5_000))
     }

@@ -1,4 +1,3 @@
-import CDistCheckEngine
 import DistCheckKernel
 import DistCheckLanguage
 import DistCheckMessages

@@ -4,7 +4,6 @@ import DistCheckKernel
 import DistCheckLanguage
 import DistCheckMessages
 import DistCheckReductions
-import DistCheckReporting
 
 /// Analyses the code of a model for a reduced search, or for the sieve.
 struct ReductionTask: ModelTask {

@@ -51,7 +51,7 @@ public func Call<State, Identity, Locals, let capacity: Int, Request, Reply>(
   Statement(
     .step(
       endpoint(path).call(
-        name, CallPolicy(.min, replies, hasTimeout: true), into: nil, file, line, target: { _, _ in 0 },
+        name, CallPolicy(Attempts.notGiven, replies, hasTimeout: true), into: nil, file, line, target: { _, _ in 0 },
         request: request, reply: reply, timeout: timeout)))
 }
 
@@ -66,7 +66,7 @@ public func Call<State, Identity, Locals, let capacity: Int, Request, Reply>(
 @inlinable @inline(__always)
 public func Call<State, Identity, Locals, Target, let capacity: Int, Request, Reply>(
   _ name: String, to path: WritableKeyPath<State, Method<Target, capacity, Request, Reply>>, at target: Target? = nil,
-  attempts: Int? = .min, accepting replies: Replies = .toLastAttempt, reconnects: Bool = false,
+  attempts: Int? = Attempts.notGiven, accepting replies: Replies = .toLastAttempt, reconnects: Bool = false,
   into local: PartialKeyPath<Locals>? = nil, file: String = #fileID, line: Int = #line,
   request: @escaping (borrowing State, Me<Identity, Locals>) -> Request = { _, _ in noRequest() },
   reply: @escaping (inout State, inout Me<Identity, Locals>, Reply) -> Void = { _, _, _ in },
@@ -87,7 +87,7 @@ public func Call<State, Identity, Locals, Target, let capacity: Int, Request, Re
 public func Call<State, Identity, Locals, Target, let capacity: Int, Request, Reply>(
   _ name: String, to path: WritableKeyPath<State, Method<Target, capacity, Request, Reply>>,
   at target: @escaping (borrowing State, Me<Identity, Locals>) -> Target,
-  attempts: Int? = .min, accepting replies: Replies = .toLastAttempt, reconnects: Bool = false,
+  attempts: Int? = Attempts.notGiven, accepting replies: Replies = .toLastAttempt, reconnects: Bool = false,
   into local: PartialKeyPath<Locals>? = nil, file: String = #fileID, line: Int = #line,
   request: @escaping (borrowing State, Me<Identity, Locals>) -> Request = { _, _ in noRequest() },
   reply: @escaping (inout State, inout Me<Identity, Locals>, Reply) -> Void = { _, _, _ in },

@@ -10,7 +10,8 @@ import DistCheckKernel
 @inlinable @inline(__always)
 public func CallAll<State, Identity, Locals, Kind, let size: Int, let capacity: Int, Request, Reply>(
   _ name: String, to path: WritableKeyPath<State, Method<ID<Kind, size>, capacity, Request, Reply>>,
-  until quorum: Quorum<Identity, Locals> = .all, attempts: Int? = .min, accepting replies: Replies = .toLastAttempt,
+  until quorum: Quorum<Identity, Locals> = .all, attempts: Int? = Attempts.notGiven,
+  accepting replies: Replies = .toLastAttempt,
   reconnects: Bool = false,
   into local: WritableKeyPath<Locals, Answers<Kind, size, Reply>>? = nil, file: String = #fileID, line: Int = #line,
   request: @escaping (borrowing State, Me<Identity, Locals>) -> Request = { _, _ in noRequest() },
@@ -28,7 +29,8 @@ public func CallAll<State, Identity, Locals, Kind, let size: Int, let capacity: 
 public func CallAll<State, Identity, Locals, Kind, let size: Int, let capacity: Int, Request, Reply>(
   _ name: String, to path: WritableKeyPath<State, Method<ID<Kind, size>, capacity, Request, Reply>>,
   among targets: @escaping (borrowing State, Me<Identity, Locals>) -> ID<Kind, size>.Set,
-  until quorum: Quorum<Identity, Locals> = .all, attempts: Int? = .min, accepting replies: Replies = .toLastAttempt,
+  until quorum: Quorum<Identity, Locals> = .all, attempts: Int? = Attempts.notGiven,
+  accepting replies: Replies = .toLastAttempt,
   reconnects: Bool = false,
   into local: WritableKeyPath<Locals, Answers<Kind, size, Reply>>? = nil, file: String = #fileID, line: Int = #line,
   request: @escaping (borrowing State, Me<Identity, Locals>) -> Request = { _, _ in noRequest() },

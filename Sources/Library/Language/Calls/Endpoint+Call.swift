@@ -1,5 +1,14 @@
 import DistCheckKernel
 
+/// The special values of `attempts:`. The argument was released as `Int?`, so it cannot become an enum.
+@usableFromInline
+enum Attempts {
+  /// One attempt if the call has a closure `timeout:`, and no time-out otherwise.
+  @inlinable @inline(__always) static var notGiven: Int? { .min }
+  @inlinable @inline(__always) static var withoutTimeout: Int? { nil }
+  @inlinable @inline(__always) static var endless: Int? { .max }
+}
+
 /// How a call retries, and which replies it takes.
 @frozen @usableFromInline
 struct CallPolicy {
@@ -12,14 +21,12 @@ struct CallPolicy {
   @usableFromInline let hasTimeout: Bool
   @usableFromInline let statesAttempts: Bool
 
-  /// - Parameters:
-  ///   - attempts: `.min` where the specification has no such argument. An explicit nil switches the time-out off.
-  ///   - hasTimeout: Whether it is known to have a closure `timeout:`.
+  /// - Parameter hasTimeout: Whether the call is known to have a closure `timeout:`.
   @inlinable @inline(__always)
   init(_ attempts: Int?, _ replies: Replies, reconnects: Bool = false, hasTimeout: Bool = false) {
-    statesAttempts = attempts != .min
-    timesOut = statesAttempts ? attempts != nil : hasTimeout
-    isEndless = attempts == .max
+    statesAttempts = attempts != Attempts.notGiven
+    timesOut = statesAttempts ? attempts != Attempts.withoutTimeout : hasTimeout
+    isEndless = attempts == Attempts.endless
     waits = isEndless || !statesAttempts ? 1 : attempts ?? 1
     self.replies = replies
     self.reconnects = reconnects

@@ -1,5 +1,3 @@
-import DistCheckKernel
-
 /// A `Service` or a `Method` in the state, as the steps that call it and answer it see it.
 ///
 /// Callers and targets are ordinals here. The address of a service is its caller, and that of a method a `Route`.

@@ -1,5 +1,3 @@
-import DistCheckKernel
-
 /// A condition on a process in a state, with one more number as its argument.
 @usableFromInline
 final class StateTest {

@@ -180,7 +180,7 @@ extension Sessions: LayoutDescribing {
 
   private static func layoutOfAccesses() throws(LayoutError) -> Layout {
     let layout = try Map<Client, clients, Log<length, Access>>.layout()
-    #if DEBUG
+    #if DEBUG && !OPTIMIZED
       // An unoptimised library copies an `Access` case by case, and leaves the rest of its bytes undefined.
       if case .map(let keys, var log) = layout.kind, case .list(var list) = log.kind {
         var cleared = layout

@@ -1,4 +1,3 @@
-import DistCheckKernel
 import DistCheckSystem
 
 /// A local that a statement names, by its offset: a key path is too slow where states are explored.

@@ -1,4 +1,3 @@
-import CDistCheckEngine
 import DistCheckKernel
 
 /// A struct whose fields all have defaults. As the `State` of a specification it needs no `initial`. It is also what the

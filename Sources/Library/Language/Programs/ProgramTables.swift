@@ -1,4 +1,3 @@
-import DistCheckKernel
 import DistCheckRuntime
 
 // The tables that the compiled lines of a program read. A line is compiled where it is written, before its role has

@@ -1,5 +1,3 @@
-import DistCheckKernel
-
 /// The claim that some states behave alike, so that a search need explore only one of them. It stands among the properties.
 ///
 /// ```swift

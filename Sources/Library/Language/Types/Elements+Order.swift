@@ -1,5 +1,3 @@
-import DistCheckKernel
-
 // The order of elements by their bytes, in which bags, sets and networks keep them. Comparisons skip padding
 // (``Blanks``); a program looks up a type's padding only if some type has any. Callers clear the unused payload bytes of an
 // element before they look for it.

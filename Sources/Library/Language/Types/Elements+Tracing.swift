@@ -1,5 +1,4 @@
 import CDistCheckEngine
-import DistCheckKernel
 
 // A large set that only grows has nearly as many values as there are states. So the tables of a search treat each of its
 // elements as a variable. For that, the traced twins of these functions say which elements they depend on; `tracing.h` has the

@@ -32,7 +32,7 @@ extension Report {
 
   package var chanceNotes: [String] {
     let saysMore = !properties.allSatisfy { $0.kind == .deadlock && $0.verdict != .violated }
-    return hasChance && scenario == nil && saysMore
+    return facts.hasChance && scenario == nil && saysMore
       ? ["safety and liveness treat a draw as a choice, and ignore how likely it is"] : []
   }
 }

@@ -116,7 +116,7 @@ public final class TextRecorder: Recorder {
         + report.quantityLines(style)
         + report.remarks(style), indent: 4)
     for quantity in report.quantities { showSchedules(of: quantity, context) }
-    say(report.size?.text(style) ?? [], indent: 4)
+    say(report.facts.size?.text(style) ?? [], indent: 4)
     if let command = context.resumeCommand { write("    continue with: \(command)") }
     if options.showsCoverage { write(report.coverageTable() + report.conditionList(style), indent: 4) }
     showWitnesses(report)

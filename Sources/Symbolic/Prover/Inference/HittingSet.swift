@@ -7,8 +7,6 @@ struct Rows {
 
   init(width: Int) { self.width = width }
 
-  var count: Int { known.count }
-
   func contains(_ row: [UInt64]) -> Bool { known.contains(row) }
 
   mutating func insert(_ row: [UInt64]) {

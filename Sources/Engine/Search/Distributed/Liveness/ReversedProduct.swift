@@ -1,5 +1,4 @@
 import DistCheckKernel
-import DistCheckRuntime
 import DistCheckTemporal
 
 /// The product of a `ReversedGraph` with the automaton of one property. It exists only as messages along the edges.

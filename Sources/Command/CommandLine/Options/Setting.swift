@@ -15,15 +15,15 @@ struct Setting {
     case detailed
   }
 
-  let name: String
+  let option: OptionName
   let isFlag: Bool
   /// Empty if the option is not given. A flag that is set has one empty value.
   let values: [String]
   let traits: [Trait]
 
   /// - Parameter value: A flag, a list or a single value; nil if the option is not given.
-  init(_ name: String, _ value: Any?, _ traits: Trait...) {
-    self.name = name
+  init(_ option: OptionName, _ value: Any?, _ traits: Trait...) {
+    self.option = option
     self.traits = traits
     isFlag = value.map { type(of: $0) == Bool.self } ?? false
     values =
@@ -35,36 +35,22 @@ struct Setting {
       }
   }
 
+  var name: String { option.description }
   var isGiven: Bool { !values.isEmpty }
 
   func words(joinedBy separator: String) -> [String] { values.map { isFlag ? name : name + separator + $0 } }
 }
 
 extension [Setting] {
-  /// An option, the options that do not go with it, and why.
-  ///
-  /// `--storage` stands for the option with any value, `--storage=full` for one value, and `--threads≠1` for all others.
-  typealias Exclusion = (option: String, others: String, reason: String?)
-
   func with(_ trait: Setting.Trait) -> Self { filter { $0.traits.contains(trait) } }
 
-  func validate(_ exclusions: [Exclusion]) throws {
-    for (option, others, reason) in exclusions {
-      guard let first = given(option[...]), let second = others.split(separator: " ").compactMap(given).first else {
-        continue
-      }
-      throw ValidationError("\(first) and \(second) exclude each other\(reason.map { ": \($0)" } ?? "")")
-    }
-  }
+  /// The name of the first of these options that is given.
+  subscript(options: OptionName...) -> String? { options.lazy.map(setting).first(where: \.isGiven)?.name }
 
-  /// How a message names the option that fits a pattern; nil if it is not given so.
-  private func given(_ pattern: Substring) -> String? {
-    let name = pattern.prefix { $0 != "=" && $0 != "≠" }
-    guard let setting = first(where: { $0.name == name }) else { preconditionFailure("\(name) is no setting") }
-    guard let value = setting.values.first else { return nil }
-    if name == pattern { return setting.name }
-    return (pattern.dropFirst(name.count + 1) == value) == pattern.contains("=") ? "\(name) \(value)" : nil
-  }
+  /// The name of a given option with its value, if that value meets a condition.
+  subscript(option: OptionName, if isMet: Bool) -> String? { isMet ? setting(option).words(joinedBy: " ").first : nil }
+
+  private func setting(_ option: OptionName) -> Setting { first { $0.option == option }! }
 }
 
 extension RawRepresentable where Self: CaseIterable, RawValue == String {

@@ -124,12 +124,12 @@ struct SimulateCommand: AsyncParsableCommand, TimeLimited, Shardable {
     ShardedJob(
       .simulation, files: [try? SpecificationFile.file(at: path, with: compilation.companions, command: "simulate")],
       options: [
-        Setting("--model", models.names), Setting("-D", constants.settings), Setting("--faults", environment.faults),
-        Setting("--from", start.name),
-        Setting("--seed", seed.given), Setting("--depth", depth), Setting("--walks", walks),
-        Setting("--strategy", strategy),
-        Setting("--change-points", changePoints),
-        Setting("--safety", safety),
+        Setting(.model, models.names), Setting(.constants, constants.settings), Setting(.faults, environment.faults),
+        Setting(.from, start.name),
+        Setting(.seed, seed.given), Setting(.depth, depth), Setting(.walks, walks),
+        Setting(.strategy, strategy),
+        Setting(.changePoints, changePoints),
+        Setting(.safety, safety),
       ])
   }
 }

@@ -12,6 +12,8 @@ final class DraftSearch: Sendable {
   /// By the clock of the search.
   private let seconds = Mutex((reported: 0.0, inCode: 0.0))
 
+  var needsOptimizedBuild: Bool { seconds.withLock { $0.inCode >= Self.patience } }
+
   func note(_ progress: Event.SearchProgress) {
     seconds.withLock {
       if progress.runsCode { $0.inCode += max(0, progress.seconds - $0.reported) }
@@ -27,7 +29,7 @@ final class DraftSearch: Sendable {
     _ search: () async throws -> Result, optimize: @escaping @Sendable () async throws -> Void
   ) async throws -> Result? {
     let rival = Task {
-      while seconds.withLock({ $0.inCode < Self.patience }) { try await Task.sleep(for: .milliseconds(100)) }
+      while !needsOptimizedBuild { try await Task.sleep(for: .milliseconds(100)) }
       try await optimize()
       try Task.checkCancellation()
       Interrupts.stopProgram()

@@ -69,9 +69,7 @@ extension CheckCommand {
 
   /// Some options are about one specification, and a folder can hold several.
   private func requireOne(of files: [SpecificationFile], in path: String) throws(CommandError) {
-    let given = settings.filter(\.isGiven).map(\.name)
-    guard files.count > 1,
-      let option = ["--checkpoint", "--model", "-D", "--replay", "--distributed"].first(where: given.contains)
+    guard files.count > 1, let option = settings[.checkpoint, .model, .constants, .replay, .distributed]
     else { return }
     throw CommandError(.usage, "\(option): \(path) holds \(files.count) specifications; name one of them")
   }

@@ -65,7 +65,7 @@ struct MutateCommand: AsyncParsableCommand, TimeLimited, Shardable {
     }
     let job = ShardedJob(
       .mutation, files: [file],
-      options: [Setting("--model", models.names), Setting("--line", lines), Setting("--strict", strict)])
+      options: [Setting(.model, models.names), Setting(.line, lines), Setting(.strict, strict)])
     if json.isSet, let shard = shard.value {
       let recorder = ShardRecorder(shard, job) { Terminal.print($0) }
       for event in [RunEvent.mutated(report), .ended(passed: 0, failed: 0)] { recorder.record(event) }

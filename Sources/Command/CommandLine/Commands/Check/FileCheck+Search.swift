@@ -113,8 +113,8 @@ extension FileCheck {
   private func noteMissingTables(_ report: Report) {
     // A search can end at an initial state, before tables begin.
     let absence = report.depth > 1 ? "a search with a View, a scenario or quantities has none" : nil
-    guard let obstacle = report.tables == nil ? absence : report.tables?.obstacle else { return }
-    let extent = report.tables?.states ?? 0 > 0 ? "the tables were given up" : "no tables were used"
+    guard let obstacle = report.facts.tables == nil ? absence : report.facts.tables?.obstacle else { return }
+    let extent = report.facts.tables?.states ?? 0 > 0 ? "the tables were given up" : "no tables were used"
     Terminal.complain("\(file.path): \(report.model): in spite of --tables always, \(extent): \(obstacle)")
   }
 }

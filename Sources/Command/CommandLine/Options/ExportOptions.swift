@@ -54,11 +54,12 @@ struct ExportOptions: ParsableArguments {
   var problems = false
 
   /// The files by option.
-  var files: [(option: String, path: String)] {
-    [
-      ("--html", html), ("--junit", junit), ("--sarif", sarif), ("--markdown", markdown),
-      ("--code-quality", codeQuality), ("--trace-to", traceTo), ("--plot", plot),
-    ].compactMap { option, path in path.map { (option, $0) } }
+  var files: [(option: OptionName, path: String)] {
+    let all: [(OptionName, String?)] = [
+      (.html, html), (.junit, junit), (.sarif, sarif), (.markdown, markdown),
+      (.codeQuality, codeQuality), (.traceTo, traceTo), (.plot, plot),
+    ]
+    return all.compactMap { option, path in path.map { (option, $0) } }
   }
 
   /// A file that cannot be written is reported before a long search, not after it.
@@ -82,7 +83,7 @@ struct ExportOptions: ParsableArguments {
 
   /// All of them, as what other options may exclude.
   var given: [Setting] {
-    files.map { Setting($0.option, true) } + [Setting("--trace-format", traceFormat), Setting("--problems", problems)]
+    files.map { Setting($0.option, true) } + [Setting(.traceFormat, traceFormat), Setting(.problems, problems)]
   }
 
   /// Whether standard output is for the counterexample alone.
@@ -112,10 +113,10 @@ struct ExportOptions: ParsableArguments {
     for index in run.models.indices where run.models[index].specification.hasPrefix(here) {
       run.models[index].specification.removeFirst(here.count)
     }
-    var contents = [
-      ("--html", html, { HTMLPage(run).text }), ("--junit", junit, { run.junit }),
-      ("--sarif", sarif, { run.sarif(version: Product.version) }), ("--markdown", markdown, { run.markdown() }),
-      ("--code-quality", codeQuality, { run.codeQuality }),
+    var contents: [(OptionName, String?, () -> String)] = [
+      (.html, html, { HTMLPage(run).text }), (.junit, junit, { run.junit }),
+      (.sarif, sarif, { run.sarif(version: Product.version) }), (.markdown, markdown, { run.markdown() }),
+      (.codeQuality, codeQuality, { run.codeQuality }),
     ]
     if traceFormat != nil || traceTo != nil {
       if let trace = run.trace {
@@ -123,7 +124,7 @@ struct ExportOptions: ParsableArguments {
         if takesOutput {
           Terminal.put(text: text, isJSON: traceFormat?.isJSON ?? false)
         } else {
-          contents.append(("--trace-to", traceTo, { text }))
+          contents.append((.traceTo, traceTo, { text }))
         }
       } else {
         Terminal.complain("there is no counterexample to write")
@@ -136,11 +137,11 @@ struct ExportOptions: ParsableArguments {
           "--plot: there is nothing to draw; it takes a Distribution, or a quantity and a sweep such as -D loss=0,0.1")
         statuses.append(.usage)
       } else {
-        contents.append(("--plot", plot, { drawing.svg }))
+        contents.append((.plot, plot, { drawing.svg }))
       }
     }
     for case (let option, let path?, let text) in contents {
-      do { try writeOutput(Data(text().utf8), to: path, of: option) } catch {
+      do { try writeOutput(Data(text().utf8), to: path, of: "\(option)") } catch {
         Terminal.complain(error.message)
         statuses.append(.internalError)
       }

@@ -57,7 +57,7 @@ enum Manual {
   }
 
   /// Pages link to each other as `Proofs.md` or `Engine/Tables.md`, so these are names too.
-  private static func page(_ name: String) throws(CommandError) -> String {
+  static func page(_ name: String) throws(CommandError) -> String {
     let wanted = name.lowercased().replacing(/^engine\/|\.md$/, with: "")
     let section = sections[wanted]
     let topic = section?.page.lowercased() ?? wanted

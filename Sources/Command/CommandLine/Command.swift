@@ -36,20 +36,24 @@ struct Command: AsyncParsableCommand {
 
   static var names: [String] { configuration.subcommands.compactMap { $0.configuration.commandName } + ["help"] }
 
+  static func parsed(_ arguments: [String]) throws -> any ParsableCommand {
+    try Repetitions.refuse(arguments)
+    return try subcommand(for: arguments) ?? parseAsRoot(arguments)
+  }
+
   /// Parses a usual command line without the root, which would collect all options of `check` twice more. That takes a third
   /// of a short run in a debug build.
   ///
   /// - Returns: nil for mistakes and for help, whose messages need the root.
-  static func subcommand(for arguments: [String]) -> (any ParsableCommand)? {
+  private static func subcommand(for arguments: [String]) -> (any ParsableCommand)? {
     guard let first = arguments.first, first != "help", !first.hasPrefix("-") else { return nil }
     let named = configuration.subcommands.first { $0.configuration.commandName == first }
     return try? (named ?? CheckCommand.self).parse(Array(arguments.dropFirst(named == nil ? 0 : 1)))
   }
 }
 
-@main
-enum Main {
-  static func main() async {
+package enum Main {
+  package static func main() async {
     let isDistributed = CommandLine.arguments.prefix { $0 != "--" }.contains("--distributed")
     if isDistributed { Membership.begin() }
     var error = await run()
@@ -67,34 +71,32 @@ enum Main {
         return nil
       }
       if try Manual.show(askedFor: arguments) { return nil }
-      try Repetitions.refuse(arguments)
-      var command = try Command.subcommand(for: arguments) ?? Command.parseAsRoot()
+      var command = try Command.parsed(arguments)
       if var command = command as? any AsyncParsableCommand {
         try await command.run()
       } else {
         try command.run()
       }
       return nil
-    } catch let error as CommandError {
-      Terminal.complain(error.message)
-      return ExitCode(error.status)
     } catch let code as ExitCode {
       return code
-    } catch  where Command.exitCode(for: error) == .success {
+    } catch  where !(error is CommandError) && Command.exitCode(for: error) == .success {
       // --help and --version
       guard let help = OptionGroups.sorted(Command.fullMessage(for: error)) else { return error }
       Terminal.put(text: help)
       return nil
     } catch {
-      Terminal.complain(message(for: error) + " (see distcheck --help)")
-      return ExitCode(.usage)
+      Terminal.complain(refusal(for: error).message)
+      return ExitCode(refusal(for: error).status)
     }
   }
 
-  /// An option's own refusal of a value names both already, so the parser's words before it are left out.
-  private static func message(for error: any Error) -> String {
+  static func refusal(for error: any Error) -> CommandError {
+    if let error = error as? CommandError { return error }
     let message = Command.message(for: error)
-    return message.firstMatch(of: /(?s)' is invalid for '[^']*': (--.*)/).map { String($0.1) } ?? message
+    // An option's own refusal of a value names both already, so the parser's words before it are left out.
+    let own = message.firstMatch(of: /(?s)' is invalid for '[^']*': (--.*)/).map { String($0.1) }
+    return CommandError(.usage, "\(own ?? message) (see distcheck --help)")
   }
 }
 

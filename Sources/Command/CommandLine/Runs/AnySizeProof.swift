@@ -250,16 +250,16 @@ final class AnySizeProof {
 
   /// A specification need not run at every size: its types have limits, and its constants can fail.
   private func sample(at sizes: Sizes, _ kind: Build.Kind = .unoptimized) async throws {
-    guard !isStopped(), sampled[kind, default: []].insert(sizes).inserted else { return }
+    guard !isStopped(), sampled[kind, default: []].insert(openPart(of: sizes)).inserted else { return }
     show("trying \(label(sizes))")
     guard let model = await model(at: sizes, kind), let (sample, violated) = try? await sample(model) else { return }
     try take(sample, violated)
   }
 
   private func take(_ sample: Sample, _ violated: ProofReport?) throws {
-    sampled[.unoptimized, default: []].insert(sample.sizes)
+    sampled[.unoptimized, default: []].insert(openPart(of: sample.sizes))
     if let violated { violation = (sample.sizes, violated) }
-    if sample.isSearched { searched.insert(sample.sizes) }
+    if sample.isSearched { searched.insert(openPart(of: sample.sizes)) }
     if sample.holds { exhausted.append(openPart(of: sample.sizes)) }
     guard violation == nil, !compared.contains(openPart(of: sample.sizes)),
       let validation = try Validation(system, sample, isStopped: isStopped)
@@ -323,7 +323,7 @@ final class AnySizeProof {
       for name in system.openSizes { try await lower(name) }
     } while violation!.sizes != known
     let lower = system.openSizes.flatMap { system.lowering($0, in: known) }
-    let skipped = lower.filter { !searched.contains($0) }.map(label)
+    let skipped = lower.filter { !searched.contains(openPart(of: $0)) }.map(label)
     summary.obstacles = [
       "it breaks at \(label(known))"
         + (lower.isEmpty || !skipped.isEmpty ? "" : "; short searches find nothing with a lower value")
@@ -343,7 +343,7 @@ final class AnySizeProof {
     while !open.isEmpty {
       let next = open.lowerBound < 10 ? open.lowerBound : (open.lowerBound + open.upperBound) / 2
       try await sample(at: all[next])
-      open = violation!.sizes == all[next] ? open.lowerBound..<next : next + 1..<open.upperBound
+      open = violation!.sizes[name] == all[next][name] ? open.lowerBound..<next : next + 1..<open.upperBound
     }
   }
 

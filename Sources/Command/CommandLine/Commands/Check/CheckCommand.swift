@@ -183,92 +183,99 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited, Shardable 
   )
   var explainGuards = false
 
-  static let helpGroups: KeyValuePairs<String, String> = [
-    "MOST USED": "--model -D --list --verbose --lanes --html --json --timeout --faults --symmetry",
-    "WHAT IS CHECKED": "--nightly --safety --from --fewest-faults --with",
-    "COUNTEREXAMPLES": "--replay --full --show --minimize --witness --trace-format --trace-to",
-    "EXPLANATIONS": "--coverage --why-not --explain --explain-guards --why-large",
-    "QUANTITIES": "--exact --precision --scheduler --plot",
-    "REPORTS FOR CI": "--markdown --junit --sarif --code-quality --problems",
-    "LIMITS": "--max-states --max-depth --memory --threads",
-    "LARGE SEARCHES":
-      "--reduce --analyze-first --lossy --strategy --spill --checkpoint --checkpoint-every --continue --shard --distributed",
-    "THE ENGINE": "--optimize --tables --sieve --storage --self-check --no-self-check",
+  static let helpGroups: KeyValuePairs<String, [OptionName]> = [
+    "MOST USED": [.model, .constants, .list, .verbose, .lanes, .html, .json, .timeout, .faults, .symmetry],
+    "WHAT IS CHECKED": [.nightly, .safety, .from, .fewestFaults, .with],
+    "COUNTEREXAMPLES": [.replay, .full, .show, .minimize, .witness, .traceFormat, .traceTo],
+    "EXPLANATIONS": [.coverage, .whyNot, .explain, .explainGuards, .whyLarge],
+    "QUANTITIES": [.exact, .precision, .scheduler, .plot],
+    "REPORTS FOR CI": [.markdown, .junit, .sarif, .codeQuality, .problems],
+    "LIMITS": [.maxStates, .maxDepth, .memory, .threads],
+    "LARGE SEARCHES": [
+      .reduce, .analyzeFirst, .lossy, .strategy, .spill, .checkpoint, .checkpointEvery, .continue, .shard, .distributed,
+    ],
+    "THE ENGINE": [.optimize, .tables, .sieve, .storage, .selfCheck, .noSelfCheck],
   ]
 
-  /// The options that checkpoints, shards and `exclusions` refer to.
+  /// The options that checkpoints, shards and `refuseCombinations` refer to.
   var settings: [Setting] {
     exports.given + [
-      Setting("--model", models.names, .shared, .saved, .detailed),
-      Setting("-D", constants.settings, .shared, .detailed),
-      Setting("--with", compilation.companions.map(SavedSearch.absolute), .saved, .free),
-      Setting("--faults", environment.faults, .shared, .saved), Setting("--from", start.name, .shared, .saved),
-      Setting("--nightly", nightly, .shared), Setting("--show", show.names, .saved, .free),
-      Setting("--exact", quantities.exact, .search), Setting("--precision", quantities.precision, .search),
-      Setting("--scheduler", quantities.scheduler, .search, .detailed),
-      Setting("--max-depth", maxDepth, .search, .shared, .saved),
-      Setting("--max-states", maxStates.count, .search, .shared, .saved, .free),
-      Setting("--timeout", timeout.limit?.text, .search), Setting("--strategy", strategy, .search, .shared),
-      Setting("--threads", threads.count, .search), Setting("--storage", storage, .search, .saved, .free),
-      Setting("--symmetry", symmetry, .search, .shared, .saved),
-      Setting("--memory", memory.size?.text, .search, .saved, .free),
-      Setting("--spill", spill.map(SavedSearch.absolute), .search, .saved),
-      Setting("--checkpoint", checkpoint, .search, .detailed),
-      Setting("--checkpoint-every", checkpointEvery?.text, .saved, .free),
-      Setting("--lossy", lossy?.text, .search, .shared), Setting("--self-check", selfCheck, .search),
-      Setting("--no-self-check", noSelfCheck, .search), Setting("--coverage", coverage.isSet, .search, .detailed),
-      Setting("--explain", explain, .search, .saved, .free, .detailed),
-      Setting("--safety", safety, .search, .shared, .saved),
-      Setting("--witness", witness, .search, .saved, .free, .detailed),
-      Setting("--fewest-faults", fewestFaults, .search, .shared, .detailed),
-      Setting("--reduce", reduce, .search, .shared), Setting("--minimize", minimize, .search, .saved, .free),
-      Setting("--why-large", whyLarge, .search, .detailed), Setting("--sieve", sieve, .search),
-      Setting("--tables", tables, .search), Setting("--distributed", distributed.isSet, .search, .detailed),
-      Setting("--shard", shard.value, .search), Setting("--verbose", verbose.isSet, .detailed), Setting("--list", list),
-      Setting("--replay", replay), Setting("--why-not", whyNot), Setting("--explain-guards", explainGuards),
-      Setting("--json", json.isSet), Setting("--full", full.isSet), Setting("--lanes", exports.lanes),
-      Setting("--trace-format without --trace-to", exports.takesOutput),
+      Setting(.model, models.names, .shared, .saved, .detailed),
+      Setting(.constants, constants.settings, .shared, .detailed),
+      Setting(.with, compilation.companions.map(SavedSearch.absolute), .saved, .free),
+      Setting(.faults, environment.faults, .shared, .saved), Setting(.from, start.name, .shared, .saved),
+      Setting(.nightly, nightly, .shared), Setting(.show, show.names, .saved, .free),
+      Setting(.exact, quantities.exact, .search), Setting(.precision, quantities.precision, .search),
+      Setting(.scheduler, quantities.scheduler, .search, .detailed),
+      Setting(.maxDepth, maxDepth, .search, .shared, .saved),
+      Setting(.maxStates, maxStates.count, .search, .shared, .saved, .free),
+      Setting(.timeout, timeout.limit?.text, .search), Setting(.strategy, strategy, .search, .shared),
+      Setting(.threads, threads.count, .search), Setting(.storage, storage, .search, .saved, .free),
+      Setting(.symmetry, symmetry, .search, .shared, .saved),
+      Setting(.memory, memory.size?.text, .search, .saved, .free),
+      Setting(.spill, spill.map(SavedSearch.absolute), .search, .saved),
+      Setting(.checkpoint, checkpoint, .search, .detailed),
+      Setting(.checkpointEvery, checkpointEvery?.text, .saved, .free),
+      Setting(.lossy, lossy?.text, .search, .shared), Setting(.selfCheck, selfCheck, .search),
+      Setting(.noSelfCheck, noSelfCheck, .search), Setting(.coverage, coverage.isSet, .search, .detailed),
+      Setting(.explain, explain, .search, .saved, .free, .detailed),
+      Setting(.safety, safety, .search, .shared, .saved),
+      Setting(.witness, witness, .search, .saved, .free, .detailed),
+      Setting(.fewestFaults, fewestFaults, .search, .shared, .detailed),
+      Setting(.reduce, reduce, .search, .shared), Setting(.minimize, minimize, .search, .saved, .free),
+      Setting(.whyLarge, whyLarge, .search, .detailed), Setting(.sieve, sieve, .search),
+      Setting(.tables, tables, .search), Setting(.distributed, distributed.isSet, .search, .detailed),
+      Setting(.shard, shard.value, .search), Setting(.verbose, verbose.isSet, .detailed), Setting(.list, list),
+      Setting(.replay, replay), Setting(.whyNot, whyNot), Setting(.explainGuards, explainGuards),
+      Setting(.json, json.isSet), Setting(.full, full.isSet), Setting(.lanes, exports.lanes),
     ]
   }
 
-  /// The options that do not go together. The first row that applies is reported.
-  private func exclusions(among settings: [Setting]) -> [[Setting].Exclusion] {
-    let search = settings.with(.search).map(\.name).joined(separator: " ")
-    let reports = (exports.given.map(\.name) + ["--show"]).joined(separator: " ")
-    let quantities = "--exact --precision --scheduler"
-    let depthFirst = "--strategy≠breadth-first"
-    let otherStrategy = strategy == .breadthFirst ? "" : "--strategy"
-    return [
-      ("--list", "--replay \(search) -D \(reports) --faults --from", nil),
-      ("--self-check", "--no-self-check", nil),
-      ("--trace-format without --trace-to", "--json", "both are for standard output"),
-      ("--sieve=always", "--self-check --reduce \(otherStrategy)", nil),
-      ("--tables=always", "--sieve=always --self-check --reduce \(otherStrategy) --storage=full", nil),
-      ("--tables=always", "--lossy --spill --checkpoint --distributed", nil),
-      ("--lanes", "--full --json", nil),
-      ("--safety", "--explain \(quantities)", nil),
-      ("--replay", search, nil),
-      ("--why-not", "\(reports) \(search) --list --explain-guards", nil),
-      ("--explain-guards", "\(reports) \(search) --list --replay", nil),
-      ("--lossy", "--storage --spill --checkpoint", nil),
-      ("--storage=full", "--spill --checkpoint", "what is written to disk is compact"),
-      ("--self-check", "--lossy --spill --checkpoint", "it compares whole searches"),
-      (
-        "--fewest-faults", "--checkpoint --spill --self-check --witness --lossy \(quantities)", "it takes many searches"
-      ),
-      ("--reduce", "--spill --checkpoint", "all states have to be in memory"),
-      ("--reduce", "--explain", "it checks no temporal properties"),
-      ("--reduce", "--self-check", "that compares whole searches"),
-      ("--reduce", "--fewest-faults", "it leaves faults out"),
-      ("--minimize", "--lossy --reduce", "what it compares may have been left out"),
-      (depthFirst, "--minimize", "that compares shortest counterexamples, level by level"),
-      (depthFirst, "--threads≠1", "there is one stack"),
-      (depthFirst, "--storage --lossy --spill --checkpoint --self-check", "states are kept with their depth"),
-      (depthFirst, "--reduce", "which steps can wait is told level by level"),
-      ("--distributed", "--shard --lossy --reduce --minimize --fewest-faults --self-check", nil),
-      ("--distributed", "\(depthFirst) \(quantities)", nil),
-      ("--shard", "--checkpoint", "that is one search"),
-    ]
+  /// Throws for the first pair of options that do not go together.
+  private func refuseCombinations(_ given: [Setting]) throws {
+    func refuse(_ option: String?, with others: String?..., because reason: String? = nil) throws {
+      guard let option, let other = others.compactMap(\.self).first else { return }
+      throw ValidationError("\(option) and \(other) exclude each other\(reason.map { ": \($0)" } ?? "")")
+    }
+    let search = given.with(.search).first(where: \.isGiven)?.name
+    let report = exports.given.first(where: \.isGiven)?.name ?? given[.show]
+    let quantity = given[.exact, .precision, .scheduler]
+    let disk = given[.spill, .checkpoint]
+    let depthFirst = given[.strategy, if: strategy != .breadthFirst]
+    let otherStrategy = depthFirst == nil ? nil : given[.strategy]
+    let sieve = given[.sieve, if: sieve == .always]
+    let tables = given[.tables, if: tables == .always]
+    let fullStorage = given[.storage, if: storage == .full]
+    let bareTrace = exports.takesOutput ? "--trace-format without --trace-to" : nil
+    try refuse(given[.list], with: given[.replay], search, given[.constants], report, given[.faults, .from])
+    try refuse(given[.selfCheck], with: given[.noSelfCheck])
+    try refuse(bareTrace, with: given[.json], because: "both are for standard output")
+    try refuse(sieve, with: given[.selfCheck, .reduce], otherStrategy)
+    try refuse(tables, with: sieve, given[.selfCheck, .reduce], otherStrategy, fullStorage)
+    try refuse(tables, with: given[.lossy], disk, given[.distributed])
+    try refuse(given[.lanes], with: given[.full, .json])
+    try refuse(given[.safety], with: given[.explain], quantity)
+    try refuse(given[.replay], with: search)
+    try refuse(given[.whyNot], with: report, search, given[.list, .explainGuards])
+    try refuse(given[.explainGuards], with: report, search, given[.list, .replay])
+    try refuse(given[.lossy], with: given[.storage], disk)
+    try refuse(fullStorage, with: disk, because: "what is written to disk is compact")
+    try refuse(given[.selfCheck], with: given[.lossy], disk, because: "it compares whole searches")
+    let ofOneSearch = given[.checkpoint, .spill, .selfCheck, .witness, .lossy]
+    try refuse(given[.fewestFaults], with: ofOneSearch, quantity, because: "it takes many searches")
+    try refuse(given[.reduce], with: disk, because: "all states have to be in memory")
+    try refuse(given[.reduce], with: given[.explain], because: "it checks no temporal properties")
+    try refuse(given[.reduce], with: given[.selfCheck], because: "that compares whole searches")
+    try refuse(given[.reduce], with: given[.fewestFaults], because: "it leaves faults out")
+    try refuse(given[.minimize], with: given[.lossy, .reduce], because: "what it compares may have been left out")
+    try refuse(depthFirst, with: given[.minimize], because: "that compares shortest counterexamples, level by level")
+    try refuse(depthFirst, with: given[.threads, if: threads.count != 1], because: "there is one stack")
+    let ofStores = given[.storage, .lossy, .spill, .checkpoint, .selfCheck]
+    try refuse(depthFirst, with: ofStores, because: "states are kept with their depth")
+    try refuse(depthFirst, with: given[.reduce], because: "which steps can wait is told level by level")
+    try refuse(given[.distributed], with: given[.shard, .lossy, .reduce, .minimize, .fewestFaults, .selfCheck])
+    try refuse(given[.distributed], with: depthFirst, quantity)
+    try refuse(given[.shard], with: given[.checkpoint], because: "that is one search")
   }
 
   func validate() throws {
@@ -283,16 +290,15 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited, Shardable 
     if spill == "" { throw ValidationError("--spill: names no folder") }
     if checkpoint == "" { throw ValidationError("--checkpoint: names no folder") }
     let settings = settings
-    try settings.validate(exclusions(among: settings))
+    try refuseCombinations(settings)
     if analyzeFirst && !reduce { throw ValidationError("--analyze-first needs --reduce") }
     if checkpointEvery != nil && checkpoint == nil { throw ValidationError("--checkpoint-every needs --checkpoint") }
     if continues && checkpoint == nil { throw ValidationError("--continue needs --checkpoint") }
     guard paths.count > 1 else { return }
-    let given = Set(settings.filter(\.isGiven).map(\.name))
-    if let option = ["--from", "--checkpoint", "--distributed"].first(where: given.contains) {
+    if let option = settings[.from, .checkpoint, .distributed] {
       throw ValidationError("\(option) needs a single specification")
     }
-    if !given.isDisjoint(with: ["--model", "-D", "--replay", "--with"]) {
+    if settings[.model, .constants, .replay, .with] != nil {
       throw ValidationError("--model, -D, --replay and --with need a single specification")
     }
   }

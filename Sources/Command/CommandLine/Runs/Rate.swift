@@ -1,5 +1,3 @@
-import DistCheckDriver
-
 /// How much there is of something a second, in the last seconds.
 final class Rate {
   private var samples: [(seconds: Double, count: Int)] = [(0, 0)]

@@ -13,7 +13,7 @@ enum OptionGroups {
     var text = String(help[..<start.lowerBound])
     for (title, names) in CheckCommand.helpGroups {
       text += "\n\(title):\n"
-      for name in names.split(separator: " ") {
+      for name in names.map(\.description) {
         if let index = entries.firstIndex(where: { $0.name == name }) { text += entries.remove(at: index).text }
       }
     }

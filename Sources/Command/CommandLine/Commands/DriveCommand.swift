@@ -90,7 +90,7 @@ struct DriveCommand: AsyncParsableCommand, StateLimited, TimeLimited {
     let inputs = (command + [choice.path, mapping, replay]).compactMap {
       $0.map { URL(filePath: $0).resolvingSymlinksInPath().path }
     }
-    for (option, path) in exports.files + (save.map { [("--save", $0)] } ?? [])
+    for (option, path) in exports.files + (save.map { [(.save, $0)] } ?? [])
     where inputs.contains(URL(filePath: path).resolvingSymlinksInPath().path) {
       throw ValidationError("\(option) \(path): would overwrite an input")
     }

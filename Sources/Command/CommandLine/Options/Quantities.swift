@@ -1,5 +1,4 @@
 import ArgumentParser
-import DistCheckDriver
 
 /// A time: `90`, `90s`, `5m`, `2h`, `500ms`.
 struct TimeLimit {

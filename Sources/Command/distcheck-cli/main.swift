@@ -1,0 +1,3 @@
+import DistCheckCommandLine
+
+await Main.main()

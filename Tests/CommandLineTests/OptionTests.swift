@@ -1,0 +1,120 @@
+import DistCheckDriver
+import TestSupport
+import Testing
+
+@testable import DistCheckCommandLine
+
+/// The command lines that are refused before any file is read.
+@Suite(.timed) struct OptionTests {
+  private func refusal(of line: String) throws -> String {
+    let error = try #require(throws: (any Error).self) {
+      try Command.parsed(line.split(separator: " ").map(String.init))
+    }
+    #expect(Main.refusal(for: error).status == .usage)
+    return Main.refusal(for: error).message
+  }
+
+  @Test(arguments: [
+    ("", "Missing expected argument '<paths> ...'"),
+    ("check", "Missing expected argument '<paths> ...'"),
+    ("--bogus a.swift", "Unknown option '--bogus'"),
+    ("a.swift --model", "Missing value for '--model <model>'"),
+    ("a.swift --max-states 0", "--max-states 0: must be at least 1"),
+    ("a.swift --max-depth 0", "--max-depth 0: must be at least 1"),
+    ("a.swift --max-depth many", "The value 'many' is invalid for '--max-depth <max-depth>'"),
+    ("a.swift --timeout soon", "--timeout soon: write a time such as 90, 90s, 5m or 2h"),
+    ("a.swift --timeout 0", "--timeout 0: write a time such as 90, 90s, 5m or 2h"),
+    (
+      "a.swift --lossy bits=33",
+      "--lossy bits=33: must be bits=8 to bits=32, bitstate, or bitstate with a size such as 256M"
+    ),
+    (
+      "a.swift --lossy bits=7",
+      "--lossy bits=7: must be bits=8 to bits=32, bitstate, or bitstate with a size such as 256M"
+    ),
+    (
+      "a.swift --lossy bitstate=0",
+      "--lossy bitstate=0: must be bits=8 to bits=32, bitstate, or bitstate with a size such as 256M"
+    ),
+    (
+      "a.swift --lossy bitstate=9999G",
+      "--lossy bitstate=9999G: must be bits=8 to bits=32, bitstate, or bitstate with a size such as 256M"
+    ),
+    ("a.swift --lossy bits=32 --storage full", "--lossy and --storage exclude each other"),
+    ("a.swift --lossy bits=32 --checkpoint c", "--lossy and --checkpoint exclude each other"),
+    ("a.swift --lossy bits=32 --spill c", "--lossy and --spill exclude each other"),
+    ("a.swift --list --lossy bits=32", "--list and --lossy exclude each other"),
+    ("a.swift --replay x --lossy bits=32", "--replay and --lossy exclude each other"),
+    ("a.swift --list --replay x", "--list and --replay exclude each other"),
+    ("a.swift --list --timeout 1", "--list and --timeout exclude each other"),
+    ("a.swift --list --coverage", "--list and --coverage exclude each other"),
+    ("a.swift --list --symmetry", "--list and --symmetry exclude each other"),
+    ("a.swift --list -D n=1", "--list and -D exclude each other"),
+    ("a.swift --replay x --max-states 5", "--replay and --max-states exclude each other"),
+    ("a.swift --replay x --witness y", "--replay and --witness exclude each other"),
+    ("a.swift --strategy sideways", "--strategy sideways: must be breadth-first, depth-first or iterative-deepening"),
+    (
+      "a.swift --strategy depth-first --threads 2",
+      "--strategy depth-first and --threads 2 exclude each other: there is one stack"
+    ),
+    (
+      "a.swift --strategy iterative-deepening --storage auto",
+      "--strategy iterative-deepening and --storage exclude each other: states are kept with their depth"
+    ),
+    (
+      "a.swift --minimize --strategy depth-first",
+      "--strategy depth-first and --minimize exclude each other: that compares shortest counterexamples, level by level"
+    ),
+    (
+      "a.swift --minimize --lossy bits=32",
+      "--minimize and --lossy exclude each other: what it compares may have been left out"
+    ),
+    ("a.swift --list --strategy depth-first", "--list and --strategy exclude each other"),
+    ("a.swift a.swift --model counter", "--model, -D, --replay and --with need a single specification"),
+    ("a.swift --faults crash", "--faults crash: write none, a number up to 254, or kinds such as crash=1,loss=any"),
+    ("a.swift --fewest-faults 0", "--fewest-faults 0: must be 1 to 64"),
+    (
+      "a.swift --fewest-faults 1 --checkpoint c",
+      "--fewest-faults and --checkpoint exclude each other: it takes many searches"
+    ),
+    ("new", "Missing expected argument '<name>'"),
+    ("a.swift --table-rows 0", "--table-rows 0: must be at least 1"),
+    ("a.swift --tables always --sieve always", "--tables always and --sieve always exclude each other"),
+    ("a.swift --tables always --strategy depth-first", "--tables always and --strategy exclude each other"),
+    ("a.swift --timeout 1 --timeout=2", "--timeout: is given twice"),
+    ("a.swift --json --json", "--json: is given twice"),
+    ("a.swift --max-states 5 --max-depth 5 --max-states 6", "--max-states: is given twice"),
+  ])
+  func refused(line: String, message: String) throws {
+    #expect(try refusal(of: line) == "\(message) (see distcheck --help)")
+  }
+
+  @Test(arguments: [
+    "--strategy depth-first --threads 1", "--strategy breadth-first --tables always", "--storage compact --spill a",
+    "--tables never --sieve always",
+  ])
+  func onlySomeValuesAreExcluded(options: String) throws {
+    #expect(try Command.parsed(["a.swift"] + options.split(separator: " ").map(String.init)) is CheckCommand)
+  }
+
+  @Test(arguments: [
+    ("n", "write -D name=value, -D name=3...6 or -D name=1,3,5"),
+    ("=1", "write -D name=value, -D name=3...6 or -D name=1,3,5"),
+    ("n=", "write -D name=value, -D name=3...6 or -D name=1,3,5"),
+    ("n=5...3", "the range is empty"),
+    ("n=1,,3", "a value of the list is missing"),
+    ("n=1...3,2", "a value is given twice"),
+    ("n=1...600,601...1200", "a sweep has at most 1,000 values"),
+    ("n=1...1001", "a sweep has at most 1,000 values"),
+  ])
+  func constant(setting: String, reason: String) throws {
+    let error = try #require(throws: CommandError.self) { try ConstantSetting.all([setting]) }
+    #expect(error.status == .usage && error.message == "-D \(setting): \(reason)")
+  }
+
+  @Test func everyNameIsThatOfAnOption() {
+    let help = Command.configuration.subcommands.map { $0.helpMessage() }.joined()
+    let words = Set(help.split(whereSeparator: \.isWhitespace))
+    #expect(OptionName.allCases.filter { !words.contains("\($0)") } == [])
+  }
+}
