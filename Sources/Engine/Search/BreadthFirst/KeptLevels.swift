@@ -1,3 +1,5 @@
+import DistCheckRuntime
+
 /// The frontier entries of all levels so far, by depth.
 ///
 /// A deep and narrow graph has millions of levels. Most of them are one short run, right behind that of the level
@@ -68,11 +70,6 @@ struct KeptLevels: RandomAccessCollection, MutableCollection {
 extension Array {
   /// Where the elements end that satisfy a condition, by binary search. They come first, and there is at least one.
   func lastIndex(ofPrefix belongs: (Element) -> Bool) -> Int {
-    var (low, high) = (0, count)
-    while high - low > 1 {
-      let middle = (low + high) / 2
-      if belongs(self[middle]) { low = middle } else { high = middle }
-    }
-    return low
+    (1..<Swift.max(1, count)).bisect { !belongs(self[$0]) } - 1
   }
 }

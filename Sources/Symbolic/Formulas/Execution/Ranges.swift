@@ -1,3 +1,5 @@
+import DistCheckRuntime
+
 /// The ranges of numbers that follow from the comparisons on a path.
 ///
 /// They show that a loop over a list ends: the index is below the count, which is at most the capacity.
@@ -27,12 +29,7 @@ struct Ranges {
 
   /// Where a term is, or would be.
   private func position(of term: Term) -> Int {
-    var (low, high) = (0, known.count)
-    while low < high {
-      let middle = (low + high) / 2
-      if known[middle].term < term { low = middle + 1 } else { high = middle }
-    }
-    return low
+    known.indices.bisect { known[$0].term >= term }
   }
 
   private subscript(term: Term) -> Range? {
