@@ -43,23 +43,36 @@ def check_keys(table: Table, required: set[str], optional: set[str]) -> None:
         raise Failure(f"`{unknown[0]}` is no key of such a list")
 
 
-def write_with_bug(name: str, bug: Table, folder: Path) -> Path:
-    """Copies the catalogue, since a file may be compiled with others, and edits the copy."""
-    shutil.copytree(SPECS, folder, dirs_exist_ok=True)
+def edited_sources(name: str, bug: Table) -> dict[str, str]:
+    """The texts of the files that a bug changes, by their paths in Specs."""
+    sources: dict[str, str] = {}
     for edit in bug["edit"]:
         check_keys(edit, {"old"}, {"new", "file"})
-        file = folder / edit.get("file", f"{name}.swift")
-        text = file.read_text()
+        path = edit.get("file", f"{name}.swift")
+        text = sources[path] if path in sources else (SPECS / path).read_text()
         if (count := text.count(edit["old"])) != 1:
-            raise Failure(f"{file.name} has this text {count} times, not once: {edit['old'].strip()}")
-        file.write_text(text.replace(edit["old"], edit.get("new", "")))
+            raise Failure(f"{path} has this text {count} times, not once: {edit['old'].strip()}")
+        sources[path] = text.replace(edit["old"], edit.get("new", ""))
+    return sources
+
+
+def write_copy(name: str, sources: dict[str, str], folder: Path) -> Path:
+    """Copies the catalogue, since a file may be compiled with others, and replaces some files of the copy."""
+    shutil.copytree(SPECS, folder, dirs_exist_ok=True)
+    for path, text in sources.items():
+        (folder / path).write_text(text)
     return folder / f"{name}.swift"
 
 
-def results(*arguments: str | Path) -> list[Table]:
+def write_with_bug(name: str, bug: Table, folder: Path) -> Path:
+    return write_copy(name, edited_sources(name, bug), folder)
+
+
+def results(*arguments: str | Path, variables: dict[str, str] | None = None) -> list[Table]:
     """What the command prints with --json. Its exit code is no failure, since violations are what we look for."""
+    environment = os.environ | (variables or {})
     try:
-        run = subprocess.run([DISTCHECK, *arguments, "--json"], capture_output=True, text=True, check=False)
+        run = subprocess.run([DISTCHECK, *arguments, "--json"], capture_output=True, text=True, env=environment)
     except OSError as error:
         raise Failure(f"{DISTCHECK}: {error.strerror}; build it, or set DISTCHECK") from error
     if not run.stdout.strip():
