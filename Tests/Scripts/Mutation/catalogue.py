@@ -64,10 +64,6 @@ def write_copy(name: str, sources: dict[str, str], folder: Path) -> Path:
     return folder / f"{name}.swift"
 
 
-def write_with_bug(name: str, bug: Table, folder: Path) -> Path:
-    return write_copy(name, edited_sources(name, bug), folder)
-
-
 def results(*arguments: str | Path, variables: dict[str, str] | None = None) -> list[Table]:
     """What the command prints with --json. Its exit code is no failure, since violations are what we look for."""
     environment = os.environ | (variables or {})
