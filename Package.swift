@@ -214,8 +214,11 @@ func swiftSettings(of target: Target) -> [SwiftSetting] {
 }
 
 for target in package.targets {
-  if target.name == "CDistCheckEngine" { target.cSettings = [.unsafeFlags(["-O2"])] }
-  if !target.name.hasPrefix("CDistCheck") { target.swiftSettings = swiftSettings(of: target) }
+  if target.name.hasPrefix("CDistCheck") {
+    target.cSettings = [.unsafeFlags(["-O2"])]
+  } else {
+    target.swiftSettings = swiftSettings(of: target)
+  }
 }
 
 // `swift test` builds all tests, whatever its filter. This leaves one test target, and what that needs.

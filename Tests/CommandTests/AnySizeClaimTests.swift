@@ -56,6 +56,38 @@ import Testing
     #expect(outcome.code == 0 && outcome.output.contains("\" \(extent), and"), "\(outcome)")
   }
 
+  /// `Roomy` breaks at four nodes, and `Idle` at no size.
+  private func run(onRoomy arguments: String) async throws -> Outcome {
+    let workspace = try Workspace()
+    func specification(_ name: String, most: String, models: String) -> String {
+      """
+      struct \(name)<let nodes: Int, let capacity: Int>: Specification {
+        typealias Node = ID<Nodes, nodes>
+        enum Message: NetworkMessage { case yes }
+        struct State: Variables { var voters = Node.Set(), sent = Network<capacity, Message>(.unordered) }
+        var actions: Actions<State> { Action("Vote", for: Node.self) { _, _ in true } then: { s, n in s.voters.insert(n) } }
+        var properties: Properties<State> { Always("few") { s in s.voters.count <= \(most) } }
+        static var models: Models { Model("\(models)", Roomy<2, 2>()) }
+      }
+
+      """
+    }
+    let both = specification("Roomy", most: "3", models: "own") + specification("Idle", most: "nodes", models: "other")
+    try workspace.write("roomy.swift", "import DistCheck\n" + both)
+    return try await workspace.shell(#""$distcheck" \#(arguments) roomy.swift --timeout 10m"#)
+  }
+
+  @Test func aSizeCountsAsSearchedWhateverItsCapacity() async throws {
+    let outcome = try await run(onRoomy: "prove --any-size --no-inference --model own")
+    #expect(outcome.output.contains("it breaks at nodes=4; short searches find nothing"), "\(outcome)")
+  }
+
+  @Test(arguments: ["prove --any-size", "check -D nodes=4"])
+  func aModelOfAnotherTypeKeepsItsSizes(command: String) async throws {
+    let outcome = try await run(onRoomy: "\(command) --model other")
+    #expect(outcome.code == 64 && outcome.errors.contains(#""other" is listed by Idle"#), "\(outcome)")
+  }
+
   @Test func largeSizesAreLoweredToo() async throws {
     let outcome = try await prove("-D twist=nine -D nodes=10")
     #expect(outcome.code == 12 && outcome.output.contains("it breaks at nodes=9"), "\(outcome)")

@@ -76,7 +76,7 @@ import Testing
     #expect(outcome.errors.isEmpty)
   }
 
-  @Test func initialState() async throws {
+  @Test(.needs(.linux)) func initialState() async throws {
     let outcome = try await Library.run(.faults, "--model", "initial")
     #expect(outcome.code == 75)
     #expect(

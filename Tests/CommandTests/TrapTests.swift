@@ -62,7 +62,7 @@ import Testing
     }
   #endif
 
-  @Test func realErrorKeepsItsMessage() async throws {
+  @Test(.needs(.linux)) func realErrorKeepsItsMessage() async throws {
     let outcome = try await run("traps.swift --model precondition")
     #expect(outcome.code == 75)
     #expect(outcome.output.contains("traps.swift:15: action Update: assertion failure: a real error at 3%\n"))

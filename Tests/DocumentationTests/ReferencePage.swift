@@ -52,9 +52,7 @@ struct ReferencePage {
     var text = "### `\(name)`\n\n"
     if !type.comment.isEmpty { text += type.comment.joined(separator: "\n") + "\n\n" }
     let all = type.kind.identifier == "swift.typealias" ? symbols + engine : symbols
-    let owners = name == "CheckResult" ? [name, "HasSearchFacts"] : [name]
-    let members = all.filter { $0.pathComponents.count > 1 && owners.contains($0.pathComponents[0]) }
-    return text + table(members.filter { $0.pathComponents[1] != "facts" })
+    return text + table(all.filter { $0.pathComponents.count > 1 && $0.pathComponents[0] == name })
   }
 
   /// Operators of one name are one row, and so are actions that differ in the number of their parameters.

@@ -34,10 +34,10 @@ runs:
       with:
         path: ${{ runner.temp }}/distcheck/installed
         key: distcheck-${{ steps.version.outputs.key }}
-    # Where CI is set, a warning of a newer compiler would be an error.
     - if: steps.installed.outputs.cache-hit != 'true'
       shell: bash
-      run: "$GITHUB_ACTION_PATH/../../../install" "$RUNNER_TEMP/distcheck/installed"
+      run: |
+        "$GITHUB_ACTION_PATH/../../../install" "$RUNNER_TEMP/distcheck/installed"
     # Saved at once, since a job that finds a violation fails, and saves nothing at its end.
     - if: steps.installed.outputs.cache-hit != 'true'
       uses: actions/cache/save@v4

@@ -235,7 +235,7 @@ public struct Checker {
     try run(search)
     if search.needsMigration, let trees = search as? BreadthFirstSearch<CompactStore> {
       if let uncompressed = trees.withUncompressedStates() {
-        let tables = trees.tableSupervisor?.trial.statistics
+        let tables = trees.tableSupervisor?.earlierStatistics
         uncompressed.goOn()
         var migrated = result(of: uncompressed)
         migrated.facts.tables = tables

@@ -53,7 +53,7 @@ final class ChangeClasses: Sendable {
   private func `class`(of question: ce_question) -> Int {
     let change = question.change
     let owner = Owner(predicate: question.predicate, word: question.owner)
-    // An outcome can lead outside without changing the constraint's projection, as long as that projection lacks something.
+    // An outcome can lead outside without changing the constraint's projection, while that projection lacks an atom.
     guard change != 0 else { return Self.unclassified }
     return classes.withLock { classes in
       let parts = classes.parts[owner.predicate]

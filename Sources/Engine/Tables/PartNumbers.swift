@@ -63,7 +63,7 @@ final class PartNumbers {
     (partCount, splitLists) = (partition.owners.count, partition.splitLists)
     (words, stateWords) = (partition.significantBits.count, system.packing.stateWords)
     example = system.initialStates[0] + Array(repeating: 0, count: words - stateWords)
-    // The keys of such a store have no more bits than its packed states.
+    // For states of up to 56 bits, the store's keys are no wider than a packed state.
     mostBits = system.packing.bits <= 56 ? system.packing.bits : thresholds.numberBits
     directBits = system.packing.bits <= 56 ? 56 : thresholds.directBits
     let group = system.symmetry.map(SmallGroup.init)

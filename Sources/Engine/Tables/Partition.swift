@@ -202,7 +202,7 @@ private struct Places {
         visit(inner.layout, at: offset + inner.offset, owner: owner, field: "\(field).\(index)")
       }
     case .hidden(let hidden, let shown):
-      // The header of a single process hides that it is one.
+      // A single process gets its part here, because its inner layout is not marked as a process.
       let inner = owner ?? (layout.feature == .processes ? .variable(offset: offset) : nil)
       visit(shown.layout, at: offset + shown.offset, owner: inner, field: field)
       if Self.isConstant(hidden, in: layout) {

@@ -20,7 +20,7 @@ struct RowFiller {
   }
 
   var tracer: Tracer
-  /// Whether the last descent has wished for a projection. The results of such a descent may be wrong.
+  /// Whether the last descent has asked for a new or larger projection. The results of such a descent may be wrong.
   private(set) var wishes = false
   private(set) var hasFailed = false
   /// Successors in the last descent that violate an invariant or reach a goal.
@@ -85,7 +85,7 @@ struct RowFiller {
     descent.pointee.mayStop = { RowFiller.perform(.mayStop, $0, $1) != 0 }
   }
 
-  /// Evaluates the properties that have no projection, once the successors have their labels. Returns false if the compiled
+  /// Evaluates the properties that have no projection, once the successors have depth labels. Returns false if the compiled
   /// code has to explore the block.
   static func evaluateDirectly(_ filler: UnsafeMutablePointer<RowFiller>) -> Bool {
     let (descent, tables) = (filler.pointee.descent, filler.pointee.tables)
@@ -301,7 +301,7 @@ struct RowFiller {
   }
 
   /// The dimension that an instance gets to know next: the part of the atom that it has touched. But an instance that
-  /// reads a field of several identities gets a projection of that field, since all their parts together would seldom come twice.
+  /// reads a field of several identities gets a projection of that field, since the same combination of their parts seldom recurs.
   private mutating func dimension(for atom: Int, of instance: Instances, _ run: Tracer.Run, _ known: UInt64) -> Int {
     let (part, field) = (atoms[atom].part, atoms[atom].field)
     guard part >= 0 else {

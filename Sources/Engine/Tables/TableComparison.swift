@@ -32,7 +32,7 @@ package final class TableComparison {
     var choice: Path.Choice
     var target: [UInt64]
     var kind: Int
-    /// Whether another block has found the target, and all that is to be reported of it.
+    /// Whether another block has found the target, and has reported its findings.
     var isStored: Bool = false
   }
 

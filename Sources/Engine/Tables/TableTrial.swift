@@ -6,8 +6,6 @@ import DistCheckSystem
 /// *Work* is the number of states that the search has explored or generated so far.
 package final class TableTrial {
   package let thresholds: TableThresholds
-  /// The statistics of tables that the search has given up or replaced.
-  package var statistics: TableStatistics?
   private var isBegun = false
   /// The time for a unit of work in each of the last levels without tables.
   private var plainTimes: [Duration] = []

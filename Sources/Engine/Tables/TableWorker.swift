@@ -139,7 +139,7 @@ package final class TableWorker {
     let isDone = begin(isExploring: true) && ce_find_successors(descent, true)
     occasions.states += descent.pointee.sourceCount + descent.pointee.outsideCount
     occasions.steps += descent.pointee.outcomeCount
-    // With a projection that lacks something, or has run out of bits, the answers mean nothing.
+    // The answers are invalid if a projection lacks an atom that its predicate reads, or has run out of bits.
     if descent.pointee.isMisjudged && !filler.pointee.wishes && !tables.isOutdated { tables.numberAllSuccessors() }
     return outcome(isDone)
   }

@@ -78,7 +78,7 @@ final class TracedSystem {
       })
   }
 
-  /// - Parameter function: The number of an action, or that of a predicate behind all actions.
+  /// - Parameter function: The number of an action, or the count of actions plus the number of a predicate.
   func part(of function: Int) -> SpecificationPart {
     guard function >= actions.count else { return .action(function) }
     return predicates[function - actions.count].property.map { .property($0) } ?? .constraint
@@ -139,7 +139,7 @@ final class TracedSystem {
       return twin
     }
     twin.expand = { state, buffer, first, limit in
-      // The counters matter only where a fault is enabled.
+      // The counts of faults matter only where a fault is enabled.
       var ordinal = unlimited.firstEnabled(in: state, from: first, limit)
       while ordinal >= 0, unlimited.isFaulty?(state, ordinal) == false {
         ordinal = unlimited.firstEnabled(in: state, from: ordinal + 1, limit)

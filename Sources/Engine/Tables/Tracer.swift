@@ -26,14 +26,14 @@ struct Tracer {
   private let atoms: UnsafeMutableBufferPointer<UInt8>
   private let dimensionsOfByte: UnsafeMutableBufferPointer<UInt64>
   private let memory: PagedMemory
-  /// The taints for the sets of dimensions that were known lately, each behind its set.
+  /// A cache of taints. Each entry is a set of known dimensions, followed by its taints.
   private let recent: UnsafeMutablePointer<UInt64>
   private var known: UInt64?
   private var setting = ce_trace()
   private var trace: UnsafeMutablePointer<ce_trace>!
 
   private static var recentCount: Int { 64 }
-  /// Turns a write below the taints, by an endless recursion, into a fault.
+  /// Turns a write below the taints, by an endless recursion, into a segmentation fault.
   private static var guardBytes: Int { 1 << 20 }
 
   init?(_ tables: TransitionTables) {

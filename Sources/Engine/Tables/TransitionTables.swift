@@ -38,7 +38,7 @@ package final class TransitionTables {
   private(set) var constantParts: UInt64 = 0
   private let elements: SplitList.Elements?
   private let writes: [Set<Int>]
-  /// Whether successors outside the constraint get numbers, too. A constraint needs these numbers if it weighs parts against each other.
+  /// Whether successors outside the constraint get numbers, too. The rows need these numbers if a step leaves it from only some sources.
   private(set) var numbersAll = false
   private let wantsAllNumbered = Atomic(false)
   /// A number that grows whenever the rows are cleared.

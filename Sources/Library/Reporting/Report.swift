@@ -4,29 +4,57 @@ import DistCheckKernel
 /// command.
 ///
 /// The JSON form is a public format; its fields are documented in Documentation/JSON.md.
-public struct Report: HasSearchFacts, Equatable, Sendable {
+public struct Report: Equatable, Sendable {
   public static let schema = 1
 
   public var specification: String = ""
   public var model: String = ""
   public var constants: [JSON.Member] = []
-  public var facts: SearchFacts = SearchFacts()
+  public var strategy: SearchOptions.Strategy = .breadthFirst
+  public var verdict: CheckResult.Verdict = .inconclusive
+  public var isComplete: Bool = false
+  public var stopReason: StopReason?
+  /// The action or property that was still running when the search stopped: `action Up`.
+  public var unfinished: String?
+  public var distinctStates: Int = 0
+  public var generatedStates: Int = 0
+  public var depth: Int = 0
+  public var unexploredStates: Int = 0
+  public var statesOutsideConstraint: Int = 0
   public var seconds: Double = 0
+  public var peakMemory: Int = 0
+  public var searchMemory: Int = 0
+  public var spilledBytes: Int = 0
   /// Why spilling to disk stopped: the path and the reason.
   public var diskFailure: String?
   /// Whether checkpoints were written, if they were requested.
   public var checkpoint: Checkpoint?
+  public var stateBits: Int = 0
+  public var threads: Int = 0
+  /// Contention between the threads; nil if there was only one.
+  public var contention: Contention?
+  /// Of a distributed search; empty otherwise.
+  public var ranks: [RankStatistics] = []
+  package var facts: SearchFacts = SearchFacts()
+  /// Explored states for which a sieve chose the instances to run.
+  public var sievedStates: Int {
+    get { facts.statistics.sievedStates }
+    set { facts.statistics.sievedStates = newValue }
+  }
   /// The reductions that were applied: `symmetry`, `partial-order`, `dead-fields`, `dead-messages`.
   public var reductions: [String] = []
   /// In a reduced search, the parts that have a branch whose formula was not compared with the compiled code.
   public var unvalidatedParts: [String] = []
   /// Sentences that say which parts `--reduce` has given up, or why it has left out nothing.
   package var reductionNotes: [String] = []
+  public var loss: Loss?
   /// The checksums of the self-check. Only the command uses them.
   public var sums: [[String]] = []
   public var properties: [Property] = []
   public var actions: [Action] = []
   public var fault: Fault?
+  /// The fault budget, and the fewest faults that violate a property. Nil without a budget.
+  public var faults: FaultFindings?
   /// Conditions that the explored states do not exercise; nil if conditions were not measured.
   public var conditions: ConditionCoverage?
   /// The actions and properties that allocate on the heap each time they are evaluated.
@@ -196,16 +224,33 @@ extension Report {
     self.model = model
     self.expectation = expectation
     constants = result.constants.map { JSON.Member(key: $0.name, value: JSON($0.value)) }
-    facts = result.facts
+    strategy = result.strategy
+    verdict = result.verdict
+    isComplete = result.isComplete
+    stopReason = result.stopReason
+    unfinished = result.unfinished
+    distinctStates = result.distinctStates
+    generatedStates = result.generatedStates
+    depth = result.depth
+    unexploredStates = result.unexploredStates
+    statesOutsideConstraint = result.statesOutsideConstraint
     seconds = (result.elapsed / .microseconds(1)).rounded() / 1e6
+    peakMemory = result.peakMemory
+    searchMemory = result.searchMemory
+    (contention, ranks) = (result.contention, result.ranks)
+    facts = result.facts
+    spilledBytes = result.spilledBytes
     diskFailure = result.diskFailure?.description
     checkpoint = result.checkpoint.map {
       Checkpoint(isWritten: $0.isWritten, failure: $0.failure?.description)
     }
+    stateBits = result.stateBits
+    threads = result.threads
     sums = result.sums.map { $0.map { String($0, radix: 36) } }
     reductions = (result.isSymmetric ? ["symmetry"] : []) + (result.isReduced ? ["partial-order"] : [])
-    if !result.facts.deadFields.isEmpty { reductions.append("dead-fields") }
-    if !result.facts.deadMessages.isEmpty { reductions.append("dead-messages") }
+    if !facts.deadFields.isEmpty { reductions.append("dead-fields") }
+    if !facts.deadMessages.isEmpty { reductions.append("dead-messages") }
+    loss = result.loss
     properties = result.properties.map {
       Property(
         name: $0.name, line: $0.location?.line, kind: $0.kind, verdict: $0.verdict, temporal: $0.temporal,
@@ -222,6 +267,7 @@ extension Report {
         frames: $0.fault.frames,
         trace: $0.trace.map { Trace($0, isAbridged: abridgesTraces) })
     }
+    faults = result.faults
     specificationRemarks = result.remarks.map { Remark(line: $0.location.line, text: $0.text) }
     if let faults, result.verdict == .holds, !result.isReduced {
       for action in actions

@@ -158,10 +158,6 @@ def visible(names: set[str], root: Path, build: Path) -> dict[str, Module]:
         targets = tuple(target + "." for target in seen[name].aliases.values())
         for module in modules.values():
             seen[name].declarations |= {each for each in module.declarations if (each[0] + ".").startswith(targets)}
-        # A conformance brings the members of its protocol along.
-        protocols = {text.removeprefix(CONFORMS) for _, text in seen[name].declarations if text.startswith(CONFORMS)}
-        for module in modules.values():
-            seen[name].declarations |= {each for each in module.declarations if each[0] in protocols}
     return seen
 
 

@@ -33,7 +33,8 @@ typedef struct {
 // MARK: Rows
 
 // Rows lie in one array of words, and are known by offsets in that array. Many rows share a *pattern*; each has its own *body*.
-// An edge is known by the offset of its word in a body. RowLayout.swift has the accessors for Swift.
+// An edge is known by the offset of its word in a body. Only the word of `CE_FIRST_EDGE` lies in no body. Below, `a | b` is one word
+// with `a` in the high bits. RowLayout.swift has the accessors for Swift.
 //
 //   index    ce_slot { tag: edge (27 bits) | value of its dimension (37)     row: body (32) | pattern (32) }
 //                                                                                  |           |
@@ -45,7 +46,8 @@ typedef struct {
 //                               ^--------------------------------------------------------------+
 //
 //   outcome    [ ce_outcome ][ ce_question ]...        The n-th outcome of the kind CE_STEP has the body's n-th step.
-//   instances  [ known dimensions ][ count ][ is open (16) | action (16) | ordinal (32) ]...
+//   record     [ ce_tally ]...[ key of a projection ]...[ number of a part ]...      One for each source; not in this array.
+//   instances  [ a bit for each known dimension ][ count ][ is open (16) | action (16) | ordinal (32) ]...
 
 enum { CE_OFFSET_BITS = 27, CE_KEY_BITS = 64 - CE_OFFSET_BITS, CE_MOST_OUTCOMES = 4096, CE_FIRST_EDGE = 2 };
 
@@ -89,7 +91,7 @@ typedef struct {
 // A change is the exclusive or of the values before and after it. The change for a step property lies above the bits of the key.
 enum { CE_PREDICATE_SHIFT = 58, CE_STEP_PROJECTION_BITS = 29, CE_CONSTRAINT_PROJECTION_BITS = 32 };
 
-/// Only outcomes that lead outside have a question for the state constraint.
+/// How an outcome changes the key of a predicate. Only outcomes that lead outside have a question for the state constraint.
 typedef struct {
   uint64_t change;  // the number of the predicate (6 bits) | the change of the key (58)
   uint64_t owner;   // the first changed part (6 bits) | what that part adds to the key (58)

@@ -1,7 +1,7 @@
 import DistCheckRuntime
 
 /// The result of searching one model.
-public struct CheckResult: HasSearchFacts {
+public struct CheckResult {
   public enum Verdict: String, Sendable {
     /// Every property that was to be checked holds, and the search was complete.
     case holds
@@ -101,8 +101,7 @@ public struct CheckResult: HasSearchFacts {
     }
   }
 
-  /// The members that a report takes over as they are.
-  public var facts: SearchFacts = SearchFacts()
+  public var strategy: SearchOptions.Strategy = .breadthFirst
   /// In the self-check, or where steps are summed: for each depth, the sums of what was evaluated up to there, by which
   /// builds or versions are compared.
   public var sums: [[UInt64]] = []
@@ -110,15 +109,56 @@ public struct CheckResult: HasSearchFacts {
   public var isSymmetric: Bool = false
   /// Whether the search left out steps that can wait (`--reduce`).
   public var isReduced: Bool = false
+  public var verdict: Verdict = .inconclusive
+  /// Whether every reachable state (within the state constraint) was explored; never known after a lossy search.
+  public var isComplete: Bool = false
+  /// The bound or signal that stopped the search, if any.
+  public var stopReason: StopReason?
+  public var distinctStates: Int = 0
+  /// Initial states plus one for every enabled instance of an action in every explored state.
+  public var generatedStates: Int = 0
+  /// The number of states on a shortest path to the state that is farthest from the start, the initial state included.
+  /// In a depth-first search, on the longest path that was taken.
+  public var depth: Int = 0
+  /// States that were found but not explored.
+  public var unexploredStates: Int = 0
+  /// Transitions into states that the state constraint excludes.
+  public var statesOutsideConstraint: Int = 0
   public var elapsed: Duration = .zero
+  /// The most memory the process had in use, in bytes.
+  public var peakMemory: Int = 0
+  /// The memory that the search itself had in use for states when it ended, in bytes.
+  public var searchMemory: Int = 0
+  /// For a lossy search: how states were stored, and how many were probably omitted.
+  public var loss: Loss?
+  /// The bytes that were moved to disk.
+  public var spilledBytes: Int = 0
   /// Why the disk could not be used, if that stopped the search.
   public var diskFailure: FileError?
   /// Whether checkpoints were written, if there should be any.
   public var checkpoint: Checkpoint?
+  /// Threads that took part.
+  public var threads: Int = 1
+  /// How much the threads were in each other's way; nil if there was only one.
+  public var contention: Contention?
+  /// Of a distributed search; empty otherwise.
+  public var ranks: [RankStatistics] = []
+  package var facts: SearchFacts = SearchFacts()
+  /// Explored states for which a sieve chose the instances to run.
+  public var sievedStates: Int {
+    get { facts.statistics.sievedStates }
+    set { facts.statistics.sievedStates = newValue }
+  }
+  /// Bits of a state that can differ between states.
+  public var stateBits: Int = 0
   public var constants: [(name: String, value: Value)]
   public var properties: [Property] = []
   public var actions: [Action] = []
   public var fault: Fault?
+  /// How often faults were allowed, and the fewest that break something. Nil without a budget.
+  public var faults: FaultFindings?
+  /// The evaluation that was still running when the search was stopped, and was given up: `action Up`, `property "calm"`.
+  public var unfinished: String?
   package var remarks: [(location: SourceLocation, text: String)] = []
   /// The quantities, which a search does not compute.
   package var questions: [Question] = []

@@ -5,6 +5,8 @@ import DistCheckTables
 /// Decides when a search takes up tables of transitions and when it gives them up, while no worker is at work.
 final class TableSupervisor {
   let trial: TableTrial
+  /// The statistics of tables that the search has given up or replaced.
+  private(set) var earlierStatistics: TableStatistics?
   private unowned let search: BreadthFirstSearch<CompactStore>
   private var store: CompactStore { search.store }
 
@@ -20,15 +22,15 @@ final class TableSupervisor {
 
   /// Tables must not be why a search runs out of memory. To give them up, it needs room for the states in both forms.
   var lacksMemory: Bool {
-    tables != nil && trial.statistics?.givenUp == nil && search.byteCount > search.bounds.memory / 3
+    tables != nil && earlierStatistics?.givenUp == nil && search.byteCount > search.bounds.memory / 3
   }
 
   /// The work of the search so far, in the unit of `TableTrial`.
   private var workDone: Int { search.counters.exploredStates + search.counters.generatedStates }
 
   var tableStatistics: TableStatistics? {
-    guard let tables else { return trial.statistics }
-    var statistics = trial.statistics ?? TableStatistics()
+    guard let tables else { return earlierStatistics }
+    var statistics = earlierStatistics ?? TableStatistics()
     statistics.states = search.workers.reduce(0) { $0 + $1.tabled.exploredStates }
     statistics.lookups += tables.workers.reduce(0) { $0 + Int($1.descent.pointee.lookups) }
     statistics.rows += tables.filledRows
@@ -50,7 +52,7 @@ final class TableSupervisor {
     if trial.thresholds.use == .auto && notesChanges && !search.isAcyclicSoFar { return search.tableSupervisor = nil }
     do { try beginTables() } catch {
       if trial.thresholds.use == .auto { return search.tableSupervisor = nil }
-      trial.statistics = TableStatistics(obstacle: error.text)
+      earlierStatistics = TableStatistics(obstacle: error.text)
     }
   }
 
@@ -111,10 +113,10 @@ final class TableSupervisor {
     store.shared.pointee.largestClaim = claims.reduce(SuccessorBlock.capacity) { max($0, $1) }
     let isLost = trial.isLost(work: workDone)
     // The search tries only once to give up its tables. If memory for the conversion is lacking, the states keep their keys.
-    if tables.isGivenUp || isLost || lacksMemory, trial.statistics?.givenUp == nil {
+    if tables.isGivenUp || isLost || lacksMemory, earlierStatistics?.givenUp == nil {
       let statistics = tableStatistics
       for expander in search.expanders { expander.worker.tabled.handOver(to: expander) }
-      if tables.isGivenUp && !isLost && adopt(tables.replacement()) { return trial.statistics = statistics }
+      if tables.isGivenUp && !isLost && adopt(tables.replacement()) { return earlierStatistics = statistics }
       if giveUpTables(isLost ? .slow : .unfit) { return }
     }
     tables.maintain(mostBytes: rowBytes)
@@ -158,7 +160,7 @@ final class TableSupervisor {
     var statistics = tableStatistics
     statistics?.givenUp = reason
     statistics?.obstacle = reason == .unfit ? tables?.obstacle.text : nil
-    trial.statistics = statistics
+    earlierStatistics = statistics
     for expander in search.expanders { expander.worker.tabled.handOver(to: expander) }
     tables?.shrink()
     guard changeKeys(to: nil) else { return false }

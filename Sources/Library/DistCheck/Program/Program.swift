@@ -35,7 +35,10 @@ struct Program {
     case .simulate(let subject, let request): try SimulateTask(find(subject), request).run()
     case .explain(let subject, let request): try ExplainTask(find(subject), request).run()
     case .explore(let subject, let request): try ExploreTask(find(subject), request).run()
-    case .prove(let subject, let request): try ProveTask(target: find(subject), request: request).run()
+    case .prove(let subject, let request):
+      let target = try find(subject)
+      if request.onlySamples { try target.entry.requireOwn(target.model) }
+      try ProveTask(target: target, request: request).run()
     case .draw(let subject, let request): try GraphTask(target: find(subject), request: request).run()
     case .summarize(let subject, let request): try SummaryTask(target: find(subject), request: request).run()
     case .compare(let subject, let request): try CompareTask(target: find(subject), request: request).run()

@@ -24,6 +24,13 @@ public enum SpecificationProgram {
       self.models = models
       self.resize = resize
     }
+
+    /// Other sizes and open sizes are those of this specification, so they would say nothing of another one that it lists.
+    func requireOwn(_ model: Model) throws(Event.Failure) {
+      let path = String(reflecting: model.type).drop { $0 != "." }.dropFirst()
+      guard [path, "\(model.type)"].contains(where: { $0.prefix { $0 != "<" } != name }) else { return }
+      throw .usage("\"\(model.name)\" is listed by \(name); for other sizes, list it in its own type, \(path)")
+    }
   }
 
   /// The mapping of a log, compiled with the specification.

@@ -36,6 +36,7 @@ struct Target {
     self.program = program
     self.subject = subject
     self.entry = entry
+    if entry.resize != nil { try entry.requireOwn(declared) }
     // Other constants and sizes drop the claims about quantities by themselves. A mutant has to keep them.
     let given = subject.faults != nil || subject.start != nil ? declared.withoutClaims() : declared
     let settings = subject.constants.map { (name: $0.name, text: $0.text) }
