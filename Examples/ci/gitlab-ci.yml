@@ -5,7 +5,7 @@
 variables:
   DISTCHECK_REPOSITORY: https://git.example.com/distcheck.git
   # A commit. The installed copy is cached by this name, so a branch would never be fetched again.
-  DISTCHECK_VERSION: 72dd910a3471
+  DISTCHECK_VERSION: "cb53d3aaaa87"
   # Specifications are compiled again only when they change.
   DISTCHECK_CACHE: $CI_PROJECT_DIR/.distcheck/compiled
 
