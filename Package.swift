@@ -180,6 +180,7 @@ let package = Package(
 // CONTRIBUTING.md describes these variables.
 let isCI: Bool = Context.environment["DISTCHECK_CI"] != nil
 let optimizesEngine: Bool = Context.environment["DISTCHECK_OPTIMIZED_ENGINE"] != nil
+let isIncremental: Bool = Context.environment["DISTCHECK_INCREMENTAL"] != nil
 let hasDebugInfo: Bool = Context.environment["DISTCHECK_DEBUG_INFO"] != nil
 
 /// The modules in which the tests spend more time than the optimiser would. It takes five times as long as a debug build.
@@ -187,6 +188,12 @@ let engine: Set<String> = [
   "Conformance", "Driver", "Formulas", "Graphs", "JSON", "Kernel", "Language", "Markov", "Prover", "Reductions",
   "Runtime",
   "Search", "Simulation", "StateSpace", "System", "Temporal",
+]
+
+/// The modules that are compiled as a whole by default. In batches, the first build takes at least a fifth longer.
+let largeModules: Set<String> = [
+  "", "AnySize", "Driver", "Driving", "Formulas", "Histories", "Kernel", "Language", "Reporting", "Search", "Symmetry",
+  "Tables",
 ]
 
 func swiftSettings(of target: Target) -> [SwiftSetting] {
@@ -204,7 +211,8 @@ func swiftSettings(of target: Target) -> [SwiftSetting] {
   if !hasDebugInfo { debug += ["-Xfrontend", "-gnone"] }
   // Each batch of files reads its whole module again. Without batches no build is incremental, and the compiler remarks on that.
   let whole = ["-wmo", "-num-threads", "2", "-disable-batch-mode", "-no-emit-module-separately-wmo"]
-  debug += isCI || optimizesEngine ? whole : ["-driver-batch-size-limit", "200"]
+  let isLarge = largeModules.contains(name) || target.type == .test
+  debug += isCI || optimizesEngine || isLarge && !isIncremental ? whole : ["-driver-batch-size-limit", "200"]
   if optimizesEngine && engine.contains(name) { debug += ["-O", "-DOPTIMIZED"] }
   if name == "Search" { debug += ["-assert-config", "Debug"] }
 
