@@ -82,6 +82,35 @@ import Testing
     #expect(outcome.output.contains("it breaks at nodes=4; short searches find nothing"), "\(outcome)")
   }
 
+  /// `Outer` lists a type with other names for its sizes, and a type of its own name. `Spaced` lists only itself.
+  @Test func sizesAreThoseOfTheModelsOwnType() async throws {
+    let workspace = try Workspace()
+    let body = """
+      struct State: Variables { var isOn = false }
+      var actions: Actions<State> { Action("Flip") { s in s.isOn.toggle() } }
+      """
+    try workspace.write(
+      "types.swift",
+      """
+      import DistCheck
+      typealias Unlisted = Specification
+      typealias Spaced = Space.Spaced
+      typealias Namesake = Outer<1, 1>.Inner.Outer<3>
+      struct Swapped<let limit: Int, let nodes: Int>: Specification { \(body) }
+      struct Outer<let nodes: Int, let limit: Int>: Specification { \(body)
+        enum Inner { struct Outer<let size: Int>: Unlisted { \(body) } }
+        static var models: Models { Model("swapped", Swapped<3, 2>()); Model("namesake", Namesake()) }
+      }
+      enum Space { struct Spaced<let nodes: Int>: Specification { \(body)
+        static var models: Models { Model("spaced", Spaced<2>()) }
+      } }
+      """)
+    #expect(try await workspace.run("types.swift", "--model", "swapped").output.contains("for limit=3 nodes=2"))
+    for (model, code) in [("swapped", 64), ("namesake", 64), ("spaced", 0)] {
+      #expect(try await Int(workspace.run("types.swift", "--model", model, "-D", "nodes=3").code) == code, "\(model)")
+    }
+  }
+
   @Test(arguments: ["prove --any-size", "check -D nodes=4"])
   func aModelOfAnotherTypeKeepsItsSizes(command: String) async throws {
     let outcome = try await run(onRoomy: "\(command) --model other")

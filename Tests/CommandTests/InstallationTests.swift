@@ -6,7 +6,7 @@ import Testing
 /// `Tests/Scripts/Systems/installed` tries whole installed copies.
 @Suite(.timed) struct InstallationTests {
   private let workspace = try! Workspace()
-  private let built = Executable.url.deletingLastPathComponent().path
+  private let built = Executable.folder.path
 
   /// A build folder of unknown layout has only the products.
   @Test(.needs(.slow)) func theArchiveAndTheModulesAreEnough() async throws {

@@ -17,7 +17,7 @@ enum Library {
   }()
 
   /// In the build folder, so that the next run of the tests finds it too.
-  static var cache: URL { Executable.url.deletingLastPathComponent().appending(path: "test-cache") }
+  static var cache: URL { Executable.folder.appending(path: "test-cache") }
 
   /// Runs the command in the folder, on a fixture that is compiled by now.
   static func run(

@@ -12,7 +12,7 @@ import Testing
   init() throws { workspace = try Workspace() }
 
   private func run(_ arguments: String) async throws -> Outcome {
-    let program = Executable.url.deletingLastPathComponent().appending(path: "ReplicatedStore").path
+    let program = Executable.folder.appending(path: "ReplicatedStore").path
     return try await workspace.shell("\"$store\" \(arguments)", environment: ["store": program])
   }
 

@@ -267,7 +267,7 @@ enum Package {
 // MARK: Running
 
 extension Workspace {
-  static let documentCache = Executable.url.deletingLastPathComponent().appending(path: "test-cache")
+  static let documentCache = Executable.folder.appending(path: "test-cache")
 
   /// A folder in which a document can say `distcheck Specs/raft.swift`, or name a file of `Examples` or `Benchmarks`.
   static func forDocuments() throws -> Workspace {

@@ -15,7 +15,7 @@ struct Release: Sendable, CustomTestStringConvertible {
 
   static let root = URL(fileURLWithPath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
     .deletingLastPathComponent()
-  static let build = Executable.url.deletingLastPathComponent()
+  static let build = Executable.folder
 
   var folder: URL { Self.root.appending(path: "Tests/PromiseTests/Released/\(commit)") }
   /// Specifications, mappings, logs and histories.

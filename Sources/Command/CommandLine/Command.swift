@@ -86,8 +86,9 @@ package enum Main {
       Terminal.put(text: help)
       return nil
     } catch {
-      Terminal.complain(refusal(for: error).message)
-      return ExitCode(refusal(for: error).status)
+      let refusal = refusal(for: error)
+      Terminal.complain(refusal.message)
+      return ExitCode(refusal.status)
     }
   }
 

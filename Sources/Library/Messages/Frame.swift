@@ -51,14 +51,13 @@ public enum Frame {
       return product.high ^ product.low
     }
     var hash = mix(number &+ 0x9E37_79B9_7F4A_7C15, 0xA076_1D64_78BD_642F)
-    var word: UInt64 = 0
-    for (index, byte) in text.enumerated() {
-      word = word << 8 | UInt64(byte)
-      if index & 7 == 7 {
-        hash = mix(hash &+ 0x9E37_79B9_7F4A_7C15, word)
-        word = 0
+    text.withUnsafeBytes { bytes in
+      for offset in stride(from: 0, to: bytes.count - 7, by: 8) {
+        hash = mix(
+          hash &+ 0x9E37_79B9_7F4A_7C15, bytes.loadUnaligned(fromByteOffset: offset, as: UInt64.self).bigEndian)
       }
     }
+    let word: UInt64 = text.suffix(text.count % 8).reduce(0) { $0 << 8 | UInt64($1) }
     return mix(mix(hash, word), UInt64(text.count))
   }
 }

@@ -1,3 +1,5 @@
+import Foundation
+
 /// The Swift code that is compiled beside a specification.
 enum GeneratedSource {
   static let mainName = "distcheck-main.swift"
@@ -5,7 +7,7 @@ enum GeneratedSource {
   /// The entry points. Those of a program name the specifications and their sizes.
   static func main(for file: SpecificationFile, sizes: Build.Sizes?) -> String {
     let text = file.object.map { library(for: $0.name) } ?? program(for: file, sizes: sizes)
-    func has(_ word: String) -> Bool { file.sources.contains { $0.source.utf8.contains(word.utf8) } }
+    func has(_ word: String) -> Bool { file.sources.contains { strstr($0.source, word) != nil } }
     return text + assertions.filter { has($0.name) && !has("func \($0.name)(") }.map(shadow).joined()
   }
 
@@ -59,7 +61,7 @@ enum GeneratedSource {
       if let sizes, sizes.type == specification.name {
         entry += ", resize: { $0.resized(to: \(type(specification.name, sizes.values)).self) }"
       }
-      return "  \(entry)),\n"
+      return "  \(entry), type: \(any).self),\n"
     }
     let log = file.mapping.map { mapping in
       let values = sizes.flatMap { $0.type == mapping.name ? $0.values : nil } ?? mapping.sizeNames.map { _ in 1 }

@@ -59,8 +59,15 @@ struct Program {
     for (entry, model) in all where !known.insert([entry.name, model.name]).inserted {
       throw .specification(.notASpecification, "\(entry.name) has two models named \"\(model.name)\"")
     }
-    return all
+    return all.map { lister, model in
+      var entry = lister
+      // Tokens and checkpoints know a model by as many sizes as the specification that lists it has.
+      if !lister.owns(model) { entry.sizeNames = Array(sizeNames(of: model).prefix(lister.sizeNames.count)) }
+      return (entry, model)
+    }
   }
+
+  private func sizeNames(of model: Model) -> [String] { entries.first { $0.owns(model) }?.sizeNames ?? [] }
 
   private func find(_ subject: Request.Subject) throws(Event.Failure) -> Target {
     let all = try models()
@@ -77,9 +84,8 @@ struct Program {
     guard let logEntry else { return try find(subject) }
     let model = try evaluate("the specification that \(logEntry.name) names fails", logEntry.model).get()
     // With the names of its sizes, the specification is the same as the one that a check of it knows.
-    let name = "\(model.type)".prefix { $0 != "<" }.split(separator: ".").last.map(String.init) ?? ""
-    let sizeNames = entries.first { $0.name == name }?.sizeNames ?? []
-    let entry = SpecificationProgram.Entry(name: name, sizeNames: sizeNames, models: { [] })
+    let name = String(SpecificationProgram.Entry.path(of: model.type).split(separator: ".").last ?? "")
+    let entry = SpecificationProgram.Entry(name: name, sizeNames: sizeNames(of: model), models: { [] })
     return try Target(model, of: entry, subject, in: self)
   }
 

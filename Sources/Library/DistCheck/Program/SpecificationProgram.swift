@@ -12,23 +12,39 @@ public enum SpecificationProgram {
     var sizeNames: [String]
     var models: () -> Models
     var resize: ((Model) -> Model)?
+    private var type: Any.Type?
 
     /// - Parameters:
     ///   - sizeNames: The names of its integer generic parameters.
     ///   - resize: Gives a model other sizes, when other sizes were asked for.
+    ///   - type: The specification, with any sizes.
     public init(
-      name: String, sizeNames: [String], models: @escaping () -> Models, resize: ((Model) -> Model)? = nil
+      name: String, sizeNames: [String], models: @escaping () -> Models, resize: ((Model) -> Model)? = nil,
+      type: Any.Type? = nil
     ) {
       self.name = name
       self.sizeNames = sizeNames
       self.models = models
       self.resize = resize
+      self.type = type
+    }
+
+    /// Whether a model is an instance of this specification. A specification can also list instances of others.
+    func owns(_ model: Model) -> Bool { type.map { Self.path(of: $0) == Self.path(of: model.type) } ?? true }
+
+    /// `Outer.Inner` for `Module.Outer<2>.Inner<3>`.
+    static func path(of type: Any.Type) -> String {
+      var depth = 0
+      return String(reflecting: type).drop { $0 != "." }.dropFirst().filter { character in
+        depth += character == "<" ? 1 : character == ">" ? -1 : 0
+        return depth == 0 && character != ">"
+      }
     }
 
     /// Other sizes and open sizes are those of this specification, so they would say nothing of another one that it lists.
     func requireOwn(_ model: Model) throws(Event.Failure) {
-      let path = String(reflecting: model.type).drop { $0 != "." }.dropFirst()
-      guard [path, "\(model.type)"].contains(where: { $0.prefix { $0 != "<" } != name }) else { return }
+      if owns(model) { return }
+      let path = Self.path(of: model.type)
       throw .usage("\"\(model.name)\" is listed by \(name); for other sizes, list it in its own type, \(path)")
     }
   }
