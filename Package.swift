@@ -137,11 +137,11 @@ let package = Package(
     .target(name: "TestSupport", dependencies: ["DistCheckTemporal"], path: "Tests/TestSupport"),
     .testTarget(name: "CommandLineTests", dependencies: ["DistCheckCommandLine", "TestSupport"], exclude: ["Reports"]),
     .testTarget(
-      name: "CommandTests", dependencies: ["distcheck-cli", "DistCheckDriver", "DistCheckReporting", "TestSupport"],
+      name: "CommandTests", dependencies: ["DistCheckDriver", "DistCheckReporting", "TestSupport"],
       exclude: ["Calls", "Shapes", "Translations"]),
     .testTarget(
       name: "DistCheckTests", dependencies: ["DistCheck", "DistCheckKernel", "DistCheckEngine", "TestSupport"]),
-    .testTarget(name: "DocumentationTests", dependencies: ["distcheck-cli", "DistCheck", "Specs", "TestSupport"]),
+    .testTarget(name: "DocumentationTests", dependencies: ["DistCheck", "Specs", "TestSupport"]),
     .testTarget(
       name: "EngineTests",
       dependencies: [
@@ -161,9 +161,9 @@ let package = Package(
     .testTarget(name: "MessagesTests", dependencies: ["DistCheckMessages", "DistCheckReporting", "TestSupport"]),
     .testTarget(name: "ProbabilityTests", dependencies: ["DistCheckProbability", "TestSupport"]),
     .testTarget(
-      name: "PromiseTests", dependencies: ["distcheck-cli", "TestSupport"], exclude: ["Distributed", "Released"]),
+      name: "PromiseTests", dependencies: ["TestSupport"], exclude: ["Distributed", "Released"]),
     // Imports nothing of the library: it has its own idea of what a specification means.
-    .testTarget(name: "RandomSpecificationTests", dependencies: ["distcheck-cli", "TestSupport"]),
+    .testTarget(name: "RandomSpecificationTests", dependencies: ["TestSupport"]),
     .testTarget(
       name: "SpecsTests",
       dependencies: [
@@ -231,7 +231,9 @@ for target in package.targets {
 
 // `swift test` builds all tests, whatever its filter. This leaves one test target, and what that needs.
 if let only = Context.environment["DISTCHECK_ONLY_TESTS"] {
-  var needed: Set = [only]
+  // These tests run the command. As a dependency, it would hold up their compilation, and repeat it after every change.
+  let runsCommand = ["CommandTests", "DocumentationTests", "PromiseTests", "RandomSpecificationTests"].contains(only)
+  var needed: Set = runsCommand ? [only, "distcheck-cli"] : [only]
   for _ in package.targets {
     for dependency in package.targets.filter({ needed.contains($0.name) }).flatMap(\.dependencies) {
       if case .targetItem(let name, _) = dependency { needed.insert(name) }

@@ -9,8 +9,8 @@ import Testing
 
     init() throws {
       workspace = try Workspace()
-      // The second model has 4⁸ states. Its property sleeps, so that the unoptimised build takes minutes for them. No tables
-      // serve it, so a draft takes as long, until the file "optimized" is there.
+      // The second model has 4⁸ states. Its property sleeps, so that the unoptimised build takes minutes for them.
+      // The sleep ends once the file "optimized" is there.
       try workspace.write(
         "counters.swift",
         """
@@ -56,18 +56,7 @@ import Testing
       return outcome
     }
 
-    /// The optimised build never comes. The second command finds the draft in the cache.
-    @Test(.needs(.slow)) func draftIsEnoughWithTables() async throws {
-      let source = try workspace.contents(of: "counters.swift")
-      try workspace.write("counters.swift", source.replacing(/if top > 1 && .*/, with: "").replacing("8>", with: "9>"))
-      for swiftc in ["", "-O|-Onone) exit 1"] {
-        let outcome = try await run(swiftc: swiftc, clang: "-O2) sleep 1000", "--model medium --json | cat")
-        #expect(outcome.code == 0 && outcome.output.contains(#""distinctStates":262144"#))
-        #expect(outcome.output.contains(/"tables":\{"states":[1-9]/))
-      }
-    }
-
-    @Test(.needs(.slow)) func optimizedBuildOvertakesADraftWithoutTables() async throws {
+    @Test(.needs(.slow)) func optimizedBuildOvertakes() async throws {
       let outcome = try await run(clang: "-O2) touch optimized", "--json | cat")
       #expect(outcome.code == 0 && workspace.names().contains("optimized"))
       #expect(outcome.output.matches(of: /"distinctStates":(\d+)/).map(\.1) == ["256", "65536"])

@@ -36,6 +36,8 @@ struct Release: Sendable, CustomTestStringConvertible {
       environment: [
         "executable": Executable.url.path, "scratch": workspace.folder.path,
         "DISTCHECK_CACHE": Self.build.appending(path: "test-cache").path,
+        // The models are small, and an optimised build would be begun in vain.
+        "DISTCHECK_OPTIMIZE": Scale.isNightly ? nil : "never",
       ])
     withExtendedLifetime(workspace) {}
     return outcome

@@ -96,8 +96,6 @@ public enum Event: ReflectedCodable, Sendable {
     package var statesOfRanks: [Int] = []
     /// Whether successors come from tables, so that a sieve would be of no use.
     package var usesTables = false
-    /// Whether code of the specification runs for most states, so that its optimisation matters.
-    package var runsCode = true
 
     public init(
       distinctStates: Int, generatedStates: Int, depth: Int, queued: Int, seconds: Double, memory: Int,

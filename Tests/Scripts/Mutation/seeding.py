@@ -77,7 +77,7 @@ def build(faults: Sequence[Fault], copy: Path) -> None:
             file.parent.mkdir(parents=True, exist_ok=True)
             file.write_bytes(content)
             file.chmod(0o755 if os.access(ROOT / name, os.X_OK) else 0o644)
-    command = ["swift", "build", "--build-tests"]
+    command = ["swift", "build", "--build-tests", "--build-system", "native"]
     built = subprocess.run(command, cwd=copy, env=os.environ | SETTINGS, text=True, capture_output=True, check=False)
     if built.returncode != 0:
         sys.exit((built.stdout + built.stderr)[-3000:])

@@ -7,7 +7,7 @@ import Foundation
 struct ModelRunner: Sendable {
   let builds: Builds
   /// The build that answers, unless another one is asked for.
-  private(set) var kind: Build.Kind
+  let kind: Build.Kind
   /// How often faults may happen, in place of what the models say.
   private let faults: String?
   /// The only ones that traces show of the values that are declared with `Show`; empty for all.
@@ -28,12 +28,6 @@ struct ModelRunner: Sendable {
     self.shownValues = shownValues
   }
 
-  func with(_ kind: Build.Kind) -> Self {
-    var runner = self
-    runner.kind = kind
-    return runner
-  }
-
   var file: SpecificationFile { builds.file }
 
   /// - Parameter limit: The time that the specification has to list them.
@@ -51,7 +45,7 @@ struct ModelRunner: Sendable {
 
   /// The models, if the cache has them without any compiling.
   var cachedModels: [Model]? {
-    for kind: Build.Kind in [.optimized, .draft, .unoptimized] {
+    for kind: Build.Kind in [.optimized, .unoptimized] {
       if let models = builds.cachedProgram(Build(kind)).flatMap(CacheEntry.models) { return models }
     }
     return nil
@@ -86,19 +80,6 @@ struct ModelRunner: Sendable {
   func configure(
     _ model: Model, _ values: ConstantValues, _ kind: Build.Kind? = nil, _ manner: Builds.Manner = .shown
   ) async throws -> CompiledModel {
-    let (build, subject) = try plan(model, values, kind ?? self.kind)
-    let program = try await builds.program(build, manner)
-    return CompiledModel(runner: self, model: model, values: values, program: program, subject: subject)
-  }
-
-  /// Whether the cache has this runner's build for a model with other constants.
-  func isCompiled(_ model: Model, _ values: ConstantValues) throws -> Bool {
-    builds.isCached(try plan(model, values, kind).build)
-  }
-
-  private func plan(_ model: Model, _ values: ConstantValues, _ kind: Build.Kind) throws -> (
-    build: Build, subject: Request.Subject
-  ) {
     var sizes = model.sizes.members.compactMap(\.value.integer)
     var subject = Request.Subject(
       model: model.index, name: model.name, faults: faults, shownValues: shownValues.isEmpty ? nil : shownValues,
@@ -114,7 +95,9 @@ struct ModelRunner: Sendable {
       }
     }
     let isResized = sizes != model.sizes.members.compactMap(\.value.integer)
-    return (Build(kind, sizes: isResized ? Build.Sizes(of: model.specification, sizes) : nil), subject)
+    let build = Build(kind ?? self.kind, sizes: isResized ? Build.Sizes(of: model.specification, sizes) : nil)
+    let program = try await builds.program(build, manner)
+    return CompiledModel(runner: self, model: model, values: values, program: program, subject: subject)
   }
 
   /// The events with which a program answers. Its progress is shown meanwhile.

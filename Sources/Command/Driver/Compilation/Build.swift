@@ -4,7 +4,7 @@ import Foundation
 
 /// When a specification is compiled with optimisation, which takes five to ten times as long.
 package enum Optimization: String, CaseIterable, Sendable {
-  /// Unless the unoptimised build finishes the models first, or a draft is as fast. Only `distcheck check` and
+  /// Unless the unoptimised build finishes the models first. Only `distcheck check` and
   /// `distcheck verify` try that.
   case auto
   case always
@@ -24,8 +24,6 @@ package enum Optimization: String, CaseIterable, Sendable {
 package struct Build: Hashable, Sendable {
   package enum Kind: Sendable {
     case optimized
-    /// The optimised program without LLVM's last stage, which takes as long as all others together.
-    case draft
     case unoptimized
     /// No program, but the LLVM IR of the optimised one, before LLVM optimises it.
     case ir

@@ -21,8 +21,6 @@ package final class Builds: Sendable {
     var tasks: [Build: Task<SpecificationCompiler.Outcome?, Never>] = [:]
     var printed: Set<String> = []
     var usesEarlierOperators = false
-    /// Of the latest draft, so that the optimised build needs only its last stage.
-    var lastModule: (build: Build, module: TracedModule)?
     /// Of the latest optimised build, so that a sieve or a proof need not wait for Swift again.
     var lastIR: (build: Build, text: String)?
     /// By model, what the unoptimised build has found for a comparison before the optimised one was ready.
@@ -36,7 +34,7 @@ package final class Builds: Sendable {
 
   package var file: SpecificationFile { compiler.file }
 
-  /// Whether Swift has done its part of a draft or of the optimised build.
+  /// Whether Swift has done its part of the optimised build.
   package var hasIR: Bool { state.withLock { $0.lastIR != nil } }
   package var symbolizer: Symbolizer { Symbolizer(toolchain: compiler.toolchain) }
 
@@ -46,8 +44,6 @@ package final class Builds: Sendable {
     get { state.withLock { $0.earlyBlocks[model] } }
     set { state.withLock { $0.earlyBlocks[model] = newValue } }
   }
-
-  package var canMakeDrafts: Bool { compiler.toolchain.optimizer != nil && !compiler.omittedStages.contains(.tracing) }
 
   package func isCached(_ build: Build) -> Bool { compiler.cached(build) != nil }
 
@@ -88,12 +84,6 @@ package final class Builds: Sendable {
     var compiler = compiler
     compiler.role = role
     compiler.receiveIR = { [self] ir in state.withLock { $0.lastIR = (Build(.ir, sizes: build.sizes), ir) } }
-    compiler.receiveModule = { [self] module in
-      state.withLock { $0.lastModule = build.kind == .draft ? (Build(.optimized, sizes: build.sizes), module) : nil }
-    }
-    compiler.knownModule = state.withLock {
-      $0.lastModule?.build == build && !$0.usesEarlierOperators ? $0.lastModule?.module : nil
-    }
     compiler.knownIR = state.withLock { $0.lastIR?.build == build && !$0.usesEarlierOperators ? $0.lastIR?.text : nil }
     let outcome = await compiler.make(build)
     return Task.isCancelled ? nil : outcome

@@ -8,7 +8,7 @@ extension SpecificationCompiler {
   ///
   /// - Parameter work: Its program is the IR, and then the program.
   /// - Returns: Whether that was possible.
-  func optimize(_ build: Build, in work: WorkFolder, with optimizer: URL) async throws -> Bool {
+  func optimize(in work: WorkFolder, with optimizer: URL) async throws -> Bool {
     guard let ir = try? String(contentsOf: work.program, encoding: .utf8) else { return false }
     receiveIR(ir)
     let prepared = ClosureInlining.apply(to: LLVMIR.replacingFunctions(in: ir, by: Self.prepared))
@@ -16,24 +16,14 @@ extension SpecificationCompiler {
       let inlined = try? String(contentsOfFile: output, encoding: .utf8)
     else { return false }
     let module = TracedModule(CopyRemoval.apply(to: inlined), hasTwins: !omittedStages.contains(.tracing))
-    receiveModule(module)
-    return try await finish(module, as: build, in: work, with: optimizer)
-  }
-
-  /// The last stage: machine code, and the linker.
-  func finish(_ module: TracedModule, as build: Build, in work: WorkFolder, with clang: URL) async throws -> Bool {
-    let plain = build.kind == .draft ? Self.codeGeneration("-O0") : Self.lastStage
-    let traced = Self.codeGeneration(build.kind == .draft ? "-O0" : "-O1")
-    async let twins = translate(module.traced, named: "traced", by: clang, traced, in: work)
-    guard let object = try await translate(module.plain, by: clang, plain, in: work) else { return false }
+    async let twins = translate(module.traced, named: "traced", by: optimizer, Self.codeGeneration, in: work)
+    guard let object = try await translate(module.plain, by: optimizer, Self.lastStage, in: work) else { return false }
     if let twins = try await twins, try await link([object, twins], in: work) { return true }
     return try await link([object], in: work)
   }
 
   /// For code that the first stage has optimised.
-  private static func codeGeneration(_ level: String) -> [String] {
-    [level, "-c", "-Xclang", "-disable-llvm-passes", "-mllvm", "-fast-isel=false"]
-  }
+  private static let codeGeneration = ["-O1", "-c", "-Xclang", "-disable-llvm-passes", "-mllvm", "-fast-isel=false"]
 
   /// For a function that is marked `optnone`, LLVM 21 would use its fast instruction selector. That one folds a load of
   /// Swift's error register into a comparison, as if the register were an address. Swift itself never writes such a load,

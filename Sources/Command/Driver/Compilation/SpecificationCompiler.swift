@@ -12,10 +12,6 @@ struct SpecificationCompiler: Sendable {
   var receiveIR: @Sendable (String) -> Void = { _ in }
   /// The IR that is asked for, if an optimised build has just had it.
   var knownIR: String?
-  /// Is given what LLVM's last stage is about to get.
-  var receiveModule: @Sendable (TracedModule) -> Void = { _ in }
-  /// The same for the optimised build that is asked for, if a draft has just had it.
-  var knownModule: TracedModule?
   private let identity: String
   /// Whether the type checker gives up early in a file with programs, where it can take very long to explain a slip.
   private var limitsTypeChecker = true
@@ -146,17 +142,12 @@ struct SpecificationCompiler: Sendable {
   }
 
   private func compile(_ build: Build, main: String, in work: WorkFolder, _ diagnostics: inout String) async throws {
-    if let knownModule, let clang = toolchain.optimizer, try await finish(knownModule, as: build, in: work, with: clang)
-    {
-      return
-    }
     let generated = try work.write(main, to: GeneratedSource.mainName)
     // Copies, so that the program is made of the text that the cache knows it by, even if a file is saved meanwhile.
     let sources = try file.sources.map {
       (path: $0.path, compiled: $0.knowsItsPath ? $0.url.path : try work.write($0.source, to: $0.name))
     }
-    let optimizer =
-      [.optimized, .draft].contains(build.kind) && !omittedStages.contains(.inlining) ? toolchain.optimizer : nil
+    let optimizer = build.kind == .optimized && !omittedStages.contains(.inlining) ? toolchain.optimizer : nil
     let product =
       optimizer != nil || build.kind == .ir
       ? ["-emit-irgen"]
@@ -208,7 +199,7 @@ struct SpecificationCompiler: Sendable {
         ? "" : "; a specification is a struct at the top level of its file, and not private"
       throw CommandError(.notASpecification, "\(file.path): does not compile\(reason)")
     }
-    if let optimizer, try await !optimize(build, in: work, with: optimizer) {
+    if let optimizer, try await !optimize(in: work, with: optimizer) {
       // A trial has to see the failure.
       if CompilerTrial.given != nil { throw CommandError(.internalError, "\(file.path): \(optimizer.path) failed") }
       plain.toolchain.optimizer = nil

@@ -450,7 +450,6 @@ final class BreadthFirstSearch<Store: StateStore> {
         queued: storedStates - counters.exploredStates, elapsed: elapsed,
         property: liveness?.current.map { system.properties[$0].name }, activity: activity, memory: MachineMemory.peak)
       progress.usesTables = tables != nil
-      progress.runsCode = tables?.hasDirectPredicates ?? true || progress.property != nil
       report(progress)
     }
   }

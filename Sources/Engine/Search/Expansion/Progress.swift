@@ -16,7 +16,6 @@ public struct Progress {
   /// In a distributed search, the distinct states of each rank.
   public var statesOfRanks: [Int] = []
   package var usesTables = false
-  package var runsCode = true
 
   /// Work on what is stored, while nothing is explored.
   public enum Activity: String, Sendable {

@@ -94,7 +94,6 @@ final class EventChannel: Sendable {
       property: progress.property, activity: progress.activity?.rawValue)
     event.statesOfRanks = progress.statesOfRanks
     event.usesTables = progress.usesTables
-    event.runsCode = progress.runsCode
     send(.searched(event))
   }
 

@@ -58,11 +58,6 @@ extension CheckCommand {
 
   var demandsTables: Bool { tables == .always || tableRows != nil }
 
-  /// Whether a search can have tables, and can begin again in another build without changing what its time limit means.
-  var suitsDraft: Bool {
-    tables != .never && strategy ?? .breadthFirst == .breadthFirst && storage != .full && timeout.limit == nil
-  }
-
   /// The models that are to be checked.
   func choose(from all: [ModelRunner.Model], _ runner: ModelRunner) throws -> [ModelRunner.Model] {
     // A token can be of any model, also with -D.

@@ -10,25 +10,9 @@ extension FileCheck {
   ///
   /// - Returns: With it the comparison with an unoptimised build, if that is not done yet.
   func check(_ model: ModelRunner.Model, _ values: ConstantValues) async throws -> (Report, Comparisons.Entry?) {
-    guard runner.kind == .draft else { return try await check(runner.configure(model, values)) }
-    let optimized = runner.with(.optimized)
-    if try !optimized.isCompiled(model, values) {
-      let draft = DraftSearch()
-      let found = try await draft.run {
-        try await check(runner.configure(model, values), draft: draft)
-      } optimize: { [optimized] in
-        _ = try await optimized.configure(model, values, nil, .quiet)
-      }
-      // A draft needs more stack, so only the optimised build can tell whether the specification fails.
-      if let found, found.0.fault == nil || Interrupts.count > 0 { return found }
-    }
-    return try await check(optimized.configure(model, values))
-  }
-
-  private func check(_ compiled: CompiledModel, draft: DraftSearch? = nil) async throws -> (Report, Comparisons.Entry?)
-  {
+    let compiled = try await runner.configure(model, values)
     func search() async throws -> Report {
-      var report = try await searchOnce(compiled, draft: draft)
+      var report = try await searchOnce(compiled)
       report.allocations = await compiled.runner.locate(report.allocations, in: compiled.program)
       return report
     }
@@ -55,12 +39,11 @@ extension FileCheck {
     return (report, nil)
   }
 
-  private func searchOnce(_ compiled: CompiledModel, draft: DraftSearch? = nil) async throws -> Report {
+  private func searchOnce(_ compiled: CompiledModel) async throws -> Report {
     var request = options.request(compiled.model, of: file)
     if options.coverage.isSet { request.coverageCode = try await compiled.code() }
     let search = ModelSearch(
-      compiled: compiled, solver: options.solver, deadline: options.timeout.limit?.deadline, rankProcess: rankProcess,
-      draft: draft)
+      compiled: compiled, solver: options.solver, deadline: options.timeout.limit?.deadline, rankProcess: rankProcess)
     let found =
       try await options.reduce
       ? search.reduced(request, options.sieveUse, waits: options.analyzeFirst) : search.run(request, options.sieveUse)

@@ -10,8 +10,6 @@ struct ModelSearch: Sendable {
   var deadline: SpecificationProcess.Deadline?
   /// In a distributed search. It has got its request already.
   var rankProcess: RankProcess?
-  /// If the program is a draft.
-  var draft: DraftSearch?
 
   private func sieveAnalysis(_ use: SieveUse) -> SieveAnalysis? {
     use == .never || compiled.runner.kind != .optimized ? nil : SieveAnalysis(of: compiled)
@@ -85,7 +83,6 @@ struct ModelSearch: Sendable {
     let rate = Rate()
     return { event in
       guard case .searched(let progress) = event else { return "" }
-      draft?.note(progress)
       analysis?.postpone(progress.usesTables)
       return [
         "\(grouped(progress.distinctStates)) states",

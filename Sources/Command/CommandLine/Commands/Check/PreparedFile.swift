@@ -22,7 +22,7 @@ struct PreparedFile {
     isAhead: Bool
   ) throws(CommandError) {
     let settings = try ConstantSetting.all(options.constants.settings)
-    let plain = try ModelRunner(
+    let runner = try ModelRunner(
       file, optimization: optimization, faults: options.environment.faults, shownValues: options.show.names,
       start: options.start.name)
     let manner: Builds.Manner = isAhead ? .background : .quiet
@@ -30,12 +30,8 @@ struct PreparedFile {
     let mayRepeat =
       options.checkpoint == nil && options.spill == nil && options.lossy == nil && !options.distributed.isSet
     let searches = !options.list && options.replay == nil
-    let isOptimized = plain.builds.isCached(Build(plain.kind))
-    let usesDraft =
-      optimization == .auto && mayRepeat && searches && !isOptimized && options.suitsDraft && plain.builds.canMakeDrafts
-    let runner = usesDraft ? plain.with(.draft) : plain
     (self.runner, self.settings, self.share, self.isAlone) = (runner, settings, share, isAlone)
-    let isCompiled = isOptimized || usesDraft && runner.builds.isCached(Build(.draft))
+    let isCompiled = runner.builds.isCached(Build(runner.kind))
     guard optimization == .auto, mayRepeat, !isCompiled else {
       early = nil
       let willCompare =
