@@ -3,31 +3,50 @@ import TestSupport
 import Testing
 
 /// The model that is asked for is the one that is checked, whatever names there are and whatever a specification does.
-@Suite(.timed) struct AnswerTests {
+@Suite(.timed, .serialized) struct AnswerTests {
   let workspace = try! Workspace(in: Library.workspace)
 
-  private func specification(
-    before: String = "", models: String, members: String = "", effect: String = "s.n += 1"
-  ) -> String {
-    """
+  /// The environment variable WAY says how the specification misbehaves.
+  private func specification(models: String = #"Model("good", spin(in: "models", Tick()))"#) -> String {
+    #"""
     import DistCheck
-    \(Hooks.source)
-
-    \(before)
+    \#(Hooks.source)
+    var way: String { getenv("WAY").map { String(cString: $0) } ?? "" }
+    func spin<T>(in place: String, _ value: T) -> T {
+      while way == place { usleep(10_000) }
+      return value
+    }
+    func misbehave() {
+      let answer = "R {\"verdict\":\"violated\"}\n"
+      switch way {
+      case "write": for descriptor in Int32(0)..<256 { _ = write(descriptor, answer, answer.count) }
+      case "print": print(answer)
+      case "exit": exit(0)
+      case "_exit": _exit(3)
+      case "SIGTERM": kill(getpid(), SIGTERM); sleep(600)
+      case "SIGKILL": kill(getpid(), SIGKILL)
+      default: break
+      }
+    }
     struct Tick: Specification {
       var limit = 9
       struct State: BitwiseCopyable { var n: UInt8 = 0 }
-      var initial: Initial<State> { State() }
+      var assumptions: Assumptions { Assume("a") { spin(in: "assumptions", limit > 0) } }
+      var initial: Initial<State> { spin(in: "initial", State()) }
       var actions: Actions<State> {
-        Action("Tick") { s in s.n < 5 } then: { s in \(effect) }
+        Action("Tick") { s in s.n < 5 } then: { s in if s.n == 3 { misbehave() }; s.n += 1 }
       }
       func mayStop(_ s: State) -> Bool { true }
-    \(members)
       var properties: Properties<State> { Always("small") { s in s.n < limit } }
-      static var models: Models { \(models) }
+      static var models: Models { \#(models) }
     }
 
-    """
+    """#
+  }
+
+  private func run(misbehaving way: String) async throws -> Outcome {
+    try workspace.write("tick.swift", specification())
+    return try await workspace.run("tick.swift", "--no-self-check", environment: ["WAY": way])
   }
 
   @Test func namesOfModels() async throws {
@@ -44,13 +63,7 @@ import Testing
 
   /// Into every descriptor that there is: never another verdict, and mostly a fault of the specification.
   @Test func writesEverywhere() async throws {
-    let answer = "R {\\\"verdict\\\":\\\"violated\\\"}\\n"
-    try workspace.write(
-      "tick.swift",
-      specification(
-        models: "Model(\"good\", Tick())",
-        effect: "for d in Int32(0)..<256 { _ = \"\(answer)\".withCString { write(d, $0, strlen($0)) } }; s.n += 1"))
-    let outcome = try await workspace.run("tick.swift", "--no-self-check")
+    let outcome = try await run(misbehaving: "write")
     #expect(outcome.code == 75)
     #expect(
       outcome.errors.hasSuffix(
@@ -59,11 +72,7 @@ import Testing
   }
 
   @Test func prints() async throws {
-    try workspace.write(
-      "tick.swift",
-      specification(
-        models: "Model(\"good\", Tick())", effect: "print(\"R {\\\"verdict\\\":\\\"violated\\\"}\"); s.n += 1"))
-    let outcome = try await workspace.run("tick.swift", "--no-self-check")
+    let outcome = try await run(misbehaving: "print")
     #expect(outcome.code == 0)
     #expect(outcome.output.hasPrefix("tick.swift\n  good: holds\n"))
     #expect(outcome.errors.contains("R {\"verdict\":\"violated\"}\n"))
@@ -76,20 +85,7 @@ import Testing
     ("SIGKILL", "ended by signal 9: by the specification itself, or the system, for want of memory"),
   ])
   func endsItself(way: String, message: String) async throws {
-    let end = """
-      func end() {
-        switch String(cString: getenv("WAY")) {
-        case "exit": exit(0)
-        case "_exit": _exit(3)
-        case "SIGTERM": kill(getpid(), SIGTERM); sleep(600)
-        default: kill(getpid(), SIGKILL)
-        }
-      }
-      """
-    try workspace.write(
-      "tick.swift",
-      specification(before: end, models: "Model(\"good\", Tick())", effect: "if s.n == 3 { end() }; s.n += 1"))
-    let outcome = try await workspace.run("tick.swift", "--no-self-check", environment: ["WAY": way])
+    let outcome = try await run(misbehaving: way)
     #expect(outcome.code == 75)
     #expect(outcome.errors.contains(message))
     #expect(outcome.errors.split(separator: "\n").count == 1)
@@ -124,23 +120,13 @@ import Testing
       ("assumptions", "good: stopped while assumptions and initial states were being computed"),
     ])
   func timeLimit(place: String, message: String) async throws {
-    let spin = """
-      func spin<T>(in place: String, _ value: T) -> T {
-        while getenv("PLACE").map({ String(cString: $0) }) == place { usleep(10_000) }
-        return value
-      }
-      """
-    let source = specification(
-      before: spin, models: "Model(\"good\", spin(in: \"models\", Tick()))",
-      members: "var assumptions: Assumptions { Assume(\"a\") { spin(in: \"assumptions\", limit > 0) } }"
-    ).replacing("{ State() }", with: "{ spin(in: \"initial\", State()) }")
-    try workspace.write("tick.swift", source)
+    try workspace.write("tick.swift", specification())
     try #require(try await workspace.run("tick.swift", "--list").code == 0)
     let outcome = try await withGrowingTimeout(from: 300) {
       $0.errors.contains(message)
     } run: {
       try await workspace.run(
-        "tick.swift", "--no-self-check", "--timeout", $0, environment: ["PLACE": place], mostlyWaits: true)
+        "tick.swift", "--no-self-check", "--timeout", $0, environment: ["WAY": place], mostlyWaits: true)
     }
     #expect(outcome.code == 20)
     #expect(outcome.errors.contains(message))

@@ -2,7 +2,7 @@ import TestSupport
 import Testing
 
 /// Copies of messages, sums and assumptions in `prove --any-size`. Each mistake shows only at sizes that are not compared.
-@Suite(.timed, .needs(.z3, .slow)) struct AnySizeCountingTests {
+@Suite(.timed, .serialized, .needs(.z3, .slow)) struct AnySizeCountingTests {
   private static let source = #"""
     import DistCheck
     struct Purse<let nodes: Int>: Specification {

@@ -6,7 +6,9 @@ enum Library {
   static let workspace: Workspace = {
     do {
       let workspace = try Workspace()
-      for fixture in [Fixture.counter, .constants, .faults, .values, .verdicts, .large, .long, .lock, .chance] {
+      for fixture in [
+        Fixture.counter, .constants, .faults, .values, .verdicts, .large, .long, .lock, .lockVariants, .chance,
+      ] {
         try workspace.write(fixture.name, fixture.source)
       }
       atexit { try? FileManager.default.removeItem(at: Library.workspace.folder) }
@@ -39,7 +41,10 @@ enum Library {
       let task =
         tasks[fixture.name]
         ?? Task {
-          _ = try await Library.workspace.run("--list", fixture.name, environment: fixture.environment)
+          // Otherwise each check that fails early would begin the unoptimised build for a comparison, and give it up.
+          for environment in Set([fixture.environment, [:]]) {
+            _ = try await Library.workspace.run("--list", fixture.name, environment: environment)
+          }
         }
       tasks[fixture.name] = task
       try await task.value

@@ -112,10 +112,7 @@ import Testing
 
   /// An expectation that is not met.
   @Test func unexpected() async throws {
-    let workspace = try Workspace()
-    try workspace.write(
-      "lock.swift", Fixture.lock.source.replacing(".expects(.violates(\"served\"))", with: ""))
-    let outcome = try await workspace.run("lock.swift", "--model", "overtaken")
+    let outcome = try await Library.run(.lockVariants, "--model", "overtaken")
     #expect(outcome.code == 13)
     #expect(outcome.output.contains("  overtaken: violates \"served\"\n"))
     #expect(outcome.output.contains("    expected holds, but it violates \"served\"\n"))
@@ -175,16 +172,10 @@ import Testing
   }
 
   @Test func symmetry() async throws {
-    let workspace = try Workspace()
-    try workspace.write(
-      "lock.swift",
-      Fixture.lock.source
-        .replacing("s.phase[0] == .waiting", with: "s.phase.contains(.waiting)")
-        .replacing("s.phase[0] == .holding", with: "s.phase.contains(.holding)"))
-    let fair = try await workspace.run("lock.swift", "--model", "fair", "--symmetry")
+    let fair = try await Library.run(.lockVariants, "--model", "fair", "--symmetry")
     #expect(fair.code == 0)
     #expect(fair.output.contains("  fair: holds\n    5 orbits, "))
-    let idle = try await workspace.run("lock.swift", "--model", "idle", "--symmetry")
+    let idle = try await Library.run(.lockVariants, "--model", "idle", "--symmetry")
     #expect(idle.code == 0)
     #expect(idle.output.contains("  idle: violates \"served\" (as expected)\n    5 orbits, "))
     #expect(idle.output.contains("      stops here for ever\n"))
@@ -198,13 +189,10 @@ import Testing
 
   /// A search that ends before properties are looked at says so.
   @Test func timeout() async throws {
-    let workspace = try Workspace()
-    let large = Fixture.lock.source.replacing("Lock<2>()", with: "Lock<40>()")
-    try workspace.write("lock.swift", large)
     let outcome = try await withGrowingTimeout(
-      from: 500, run: { try await workspace.run("lock.swift", "--model", "fair", "--timeout", $0) })
+      from: 500, run: { try await Library.run(.lockVariants, "--model", "large", "--timeout", $0) })
     #expect(outcome.code == 20)
-    #expect(outcome.output.contains("  fair: inconclusive: stopped by --timeout; "))
+    #expect(outcome.output.contains("  large: inconclusive: stopped by --timeout; "))
     #expect(outcome.output.contains("    \"served\", \"free\" were not checked: the search was stopped first\n"))
   }
 
@@ -231,52 +219,24 @@ import Testing
 
   // MARK: Mistakes
 
-  @Test(
-    arguments: Scale.first(
-      1,
-      of: [
-        (".fairness(.weak, of: \"Gnarl\")", "the model sets the fairness of \"Gnarl\", but there is no such action"),
-        (
-          ".fairness(.weak.each(1), of: \"Ask\")",
-          "the fairness of action Ask is for each value of parameter 1, which it does not have; the first is 0"
-        ),
-      ]))
-  func wrongFairness(fairness: String, message: String) async throws {
-    let workspace = try Workspace()
-    try workspace.write(
-      "lock.swift",
-      Fixture.lock.source.replacing(
-        "Model(\"overtaken\", Lock<2>())", with: "Model(\"overtaken\", Lock<2>())" + fairness))
-    let outcome = try await workspace.run("lock.swift", "--model", "overtaken")
+  /// A mistake in the model itself has the model's line.
+  @Test(arguments: [
+    ("misspelt", ":30", "the model sets the fairness of \"Gnarl\", but there is no such action"),
+    (
+      "second", "",
+      "the fairness of action Ask is for each value of parameter 1, which it does not have; the first is 0"
+    ),
+    ("many", "", "property \"many\": the formula has more than 64 predicates"),
+  ])
+  func mistake(model: String, line: String, message: String) async throws {
+    let outcome = try await Library.run(.lockVariants, "--model", model)
     #expect(outcome.code == 65)
-    // What the model says has the model's line.
-    let line = message.hasPrefix("the model") ? ":45" : ""
-    #expect(outcome.errors == "distcheck: lock.swift\(line): model \"overtaken\": \(message)\n")
-  }
-
-  @Test func tooManyPredicates() async throws {
-    let workspace = try Workspace()
-    let property = """
-          Temporal("many", forAll(Bounded<0, 64>.self) { k in always(now { s in s.phase[0].ordinal <= k.value }) })
-          LeadsTo("served")
-      """
-    try workspace.write("lock.swift", Fixture.lock.source.replacing("    LeadsTo(\"served\")", with: property))
-    let outcome = try await workspace.run("lock.swift", "--model", "fair")
-    #expect(outcome.code == 65)
-    #expect(
-      outcome.errors
-        == "distcheck: lock.swift: model \"fair\": property \"many\": the formula has more than 64 predicates\n"
-    )
+    #expect(outcome.errors == "distcheck: variants.swift\(line): model \"\(model)\": \(message)\n")
   }
 
   /// A predicate that fails is told like any other failure, with its line and the way there.
   @Test func predicateThatFails() async throws {
-    let workspace = try Workspace()
-    try workspace.write(
-      "lock.swift",
-      Fixture.lock.source.replacing(
-        "s in s.phase[0] == .holding", with: "s in Bounded<0, 1>(s.phase.count { $0 == .holding } * 2) == 0"))
-    let outcome = try await workspace.run("lock.swift", "--model", "fair")
+    let outcome = try await Library.run(.lockVariants, "--model", "failing")
     #expect(outcome.code == 75)
     #expect(outcome.output.contains("property \"served\""))
     #expect(outcome.output.contains("Grant("))
@@ -365,10 +325,8 @@ import Testing
   }
 
   /// What leaves the constraint is left out, and a remark says so. Where nothing stays, nothing was checked.
-  @Test(
-    arguments: Scale.first(
-      2, of: [("s.now < 9", true), ("!s.hasStopped && s.now < 9", false), ("s.now < 9 && s.now != 7", true)]))
-  func behaviourWithinTheConstraint(constraint: String, someStays: Bool) async throws {
+  @Test(.serialized, arguments: [("mayRest=true", true), ("mayRest=false", false), ("gap=7", true)])
+  func behaviourWithinTheConstraint(constant: String, someStays: Bool) async throws {
     let workspace = try Workspace()
     try workspace.write(
       "clock.swift",
@@ -376,6 +334,7 @@ import Testing
       import DistCheck
 
       struct Clock: Specification {
+        var mayRest = true, gap = 10
         struct State: BitwiseCopyable {
           var now: Bounded<0, 10> = 0
           var hasStopped = false
@@ -389,21 +348,21 @@ import Testing
           Eventually("stopped") { s in s.hasStopped }
           Eventually("late") { s in s.now > 5 }
         }
-        func constraint(_ s: State) -> Bool { \(constraint) }
+        func constraint(_ s: State) -> Bool { s.now < 9 && s.now != gap && (mayRest || !s.hasStopped) }
         func mayStop(_ s: State) -> Bool { true }
         static var models: Models { Model("clock", Clock()) }
       }
 
       """)
-    let outcome = try await workspace.run("clock.swift")
+    let outcome = try await workspace.run("clock.swift", "-D", constant)
     let nothing = "\"stopped\", \"late\" were not checked: every fair behaviour leaves the state constraint\n"
     let remark =
       "behaviours that leave the state constraint were not checked, and could violate \"stopped\"\n"
     #expect(outcome.code == (someStays ? 0 : 20), "\(outcome.output)")
-    #expect(outcome.output.contains("  clock: holds\n") == someStays)
+    #expect(outcome.output.contains(": holds\n") == someStays)
     #expect(outcome.output.contains(remark) == someStays)
     #expect(outcome.output.contains(nothing) == !someStays)
-    let json = try await workspace.run("clock.swift", "--json")
+    let json = try await workspace.run("clock.swift", "-D", constant, "--json")
     #expect(json.report?["verdict"] as? String == (someStays ? "holds" : "inconclusive"))
     #expect(json.report?["complete"] as? Bool == true)
   }
@@ -422,4 +381,46 @@ import Testing
     #expect(json.report?["stopReason"] as? String == "constraint")
     #expect(json.report?["complete"] as? Bool == false)
   }
+}
+
+extension Fixture {
+  static let lockVariants = Fixture(
+    name: "variants.swift",
+    source: """
+      import DistCheck
+      struct Lock<let clients: Int>: Specification {
+        enum Goal { case first, anybody, failing, many }
+        var goal = Goal.first
+        typealias Client = ID<Clients, clients>
+        enum Phase: Enumeration { case thinking, waiting, holding }
+        struct State: Variables { var phase = Client.Map<Phase>(.thinking) }
+        var actions: Actions<State> {
+          Action("Ask", for: Client.self) { s, c in s.phase[c] == .thinking } then: { s, c in s.phase[c] = .waiting }
+          Action("Grant", for: Client.self, fairness: .weak.each) { s, c in
+            s.phase[c] == .waiting && !s.phase.contains(.holding)
+          } then: { s, c in s.phase[c] = .holding }
+          Action("Release", for: Client.self, fairness: .weak) { s, c in s.phase[c] == .holding } then: { s, c in s.phase[c] = .thinking }
+        }
+        func has(_ phase: Phase, _ s: State) -> Bool {
+          if goal == .failing { return Bounded<0, 1>(s.phase.count { $0 == .holding } * 2) == 0 }
+          return goal == .anybody ? s.phase.contains(phase) : s.phase[0] == phase
+        }
+        var properties: Properties<State> {
+          if goal == .many { Temporal("many", forAll(Bounded<0, 64>.self) { k in always(now { s in s.phase[0].ordinal <= k.value }) }) }
+          LeadsTo("served") { s in has(.waiting, s) } then: { s in has(.holding, s) }
+          AlwaysEventually("free") { s in !s.phase.contains(.holding) }
+        }
+        var interchangeable: Interchangeable { Client.self }
+        static var models: Models {
+          Model("overtaken", Lock<2>())
+          Model("fair", Lock<2>(goal: .anybody)).fairness(.strong.each, of: "Grant")
+          Model("idle", Lock<2>(goal: .anybody)).fairness(.none).expects(.violates("served"))
+          Model("large", Lock<40>()).fairness(.strong.each, of: "Grant")
+          Model("misspelt", Lock<2>()).fairness(.weak, of: "Gnarl")
+          Model("second", Lock<2>()).fairness(.weak.each(1), of: "Ask")
+          Model("many", Lock<2>(goal: .many))
+          Model("failing", Lock<2>(goal: .failing))
+        }
+      }
+      """)
 }

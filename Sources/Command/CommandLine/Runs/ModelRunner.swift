@@ -7,7 +7,7 @@ import Foundation
 struct ModelRunner: Sendable {
   let builds: Builds
   /// The build that answers, unless another one is asked for.
-  let kind: Build.Kind
+  private(set) var kind: Build.Kind
   /// How often faults may happen, in place of what the models say.
   private let faults: String?
   /// The only ones that traces show of the values that are declared with `Show`; empty for all.
@@ -26,6 +26,12 @@ struct ModelRunner: Sendable {
     kind = optimization == .never ? .unoptimized : .optimized
     (self.faults, self.start) = (faults, start)
     self.shownValues = shownValues
+  }
+
+  func with(_ kind: Build.Kind) -> Self {
+    var runner = self
+    runner.kind = kind
+    return runner
   }
 
   var file: SpecificationFile { builds.file }
