@@ -183,11 +183,10 @@ let optimizesEngine: Bool = Context.environment["DISTCHECK_OPTIMIZED_ENGINE"] !=
 let isIncremental: Bool = Context.environment["DISTCHECK_INCREMENTAL"] != nil
 let hasDebugInfo: Bool = Context.environment["DISTCHECK_DEBUG_INFO"] != nil
 
-/// The modules in which the tests spend more time than the optimiser would. It takes five times as long as a debug build.
+/// The modules in which the tests spend most of their time. The optimiser takes five times as long as a debug build.
 let engine: Set<String> = [
-  "Conformance", "Driver", "Formulas", "Graphs", "JSON", "Kernel", "Language", "Markov", "Prover", "Reductions",
-  "Runtime",
-  "Search", "Simulation", "StateSpace", "System", "Temporal",
+  "Driver", "Formulas", "Graphs", "JSON", "Kernel", "Runtime", "Search", "Simulation", "StateSpace", "System",
+  "Temporal",
 ]
 
 /// The modules that are compiled as a whole by default. In batches, the first build takes at least a fifth longer.

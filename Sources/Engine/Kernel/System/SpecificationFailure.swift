@@ -50,8 +50,10 @@ public struct EvaluationError: Error, Equatable {
 ///
 /// The body must not hold locks, or own memory that has to be released: an evaluation error leaves it by a jump.
 /// (The body escapes so that its context lies on the heap, where that does no harm.)
-package func catchingTraps(_ body: @escaping () -> Void) throws(EvaluationError) {
-  let fault = guarded(body, wantsFrames: true)
+///
+/// Finding the frames of an error takes far longer than a step. Leave them out where errors are many, and none is reported.
+package func catchingTraps(wantsFrames: Bool = true, _ body: @escaping () -> Void) throws(EvaluationError) {
+  let fault = guarded(body, wantsFrames: wantsFrames)
   if fault.kind != CE_OK { throw EvaluationError(fault) }
 }
 

@@ -120,7 +120,7 @@ final class StepProbe {
   func outcome(of step: Step, from source: Int, to target: Int) -> Outcome {
     let flags = flags
     do {
-      try catchingTraps { [self] in flags[0] = take(step, from: source, to: target) }
+      try catchingTraps(wantsFrames: false) { [self] in flags[0] = take(step, from: source, to: target) }
     } catch { return error.isForLackOfRoom ? .disabled : .fails }
     return flags[0] ? .taken : .disabled
   }
@@ -289,7 +289,7 @@ final class StepProbe {
   private func note(_ first: Step, _ second: Step, _ relation: inout Relation) {
     let flags = flags
     do {
-      try catchingTraps { [self] in
+      try catchingTraps(wantsFrames: false) { [self] in
         let (isFirst, isSecond) = (take(first, from: 0, to: 1), take(second, from: 0, to: 2))
         flags[1] = isFirst && take(second, from: 1, to: 3)
         flags[2] = isSecond && take(first, from: 2, to: 4)
@@ -333,7 +333,7 @@ final class StepProbe {
     let flags = flags
     let isDone = forEachState(bits) {
       do {
-        try catchingTraps { [self] in
+        try catchingTraps(wantsFrames: false) { [self] in
           flags[3] = take(step, from: 0, to: 1)
           if flags[3] { (flags[1], flags[2]) = (predicate(state(0)), predicate(state(1))) }
         }
@@ -361,7 +361,7 @@ final class StepProbe {
       if outcome(of: step, from: 0, to: 1) != .taken { return true }
       let (before, after) = (state(0), state(1))
       do {
-        try catchingTraps { flags[0] = predicate(before, after) }
+        try catchingTraps(wantsFrames: false) { flags[0] = predicate(before, after) }
         isViolated = !flags[0]
       } catch { isViolated = true }
       return !isViolated
