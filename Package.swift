@@ -185,8 +185,8 @@ let hasDebugInfo: Bool = Context.environment["DISTCHECK_DEBUG_INFO"] != nil
 
 /// The modules in which the tests spend most of their time. The optimiser takes five times as long as a debug build.
 let engine: Set<String> = [
-  "Driver", "Formulas", "Graphs", "JSON", "Kernel", "Runtime", "Search", "Simulation", "StateSpace", "System",
-  "Temporal",
+  "Driver", "Formulas", "Graphs", "JSON", "Kernel", "Language", "Reductions", "Runtime", "Search", "Simulation",
+  "StateSpace", "System", "Temporal",
 ]
 
 /// The modules that are compiled as a whole by default. In batches, the first build takes at least a fifth longer.

@@ -82,7 +82,8 @@ import Testing
     #expect(outcome.output.contains("it breaks at nodes=4; short searches find nothing"), "\(outcome)")
   }
 
-  /// `Outer` lists a type with other names for its sizes, and a type of its own name. `Spaced` lists only itself.
+  /// `Outer` lists a type with other names for its sizes, and a type of its own name. `Spaced` lists itself, and its
+  /// like in another `Space`.
   @Test func sizesAreThoseOfTheModelsOwnType() async throws {
     let workspace = try Workspace()
     let body = """
@@ -94,19 +95,23 @@ import Testing
       """
       import DistCheck
       typealias Unlisted = Specification
-      typealias Spaced = Space.Spaced
+      typealias Spaced = Space<1>.Spaced
       typealias Namesake = Outer<1, 1>.Inner.Outer<3>
-      struct Swapped<let limit: Int, let nodes: Int>: Specification { \(body) }
+      struct Swapped<let limit: Int, let nodes: Int>: Specification { \(body)
+        var properties: Properties<State> { Sometimes("on") { s in s.isOn } }
+      }
       struct Outer<let nodes: Int, let limit: Int>: Specification { \(body)
         enum Inner { struct Outer<let size: Int>: Unlisted { \(body) } }
         static var models: Models { Model("swapped", Swapped<3, 2>()); Model("namesake", Namesake()) }
       }
-      enum Space { struct Spaced<let nodes: Int>: Specification { \(body)
-        static var models: Models { Model("spaced", Spaced<2>()) }
+      enum Space<let room: Int> { struct Spaced<let nodes: Int>: Specification { \(body)
+        static var models: Models { Model("spaced", Spaced<2>()); Model("elsewhere", Space<2>.Spaced<2>()) }
       } }
       """)
     #expect(try await workspace.run("types.swift", "--model", "swapped").output.contains("for limit=3 nodes=2"))
-    for (model, code) in [("swapped", 64), ("namesake", 64), ("spaced", 0)] {
+    // Commit c4f61c70 has printed this token, with the other names.
+    #expect(try await workspace.run("types.swift", "--replay", "kybezv800000").output.contains("swapped"))
+    for (model, code) in [("swapped", 64), ("namesake", 64), ("spaced", 0), ("elsewhere", 64)] {
       #expect(try await Int(workspace.run("types.swift", "--model", model, "-D", "nodes=3").code) == code, "\(model)")
     }
   }

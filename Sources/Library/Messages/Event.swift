@@ -60,6 +60,8 @@ public enum Event: ReflectedCodable, Sendable {
     public var isNightly: Bool
     /// Whether it is a scenario, which needs no search.
     package var isScenario: Bool?
+    /// False for a model that another specification lists.
+    package var isResizable: Bool?
     package var traits: ModelTraits?
     /// Why its constants are not known.
     public var failure: Failure?

@@ -92,7 +92,7 @@ struct ModelRunner: Sendable {
       isChanged: !values.isEmpty || faults != nil || start != nil)
     subject.start = start
     for (name, value) in values {
-      if let index = model.sizes.members.firstIndex(where: { $0.key == name }) {
+      if model.isResizable != false, let index = model.sizes.members.firstIndex(where: { $0.key == name }) {
         guard let size = Int(value) else { throw CommandError(.usage, "-D \(name): \"\(value)\" is not an integer") }
         guard (0...65_535).contains(size) else { throw CommandError(.usage, "-D \(name): \(size) is not in 0...65535") }
         sizes[index] = size

@@ -62,6 +62,8 @@ public struct TransitionSystem {
   /// The specification with its constants, and what the model says beside that, as Swift source.
   package var declaration: String?
   package var modifiers: [String] = []
+  /// The names by which tokens and checkpoints know the first constants: those of the specification that lists the model.
+  package var storedSizeNames: [String] = []
 
   public init(
     constants: [(name: String, value: Value)], layout: Layout, initialStates: [[UInt64]], actions: [ActionTable],

@@ -138,8 +138,8 @@ extension TransitionSystem {
   private func fingerprint(_ layout: Layout, _ packing: Packing, _ initialStates: some Sequence<[UInt64]>) -> UInt32 {
     var hash: UInt64 = 0x9E37_79B9_7F4A_7C15
     func add(_ text: String) { hash = mix(hash, text) }
-    for constant in constants {
-      add(constant.name)
+    for (index, constant) in constants.enumerated() {
+      add(index < storedSizeNames.count ? storedSizeNames[index] : constant.name)
       add(constant.value.description)
     }
     for action in actions {

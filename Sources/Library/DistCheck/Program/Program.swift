@@ -59,15 +59,16 @@ struct Program {
     for (entry, model) in all where !known.insert([entry.name, model.name]).inserted {
       throw .specification(.notASpecification, "\(entry.name) has two models named \"\(model.name)\"")
     }
-    return all.map { lister, model in
-      var entry = lister
-      // Tokens and checkpoints know a model by as many sizes as the specification that lists it has.
-      if !lister.owns(model) { entry.sizeNames = Array(sizeNames(of: model).prefix(lister.sizeNames.count)) }
-      return (entry, model)
-    }
+    return all
   }
 
-  private func sizeNames(of model: Model) -> [String] { entries.first { $0.owns(model) }?.sizeNames ?? [] }
+  /// Nil unless the specification's own file declares the type of the model.
+  func sizeNames(of model: Model) -> [String]? { entries.first { $0.owns(model) }?.sizeNames }
+
+  /// The sizes of a model. Tokens and checkpoints have only as many as the specification that lists it.
+  func sizes(of model: Model, listedBy entry: SpecificationProgram.Entry) -> [(String, Int)] {
+    Array(zip(sizeNames(of: model) ?? entry.sizeNames, model.sizes.prefix(entry.sizeNames.count)))
+  }
 
   private func find(_ subject: Request.Subject) throws(Event.Failure) -> Target {
     let all = try models()
@@ -84,8 +85,9 @@ struct Program {
     guard let logEntry else { return try find(subject) }
     let model = try evaluate("the specification that \(logEntry.name) names fails", logEntry.model).get()
     // With the names of its sizes, the specification is the same as the one that a check of it knows.
-    let name = String(SpecificationProgram.Entry.path(of: model.type).split(separator: ".").last ?? "")
-    let entry = SpecificationProgram.Entry(name: name, sizeNames: sizeNames(of: model), models: { [] })
+    let name = "\(model.type)".prefix { $0 != "<" }.split(separator: ".").last.map(String.init) ?? ""
+    let sizeNames = entries.first { $0.name == name }?.sizeNames ?? []
+    let entry = SpecificationProgram.Entry(name: name, sizeNames: sizeNames, models: { [] })
     return try Target(model, of: entry, subject, in: self)
   }
 
@@ -99,7 +101,7 @@ struct Program {
           try catchingTraps { constants = model.constants }
         } catch { failure = .evaluation(error, in: "its constants cannot be shown", model: model) }
       }
-      let sizes = zip(entry.sizeNames, model.sizes).map { JSON.Member(key: $0, value: .integer($1)) }
+      let sizes = self.sizes(of: model, listedBy: entry).map { JSON.Member(key: $0, value: .integer($1)) }
       var description = Event.ModelDescription(
         index: index, name: model.name, specification: entry.name, sizes: .object(sizes),
         constants: .object(constants.map { JSON.Member(key: $0.name, value: JSON($0.value)) }),
@@ -107,6 +109,7 @@ struct Program {
         isNightly: model.isNightly, failure: failure)
       if failure == nil { ignoringTraps { description.traits = model.traits(specification: entry.name) } }
       description.isScenario = model.script != nil
+      description.isResizable = entry.owns(model)
       channel.send(.model(description))
     }
   }

@@ -32,20 +32,16 @@ public enum SpecificationProgram {
     /// Whether a model is an instance of this specification. A specification can also list instances of others.
     func owns(_ model: Model) -> Bool { type.map { Self.path(of: $0) == Self.path(of: model.type) } ?? true }
 
-    /// `Outer.Inner` for `Module.Outer<2>.Inner<3>`.
-    static func path(of type: Any.Type) -> String {
-      var depth = 0
-      return String(reflecting: type).drop { $0 != "." }.dropFirst().filter { character in
-        depth += character == "<" ? 1 : character == ">" ? -1 : 0
-        return depth == 0 && character != ">"
-      }
+    /// `Module.Outer<2>.Inner` for `Module.Outer<2>.Inner<3>`.
+    private static func path(of type: Any.Type) -> Substring {
+      let name = String(reflecting: type)
+      return name[..<((name.hasSuffix(">") ? name.lastIndex(of: "<") : nil) ?? name.endIndex)]
     }
 
     /// Other sizes and open sizes are those of this specification, so they would say nothing of another one that it lists.
     func requireOwn(_ model: Model) throws(Event.Failure) {
       if owns(model) { return }
-      let path = Self.path(of: model.type)
-      throw .usage("\"\(model.name)\" is listed by \(name); for other sizes, list it in its own type, \(path)")
+      throw .usage("\"\(model.name)\" is listed by \(name); for other sizes, list it in its own type, \(model.type)")
     }
   }
 

@@ -39,13 +39,18 @@ struct Target {
     if entry.resize != nil { try entry.requireOwn(declared) }
     // Other constants and sizes drop the claims about quantities by themselves. A mutant has to keep them.
     let given = subject.faults != nil || subject.start != nil ? declared.withoutClaims() : declared
-    let settings = subject.constants.map { (name: $0.name, text: $0.text) }
+    // Sizes come as constants only for a model that cannot be resized. Its present sizes need no setting.
+    let sizes = zip(entry.owns(declared) ? [] : program.sizeNames(of: declared) ?? [], declared.sizes)
+    let settings = subject.constants.map { (name: $0.name, text: $0.text) }.filter { setting in
+      !sizes.contains { $0 == setting.name && $1 == Int(setting.text) }
+    }
     let result = try evaluate("its constants fail with these sizes", model: given) { () throws(ConstantError) in
       let resized = entry.resize?(given) ?? given
       return settings.isEmpty ? resized : try resized.setting(settings)
     }
     do { model = try result.get() } catch {
       guard error.reason == ConstantError.noSuchConstant else { throw .usage("-D \(error.name): \(error.reason)") }
+      if (entry.sizeNames + sizes.map(\.0)).contains(error.name) { try entry.requireOwn(declared) }
       let names = entry.sizeNames + StoredProperty.all(of: given.type).map(\.name)
       let list = names.isEmpty ? "it has none" : "it has \(names.joined(separator: ", "))"
       throw .usage("\(entry.name) has no constant \"\(error.name)\": \(list)")
@@ -95,7 +100,9 @@ struct Target {
     ignoringTraps { [constants = system.constants] in declaration = model.declaration(with: constants) }
     system.declaration = declaration
     system.modifiers = model.modifiers
-    system.constants = zip(entry.sizeNames, model.sizes).map { (name: $0, value: .integer($1)) } + system.constants
+    let sizes = program.sizes(of: model, listedBy: entry)
+    system.storedSizeNames = Array(entry.sizeNames.prefix(sizes.count))
+    system.constants = sizes.map { (name: $0, value: .integer($1)) } + system.constants
     guard let wanted = subject.shownValues else { return system }
     let names = system.views.map(\.name)
     for name in wanted where !names.contains(name) {
