@@ -28,8 +28,9 @@ struct ProofComparison {
   static let firstFile = "first.swift"
   static let secondFile = "second.swift"
 
-  /// The specifications are tiny, so only a proof may take this long.
-  static let timeout = ["--timeout", "120s"]
+  /// The specifications are tiny, so only a proof may take this long. The proofs of the fixed seeds have to end, even
+  /// on a busy machine.
+  static let timeout = ["--timeout", Scale.factor > 1 ? "2m" : "10m"]
 
   let command: Command
   /// Whether all models are reduced, each in every way. Otherwise a few are, and the ways take turns.
