@@ -91,15 +91,21 @@ import Testing
       var actions: Actions<State> { Action("Flip") { s in s.isOn.toggle() } }
       """
     try workspace.write(
+      "swapped.swift",
+      """
+      import DistCheck
+      struct Swapped<let limit: Int, let nodes: Int>: Specification { \(body)
+        var properties: Properties<State> { Sometimes("on") { s in s.isOn } }
+      }
+      """)
+    try workspace.write(
       "types.swift",
       """
+      // distcheck: with swapped.swift
       import DistCheck
       typealias Unlisted = Specification
       typealias Spaced = Space<1>.Spaced
       typealias Namesake = Outer<1, 1>.Inner.Outer<3>
-      struct Swapped<let limit: Int, let nodes: Int>: Specification { \(body)
-        var properties: Properties<State> { Sometimes("on") { s in s.isOn } }
-      }
       struct Outer<let nodes: Int, let limit: Int>: Specification { \(body)
         enum Inner { struct Outer<let size: Int>: Unlisted { \(body) } }
         static var models: Models { Model("swapped", Swapped<3, 2>()); Model("namesake", Namesake()) }
@@ -110,7 +116,9 @@ import Testing
       """)
     #expect(try await workspace.run("types.swift", "--model", "swapped").output.contains("for limit=3 nodes=2"))
     // Commit c4f61c70 has printed this token, with the other names.
-    #expect(try await workspace.run("types.swift", "--replay", "kybezv800000").output.contains("swapped"))
+    #expect(
+      try await workspace.run("types.swift", "--model", "swapped", "-D", "nodes=2", "--replay", "kybezv800000").output
+        .contains("swapped"))
     for (model, code) in [("swapped", 64), ("namesake", 64), ("spaced", 0), ("elsewhere", 64)] {
       #expect(try await Int(workspace.run("types.swift", "--model", model, "-D", "nodes=3").code) == code, "\(model)")
     }

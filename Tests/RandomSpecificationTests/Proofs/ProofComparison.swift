@@ -30,7 +30,7 @@ struct ProofComparison {
 
   /// The specifications are tiny, so only a proof may take this long. The proofs of the fixed seeds have to end, even
   /// on a busy machine.
-  static let timeout = ["--timeout", Scale.factor > 1 ? "2m" : "10m"]
+  static let timeout = ["--timeout", Scale.factor > 1 ? "2m" : "9m"]
 
   let command: Command
   /// Whether all models are reduced, each in every way. Otherwise a few are, and the ways take turns.

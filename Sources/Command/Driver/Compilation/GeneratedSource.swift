@@ -63,6 +63,9 @@ enum GeneratedSource {
       }
       return "  \(entry), type: \(any).self),\n"
     }
+    let others = (file.mapping == nil ? file.specificationsOfCompanions : []).map {
+      "  .init(name: \"\($0.name)\", sizeNames: \($0.sizeNames), models: { [] }),\n"
+    }
     let log = file.mapping.map { mapping in
       let values = sizes.flatMap { $0.type == mapping.name ? $0.values : nil } ?? mapping.sizeNames.map { _ in 1 }
       let names = mapping.sizeNames.map { "\"\($0)\"" }.joined(separator: ", ")
@@ -78,7 +81,7 @@ enum GeneratedSource {
       import DistCheck
       @main enum CheckedSpecificationMain {
         static func main() { SpecificationProgram.declare(\(traits)); SpecificationProgram.run([
-      \(entries.joined())  ]\(log ?? "")) }
+      \((entries + others).joined())  ]\(log ?? "")) }
       }
 
       """ + (file.companions.contains { $0.source[...].has(".models") } ? "" : models)

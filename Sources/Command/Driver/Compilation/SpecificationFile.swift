@@ -18,6 +18,12 @@ package struct SpecificationFile: Sendable {
     package var sizeNames: [String]
   }
 
+  /// The models of these are not checked, but the file can list instances of them.
+  var specificationsOfCompanions: [Declaration] {
+    companions.filter { $0.source[...].has("Specification") }
+      .flatMap { (try? Self.declarations(of: "Specification", in: $0)) ?? [] }
+  }
+
   /// The mapping of a log, if one is compiled with it.
   package private(set) var mapping: Declaration?
 

@@ -62,7 +62,7 @@ struct Program {
     return all
   }
 
-  /// Nil unless the specification's own file declares the type of the model.
+  /// Nil if the command has not found the declaration of the model's type.
   func sizeNames(of model: Model) -> [String]? { entries.first { $0.owns(model) }?.sizeNames }
 
   /// The sizes of a model. Tokens and checkpoints have only as many as the specification that lists it.
@@ -87,7 +87,7 @@ struct Program {
     // With the names of its sizes, the specification is the same as the one that a check of it knows.
     let name = "\(model.type)".prefix { $0 != "<" }.split(separator: ".").last.map(String.init) ?? ""
     let sizeNames = entries.first { $0.name == name }?.sizeNames ?? []
-    let entry = SpecificationProgram.Entry(name: name, sizeNames: sizeNames, models: { [] })
+    let entry = SpecificationProgram.Entry(name: name, sizeNames: sizeNames, models: { [] }, type: model.type)
     return try Target(model, of: entry, subject, in: self)
   }
 

@@ -17,7 +17,7 @@ public enum SpecificationProgram {
     /// - Parameters:
     ///   - sizeNames: The names of its integer generic parameters.
     ///   - resize: Gives a model other sizes, when other sizes were asked for.
-    ///   - type: The specification, with any sizes.
+    ///   - type: The specification, with any sizes; nil for one of another file, which may be private.
     public init(
       name: String, sizeNames: [String], models: @escaping () -> Models, resize: ((Model) -> Model)? = nil,
       type: Any.Type? = nil
@@ -30,18 +30,20 @@ public enum SpecificationProgram {
     }
 
     /// Whether a model is an instance of this specification. A specification can also list instances of others.
-    func owns(_ model: Model) -> Bool { type.map { Self.path(of: $0) == Self.path(of: model.type) } ?? true }
+    func owns(_ model: Model) -> Bool { Self.path(of: model.type) == (type.map(Self.path) ?? name[...]) }
 
-    /// `Module.Outer<2>.Inner` for `Module.Outer<2>.Inner<3>`.
+    /// `Outer<2>.Inner` for `Module.Outer<2>.Inner<3>`.
     private static func path(of type: Any.Type) -> Substring {
-      let name = String(reflecting: type)
+      let name = String(reflecting: type).drop { $0 != "." }.dropFirst()
       return name[..<((name.hasSuffix(">") ? name.lastIndex(of: "<") : nil) ?? name.endIndex)]
     }
 
     /// Other sizes and open sizes are those of this specification, so they would say nothing of another one that it lists.
     func requireOwn(_ model: Model) throws(Event.Failure) {
       if owns(model) { return }
-      throw .usage("\"\(model.name)\" is listed by \(name); for other sizes, list it in its own type, \(model.type)")
+      throw .usage(
+        "\"\(model.name)\" is listed by \(name); for other sizes, list it in its own type, \(Self.path(of: model.type))"
+      )
     }
   }
 
