@@ -180,8 +180,13 @@ let package = Package(
 // CONTRIBUTING.md describes these variables.
 let isCI: Bool = Context.environment["DISTCHECK_CI"] != nil
 let optimizesEngine: Bool = Context.environment["DISTCHECK_OPTIMIZED_ENGINE"] != nil
-let isIncremental: Bool = Context.environment["DISTCHECK_INCREMENTAL"] != nil
 let hasDebugInfo: Bool = Context.environment["DISTCHECK_DEBUG_INFO"] != nil
+// Swift Build fails on a debug build of a whole module, and a manifest cannot ask for the build system.
+#if compiler(>=6.4) || os(macOS)
+  let isIncremental: Bool = true
+#else
+  let isIncremental: Bool = Context.environment["DISTCHECK_INCREMENTAL"] != nil
+#endif
 
 /// The modules in which the tests spend most of their time. The optimiser takes five times as long as a debug build.
 let engine: Set<String> = [
@@ -211,7 +216,7 @@ func swiftSettings(of target: Target) -> [SwiftSetting] {
   // Each batch of files reads its whole module again. Without batches no build is incremental, and the compiler remarks on that.
   let whole = ["-wmo", "-num-threads", "2", "-disable-batch-mode", "-no-emit-module-separately-wmo"]
   let isLarge = largeModules.contains(name) || target.type == .test
-  debug += isCI || optimizesEngine || isLarge && !isIncremental ? whole : ["-driver-batch-size-limit", "200"]
+  debug += !isIncremental && (isCI || optimizesEngine || isLarge) ? whole : ["-driver-batch-size-limit", "200"]
   if optimizesEngine && engine.contains(name) { debug += ["-O", "-DOPTIMIZED"] }
   if name == "Search" { debug += ["-assert-config", "Debug"] }
 
