@@ -54,6 +54,17 @@ struct ClosureInliningTests {
     #expect(ClosureInlining.apply(to: maker(use) + forwarder).contains("%3 = load ptr, ptr %.fn, align 8"))
   }
 
+  @Test(arguments: [("%5", "%1", true), ("%6", "%1", false), ("%5", "%4", false)])
+  func storedInAnotherContext(pair: String, context: String, isKnown: Bool) {
+    let use = """
+      %.fn2 = getelementptr inbounds nuw %swift.function, ptr %5, i32 0, i32 0
+        store ptr @"$sloopTA", ptr %.fn2, align 8
+        %.data = getelementptr inbounds nuw %swift.function, ptr \(pair), i32 0, i32 1
+        store ptr \(context), ptr %.data, align 8
+      """
+    #expect(ClosureInlining.apply(to: maker(use) + forwarder).contains(#"bitcast ptr @"guard""#) == isKnown)
+  }
+
   @Test func usedTwice() {
     let use = #"call void @add(ptr @"$sloopTA", ptr %1)"#
     let text = ClosureInlining.apply(to: maker(use) + maker(use, name: "others") + maker(use, name: "more") + forwarder)

@@ -34,12 +34,55 @@ struct CopyRemovalTests {
   }
 
   @Test(arguments: [
-    // Whoever calls it may write there meanwhile, or it may itself.
     "ptr readonly captures(none) %0", "ptr noalias captures(none) %0", "ptr %0",
   ])
   func argumentThatMayChange(argument: String) {
-    let text = function(argument: argument)
-    #expect(CopyRemoval.apply(to: text) == text)
+    for write in [
+      "store i8 1, ptr %0", "store i8 1, ptr %unknown", "call void @f()", "call void %f()",
+      "atomicrmw add ptr %0, i8 1 monotonic",
+      "call void @llvm.memset.p0.i64(ptr %.log, i8 0, i64 8, i1 false)",
+      "call void @llvm.memcpy.p0.p0.i64(ptr %0, ptr %2, i64 16, i1 false)",
+      "br i1 %c, label %w, label %r\nw:\n  store i8 1, ptr %0\n  br label %r\nr:",
+      "br label %l\nl:\n  %9 = load i8, ptr %2\n  br i1 %c, label %w, label %r\nw:\n  store i8 1, ptr %0\n  br label %l\nr:",
+    ] {
+      let text = function(argument: argument, between: "  \(write)\n")
+      #expect(CopyRemoval.apply(to: text) == text, "\(write)")
+    }
+    let text = CopyRemoval.apply(to: function(argument: argument, between: "  %9 = alloca i8\n  store i8 1, ptr %9\n"))
+    #expect(!text.contains("memcpy") && text.contains("  %c-1 = getelementptr i8, ptr %0, i64 8\n"))
+    #expect(text.contains("ptr %c-1, i64 0, i64 %1\n  %4 = load i64, ptr %c-2, align 4\n"))
+  }
+
+  @Test func sourceAtAComputedAddress() {
+    let text = function().replacing("ptr %0, i64 8", with: "ptr %0, i64 %1")
+    #expect(CopyRemoval.apply(to: text).contains("  %c-1 = getelementptr i8, ptr %.log, i64 0\n"))
+    let skipping = text.replacing("  %.log =", with: "  br i1 %c, label %copy, label %read\ncopy:\n  %.log =")
+      .replacing("  %3 =", with: "  br label %read\nread:\n  %3 =")
+    #expect(CopyRemoval.apply(to: skipping) == skipping)
+  }
+
+  @Test func aLoopOverPaddedElementsIsOneCopy() {
+    let loop: Substring = """
+
+      each_array_element3:
+        %1 = phi i64 [ 4, %entry ], [ %6, %each_array_element3 ], !dbg !5
+        %2 = phi ptr [ %to, %entry ], [ %4, %each_array_element3 ]
+        %3 = phi ptr [ %from, %entry ], [ %5, %each_array_element3 ]
+        call void @llvm.memcpy.p0.p0.i64(ptr align 8 %2, ptr align 8 %3, i64 73, i1 false), !dbg !5
+        %4 = getelementptr inbounds i8, ptr %2, i64 80
+        %5 = getelementptr inbounds i8, ptr %3, i64 80
+        %6 = sub i64 %1, 1
+        %7 = icmp eq i64 %6, 0
+        br i1 %7, label %end, label %each_array_element3
+
+      """
+    #expect(ArrayCopies.join(in: loop) == loop.replacing("73", with: "320").replacing("%6, 0", with: "0, 0"))
+    for (old, new) in [
+      ("[ 4,", "[ %n,"), ("%3, i64 80", "%3, i64 88"), ("8 %3", "8 %from"), ("%1, 1", "%1, 2"), ("[ %5,", "[ %3,"),
+    ] {
+      let other = loop.replacing(old, with: new)
+      #expect(ArrayCopies.join(in: other) == other, "\(new)")
+    }
   }
 
   @Test(arguments: [
@@ -63,7 +106,7 @@ struct CopyRemovalTests {
   /// Only the engine promises to leave a state alone that it hands over by a raw pointer.
   @Test(arguments: [(SwiftSymbolTests.loop, true), ("$s20CheckedSpecification15SuccessorBufferV1fyS2iFZ", false)])
   func statesOfTheEngine(name: String, isRemoved: Bool) {
-    let text = function(argument: "ptr readonly captures(none) %0", name: name)
+    let text = function(argument: "ptr readonly captures(none) %0", between: "  call void @f()\n", name: name)
     #expect(CopyRemoval.apply(to: text).contains("memcpy") != isRemoved)
   }
 

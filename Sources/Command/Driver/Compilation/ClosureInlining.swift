@@ -32,7 +32,8 @@ struct ClosureInlining {
     var places = FunctionPlaces()
     var functions: [Substring: [Substring: Substring]] = [:]
     var contexts: [Substring: Substring] = [:]
-    for line in LLVMIR.lines(of: function).dropFirst() {
+    let lines = LLVMIR.lines(of: function)
+    for (number, line) in lines.enumerated().dropFirst() {
       places.note(line)
       if !functions.isEmpty && !LLVMInstruction(line).isKnown { functions = [:] }
       if line.hasPrefix("  store ptr @"), let place = LLVMIR.names(in: line).last.flatMap({ places[$0] }) {
@@ -46,10 +47,30 @@ struct ClosureInlining {
         let isKnown = captured[symbol] != nil
         // Behind it, alone or as a number.
         let rest = line[symbol.endIndex...]
-        let next = rest.hasPrefix(", ptr %") || rest.hasPrefix(" to i64), i64 %") ? LLVMIR.names(in: rest).first : nil
+        let isBeside = rest.hasPrefix(", ptr %") || rest.hasPrefix(" to i64), i64 %")
+        let next = Self.context(storedBehind: number, in: lines) ?? (isBeside ? LLVMIR.names(in: rest).first : nil)
         captured[symbol] = isKnown ? [:] : next.flatMap { functions[contexts[$0] ?? $0] } ?? [:]
       }
     }
+  }
+
+  /// The context of a closure that is itself stored in a context, as the guard of `On` is.
+  ///
+  /// - Parameter number: The line that stores the closure's function.
+  private static func context(storedBehind number: Int, in lines: [Substring]) -> Substring? {
+    guard number + 2 < lines.count, lines[number].hasPrefix("  store ptr @"),
+      lines[number + 2].hasPrefix("  store ptr %")
+    else { return nil }
+    func closure(storedAt line: Int, half: String) -> Substring? {
+      let address = LLVMInstruction(lines[line - 1])
+      let isHalf =
+        address.text.hasPrefix("inbounds nuw %swift.function, ") && address.text.hasSuffix(", i32 0, i32 \(half)")
+      return isHalf && address.result == LLVMInstruction(lines[line]).address ? address.address : nil
+    }
+    guard let pair = closure(storedAt: number, half: "0"), pair == closure(storedAt: number + 2, half: "1") else {
+      return nil
+    }
+    return LLVMInstruction(lines[number + 2]).storedValue
   }
 
   private func inlining(in function: Substring) -> String {
@@ -59,7 +80,8 @@ struct ClosureInlining {
     if let name = LLVMIR.symbols(in: head).first, SwiftSymbol(name).isForwarder {
       return Self.inliningCalls(in: naming(captured[name] ?? [:], in: function)[...], of: " @")
     }
-    return SwiftSymbol(definedBy: head).isLoopOfAction ? Self.inliningCalls(in: function, of: " %") : String(function)
+    let symbol = SwiftSymbol(definedBy: head)
+    return symbol.isLoopOfAction || symbol.isPartOfOn ? Self.inliningCalls(in: function, of: " %") : String(function)
   }
 
   /// A forwarder that names what it is known to find in its context.

@@ -6,8 +6,8 @@ import Foundation
 /// where it is one of a whole argument (`InstCombine`, `isOnlyCopiedFromConstantMemory`), not of a part of one. In Raft that is
 /// nearly half of the time of a search.
 ///
-/// A local variable goes where nothing is ever written to it but a copy of one place, and nobody can write to that place while
-/// the function runs. Then whoever reads the variable reads the place instead. What is not recognised stays as it is.
+/// A local variable goes where nothing is ever written to it but a copy of one place, and nobody can write to that place
+/// before the variable is read. Then whoever reads the variable reads the place instead. What is not recognised stays as it is.
 struct CopyRemoval {
   /// From the head to the closing brace. Empty where a line was taken out.
   private var lines: [Substring]
@@ -19,6 +19,16 @@ struct CopyRemoval {
   /// The heads of all functions of the module, by name.
   private let heads: [Substring: Substring]
   private let patterns: Patterns
+  private lazy var flow: ControlFlow = ControlFlow(lines)
+  /// Lines to put before a line, which compute the addresses that it reads.
+  private var addresses: [Int: String] = [:]
+  private var addressCount = 0
+  /// Variables that have got readers of which `uses` does not know.
+  private var stale: Set<Substring> = []
+  private let parameters: Set<Substring>
+  private let takesStates: Bool
+  /// Functions that allocate are slow anyway. Most of them only set up actions, and are long.
+  private let isWorthMore: Bool
 
   /// All functions of a module without their copies.
   ///
@@ -40,13 +50,15 @@ struct CopyRemoval {
     self.patterns = patterns
     lines = LLVMIR.lines(of: function)
     let arguments = LLVMIR.arguments(of: lines[0])
-    let takesStates = Self.takesStates(lines[0])
+    parameters = Set(arguments.compactMap { LLVMIR.names(in: $0).last })
+    takesStates = Self.takesStates(lines[0])
+    isWorthMore = !function.has("@swift_allocObject(") && !function.has("@swift_initStackObject(")
     for argument in arguments where argument.hasPrefix("ptr ") && argument.hasSyntax(" readonly ") {
       if takesStates || argument.hasSyntax(" noalias "), let name = LLVMIR.names(in: argument).last {
         constants.insert(name)
       }
     }
-    if constants.isEmpty { return }
+    if constants.isEmpty && !isWorthMore { return }
     for (number, line) in lines.enumerated().dropFirst() {
       var names = LLVMIR.names(in: line)[...]
       if line.hasPrefix("  %"), let name = names.popFirst() { definitions[name] = number }
@@ -64,21 +76,25 @@ struct CopyRemoval {
   private func withoutCopies() -> String {
     var function = self
     // The source of a copy can be another copy, which has to go first.
-    while !constants.isEmpty, function.removeCopies() {}
-    return function.lines.joined(separator: "\n")
+    let variables = uses.isEmpty ? [] : lines.indices.filter { lines[$0].hasSyntax(" = alloca ") }
+    while function.removeCopies(among: variables, isAnywhere: false) {}
+    _ = function.removeCopies(among: variables, isAnywhere: true)
+    let text = function.lines.enumerated().map { (function.addresses[$0] ?? "") + $1 }.joined(separator: "\n")
+    guard !function.addresses.isEmpty else { return text }
+    var again = Self(text[...], heads, patterns)
+    again.addressCount = function.addressCount
+    return again.withoutCopies()
   }
 
-  private mutating func removeCopies() -> Bool {
-    var hasChanged = false
-    for number in lines.indices where lines[number].hasSyntax(" = alloca ") {
-      if removeCopy(at: number) { hasChanged = true }
-    }
-    return hasChanged
+  /// - Parameter isAnywhere: Whether the source need not be a fixed part of a constant.
+  private mutating func removeCopies(among variables: [Int], isAnywhere: Bool) -> Bool {
+    variables.count { lines[$0].hasSyntax(" = alloca ") && removeCopy(at: $0, isAnywhere: isAnywhere) } > 0
   }
 
   /// - Parameter number: The line of a local variable.
-  private mutating func removeCopy(at number: Int) -> Bool {
+  private mutating func removeCopy(at number: Int, isAnywhere: Bool) -> Bool {
     let variable = LLVMIR.names(in: lines[number])[0]
+    guard !stale.contains(variable) else { return false }
     var pointers = [variable]
     var copies: [Int] = []
     var marks: [Int] = []
@@ -118,10 +134,97 @@ struct CopyRemoval {
       // Another function relies on what its type says.
       !isHandedOn || source.alignment >= Self.alignment(lines[number])
     else { return false }
-    lines[number] = "  \(variable) = getelementptr i8, ptr \(source.argument), i64 \(source.offset)"
+    if constants.contains(source.base) {
+      lines[number] = "  \(variable) = getelementptr i8, ptr \(source.base), i64 \(source.offset)"
+    } else {
+      guard isAnywhere, isUnchanged(source, from: copies, to: readers), source.root != variable else { return false }
+      stale.insert(source.root)
+      for reader in Set(readers) { redirect(reader, from: pointers, to: source) }
+      for pointer in pointers { lines[definitions[pointer]!] = "" }
+    }
     for gone in copies + marks { lines[gone] = "" }
     for reader in readers { lines[reader] = reading(lines[reader], alignment: source.alignment) }
     return true
+  }
+
+  /// Whether each reader runs after a copy, with neither the source's address nor its bytes changed since.
+  private mutating func isUnchanged(_ source: Source, from copies: [Int], to readers: [Int]) -> Bool {
+    let isConstant = constants.contains(source.root)
+    guard isConstant || isWorthMore, let between = flow.lines(from: copies, to: readers),
+      !(definitions[source.base].map(between.contains) ?? false)
+    else { return false }
+    return isConstant || between.union(readers).allSatisfy { !mayWrite(LLVMInstruction(lines[$0]), to: source.root) }
+  }
+
+  private func mayWrite(_ instruction: LLVMInstruction, to root: Substring) -> Bool {
+    let target: Substring
+    if instruction.opcode == "store" {
+      target = instruction.address
+    } else if instruction.opcode != "call" {
+      return !instruction.isKnown
+    } else if let callee = instruction.callee, callee.hasPrefix("@llvm.") {
+      if callee.hasPrefix("@llvm.stack") { return true }
+      if LibraryFunction.isHarmless(intrinsic: callee) || callee == "@llvm.experimental.noalias.scope.decl" {
+        return false
+      }
+      guard callee.hasPrefix("@llvm.mem") || callee.hasPrefix("@llvm.lifetime.") else {
+        return callee != "@llvm.assume"
+      }
+      target = callee.hasPrefix("@llvm.mem") ? instruction.arguments[0] : instruction.arguments.last ?? ""
+    } else {
+      return !SwiftSymbol(instruction.callee ?? "").looksForElement
+    }
+    let other = path(from: target).root
+    return other == root
+      || !(isVariable(other) && (isVariable(root) || isOutside(root)) || isVariable(root) && isOutside(other))
+  }
+
+  private func isVariable(_ name: Substring) -> Bool {
+    definitions[name].map { lines[$0].hasSyntax(" = alloca ") } ?? false
+  }
+
+  /// Whether a pointer was made before the function began: an argument, or the successor in the engine's buffer.
+  private func isOutside(_ name: Substring) -> Bool {
+    guard takesStates, let load = definitions[name].map({ LLVMInstruction(lines[$0]) }), load.opcode == "load" else {
+      return parameters.contains(name)
+    }
+    return parameters.contains(load.address)
+  }
+
+  /// The `getelementptr`s that lead back from an address, and the pointer with which they begin.
+  private func path(from address: Substring) -> (steps: [LLVMInstruction], root: Substring) {
+    var steps: [LLVMInstruction] = []
+    var root = address
+    // In code that is never reached, a value can be defined by itself.
+    while steps.count < 100, let step = definitions[root].map({ LLVMInstruction(lines[$0]) }),
+      step.opcode == "getelementptr"
+    {
+      steps.append(step)
+      root = step.address
+    }
+    return (steps, root)
+  }
+
+  /// Makes a line read the source. Its addresses are computed anew, because LLVM moves those of a variable before the copy.
+  ///
+  /// - Parameter pointers: The variable, and then the addresses within it.
+  private mutating func redirect(_ reader: Int, from pointers: [Substring], to source: Source) {
+    func redirected(_ text: Substring) -> String {
+      var result = ""
+      var end = text.startIndex
+      for name in LLVMIR.names(in: text) where pointers.contains(name) {
+        let definition =
+          name == pointers[0]
+          ? "i8, ptr \(source.base), i64 \(source.offset)" : redirected(LLVMInstruction(lines[definitions[name]!]).text)
+        addressCount += 1
+        // The minus sign keeps the name apart from those of the user's fields.
+        addresses[reader, default: ""] += "  %c-\(addressCount) = getelementptr \(definition)\n"
+        result += text[end..<name.startIndex] + "%c-\(addressCount)"
+        end = name.endIndex
+      }
+      return result + text[end...]
+    }
+    lines[reader] = redirected(lines[reader])[...]
   }
 
   /// Whether a line calls a function that does nothing with a pointer but read what is there.
@@ -141,34 +244,30 @@ struct CopyRemoval {
     line.firstSyntax(" align ").flatMap { Int(line[$0.upperBound...].prefix(while: \.isNumber)) } ?? 1
   }
 
-  /// Part of an argument, in bytes.
+  /// Bytes at an offset from a base.
   private struct Source: Equatable {
-    var argument: Substring
+    var root: Substring
+    /// The root, or an address that is no constant distance away from it.
+    var base: Substring
     var offset: Int
     var size: Int
     var alignment: Int
   }
 
-  /// The source of a `memcpy`; nil if the source may be written.
+  /// The source of a `memcpy`; nil if its address is not understood.
   private func source(of copy: Int) -> Source? {
     let arguments = LLVMIR.arguments(of: lines[copy])
     guard arguments.count == 4, let size = Int(arguments[2].dropFirst(4)), arguments[3] == "i1 false",
-      var name = LLVMIR.names(in: arguments[1]).last
+      case let name = LLVMInstruction(lines[copy]).arguments[1], case let path = path(from: name),
+      isVariable(path.root) || isOutside(path.root)
     else { return nil }
-    let alignment = Self.alignment(arguments[1])
-    var offset = 0
-    // In code that is never reached, a value can be defined by itself.
-    for _ in 0..<100 {
-      if constants.contains(name) {
-        return Source(argument: name, offset: offset, size: size, alignment: alignment)
-      }
-      guard let line = definitions[name].map({ lines[$0] }), let start = line.firstSyntax("= getelementptr "),
-        let part = line[start.upperBound...].prefixMatch(of: patterns.offset), let bytes = Int(part.2)
-      else { return nil }
-      name = part.1
-      offset += bytes
+    var source = Source(root: path.root, base: name, offset: 0, size: size, alignment: Self.alignment(arguments[1]))
+    for step in path.steps {
+      guard let bytes = step.text.wholeMatch(of: patterns.offset).flatMap({ Int($0.1) }) else { break }
+      source.base = step.address
+      source.offset += bytes
     }
-    return nil
+    return source
   }
 
   /// How large a variable is by what says where its life begins and ends; nil where nothing says it.
@@ -189,7 +288,7 @@ struct CopyRemoval {
 
 /// One for all functions, as each regular expression is compiled when it is first used.
 private struct Patterns {
-  let offset = /[a-z ]*i8, ptr (%"[^"]*"|%[\w.$-]+), i64 (-?\d+)(,|$)/
+  let offset = /[a-z ]*i8, ptr (?:%"[^"]*"|%[\w.$-]+), i64 (-?\d+)/
   // These two also match quoted names, which then stay as they are.
   let alignment = /"[^"]*"| align (\d+)/
   let aliasing = /("[^"]*")|, !(?:noalias|alias\.scope|tbaa|tbaa\.struct) !\d+/

@@ -58,7 +58,7 @@ extension SpecificationCompiler {
     for linkage in ["linkonce_odr hidden "] + (mayGo ? ["hidden "] : []) where head.hasPrefix(linkage) {
       head = "internal " + head.dropFirst(linkage.count)
     }
-    return head + function[first.endIndex...]
+    return head + ArrayCopies.join(in: function[first.endIndex...])
   }
 
   /// Whether it makes a model or the list of them, or is generic, and not specialised for the types of the specification: then

@@ -30,6 +30,15 @@ struct SwiftSymbol {
 
   var isScan: Bool { mangled.hasPrefix("$s17DistCheckLanguage8ElementsV4scan_") }
 
+  /// Whether it is a function of the library that looks for an element, and writes nothing but its own variables.
+  var looksForElement: Bool {
+    ["8ElementsV3has_2in", "8ElementsV23positionIgnoringPadding", "11UnusedBytesO7compare"].contains {
+      mangled.hasPrefix("$s17DistCheckLanguage" + $0)
+    }
+  }
+
+  var isPartOfOn: Bool { mangled.hasPrefix("$s17DistCheckLanguage2On_") }
+
   /// Whether it is the library's loop over the instances of an action, or a part of that loop.
   var isLoopOfAction: Bool {
     mangled.has("SuccessorBuffer")

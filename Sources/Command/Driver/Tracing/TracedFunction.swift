@@ -325,7 +325,7 @@ struct TracedFunction {
 }
 
 /// Functions of libraries that a twin may call.
-private enum LibraryFunction {
+enum LibraryFunction {
   private static let runtime: Set<Substring> = [
     "swift_retain", "swift_retain_n", "swift_release", "swift_release_n", "swift_bridgeObjectRetain",
     "swift_bridgeObjectRetain_n", "swift_bridgeObjectRelease", "swift_bridgeObjectRelease_n", "swift_beginAccess",

@@ -164,10 +164,12 @@ struct ModuleSymbols {
   func isTraceable(_ name: Substring) -> Bool {
     guard let function = functions[name] else { return false }
     // A twin loads the addresses of functions, which it cannot do within a constant.
-    var rest = function
-    while let cast = rest.first("ptrtoint (ptr @") {
-      if functions[LLVMIR.symbols(in: LLVMIR.head(of: rest[cast.lowerBound...]))[0]] != nil { return false }
-      rest = rest[cast.upperBound...]
+    for constant: StaticString in ["ptrtoint (ptr @", "{ ptr @"] {
+      var rest = function
+      while let found = rest.first(constant) {
+        if functions[LLVMIR.symbols(in: LLVMIR.head(of: rest[found.lowerBound...]))[0]] != nil { return false }
+        rest = rest[found.upperBound...]
+      }
     }
     return !LLVMIR.head(of: function).hasSyntax(" personality ") && !function.has(" = alloca i8, i64 %")
   }
