@@ -61,6 +61,14 @@ import TestSupport
     try expectCanonical(Map<Bounded<0, 99>, 100, A?>.self, count: 5)
   }
 
+  @Test func shortListsAndLargerGroups() throws {
+    typealias Five = ID<KindA, 5>
+    try expectCanonical(Pair<Log<2, A>, A.Map<Log<3, Pair<B, A.Set>>>>.self)
+    try expectCanonical(Pair<A.Map<Log<1, B.Set>>, Pair<A.Map<A?>, Bag<3, Pair<A, B>>>>.self)
+    try expectCanonical(
+      Pair<Five.Map<Pair<UInt8, Five>>, Five.Map<Five.Set?>>.self, kinds: [Five.kind], a: 5, b: 1, count: 10)
+  }
+
   /// Where a log names some identities, two states have one key exactly if an exchange of the others makes one of the other.
   @Test func namedIdentities() throws {
     typealias State = Pair<C.Map<Bool>, Pair<C?, C.Map<C?>>>

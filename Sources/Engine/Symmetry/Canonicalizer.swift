@@ -22,7 +22,10 @@ package struct Canonicalizer {
   private let permuter: Permuter
   private let signatures: Signatures
   private let fingerprints: Fingerprints
-  private let tables: PermutationTables?
+  /// By ranking of fingerprints, the permutations that sort them: none if these are too many, nil before the first use. The
+  /// buffer is empty if the group has no tables.
+  private let orders: UnsafeMutableBufferPointer<Orders?>
+  private let samples: UnsafeMutablePointer<(count: Int, next: Int)>
   /// How many orders are tried, where fingerprints leave several.
   private let mostOrders: Int
   /// Whether there is a kind that a sort key does not order, hence signatures.
@@ -30,6 +33,7 @@ package struct Canonicalizer {
   private let mask: UnsafeMutablePointer<UInt64>
   /// For sorting by keys.
   private let keys: UnsafeMutablePointer<UInt64>
+  private let original: UnsafeMutablePointer<UInt64>
   private let candidate: UnsafeMutablePointer<UInt64>
   private let best: UnsafeMutablePointer<UInt64>
   private let bestImages: UnsafeMutablePointer<UInt8>
@@ -40,6 +44,8 @@ package struct Canonicalizer {
   private let automorphisms: Automorphisms
   /// Lets a stopped search end early. The result is then no canonical form, and the search ignores it.
   private let control: UnsafeMutablePointer<SearchControl>?
+
+  private typealias Orders = UnsafeMutableBufferPointer<UnsafePointer<PermutationTable>>
 
   private struct Kind {
     var count: Int
@@ -64,7 +70,10 @@ package struct Canonicalizer {
     signatures = Signatures(symmetry, in: memory)
     isGeneral = !symmetry.signature.isEmpty
     fingerprints = Fingerprints(symmetry, in: memory)
-    tables = isGeneral ? PermutationTables(symmetry, in: memory) : nil
+    let hasOrders = isGeneral && !symmetry.isRefinedOnly && permuter.compiled != nil
+    orders = memory.copy(of: Array(repeating: nil, count: hasOrders ? fingerprints.rankingCount : 0))
+    samples = memory.copy(of: [(count: 0, next: 0)]).baseAddress!
+    original = memory.allocate(symmetry.words)
     mostOrders = symmetry.isRefinedOnly ? 0 : 12
     bestImages = memory.allocate(symmetry.identityCount)
     mask = memory.copy(of: symmetry.mask).baseAddress!
@@ -83,7 +92,7 @@ package struct Canonicalizer {
   /// The permutation that has made the last canonical form, as in `Permuter`.
   var images: UnsafePointer<UInt8> { UnsafePointer(permuter.images) }
 
-  /// Replaces an unpacked state by the canonical member of its orbit. Allocates nothing.
+  /// Replaces an unpacked state by the canonical member of its orbit. Allocates only on the first use of a permutation.
   ///
   /// - Parameter state: `layout.words` words whose unused payload bytes are zero. Padding may hold anything, and is
   ///   cleared.
@@ -95,10 +104,12 @@ package struct Canonicalizer {
 
   /// The same for the successors of a block, which it also packs.
   ///
-  /// - Parameter omitted: Marks those that nobody wants.
+  /// - Parameters:
+  ///   - omitted: Marks those that nobody wants.
+  ///   - arePacked: Whether `packed` has the states already.
   package func pack(
     _ states: UnsafeMutablePointer<UInt64>, into packed: UnsafeMutablePointer<UInt64>, count: Int,
-    omitted: UnsafePointer<Bool>?, _ packing: Packing
+    omitted: UnsafePointer<Bool>?, _ packing: Packing, arePacked: Bool = false
   ) {
     let words = permuter.words
     guard isGeneral && mostOrders > 0 else {
@@ -106,7 +117,7 @@ package struct Canonicalizer {
       return packing.pack(states, into: packed, count: count, omitted: omitted)
     }
     // Most steps leave the identities in their order.
-    packing.pack(states, into: packed, count: count, omitted: omitted)
+    if !arePacked { packing.pack(states, into: packed, count: count, omitted: omitted) }
     fingerprints.take(of: packed, count: count)
     for k in 0..<count {
       isKept[k] = omitted?[k] ?? false || fingerprints.isSorted(k) || !canonicalize(states + k &* words, number: k)
@@ -120,7 +131,13 @@ package struct Canonicalizer {
   private func canonicalize(_ state: UnsafeMutablePointer<UInt64>, number: Int) -> Bool {
     // Elements of lists are sorted by their bytes.
     for word in 0..<permuter.words { state[word] &= mask[word] }
-    if isGeneral && mostOrders > 0 && fingerprints.sort(number, mostOrders: mostOrders) { return takeLeastOrder(state) }
+    if !orders.isEmpty {
+      let ranking = fingerprints.ranking(number)
+      let orders = orders[ranking] ?? findOrders(number, ranking)
+      if !orders.isEmpty { return takeLeast(of: orders, state, number) }
+    } else if isGeneral && mostOrders > 0 && fingerprints.sort(number, mostOrders: mostOrders) {
+      return takeLeastOrder(state)
+    }
     var isCanonical = true
     for k in 0..<kinds.count where kinds[k].hasKey { isCanonical = sort(kinds[k], state) && isCanonical }
     if isGeneral {
@@ -134,15 +151,65 @@ package struct Canonicalizer {
 
   // MARK: Few orders
 
+  @inline(never)
+  private func findOrders(_ number: Int, _ ranking: Int) -> Orders {
+    var found: [UnsafePointer<PermutationTable>] = []
+    if let tables = permuter.compiled, fingerprints.sort(number, mostOrders: mostOrders) {
+      repeat {
+        _ = fingerprints.arrange(into: permuter.images)
+        found.append(tables[permuter.images])
+      } while fingerprints.advance()
+    }
+    orders[ranking] = memory.copy(of: found)
+    return orders[ranking]!
+  }
+
+  /// Does what `takeLeastOrder` does, by tables. Most images are ruled out by their first bytes, and are never written.
+  @inline(__always)
+  private func takeLeast(of orders: Orders, _ state: UnsafeMutablePointer<UInt64>, _ number: Int) -> Bool {
+    var least = orders[0]
+    var isWritten = false
+    for index in 1..<orders.count {
+      let other = orders[index]
+      switch other.pointee.precedes(least.pointee, in: state) {
+      case false?: continue
+      case true?: isWritten = false
+      case nil:
+        if !isWritten { permuter.permute(state, into: best, by: least) }
+        isWritten = true
+        permuter.permute(state, into: candidate, by: other)
+        guard comparison(candidate, best) < 0 else { continue }
+        best.update(from: candidate, count: permuter.words)
+      }
+      least = other
+    }
+    original.update(from: state, count: permuter.words)
+    if isWritten {
+      state.update(from: best, count: permuter.words)
+    } else if !least.pointee.isIdentity {
+      least.pointee.apply(to: state, of: original, permuter)
+    }
+    samples.pointee.count &+= 1
+    if samples.pointee.count > samples.pointee.next { checkTables(state, number) }
+    permuter.images.update(from: least.pointee.images.baseAddress!, count: permuter.identityCount)
+    return !least.pointee.isIdentity
+  }
+
+  /// Tests that the tables have found the same form as the program does. The sample is dense at first.
+  @inline(never)
+  private func checkTables(_ found: UnsafePointer<UInt64>, _ number: Int) {
+    samples.pointee.next += min(1024, 1 + samples.pointee.next / 16)
+    if fingerprints.sort(number, mostOrders: mostOrders) { _ = takeLeastOrder(original) }
+    EngineBug.require(comparison(found, original) == 0, "the tables of a symmetry give a wrong canonical form")
+  }
+
   /// - Returns: Whether that is another state.
   private func takeLeastOrder(_ state: UnsafeMutablePointer<UInt64>) -> Bool {
     var (least, spare) = (state, best)
     var isFirst = true
     repeat {
       let image = fingerprints.arrange(into: permuter.images) ? spare : state
-      if image != state {
-        if let tables { tables.permute(state, into: image, permuter) } else { permuter.permute(state, into: image) }
-      }
+      if image != state { permuter.interpret(state, into: image) }
       if isFirst || comparison(image, least) < 0 {
         (least, isFirst) = (image, false)
         if image == spare { spare = spare == best ? candidate : best }

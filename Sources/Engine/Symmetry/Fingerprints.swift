@@ -16,6 +16,8 @@ struct Fingerprints {
   private let packed: UnsafeMutablePointer<UInt64>
   /// By identity, the first of its kind.
   private let bases: UnsafeMutableBufferPointer<Int>
+  /// By kind.
+  private let counts: UnsafeMutableBufferPointer<Int>
   /// By identity and state; and by identity, of the state that was sorted.
   private let all: UnsafeMutablePointer<UInt64>
   private let own: UnsafeMutablePointer<UInt64>
@@ -26,16 +28,14 @@ struct Fingerprints {
     let significant = (0..<64 * symmetry.words).filter { symmetry.mask[$0 / 64] >> UInt64($0 % 64) & 1 == 1 }
     let width = max(1, (significant.count + 63) / 64)
     var fields: [ce_field] = []
-    for kind in symmetry.kinds.indices {
-      for number in 0..<symmetry.kinds[kind].count {
-        let bits = Self.bits(of: number, kind: kind, symmetry.fullSignature)
-        var mask = [UInt64](repeating: 0, count: width)
-        for place in significant.indices.filter({ bits.contains(significant[$0]) }).prefix(64) {
-          mask[place / 64] |= 1 << UInt64(place % 64)
-        }
-        fields += Packing.fields(keeping: mask)
+    for bits in Self.bits(symmetry) {
+      var mask = [UInt64](repeating: 0, count: width)
+      for place in significant.indices where bits.contains(significant[place]) {
+        mask[place / 64] |= 1 << UInt64(place % 64)
       }
+      fields += Packing.fields(keeping: mask)
     }
+    counts = memory.copy(of: symmetry.kinds.map(\.count))
     words = symmetry.words
     self.width = width
     packing = memory.copy(of: Packing.fields(keeping: symmetry.mask))
@@ -47,7 +47,16 @@ struct Fingerprints {
     order = memory.allocate(bases.count)
   }
 
-  /// The positions in an unpacked state of the bits that belong to an identity.
+  /// By identity, the positions of its fingerprint's bits in an unpacked state.
+  static func bits(_ symmetry: Symmetry) -> [Set<Int>] {
+    symmetry.kinds.indices.flatMap { kind in
+      (0..<symmetry.kinds[kind].count).map { number in
+        let all = bits(of: number, kind: kind, symmetry.fullSignature)
+        return Set(all.filter { symmetry.mask[$0 / 64] >> UInt64($0 % 64) & 1 == 1 }.sorted().prefix(64))
+      }
+    }
+  }
+
   private static func bits(of number: Int, kind: Int, _ program: [SymmetryOperation]) -> Set<Int> {
     var bits: Set<Int> = []
     for index in program.outermost(program.indices) where program[index].kind == kind {
@@ -85,6 +94,37 @@ struct Fingerprints {
       inversions |= ce_one_if(all[(identity &- 1) &* Self.capacity &+ state] >= all[identity &* Self.capacity &+ state])
     }
     return inversions == 0
+  }
+
+  /// A bound on `ranking`, for a small group.
+  var rankingCount: Int { counts.flatMap { repeatElement($0, count: $0) }.reduce(1, *) }
+
+  /// A number that says how the fingerprints of a state compare. Each identity has a digit: how many others are less.
+  @inline(__always)
+  func ranking(_ state: Int) -> Int {
+    var ranking = 0
+    var kind = all + state
+    for count in counts {
+      @inline(__always)
+      func addDigits(_ count: Int) {
+        for identity in 0..<count {
+          ranking &*= count
+          for other in 0..<count {
+            ranking &+= ce_one_if(kind[other &* Self.capacity] < kind[identity &* Self.capacity])
+          }
+        }
+      }
+      // The compiler unrolls the loops for a constant.
+      switch count {
+      case 2: addDigits(2)
+      case 3: addDigits(3)
+      case 4: addDigits(4)
+      case 5: addDigits(5)
+      default: addDigits(count)
+      }
+      kind += count &* Self.capacity
+    }
+    return ranking
   }
 
   /// Sorts the identities of a state, and says whether there are at most so many sorted orders.

@@ -1,139 +1,165 @@
 import DistCheckRuntime
 
-/// Every permutation of a small group as lists of bytes to move and to replace. That is several times as fast as the
-/// program of a `Permuter`, which is left to run for lists and for enums with large payloads.
-struct PermutationTables {
-  private static var mostPermutations: Double { 24 }
-  private static var mostWords: Int { 256 }
+/// The `PermutationTable` of each permutation of a small group, made on first use. For one thread.
+final class PermutationTables {
+  private typealias Move = PermutationTable.Move
+  private typealias Lookup = PermutationTable.Lookup
 
-  /// Offsets in the state and in its image.
-  private struct Move {
-    var source: Int
-    var target: Int
-  }
-
-  /// A byte that stands for an identity or a set of them, where the byte at `test` has a value under a mask.
-  private struct Replacement {
-    var place: Move
-    var table: Int
-    var test = 0
-    var mask: UInt8 = 0
-    var value: UInt8 = 0
-  }
-
-  /// An operation of the program, for a part of the state.
-  private struct Call {
-    var place: Move
-    var operations: Range<Int>
-  }
-
-  private struct Table {
-    var moves: UnsafeMutableBufferPointer<Move>
-    var replacements: UnsafeMutableBufferPointer<Replacement>
-    var calls: UnsafeMutableBufferPointer<Call>
-    /// For each kind, what replaces each value of an identity's byte, and then of a set's.
-    var bytes: UnsafeMutableBufferPointer<UInt8>
-  }
-
-  private let tables: UnsafeMutableBufferPointer<Table>
+  private let symmetry: Symmetry
+  private let memory: ScratchMemory = ScratchMemory()
+  /// By the Lehmer code of a permutation.
+  private let tables: UnsafeMutableBufferPointer<UnsafePointer<PermutationTable>?>
   /// By identity, how many of its kind come before it.
   private let ranks: UnsafeMutableBufferPointer<Int>
+  /// By byte, the significant bits, and those of them that are in no fingerprint.
+  private let significant: [UInt8]
+  private let unsorted: [UInt8]
 
-  /// Nil for a larger group, or larger states.
-  init?(_ symmetry: Symmetry, in memory: ScratchMemory) {
-    guard symmetry.permutationCount <= Self.mostPermutations, symmetry.words <= Self.mostWords else { return nil }
-    let ranks = symmetry.kinds.flatMap { 0..<$0.count }
-    // In the order of `number(of:)`.
-    var permutations: [[UInt8]] = [[]]
-    for rank in ranks {
-      permutations = permutations.flatMap { (earlier: [UInt8]) in
-        (0...UInt8(rank)).map { (new: UInt8) -> [UInt8] in
-          var images = earlier
-          for index in images.indices.suffix(rank) where images[index] >= new { images[index] += 1 }
-          return images + [new]
-        }
-      }
+  /// Nil if the tables would be too many or too large.
+  init?(_ symmetry: Symmetry) {
+    guard symmetry.permutationCount <= min(720, 50_000 / Double(symmetry.words)), symmetry.words <= 1024 else {
+      memory.deallocate()
+      return nil
     }
-    self.ranks = memory.copy(of: ranks)
-    tables = memory.copy(of: permutations.map { Self.table(for: $0, symmetry, in: memory) })
+    self.symmetry = symmetry
+    ranks = memory.copy(of: symmetry.kinds.flatMap { 0..<$0.count })
+    tables = memory.copy(of: Array(repeating: nil, count: Int(symmetry.permutationCount)))
+    significant = symmetry.mask.withUnsafeBytes(Array.init)
+    unsorted = Fingerprints.bits(symmetry).joined().reduce(into: significant) { $0[$1 / 8] &= ~(1 << ($1 % 8)) }
   }
 
-  private static func table(for images: [UInt8], _ symmetry: Symmetry, in memory: ScratchMemory) -> Table {
-    let program = symmetry.program
-    var origins = Array(0..<symmetry.words * 8)
-    var (replacements, calls) = ([Replacement](), [Call]())
-    func flatten(_ operations: Range<Int>, _ part: Move) {
-      func place(_ operation: SymmetryOperation) -> Move {
-        Move(source: part.source + Int(operation.offset), target: part.target + Int(operation.offset))
-      }
-      for index in program.outermost(operations) {
-        let operation = program[index]
-        let (inner, field) = (index + 1..<Int(operation.end), place(operation))
-        switch operation.code {
-        case .identity, .subset:
-          replacements.append(
-            Replacement(place: field, table: 512 * Int(operation.kind) + (operation.code == .subset ? 256 : 0)))
-        case .when where program[inner].allSatisfy { $0.code == .identity }:
-          replacements += program[inner].map {
-            Replacement(
-              place: place($0), table: 512 * Int($0.kind), test: field.source, mask: UInt8(operation.mask),
-              value: operation.value)
-          }
-        case .map:
-          for key in 0..<Int(operation.count) {
-            let image = Int(images[Int(operation.base) + key])
-            let value = Move(
-              source: field.source + key * Int(operation.stride), target: field.target + image * Int(operation.stride))
-            for byte in 0..<Int(operation.size) { origins[value.target + byte] = value.source + byte }
-            flatten(inner, value)
-          }
-        default: calls.append(Call(place: part, operations: index..<inner.upperBound))
-        }
-      }
-    }
-    flatten(program.indices, Move(source: 0, target: 0))
-    let mask = symmetry.mask.withUnsafeBytes(Array.init)
-    let moves = origins.indices.filter { origins[$0] != $0 && mask[$0] | mask[origins[$0]] != 0 }
-    let bytes = zip(symmetry.bases, symmetry.kinds).flatMap { base, kind -> [UInt8] in
-      let own = Array(images[base..<base + kind.count])
-      let sets = (0..<256).map { set in own.indices.reduce(UInt8(0)) { $0 | UInt8(set >> $1 & 1) << own[$1] } }
-      return own + (UInt8(kind.count)...255) + sets
-    }
-    return Table(
-      moves: memory.copy(of: moves.map { Move(source: origins[$0], target: $0) }),
-      replacements: memory.copy(of: replacements),
-      calls: memory.copy(of: calls), bytes: memory.copy(of: bytes))
-  }
+  deinit { memory.deallocate() }
 
-  /// The Lehmer code of a permutation.
-  @inline(__always)
-  private func number(of images: UnsafePointer<UInt8>) -> Int {
+  /// - Parameter images: As in `Permuter`.
+  subscript(images: UnsafePointer<UInt8>) -> UnsafePointer<PermutationTable> {
     var number = 0
     for identity in 0..<ranks.count {
       number &*= ranks[identity] &+ 1
       for other in identity &- ranks[identity]..<identity { number &+= images[other] < images[identity] ? 1 : 0 }
     }
-    return number
+    if tables[number] == nil {
+      let table = makeTable(Array(UnsafeBufferPointer(start: images, count: ranks.count)))
+      tables[number] = UnsafePointer(memory.copy(of: [table]).baseAddress)
+    }
+    return tables[number]!
   }
 
-  /// Writes the image of a state without padding under the `images` of a permuter.
-  @inline(__always)
-  func permute(_ state: UnsafePointer<UInt64>, into image: UnsafeMutablePointer<UInt64>, _ permuter: Permuter) {
-    let table = tables[number(of: permuter.images)]
-    image.update(from: state, count: permuter.words)
-    let source = UnsafeRawPointer(state).assumingMemoryBound(to: UInt8.self)
-    let target = UnsafeMutableRawPointer(image).assumingMemoryBound(to: UInt8.self)
-    for move in table.moves { target[move.target] = source[move.source] }
-    for replacement in table.replacements {
-      let (old, new) = (
-        target[replacement.place.target], table.bytes[replacement.table &+ Int(source[replacement.place.source])]
-      )
-      let isKept: UInt8 = source[replacement.test] & replacement.mask == replacement.value ? 0 : .max
-      target[replacement.place.target] = old & isKept | new & ~isKept
+  @inline(never)
+  private func makeTable(_ images: [UInt8]) -> PermutationTable {
+    var flat = FlatProgram(program: symmetry.program, images: images, bytes: significant.count)
+    flat.add(symmetry.program.indices, at: Move(source: 0, target: 0))
+    let replacements = flat.replacements.joined()
+    var moves: [Int: [Move]] = [:]
+    var end = 0
+    for byte in significant.indices where byte >= end && significant[byte] != 0 && flat.needsMove(to: byte) {
+      let size = [8, 2].first { flat.isRun(byte..<byte + $0) } ?? 1
+      moves[size, default: []].append(flat.move(to: byte))
+      end = byte + size
     }
-    for call in table.calls {
-      permuter.run(
-        call.operations.lowerBound, call.operations.upperBound, source + call.place.source, target + call.place.target)
+    let opaqueWord = flat.firstOpaqueByte / 8
+    // A word is compared as a little-endian integer.
+    let leading = (0..<8 * opaqueWord).map { $0 ^ 7 }.filter {
+      unsorted[$0] != 0 && (flat.isInMap[$0] || !flat.replacements[$0].isEmpty)
+    }
+    return PermutationTable(
+      images: memory.copy(of: images), isIdentity: images.elementsEqual(ranks) { $0 == $1 },
+      bytes: memory.copy(of: byteTables(images)), words: memory.copy(of: moves[8] ?? []),
+      pairs: memory.copy(of: moves[2] ?? []),
+      lookups: memory.copy(
+        of: (moves[1] ?? []).map { Lookup(place: $0) } + replacements.filter { $0.condition.mask == 0 }),
+      conditionalLookups: memory.copy(of: replacements.filter { $0.condition.mask != 0 }),
+      calls: memory.copy(of: flat.calls),
+      leadingBytes: memory.copy(of: leading.map { flat.replacements[$0].first ?? Lookup(place: flat.move(to: $0)) }),
+      areLeadingBytesAll: opaqueWord == symmetry.words)
+  }
+
+  private func byteTables(_ images: [UInt8]) -> [UInt8] {
+    var bytes = Array(0...UInt8.max)
+    for (base, kind) in zip(symmetry.bases, symmetry.kinds) {
+      let own = Array(images[base..<base + kind.count])
+      bytes += own + (UInt8(kind.count)...255)
+      bytes += (0..<256).map { set in own.indices.reduce(UInt8(0)) { $0 | UInt8(set >> $1 & 1) << own[$1] } }
+    }
+    return bytes
+  }
+
+  /// The program of a `Permuter` for one permutation, with its maps and short lists unrolled.
+  private struct FlatProgram {
+    let program: [SymmetryOperation]
+    let images: [UInt8]
+    /// By byte of the image.
+    var origins: [Int]
+    var isInMap: [Bool]
+    var replacements: [[Lookup]]
+    var calls: [PermutationTable.Call] = []
+    /// No earlier byte is written by a call, or replaced in several cases of an enum.
+    var firstOpaqueByte: Int
+
+    init(program: [SymmetryOperation], images: [UInt8], bytes: Int) {
+      self.program = program
+      self.images = images
+      origins = Array(0..<bytes)
+      isInMap = Array(repeating: false, count: bytes)
+      replacements = Array(repeating: [], count: bytes)
+      firstOpaqueByte = bytes
+    }
+
+    func move(to byte: Int) -> Move { Move(source: UInt16(origins[byte]), target: UInt16(byte)) }
+
+    func needsMove(to byte: Int) -> Bool { origins[byte] != byte && replacements[byte].first?.condition.mask != 0 }
+
+    func isRun(_ bytes: Range<Int>) -> Bool {
+      bytes.upperBound <= origins.count && bytes.dropFirst().allSatisfy { origins[$0] == origins[$0 - 1] + 1 }
+    }
+
+    mutating func add(_ operations: Range<Int>, at part: Move, if condition: PermutationTable.Condition = .init()) {
+      for index in program.outermost(operations) {
+        let operation = program[index]
+        let inner = index + 1..<Int(operation.end)
+        let field = part.advanced(by: operation.offset)
+        let isFlat = program[inner].allSatisfy { $0.code == .identity || $0.code == .subset }
+        switch operation.code {
+        case .identity, .subset:
+          let byte = Int(field.target)
+          let table = 512 * UInt16(operation.kind) + (operation.code == .subset ? 512 : 256)
+          if !replacements[byte].isEmpty { firstOpaqueByte = min(firstOpaqueByte, byte) }
+          replacements[byte].append(Lookup(place: field, table: table, condition: condition))
+        case .when where isFlat:
+          add(inner, at: part, if: .init(offset: field.source, mask: UInt8(operation.mask), least: operation.value))
+        case .list where isFlat && operation.isOrdered && Int(operation.count) * inner.count <= 8:
+          addList(operation, inner, at: field)
+        case .map: addMap(operation, inner, at: field)
+        default:
+          calls.append(PermutationTable.Call(place: part, operations: index..<inner.upperBound))
+          // The offset of `when` is that of the tag, which can lie behind the payload.
+          let payload = operation.code == .when ? program[inner].map(\.offset) : []
+          firstOpaqueByte = min(firstOpaqueByte, Int(part.target) + Int(payload.reduce(operation.offset, min)))
+        }
+      }
+    }
+
+    private mutating func addList(_ list: SymmetryOperation, _ element: Range<Int>, at field: Move) {
+      // An unused slot is zero, which is the empty set but also the first identity.
+      let needsCount = program[element].contains { $0.code == .identity }
+      for slot in 0..<list.count {
+        let isUsed = PermutationTable.Condition(
+          offset: field.advanced(by: list.countOffset).source, mask: .max, least: UInt8(slot + 1),
+          span: UInt8(list.count))
+        add(
+          element, at: field.advanced(by: list.elementsOffset + slot * list.stride), if: needsCount ? isUsed : .init())
+      }
+    }
+
+    private mutating func addMap(_ map: SymmetryOperation, _ value: Range<Int>, at field: Move) {
+      for key in 0..<map.count {
+        let source = field.advanced(by: key * map.stride).source
+        let target = field.advanced(by: Int32(images[Int(map.base + key)]) * map.stride).target
+        for byte in 0..<Int(map.size) {
+          origins[Int(target) + byte] = Int(source) + byte
+          isInMap[Int(target) + byte] = true
+        }
+        add(value, at: Move(source: source, target: target))
+      }
     }
   }
 }

@@ -1,3 +1,4 @@
+import DistCheckKernel
 import DistCheckRuntime
 
 /// Applies permutations of identities to states. Holds scratch memory; one for each worker thread.
@@ -7,8 +8,12 @@ struct Permuter {
   let words: Int
   let identityCount: Int
   let tables: SymmetryTables
+  /// Nil for a large group.
+  let compiled: PermutationTables?
   private let program: UnsafeMutablePointer<SymmetryOperation>
   private let memory: ScratchMemory = ScratchMemory()
+  /// Unmanaged, because all threads would count references to them.
+  private let links: UnsafeMutableBufferPointer<Unmanaged<Layout.Links>>
   private let programCount: Int
   private let element: UnsafeMutableRawPointer
   /// By identity: the number, within its kind, of the identity that replaces it. There are at most 64 of a kind.
@@ -18,8 +23,10 @@ struct Permuter {
     words = symmetry.words
     identityCount = symmetry.identityCount
     tables = symmetry.tables
+    compiled = PermutationTables(symmetry)
     programCount = symmetry.program.count
     program = memory.copy(of: symmetry.program).baseAddress!
+    links = memory.copy(of: tables.links.map(Unmanaged.passUnretained))
     element = .allocate(byteCount: symmetry.elementSize, alignment: 16)
     images = memory.copy(of: symmetry.kinds.flatMap { Array(0..<UInt8($0.count)) }).baseAddress!
   }
@@ -29,8 +36,21 @@ struct Permuter {
     memory.deallocate()
   }
 
-  /// Writes the image of a state under `images`.
+  /// Writes the image of a state under `images`. The padding of the state is cleared.
   func permute(_ state: UnsafePointer<UInt64>, into target: UnsafeMutablePointer<UInt64>) {
+    if let compiled { permute(state, into: target, by: compiled[images]) } else { interpret(state, into: target) }
+  }
+
+  @inline(never)
+  func permute(
+    _ state: UnsafePointer<UInt64>, into target: UnsafeMutablePointer<UInt64>, by table: UnsafePointer<PermutationTable>
+  ) {
+    target.update(from: state, count: words)
+    table.pointee.apply(to: target, of: state, self)
+  }
+
+  /// Writes the image of a state under `images`, without tables.
+  func interpret(_ state: UnsafePointer<UInt64>, into target: UnsafeMutablePointer<UInt64>) {
     target.update(from: state, count: words)
     run(0, programCount, UnsafeRawPointer(state), UnsafeMutableRawPointer(target))
   }
@@ -40,7 +60,7 @@ struct Permuter {
     (images[base + first], images[base + second]) = (UInt8(second), UInt8(first))
     defer { (images[base + first], images[base + second]) = (UInt8(first), UInt8(second)) }
     var image = state
-    permute(state, into: &image)
+    interpret(state, into: &image)
     return image
   }
 
@@ -71,7 +91,8 @@ struct Permuter {
       case .when:
         let byte = source.load(fromByteOffset: offset, as: UInt8.self)
         if byte & UInt8(truncatingIfNeeded: operation.pointee.mask) == operation.pointee.value {
-          run(index &+ 1, next, source, target)
+          index &+= 1
+          continue
         }
       case .enumeration: runEnumeration(operation, index, next, source + offset, target + offset)
       case .domainSubset:
@@ -141,18 +162,21 @@ struct Permuter {
     let size = Int(operation.pointee.size)
     let elements = target + first
     if operation.pointee.table >= 0 {
-      let links = tables.links[Int(operation.pointee.table)]
-      if links.keepsOrder(source) {
+      let keepsOrder = links[Int(operation.pointee.table)]._withUnsafeGuaranteedRef { links in
+        guard links.keepsOrder(source) else { return false }
         // Stable: those on the same link keep their order.
         sort(elements, count, stride: stride, size: size) { links.link($0) > links.link($1) }
-        return
+        return true
       }
+      if keepsOrder { return }
     }
     if size <= 8 {
       sort(elements, count, stride: stride, size: size) { smallWord($0, size) > smallWord($1, size) }
     } else {
       sort(elements, count, stride: stride, size: size) { left, right in
-        for k in 0..<size {
+        let heads = (left.loadUnaligned(as: UInt64.self).bigEndian, right.loadUnaligned(as: UInt64.self).bigEndian)
+        if heads.0 != heads.1 { return heads.0 > heads.1 }
+        for k in 8..<size {
           let first = left.load(fromByteOffset: k, as: UInt8.self)
           let second = right.load(fromByteOffset: k, as: UInt8.self)
           if first != second { return first > second }
@@ -171,10 +195,9 @@ struct Permuter {
     for k in 1..<count where isAfter(elements + (k &- 1) &* stride, elements + k &* stride) {
       element.copyMemory(from: elements + k &* stride, byteCount: size)
       var position = k
-      repeat {
-        (elements + position &* stride).copyMemory(from: elements + (position &- 1) &* stride, byteCount: size)
-        position &-= 1
-      } while position > 0 && isAfter(elements + (position &- 1) &* stride, element)
+      repeat { position &-= 1 } while position > 0 && isAfter(elements + (position &- 1) &* stride, element)
+      (elements + (position &+ 1) &* stride).copyMemory(
+        from: elements + position &* stride, byteCount: (k &- position &- 1) &* stride &+ size)
       (elements + position &* stride).copyMemory(from: element, byteCount: size)
     }
   }

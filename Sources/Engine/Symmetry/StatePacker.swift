@@ -20,9 +20,9 @@ package struct StatePacker {
 
   @inlinable
   package func pack(_ state: UnsafePointer<UInt64>, into packed: inout [UInt64]) {
-    guard let canonicalizer else { return packing.pack(state, into: &packed) }
+    guard canonicalizer != nil else { return packing.pack(state, into: &packed) }
     scratch.update(from: state, count: packing.stateWords)
-    canonicalizer.canonicalize(scratch)
+    canonicalizer?.canonicalize(scratch)
     packing.pack(scratch, into: &packed)
   }
 

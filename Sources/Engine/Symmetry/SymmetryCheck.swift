@@ -8,14 +8,21 @@ import DistCheckRuntime
 /// difference that shows in other states only is not found. It is enough to compare with the images under permutations
 /// that generate all others: if each of those changes nothing in any state of an orbit, no permutation does.
 ///
+/// `ImageComparison` settles most states. Orbits are compared only where that test fails.
+///
 /// Allocates, and evaluates the specification, which may fail: call it under `catchingTraps`.
-package struct SymmetryCheck {
+package final class SymmetryCheck {
   private let symmetry: Symmetry
   private let system: TransitionSystem
   private let packing: Packing
   private let permuter: Permuter
   private let packer: StatePacker
   private let scan: SuccessorScan
+  private let comparison: ImageComparison
+  /// The generators and then the latest shuffle, as in `Permuter`.
+  private let permutations: UnsafeMutablePointer<UInt8>
+  /// A kind of n identities has n - 1 exchanges and a rotation.
+  private var generatorCount: Int { symmetry.identityCount }
 
   package init(_ symmetry: Symmetry, _ system: TransitionSystem) {
     self.symmetry = symmetry
@@ -24,12 +31,19 @@ package struct SymmetryCheck {
     permuter = Permuter(symmetry)
     packer = StatePacker(packing, symmetry)
     scan = SuccessorScan(system)
+    comparison = ImageComparison(symmetry, system, capacity: symmetry.identityCount + 1)
+    permutations = .allocate(capacity: (symmetry.identityCount + 1) * symmetry.identityCount)
+    for (index, exchanges) in (neighbours.map { [$0] } + symmetry.kinds.indices.map(rotation)).enumerated() {
+      setPermutation(index, to: exchanges)
+    }
   }
 
   package func deallocate() {
     permuter.deallocate()
     packer.deallocate()
     scan.deallocate()
+    comparison.deallocate()
+    permutations.deallocate()
   }
 
   /// Compares a state with images of it: properties, constraint, `mayStop`, and the orbits of the successors of each
@@ -42,6 +56,12 @@ package struct SymmetryCheck {
   /// - Returns: nil when nothing differs.
   package func asymmetry(of state: UnsafePointer<UInt64>, thorough: Bool, seed: Int) -> Flaw? {
     guard !symmetry.kinds.isEmpty else { return nil }
+    setPermutation(generatorCount, to: shuffle(seed: seed))
+    let first = thorough ? 0 : generatorCount
+    if comparison.agrees(state, under: permutations + first * symmetry.identityCount, count: generatorCount + 1 - first)
+    {
+      return nil
+    }
     let state = Array(UnsafeBufferPointer(start: state, count: symmetry.words))
     let before = observe(state)
     if thorough {
@@ -90,6 +110,16 @@ package struct SymmetryCheck {
     var kind: Int
     var first: Int
     var second: Int
+  }
+
+  private func setPermutation(_ index: Int, to exchanges: [Exchange]) {
+    let images = UnsafeMutableBufferPointer(
+      start: permutations + index * symmetry.identityCount, count: symmetry.identityCount)
+    images.baseAddress?.update(from: permuter.images, count: images.count)
+    for exchange in exchanges.reversed() {
+      let base = symmetry.bases[exchange.kind]
+      images.swapAt(base + exchange.first, base + exchange.second)
+    }
   }
 
   private var neighbours: [Exchange] {

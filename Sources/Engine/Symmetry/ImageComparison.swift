@@ -1,0 +1,132 @@
+import DistCheckKernel
+import DistCheckRuntime
+
+/// Tests whether images of a state have its properties, and have exactly the images of its steps. For one thread.
+///
+/// That is more than symmetry needs, but nearly every symmetric specification satisfies it. The test needs no canonical form
+/// and allocates nothing.
+struct ImageComparison {
+  private final class Condition {
+    let holds: (UnsafeRawPointer) -> Bool
+    init(_ holds: @escaping (UnsafeRawPointer) -> Bool) { self.holds = holds }
+  }
+
+  private struct Image {
+    /// As in `Permuter`.
+    var identities: UnsafePointer<UInt8>
+    var table: UnsafePointer<PermutationTable>?
+    /// The sum of hashes that the steps of the image have to give.
+    var steps: UInt64 = 0
+  }
+
+  private let permuter: Permuter
+  private let packing: Packing
+  private let steps: JudgedSteps
+  private let renumber: ((UnsafeMutableRawPointer) -> Void)?
+  private let memory: ScratchMemory = ScratchMemory()
+  /// The state constraint is the last.
+  private let conditions: UnsafeMutableBufferPointer<Unmanaged<Condition>>
+  private let mask: UnsafeMutableBufferPointer<UInt64>
+  private let salts: UnsafeMutableBufferPointer<UInt64>
+  private let images: UnsafeMutablePointer<Image>
+  /// The state, and behind it its images.
+  private let states: UnsafeMutablePointer<UInt64>
+  private let scratch: UnsafeMutablePointer<UInt64>
+
+  /// - Parameter capacity: The most permutations in one comparison.
+  init(_ symmetry: Symmetry, _ system: TransitionSystem, capacity: Int) {
+    permuter = Permuter(symmetry)
+    packing = system.packing
+    steps = JudgedSteps(system)
+    renumber = system.renumber
+    let atoms =
+      system.properties.flatMap(\.predicate.atoms) + [.state(system.mayStop), .state(system.isWithinConstraint)]
+    conditions = memory.copy(
+      of: atoms.compactMap { if case .state(let holds) = $0 { .passRetained(Condition(holds)) } else { nil } })
+    mask = memory.copy(of: symmetry.mask)
+    salts = memory.copy(of: (0..<symmetry.words).map { hash(UInt64($0)) | 1 })
+    images = memory.allocate(capacity)
+    states = memory.allocate((capacity + 1) * symmetry.words)
+    scratch = memory.allocate(symmetry.words)
+  }
+
+  func deallocate() {
+    permuter.deallocate()
+    steps.deallocate()
+    for condition in conditions { condition.release() }
+    memory.deallocate()
+  }
+
+  /// - Parameter permutations: One after another, each as in `Permuter`.
+  func agrees(_ state: UnsafePointer<UInt64>, under permutations: UnsafePointer<UInt8>, count: Int) -> Bool {
+    let count = findImages(of: state, under: permutations, count: count)
+    if count == 0 { return true }
+    let expected = evaluate(states)
+    if expected.isExplored {
+      forEachStep(of: states) { successor, label in
+        for index in 0..<count {
+          permute(successor, into: scratch, as: images[index])
+          images[index].steps &+= digest(scratch, label)
+        }
+      }
+    }
+    return (0..<count).allSatisfy { index in
+      let image = states + (index + 1) * mask.count
+      guard evaluate(image) == expected else { return false }
+      var sum: UInt64 = 0
+      if expected.isExplored { forEachStep(of: image) { sum &+= digest($0, $1) } }
+      return sum == images[index].steps
+    }
+  }
+
+  /// Lists the images that differ from the state and from each other, and returns their number.
+  private func findImages(of state: UnsafePointer<UInt64>, under permutations: UnsafePointer<UInt8>, count: Int) -> Int
+  {
+    let words = mask.count
+    for word in 0..<words { states[word] = state[word] & mask[word] }
+    var found = 0
+    for index in 0..<count {
+      let identities = permutations + index * permuter.identityCount
+      let image = states + (found + 1) * words
+      images[found] = Image(identities: identities, table: permuter.compiled?[identities])
+      permute(states, into: image, as: images[found])
+      if !(0...found).contains(where: { equal(states + $0 * words, image, width: words) }) { found += 1 }
+    }
+    return found
+  }
+
+  private func permute(_ state: UnsafePointer<UInt64>, into target: UnsafeMutablePointer<UInt64>, as image: Image) {
+    if let table = image.table { return permuter.permute(state, into: target, by: table) }
+    permuter.images.update(from: image.identities, count: permuter.identityCount)
+    permuter.interpret(state, into: target)
+  }
+
+  private func evaluate(_ state: UnsafeRawPointer) -> (digest: UInt64, isExplored: Bool) {
+    conditions.reduce((digest: 0, isExplored: true)) { earlier, condition in
+      let holds = condition._withUnsafeGuaranteedRef { $0.holds(state) }
+      return (mix(earlier.digest, holds ? 1 : 2), holds)
+    }
+  }
+
+  /// - Parameter body: Gets a successor in canonical bytes, and a hash of its action and of what the properties say of the step.
+  @inline(__always)
+  private func forEachStep(of state: UnsafePointer<UInt64>, _ body: (UnsafePointer<UInt64>, UInt64) -> Void) {
+    steps.forEach(of: state) { action, successor, failures in
+      if steps.areUnnumbered { renumber?(successor) }
+      packing.clearUnusedPayloads(successor)
+      for word in 0..<mask.count { successor[word] &= mask[word] }
+      body(successor, mix(failures, UInt64(action + 1)))
+    }
+  }
+
+  /// The products do not wait for each other, as those of `hash` do.
+  @inline(__always)
+  private func digest(_ state: UnsafePointer<UInt64>, _ label: UInt64) -> UInt64 {
+    var sum = label
+    for word in 0..<salts.count {
+      let product = state[word].multipliedFullWidth(by: salts[word])
+      sum &+= product.high ^ product.low
+    }
+    return hash(sum)
+  }
+}

@@ -1,0 +1,108 @@
+import DistCheckRuntime
+
+/// One permutation as lists of bytes to move and to look up. That is several times as fast as the program of a `Permuter`,
+/// which is left to run for long lists and for enums with large payloads.
+struct PermutationTable {
+  /// Offsets in the state and in its image.
+  struct Move {
+    var source: UInt16
+    var target: UInt16
+
+    func advanced(by offset: some BinaryInteger) -> Move {
+      Move(source: source + UInt16(offset), target: target + UInt16(offset))
+    }
+  }
+
+  /// A byte of the state lies in a range, under a mask. By default that is always so.
+  struct Condition {
+    var offset: UInt16 = 0
+    var mask: UInt8 = 0
+    var least: UInt8 = 0
+    var span: UInt8 = 0
+  }
+
+  /// A byte of the image is the entry of a table in `bytes` for a byte of the state, if a condition holds.
+  struct Lookup {
+    var place: Move
+    var table: UInt16 = 0
+    var condition: Condition = Condition()
+  }
+
+  /// An operation of the program, for a part of the state.
+  struct Call {
+    var place: Move
+    var operations: Range<Int>
+  }
+
+  /// As in `Permuter`.
+  let images: UnsafeMutableBufferPointer<UInt8>
+  let isIdentity: Bool
+  /// Tables of 256 entries. The first keeps each byte. Then each kind has one for identities and one for sets of them.
+  let bytes: UnsafeMutableBufferPointer<UInt8>
+  /// Moves of eight bytes and of two.
+  let words: UnsafeMutableBufferPointer<Move>
+  let pairs: UnsafeMutableBufferPointer<Move>
+  let lookups: UnsafeMutableBufferPointer<Lookup>
+  let conditionalLookups: UnsafeMutableBufferPointer<Lookup>
+  let calls: UnsafeMutableBufferPointer<Call>
+  /// The bytes in which two images with equal fingerprints can differ, the most significant first. The list ends before the
+  /// first word that a single lookup for each byte cannot compute.
+  let leadingBytes: UnsafeMutableBufferPointer<Lookup>
+  let areLeadingBytesAll: Bool
+
+  /// Turns a copy of a state into its image. The padding of the state is cleared.
+  @inline(__always)
+  func apply(to copy: UnsafeMutableRawPointer, of state: UnsafeRawPointer, _ permuter: Permuter) {
+    @inline(__always)
+    func move<Piece: BitwiseCopyable>(_ moves: UnsafeMutableBufferPointer<Move>, as type: Piece.Type) {
+      for move in moves {
+        (copy + Int(move.target)).storeBytes(of: (state + Int(move.source)).loadUnaligned(as: type), as: type)
+      }
+    }
+    move(words, as: UInt64.self)
+    move(pairs, as: UInt16.self)
+    let source = state.assumingMemoryBound(to: UInt8.self)
+    let target = copy.assumingMemoryBound(to: UInt8.self)
+    for lookup in lookups { target[Int(lookup.place.target)] = entry(lookup, source) }
+    for lookup in conditionalLookups { target[Int(lookup.place.target)] ^= change(lookup, source) }
+    guard !calls.isEmpty else { return }
+    permuter.images.update(from: images.baseAddress!, count: images.count)
+    for call in calls {
+      permuter.run(
+        call.operations.lowerBound, call.operations.upperBound, state + Int(call.place.source),
+        copy + Int(call.place.target))
+    }
+  }
+
+  /// Whether this image of a state is less than another one; nil if only the whole images can tell.
+  @inline(__always)
+  func precedes(_ other: PermutationTable, in state: UnsafeRawPointer) -> Bool? {
+    let source = state.assumingMemoryBound(to: UInt8.self)
+    for index in 0..<leadingBytes.count {
+      let left = leadingByte(index, source)
+      let right = other.leadingByte(index, source)
+      if left != right { return left < right }
+    }
+    return areLeadingBytesAll ? false : nil
+  }
+
+  @inline(__always)
+  private func leadingByte(_ index: Int, _ source: UnsafePointer<UInt8>) -> UInt8 {
+    let lookup = leadingBytes[index]
+    return lookup.condition.mask == 0
+      ? entry(lookup, source) : source[Int(lookup.place.source)] ^ change(lookup, source)
+  }
+
+  @inline(__always)
+  private func entry(_ lookup: Lookup, _ source: UnsafePointer<UInt8>) -> UInt8 {
+    bytes[Int(lookup.table) &+ Int(source[Int(lookup.place.source)])]
+  }
+
+  /// The bits that a lookup flips. Conditions are hard to predict, so there is no branch.
+  @inline(__always)
+  private func change(_ lookup: Lookup, _ source: UnsafePointer<UInt8>) -> UInt8 {
+    let condition = lookup.condition
+    let excess = Int(source[Int(condition.offset)] & condition.mask &- condition.least) &- Int(condition.span) &- 1
+    return (entry(lookup, source) ^ source[Int(lookup.place.source)]) & UInt8(truncatingIfNeeded: excess &>> 8)
+  }
+}
