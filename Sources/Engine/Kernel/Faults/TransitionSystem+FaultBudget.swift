@@ -100,61 +100,86 @@ public final class FaultLimits: @unchecked Sendable {
 
   /// An action that takes its faults from the budget.
   package func limiting(_ action: ActionTable, offset: Int) -> ActionTable.Expand {
-    let (expand, count) = (action.expand, counters.count)
+    let expand = action.expand
+    let words = (counters.count + 7) / 8
+    @inline(__always)
+    func copyCounts(from state: UnsafeRawPointer, to successor: UnsafeMutableRawPointer) {
+      if words == 1 {
+        (successor + offset).storeBytes(of: (state + offset).load(as: UInt64.self), as: UInt64.self)
+      } else if words > 1 {
+        (successor + offset).copyMemory(from: state + offset, byteCount: 8 * words)
+      }
+    }
     guard let fault = action.fault, let kind = kinds.firstIndex(of: fault) else {
       return { state, buffer, first, limit in
         let (start, room) = (buffer.pointee.next, buffer.pointee.room)
         let next = expand(state, buffer, first, limit)
         for k in 0..<room &- buffer.pointee.room {
-          (start + (k &* buffer.pointee.stride &+ offset)).copyMemory(from: state + offset, byteCount: count)
+          copyCounts(from: state, to: start + k &* buffer.pointee.stride)
         }
         return next
       }
     }
-    let isFaulty = action.isFaulty
+    // The closure reads only what it has captured, so that threads count no references.
+    let isAlwaysFault = action.isFaulty == nil
+    let isFaulty = action.isFaulty ?? { _, _ in true }
+    let hasOutcomes = action.outcomes != nil
+    let allowance = Allowance(
+      isAny: budget.limit(of: fault) > 0, own: counterOffsets[kind].map { (offset + $0, counters[$0]) },
+      total: totalOffset.map { (offset + $0, counters[$0]) })
     return { [self] state, buffer, first, limit in
       func taking(_ first: Int, _ limit: Int) -> Int {
         let before = buffer.pointee
         let next = expand(state, buffer, first, limit)
         for k in 0..<before.room &- buffer.pointee.room {
-          let counts = before.next + (k &* before.stride &+ offset)
-          counts.copyMemory(from: state + offset, byteCount: count)
-          if isFaulty?(state, Int(before.ordinals[k])) ?? true { take(kind, counts) }
+          let successor = before.next + k &* before.stride
+          copyCounts(from: state, to: successor)
+          if isFaulty(state, Int(before.ordinals[k])) { allowance.take(in: successor) }
         }
         return next
       }
-      if allows(kind, state + offset) { return taking(first, limit) }
+      func firstEnabled(from first: Int) -> Int {
+        var full = buffer.pointee
+        full.room = 0
+        return expand(state, &full, first, limit)
+      }
+      if allowance.isLeft(in: state) { return taking(first, limit) }
       // The effect of a fault that cannot happen is not evaluated, since it may fail.
-      guard let isFaulty else {
+      if isAlwaysFault {
         // Whether there is one at all is asked until the first was seen.
-        if !isRefused(kind) && action.firstEnabled(in: state, from: first, limit) >= 0 { refuse(kind) }
+        if !isRefused(kind) && firstEnabled(from: first) >= 0 { refuse(kind) }
         return -1
       }
-      var ordinal = action.firstEnabled(in: state, from: first, limit)
+      var ordinal = firstEnabled(from: first)
       while ordinal >= 0 {
         if isFaulty(state, ordinal) {
           refuse(kind)
         } else if taking(ordinal, ordinal &+ 1) >= 0 {
           return ordinal
         }
-        ordinal = action.firstEnabled(in: state, from: action.ordinal(after: ordinal, in: state), limit)
+        ordinal = firstEnabled(from: hasOutcomes ? action.ordinal(after: ordinal, in: state) : ordinal &+ 1)
       }
       return -1
     }
   }
 
-  private func allows(_ kind: Int, _ counts: UnsafeRawPointer) -> Bool {
-    if let total = totalOffset, Int(counts.load(fromByteOffset: total, as: UInt8.self)) == counters[total] {
-      return false
-    }
-    guard let offset = counterOffsets[kind] else { return budget.limit(of: kinds[kind]) > 0 }
-    return Int(counts.load(fromByteOffset: offset, as: UInt8.self)) < counters[offset]
-  }
+  /// The counters that limit one kind of faults, by their offsets in a state.
+  private struct Allowance {
+    var isAny: Bool
+    var own: (offset: Int, limit: Int)?
+    var total: (offset: Int, limit: Int)?
 
-  private func take(_ kind: Int, _ counts: UnsafeMutableRawPointer) {
-    for case let offset? in [counterOffsets[kind], totalOffset] {
-      counts.storeBytes(
-        of: counts.load(fromByteOffset: offset, as: UInt8.self) &+ 1, toByteOffset: offset, as: UInt8.self)
+    func isLeft(in state: UnsafeRawPointer) -> Bool {
+      let counts = state.assumingMemoryBound(to: UInt8.self)
+      if let total, counts[total.offset] >= total.limit { return false }
+      if let own, counts[own.offset] >= own.limit { return false }
+      return isAny
+    }
+
+    func take(in state: UnsafeMutableRawPointer) {
+      let counts = state.assumingMemoryBound(to: UInt8.self)
+      if let own { counts[own.offset] &+= 1 }
+      if let total { counts[total.offset] &+= 1 }
     }
   }
 

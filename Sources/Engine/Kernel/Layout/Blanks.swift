@@ -92,7 +92,16 @@ public struct Blanks: @unchecked Sendable {
       }
       return first == second ? 0 : first < second ? -1 : 1
     }
-    for k in 0..<size {
+    var start = 0
+    @inline(__always)
+    func word(_ bytes: UnsafeRawPointer) -> UInt64 { (bytes + start).loadUnaligned(as: UInt64.self).bigEndian }
+    while start &+ 8 <= size {
+      if (word(left) ^ word(right)) & word(mask) != 0 {
+        return word(left) & word(mask) < word(right) & word(mask) ? -1 : 1
+      }
+      start &+= 8
+    }
+    for k in start..<size {
       let first = left.load(fromByteOffset: k, as: UInt8.self) & mask[k]
       let second = right.load(fromByteOffset: k, as: UInt8.self) & mask[k]
       if first != second { return first < second ? -1 : 1 }

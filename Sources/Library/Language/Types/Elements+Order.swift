@@ -1,3 +1,5 @@
+import DistCheckKernel
+
 // The order of elements by their bytes, in which bags, sets and networks keep them. Comparisons skip padding
 // (``Blanks``); a program looks up a type's padding only if some type has any. Callers clear the unused payload bytes of an
 // element before they look for it.
@@ -18,9 +20,10 @@ extension Elements {
 
   @inlinable @inline(never)
   func positionIgnoringPadding(of element: Element) -> (index: Int, isPresent: Bool) {
+    let padding = UnusedBytes.padding(of: Element.self)
     var index = 0
     while index < count {
-      let order = UnusedBytes.compare(storage[index], element)
+      let order = UnusedBytes.compare(storage[index], element, skipping: padding)
       if order >= 0 { return (index, order == 0) }
       index &+= 1
     }

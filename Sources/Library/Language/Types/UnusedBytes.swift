@@ -55,10 +55,20 @@ enum UnusedBytes {
   /// Compares two cleared values by their bytes, and skips padding.
   @inlinable @inline(never)
   static func compare<T: BitwiseCopyable>(_ left: T, _ right: T) -> Int {
-    guard MemoryLayout<T>.size > 0, let unusedBytes = unusedBytes(of: T.self), unusedBytes.isPadded else {
-      return compareBytes(left, right)
-    }
-    return withMemory(of: left) { left in withMemory(of: right) { unusedBytes.compare(left, $0) } }
+    compare(left, right, skipping: padding(of: T.self))
+  }
+
+  @inlinable @inline(__always)
+  static func compare<T: BitwiseCopyable>(_ left: T, _ right: T, skipping padding: Blanks?) -> Int {
+    guard let padding else { return compareBytes(left, right) }
+    return withMemory(of: left) { left in withMemory(of: right) { padding.compare(left, $0) } }
+  }
+
+  /// Nil for a type without padding.
+  @inlinable @inline(__always)
+  static func padding<T: BitwiseCopyable>(of type: T.Type) -> Blanks? {
+    guard MemoryLayout<T>.size > 0, let unusedBytes = unusedBytes(of: type), unusedBytes.isPadded else { return nil }
+    return unusedBytes
   }
 
   @inlinable @inline(__always)
