@@ -148,7 +148,7 @@ let package = Package(
         "CDistCheckEngine", "DistCheck", "DistCheckCluster", "DistCheckConformance", "DistCheckKernel",
         "DistCheckEngine",
         "DistCheckLanguage", "DistCheckRuntime", "DistCheckSearch", "DistCheckStateSpace", "DistCheckSymmetry",
-        "DistCheckTemporal", "TestSupport",
+        "DistCheckTables", "DistCheckTemporal", "TestSupport",
       ]),
     .testTarget(
       name: "ExportsTests",

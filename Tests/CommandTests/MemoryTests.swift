@@ -63,7 +63,7 @@ import Testing
     #expect(report["distinctStates"] as? Int == states)
     #expect(try #require(report["searchMemoryBytes"] as? Int) < 7 * states)
     let contention = try #require(report["contention"] as? [String: Any])
-    #expect(contention.keys.sorted() == ["idleSeconds", "lostExchanges", "meetings"])
+    #expect(contention.keys.sorted() == ["idleSeconds", "lostExchanges", "meetings", "serialSeconds"])
     #expect(try #require(contention["meetings"] as? Int) > 100)
   }
 

@@ -1,5 +1,6 @@
 import CDistCheckEngine
 import DistCheck
+import Foundation
 import TestSupport
 import Testing
 
@@ -25,6 +26,10 @@ private struct Clocks: Specification {
 @Suite(.timed) struct SharedTableTests {
   /// - Parameter reads: How many clocks each action admits to reading.
   private func search(limit: Int, _ thresholds: TableThresholds, reads: [Int] = [1, 2]) throws -> CheckResult {
+    try checker(limit: limit, thresholds, reads: reads).check()
+  }
+
+  private func checker(limit: Int, _ thresholds: TableThresholds, reads: [Int] = [1, 2]) throws -> Checker {
     var system = try Clocks(limit: limit).lowered()
     let size = system.layout.size / 3
     for (index, action) in system.actions.enumerated() {
@@ -39,7 +44,7 @@ private struct Clocks: Specification {
     options.searchThresholds.sources = 2
     options.tables = thresholds
     options.tables.isTracedByHand = true
-    return Checker(system, options: options).check()
+    return Checker(system, options: options)
   }
 
   /// With the highest limit, the index has to grow.
@@ -53,6 +58,28 @@ private struct Clocks: Specification {
     #expect(result.verdict == .holds && result.distinctStates == pairs * (limit + 1))
     #expect(result.generatedStates == 1 + 3 * pairs * (2 * limit + 1))
     #expect(result.facts.tables?.givenUp == nil && 2 * (result.facts.tables?.states ?? 0) > result.distinctStates)
+  }
+
+  /// The search is given up again and again, and goes on with tables and without them in turn.
+  @Test(arguments: [1, 2, 3, 1000]) func aCheckpointHasNoNumbers(rows: Int) throws {
+    let workspace = try Workspace()
+    let folder = workspace.folder.appending(path: "saved").path
+    var checker = try checker(limit: 7, TableThresholds(rows: rows))
+    checker.options.checkpoint = CheckpointOptions(folder: folder)
+    checker.options.threads = 1
+    checker.options.searchThresholds.rendezvousPerCheckpoint = 3
+    checker.options.searchThresholds.rendezvousBeforeDeath = 40
+    var result = checker.check()
+    var rounds = 0
+    while result.isAbandoned {
+      rounds += 1
+      checker.options.tables.use = rounds == 2 ? .never : .always
+      if rounds == 3 { checker.options.searchThresholds.rendezvousBeforeDeath = nil }
+      result = try checker.resume(from: folder)
+    }
+    #expect(rounds == 3 && result.facts.tables?.states ?? 0 > 0)
+    #expect(result.verdict == .holds && result.distinctStates == 8 * 8 * 8 && result.generatedStates == 1 + 3 * 64 * 15)
+    withExtendedLifetime(workspace) {}
   }
 
   @Test func theUsualSampleNoticesAForgottenRead() throws {

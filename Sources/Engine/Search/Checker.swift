@@ -220,7 +220,7 @@ public struct Checker {
       search.sieveFile = options.sieveFile.map { ($0, behaviourOfSieve ?? { system.behaviour }) }
     }
     search.isFollowedByChecks = leavesCheckpoint || system.properties.contains { $0.kind == .possible }
-    if allowsTables, let trees = search as? BreadthFirstSearch<CompactStore> {
+    if allowsTables, spill == nil, let trees = search as? BreadthFirstSearch<CompactStore> {
       trees.tableSupervisor = TableSupervisor(trees, options.tables)
     }
     let before = ce_work_for(search.watchdog.identity)
@@ -264,9 +264,9 @@ public struct Checker {
 
   var workers: Int { options.threads ?? Machine.processors }
 
-  /// Keys that are made of the numbers of parts mean nothing on a disk or on another rank.
+  /// Keys that are made of the numbers of parts mean nothing in a spill or on another rank.
   private var allowsTables: Bool {
-    options.tables.use != .never && !options.needsCompactStorage && world == nil && !options.checksItself
+    options.tables.use != .never && world == nil && !options.checksItself
       && !options.sumsSteps && system.relation == nil && system.deadValues.isEmpty && system.abstractView == nil
   }
 

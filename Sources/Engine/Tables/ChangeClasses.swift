@@ -1,4 +1,5 @@
 internal import CDistCheckEngine
+import DistCheckRuntime
 import Synchronization
 
 /// Sorts the changes to the projections of predicates into 63 classes, so that one word says which changes the steps of a
@@ -7,27 +8,37 @@ import Synchronization
 /// Each part of a projection has a range of classes. A change belongs to the first part that it changes, and gets the next
 /// class that is free for the value which this part has in the projection. The key of a projection tells these values, so with the
 /// key a class stands for one change.
-final class ChangeClasses: Sendable {
+final class ChangeClasses {
   private struct Owner: Hashable {
     var predicate: Int
     var word: UInt64
   }
 
-  private struct Classes {
-    /// By predicate, a bit for each part of its projection.
-    var parts: [UInt64] = []
-    var changes: [Owner: [UInt64]] = [:]
+  /// The owners are spread over many locks, so that workers seldom wait for each other.
+  private final class Shard: Sendable {
+    let changes: Mutex<[Owner: [UInt64]]> = Mutex([:])
   }
 
   /// Stands for all changes that have got no class. No answer is remembered for this class.
   private static let unclassified = 63
-  private let classes = Mutex(Classes())
+  private let shards: [Shard] = (0..<64).map { _ in Shard() }
+  private let ownerCount: Atomic<Int> = Atomic(0)
+  /// By predicate, a bit for each part of its projection.
+  private var parts: [UInt64] = []
 
   /// An estimate of the memory in use.
-  var byteCount: Int { classes.withLock { 128 * $0.changes.count } }
+  var byteCount: Int { 128 * ownerCount.load(ordering: .relaxed) }
 
-  /// Forgets all classes. The caller has to forget all patterns and answers, too.
-  func reset(parts: [UInt64]) { classes.withLock { $0 = Classes(parts: parts) } }
+  /// Forgets all classes, while no worker is at work. The caller has to forget all patterns and answers, too.
+  func reset(parts: [UInt64]) {
+    self.parts = parts
+    ownerCount.store(0, ordering: .relaxed)
+    for shard in shards { shard.changes.withLock { $0 = [:] } }
+  }
+
+  private func shard(of owner: Owner) -> Shard {
+    shards[slot(hash: mix(owner.word, owner.predicate.word), of: shards.count)]
+  }
 
   /// Adds the outcomes of a new pattern, and their questions, to its tallies.
   func tally(_ pattern: RowPattern) {
@@ -41,12 +52,12 @@ final class ChangeClasses: Sendable {
   /// - Parameter key: Tells what a part of that state adds to the key of the predicate's projection.
   func changes(in tally: UInt64, of predicate: Int, key: (Int) -> UInt64) -> Set<UInt64>? {
     guard tally >> Self.unclassified == 0 else { return nil }
-    let parts = Array(classes.withLock { $0.parts[predicate] }.bits)
+    let parts = Array(parts[predicate].bits)
     return Set(
       tally.bits.compactMap { number in
         let (position, index) = number.quotientAndRemainder(dividingBy: Self.unclassified / parts.count)
         let owner = Owner(predicate: predicate, word: ce_question.owner(parts[position], key: key(parts[position])))
-        return classes.withLock { $0.changes[owner]?.dropFirst(index).first }
+        return shard(of: owner).changes.withLock { $0[owner]?.dropFirst(index).first }
       })
   }
 
@@ -55,15 +66,16 @@ final class ChangeClasses: Sendable {
     let owner = Owner(predicate: question.predicate, word: question.owner)
     // An outcome can lead outside without changing the constraint's projection, while that projection lacks an atom.
     guard change != 0 else { return Self.unclassified }
-    return classes.withLock { classes in
-      let parts = classes.parts[owner.predicate]
+    return shard(of: owner).changes.withLock { classes in
+      let parts = parts[owner.predicate]
       let width = Self.unclassified / parts.nonzeroBitCount
       func index(in changes: inout [UInt64]) -> Int? {
+        if changes.isEmpty { ownerCount.add(1, ordering: .relaxed) }
         if changes.count < width && !changes.contains(change) { changes.append(change) }
         return changes.firstIndex(of: change)
       }
       let first = width * (parts & (1 << question.ownerPart - 1)).nonzeroBitCount
-      return index(in: &classes.changes[owner, default: []]).map { first + $0 } ?? Self.unclassified
+      return index(in: &classes[owner, default: []]).map { first + $0 } ?? Self.unclassified
     }
   }
 }

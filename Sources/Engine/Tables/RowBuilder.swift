@@ -25,7 +25,7 @@ struct RowBuilder {
   /// The pattern without its tallies, and the offset of each edge's instances in that pattern.
   private let pattern = UnsafeMutablePointer<UInt64>.allocate(capacity: mostWords + 2 * capacity)
   private let lists = UnsafeMutablePointer<Int>.allocate(capacity: Int(CE_MOST_DIMENSIONS))
-  private var free = (patterns: 0..<0, bodies: 0..<0)
+  private var free = (patterns: 0..<0, bodies: 0..<0, entries: 0)
 
   func deallocate() {
     questions.deallocate()
@@ -36,8 +36,8 @@ struct RowBuilder {
     lists.deallocate()
   }
 
-  /// Drops the reserved words, after the tables were cleared.
-  mutating func forgetMemory() { free = (0..<0, 0..<0) }
+  /// Drops the reserved words and slots, after the tables were cleared.
+  mutating func forgetMemory() { free = (0..<0, 0..<0, 0) }
 
   mutating func begin(known: UInt64) {
     (self.known, header, outcomeWords, deferredCount, edges, isUnfit) = (known, ce_pattern(), 0, 0, 0, false)
@@ -97,6 +97,14 @@ struct RowBuilder {
     return row
   }
 
+  /// Lets other workers find a row or a pattern, if there is room in the index.
+  mutating func publish(_ slot: ce_slot, in tables: TransitionTables) {
+    if free.entries == 0 { free.entries = tables.reserveEntries() }
+    guard free.entries > 0 else { return }
+    free.entries -= 1
+    ce_publish_row(tables.shared, slot)
+  }
+
   // MARK: Patterns
 
   /// Writes `pattern` and `lists`, and returns the number of words.
@@ -127,7 +135,7 @@ struct RowBuilder {
     (rows + start).update(repeating: 0, count: tallyWords)
     (rows + start + tallyWords).update(from: pattern, count: count)
     tables.classes.tally(RowPattern(words: rows + start + tallyWords))
-    if found == 0 { tables.publish(ce_slot(tag: tag, row: (start + tallyWords).word)) }
+    if found == 0 { publish(ce_slot(tag: tag, row: (start + tallyWords).word), in: tables) }
     return start + tallyWords
   }
 
@@ -140,21 +148,4 @@ struct RowBuilder {
     free = free.lowerBound + words..<free.upperBound
     return free.lowerBound - words
   }
-}
-
-/// The positions of the bits that are set in a word, from the lowest on.
-struct SetBits: Sequence, IteratorProtocol {
-  fileprivate var rest: UInt64
-
-  @inline(__always)
-  mutating func next() -> Int? {
-    guard rest != 0 else { return nil }
-    defer { rest &= rest &- 1 }
-    return rest.trailingZeroBitCount
-  }
-}
-
-extension UInt64 {
-  @inline(__always)
-  var bits: SetBits { SetBits(rest: self) }
 }

@@ -23,6 +23,7 @@ struct RowFiller {
   /// Whether the last descent has asked for a new or larger projection. The results of such a descent may be wrong.
   private(set) var wishes = false
   private(set) var hasFailed = false
+  private(set) var filledRows = 0
   /// Successors in the last descent that violate an invariant or reach a goal.
   private(set) var findings: [(property: Int, state: [UInt64])] = []
   /// How often the answer of each predicate was not known.
@@ -252,7 +253,8 @@ struct RowFiller {
       return nil
     }
     guard let written = row.write(to: tables) else { return nil }
-    tables.publish(written, tag: tag)
+    filledRows += 1
+    if tables.admitsRow() { row.publish(ce_slot(tag: tag.word, row: written.word), in: tables) }
     return written
   }
 

@@ -5,69 +5,107 @@ import DistCheckSystem
 ///
 /// *Work* is the number of states that the search has explored or generated so far.
 package final class TableTrial {
+  /// Totals since the tables were begun.
+  private struct Account {
+    var time: Duration = .zero
+    var work: Int = 0
+    var lookups: Int = 0
+    var rows: Int = 0
+  }
+
   package let thresholds: TableThresholds
+  private let clock: () -> Duration
+  /// The processor time that tables may lose in any case.
+  private let grace: Duration
   private var isBegun = false
+  /// The time of the search from which on tables are tried; zero for the first attempt.
+  private var nextAttempt: Duration = .zero
   /// The time for a unit of work in each of the last levels without tables.
   private var plainTimes: [Duration] = []
   private var mark = (time: Duration.zero, work: 0)
-  /// Time and work since the tables were begun: until now, and until the last review.
-  private var spent = (time: Duration.zero, work: 0)
-  private var reviewed = (time: Duration.zero, work: 0)
+  private var spent: Account = Account()
+  private var reviewed: Account = Account()
   private var levelSize = 1
-  private var workBefore = 0
 
-  /// The processor time that tables may lose in any case.
-  private var grace: Duration
+  private var plain: Duration { plainTimes.min() ?? .zero }
 
   /// - Parameter workers: The number of threads. The grace grows with it, because a waiting thread also uses processor time.
-  package init(_ thresholds: TableThresholds, workers: Int) {
-    (self.thresholds, grace) = (thresholds, thresholds.grace * workers)
+  package init(_ thresholds: TableThresholds, workers: Int, clock: (() -> Duration)? = nil) {
+    self.thresholds = thresholds
+    self.clock = clock ?? Self.processorTime
+    grace = thresholds.grace * workers
   }
 
-  /// Starts the clock for a level. Returns true once, when tables are to be tried.
+  /// Starts the clock for a level. Returns true when tables are to be tried.
   ///
   /// - Parameter isTypical: Whether the time of this level says anything about later ones.
   package func beginLevel(size: Int, storedStates: Int, work: Int, isTypical: Bool) -> Bool {
-    (levelSize, mark) = (size, (Self.now, work))
-    if !isTypical { mark.work = .max }
+    // Once the levels shrink, too little of the search is left to pay for converting its states.
+    let isDue = nextAttempt == .zero || plain * work >= nextAttempt && size > levelSize
+    levelSize = size
+    mark = (clock(), isTypical ? work : .max)
     let isLarge = storedStates >= thresholds.leastStates && size >= thresholds.leastLevel && !plainTimes.isEmpty
-    guard !isBegun, thresholds.use == .always || isLarge else { return false }
-    (isBegun, workBefore) = (true, work)
-    // The costlier a step is, the longer the first rows take, and the more there is to gain.
-    grace = max(grace, (plainTimes.min() ?? .zero) * work * 4)
+    guard !isBegun, thresholds.use == .always || isLarge && isDue else { return false }
+    isBegun = true
     return true
   }
 
   /// Adds the time and work since the last mark. The search calls this after each level, so the time between levels does not count.
   package func note(work: Int) {
     guard work >= mark.work else { return }
-    let (time, done) = (Self.now - mark.time, work - mark.work)
+    let time = clock() - mark.time
+    let done = work - mark.work
     mark = (mark.time + time, work)
     if isBegun {
-      spent = (spent.time + time, spent.work + done)
+      spent.time += time
+      spent.work += done
     } else if 2 * levelSize >= thresholds.leastLevel && done > 0 {
       plainTimes = plainTimes.suffix(2) + [time / done]
     }
   }
 
-  /// Tables are slowest at first, when every row is new. So they may lose some time, and are given up if they go on losing.
-  package func isLost(work: Int) -> Bool {
-    note(work: work)
-    let recent = spent.time - reviewed.time
-    guard thresholds.use == .auto, var plain = plainTimes.min(), recent > max(grace, spent.time) / 8
-    else { return false }
-    defer { reviewed = spent }
-    // A long search without tables is faster than its first levels, and may get a sieve.
-    if spent.time > grace * 16 { plain = plain * 4 / 5 }
-    let (loss, allowed) = (spent.time - plain * spent.work, max(grace, plain * work * thresholds.mostLoss))
-    let recentPlain = plain * (spent.work - reviewed.work)
-    // Tables that are nearly as fast as the compiled code by now are about to overtake it. And the first few levels
-    // show little but the cost of setting them up.
-    let isPromising = recent <= recentPlain * 1.5 || spent.work < workBefore * 4
-    return recent > recentPlain && loss > allowed * (isPromising ? 2 : 1)
+  /// Leaves out the time since the last mark, because giving the tables up would not bring it back.
+  package func skipTime() { mark.time = clock() }
+
+  /// Whether the parts have so many values that few rows would be used twice.
+  package func areTooMany(values: Int, states: Int) -> Bool {
+    thresholds.use == .auto && values > max(1000, states / 4)
   }
 
-  private static var now: Duration {
+  /// How soon `isLost` should be asked again; nil while the tables are ahead.
+  package var reviewInterval: Duration? {
+    thresholds.use == .auto && spent.time >= plain * spent.work ? max(grace, spent.time) / 4 : nil
+  }
+
+  /// Tables are slowest at first, when every row is new. So they may lose some time: the more, the fewer lookups miss.
+  package func isLost(work: Int, lookups: Int, rows: Int) -> Bool {
+    note(work: work)
+    spent.lookups = lookups
+    spent.rows = rows
+    let recent = spent.time - reviewed.time
+    guard thresholds.use == .auto, recent > max(grace, spent.time) / 8 else { return false }
+    defer { reviewed = spent }
+    // A long search without tables is faster than its first levels, and may get a sieve.
+    let plain = spent.time > grace * 32 ? plain * 4 / 5 : plain
+    let recentPlain = plain * (spent.work - reviewed.work)
+    let misses = Double(rows - reviewed.rows) / Double(max(1, lookups - reviewed.lookups))
+    // The costlier a step is, the longer the first rows take, and the more there is to gain.
+    let patience = max(grace, min(plain * (work - spent.work), thresholds.grace * 3))
+    let isPromising = misses < 0.1 || recent <= recentPlain * 1.5
+    let allowed = (misses > 0.4 ? grace : patience * (isPromising ? 3 : 2)) + plain * work * thresholds.mostLoss
+    return recent > recentPlain && spent.time - plain * spent.work > allowed
+  }
+
+  /// Ends an attempt. A search that goes on much longer can afford a more patient one.
+  package func end(work: Int, lookups: Int, rows: Int) {
+    isBegun = false
+    nextAttempt = max(thresholds.grace * 200, plain * work * 16)
+    spent = Account(lookups: lookups, rows: rows)
+    reviewed = spent
+    mark.work = .max
+  }
+
+  private static func processorTime() -> Duration {
     var time = timespec()
     clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &time)
     return .seconds(time.tv_sec) + .nanoseconds(time.tv_nsec)

@@ -47,12 +47,12 @@ package final class TransitionTables {
   private let rows: PagedMemory
   private var index: PagedMemory
   private let usedWords = Atomic(0)
+  /// Counted only if `mostRows` sets a limit.
   private let rowCount = Atomic(0)
-  /// The rows and patterns in the index.
+  /// The rows and patterns in the index, and the slots that workers have reserved.
   private let entryCount = Atomic(0)
   private var mostUsedWords = 0
   private var mostWords: Int
-  private var clearedRows = 0
   private let workerCount: Int
   private let givesUp = Atomic(false)
   private let cause: Mutex<TableObstacle?> = Mutex(nil)
@@ -147,7 +147,7 @@ package final class TransitionTables {
   }
 
   /// Rows that were ever filled.
-  package var filledRows: Int { clearedRows + rowCount.load(ordering: .relaxed) }
+  package var filledRows: Int { workers.reduce(0) { $0 + $1.filler.pointee.filledRows } }
   package var comparisonInterval: Int { thresholds.comparisonInterval }
   package var hasDirectPredicates: Bool { directPredicates != 0 }
   package var valueCount: Int { numbers.valueCount }
@@ -207,14 +207,14 @@ package final class TransitionTables {
     return end + 64 < rows.byteCount / 8 ? end - words : nil
   }
 
-  /// Lets other workers find a row or a pattern, if there is room in the index.
-  func publish(_ slot: ce_slot) {
-    if entryCount.add(1, ordering: .relaxed).newValue <= indexSlots / 4 * 3 { ce_publish_row(shared, slot) }
+  /// Reserves some slots of the index, so that workers seldom write to its counter. Returns how many.
+  func reserveEntries() -> Int {
+    let count = min(32, max(1, indexSlots / 16 / workerCount))
+    return entryCount.add(count, ordering: .relaxed).newValue <= indexSlots / 4 * 3 ? count : 0
   }
 
-  func publish(_ row: Row, tag: RowTag) {
-    guard rowCount.add(1, ordering: .relaxed).newValue <= thresholds.mostRows else { return }
-    publish(ce_slot(tag: tag.word, row: row.word))
+  func admitsRow() -> Bool {
+    thresholds.mostRows == .max || rowCount.add(1, ordering: .relaxed).newValue <= thresholds.mostRows
   }
 
   // MARK: While no worker is at work
@@ -222,7 +222,7 @@ package final class TransitionTables {
   /// Grants the wishes, and makes room for more rows.
   ///
   /// - Parameter mostBytes: The memory that the rows may take from now on.
-  package func maintain(mostBytes: Int) {
+  package func maintain(mostBytes: Int, _ pool: WorkerPool) {
     if thresholds.checksInvariants && !isGivenUp && !isOutdated {
       numbers.checkInvariants()
       RowCheck(tables: shared.pointee, usedWords: usedWords.load(ordering: .relaxed), code: code).checkIndex()
@@ -236,7 +236,7 @@ package final class TransitionTables {
       let (changesProjections, wasOutdated) = (!wishes.isEmpty || wastefulPredicates != 0, isOutdated)
       if changesProjections { try grant(wishes) }
       if changesProjections || wasOutdated || isFull { return clear() }
-      if needsMaintenance { try enlargeIndex() }
+      if needsMaintenance { try enlargeIndex(pool) }
     } catch { giveUp(.noRoom) }
   }
 
@@ -317,7 +317,7 @@ package final class TransitionTables {
     generation += 1
     numbersAll = wantsAllNumbered.load(ordering: .relaxed)
     entryCount.store(0, ordering: .relaxed)
-    clearedRows += rowCount.exchange(0, ordering: .relaxed)
+    rowCount.store(0, ordering: .relaxed)
     mostUsedWords = max(mostUsedWords, usedWords.load(ordering: .relaxed))
     index.base.initializeMemory(as: UInt8.self, repeating: 0, count: index.byteCount)
     useIndex()
@@ -330,7 +330,7 @@ package final class TransitionTables {
     usedWords.store((edge + 1 + all.wordCount + 7) & -8, ordering: .relaxed)
   }
 
-  private func enlargeIndex() throws(OutOfMemory) {
+  private func enlargeIndex(_ pool: WorkerPool) throws(OutOfMemory) {
     var slots = indexSlots
     // Moving the entries takes time, so a small index grows fast.
     while slots < (slots < 1 << 17 ? 6 : 4) * entryCount.load(ordering: .relaxed) { slots *= 2 }
@@ -339,7 +339,10 @@ package final class TransitionTables {
     defer { old.release() }
     index = larger
     useIndex()
-    ce_publish_rows(shared, old.base.assumingMemoryBound(to: ce_slot.self), oldSlots)
+    pool.forEachRange(of: oldSlots, by: 1 << 11) { _, range in
+      ce_publish_rows(shared, old.base.assumingMemoryBound(to: ce_slot.self) + range.lowerBound, range.count)
+      return true
+    }
   }
 
   private func useIndex() {

@@ -72,9 +72,10 @@ extension Interaction.Message: JSONRecord {
 }
 
 extension Contention: JSONRecord {
-  package static let blank: Self = Self(meetings: 0, idleSeconds: 0, lostExchanges: 0)
+  package static let blank: Self = Self(meetings: 0, idleSeconds: 0, serialSeconds: 0, lostExchanges: 0)
   package static let keys: [JSONKey<Self>] = [
     .key("meetings", \.meetings), .key("idleSeconds", \.idleSeconds), .key("lostExchanges", \.lostExchanges),
+    .later("serialSeconds", \.serialSeconds),
   ]
 }
 

@@ -20,6 +20,7 @@ package final class WorkerPool {
     var isOver = false
     var body: ((Int) -> Void)?
     var gainedTime = Duration.zero
+    var parallelTime = Duration.zero
     var lostExchanges = 0
   }
 
@@ -28,6 +29,8 @@ package final class WorkerPool {
   package var lostExchanges: Int { shared.pointee.lostExchanges }
   /// How long the others have worked, less the time that the first worker has waited for them.
   package var gainedTime: Duration { shared.pointee.gainedTime }
+  /// How long work was handed out to all workers.
+  package var parallelTime: Duration { shared.pointee.parallelTime }
 
   package init(count: Int) { self.count = max(1, count) }
 
@@ -55,6 +58,7 @@ package final class WorkerPool {
     if alone || count == 1 { return work(0) }
     withoutActuallyEscaping(work) { body in
       startThreads()
+      let start = ContinuousClock.now
       condition.withLock {
         shared.pointee.body = body
         shared.pointee.working = count - 1
@@ -70,6 +74,7 @@ package final class WorkerPool {
         while shared.pointee.working > 0 { condition.wait() }
         shared.pointee.body = nil
         shared.pointee.gainedTime -= .now - done
+        shared.pointee.parallelTime += .now - start
         shared.pointee.lostExchanges += Int(ce_take_lost_exchanges())
       }
     }

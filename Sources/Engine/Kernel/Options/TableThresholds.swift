@@ -14,7 +14,7 @@ package struct TableThresholds: Equatable, Sendable {
   package var leastLevel = 192
   /// The time that tables may lose in any case before they are given up, and their share of a search's time.
   package var grace = Duration.milliseconds(30)
-  package var mostLoss = 0.03
+  package var mostLoss = 0.05
   /// The tables are cleared when they have more rows.
   package var mostRows = Int.max
   /// Values of one part.

@@ -18,7 +18,8 @@ extension BreadthFirstSearch {
     guard let checkpointer else { return }
     checkpointer.schedule.write { options throws(FileError) in
       try prepareForCheckpoint(in: options.folder)
-      try checkpointer.write(options) { snapshot }
+      func write() throws(FileError) { try checkpointer.write(options) { snapshot } }
+      if let tableSupervisor { try tableSupervisor.withPlainKeys(for: options.folder, write) } else { try write() }
     }
   }
 

@@ -439,7 +439,7 @@ final class BreadthFirstSearch<Store: StateStore> {
     if spiller == nil && byteCount > bounds.memory { control.pointee.request(.memory) }
     if spiller?.isNextLevelTooLarge ?? false || checkpointer?.schedule.isDue ?? false
       || thresholds.rendezvousPerCheckpoint != nil || rebuilder?.wantsRendezvous ?? false
-      || tableSupervisor?.lacksMemory ?? false
+      || tableSupervisor?.wantsRendezvous(at: now) ?? false
     {
       ce_store(&control.pointee.rendezvous, 1)
     }
@@ -468,7 +468,8 @@ final class BreadthFirstSearch<Store: StateStore> {
     guard pool.count > 1 else { return nil }
     let idle = (ContinuousClock.now - start) * pool.count - workTime
     return Contention(
-      meetings: pool.rendezvousCount, idleSeconds: idle / .seconds(1), lostExchanges: pool.lostExchanges)
+      meetings: pool.rendezvousCount, idleSeconds: idle / .seconds(1),
+      serialSeconds: (.now - start - pool.parallelTime) / .seconds(1), lostExchanges: pool.lostExchanges)
   }
 
   var storedStates: Int { counters.storedStates - (spiller?.duplicates ?? 0) }

@@ -61,15 +61,15 @@ final class Expander<Store: StateStore> {
   /// Takes up states that lie side by side in the frontier, `sourceLimit` at most.
   func begin(_ entries: UnsafePointer<UInt64>, count: Int, depth: Int) {
     let probe = probe.pointee
-    for k in 0..<count {
-      if k & 31 == 0 {
-        probe.prefetch(
-          frontierEntries: entries + k &* store.frontierEntryWords, count: min(32, count &- k),
-          memos: block.memos + k &* store.memoWidth)
+    if !probe.loadTogether(entries, count: count, into: block) {
+      for k in 0..<count {
+        probe.load(
+          entries + k &* store.frontierEntryWords, into: block.packedSources + k &* packing.width,
+          memo: block.memos + k &* store.memoWidth)
       }
-      probe.load(
-        entries + k &* store.frontierEntryWords, into: block.packedSources + k &* packing.width,
-        memo: block.memos + k &* store.memoWidth)
+    }
+    worker.stepScreen?.forgetSources(count)
+    for k in 0..<count {
       block.successorCounts[k] = 0
       block.isSettled[k] = false
       block.reachesNextLevel[k] = false
@@ -217,11 +217,11 @@ final class Expander<Store: StateStore> {
     if control.pointee.isLeft { return workspace.leaveBlock() }
     let probe = probe.pointee
     let excluded = workerState.pointee.knowsExcluded ? block.isExcluded : nil
-    probe.encode(
-      EncodingBlock(
-        count: count, packed: block.packed, sources: block.packedSources, memos: block.memos, runs: block.runs,
-        runCount: workerState.pointee.runCount, excluded: excluded, scratch: block.treeScratch,
-        hasMemos: workerState.pointee.hasMemos), into: keys)
+    let encoding = EncodingBlock(
+      count: count, packed: block.packed, sources: block.packedSources, memos: block.memos, runs: block.runs,
+      excluded: excluded, scratch: block.treeScratch,
+      hasMemos: workerState.pointee.hasMemos)
+    probe.encode(encoding, into: keys)
     let label = DepthLabel.label(depth: workerState.pointee.depth &+ 1)
     let newCount = Store.Probe.hasExactKeys ? lookUpKeys(label) : lookUpStates(excluded, label)
     if let courier = worker.courier, courier.isReceiving { courier.unpackNewStates(newCount) }
@@ -232,6 +232,7 @@ final class Expander<Store: StateStore> {
         workerState.pointee.wantsRoom = true
         return
       }
+      probe.completeKeys(of: newCount, in: block, encoding)
       insert(newCount, claimed: newCount - outside, label: label)
     }
     if Store.isLossy && outside > 0 {
@@ -393,7 +394,9 @@ final class Expander<Store: StateStore> {
       let k = block.newStates[index]
       if isOutside {
         outside &+= 1
-      } else if samples.wantsAllCanonical || hash(block.packed + k &* width, width: width) & 1023 == 0 {
+      } else if samples.wantsAllCanonical
+        || hash(UnsafeBufferPointer(start: block.packed + k &* width, count: width).reduce(0, &+)) & 1023 == 0
+      {
         samples.checkCanonical(successor: k)
       }
     }
@@ -419,6 +422,8 @@ final class Expander<Store: StateStore> {
   }
 
   private func checkSteps() {
+    worker.recovery.state.pointee.part = .property(workspace.checks.steps[0].index)
+    if worker.stepScreen?.passesGatheredSteps() ?? false { return }
     let words = packing.stateWords
     for property in workspace.checks.steps {
       let holds = property.holds

@@ -7,6 +7,7 @@ final class SearchWorker {
   let workspace: WorkerBlock
   let recovery: ErrorRecovery
   let samples: SampleChecks
+  let stepScreen: StepScreen?
   let tabled: TabledExpansion
   let cycleHints: UnsafeMutablePointer<CycleHints> = .filled(with: CycleHints())
   /// Nil unless the search is reduced.
@@ -22,6 +23,7 @@ final class SearchWorker {
     recovery = ErrorRecovery(workspace: workspace)
     selection = workspace.system.relation.map { StepSelection($0, workspace) }
     samples = SampleChecks(workspace, selection?.chooser, checksItself: checksItself, sumsSteps: sumsSteps)
+    stepScreen = checksItself ? nil : StepScreen(workspace)
     tabled = TabledExpansion(workspace, samples)
   }
 
@@ -30,6 +32,7 @@ final class SearchWorker {
     workspace.deallocate()
     recovery.state.deallocate()
     samples.deallocate()
+    stepScreen?.deallocate()
     tabled.sources.deallocate()
     cycleHints.deinitialize(count: 1).deallocate()
     selection?.deallocate()

@@ -40,7 +40,7 @@ package final class FairnessConditions {
     /// The condition of each instance, by ordinal.
     var conditions: UnsafeMutablePointer<Int32>?
     /// The conditions of instances that are identified by the bytes of some parameters.
-    var dynamic: Dynamic?
+    var dynamic: Unmanaged<Dynamic>?
     /// Selects the instances that fairness applies to; nil for all.
     var isFair: ((UnsafeRawPointer, Int) -> Bool)?
   }
@@ -78,10 +78,11 @@ package final class FairnessConditions {
     /// The condition of an instance.
     ///
     /// - Parameter number: The condition that some bytes stand for. Is asked only where it was not lately.
+    @inline(__always)
     func condition(_ ordinal: Int, _ state: UnsafeRawPointer, _ number: ([UInt8]) -> Int) -> Int {
       for word in 0..<width { words[word] = 0 }
-      for (index, parameter) in parameters.enumerated() {
-        _ = write(state, ordinal, parameter, UnsafeMutableRawPointer(words + index * parameterWords))
+      for index in 0..<parameters.count {
+        _ = write(state, ordinal, parameters[index], UnsafeMutableRawPointer(words + index * parameterWords))
       }
       let slot = recent + Int(truncatingIfNeeded: hash(words, width: width)) & (Self.recentCount - 1) * (width + 1)
       if slot[width] != .max && equal(slot, words, width: width) { return Int(slot[width]) }
@@ -148,12 +149,16 @@ package final class FairnessConditions {
       return Lookup(kind: .ordinals, conditions: conditions)
     case .bytes(_, let limit, let write):
       return Lookup(
-        kind: .bytes, dynamic: Dynamic(assumption: assumption, parameters: parameters, limit: limit, write: write))
+        kind: .bytes,
+        dynamic: .passRetained(Dynamic(assumption: assumption, parameters: parameters, limit: limit, write: write)))
     }
   }
 
   deinit {
-    for index in 0..<lookupCount { lookups[index].conditions?.deallocate() }
+    for index in 0..<lookupCount {
+      lookups[index].conditions?.deallocate()
+      lookups[index].dynamic?.release()
+    }
     lookups.deinitialize(count: lookupCount).deallocate()
   }
 
@@ -184,11 +189,11 @@ package final class FairnessConditions {
     case .none: return -1
     case .action: return lookup.pointee.condition
     case .ordinals: return Int(lookup.pointee.conditions![ordinal])
-    case .bytes: return number(lookup.pointee.dynamic!, ordinal, state)
+    case .bytes: return lookup.pointee.dynamic!._withUnsafeGuaranteedRef { number($0, ordinal, state) }
     }
   }
 
-  @inline(never)
+  @inline(__always)
   private func number(_ dynamic: Dynamic, _ ordinal: Int, _ state: UnsafeRawPointer) -> Int {
     dynamic.condition(ordinal, state) { condition(of: dynamic.assumption, argument: $0) }
   }

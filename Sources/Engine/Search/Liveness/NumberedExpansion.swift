@@ -21,8 +21,8 @@ final class NumberedExpansion<Store: NumberedStore> {
   let packing: Packing
   let store: Store
   let probe: Store.Probe
-  private let canonicalizer: Canonicalizer?
-  /// Whether there is one: to look at an optional as large as that copies it.
+  /// Behind a pointer, because Swift would copy so large an optional for each call.
+  private let canonicalizer: UnsafeMutablePointer<Canonicalizer>?
   private let isSymmetric: Bool
   private let asksConstraint: Bool
   private let oneWayBits: [UInt64]
@@ -77,7 +77,7 @@ final class NumberedExpansion<Store: NumberedStore> {
     self.packing = packing
     self.store = store
     probe = store.probe(worker: worker)
-    canonicalizer = system.symmetry.map { Canonicalizer($0) }
+    canonicalizer = system.symmetry.map { .filled(with: Canonicalizer($0)) }
     isSymmetric = canonicalizer != nil
     asksConstraint = excludesMany && !system.isSymmetric
     oneWayBits = shortcuts.oneWayBits.map { $0.rising | $0.falling }
@@ -86,7 +86,7 @@ final class NumberedExpansion<Store: NumberedStore> {
     isExcluded = memory.allocate(Self.capacity)
     words = packing.stateWords
     numberLimit = store.numberLimit
-    scratch = memory.allocate(words)
+    scratch = memory.allocate(isSymmetric ? Self.capacity * words : 0)
     let capacity = Self.capacity
     source = memory.zeros(words)
     packedSource = memory.allocate(packing.width)
@@ -110,6 +110,7 @@ final class NumberedExpansion<Store: NumberedStore> {
 
   deinit {
     functions.forEach { $0.release() }
+    canonicalizer?.move().deallocate()
     canonicalizer?.deallocate()
     memory.deallocate()
   }
@@ -165,7 +166,7 @@ final class NumberedExpansion<Store: NumberedStore> {
   private func encode(_ count: Int, excluded: UnsafeMutablePointer<Bool>? = nil) {
     probe.encode(
       EncodingBlock(
-        count: count, packed: packed, sources: packedSource, memos: memo, runs: run, runCount: 1, excluded: excluded,
+        count: count, packed: packed, sources: packedSource, memos: memo, runs: run, excluded: excluded,
         scratch: treeScratch),
       into: keys)
   }
@@ -295,11 +296,8 @@ final class NumberedExpansion<Store: NumberedStore> {
       for word in 0..<width { change |= packed[k &* width &+ word] ^ packedSource[word] }
       if change == 0 { continue }
       isExcluded[kept] = isExcluded[k]
-      if isSymmetric && !isExcluded[k] {
-        scratch.update(from: successors + k &* words, count: words)
-        canonicalizer!.canonicalize(scratch)
-        packing.pack(scratch, into: packed + kept &* width)
-      } else if kept < k {
+      if isSymmetric && !isExcluded[k] { (scratch + kept &* words).update(from: successors + k &* words, count: words) }
+      if kept < k {
         for word in 0..<width { packed[kept &* width &+ word] = packed[k &* width &+ word] }
       }
       actions[kept] = rawActions[k]
@@ -307,6 +305,7 @@ final class NumberedExpansion<Store: NumberedStore> {
       origins[kept] = Int32(truncatingIfNeeded: k)
       kept &+= 1
     }
+    canonicalizer?.pointee.pack(scratch, into: packed, count: kept, omitted: isExcluded, packing, arePacked: true)
     return kept
   }
 

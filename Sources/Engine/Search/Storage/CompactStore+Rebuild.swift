@@ -60,8 +60,7 @@ extension CompactStore: AdaptableStore {
     let converted = max(1, conversion.convertedStates)
     shared.pointee.choice.timePerState = (ContinuousClock.now - begin) / converted
     guard isDone else {
-      conversion.abandon()
-      shape.deallocate()
+      conversion.release()
       return shared.pointee.choice.postpone(at: states)
     }
     adopt(conversion)
@@ -71,7 +70,15 @@ extension CompactStore: AdaptableStore {
   ///
   /// - Returns: False where there is no memory for both forms at once, or the search is to end. Nothing has changed then.
   func changeKeys(to tables: TransitionTables?, frontierRuns: [FrontierRun], _ work: StoreWork) -> Bool {
-    guard byteCount + table.byteCount < work.mostBytes else { return false }
+    guard let conversion = convertKeys(to: tables, frontierRuns: frontierRuns, work) else { return false }
+    if tables == nil { shared.pointee.choice.skip(to: shared.pointee.claims.count) }
+    adopt(conversion)
+    return true
+  }
+
+  /// Computes these keys, and leaves the store as it is.
+  func convertKeys(to tables: TransitionTables?, frontierRuns: [FrontierRun], _ work: StoreWork) -> KeyConversion? {
+    guard byteCount + table.byteCount < work.mostBytes else { return nil }
     let needsSample = tables == nil && shared.pointee.claims.count >= shared.pointee.choice.next
     let shape =
       bits <= Self.directBits
@@ -81,23 +88,16 @@ extension CompactStore: AdaptableStore {
         : TreeShape(width: width, bits: bits, splitPoints: shapeSplitPoints)
     let conversion = try? KeyConversion(self, to: shape, tables: tables, frontierRuns, expectedNodes: 0, work)
     guard let conversion, conversion.run(until: nil) else {
-      conversion?.abandon()
-      shape.deallocate()
-      return false
+      if let conversion { conversion.release() } else { shape.deallocate() }
+      return nil
     }
-    if needsSample { shared.pointee.choice.skip(to: shared.pointee.claims.count) }
-    adopt(conversion)
-    return true
+    return conversion
   }
 
   private func adopt(_ conversion: KeyConversion) {
-    shared.pointee.table.release()
-    shared.pointee.nodes?.deallocate()
-    shared.pointee.shape.deallocate()
-    (shared.pointee.shape, shared.pointee.tables) = (conversion.shape, conversion.tables)
-    (shared.pointee.table, shared.pointee.nodes) = (conversion.table, conversion.nodes)
-    conversion.replaceFrontierEntries()
-    shared.pointee.review?.begin(states: shared.pointee.claims.count, nodes: conversion.nodes?.count ?? 0)
+    conversion.exchange()
+    conversion.release()
+    shared.pointee.review?.begin(states: shared.pointee.claims.count, nodes: nodes?.count ?? 0)
   }
 
   /// States from all over the table.

@@ -8,12 +8,12 @@ import DistCheckTables
 ///
 /// The table, its nodes and the frontier entries stay as they are until it is done.
 final class KeyConversion {
-  let table: KeyTable
+  private var table: KeyTable
   /// Nil for states that are their own keys.
-  let nodes: NodeTable?
-  let tables: TransitionTables?
+  private var nodes: NodeTable?
+  private var tables: TransitionTables?
   private(set) var convertedStates = 0
-  let shape: TreeShape
+  private var shape: TreeShape
   private let nodesPerState: Int
   private let old: CompactStore
   private let slotCount: Int
@@ -135,16 +135,23 @@ final class KeyConversion {
     }
   }
 
-  /// Overwrites the frontier entries with their new keys.
-  func replaceFrontierEntries() {
+  /// Exchanges the keys of the store and of the frontier entries with the converted ones. A second call undoes that.
+  func exchange() {
+    swap(&old.shared.pointee.table, &table)
+    swap(&old.shared.pointee.nodes, &nodes)
+    swap(&old.shared.pointee.shape, &shape)
+    swap(&old.shared.pointee.tables, &tables)
     let keys = keys.base.assumingMemoryBound(to: UInt64.self)
-    for (run, first) in zip(frontierRuns, firstKeys) { run.entries.update(from: keys + first, count: run.count) }
-    self.keys.release()
+    for (run, first) in zip(frontierRuns, firstKeys) {
+      for k in 0..<run.count { swap(&run.entries[k], &keys[first + k]) }
+    }
   }
 
-  func abandon() {
+  /// Releases the keys that the store does not have.
+  func release() {
     table.release()
     nodes?.deallocate()
+    shape.deallocate()
     keys.release()
   }
 }

@@ -68,11 +68,14 @@ protocol StateProbe {
     _ frontierEntry: UnsafePointer<UInt64>, into packed: UnsafeMutablePointer<UInt64>,
     memo: UnsafeMutablePointer<UInt32>)
 
-  /// Fetches what `load` will read for frontier entries that lie side by side. It may write their memos.
-  func prefetch(frontierEntries: UnsafePointer<UInt64>, count: Int, memos: UnsafeMutablePointer<UInt32>)
+  /// Makes adjacent frontier entries the sources of a block. Returns false if that has to be done by `load`.
+  func loadTogether(_ frontierEntries: UnsafePointer<UInt64>, count: Int, into block: SuccessorBlock) -> Bool
 
   /// Computes the keys of packed states, by which they are looked up.
   func encode(_ block: EncodingBlock, into keys: UnsafeMutablePointer<UInt64>)
+
+  /// May give keys to the new states that `encode` had none for, to save `insert` the work. Room has been claimed.
+  func completeKeys(of newCount: Int, in block: SuccessorBlock, _ encoding: EncodingBlock)
 
   /// Fetches the slot where a key will be looked for. Called for a whole block before it is probed, so that the
   /// latencies of memory overlap.
@@ -111,7 +114,9 @@ extension StateProbe {
   func findUnknown(_ block: SuccessorBlock, count: Int) { preconditionFailure("keys are not exact") }
 
   @inline(__always)
-  func prefetch(frontierEntries: UnsafePointer<UInt64>, count: Int, memos: UnsafeMutablePointer<UInt32>) {}
+  func loadTogether(_ frontierEntries: UnsafePointer<UInt64>, count: Int, into block: SuccessorBlock) -> Bool { false }
+  @inline(__always)
+  func completeKeys(of newCount: Int, in block: SuccessorBlock, _ encoding: EncodingBlock) {}
   @inline(__always)
   func prefetchState(key: UInt64) {}
   @inline(__always)
@@ -129,7 +134,6 @@ struct EncodingBlock {
   var sources: UnsafePointer<UInt64>
   var memos: UnsafePointer<UInt32>
   var runs: UnsafePointer<SuccessorRun>
-  var runCount: Int
   /// Marks states whose keys nobody asks for; nil where there are none.
   var excluded: UnsafePointer<Bool>?
   var scratch: TreeScratch

@@ -30,6 +30,7 @@ struct SuccessorBlock {
   /// In a distributed search: whether another rank owns them. Those count as excluded, too.
   let isRemote: UnsafeMutablePointer<Bool>
   let keys: UnsafeMutablePointer<UInt64>
+  let hasFinalKey: UnsafeMutablePointer<Bool>
   let treeScratch: TreeScratch
   let runs: UnsafeMutablePointer<SuccessorRun>
   /// For each successor, the number of its run.
@@ -56,7 +57,8 @@ struct SuccessorBlock {
 
   init(stateWords: Int, width: Int, memoWidth: Int, capacity: Int = Self.capacity) {
     precondition(1...Self.capacity ~= capacity)
-    self.capacity = capacity
+    // The successors are read several times, so they should stay in the second-level cache.
+    self.capacity = min(capacity, max(64, (1 << 14) / stateWords))
     sources = memory.allocate(Self.sourceLimit * stateWords)
     packedSources = memory.allocate(Self.sourceLimit * width)
     memos = memory.allocate(Self.sourceLimit * memoWidth)
@@ -70,6 +72,7 @@ struct SuccessorBlock {
     isExcluded = memory.allocate(capacity)
     isRemote = memory.allocate(capacity)
     keys = memory.zeros(capacity + Self.slotDistance)
+    hasFinalKey = memory.allocate(capacity)
     treeScratch = TreeScratch(memoWidth: memoWidth, in: memory)
     runs = memory.allocate(capacity)
     runOf = memory.allocate(capacity + 1)

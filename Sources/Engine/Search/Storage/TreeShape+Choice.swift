@@ -18,8 +18,14 @@ extension TreeShape {
       let step = max(8, range.count / 64 / 8 * 8)
       let candidates = stride(from: range.lowerBound + step, to: range.upperBound - step + 1, by: step)
         .sorted { abs($0 - middle) < abs($1 - middle) }
+      // The larger side only gains nodes as the split point moves outwards, so it can rule out all further candidates.
+      var leastOfLarger = [0, 0]
       for splitPoint in candidates {
-        let nodes = sample.mostNodes(range.lowerBound..<splitPoint) + sample.mostNodes(splitPoint..<range.upperBound)
+        let sides = [range.lowerBound..<splitPoint, splitPoint..<range.upperBound]
+        let larger = splitPoint < middle ? 1 : 0
+        if leastOfLarger[larger] < best.nodes { leastOfLarger[larger] = sample.mostNodes(sides[larger]) }
+        guard leastOfLarger[larger] < best.nodes else { continue }
+        let nodes = leastOfLarger[larger] + sample.mostNodes(sides[1 - larger])
         if nodes < best.nodes { best = (splitPoint, nodes) }
       }
       return best.splitPoint
@@ -32,6 +38,8 @@ final class TreeSample {
   let count: Int
   private let width: Int
   private let states: [UInt64]
+  /// By word, the bits in which some states differ.
+  private let varying: [UInt64]
   private var table: [UInt64]
   private var known: [Range<Int>: Int] = [:]
 
@@ -40,6 +48,9 @@ final class TreeSample {
     self.width = width
     self.states = states
     count = states.count / width
+    varying = (0..<width).map { word in
+      stride(from: word, to: states.count, by: width).reduce(0) { $0 | (states[$1] ^ states[word]) }
+    }
     var slots = 16
     while slots < count * 2 { slots *= 2 }
     table = Array(repeating: 0, count: slots)
@@ -66,7 +77,10 @@ final class TreeSample {
     return nodes(0..<bits, isRoot: true)
   }
 
-  private func distinct(_ range: Range<Int>) -> Int {
+  private func distinct(_ whole: Range<Int>) -> Int {
+    func varies(_ bit: Int) -> Bool { varying[bit / 64] >> (bit % 64) & 1 == 1 }
+    guard let lowest = whole.first(where: varies), let highest = whole.last(where: varies) else { return 1 }
+    let range = lowest..<highest + 1
     if let count = known[range] { return count }
     let (first, last) = (range.lowerBound / 64, (range.upperBound - 1) / 64)
     let low = UInt64.max << UInt64(range.lowerBound % 64)

@@ -41,10 +41,6 @@ struct TreeShape {
   let nodeCount: Int
   let leafCount: Int
   private let leafMemory: UnsafeMutablePointer<BitField>
-  /// By node, the changes that can concern it.
-  private let regions: UnsafeMutableBufferPointer<UInt64>
-  /// Two to this many neighbouring words share their bits in a set of changes.
-  private let groupShift: Int
   let pairs: UnsafeBufferPointer<Pair>
   let root: (left: Int, right: Int)
   /// Where ranges of bits are split, the outermost range first, then what is left of its split point, then what is right.
@@ -111,34 +107,9 @@ struct TreeShape {
     nodeCount = leaves.count + pairs.count
     leafMemory = memory.copy(of: leaves.map { BitField($0) }).baseAddress!
     self.pairs = UnsafeBufferPointer(memory.copy(of: pairs))
-    let groupShift = Int.bitWidth - ((width - 1) / 8).leadingZeroBitCount
-    self.groupShift = groupShift
-    var regions = leaves.map {
-      $0.reduce(UInt64(0)) { $0 | 1 << UInt64($1 % 64 / 8 * 8 + ($1 / 64) >> groupShift) }
-    }
-    for pair in pairs { regions.append(regions[pair.left] | regions[pair.right]) }
-    self.regions = memory.copy(of: regions)
   }
 
   func deallocate() { memory.deallocate() }
-
-  // MARK: Changes
-
-  /// Where two packed states differ: bit 8b + g stands for byte b of the words of group g.
-  @inline(__always)
-  func changes(between one: UnsafePointer<UInt64>, _ other: UnsafePointer<UInt64>) -> UInt64 {
-    let low: UInt64 = 0x7F7F_7F7F_7F7F_7F7F
-    var changes: UInt64 = 0
-    for word in 0..<width {
-      let difference = one[word] ^ other[word]
-      changes |=
-        ((difference & low &+ low | difference) & ~low) &>> UInt64(truncatingIfNeeded: 7 &- word &>> groupShift)
-    }
-    return changes
-  }
-
-  @inline(__always)
-  func region(of node: Int) -> UInt64 { regions[node] }
 
   // MARK: Leaves
 
@@ -156,11 +127,11 @@ struct TreeShape {
   @inline(__always)
   func field(of leaf: Int) -> BitField { leafMemory[leaf] }
 
-  /// Puts the bits of a leaf into a packed state in which they are zero.
+  /// Flips bits of a leaf in a packed state.
   @inline(__always)
   func put(_ value: UInt64, _ leaf: Int, into packed: UnsafeMutablePointer<UInt64>) {
     let field = leafMemory[leaf]
-    packed[field.word] |= value &<< field.shift
-    if field.spans { packed[field.word &+ 1] |= value &>> (64 &- field.shift) }
+    packed[field.word] ^= value &<< field.shift
+    if field.spans { packed[field.word &+ 1] ^= value &>> (64 &- field.shift) }
   }
 }

@@ -13,14 +13,19 @@ final class PartComponents {
   private let parts: UnsafeMutableBufferPointer<Part>
 
   /// Looks at the steps of all stored states. Nil if the tables cannot list them all, or if `isStopped` says so.
-  init?(_ keys: PartKeys, isStopped: () -> Bool) {
-    guard let edges = Self.edges(keys, isStopped) else { return nil }
+  init?(_ store: CompactStore, _ pool: WorkerPool, isStopped: (_ worker: Int) -> Bool) {
+    let found = pool.map { worker in
+      let slots = store.table.count * worker / pool.count..<store.table.count * (worker + 1) / pool.count
+      return store.probe(worker: worker).partKeys.flatMap { Self.edges($0, slots) { isStopped(worker) } }
+    }.compactMap { $0 }
+    guard found.count == pool.count, let tables = store.shared.pointee.tables else { return nil }
     parts = .copy(
-      of: edges.enumerated().map { part, edges in
+      of: found[0].indices.map { part in
+        let edges = found.flatMap { $0[part] }
         let valueCount = edges.reduce(0) { max($0, Int($1.from) + 1, Int($1.to) + 1) }
         let graph = CompressedRows<Int, Int32>(
           rowCount: valueCount, count: edges.count, row: { Int(edges[$0].from) }, element: { edges[$0].to })
-        return (keys.tables.shared.pointee.parts[part].bits, .copy(of: graph.stronglyConnectedComponents().ofNode))
+        return (tables.shared.pointee.parts[part].bits, .copy(of: graph.stronglyConnectedComponents().ofNode))
       })
   }
 
@@ -53,15 +58,17 @@ final class PartComponents {
     var to: Int32
   }
 
-  /// The edges between the values of each part.
-  private static func edges(_ keys: PartKeys, _ isStopped: () -> Bool) -> [[Edge]]? {
+  /// The edges between the values of each part, from the states in some slots.
+  private static func edges(_ keys: PartKeys, _ slots: Range<Int>, _ isStopped: () -> Bool) -> [[Edge]]? {
     let tables = keys.tables.shared
     var edges = [Set<Edge>](repeating: [], count: tables.pointee.partCount)
     // Most edges come many times, and this array is faster than a set.
     var recent = [UInt64](repeating: 0, count: 1 << 16)
-    for slot in 0..<keys.table.count where keys.table[slot] != 0 {
+    for slot in slots {
+      if slot % 4096 == 0 && isStopped() { return nil }
+      guard keys.table[slot] != 0 else { continue }
       let source = keys.state(inSlot: slot)
-      guard !isStopped(), let outcomes = keys.worker.outcomes(of: source) else { return nil }
+      guard let outcomes = keys.worker.outcomes(of: source) else { return nil }
       for listed in outcomes where listed.kind == CE_STEP {
         let changed = ce_numbers(low: source.low ^ listed.successor.low, high: source.high ^ listed.successor.high)
         for part in edges.indices {

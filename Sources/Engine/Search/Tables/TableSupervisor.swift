@@ -1,5 +1,6 @@
 internal import CDistCheckEngine
 import DistCheckKernel
+import DistCheckRuntime
 import DistCheckTables
 
 /// Decides when a search takes up tables of transitions and when it gives them up, while no worker is at work.
@@ -7,6 +8,7 @@ final class TableSupervisor {
   let trial: TableTrial
   /// The statistics of tables that the search has given up or replaced.
   private(set) var earlierStatistics: TableStatistics?
+  private var nextReview: ContinuousClock.Instant?
   private unowned let search: BreadthFirstSearch<CompactStore>
   private var store: CompactStore { search.store }
 
@@ -21,9 +23,15 @@ final class TableSupervisor {
   private var rowBytes: Int { min(search.bounds.memory / 16, max(48 << 20, store.table.byteCount)) }
 
   /// Tables must not be why a search runs out of memory. To give them up, it needs room for the states in both forms.
-  var lacksMemory: Bool {
+  private var lacksMemory: Bool {
     tables != nil && earlierStatistics?.givenUp == nil && search.byteCount > search.bounds.memory / 3
   }
+
+  func wantsRendezvous(at now: ContinuousClock.Instant) -> Bool {
+    lacksMemory || tables != nil && nextReview.map { now > $0 } ?? false
+  }
+
+  private func scheduleReview() { nextReview = trial.reviewInterval.map { .now + $0 } }
 
   /// The work of the search so far, in the unit of `TableTrial`.
   private var workDone: Int { search.counters.exploredStates + search.counters.generatedStates }
@@ -48,11 +56,12 @@ final class TableSupervisor {
     }
     // A search for cycles visits states in an order in which few rows are in the processor's cache, so it is faster
     // without tables.
-    let notesChanges = search.workers[0].cycleHints.pointee.changes != nil
-    if trial.thresholds.use == .auto && notesChanges && !search.isAcyclicSoFar { return search.tableSupervisor = nil }
+    let seeksCycles = search.liveness.map { $0.isWanted && $0.entersCycles } ?? false && !search.isAcyclicSoFar
+    if trial.thresholds.use == .auto && seeksCycles { return }
+    // A late attempt must leave room to give the tables up again.
+    if trial.thresholds.use == .auto && search.byteCount > search.bounds.memory / 3 { return }
     do { try beginTables() } catch {
-      if trial.thresholds.use == .auto { return search.tableSupervisor = nil }
-      earlierStatistics = TableStatistics(obstacle: error.text)
+      if trial.thresholds.use == .always { earlierStatistics = TableStatistics(obstacle: error.text) }
     }
   }
 
@@ -64,20 +73,27 @@ final class TableSupervisor {
     let tables = try TransitionTables.make(
       search.system, goals: search.goals.map(\.index), sample: sampleOfLevel, workers: search.pool.count,
       mostBytes: rowBytes, trial.thresholds)
-    guard adopt(tables) else { throw .noRoom }
+    guard adopt(tables) else {
+      guard trial.thresholds.use == .auto, !search.isStopped else { throw .noRoom }
+      return endAttempt()
+    }
+    earlierStatistics?.givenUp = nil
+    trial.skipTime()
+    scheduleReview()
     // Tables do not tell how a step changes the bits of a packed state. `PartComponents` takes their place.
     for worker in search.workers { worker.cycleHints.pointee.changes = nil }
   }
 
+  private func endAttempt() {
+    trial.end(work: workDone, lookups: earlierStatistics?.lookups ?? 0, rows: earlierStatistics?.rows ?? 0)
+  }
+
   /// All states have to be stored.
   func findPartComponents() -> PartComponents? {
-    var asked = 0
-    return store.probe(worker: 0).partKeys.flatMap { keys in
-      PartComponents(keys) {
-        asked += 1
-        if asked % 4096 == 0 { search.pause() }
-        return search.isStopped
-      }
+    guard tables != nil else { return nil }
+    return PartComponents(store, search.pool) { worker in
+      if worker == 0 { search.pause() }
+      return search.isStopped
     }
   }
 
@@ -102,7 +118,7 @@ final class TableSupervisor {
     guard let tables else { return false }
     guard changeKeys(to: tables) else { return tables.isExhausted && adopt(tables.replacement()) }
     tables.keep(goals: search.goals.map(\.index))
-    tables.maintain(mostBytes: rowBytes)
+    tables.maintain(mostBytes: rowBytes, search.pool)
     return true
   }
 
@@ -111,15 +127,16 @@ final class TableSupervisor {
     guard let tables else { return }
     let claims = search.workers.map(\.tabled.wantedClaim)
     store.shared.pointee.largestClaim = claims.reduce(SuccessorBlock.capacity) { max($0, $1) }
-    let isLost = trial.isLost(work: workDone)
+    let statistics = tableStatistics ?? TableStatistics()
+    let isLost = trial.isLost(work: workDone, lookups: statistics.lookups, rows: statistics.rows)
+    scheduleReview()
     // The search tries only once to give up its tables. If memory for the conversion is lacking, the states keep their keys.
     if tables.isGivenUp || isLost || lacksMemory, earlierStatistics?.givenUp == nil {
-      let statistics = tableStatistics
       for expander in search.expanders { expander.worker.tabled.handOver(to: expander) }
       if tables.isGivenUp && !isLost && adopt(tables.replacement()) { return earlierStatistics = statistics }
       if giveUpTables(isLost ? .slow : .unfit) { return }
     }
-    tables.maintain(mostBytes: rowBytes)
+    tables.maintain(mostBytes: rowBytes, search.pool)
   }
 
   /// Calls the body with the states in a part of a level that may lead to a target. Each worker takes one part.
@@ -165,12 +182,38 @@ final class TableSupervisor {
     tables?.shrink()
     guard changeKeys(to: nil) else { return false }
     store.shared.pointee.largestClaim = SuccessorBlock.capacity
+    if reason == .slow { endAttempt() }
     return true
+  }
+
+  /// Gives the states the keys of a search without tables while the body runs, because a checkpoint holds no tables.
+  func withPlainKeys(for folder: String, _ body: () throws(FileError) -> Void) throws(FileError) {
+    guard tables != nil else { return try body() }
+    defer { trial.skipTime() }
+    trial.note(work: workDone)
+    let conversion = search.during(.choosingTrees, mayGiveUp: false) {
+      store.convertKeys(to: nil, frontierRuns: search.neededRuns, $0)
+    }
+    guard let conversion else { throw FileError(folder, reason: "there is no memory to convert the states") }
+    conversion.exchange()
+    defer {
+      conversion.exchange()
+      conversion.release()
+    }
+    try body()
   }
 
   private func changeKeys(to tables: TransitionTables?) -> Bool {
     let runs = search.neededRuns + search.writtenRuns
-    guard search.during(.choosingTrees, { store.changeKeys(to: tables, frontierRuns: runs, $0) }) else { return false }
+    let states = search.storedStates
+    // A stopped search may need other keys to finish its blocks, without which it can write no checkpoint.
+    let isChanged = search.during(.choosingTrees, mayGiveUp: search.checkpointer == nil || self.tables == nil) { work in
+      let watched = StoreWork(pool: work.pool, mostBytes: work.mostBytes, elapsed: work.elapsed) { [trial] in
+        work.isToStop() || trial.areTooMany(values: tables?.valueCount ?? 0, states: states)
+      }
+      return store.changeKeys(to: tables, frontierRuns: runs, watched)
+    }
+    guard isChanged else { return false }
     for workerState in search.workerStates { workerState.pointee.hasMemos = false }
     search.refreshProbes()
     return true

@@ -252,7 +252,7 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited, Shardable 
     try refuse(bareTrace, with: given[.json], because: "both are for standard output")
     try refuse(sieve, with: given[.selfCheck, .reduce], otherStrategy)
     try refuse(tables, with: sieve, given[.selfCheck, .reduce], otherStrategy, fullStorage)
-    try refuse(tables, with: given[.lossy], disk, given[.distributed])
+    try refuse(tables, with: given[.lossy, .spill, .distributed])
     try refuse(given[.lanes], with: given[.full, .json])
     try refuse(given[.safety], with: given[.explain], quantity)
     try refuse(given[.replay], with: search)

@@ -1,0 +1,51 @@
+import DistCheckKernel
+
+/// Evaluates the step properties of a specification with counters once for each source.
+///
+/// Such a property takes all steps of a source again for each successor, and is true if all these steps satisfy what the
+/// specification has written. So a source whose steps all do needs no further evaluation.
+struct StepScreen: WorkerFeature {
+  let workspace: WorkerBlock
+  private let steps: JudgedSteps
+  /// By source of the block; nil if that is not known yet.
+  private let passes: UnsafeMutablePointer<Bool?>
+
+  /// Nil where step properties take no steps again. A reduced search must not take the steps that it leaves out.
+  init?(_ workspace: WorkerBlock) {
+    let system = workspace.system
+    guard system.renumbersLast, system.relation == nil, !workspace.checks.steps.isEmpty,
+      workspace.checks.steps.allSatisfy({ system.properties[$0.index].writtenPredicate != nil })
+    else { return nil }
+    self.workspace = workspace
+    steps = JudgedSteps(system)
+    passes = .allocate(capacity: SuccessorBlock.sourceLimit)
+  }
+
+  func deallocate() {
+    steps.deallocate()
+    passes.deallocate()
+  }
+
+  func forgetSources(_ count: Int) { passes.initialize(repeating: nil, count: count) }
+
+  /// Whether all step properties are known to hold for the successors in the block.
+  func passesGatheredSteps() -> Bool {
+    UnsafeBufferPointer(start: block.runs, count: workerState.pointee.runCount).allSatisfy { run in
+      guard run.action >= 0 else { return true }
+      if let known = passes[run.source] { return known }
+      var failures: UInt64 = 0
+      steps.forEach(of: block.sources + run.source * workspace.packing.stateWords) { failures |= $2 }
+      passes[run.source] = failures == 0
+      if failures == 0 && run.source == 0 { check(run) }
+      return failures == 0
+    }
+  }
+
+  /// Tests on one step of each block that the properties themselves agree.
+  private func check(_ run: SuccessorRun) {
+    let successor = block.successors + (run.end - 1) * workspace.packing.stateWords
+    for property in workspace.checks.steps where !evaluating({ property.holds(block.sources, successor) }) {
+      workerState.pointee.findings.note(property: property.index, workspace.transition(run.end - 1, in: run))
+    }
+  }
+}

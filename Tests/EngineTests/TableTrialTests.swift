@@ -1,0 +1,57 @@
+import DistCheckKernel
+import DistCheckTables
+import Testing
+
+/// The decisions about tables, on a clock of the test's own. A unit of work takes 1 µs without tables.
+final class TableTrialTests {
+  private var now = Duration.zero
+  private var work = 0
+  private var lookups = 0
+  private var rows = 0
+  private lazy var trial = TableTrial(TableThresholds(), workers: 1) { [unowned self] in now }
+
+  /// Searches growing levels until tables are tried.
+  private func searchPlainly() {
+    while !trial.beginLevel(size: 1000 + work, storedStates: work, work: work, isTypical: true) {
+      now += .milliseconds(5)
+      work += 5000
+      trial.note(work: work)
+    }
+  }
+
+  /// The time that the tables have lost when they are given up; nil if they are kept.
+  private func loss(cost: (Int) -> Double, misses: Double) -> Duration? {
+    let before = now - .microseconds(work)
+    for round in 0..<5000 {
+      now += .microseconds(500 * cost(round))
+      work += 500
+      lookups += 1000
+      rows += Int(1000 * misses)
+      if trial.isLost(work: work, lookups: lookups, rows: rows) { return now - .microseconds(work) - before }
+    }
+    return nil
+  }
+
+  @Test func tablesThatMostlyMissGoEarly() throws {
+    searchPlainly()
+    #expect(try #require(loss(cost: { _ in 5 }, misses: 0.6)) < .milliseconds(40))
+  }
+
+  @Test(arguments: [1.2, 2, 10], [0.01, 0.2]) func slowTablesLoseLittle(cost: Double, misses: Double) throws {
+    searchPlainly()
+    #expect(try #require(loss(cost: { _ in cost }, misses: misses)) < .milliseconds(110) + now / 10)
+  }
+
+  @Test func aSlowStartIsForgiven() {
+    searchPlainly()
+    #expect(loss(cost: { $0 < 25 ? 5 : 0.5 }, misses: 0.2) == nil)
+  }
+
+  @Test func aLongSearchTriesAgainWithMorePatience() {
+    searchPlainly()
+    #expect(loss(cost: { $0 < 150 ? 5 : 0.5 }, misses: 0.2) != nil)
+    trial.end(work: work, lookups: lookups, rows: rows)
+    searchPlainly()
+    #expect(now > .seconds(5) && loss(cost: { $0 < 150 ? 5 : 0.5 }, misses: 0.2) == nil)
+  }
+}
