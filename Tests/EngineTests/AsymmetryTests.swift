@@ -14,12 +14,14 @@ import Testing
     var tired = W.Set()
     var work = W.Map<Bounded<0, 2>>(0)
     var leader: W?
+    var marks = W.Map(0)
   }
 
   struct Work: Specification {
     var start: [State] = [State()]
     var works: @Sendable (borrowing State, W) -> Bool = { _, _ in true }
     var successor: @Sendable (borrowing State, W) -> W = { _, w in w }
+    var mark: @Sendable (inout State) -> Void = { _ in }
     var claim: @Sendable (borrowing State) -> Bool = { _ in true }
     var stepClaim: @Sendable (borrowing State, borrowing State) -> Bool = { _, _ in true }
     var limit: @Sendable (State) -> Bool = { _ in true }
@@ -39,6 +41,7 @@ import Testing
       } then: { s, w in
         s.tired.remove(w)
         s.leader = successor(s, w)
+        mark(&s)
       }
     }
     var properties: Properties<State> {
@@ -117,6 +120,11 @@ import Testing
     #expect(
       found?.message.hasPrefix("it is not symmetric: what it leads to from some state is another thing when") ?? false)
     #expect(try find(Work(successor: { _, _ in 2 }))?.place == "action Rest")
+  }
+
+  /// A weak hash of a successor cannot tell in which word such a value lies.
+  @Test(arguments: [-1, 1, .min]) func wholeWords(value: Int) throws {
+    #expect(try find(Work(mark: { $0.marks[0] = value }))?.place == "action Rest")
   }
 
   @Test func properties() throws {

@@ -68,7 +68,7 @@ private struct Clocks: Specification {
     checker.options.checkpoint = CheckpointOptions(folder: folder)
     checker.options.threads = 1
     checker.options.searchThresholds.rendezvousPerCheckpoint = 3
-    checker.options.searchThresholds.rendezvousBeforeDeath = 40
+    checker.options.searchThresholds.rendezvousBeforeDeath = 11
     var result = checker.check()
     var rounds = 0
     while result.isAbandoned {

@@ -44,7 +44,7 @@ struct ImageComparison {
     conditions = memory.copy(
       of: atoms.compactMap { if case .state(let holds) = $0 { .passRetained(Condition(holds)) } else { nil } })
     mask = memory.copy(of: symmetry.mask)
-    salts = memory.copy(of: (0..<symmetry.words).map { hash(UInt64($0)) | 1 })
+    salts = memory.copy(of: (0..<symmetry.words).map { hash(UInt64($0)) })
     images = memory.allocate(capacity)
     states = memory.allocate((capacity + 1) * symmetry.words)
     scratch = memory.allocate(symmetry.words)
@@ -119,14 +119,11 @@ struct ImageComparison {
     }
   }
 
-  /// The products do not wait for each other, as those of `hash` do.
+  /// Unlike in `hash`, the words do not wait for each other. Each is mixed twice, because one product is nearly linear.
   @inline(__always)
   private func digest(_ state: UnsafePointer<UInt64>, _ label: UInt64) -> UInt64 {
     var sum = label
-    for word in 0..<salts.count {
-      let product = state[word].multipliedFullWidth(by: salts[word])
-      sum &+= product.high ^ product.low
-    }
+    for word in 0..<salts.count { sum &+= mix(mix(salts[word], state[word]), 0) }
     return hash(sum)
   }
 }

@@ -172,7 +172,7 @@ struct CopyRemoval {
       }
       target = callee.hasPrefix("@llvm.mem") ? instruction.arguments[0] : instruction.arguments.last ?? ""
     } else {
-      return !SwiftSymbol(instruction.callee ?? "").looksForElement
+      return !SwiftSymbol(instruction.callee ?? "").looksForElement || instruction.text.hasSyntax(" sret(")
     }
     let other = path(from: target).root
     return other == root

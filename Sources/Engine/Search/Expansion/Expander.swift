@@ -422,7 +422,8 @@ final class Expander<Store: StateStore> {
   }
 
   private func checkSteps() {
-    worker.recovery.state.pointee.part = .property(workspace.checks.steps[0].index)
+    worker.recovery.state.pointee.part =
+      workspace.checks.steps.count == 1 ? .property(workspace.checks.steps[0].index) : nil
     if worker.stepScreen?.passesGatheredSteps() ?? false { return }
     let words = packing.stateWords
     for property in workspace.checks.steps {

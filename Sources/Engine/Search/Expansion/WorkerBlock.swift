@@ -28,6 +28,8 @@ final class WorkerBlock {
     canonicalizer = system.symmetry.map { Canonicalizer($0, control: control) }
     isLossy = Store.isLossy
     memoWidth = store.memoWidth
+    // Successors should stay in the second-level cache. But a reduced search chooses among those in one block.
+    let capacity = system.relation != nil ? capacity : min(capacity, max(64, (1 << 14) / packing.stateWords))
     block = SuccessorBlock(
       stateWords: packing.stateWords, width: packing.width, memoWidth: memoWidth, capacity: capacity)
     let state = WorkerState(

@@ -57,8 +57,7 @@ struct SuccessorBlock {
 
   init(stateWords: Int, width: Int, memoWidth: Int, capacity: Int = Self.capacity) {
     precondition(1...Self.capacity ~= capacity)
-    // The successors are read several times, so they should stay in the second-level cache.
-    self.capacity = min(capacity, max(64, (1 << 14) / stateWords))
+    self.capacity = capacity
     sources = memory.allocate(Self.sourceLimit * stateWords)
     packedSources = memory.allocate(Self.sourceLimit * width)
     memos = memory.allocate(Self.sourceLimit * memoWidth)

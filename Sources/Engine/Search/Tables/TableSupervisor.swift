@@ -191,10 +191,16 @@ final class TableSupervisor {
     guard tables != nil else { return try body() }
     defer { trial.skipTime() }
     trial.note(work: workDone)
-    let conversion = search.during(.choosingTrees, mayGiveUp: false) {
-      store.convertKeys(to: nil, frontierRuns: search.neededRuns, $0)
+    let conversion = search.during(.choosingTrees, mayGiveUp: false) { work in
+      if let conversion = store.convertKeys(to: nil, frontierRuns: search.neededRuns, work) {
+        return Optional(conversion)
+      }
+      tables?.shrink()
+      return store.convertKeys(to: nil, frontierRuns: search.neededRuns, work)
     }
-    guard let conversion else { throw FileError(folder, reason: "there is no memory to convert the states") }
+    guard let conversion else {
+      throw FileError(folder, reason: "there is no memory to convert the states; use more --memory, or --tables never")
+    }
     conversion.exchange()
     defer {
       conversion.exchange()
