@@ -219,6 +219,16 @@ import Testing
     #expect(report.said["verdict"] as? String == "violated" && report.served > 0)
   }
 
+  @Test(.needs(.slow), arguments: ["always", "never"]) func aCheckpointIsResumedWithOrWithoutTables(use: String)
+    async throws
+  {
+    let options = "--model words --nightly --tables always --checkpoint saved-\(use) --max-depth 12"
+    let first = try #require(try await reports(options)["words"])
+    #expect(first.served > 0 && (first.said["checkpoint"] as? [String: Any])?["written"] as? Bool == true)
+    let resumed = try #require(try await reports("--tables \(use)", of: "resume saved-\(use)")["words"])
+    #expect(resumed.said["distinctStates"] as? Int == (1 << 12) - 1)
+  }
+
   @Test(.needs(.slow)) func tablesLeaveTheMemoryToTheStates() async throws {
     let report = try #require(try await reports("--model words --nightly --tables always --memory 16M")["words"])
     #expect(report.said["verdict"] as? String == "holds" && report.served > 0)

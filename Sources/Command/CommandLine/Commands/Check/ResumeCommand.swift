@@ -1,5 +1,6 @@
 import ArgumentParser
 import DistCheckDriver
+import DistCheckKernel
 
 /// `distcheck resume`: goes on with a search that was stopped.
 struct ResumeCommand: AsyncParsableCommand, TimeLimited {
@@ -20,6 +21,9 @@ struct ResumeCommand: AsyncParsableCommand, TimeLimited {
   static let timeoutHelp = "Stop again after this time: 90, 90s, 5m, 2h."
 
   @OptionGroup var memory: MemoryOption
+
+  @Option(help: ArgumentHelp("When to look steps up in tables: auto, always, never.", valueName: "when"))
+  var tables: TableThresholds.Use?
 
   @Flag(
     help:
@@ -52,6 +56,7 @@ struct ResumeCommand: AsyncParsableCommand, TimeLimited {
     if memory.size != nil { check.memory = memory }
     (check.json, check.full, check.coverage, check.exports) = (json, full, coverage, exports)
     check.noSelfCheck = noSelfCheck
+    check.tables = tables
     try check.validate()
     if checkpoint.isOfFirstFormat {
       Terminal.complain(
