@@ -63,6 +63,8 @@ import TestSupport
 
   @Test func shortListsAndLargerGroups() throws {
     typealias Five = ID<KindA, 5>
+    try expectCanonical(Pair<Bag<3, Pair<A, B>>, Bag<3, Pair<B, A>>>.self)
+    try expectCanonical(Pair<Bag<3, Pair<A.Set, B>>, Bag<3, Pair<A.Map<B>, A?>>>.self)
     try expectCanonical(Pair<Log<2, A>, A.Map<Log<3, Pair<B, A.Set>>>>.self)
     try expectCanonical(Pair<A.Map<Log<1, B.Set>>, Pair<A.Map<A?>, Bag<3, Pair<A, B>>>>.self)
     try expectCanonical(

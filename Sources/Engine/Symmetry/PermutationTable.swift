@@ -31,11 +31,12 @@ struct PermutationTable {
   /// An operation of the program, for a part of the state.
   struct Call {
     var place: Move
-    var operations: Range<Int>
+    var operation: Int
   }
 
   /// As in `Permuter`.
   let images: UnsafeMutableBufferPointer<UInt8>
+  let number: Int
   let isIdentity: Bool
   /// Tables of 256 entries. The first keeps each byte. Then each kind has one for identities and one for sets of them.
   let bytes: UnsafeMutableBufferPointer<UInt8>
@@ -69,8 +70,7 @@ struct PermutationTable {
     permuter.images.update(from: images.baseAddress!, count: images.count)
     for call in calls {
       permuter.run(
-        call.operations.lowerBound, call.operations.upperBound, state + Int(call.place.source),
-        copy + Int(call.place.target))
+        call.operation, state + Int(call.place.source), copy + Int(call.place.target), forTable: number)
     }
   }
 

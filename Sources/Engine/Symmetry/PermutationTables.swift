@@ -38,14 +38,14 @@ final class PermutationTables {
       for other in identity &- ranks[identity]..<identity { number &+= images[other] < images[identity] ? 1 : 0 }
     }
     if tables[number] == nil {
-      let table = makeTable(Array(UnsafeBufferPointer(start: images, count: ranks.count)))
+      let table = makeTable(Array(UnsafeBufferPointer(start: images, count: ranks.count)), number: number)
       tables[number] = UnsafePointer(memory.copy(of: [table]).baseAddress)
     }
     return tables[number]!
   }
 
   @inline(never)
-  private func makeTable(_ images: [UInt8]) -> PermutationTable {
+  private func makeTable(_ images: [UInt8], number: Int) -> PermutationTable {
     var flat = FlatProgram(program: symmetry.program, images: images, bytes: significant.count)
     flat.add(symmetry.program.indices, at: Move(source: 0, target: 0))
     let replacements = flat.replacements.joined()
@@ -62,7 +62,7 @@ final class PermutationTables {
       unsorted[$0] != 0 && (flat.isInMap[$0] || !flat.replacements[$0].isEmpty)
     }
     return PermutationTable(
-      images: memory.copy(of: images), isIdentity: images.elementsEqual(ranks) { $0 == $1 },
+      images: memory.copy(of: images), number: number, isIdentity: images.elementsEqual(ranks) { $0 == $1 },
       bytes: memory.copy(of: byteTables(images)), words: memory.copy(of: moves[8] ?? []),
       pairs: memory.copy(of: moves[2] ?? []),
       lookups: memory.copy(
@@ -130,7 +130,7 @@ final class PermutationTables {
           addList(operation, inner, at: field)
         case .map: addMap(operation, inner, at: field)
         default:
-          calls.append(PermutationTable.Call(place: part, operations: index..<inner.upperBound))
+          calls.append(PermutationTable.Call(place: part, operation: index))
           // The offset of `when` is that of the tag, which can lie behind the payload.
           let payload = operation.code == .when ? program[inner].map(\.offset) : []
           firstOpaqueByte = min(firstOpaqueByte, Int(part.target) + Int(payload.reduce(operation.offset, min)))

@@ -14,6 +14,7 @@ struct Permuter {
   private let memory: ScratchMemory = ScratchMemory()
   /// Unmanaged, because all threads would count references to them.
   private let links: UnsafeMutableBufferPointer<Unmanaged<Layout.Links>>
+  private let elementImages: ElementImages?
   private let programCount: Int
   private let element: UnsafeMutableRawPointer
   /// By identity: the number, within its kind, of the identity that replaces it. There are at most 64 of a kind.
@@ -27,6 +28,7 @@ struct Permuter {
     programCount = symmetry.program.count
     program = memory.copy(of: symmetry.program).baseAddress!
     links = memory.copy(of: tables.links.map(Unmanaged.passUnretained))
+    elementImages = compiled != nil && symmetry.elementSize > 1 ? ElementImages(in: memory) : nil
     element = .allocate(byteCount: symmetry.elementSize, alignment: 16)
     images = memory.copy(of: symmetry.kinds.flatMap { Array(0..<UInt8($0.count)) }).baseAddress!
   }
@@ -64,6 +66,23 @@ struct Permuter {
     return image
   }
 
+  /// Runs one operation for a table whose permutation is in `images`.
+  func run(_ index: Int, _ source: UnsafeRawPointer, _ target: UnsafeMutableRawPointer, forTable number: Int) {
+    let operation = program + index
+    let next = Int(operation.pointee.end)
+    let size = Int(operation.pointee.size)
+    guard operation.pointee.code == .list, ElementImages.sizes ~= size, let elementImages else {
+      return run(index, next, source, target)
+    }
+    let offset = Int(operation.pointee.offset)
+    let owner = 1 &+ number &* programCount &+ index
+    runList(operation, source + offset, target + offset) { element, image in
+      elementImages.write(imageOf: element, to: image, size: size, owner: owner) {
+        run(index &+ 1, next, element, image)
+      }
+    }
+  }
+
   /// The target is a copy of the source, for now.
   func run(_ first: Int, _ end: Int, _ source: UnsafeRawPointer, _ target: UnsafeMutableRawPointer) {
     var index = first
@@ -87,7 +106,7 @@ struct Permuter {
         }
         target.storeBytes(of: result, toByteOffset: offset, as: UInt64.self)
       case .map: runMap(operation, index, next, source + offset, target + offset)
-      case .list: runList(operation, index, next, source + offset, target + offset)
+      case .list: runList(operation, source + offset, target + offset) { [index] in run(index &+ 1, next, $0, $1) }
       case .when:
         let byte = source.load(fromByteOffset: offset, as: UInt8.self)
         if byte & UInt8(truncatingIfNeeded: operation.pointee.mask) == operation.pointee.value {
@@ -150,17 +169,24 @@ struct Permuter {
     for k in 0..<count { run(index &+ 1, next, source + k &* stride, target + Int(images[k]) &* stride) }
   }
 
+  @inline(__always)
   private func runList(
-    _ operation: UnsafeMutablePointer<SymmetryOperation>, _ index: Int, _ next: Int, _ source: UnsafeRawPointer,
-    _ target: UnsafeMutableRawPointer
+    _ operation: UnsafeMutablePointer<SymmetryOperation>, _ source: UnsafeRawPointer, _ target: UnsafeMutableRawPointer,
+    permuteElement: (UnsafeRawPointer, UnsafeMutableRawPointer) -> Void
   ) {
     let stride = Int(operation.pointee.stride)
     let count = operation.pointee.occupied(at: source)
     let first = Int(operation.pointee.elementsOffset)
-    for k in 0..<count { run(index &+ 1, next, source + (first &+ k &* stride), target + (first &+ k &* stride)) }
-    if count < 2 || operation.pointee.isOrdered { return }
+    for k in 0..<count { permuteElement(source + (first &+ k &* stride), target + (first &+ k &* stride)) }
+    if count > 1 && !operation.pointee.isOrdered { sortList(operation, source, target + first, count: count) }
+  }
+
+  private func sortList(
+    _ operation: UnsafeMutablePointer<SymmetryOperation>, _ source: UnsafeRawPointer,
+    _ elements: UnsafeMutableRawPointer, count: Int
+  ) {
+    let stride = Int(operation.pointee.stride)
     let size = Int(operation.pointee.size)
-    let elements = target + first
     if operation.pointee.table >= 0 {
       let keepsOrder = links[Int(operation.pointee.table)]._withUnsafeGuaranteedRef { links in
         guard links.keepsOrder(source) else { return false }

@@ -69,7 +69,7 @@ package final class TableTrial {
 
   /// Whether the parts have so many values that few rows would be used twice.
   package func areTooMany(values: Int, states: Int) -> Bool {
-    thresholds.use == .auto && values > max(1000, states / 4)
+    thresholds.use == .auto && values * values > 1000 * states
   }
 
   /// How soon `isLost` should be asked again; nil while the tables are ahead.
@@ -88,7 +88,8 @@ package final class TableTrial {
     // A long search without tables is faster than its first levels, and may get a sieve.
     let plain = spent.time > grace * 32 ? plain * 4 / 5 : plain
     let recentPlain = plain * (spent.work - reviewed.work)
-    let misses = Double(rows - reviewed.rows) / Double(max(1, lookups - reviewed.lookups))
+    // The first lookups miss in any tables.
+    let misses = lookups < 8000 ? 0 : Double(rows - reviewed.rows) / Double(max(1, lookups - reviewed.lookups))
     // The costlier a step is, the longer the first rows take, and the more there is to gain.
     let patience = max(grace, min(plain * (work - spent.work), thresholds.grace * 3))
     let isPromising = misses < 0.1 || recent <= recentPlain * 1.5
@@ -99,7 +100,7 @@ package final class TableTrial {
   /// Ends an attempt. A search that goes on much longer can afford a more patient one.
   package func end(work: Int, lookups: Int, rows: Int) {
     isBegun = false
-    nextAttempt = max(thresholds.grace * 200, plain * work * 16)
+    nextAttempt = max(thresholds.grace * 500, plain * work * 16)
     spent = Account(lookups: lookups, rows: rows)
     reviewed = spent
     mark.work = .max

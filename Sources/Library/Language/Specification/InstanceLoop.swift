@@ -20,7 +20,8 @@ enum InstanceLoop<State: BitwiseCopyable> {
   ) -> Int {
     let state = source.assumingMemoryBound(to: State.self)
     let end = limit < count ? limit : count
-    var ordinal = first
+    // Ordinals are divided into parameters, which is cheaper if the compiler knows their sign.
+    var ordinal = first > 0 ? first : 0
     while ordinal < end {
       if isEnabled(state, ordinal) {
         if buffer.pointee.room == 0 { return ordinal }
