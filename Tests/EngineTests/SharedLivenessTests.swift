@@ -17,7 +17,9 @@ private struct Maze: Specification {
 
   struct State: BitwiseCopyable { var place: Place = 0 }
 
-  var initial: Initial<State> { State() }
+  var initial: Initial<State> {
+    for start in 0...seed % 4 { State(place: Place(7 * start)) }
+  }
 
   func target(_ place: Int, _ way: Int) -> Int {
     var generator = SplitMix64(seed: seed * 100_000 + place * 10 + way)

@@ -141,7 +141,7 @@ struct LivenessCheck<Store: NumberedStore> {
   /// - Returns: False where some behaviour may violate the property, where there was no time to look, and where the whole
   ///   search is no dearer.
   private func holdsHoweverItBegins(_ strengths: [Fairness.Strength?]) throws(OutOfMemory) -> Bool {
-    // A search from the initial states alone cannot be shared.
+    // A search from the initial states has work for no more workers than there are such states.
     let isShared = livenessPool != nil && isClosed && !property.automaton.automaton.pairsAll
     // Under less fairness, the whole search mostly ends soon.
     let pays =
@@ -161,7 +161,7 @@ struct LivenessCheck<Store: NumberedStore> {
   ) throws(OutOfMemory) -> ProductSearch<Store> {
     let automaton = ofEnding ? property.ending! : property.automaton
     let known = entries.first { $0.automaton === automaton }
-    if let livenessPool, automaton.automaton.pairsAll,
+    if let livenessPool, automaton.automaton.pairsAll || initial.count > 1,
       let search = try sharedProduct(automaton, known, strengths, livenessPool, isQuick: isQuick, postponed: postponed)
     {
       return search
@@ -196,7 +196,8 @@ struct LivenessCheck<Store: NumberedStore> {
         beside: search, isQuick: isQuick, postponed: postponed, pause: member.pause)
       searches.append(other)
     }
-    let isDone = livenessPool.forEachNumber { [searches] worker, number in
+    let isDone = livenessPool.forEachNumber(among: automaton.automaton.pairsAll ? nil : initial) {
+      [searches] worker, number in
       searches[worker].enter(number, known: known)
       return !searches[worker].isGivenUp
     }

@@ -45,11 +45,11 @@ final class LivenessWorkerPool<Store: NumberedStore> {
 
   deinit { next.deallocate() }
 
-  /// Goes through all states.
+  /// Goes through all states, or through those that are given.
   ///
   /// - Parameter visit: Is given a worker and the number of a state. Where it is false, nobody goes on.
   /// - Returns: false where the specification failed meanwhile. What it was doing is left as it was then.
-  func forEachNumber(_ visit: @escaping (_ worker: Int, _ number: Int) -> Bool) -> Bool {
+  func forEachNumber(among given: [Int]? = nil, _ visit: @escaping (_ worker: Int, _ number: Int) -> Bool) -> Bool {
     for word in [next, isOver, hasFailed] { ce_store(word, 0) }
     pool.run(alone: members.count == 1, whileWaiting: report) { [self] worker in
       guard worker < members.count else { return }
@@ -57,7 +57,11 @@ final class LivenessWorkerPool<Store: NumberedStore> {
         try catchingEvaluationErrors { [self] in
           while ce_load(isOver) == 0 {
             let slice = Int(ce_add(next, 1))
-            guard slice < Store.numberSlices else { return }
+            guard slice < given?.count ?? Store.numberSlices else { return }
+            if let given {
+              if !visit(worker, given[slice]) { ce_store(isOver, 1) }
+              continue
+            }
             store.forEachNumber(frontierRuns: frontierRuns, slice: slice, of: Store.numberSlices) { [self] number in
               if !visit(worker, number) { ce_store(isOver, 1) }
               return ce_load(isOver) == 0
