@@ -3,6 +3,7 @@ import TestSupport
 import Testing
 
 @testable import DistCheckKernel
+@testable import DistCheckSearch
 @testable import DistCheckSymmetry
 
 /// What is not symmetric is found, and named.
@@ -125,6 +126,25 @@ import Testing
   /// A weak hash of a successor cannot tell in which word such a value lies.
   @Test(arguments: [-1, 1, .min]) func wholeWords(value: Int) throws {
     #expect(try find(Work(mark: { $0.marks[0] = value }))?.place == "action Rest")
+  }
+
+  /// The model has two orbits, and one leader is special.
+  struct Election: Specification {
+    typealias Node = ID<Worker, 5>
+    var special = 0
+    var fails = false
+    struct State: Variables { var leader: Node? }
+    var interchangeable: Interchangeable { Node.self }
+    var actions: Actions<State> { Action("Elect", for: Node.self) { s, n in s.leader = n } }
+    var properties: Properties<State> {
+      Always("ordinary") { s in s.leader?.index != special || fails && Log<1, Bool>()[1] }
+    }
+  }
+
+  @Test(arguments: 0..<5, [false, true]) func aTinyModelIsTestedOnWholeOrbits(special: Int, fails: Bool) throws {
+    var system = try Election(special: special, fails: fails).lowered()
+    system.isSymmetric = true
+    #expect([.violated, .specificationError].contains(Checker(system).check().verdict))
   }
 
   @Test func properties() throws {

@@ -5,12 +5,9 @@ import DistCheckRuntime
 ///
 /// Exploring one state of each orbit is right when all states of an orbit have the same properties, and successors in
 /// the same orbits. That is what is compared, on the states that it is asked about: it is a test, not a proof. A
-/// difference that shows in other states only is not found. It is enough to compare with the images under permutations
-/// that generate all others: if each of those changes nothing in any state of an orbit, no permutation does.
+/// difference that shows in other states only is not found. Nor is one that shows in other images only.
 ///
 /// `ImageComparison` settles most states. Orbits are compared only where that test fails.
-///
-/// Allocates, and evaluates the specification, which may fail: call it under `catchingTraps`.
 package final class SymmetryCheck {
   private let symmetry: Symmetry
   private let system: TransitionSystem
@@ -56,6 +53,22 @@ package final class SymmetryCheck {
   /// - Returns: nil when nothing differs.
   package func asymmetry(of state: UnsafePointer<UInt64>, thorough: Bool, seed: Int) -> Flaw? {
     guard !symmetry.kinds.isEmpty else { return nil }
+    do throws(EvaluationError) {
+      var flaw: Flaw?
+      try catchingTraps(wantsFrames: false) { flaw = self.compare(state, thorough: thorough, seed: seed) }
+      return flaw
+    } catch {
+      // The search reports an error in the state itself, but it never explores an image.
+      let own = Array(UnsafeBufferPointer(start: state, count: symmetry.words))
+      guard !error.isEndless, unlessFailing({ self.observe(own) }) != nil else { return nil }
+      return Flaw(
+        place: "symmetry",
+        message: "the specification is not symmetric: it fails in some state only when identities are exchanged; "
+          + "check without symmetry to see where")
+    }
+  }
+
+  private func compare(_ state: UnsafePointer<UInt64>, thorough: Bool, seed: Int) -> Flaw? {
     setPermutation(generatorCount, to: shuffle(seed: seed))
     let first = thorough ? 0 : generatorCount
     if comparison.agrees(state, under: permutations + first * symmetry.identityCount, count: generatorCount + 1 - first)
@@ -133,13 +146,13 @@ package final class SymmetryCheck {
     (1..<symmetry.kinds[kind].count).map { Exchange(kind: kind, first: 0, second: $0) }
   }
 
-  /// Every permutation is as likely as any other (Fisher, Yates).
+  /// Every permutation is as likely as any other (Fisher, Yates). In a small group, consecutive seeds go through all.
   private func shuffle(seed: Int) -> [Exchange] {
     var random = UInt64(truncatingIfNeeded: seed)
     return symmetry.kinds.indices.flatMap { kind in
       (1..<symmetry.kinds[kind].count).reversed().compactMap { second in
-        random &+= 0x9E37_79B9_7F4A_7C15
-        let first = Int(mix(random, 0xA076_1D64_78BD_642F) % UInt64(second + 1))
+        let first = Int(random % UInt64(second + 1))
+        random = permuter.compiled == nil ? hash(random) : random / UInt64(second + 1)
         return first == second ? nil : Exchange(kind: kind, first: first, second: second)
       }
     }

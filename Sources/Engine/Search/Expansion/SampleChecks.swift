@@ -8,6 +8,8 @@ final class SampleChecks: WorkerFeature {
   let determinism: DeterminismCheck
   let sums: EvaluationSums?
   private let symmetryCheck: SymmetryCheck?
+  /// The number of permutations, up to 120.
+  private let orbitSize: Int
   private let reductionCheck: ReductionCheck?
   private let canonicalSamples: UnsafeMutablePointer<Int> = .filled(with: 0)
 
@@ -16,7 +18,9 @@ final class SampleChecks: WorkerFeature {
     self.workspace = workspace
     determinism = DeterminismCheck(system)
     sums = checksItself || sumsSteps ? EvaluationSums(system, isThorough: checksItself) : nil
-    symmetryCheck = system.symmetry.map { SymmetryCheck($0, system) }
+    let symmetry = system.symmetry
+    orbitSize = Int(min(120, symmetry?.permutationCount ?? 1))
+    symmetryCheck = symmetry.map { SymmetryCheck($0, system) }
     reductionCheck = ReductionCheck(system, chooser)
   }
 
@@ -66,10 +70,15 @@ final class SampleChecks: WorkerFeature {
     guard symmetryCheck != nil else { return }
     let isThorough = workerState.pointee.storedBefore < 10_000 || sums != nil
     let rate: UInt64 = isSample ? 1 : samplesSymmetryOften ? 64 : 1024
+    // A small model has too few states for one random image each to reach all parts of their orbits.
+    let further = min(orbitSize - 1, max(sums == nil ? 0 : 5, 600 / max(1, workerState.pointee.storedBefore)))
     for source in 0..<workerState.pointee.sourceCount where !control.pointee.isLeft {
       let seed = hash(packed(source), width: workspace.packing.width)
       guard isThorough || seed & (rate - 1) == 0 else { continue }
-      let flaw = asymmetry(of: source, isThorough: isThorough, seed: Int(truncatingIfNeeded: seed >> 8))
+      var flaw: Flaw?
+      for image in 0...further where flaw == nil {
+        flaw = asymmetry(of: source, isThorough: isThorough && image == 0, seed: Int(seed >> 8) + image)
+      }
       workspace.note(flaw, atSource: source)
     }
   }
@@ -77,8 +86,7 @@ final class SampleChecks: WorkerFeature {
   func asymmetry(of source: Int, isThorough: Bool, seed: Int) -> Flaw? {
     guard let symmetryCheck else { return nil }
     let state = block.sources + source * workspace.packing.stateWords
-    // An evaluation error happens again when the state is explored, and is reported then.
-    return unlessFailing { symmetryCheck.asymmetry(of: state, thorough: isThorough, seed: seed) }
+    return symmetryCheck.asymmetry(of: state, thorough: isThorough, seed: seed)
   }
 
   func checkInitialSymmetry() {
