@@ -47,6 +47,20 @@ final class TableTrialTests {
     #expect(loss(cost: { $0 < 25 ? 5 : 0.5 }, misses: 0.2) == nil)
   }
 
+  @Test func costlyCheckpointsEndTheTables() {
+    searchPlainly()
+    trial.noteConversion(taking: .seconds(20), every: .seconds(60))
+    #expect(loss(cost: { _ in 0.5 }, misses: 0) == nil)
+    trial.noteConversion(taking: .seconds(40), every: .seconds(60))
+    #expect(loss(cost: { _ in 0.5 }, misses: 0) != nil)
+  }
+
+  @Test func aResumedSearchConvertsItsStatesOnlyIfItIsLong() {
+    work = 1_000_000
+    searchPlainly()
+    #expect(now > .seconds(10))
+  }
+
   @Test func aLongSearchTriesAgainWithMorePatience() {
     searchPlainly()
     #expect(loss(cost: { $0 < 150 ? 5 : 0.5 }, misses: 0.2) != nil)

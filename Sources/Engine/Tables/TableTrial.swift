@@ -25,8 +25,10 @@ package final class TableTrial {
   private var mark = (time: Duration.zero, work: 0)
   private var spent: Account = Account()
   private var reviewed: Account = Account()
-  private var levelSize = 1
+  private var levelSize = 0
+  private var isTooCostly = false
 
+  private var lateAttempt: Duration { thresholds.grace * 500 }
   private var plain: Duration { plainTimes.min() ?? .zero }
 
   /// - Parameter workers: The number of threads. The grace grows with it, because a waiting thread also uses processor time.
@@ -40,12 +42,14 @@ package final class TableTrial {
   ///
   /// - Parameter isTypical: Whether the time of this level says anything about later ones.
   package func beginLevel(size: Int, storedStates: Int, work: Int, isTypical: Bool) -> Bool {
+    // A search that begins with many states was resumed.
+    if levelSize == 0 && storedStates > 32 * thresholds.leastStates { nextAttempt = lateAttempt }
     // Once the levels shrink, too little of the search is left to pay for converting its states.
-    let isDue = nextAttempt == .zero || plain * work >= nextAttempt && size > levelSize
+    let isDue = nextAttempt == .zero || plainTimes.count > 1 && plain * work >= nextAttempt && size > levelSize
     levelSize = size
     mark = (clock(), isTypical ? work : .max)
     let isLarge = storedStates >= thresholds.leastStates && size >= thresholds.leastLevel && !plainTimes.isEmpty
-    guard !isBegun, thresholds.use == .always || isLarge && isDue else { return false }
+    guard !isBegun, thresholds.use == .always || isLarge && isDue && !isTooCostly else { return false }
     isBegun = true
     return true
   }
@@ -67,6 +71,12 @@ package final class TableTrial {
   /// Leaves out the time since the last mark, because giving the tables up would not bring it back.
   package func skipTime() { mark.time = clock() }
 
+  /// Ends the tables for good if converting the states takes over half of the interval between checkpoints. The cost grows
+  /// with the states, and delays the end of a stopped search too.
+  package func noteConversion(taking time: Duration, every interval: Duration) {
+    if thresholds.use == .auto && time > min(interval, .seconds(300)) / 2 { isTooCostly = true }
+  }
+
   /// Whether the parts have so many values that few rows would be used twice.
   package func areTooMany(values: Int, states: Int) -> Bool {
     thresholds.use == .auto && values * values > 1000 * states
@@ -82,6 +92,7 @@ package final class TableTrial {
     note(work: work)
     spent.lookups = lookups
     spent.rows = rows
+    if isTooCostly { return true }
     let recent = spent.time - reviewed.time
     guard thresholds.use == .auto, recent > max(grace, spent.time) / 8 else { return false }
     defer { reviewed = spent }
@@ -100,7 +111,7 @@ package final class TableTrial {
   /// Ends an attempt. A search that goes on much longer can afford a more patient one.
   package func end(work: Int, lookups: Int, rows: Int) {
     isBegun = false
-    nextAttempt = max(thresholds.grace * 500, plain * work * 16)
+    nextAttempt = max(lateAttempt, plain * work * 16)
     spent = Account(lookups: lookups, rows: rows)
     reviewed = spent
     mark.work = .max

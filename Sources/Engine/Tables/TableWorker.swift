@@ -117,10 +117,12 @@ package final class TableWorker {
   }
 
   func write(_ state: ce_numbers, to words: UnsafeMutablePointer<UInt64>) {
-    for part in 0..<numbers.partCount {
-      numbers.write(Int(ce_extract_number(state, numbers.parts[part].bits)), of: part, to: words)
+    Unmanaged.passUnretained(numbers)._withUnsafeGuaranteedRef { numbers in
+      for part in 0..<numbers.partCount {
+        numbers.write(Int(ce_extract_number(state, numbers.parts[part].bits)), of: part, to: words)
+      }
+      numbers.composeLists(in: words)
     }
-    numbers.composeLists(in: words)
   }
 
   // MARK: Successors

@@ -19,7 +19,7 @@ extension BreadthFirstSearch {
     checkpointer.schedule.write { options throws(FileError) in
       try prepareForCheckpoint(in: options.folder)
       func write() throws(FileError) { try checkpointer.write(options) { snapshot } }
-      if let tableSupervisor { try tableSupervisor.withPlainKeys(for: options.folder, write) } else { try write() }
+      if let tableSupervisor { try tableSupervisor.withPlainKeys(for: options, write) } else { try write() }
     }
   }
 

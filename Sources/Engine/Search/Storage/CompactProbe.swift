@@ -79,6 +79,18 @@ struct CompactProbe: NumberedProbe {
     trees?.makeKey(packed) ?? partKeys?.key(of: packed, adds: true) ?? packed[0]
   }
 
+  /// Does the same for the states in `block.packed`. Trees are coded as changes of the first.
+  func makeKeys(_ block: SuccessorBlock, count: Int) {
+    for k in 0..<min(count, trees == nil ? count : 1) { block.keys[k] = makeKey(block.packed + k * shape.width) }
+    guard let trees, count > 1 else { return }
+    trees.load(block.keys[0], into: block.packedSources, memo: block.memos)
+    block.runs[0] = SuccessorRun(end: count, source: 0, action: -1)
+    let changes = EncodingBlock(
+      count: count, packed: block.packed, sources: block.packedSources, memos: block.memos, runs: block.runs,
+      scratch: block.treeScratch)
+    trees.encode(changes, into: block.keys, adds: true)
+  }
+
   /// Calls the body with every entry in a range of slots, and with a function that restores its state.
   func forEachState(slots range: Range<Int>, _ body: (UInt64, () -> UnsafePointer<UInt64>) -> Void) {
     forEachState(table[range], body)

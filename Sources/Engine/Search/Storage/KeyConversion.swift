@@ -85,6 +85,9 @@ final class KeyConversion {
           shape: shape, nodes: nodes?.probe(worker: worker), table: table, memoWidth: old.memoWidth, tables: tables,
           worker: worker)
         let oldProbe = old.probe(worker: worker)
+        let group = SuccessorBlock(
+          stateWords: 0, width: old.width, memoWidth: old.memoWidth, capacity: TreeScratch.capacity)
+        defer { group.deallocate() }
         while ce_load(signal) == 0 {
           if pending[worker].isEmpty {
             let first = Int(ce_add(nextBlock, 1)) * block
@@ -93,7 +96,7 @@ final class KeyConversion {
           }
           let claimed = pending[worker].count * nodesPerState
           guard nodes?.claim(claimed) ?? true else { return ce_store(signal, Signal.room) }
-          convert(pending[worker], from: oldProbe, to: probe)
+          convert(pending[worker], from: oldProbe, to: probe, group)
           nodes?.settle(claimed, worker: worker)
           pending[worker] = 0..<0
           if worker == 0, work.isToStop() || deadline.map({ .now > $0 }) ?? false { ce_store(signal, Signal.giveUp) }
@@ -110,11 +113,23 @@ final class KeyConversion {
   }
 
   /// Slots of the table come first, then the frontier entries.
-  private func convert(_ range: Range<Int>, from old: CompactProbe, to new: CompactProbe) {
-    if range.lowerBound < slotCount {
-      old.forEachState(slots: range.clamped(to: 0..<slotCount)) { entry, packed in
-        let key = new.makeKey(packed())
-        if key != CompactProbe.noKey { table.enter(entry & ~KeyTable.keyMask | key) }
+  private func convert(_ range: Range<Int>, from old: CompactProbe, to new: CompactProbe, _ group: SuccessorBlock) {
+    let width = shape.width
+    let table = table
+    let slots = range.clamped(to: 0..<slotCount)
+    for first in stride(from: slots.lowerBound, to: slots.upperBound, by: group.capacity) {
+      let part = first..<min(first + group.capacity, slots.upperBound)
+      var count = 0
+      for slot in part { old.prefetch(number: slot) }
+      old.forEachState(slots: part) { entry, packed in
+        (group.packed + count * width).update(from: packed(), count: width)
+        group.labels[count] = UInt8(entry >> 56)
+        count += 1
+      }
+      new.makeKeys(group, count: count)
+      for k in 0..<count { table.prefetch(group.keys[k]) }
+      for k in 0..<count where group.keys[k] != CompactProbe.noKey {
+        table.enter(UInt64(group.labels[k]) << 56 | group.keys[k])
       }
     }
     guard range.upperBound > slotCount else { return }
@@ -126,12 +141,14 @@ final class KeyConversion {
     while next < wanted.upperBound {
       let run = frontierRuns[low]
       let offset = next - firstKeys[low]
-      let count = min(run.count - offset, wanted.upperBound - next)
+      let count = min(run.count - offset, wanted.upperBound - next, group.capacity)
       old.forEachFrontierEntry(run.entries + offset, count: count) { index, packed in
-        keys[next + index] = new.makeKey(packed)
+        (group.packed + index * width).update(from: packed, count: width)
       }
+      new.makeKeys(group, count: count)
+      (keys + next).update(from: group.keys, count: count)
       next += count
-      low += 1
+      if offset + count == run.count { low += 1 }
     }
   }
 

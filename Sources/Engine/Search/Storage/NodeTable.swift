@@ -205,6 +205,13 @@ struct NodeTable {
     }
 
     @inline(__always)
+    func addAndRemember(_ value: UInt64) -> UInt32 {
+      let id = id(value)
+      recent[ce_recent_slot(value)] = Recent(value: value, id: id)
+      return id
+    }
+
+    @inline(__always)
     func prefetchSlot(_ value: UInt64) { ce_prefetch(slots + slot(hash: hash(value), of: slotCount)) }
 
     /// Fetches the value whose number is in the first slot where this one is looked for.

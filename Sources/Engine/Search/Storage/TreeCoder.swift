@@ -153,7 +153,9 @@ struct TreeCoder {
       let lookups = UnsafeBufferPointer(start: scratch.missed, count: missed)
       for lookup in lookups { nodes.prefetchSlot(lookup.value) }
       for lookup in lookups { nodes.prefetchCandidate(lookup.value) }
-      for lookup in lookups { ids[lookup.index] = adds ? nodes.id(lookup.value) : nodes.findAndRemember(lookup.value) }
+      for lookup in lookups {
+        ids[lookup.index] = adds ? nodes.addAndRemember(lookup.value) : nodes.findAndRemember(lookup.value)
+      }
     }
     findChangedWords(count, orphans: orphans, scratch)
     for leaf in 0..<shape.leafCount {

@@ -187,10 +187,11 @@ final class TableSupervisor {
   }
 
   /// Gives the states the keys of a search without tables while the body runs, because a checkpoint holds no tables.
-  func withPlainKeys(for folder: String, _ body: () throws(FileError) -> Void) throws(FileError) {
+  func withPlainKeys(for checkpoint: CheckpointOptions, _ body: () throws(FileError) -> Void) throws(FileError) {
     guard tables != nil else { return try body() }
     defer { trial.skipTime() }
     trial.note(work: workDone)
+    let start = ContinuousClock.now
     let conversion = search.during(.choosingTrees, mayGiveUp: false) { work in
       if let conversion = store.convertKeys(to: nil, frontierRuns: search.neededRuns, work) {
         return Optional(conversion)
@@ -199,8 +200,10 @@ final class TableSupervisor {
       return store.convertKeys(to: nil, frontierRuns: search.neededRuns, work)
     }
     guard let conversion else {
-      throw FileError(folder, reason: "there is no memory to convert the states; use more --memory, or --tables never")
+      throw FileError(
+        checkpoint.folder, reason: "there is no memory to convert the states; use more --memory, or --tables never")
     }
+    trial.noteConversion(taking: .now - start, every: checkpoint.interval)
     conversion.exchange()
     defer {
       conversion.exchange()
