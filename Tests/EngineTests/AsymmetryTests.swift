@@ -147,6 +147,16 @@ import Testing
     #expect([.violated, .specificationError].contains(Checker(system).check().verdict))
   }
 
+  /// The search evaluates `mayStop` only in states without a step, so it does not report these errors.
+  @Test func anErrorThatTheSearchNeverMeetsHidesNothing() throws {
+    for special in 0...5 {
+      var system = try Election(special: special).lowered()
+      system.isSymmetric = true
+      system.mayStop = { _ in Log<1, Bool>()[1] }
+      #expect((Checker(system).check().verdict == .holds) == (special == 5))
+    }
+  }
+
   @Test func properties() throws {
     let found = try find(Work(claim: { $0.work[0].value < 2 }))
     #expect(found?.place == "property \"claim\"")

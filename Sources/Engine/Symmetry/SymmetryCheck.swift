@@ -20,6 +20,8 @@ package final class SymmetryCheck {
   private let permutations: UnsafeMutablePointer<UInt8>
   /// A kind of n identities has n - 1 exchanges and a rotation.
   private var generatorCount: Int { symmetry.identityCount }
+  /// Whether an evaluation was left because the search is stopping.
+  private var isInterrupted: Bool = false
 
   package init(_ symmetry: Symmetry, _ system: TransitionSystem) {
     self.symmetry = symmetry
@@ -53,29 +55,27 @@ package final class SymmetryCheck {
   /// - Returns: nil when nothing differs.
   package func asymmetry(of state: UnsafePointer<UInt64>, thorough: Bool, seed: Int) -> Flaw? {
     guard !symmetry.kinds.isEmpty else { return nil }
-    do throws(EvaluationError) {
-      var flaw: Flaw?
-      try catchingTraps(wantsFrames: false) { flaw = self.compare(state, thorough: thorough, seed: seed) }
-      return flaw
-    } catch {
-      // The search reports an error in the state itself, but it never explores an image.
-      let own = Array(UnsafeBufferPointer(start: state, count: symmetry.words))
-      guard !error.isEndless, unlessFailing({ self.observe(own) }) != nil else { return nil }
-      return Flaw(
-        place: "symmetry",
-        message: "the specification is not symmetric: it fails in some state only when identities are exchanged; "
-          + "check without symmetry to see where")
-    }
-  }
-
-  private func compare(_ state: UnsafePointer<UInt64>, thorough: Bool, seed: Int) -> Flaw? {
+    isInterrupted = false
     setPermutation(generatorCount, to: shuffle(seed: seed))
     let first = thorough ? 0 : generatorCount
-    if comparison.agrees(state, under: permutations + first * symmetry.identityCount, count: generatorCount + 1 - first)
-    {
-      return nil
+    let agrees = attempt { [self] in
+      comparison.agrees(state, under: permutations + first * symmetry.identityCount, count: generatorCount + 1 - first)
     }
-    let state = Array(UnsafeBufferPointer(start: state, count: symmetry.words))
+    if agrees == true { return nil }
+    let words = Array(UnsafeBufferPointer(start: state, count: symmetry.words))
+    let flaw = compareOrbits(words, thorough: thorough, seed: seed)
+    return isInterrupted ? nil : flaw
+  }
+
+  /// Runs code of the specification. Returns nil after an evaluation error.
+  private func attempt<Value>(_ body: @escaping () -> Value) -> Value? {
+    guard !isInterrupted else { return nil }
+    var value: Value?
+    do { try catchingTraps(wantsFrames: false) { value = body() } } catch { isInterrupted = error.isEndless }
+    return value
+  }
+
+  private func compareOrbits(_ state: [UInt64], thorough: Bool, seed: Int) -> Flaw? {
     let before = observe(state)
     if thorough {
       for exchange in neighbours {
@@ -170,49 +170,71 @@ package final class SymmetryCheck {
 
   // MARK: Comparison
 
-  /// The results that must be equal in all states of an orbit. A sum of hashes stands for a set of successors.
+  /// The results that must be equal in all states of an orbit. A result is nil if its evaluation fails.
+  ///
+  /// Each fails on its own, because the search does not evaluate all: a failure that it never meets must not hide the others.
   private struct Observation {
     /// By property, all that it says of the state alone, a bit each.
-    var holds: [UInt64]
-    var isWithinConstraint: Bool
-    var mayStop: Bool
+    var holds: [UInt64?]
+    var isWithinConstraint: Bool?
+    var mayStop: Bool?
+    var steps: Steps?
+
+    /// The search reports the errors of a state, but it never explores an image.
+    func fails(unlike other: Observation) -> Bool {
+      func isLost<Value>(_ own: Value?, _ theirs: Value?) -> Bool { own == nil && theirs != nil }
+      let isStuck = steps?.counts.allSatisfy { $0 == 0 } ?? false
+      return zip(holds, other.holds).contains(where: isLost) || isLost(isWithinConstraint, other.isWithinConstraint)
+        || isLost(steps, other.steps) || isStuck && isLost(mayStop, other.mayStop)
+    }
+  }
+
+  /// A sum of hashes stands for a set of successors.
+  private struct Steps {
     /// By action: how many successors there are, and which.
     var counts: [Int]
     var successors: [UInt64]
     /// By property, for step properties: what it says of which successors.
-    var steps: [UInt64]
+    var verdicts: [UInt64]
   }
 
   private func observe(_ state: [UInt64]) -> Observation {
-    var observation = Observation(
-      holds: system.properties.map {
-        switch $0.predicate {
-        case .always(let holds), .sometimes(let holds), .possible(let holds): holds(state) ? 1 : 0
-        case .step: 0
-        case .temporal(let property): property.atoms.reduce(0) { $0 << 1 | ($1.value(state) ?? false ? 1 : 0) }
+    let isWithinConstraint = attempt { self.system.isWithinConstraint(state) }
+    return Observation(
+      holds: system.properties.map { property in
+        attempt { () -> UInt64 in
+          switch property.predicate {
+          case .always(let holds), .sometimes(let holds), .possible(let holds): holds(state) ? 1 : 0
+          case .step: 0
+          case .temporal(let property): property.atoms.reduce(0) { $0 << 1 | ($1.value(state) ?? false ? 1 : 0) }
+          }
         }
       },
-      isWithinConstraint: system.isWithinConstraint(state), mayStop: system.mayStop(state),
+      isWithinConstraint: isWithinConstraint, mayStop: attempt { self.system.mayStop(state) },
+      steps: isWithinConstraint == true ? attempt { self.steps(of: state) } : nil)
+  }
+
+  private func steps(of state: [UInt64]) -> Steps {
+    var steps = Steps(
       counts: system.actions.map { _ in 0 }, successors: system.actions.map { _ in 0 },
-      steps: system.properties.map { _ in 0 })
-    guard observation.isWithinConstraint else { return observation }
+      verdicts: system.properties.map { _ in 0 })
     var packed = [UInt64](repeating: 0, count: packing.width)
     scan.forEachSuccessor(of: state) { choice, successor in
       packer.pack(successor, into: &packed)
       let orbit = hash(packed, width: packing.width)
-      observation.counts[choice.action] += 1
-      observation.successors[choice.action] &+= orbit
+      steps.counts[choice.action] += 1
+      steps.successors[choice.action] &+= orbit
       for (index, property) in system.properties.enumerated() {
         switch property.predicate {
-        case .step(let holds): observation.steps[index] &+= mix(orbit, holds(state, successor) ? 3 : 1)
+        case .step(let holds): steps.verdicts[index] &+= mix(orbit, holds(state, successor) ? 3 : 1)
         case .temporal(let property) where property.hasSteps:
-          observation.steps[index] &+= mix(orbit, property.letter(state, successor) &* 2 &+ 1)
+          steps.verdicts[index] &+= mix(orbit, property.letter(state, successor) &* 2 &+ 1)
         default: break
         }
       }
       return true
     }
-    return observation
+    return steps
   }
 
   private func difference(_ before: Observation, _ after: Observation, _ exchange: Exchange) -> Flaw? {
@@ -222,15 +244,17 @@ package final class SymmetryCheck {
         message: "\(difference) when \(describe(exchange)) are exchanged; make it not depend on which identity is "
           + "which (by index, next, previous or order), or remove \(name(exchange)) from `interchangeable`")
     }
-    if before.isWithinConstraint != after.isWithinConstraint {
-      return asymmetry(
-        "state constraint",
-        "it is not symmetric: it is \(before.isWithinConstraint) in some state, but \(after.isWithinConstraint)")
+    if let old = before.isWithinConstraint, after.isWithinConstraint == !old {
+      return asymmetry("state constraint", "it is not symmetric: it is \(old) in some state, but \(!old)")
+    }
+    if after.fails(unlike: before) {
+      return asymmetry("symmetry", "the specification is not symmetric: it fails in some state only")
     }
     // Actions before properties: what they do wrong shows in the properties, too, where it is harder to understand.
-    for (index, action) in system.actions.enumerated()
-    where before.successors[index] != after.successors[index] || before.counts[index] != after.counts[index] {
-      let (old, new) = (before.counts[index], after.counts[index])
+    for (index, action) in system.actions.enumerated() {
+      guard let old = before.steps?.counts[index], let new = after.steps?.counts[index],
+        old != new || before.steps?.successors[index] != after.steps?.successors[index]
+      else { continue }
       return asymmetry(
         "action \(action.name)",
         old == new
@@ -238,22 +262,21 @@ package final class SymmetryCheck {
           : "it is not symmetric: it is enabled for \(old) of its instances in some state, but for \(new)")
     }
     for (index, property) in system.properties.enumerated() {
-      if before.holds[index] != after.holds[index] {
+      if let old = before.holds[index], old != after.holds[index] {
         let isTemporal = if case .temporal = property.predicate { true } else { false }
         return asymmetry(
           "property \"\(property.name)\"",
           !isTemporal
-            ? "it is not symmetric: it is \(before.holds[index] == 1) in some state, but \(after.holds[index] == 1)"
+            ? "it is not symmetric: it is \(old == 1) in some state, but \(old != 1)"
             : "it is not symmetric: a predicate of it is true in some state, and false")
       }
-      if before.steps[index] != after.steps[index] {
+      if let old = before.steps?.verdicts[index], old != after.steps?.verdicts[index] {
         return asymmetry(
           "property \"\(property.name)\"", "it is not symmetric: it judges a step otherwise")
       }
     }
-    if before.mayStop != after.mayStop {
-      return asymmetry(
-        "mayStop", "it is not symmetric: it is \(before.mayStop) in some state, but \(after.mayStop)")
+    if let old = before.mayStop, after.mayStop == !old {
+      return asymmetry("mayStop", "it is not symmetric: it is \(old) in some state, but \(!old)")
     }
     return nil
   }
