@@ -78,6 +78,7 @@ import Testing
       "--fewest-faults and --checkpoint exclude each other: it takes many searches"
     ),
     ("new", "Missing expected argument '<name>'"),
+    ("a.swift --direct-every 0", "--direct-every 0: must be at least 1"),
     ("a.swift --table-rows 0", "--table-rows 0: must be at least 1"),
     ("a.swift --tables always --sieve always", "--tables always and --sieve always exclude each other"),
     ("a.swift --tables always --strategy depth-first", "--tables always and --strategy exclude each other"),

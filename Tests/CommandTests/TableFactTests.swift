@@ -26,6 +26,16 @@ import Testing
     #expect(outcome.output.contains(#""verdict":"violated""#) && tables.count == 1 && tables[0] != .null, "\(outcome)")
   }
 
+  @Test(arguments: ["--tables always", "--table-rows 2"]) func untraceableCodeEndsOnlyItsOwnRows(options: String)
+    async throws
+  {
+    let (outcome, tables) = try await check("--model digits --model 'long digits' \(options)")
+    #expect(outcome.code == 0 && tables.count == 2, "\(outcome)")
+    #expect(
+      tables.allSatisfy { $0["givenUp"] == .null && $0["direct"] == .array(["action Count", #"property "short""#]) },
+      "\(tables)")
+  }
+
   @Test func theUserIsToldOfMissingTables() async throws {
     let reason = "the code of action Count cannot be traced"
     let (outcome, tables) = try await check("--model text --tables always")

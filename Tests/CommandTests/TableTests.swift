@@ -185,7 +185,7 @@ import Testing
         "sound": "holds", "stale": "violated", "overtaken": "violated", "largest": "holds", "loads": "holds",
         "overload": "violated",
       ])
-    for tables in ["--tables always", "--table-rows \(rows)"] {
+    for tables in ["--tables always", "--table-rows \(rows)", "--table-rows 1000 --direct-every \(rows)"] {
       let tabled = try await reports("\(tables) \(options)")
       for (model, report) in plain {
         let other = try #require(tabled[model])

@@ -60,6 +60,15 @@ private struct Clocks: Specification {
     #expect(result.facts.tables?.givenUp == nil && 2 * (result.facts.tables?.states ?? 0) > result.distinctStates)
   }
 
+  /// Neither action admits to its reads if it is direct, so a row that outlived its source would be wrong.
+  @Test(arguments: [1, 2], [1, 2, 3, 1000]) func directActionsRunInEveryState(interval: Int, rows: Int) throws {
+    var thresholds = TableThresholds(rows: rows)
+    thresholds.directInterval = interval
+    let result = try search(limit: 5, thresholds, reads: [interval - 1, 0])
+    #expect(result.verdict == .holds && result.distinctStates == 216 && result.generatedStates == 1 + 3 * 36 * 11)
+    #expect(result.facts.tables?.direct.last == "action Adopt" && result.facts.tables?.states == 216)
+  }
+
   /// The search is given up again and again, and goes on with tables and without them in turn.
   @Test(arguments: [1, 2, 3, 1000]) func aCheckpointHasNoNumbers(rows: Int) throws {
     let workspace = try Workspace()

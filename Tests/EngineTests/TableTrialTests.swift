@@ -32,6 +32,19 @@ final class TableTrialTests {
     return nil
   }
 
+  @Test func onlyAFewActionsAreBlamedForTheMisses() {
+    #expect(DirectCode.wastefulActions(traces: [10, 3000, 20, 900], sources: 1000) == [1, 3])
+    #expect(DirectCode.wastefulActions(traces: [800, 3000, 20, 900], sources: 1000).isEmpty)
+    #expect(DirectCode.wastefulActions(traces: [400, 3000, 400, 400], sources: 1000).isEmpty)
+  }
+
+  @Test func changedTablesAreJudgedAfresh() {
+    searchPlainly()
+    #expect(loss(cost: { _ in 5 }, misses: 0.6) != nil)
+    let isRestarted = !trial.restart { false } && trial.restart { true }
+    #expect(isRestarted && loss(cost: { $0 < 10 ? 5 : 0.5 }, misses: 0.6) == nil)
+  }
+
   @Test func tablesThatMostlyMissGoEarly() throws {
     searchPlainly()
     #expect(try #require(loss(cost: { _ in 5 }, misses: 0.6)) < .milliseconds(40))

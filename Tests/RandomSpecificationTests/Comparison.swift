@@ -24,7 +24,7 @@ struct Comparison {
       [], ["--storage", "full", "--threads", "1"], ["--storage", "compact", "--threads", "2", "--tables", "never"],
       ["--sieve", "always"], ["--strategy", "depth-first"], ["--strategy", "iterative-deepening"],
       ["--tables", "always", "--threads", "1"], ["--table-rows", "3", "--threads", "2"], ["--optimize", "never"],
-      ["--table-rows", "1", "--threads", "1"], ["--table-rows", "2", "--threads", "3"],
+      ["--table-rows", "1", "--threads", "1"], ["--table-rows", "2", "--threads", "3", "--direct-every", "2"],
     ]
 
   /// Whether a search is breadth-first: the others stop at the first thing that is wrong, and check nothing temporal.

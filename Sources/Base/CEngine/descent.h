@@ -96,6 +96,10 @@ INLINE void find_dimensions(const ce_tables *tables, const ce_numbers *states, s
 /// The row with a tag, which is filled if need be; 0 where that fails.
 uint64_t ce_find_or_fill(ce_descent *descent, size_t source, uint64_t tag);
 
+INLINE uint64_t fill_direct_row(ce_descent *descent, size_t source) {
+  return descent->directRows[source % CE_DESCENT_BATCH] = descent->fill(descent->context, source, tag_of(CE_DIRECT_EDGE, 0));
+}
+
 /// Asks all that the outcomes of a source have to ask of some predicates, and remembers the classes that need no more asking.
 bool ce_ask_predicates(ce_descent *descent, size_t source, const uint64_t *record, uint64_t predicates);
 

@@ -77,8 +77,9 @@ static ptrdiff_t gather(ce_descent *descent, size_t source, const uint64_t *reco
   uint64_t tags[CE_MOST_DIMENSIONS * CE_MOST_DIMENSIONS];
   size_t tagCount = 1, count = 0;
   tags[0] = tag_of(CE_FIRST_EDGE, 0);
-  while (tagCount > 0) {
-    const uint64_t row = ce_find_or_fill(descent, source, tags[--tagCount]), body = body_of(row);
+  for (bool isDirect = descent->tables->hasDirectActions; tagCount > 0; isDirect = false) {
+    const uint64_t row = isDirect ? descent->directRows[source % CE_DESCENT_BATCH] : ce_find_or_fill(descent, source, tags[--tagCount]);
+    const uint64_t body = body_of(row);
     if (row == 0 || count > CE_DESCENT_ITEMS) return -1;
     const ce_pattern *pattern = (const ce_pattern *)pattern_of(rows, row);
     for (size_t t = 0; sums != NULL && t < descent->tables->tallyCount; t++) add_tally(sums + t, (const ce_tally *)pattern - (t + 1));
@@ -129,6 +130,16 @@ ce_answer ce_ask_step(ce_descent *descent, size_t source, const uint64_t *record
   return CE_NO_ANSWER;
 }
 
+/// Evaluates a property, unless another worker has just done so.
+static ce_answer evaluate_once(ce_descent *descent, size_t source, uint32_t outcome, uint64_t question) {
+  uint64_t *answers = descent->tables->sharedAnswers;
+  const size_t slot = home(question, CE_SHARED_ANSWER_BITS + 1) / 2;
+  if (answers != NULL && ce_load(answers + slot) == question) return CE_YES;
+  const ce_answer answer = descent->evaluate(descent->context, source, outcome, question >> CE_PREDICATE_SHIFT);
+  if (answers != NULL && answer == CE_YES && !descent->hasWished) ce_store(answers + slot, question);
+  return answer;
+}
+
 /// `CE_YES` if there is nothing to report.
 static ce_answer ask(ce_descent *descent, size_t source, uint32_t outcome, uint64_t question) {
   const size_t predicate = question >> CE_PREDICATE_SHIFT;
@@ -138,7 +149,7 @@ static ce_answer ask(ce_descent *descent, size_t source, uint32_t outcome, uint6
     return answer == CE_NO_ANSWER ? answer : answer == CE_YES ? CE_NO : CE_YES;
   }
   if (recall(&descent->memo, question)->tag != 0) return CE_YES;
-  const ce_answer answer = descent->evaluate(descent->context, source, outcome, predicate);
+  const ce_answer answer = evaluate_once(descent, source, outcome, question);
   if (answer == CE_YES) ce_remember(&descent->memo, question);
   return answer;
 }
@@ -174,10 +185,12 @@ bool ce_ask_predicates(ce_descent *descent, size_t source, const uint64_t *recor
 
 // MARK: Lists
 
-/// Writes the dimensions of a source into the record behind those of a batch.
+/// Writes the dimensions of a source into the record behind those of a batch, and fills its direct row.
 static const uint64_t *spare_record(ce_descent *descent, size_t source) {
   uint64_t *record = descent->records + CE_DESCENT_BATCH * record_words(descent->tables);
   find_dimensions(descent->tables, descent->sources + source, 1, record, ce_has_fast_bmi2());
+  descent->directWords = 0;
+  if (descent->tables->hasDirectActions) fill_direct_row(descent, source);
   return record;
 }
 

@@ -61,6 +61,13 @@ INLINE ptrdiff_t find_rows(ce_descent *descent, size_t first, size_t sourceCount
   const uint64_t root = ce_find_or_fill(descent, first, tag_of(CE_FIRST_EDGE, 0));
   if (root == 0 || ((const ce_pattern *)pattern_of(rows, root))->stepCount * sourceCount > CE_DESCENT_ITEMS) return -1;
   for (size_t s = 0; s < sourceCount; s++) visit(rows, root, records + s * stride, s * unit, tallyCount, true, &ends);
+  descent->directWords = 0;
+  for (size_t s = 0; SELDOM(descent->tables->hasDirectActions) && s < sourceCount; s++) {
+    const uint64_t row = fill_direct_row(descent, first + s);
+    if (row == 0) return -1;
+    visit(rows, row, records + s * stride, s * unit, tallyCount, false, &ends);
+    if (ends.steps > lastStep) return -1;
+  }
   while (begin < ends.edges) {
     if (ends.edges > lastEdge) return -1;
     const size_t count = __builtin_elementwise_min((size_t)(ends.edges - begin), (size_t)GROUP);

@@ -72,7 +72,9 @@ bool ce_with_trace(const ce_trace *setting, void (*body)(void *, ce_trace *), vo
   return isDone;
 }
 
-bool ce_trace_is_incomplete(void) { return ce_tracing.isIncomplete || ce_tracing.scanDepth > 0; }
+bool ce_trace_is_incomplete(void) { return ce_tracing.isIncomplete || ce_trace_is_in_scan(); }
+
+bool ce_trace_is_in_scan(void) { return ce_tracing.scanDepth > 0; }
 
 void ce_end_trace(bool isFailure) {
   ce_tracing.isIncomplete = !isFailure;

@@ -4,17 +4,26 @@ extension UnsafeMutableBufferPointer {
   /// The elements in memory of their own. A hot loop reads that without counting references or checking indices.
   @inlinable
   package static func copy(of elements: [Element]) -> Self {
-    let copy = allocate(capacity: elements.count)
+    let copy = Self(start: .allocateLines(capacity: elements.count), count: elements.count)
     _ = copy.initialize(from: elements)
     return copy
   }
 }
 
 extension UnsafeMutablePointer {
+  /// Uninitialised memory that shares no cache line with other memory, so that threads do not slow each other by false sharing.
+  @inlinable
+  package static func allocateLines(capacity: Int) -> Self {
+    // Processors fetch lines of 64 bytes in pairs.
+    let bytes = (Swift.max(1, capacity * MemoryLayout<Pointee>.stride) + 127) & -128
+    return UnsafeMutableRawPointer.allocate(byteCount: bytes, alignment: 128).bindMemory(
+      to: Pointee.self, capacity: capacity)
+  }
+
   /// Memory that a search reads without counting references.
   @inlinable
   package static func copying(_ elements: [Pointee]) -> Self {
-    let memory = allocate(capacity: Swift.max(1, elements.count))
+    let memory = allocateLines(capacity: elements.count)
     memory.initialize(from: elements, count: elements.count)
     return memory
   }
@@ -22,7 +31,7 @@ extension UnsafeMutablePointer {
   /// New memory with `count` copies of a value.
   @inlinable
   package static func filled(with value: Pointee, count: Int = 1) -> Self {
-    let memory = allocate(capacity: count)
+    let memory = allocateLines(capacity: count)
     memory.initialize(repeating: value, count: count)
     return memory
   }
@@ -38,7 +47,7 @@ package struct ScratchMemory {
 
   /// Uninitialised room for `count` elements.
   package func allocate<Element>(_ count: Int) -> UnsafeMutablePointer<Element> {
-    let buffer = UnsafeMutablePointer<Element>.allocate(capacity: max(1, count))
+    let buffer = UnsafeMutablePointer<Element>.allocateLines(capacity: count)
     buffers.pointee.append(UnsafeMutableRawPointer(buffer))
     return buffer
   }

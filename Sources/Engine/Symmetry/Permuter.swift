@@ -20,23 +20,21 @@ struct Permuter {
   /// By identity: the number, within its kind, of the identity that replaces it. There are at most 64 of a kind.
   let images: UnsafeMutablePointer<UInt8>
 
-  init(_ symmetry: Symmetry) {
+  /// - Parameter compiles: False where permutations are too seldom applied to pay for their tables.
+  init(_ symmetry: Symmetry, compiles: Bool = true) {
     words = symmetry.words
     identityCount = symmetry.identityCount
     tables = symmetry.tables
-    compiled = PermutationTables(symmetry)
+    compiled = compiles ? PermutationTables(symmetry) : nil
     programCount = symmetry.program.count
     program = memory.copy(of: symmetry.program).baseAddress!
     links = memory.copy(of: tables.links.map(Unmanaged.passUnretained))
     elementImages = compiled != nil && symmetry.elementSize > 1 ? ElementImages(in: memory) : nil
-    element = .allocate(byteCount: symmetry.elementSize, alignment: 16)
+    element = UnsafeMutableRawPointer(memory.allocate(symmetry.elementSize) as UnsafeMutablePointer<UInt8>)
     images = memory.copy(of: symmetry.kinds.flatMap { Array(0..<UInt8($0.count)) }).baseAddress!
   }
 
-  func deallocate() {
-    element.deallocate()
-    memory.deallocate()
-  }
+  func deallocate() { memory.deallocate() }
 
   /// Writes the image of a state under `images`. The padding of the state is cleared.
   func permute(_ state: UnsafePointer<UInt64>, into target: UnsafeMutablePointer<UInt64>) {

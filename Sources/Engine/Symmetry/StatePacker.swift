@@ -10,7 +10,7 @@ package struct StatePacker {
   package init(_ packing: Packing, _ symmetry: Symmetry?) {
     self.packing = packing
     canonicalizer = symmetry.map { Canonicalizer($0) }
-    scratch = .allocate(capacity: packing.stateWords)
+    scratch = .allocateLines(capacity: packing.stateWords)
   }
 
   package func deallocate() {

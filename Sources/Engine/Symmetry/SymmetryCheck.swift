@@ -27,11 +27,11 @@ package final class SymmetryCheck {
     self.symmetry = symmetry
     self.system = system
     packing = system.packing
-    permuter = Permuter(symmetry)
+    permuter = Permuter(symmetry, compiles: false)
     packer = StatePacker(packing, symmetry)
     scan = SuccessorScan(system)
     comparison = ImageComparison(symmetry, system, capacity: symmetry.identityCount + 1)
-    permutations = .allocate(capacity: (symmetry.identityCount + 1) * symmetry.identityCount)
+    permutations = .allocateLines(capacity: (symmetry.identityCount + 1) * symmetry.identityCount)
     for (index, exchanges) in (neighbours.map { [$0] } + symmetry.kinds.indices.map(rotation)).enumerated() {
       setPermutation(index, to: exchanges)
     }
@@ -149,10 +149,11 @@ package final class SymmetryCheck {
   /// Every permutation is as likely as any other (Fisher, Yates). In a small group, consecutive seeds go through all.
   private func shuffle(seed: Int) -> [Exchange] {
     var random = UInt64(truncatingIfNeeded: seed)
+    let isLarge = symmetry.permutationCount > 720
     return symmetry.kinds.indices.flatMap { kind in
       (1..<symmetry.kinds[kind].count).reversed().compactMap { second in
         let first = Int(random % UInt64(second + 1))
-        random = permuter.compiled == nil ? hash(random) : random / UInt64(second + 1)
+        random = isLarge ? hash(random) : random / UInt64(second + 1)
         return first == second ? nil : Exchange(kind: kind, first: first, second: second)
       }
     }

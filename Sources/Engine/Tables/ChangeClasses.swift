@@ -20,7 +20,7 @@ final class ChangeClasses {
   }
 
   /// Stands for all changes that have got no class. No answer is remembered for this class.
-  private static let unclassified = 63
+  static var unclassified: Int { 63 }
   private let shards: [Shard] = (0..<64).map { _ in Shard() }
   private let ownerCount: Atomic<Int> = Atomic(0)
   /// By predicate, a bit for each part of its projection.
@@ -40,13 +40,6 @@ final class ChangeClasses {
     shards[slot(hash: mix(owner.word, owner.predicate.word), of: shards.count)]
   }
 
-  /// Adds the outcomes of a new pattern, and their questions, to its tallies.
-  func tally(_ pattern: RowPattern) {
-    pattern.visit(
-      outcome: { pattern.tally(action: Int($0.action)) },
-      question: { pattern.tally(class: self.class(of: $0), of: $0.predicate) })
-  }
-
   /// The changes that some classes stand for in a state; nil if they stand for any change.
   ///
   /// - Parameter key: Tells what a part of that state adds to the key of the predicate's projection.
@@ -61,7 +54,7 @@ final class ChangeClasses {
       })
   }
 
-  private func `class`(of question: ce_question) -> Int {
+  func `class`(of question: ce_question) -> Int {
     let change = question.change
     let owner = Owner(predicate: question.predicate, word: question.owner)
     // An outcome can lead outside without changing the constraint's projection, while that projection lacks an atom.

@@ -15,6 +15,21 @@ final class PartNumbers {
     var bits = ce_numbers()
   }
 
+  /// Parts that symmetry maps to each other; without symmetry, one part. A new value comes with its images, so they share a lock.
+  private final class Orbit {
+    let lock: Mutex<Void> = Mutex(())
+    let parts: [Int]
+    let group: SmallGroup?
+
+    init(parts: [Int], _ symmetry: Symmetry?) {
+      self.parts = parts
+      group = symmetry.map(SmallGroup.init)
+    }
+
+    @inline(__always)
+    func locked<Result: Sendable>(_ body: () -> Result) -> Result { lock.withLock { _ in body() } }
+  }
+
   let partCount: Int
   let projectionCount: Int
   let imageCount: Int
@@ -34,7 +49,10 @@ final class PartNumbers {
   private let stateWords: Int
   private let splitLists: UnsafeMutableBufferPointer<SplitList>
 
-  private let lock = Mutex(())
+  /// The orbit of each part.
+  private var orbits: [Orbit] = []
+  /// Guards the handing out of bits, which happens only when the values of a part have doubled.
+  private let bitLock: Mutex<Void> = Mutex(())
   private let partition: Partition
   private let thresholds: TableThresholds
   private let values: UnsafeMutablePointer<ValueTable>
@@ -47,7 +65,6 @@ final class PartNumbers {
   private var usedBits = 0
   private let mostBits: Int
   private var split: Int?
-  private let group: SmallGroup?
   let counterSets: CounterSets
   /// For each permutation, the part that each part becomes.
   private let imageParts: [[Int?]]
@@ -67,7 +84,7 @@ final class PartNumbers {
     mostBits = system.packing.bits <= 56 ? system.packing.bits : thresholds.numberBits
     directBits = system.packing.bits <= 56 ? 56 : thresholds.directBits
     let group = system.symmetry.map(SmallGroup.init)
-    (self.group, imageCount) = (group, group.map { $0.count + 1 } ?? 0)
+    imageCount = group.map { $0.count + 1 } ?? 0
     imageParts = (0..<(group?.count ?? 0)).map { permutation in
       partition.owners.map { owner in
         guard case .identity(let kind, let index) = owner else { return partition.owners.firstIndex(of: owner)! }
@@ -78,6 +95,8 @@ final class PartNumbers {
     shares = .filled(with: nil, count: projectionCount * partCount)
     freeBits = .allocate(capacity: projectionCount)
     for part in 0..<partCount {
+      let orbit = Set(imageParts.compactMap { $0[part] } + [part]).sorted()
+      orbits.append(orbit[0] < part ? orbits[orbit[0]] : Orbit(parts: orbit, system.symmetry))
       let most = thresholds.mostValues
       let projections = try PagedMemory.reserve(values: most, bytes: 8 * projectionCount)
       records.append(projections)
@@ -109,13 +128,10 @@ final class PartNumbers {
     halves.deallocate()
   }
 
-  var valueCount: Int { locked { (0..<partCount).reduce(0) { $0 + values[$1].count } } }
+  var valueCount: Int { (0..<partCount).reduce(0) { $0 + values[$1].publishedCount } }
 
   /// A running estimate of the memory in use.
   let byteCount = Atomic(0)
-
-  @inline(__always)
-  func locked<Result: Sendable>(_ body: () -> Result) -> Result { lock.withLock { _ in body() } }
 
   /// Gives a part of a state the value with a number. Needs no lock.
   @inline(__always)
@@ -149,10 +165,10 @@ final class PartNumbers {
 
   /// The number of the value that a part has in a state; nil if it is new and cannot get one.
   func number(of part: Int, in state: UnsafePointer<UInt64>) -> Int? {
-    if let number = values[part].number(in: state), values[part].isPublished(number) { return number }
-    return locked {
+    if let number = values[part].number(in: state), number < values[part].publishedCount { return number }
+    return orbits[part].locked {
       guard let number = findOrAdd(of: part, in: state) else { return nil }
-      for part in 0..<partCount { values[part].publish() }
+      for image in orbits[part].parts { values[image].publish() }
       return number
     }
   }
@@ -178,21 +194,22 @@ final class PartNumbers {
     let share = shares + (projection &* partCount &+ part)
     guard share.pointee != nil else { return 0 }
     guard let number = share.pointee!.values.number(in: state) else {
-      return locked { makeKey(of: projection, part, in: state) }
+      return orbits[part].locked { makeKey(of: projection, part, in: state) }
     }
     return ce_deposit_number(number.word, share.pointee!.bits).low
   }
 
-  // MARK: Under the lock
-
   /// Finds the unknown elements in the images of a state.
   func countElements(inImagesOf state: UnsafePointer<UInt64>) {
+    guard let orbit = orbits.first else { return }
     var image = example
     for permutation in imageParts.indices {
-      group?.permute(state, by: permutation, into: &image)
+      orbit.locked { orbit.group?.permute(state, by: permutation, into: &image) }
       _ = countElements(in: &image)
     }
   }
+
+  // MARK: Under the lock of an orbit
 
   private func findOrAdd(of part: Int, in state: UnsafePointer<UInt64>) -> Int? {
     // A value may have been left without its images.
@@ -214,7 +231,7 @@ final class PartNumbers {
     for projection in 0..<projectionCount {
       parts[part].projections[number * projectionCount + projection] = makeKey(of: projection, part, in: state)
     }
-    guard let group else { return number }
+    guard let group = orbits[part].group else { return number }
     var (value, image) = (example, example)
     write(number, of: part, to: &value)
     composeLists(in: &value)
@@ -242,7 +259,10 @@ final class PartNumbers {
 
   /// Gives a part another bit, if its next number needs one.
   private func makeRoom(in part: Int) -> Bool {
-    guard values[part].count >> parts[part].bits.count > 0 else { return true }
+    values[part].count >> parts[part].bits.count == 0 || bitLock.withLock { _ in addBit(to: part) }
+  }
+
+  private func addBit(to part: Int) -> Bool {
     guard usedBits < mostBits else { return false }
     if usedBits >= directBits {
       func imbalance(_ split: Int) -> Int { abs(2 * (0..<split).reduce(0) { $0 + parts[$1].bits.count } - usedBits) }
@@ -266,11 +286,12 @@ final class PartNumbers {
     if number == nil {
       let count = share.pointee!.values.count
       let needsBit = count >> share.pointee!.bits.count > 0
-      guard count < share.pointee!.values.capacity, !needsBit || !freeBits[projection].isEmpty else {
+      let bit = needsBit ? bitLock.withLock { _ in freeBits[projection].popFirst() } : nil
+      guard count < share.pointee!.values.capacity, !needsBit || bit != nil else {
         wideProjections.bitwiseOr(1 << projection, ordering: .releasing)
         return 0
       }
-      if needsBit { share.pointee!.bits.insert(bit: freeBits[projection].removeFirst()) }
+      if let bit { share.pointee!.bits.insert(bit: bit) }
       number = share.pointee!.values.add(state)
       byteCount.add(share.pointee!.values.bytesPerValue, ordering: .relaxed)
     }

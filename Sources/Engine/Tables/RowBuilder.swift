@@ -26,6 +26,8 @@ struct RowBuilder {
   private let pattern = UnsafeMutablePointer<UInt64>.allocate(capacity: mostWords + 2 * capacity)
   private let lists = UnsafeMutablePointer<Int>.allocate(capacity: Int(CE_MOST_DIMENSIONS))
   private var free = (patterns: 0..<0, bodies: 0..<0, entries: 0)
+  /// The words that the direct rows of each batch use again.
+  private var directMemory: Range<Int> = 0..<0
 
   func deallocate() {
     questions.deallocate()
@@ -37,7 +39,10 @@ struct RowBuilder {
   }
 
   /// Drops the reserved words and slots, after the tables were cleared.
-  mutating func forgetMemory() { free = (0..<0, 0..<0, 0) }
+  mutating func forgetMemory() {
+    free = (0..<0, 0..<0, 0)
+    directMemory = 0..<0
+  }
 
   mutating func begin(known: UInt64) {
     (self.known, header, outcomeWords, deferredCount, edges, isUnfit) = (known, ce_pattern(), 0, 0, 0, false)
@@ -97,6 +102,30 @@ struct RowBuilder {
     return row
   }
 
+  /// Writes a row without edges for one source. Its pattern would seldom recur, so it is not shared, and its changes get no classes.
+  ///
+  /// - Parameter used: The words of the direct rows that are still needed.
+  mutating func writeDirect(to tables: TransitionTables, used: inout Int) -> Row? {
+    let tallyWords = tables.shared.pointee.tallyCount &* ce_tally.words
+    let patternWords = describe(tables.shared)
+    let stepBytes = Int(header.stepCount) &* MemoryLayout<ce_step>.size
+    let words = tallyWords &+ patternWords &+ stepBytes / 8
+    if used &+ words > directMemory.count {
+      // The earlier rows of the batch stay where they are.
+      let size = max(Self.chunk, (2 * (used + words) + 7) & -8)
+      guard let first = tables.allocate(words: size) else { return nil }
+      directMemory = first..<first + size
+    }
+    let start = directMemory.lowerBound &+ used
+    used &+= words
+    let row = Row(pattern: start &+ tallyWords, body: start &+ tallyWords &+ patternWords)
+    (tables.shared.pointee.rows + start).update(repeating: 0, count: tallyWords)
+    (tables.shared.pointee.rows + row.pattern).update(from: pattern, count: patternWords)
+    tables.shared.pointee.pattern(of: row).tallyOutcomes { _ in ChangeClasses.unclassified }
+    tables.shared.pointee.address(ofStep: 0, in: row).copyMemory(from: steps, byteCount: stepBytes)
+    return row
+  }
+
   /// Lets other workers find a row or a pattern, if there is room in the index.
   mutating func publish(_ slot: ce_slot, in tables: TransitionTables) {
     if free.entries == 0 { free.entries = tables.reserveEntries() }
@@ -134,7 +163,7 @@ struct RowBuilder {
     guard let start = Self.take((tallyWords + count + 7) & -8, from: &free.patterns, tables) else { return nil }
     (rows + start).update(repeating: 0, count: tallyWords)
     (rows + start + tallyWords).update(from: pattern, count: count)
-    tables.classes.tally(RowPattern(words: rows + start + tallyWords))
+    RowPattern(words: rows + start + tallyWords).tallyOutcomes(by: tables.classes.class(of:))
     if found == 0 { publish(ce_slot(tag: tag, row: (start + tallyWords).word), in: tables) }
     return start + tallyWords
   }

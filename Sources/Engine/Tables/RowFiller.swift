@@ -20,14 +20,14 @@ struct RowFiller {
   }
 
   var tracer: Tracer
-  /// Whether the last descent has asked for a new or larger projection. The results of such a descent may be wrong.
-  private(set) var wishes = false
   private(set) var hasFailed = false
   private(set) var filledRows = 0
   /// Successors in the last descent that violate an invariant or reach a goal.
   private(set) var findings: [(property: Int, state: [UInt64])] = []
   /// How often the answer of each predicate was not known.
   let evaluations = UnsafeMutableBufferPointer<Int>.copy(of: Array(repeating: 0, count: Int(CE_MOST_DIMENSIONS)))
+  /// How often each action was traced since the rows were cleared.
+  let traceCounts: UnsafeMutablePointer<Int>
 
   private unowned(unsafe) let tables: TransitionTables
   private unowned(unsafe) let numbers: PartNumbers
@@ -64,6 +64,7 @@ struct RowFiller {
     let kinds = tables.partition.owners.map(\.kind)
     siblings = memory.copy(
       of: kinds.map { kind in kinds.indices.reduce(0) { $0 | (kind != nil && kinds[$1] == kind ? 1 << $1 : 0) } })
+    traceCounts = memory.zeros(system.actions.count)
     state = memory.zeros(tracer.words)
     stateNumbers = memory.allocate(partCount)
     stateNumbers.initialize(repeating: .max, count: partCount)
@@ -103,7 +104,10 @@ struct RowFiller {
 
   /// - Parameter isExploring: Whether the tables can be maintained afterwards.
   mutating func beginDescent(isExploring: Bool) {
-    (self.isExploring, wishes, hasFailed, findings) = (isExploring, false, false, [])
+    self.isExploring = isExploring
+    descent.pointee.hasWished = false
+    hasFailed = false
+    findings = []
     guard generation != tables.generation else { return }
     generation = tables.generation
     tracer.forgetTaints()
@@ -124,9 +128,11 @@ struct RowFiller {
     var element: UInt64 = 0
     if ce_trace_is_incomplete(), let list = ce_unlisted_element(&element) {
       filler.pointee.numbers.note(unknown: element, of: list.pointee)
+    } else if ce_trace_is_in_scan() {
+      // The next tables keep their lists whole, and may be able to trace this code.
+      filler.pointee.tables.giveUp()
     } else if ce_trace_is_incomplete() {
-      let code = filler.pointee.tables.code
-      filler.pointee.tables.giveUp(.untraceable(code.part(of: filler.pointee.tracer.running), in: code.system))
+      filler.pointee.wish(.untraced(function: filler.pointee.tracer.running))
     } else {
       filler.pointee.hasFailed = true
     }
@@ -201,7 +207,7 @@ struct RowFiller {
     }
     // A wish that adds nothing would be made for ever.
     if wanted.isSubset(of: tables.projections[predicate]) { tables.giveUp() }
-    wish(TransitionTables.Wish(predicate: predicate, atoms: wanted))
+    wish(.predicate(predicate, reads: wanted))
     // The descent goes on, so that it makes all its wishes at once. This answer is forgotten when the wishes are granted.
     return holds || predicate > 0 ? CE_YES : CE_NO
   }
@@ -238,7 +244,7 @@ struct RowFiller {
   }
 
   private mutating func wish(_ wish: TransitionTables.Wish) {
-    wishes = true
+    descent.pointee.hasWished = true
     tables.add(wish)
   }
 
@@ -247,15 +253,33 @@ struct RowFiller {
   private mutating func fill(_ tag: RowTag, _ tables: TransitionTables) -> Row? {
     let list = tables.shared.pointee.instances(ofEdge: tag.edge)
     row.begin(known: list.known)
-    for instances in list { guard run(instances, list.known, tables) else { return nil } }
+    let isDirect = tag.edge == CE_DIRECT_EDGE
+    for instances in list {
+      guard isDirect ? runDirectly(instances.action, tables) : run(instances, list.known, tables) else { return nil }
+    }
     guard !row.isUnfit else {
       tables.giveUp()
       return nil
     }
+    if isDirect { return row.writeDirect(to: tables, used: &descent.pointee.directWords) }
     guard let written = row.write(to: tables) else { return nil }
     filledRows += 1
     if tables.admitsRow() { row.publish(ce_slot(tag: tag.word, row: written.word), in: tables) }
     return written
+  }
+
+  /// Adds all enabled instances of an action to the row, without a trace.
+  private mutating func runDirectly(_ action: Int, _ tables: TransitionTables) -> Bool {
+    var first = 0
+    while first >= 0 && !row.isUnfit {
+      let run = tracer.run(action, from: first, to: .max, isTraced: false)
+      if let ordinal = run.ordinal {
+        guard tables.numbers.countElements(in: tracer.successor) else { return false }
+        guard addOutcome(action, ordinal, changedDimensions, tables) else { return false }
+      }
+      first = run.next
+    }
+    return true
   }
 
   /// Adds some instances to the row: as outcomes, or to its edges.
@@ -264,6 +288,7 @@ struct RowFiller {
     var first = instances.first
     while first >= 0 {
       tracer.know(known)
+      traceCounts[action] &+= 1
       let run = tracer.run(action, from: first, to: limit)
       guard run.ordinal == nil || tables.numbers.countElements(in: tracer.successor) else { return false }
       if let atom = run.unknownAtom {
@@ -327,7 +352,7 @@ struct RowFiller {
     if let projection, projections[projection].isSuperset(of: asked) { return partCount + projection }
     let hasRoom = projection != nil || projections.count < numbers.projectionCount
     if isExploring && hasRoom && (!isElement || projection != nil || asked.contains { atoms[$0].part != part }) {
-      wish(TransitionTables.Wish(atoms: isElement ? Set(asked) : tables.partition.atoms(ofField: field)))
+      wish(.instancesRead(isElement ? Set(asked) : tables.partition.atoms(ofField: field)))
     }
     return part
   }

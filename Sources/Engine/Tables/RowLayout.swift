@@ -84,12 +84,17 @@ struct RowPattern {
     }
   }
 
-  func tally(class number: Int, of predicate: Int) {
+  /// Adds the outcomes of a new pattern, and their questions, to its tallies.
+  func tallyOutcomes(by classify: (ce_question) -> Int) {
+    visit(outcome: { tally(action: Int($0.action)) }, question: { tally(class: classify($0), of: $0.predicate) })
+  }
+
+  private func tally(class number: Int, of predicate: Int) {
     let classes = tally(predicate / Int(CE_TALLIED_PREDICATES)) + 8 * (predicate % Int(CE_TALLIED_PREDICATES))
     classes.storeBytes(of: classes.load(as: UInt64.self) | 1 << number, as: UInt64.self)
   }
 
-  func tally(action: Int) {
+  private func tally(action: Int) {
     let counts = tally(action / Int(CE_TALLIED_ACTIONS)) + 8 * Int(CE_TALLIED_PREDICATES)
     let count = counts + 2 * (action % Int(CE_TALLIED_ACTIONS))
     count.storeBytes(of: count.load(as: UInt16.self) + 1, as: UInt16.self)

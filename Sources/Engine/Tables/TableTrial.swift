@@ -108,6 +108,14 @@ package final class TableTrial {
     return recent > recentPlain && spent.time - plain * spent.work > allowed
   }
 
+  /// Judges the tables afresh, if `change` has removed the cause of their loss.
+  package func restart(after change: () -> Bool) -> Bool {
+    guard !isTooCostly, change() else { return false }
+    spent = Account(lookups: spent.lookups, rows: spent.rows)
+    reviewed = spent
+    return true
+  }
+
   /// Ends an attempt. A search that goes on much longer can afford a more patient one.
   package func end(work: Int, lookups: Int, rows: Int) {
     isBegun = false

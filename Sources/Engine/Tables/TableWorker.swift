@@ -17,7 +17,7 @@ package final class TableWorker {
   }
 
   /// The sources, and what was found for them.
-  package let descent = UnsafeMutablePointer<ce_descent>.allocate(capacity: 1)
+  package let descent = UnsafeMutablePointer<ce_descent>.allocateLines(capacity: 1)
 
   unowned(unsafe) let tables: TransitionTables
   unowned(unsafe) let numbers: PartNumbers
@@ -31,6 +31,8 @@ package final class TableWorker {
   private let scratch: UnsafeMutablePointer<UInt64>
   /// How often an invariant and a step property would have been evaluated without the memo, since the memo was last emptied.
   private(set) var occasions = (states: 0, steps: 0)
+  /// The sources that were explored since the rows were cleared.
+  private(set) var sourceCount: Int = 0
   private let constraintAnswers: Range<Int> = 0..<Int(CE_SHORT_CONSTRAINT_KEYS)
 
   private static let leastMemoBits = 8
@@ -95,13 +97,18 @@ package final class TableWorker {
     lists.clear(constraintAnswers)
   }
 
+  func forgetCounts() {
+    sourceCount = 0
+    filler.pointee.traceCounts.update(repeating: 0, count: tables.code.actions.count)
+  }
+
   // MARK: Numbers
 
   /// The numbers of a packed state, or under symmetry those of its orbit; nil if the tables are exhausted.
   package func numbers(of packed: UnsafePointer<UInt64>) -> ce_numbers? {
     packing.unpack(packed, into: scratch)
     guard numbers.countElements(in: scratch) else {
-      if numbers.imageCount > 0 { numbers.locked { numbers.countElements(inImagesOf: scratch) } }
+      numbers.countElements(inImagesOf: scratch)
       return nil
     }
     guard var result = numbers.numbers(of: scratch) else { return nil }
@@ -140,9 +147,10 @@ package final class TableWorker {
   package func explore() -> Outcome {
     let isDone = begin(isExploring: true) && ce_find_successors(descent, true)
     occasions.states += descent.pointee.sourceCount + descent.pointee.outsideCount
+    sourceCount += descent.pointee.sourceCount
     occasions.steps += descent.pointee.outcomeCount
     // The answers are invalid if a projection lacks an atom that its predicate reads, or has run out of bits.
-    if descent.pointee.isMisjudged && !filler.pointee.wishes && !tables.isOutdated { tables.numberAllSuccessors() }
+    if descent.pointee.isMisjudged && !descent.pointee.hasWished && !tables.isOutdated { tables.numberAllSuccessors() }
     return outcome(isDone)
   }
 
@@ -168,7 +176,7 @@ package final class TableWorker {
 
   private func outcome(_ isDone: Bool) -> Outcome {
     if tables.isGivenUp { return .needsCode }
-    if filler.pointee.wishes || tables.isOutdated { return .needsMaintenance }
+    if descent.pointee.hasWished || tables.isOutdated { return .needsMaintenance }
     return isDone ? .done : .needsCode
   }
 

@@ -14,11 +14,13 @@ import Synchronization
 /// (Blom, van de Pol, Weber, "LTSmin: Distributed and Symbolic Reachability", 2010, caches transitions in this way.
 /// There a static matrix says what each step reads; here each row is traced when it is filled.)
 package final class TransitionTables {
-  /// Atoms that some worker would like to have in one projection.
-  struct Wish: Hashable {
-    /// The predicate that reads the atoms; nil if instances read them.
-    var predicate: Int?
-    var atoms: Set<Int>
+  /// A change that some worker needs.
+  enum Wish: Hashable {
+    /// The projection of a predicate lacks these atoms.
+    case predicate(Int, reads: Set<Int>)
+    /// These atoms should be in one projection.
+    case instancesRead(Set<Int>)
+    case untraced(function: Int)
   }
 
   let code: TracedSystem
@@ -34,6 +36,7 @@ package final class TransitionTables {
   private(set) var projections: [Set<Int>]
   /// A bit for each property that reads so much that its answers are not remembered.
   private(set) var directPredicates: UInt64 = 0
+  private var directCode: DirectCode
   /// A bit for each part that had only one value when the rows were begun. All rows assume that value.
   private(set) var constantParts: UInt64 = 0
   private let elements: SplitList.Elements?
@@ -75,7 +78,9 @@ package final class TransitionTables {
     }
     let code = try TracedSystem(system, goals: goals, isTracedByHand: thresholds.isTracedByHand)
     let writes = code.writes(in: sample)
-    guard let tables = TransitionTables(code, [:], writes, workers: workers, mostBytes: mostBytes, thresholds) else {
+    let direct = DirectCode(wasteful: Set(code.actions.indices.filter { ($0 + 1) % thresholds.directInterval == 0 }))
+    guard let tables = TransitionTables(code, direct, [:], writes, workers: workers, mostBytes: mostBytes, thresholds)
+    else {
       throw .tooLarge
     }
     return tables
@@ -87,13 +92,14 @@ package final class TransitionTables {
     guard let elements, !partition.splitLists.isEmpty else { return nil }
     let more = numbers.unknownElements.withLock { elements.merging($0) { $0.union($1) } }
     func tables(_ elements: SplitList.Elements?) -> TransitionTables? {
-      TransitionTables(code, elements, writes, workers: workerCount, mostBytes: 8 * mostWords, thresholds)
+      TransitionTables(code, directCode, elements, writes, workers: workerCount, mostBytes: 8 * mostWords, thresholds)
     }
     return (more == elements ? nil : tables(more)) ?? tables(nil)
   }
 
   private init?(
-    _ code: TracedSystem, _ elements: SplitList.Elements?, _ writes: [Set<Int>], workers: Int, mostBytes: Int,
+    _ code: TracedSystem, _ directCode: DirectCode, _ elements: SplitList.Elements?, _ writes: [Set<Int>], workers: Int,
+    mostBytes: Int,
     _ thresholds: TableThresholds
   ) {
     let system = code.system
@@ -113,6 +119,7 @@ package final class TransitionTables {
     (self.code, self.partition, self.numbers, self.thresholds) = (code, partition, numbers, thresholds)
     (self.rows, self.index, mostWords, workerCount) = (rows, index, mostBytes / 8, workers)
     (projections, self.elements, self.writes) = (code.predicates.map { _ in [] }, elements, writes)
+    self.directCode = directCode
     dimensionsOfByte = .copy(of: partition.taints.map { _ in 0 })
     shared.initialize(
       to: ce_tables(
@@ -122,8 +129,9 @@ package final class TransitionTables {
         imageCount: numbers.imageCount, rankedPartCount: partition.owners.count(where: \.isIdentity),
         counterParts: counters.parts, leastCounters: counters.least, freshCounters: counters.fresh,
         askedPredicates: (1 << code.predicates.count - 1) & ~1, rows: rows.base.assumingMemoryBound(to: UInt64.self),
-        index: nil, indexBits: 0))
-    guard (try? grant([Wish(predicate: 0, atoms: partition.atoms(ofField: partition.totals))])) != nil else {
+        index: nil, indexBits: 0, hasDirectActions: false,
+        sharedAnswers: workers > 1 ? .allocate(capacity: 1 << CE_SHARED_ANSWER_BITS) : nil))
+    guard (try? grant([.predicate(0, reads: partition.atoms(ofField: partition.totals))])) != nil else {
       return nil
     }
     clear()
@@ -136,6 +144,7 @@ package final class TransitionTables {
     rows.release()
     index.release()
     dimensionsOfByte.deallocate()
+    shared.pointee.sharedAnswers?.deallocate()
     shared.deallocate()
   }
 
@@ -144,12 +153,16 @@ package final class TransitionTables {
   package var byteCount: Int {
     8 * max(mostUsedWords, usedWords.load(ordering: .relaxed)) + index.byteCount
       + numbers.byteCount.load(ordering: .relaxed) + classes.byteCount + workers.reduce(0) { $0 + $1.byteCount }
+      + sharedAnswerBytes
   }
+
+  private var sharedAnswerBytes: Int { workerCount > 1 ? 8 << CE_SHARED_ANSWER_BITS : 0 }
 
   /// Rows that were ever filled.
   package var filledRows: Int { workers.reduce(0) { $0 + $1.filler.pointee.filledRows } }
   package var comparisonInterval: Int { thresholds.comparisonInterval }
   package var hasDirectPredicates: Bool { directPredicates != 0 }
+  package var directNames: [String] { directCode.names(in: code) }
   package var valueCount: Int { numbers.valueCount }
 
   /// Whether the tables can give no more successors. States can still be numbered, unless the numbers are exhausted.
@@ -240,6 +253,17 @@ package final class TransitionTables {
     } catch { giveUp(.noRoom) }
   }
 
+  /// Leaves the actions that cause nearly all misses to the compiled code. Returns false if there are no such actions.
+  package func dropWastefulActions() -> Bool {
+    let traces = code.actions.indices.map { action in workers.reduce(0) { $0 + $1.filler.pointee.traceCounts[action] } }
+    let wasteful = DirectCode.wastefulActions(traces: traces, sources: workers.reduce(0) { $0 + $1.sourceCount })
+    let leavesSome = !wasteful.union(directCode.untraceable).isSuperset(of: code.actions.indices)
+    guard !wasteful.isEmpty, leavesSome, directCode.wasteful.isEmpty, !isGivenUp else { return false }
+    directCode.wasteful = wasteful
+    clear()
+    return true
+  }
+
   /// Forgets all rows, and gives their memory back.
   package func shrink() {
     rows.clear(0..<8 * min(rows.byteCount / 8, max(mostUsedWords, usedWords.load(ordering: .relaxed))))
@@ -276,17 +300,19 @@ package final class TransitionTables {
     let (before, first) = (projections, code.predicates.count)
     var direct = wastefulPredicates
     for wish in wishes {
-      if let predicate = wish.predicate {
-        projections[predicate].formUnion(wish.atoms)
-        if wish.atoms.contains(where: { partition.atoms[$0].part < 0 }) { direct |= 1 << predicate }
-      } else {
-        let others = projections[first...].filter { $0.isDisjoint(with: wish.atoms) }
-        let joined = projections[first...].filter { !$0.isDisjoint(with: wish.atoms) }.reduce(wish.atoms) {
-          $0.union($1)
-        }
+      switch wish {
+      case .predicate(let predicate, let atoms):
+        projections[predicate].formUnion(atoms)
+        if atoms.contains(where: { partition.atoms[$0].part < 0 }) { direct |= 1 << predicate }
+      case .instancesRead(let atoms):
+        let others = projections[first...].filter { $0.isDisjoint(with: atoms) }
+        let joined = projections[first...].filter { !$0.isDisjoint(with: atoms) }.reduce(atoms) { $0.union($1) }
         projections = projections[..<first] + others + [joined]
+      case .untraced(let function): directCode.untraceable.insert(function)
       }
     }
+    if let obstacle = directCode.obstacle(in: code) { return giveUp(obstacle) }
+    for predicate in 0..<first where directCode.contains(code.actions.count + predicate) { direct |= 1 << predicate }
     guard direct & 1 == 0 else { return giveUp() }
     projections = Array(projections.prefix(numbers.projectionCount))
     for predicate in direct.bits { projections[predicate] = [] }
@@ -309,10 +335,11 @@ package final class TransitionTables {
       }
     }
     classes.reset(parts: projections.map { $0.reduce(0) { $0 | 1 << partition.atoms[$1].part } })
+    shared.pointee.sharedAnswers?.update(repeating: 0, count: 1 << CE_SHARED_ANSWER_BITS)
     for worker in workers { worker.forgetAnswers() }
   }
 
-  /// Leaves only the first edge, which has all instances of all actions.
+  /// Leaves only the first edge and the direct one, which have all actions between them.
   private func clear() {
     generation += 1
     numbersAll = wantsAllNumbered.load(ordering: .relaxed)
@@ -322,12 +349,19 @@ package final class TransitionTables {
     index.base.initializeMemory(as: UInt8.self, repeating: 0, count: index.byteCount)
     useIndex()
     constantParts = (0..<numbers.partCount).reduce(0) { $0 | (numbers.parts[$1].bits.count == 0 ? 1 << $1 : 0) }
-    let edge = Int(CE_FIRST_EDGE)
-    shared.pointee.connect(edge: edge, toInstancesAt: edge + 1)
-    let all = shared.pointee.instances(ofEdge: edge)
-    all.begin(known: constantParts)
-    for action in code.actions.indices { all.append(Instances(action: action, first: 0, isOpen: true)) }
-    usedWords.store((edge + 1 + all.wordCount + 7) & -8, ordering: .relaxed)
+    var end = Int(CE_FIRST_EDGE) + 1
+    for edge in [Int(CE_FIRST_EDGE), Int(CE_DIRECT_EDGE)] {
+      shared.pointee.connect(edge: edge, toInstancesAt: end)
+      let list = shared.pointee.instances(ofEdge: edge)
+      list.begin(known: constantParts)
+      for action in code.actions.indices where directCode.contains(action) == (edge == CE_DIRECT_EDGE) {
+        list.append(Instances(action: action, first: 0, isOpen: true))
+      }
+      end += list.wordCount
+    }
+    shared.pointee.hasDirectActions = code.actions.indices.contains(where: directCode.contains)
+    usedWords.store((end + 7) & -8, ordering: .relaxed)
+    for worker in workers { worker.forgetCounts() }
   }
 
   private func enlargeIndex(_ pool: WorkerPool) throws(OutOfMemory) {

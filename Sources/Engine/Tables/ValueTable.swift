@@ -78,7 +78,7 @@ struct ValueTable {
   /// Tells other threads that the keys and images of all values so far are written.
   func publish() { ce_store32(slots + 1, UInt32(count)) }
 
-  func isPublished(_ number: Int) -> Bool { number < ce_load32(slots + 1) }
+  var publishedCount: Int { Int(ce_load32(slots + 1)) }
 
   @inline(__always)
   private func hash(_ word: (Int) -> UInt64) -> Int {

@@ -88,7 +88,7 @@ extension TableStatistics: JSONRecord {
   package static let blank: Self = Self()
   package static let keys: [JSONKey<Self>] = [
     .key("states", \.states), .key("lookups", \.lookups), .key("rows", \.rows), .key("values", \.values),
-    .key("givenUp", \.givenUp), .sparse("obstacle", \.obstacle),
+    .key("givenUp", \.givenUp), .sparse("obstacle", \.obstacle), .sparse("direct", \.direct),
   ]
 }
 

@@ -257,3 +257,25 @@ struct Text: Specification {
   }
   static var models: Models { Model("text", Text()).mayStopAnywhere().expects(.holds, distinctStates: 11).nightly() }
 }
+
+/// One action and one property cannot be traced. Both numbers reach each value from 0 to 10.
+struct Digits: Specification {
+  var longest = 3
+  typealias Node = ID<Nodes, 2>
+  struct State: Variables { var number = Node.Map<Bounded<0, 12>>(0) }
+  var actions: Actions<State> {
+    Action("Reset", for: Node.self) { s, n in s.number[n] = 0 }
+    Action("Count", for: Node.self) { s, n in
+      s.number[n] < 5 || String(s.number[n].value).count < 2
+    } then: { s, n in
+      s.number[n] += 1
+    }
+  }
+  var properties: Properties<State> {
+    Always("short") { s in String(s.number[0].value * s.number[1].value).count <= longest }
+  }
+  static var models: Models {
+    Model("digits", Digits()).expects(.holds, distinctStates: 121, generatedStates: 463).nightly()
+    Model("long digits", Digits(longest: 2)).expects(.violates("short")).nightly()
+  }
+}

@@ -27,6 +27,7 @@ import Testing
   /// Each model is searched in these ways. With `--table-rows`, every state is compared with the compiled code.
   private static let runsOfAll = [
     ["--tables", "always", "--threads", "1"], ["--table-rows", "100000", "--threads", "2"],
+    ["--table-rows", "1000", "--direct-every", "2"],
   ]
 
   /// Each search starts a process, so the models of a protocol share these ways between them.

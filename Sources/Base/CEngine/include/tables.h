@@ -33,8 +33,8 @@ typedef struct {
 // MARK: Rows
 
 // Rows lie in one array of words, and are known by offsets in that array. Many rows share a *pattern*; each has its own *body*.
-// An edge is known by the offset of its word in a body. Only the word of `CE_FIRST_EDGE` lies in no body. Below, `a | b` is one word
-// with `a` in the high bits. RowLayout.swift has the accessors for Swift.
+// An edge is known by the offset of its word in a body. The words of `CE_FIRST_EDGE` and `CE_DIRECT_EDGE` lie in no body.
+// Below, `a | b` is one word with `a` in the high bits. RowLayout.swift has the accessors for Swift.
 //
 //   index    ce_slot { tag: edge (27 bits) | value of its dimension (37)     row: body (32) | pattern (32) }
 //                                                                                  |           |
@@ -50,6 +50,9 @@ typedef struct {
 //   instances  [ a bit for each known dimension ][ count ][ is open (16) | action (16) | ordinal (32) ]...
 
 enum { CE_OFFSET_BITS = 27, CE_KEY_BITS = 64 - CE_OFFSET_BITS, CE_MOST_OUTCOMES = 4096, CE_FIRST_EDGE = 2 };
+
+/// The edge of the *direct* actions. Its row is filled anew for each source, lasts for one batch, and is not in the index.
+enum { CE_DIRECT_EDGE = 0 };
 
 typedef struct {
   uint64_t tag, row;
@@ -102,6 +105,8 @@ typedef struct {
   uint32_t constraintChange, action;
 } ce_step;
 
+enum { CE_SHARED_ANSWER_BITS = 17 };
+
 /// The tables, which all workers share.
 typedef struct {
   ce_part *parts;
@@ -117,6 +122,8 @@ typedef struct {
   uint64_t *rows;
   ce_slot *index;  // with linear probing; never full
   size_t indexBits;
+  bool hasDirectActions;
+  uint64_t *sharedAnswers;  // a cache of the questions that some worker has answered with CE_YES; NULL with one worker
 } ce_tables;
 
 /// The row with a tag; 0 if there is none.
@@ -161,10 +168,13 @@ typedef struct {
   uint64_t *records;  // for each source of a batch and one more: its tallies, the keys of its projections, the numbers of its parts
   uint64_t *edges, *stepItems, *scratch;
   uint64_t lookups;  // of rows, in all descents
+  uint64_t directRows[CE_DESCENT_BATCH];
+  size_t directWords;  // the size of these rows
 
   ce_memo memo;                // the answers that are known, and what renumbering makes of values
   uint8_t *constraintAnswers;  // by key, where that is short
   bool isMisjudged;            // whether an outcome that has led outside does not do so from some source
+  bool hasWished;              // whether the tables have to change, so that the answers of this descent may be wrong
 
   size_t outcomeCount, outsideCount;
   bool leadsOutside[CE_DESCENT_SOURCES];

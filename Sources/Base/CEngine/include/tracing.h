@@ -54,6 +54,9 @@ bool ce_with_trace(const ce_trace *setting, void (*body)(void *context, ce_trace
 /// Whether the last `ce_with_trace` of this thread was ended at code without a twin.
 bool ce_trace_is_incomplete(void);
 
+/// Whether that has happened in the scan of a split list.
+bool ce_trace_is_in_scan(void);
+
 /// The list and the element, if the last action of this thread has inserted an element that has no count; otherwise NULL.
 const ce_split *ce_unlisted_element(uint64_t *element);
 

@@ -112,7 +112,9 @@ package struct CompilerTrial: Sendable {
     }
     if toolchain.optimizer != nil {
       let tables = try await report("--table-rows", "10000")["tables"]
-      if tables["states"].integer ?? 0 == 0 || tables["givenUp"] != .null { failing = [.tracing] }
+      if tables["states"].integer ?? 0 == 0 || tables["givenUp"] != .null || tables["direct"] != .null {
+        failing = [.tracing]
+      }
     }
     var suspects: [CompilerStage] = toolchain.optimizer == nil ? [.optimization] : [.optimization, .inlining]
     while try await report("--tables", "never") == .null {

@@ -26,6 +26,8 @@ package struct TableThresholds: Equatable, Sendable {
   package var directBits = 55
   /// At least one of so many explored states is compared with the compiled code.
   package var comparisonInterval = 4096
+  /// Every n-th action is left to the compiled code from the start.
+  package var directInterval: Int = .max
   /// Whether all rows are checked whenever the tables are maintained.
   package var checksInvariants: Bool = false
   /// Whether the closures of the system call `ce_touch` themselves, and so need no twins. Tests in one process have no others.

@@ -7,6 +7,8 @@ package struct TableStatistics: Equatable, Sendable {
   package var rows = 0
   /// Values of all parts of a state that have got a number.
   package var values = 0
+  /// The actions that were left to the compiled code, and the properties that could not be traced.
+  package var direct: [String] = []
   /// Why the search has gone on without the tables; nil if it has used them to its end.
   package var givenUp: Reason?
   /// For the user, why the tables are `unfit`.

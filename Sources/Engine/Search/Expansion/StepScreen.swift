@@ -18,7 +18,7 @@ struct StepScreen: WorkerFeature {
     else { return nil }
     self.workspace = workspace
     steps = JudgedSteps(system)
-    passes = .allocate(capacity: SuccessorBlock.sourceLimit)
+    passes = .allocateLines(capacity: SuccessorBlock.sourceLimit)
   }
 
   func deallocate() {

@@ -66,7 +66,7 @@ package final class FairnessConditions {
       self.write = write
       parameterWords = (limit + 7) / 8
       width = max(1, parameters.count * parameterWords)
-      words = .allocate(capacity: width)
+      words = .allocateLines(capacity: width)
       recent = .filled(with: .max, count: Self.recentCount * (width + 1))
     }
 
@@ -141,7 +141,7 @@ package final class FairnessConditions {
     switch action.identity {
     case .ordinals(_, let allCounts):
       let counts = allCounts()
-      let conditions = UnsafeMutablePointer<Int32>.allocate(capacity: counts.reduce(1, *))
+      let conditions = UnsafeMutablePointer<Int32>.allocateLines(capacity: counts.reduce(1, *))
       for ordinal in 0..<counts.reduce(1, *) {
         let digits = parameters.map { (index: Int) -> Int in ordinal / counts[..<index].reduce(1, *) % counts[index] }
         conditions[ordinal] = Int32(condition(of: assumption, argument: digits.withUnsafeBytes { [UInt8]($0) }))

@@ -55,7 +55,7 @@ final class MarkSets {
     self.strengths = strengths
     acceptanceCount = marks + 1
     width = (acceptanceCount + conditions.count + 63) / 64
-    words = .allocate(capacity: capacity * 3 * width)
+    words = .allocateLines(capacity: capacity * 3 * width)
     table = .filled(with: .max, count: tableSize)
     cache = .filled(with: (.max, 0), count: Self.cacheSize)
     states = .filled(with: .max, count: Self.cacheSize)
@@ -270,7 +270,7 @@ final class MarkSets {
   /// Makes room for more sets, and for wider ones.
   private func growWords(to newWidth: Int) {
     if count == capacity { capacity *= 2 }
-    let larger = UnsafeMutablePointer<UInt64>.allocate(capacity: capacity * 3 * newWidth)
+    let larger = UnsafeMutablePointer<UInt64>.allocateLines(capacity: capacity * 3 * newWidth)
     for index in 0..<count {
       for part in 0..<3 {
         let (old, new) = (words + (index * 3 + part) * width, larger + (index * 3 + part) * newWidth)
@@ -295,7 +295,7 @@ final class MarkSets {
   func forget(keeping body: ((UInt32) -> UInt32) -> Void) {
     let (oldWords, oldCount) = (words, count)
     capacity = max(1 << 8, capacity / 2)
-    words = .allocate(capacity: capacity * 3 * width)
+    words = .allocateLines(capacity: capacity * 3 * width)
     count = 0
     table.initialize(repeating: .max, count: tableSize)
     cache.initialize(repeating: (.max, 0), count: Self.cacheSize)
@@ -322,7 +322,7 @@ final class MarkSets {
   private func learnMore() {
     if acceptanceCount + conditions.count <= 64 * width { return learnConditions() }
     scratch.deallocate()
-    scratch = .allocate(capacity: 3 * 2 * width)
+    scratch = .allocateLines(capacity: 3 * 2 * width)
     (enabled, strong, active) = (widened(enabled), widened(strong), widened(active))
     growWords(to: 2 * width)
     width *= 2
@@ -334,7 +334,7 @@ final class MarkSets {
 
   /// Twice the width, with zeros.
   private func widened(_ part: UnsafeMutablePointer<UInt64>) -> UnsafeMutablePointer<UInt64> {
-    let larger = UnsafeMutablePointer<UInt64>.allocate(capacity: 2 * width)
+    let larger = UnsafeMutablePointer<UInt64>.allocateLines(capacity: 2 * width)
     for word in 0..<2 * width { larger[word] = word < width ? part[word] : 0 }
     part.deallocate()
     return larger

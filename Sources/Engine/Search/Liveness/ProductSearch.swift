@@ -107,7 +107,7 @@ final class ProductSearch<Store: NumberedStore> {
     roots = try PagedStack()
     pending = try PagedStack()
     sets = MarkSets(conditions, strengths: strengths, marks: automaton.automaton.markCount)
-    admitted = .allocate(capacity: max(1, automaton.degree))
+    admitted = .allocateLines(capacity: max(1, automaton.degree))
     dismissesMany = automaton.dismissesMany && !(automaton.entersCycles && automaton.stateCount == 1)
     markSpan = automaton.automaton.markCount > 4 ? 0 : 1 << automaton.automaton.markCount
   }

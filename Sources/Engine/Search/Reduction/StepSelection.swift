@@ -50,7 +50,7 @@ final class StepSelection: WorkerFeature {
   private let takenSteps: UnsafeMutablePointer<Int>
   /// By action, where its successors of the source in work end.
   private let ends: UnsafeMutablePointer<Int>
-  private let choices: UnsafeMutablePointer<Choice> = .allocate(capacity: SuccessorBlock.sourceLimit)
+  private let choices: UnsafeMutablePointer<Choice> = .allocateLines(capacity: SuccessorBlock.sourceLimit)
 
   init(_ relation: StepRelation, _ workspace: WorkerBlock) {
     self.workspace = workspace
@@ -58,8 +58,8 @@ final class StepSelection: WorkerFeature {
     workerState = workspace.workerState
     chooser = StepChooser(relation)
     actionCount = relation.actions.count
-    takenSteps = .allocate(capacity: SuccessorBlock.sourceLimit * actionCount)
-    ends = .allocate(capacity: actionCount)
+    takenSteps = .allocateLines(capacity: SuccessorBlock.sourceLimit * actionCount)
+    ends = .allocateLines(capacity: actionCount)
   }
 
   func deallocate() {

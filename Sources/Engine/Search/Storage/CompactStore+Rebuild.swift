@@ -42,8 +42,8 @@ extension CompactStore: AdaptableStore {
     let all = states + frontierRuns.reduce(0) { $0 + $1.count }
     guard shared.pointee.choice.timePerState * all < time else { return shared.pointee.choice.postpone(at: states) }
 
-    let sample = sample()
-    let shape = TreeShape(width: width, bits: bits, sample: sample)
+    let sample = sample(work.pool)
+    let shape = TreeShape(width: width, bits: bits, sample: sample, work.pool)
     let nodesBefore = sample.nodeCount(bits: bits, splitPoints: shapeSplitPoints)
     let nodesAfter = sample.nodeCount(bits: bits, splitPoints: shape.splitPoints)
     // Nodes that are few by now are not worth the time that it takes.
@@ -84,7 +84,7 @@ extension CompactStore: AdaptableStore {
       bits <= Self.directBits
       ? TreeShape(directWidth: width)
       : needsSample
-        ? TreeShape(width: width, bits: bits, sample: sample())
+        ? TreeShape(width: width, bits: bits, sample: sample(work.pool), work.pool)
         : TreeShape(width: width, bits: bits, splitPoints: shapeSplitPoints)
     let conversion = try? KeyConversion(self, to: shape, tables: tables, frontierRuns, expectedNodes: 0, work)
     guard let conversion, conversion.run(until: nil) else {
@@ -101,21 +101,24 @@ extension CompactStore: AdaptableStore {
   }
 
   /// States from all over the table.
-  private func sample() -> TreeSample {
+  private func sample(_ pool: WorkerPool) -> TreeSample {
     let count = max(1, thresholds.sampleBits / bits)
     let states = max(1, shared.pointee.claims.count)
     let slotCount = table.count
     // Runs of slots, as far from each other as there are states too many.
     let runSlots = 64
     let stride = max(runSlots, slotCount / states * runSlots, runSlots * (states / count))
-    var sample: [UInt64] = []
-    sample.reserveCapacity(2 * min(states, count) * width)
-    let probe = probe(worker: 0)
-    for first in Swift.stride(from: 0, to: slotCount, by: stride) {
-      probe.forEachState(slots: first..<min(first + runSlots, slotCount)) { _, packed in
-        sample += UnsafeBufferPointer(start: packed(), count: width)
+    let samples = pool.map { worker in
+      var sample: [UInt64] = []
+      sample.reserveCapacity(2 * min(states, count) * width / pool.count)
+      let probe = probe(worker: worker)
+      for first in Swift.stride(from: worker * stride, to: slotCount, by: pool.count * stride) {
+        probe.forEachState(slots: first..<min(first + runSlots, slotCount)) { _, packed in
+          sample += UnsafeBufferPointer(start: packed(), count: width)
+        }
       }
+      return sample
     }
-    return TreeSample(width: width, states: sample)
+    return TreeSample(width: width, states: samples.reduce(into: [], +=))
   }
 }

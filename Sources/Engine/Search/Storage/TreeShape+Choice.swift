@@ -1,4 +1,5 @@
 import DistCheckRuntime
+import Synchronization
 
 extension TreeShape {
   /// Split where a sample of states has the fewest different values on both sides together.
@@ -8,40 +9,46 @@ extension TreeShape {
   ///
   /// Takes time in proportion to the bits of the sample and to the logarithm of the bits of a state: about 50 ms for
   /// 14,000 states of 300 bits.
-  ///
-  /// - Parameter sample: Packed states, one after another.
-  init(width: Int, bits: Int, sample: TreeSample) {
-    self.init(width: width, bits: bits) { range in
-      let middle = (range.lowerBound + range.upperBound) / 2
-      var best = (splitPoint: middle, nodes: Int.max)
-      // Every eighth bit, or 64 candidates; where several are equally good, the one nearest to the middle.
-      let step = max(8, range.count / 64 / 8 * 8)
-      let candidates = stride(from: range.lowerBound + step, to: range.upperBound - step + 1, by: step)
-        .sorted { abs($0 - middle) < abs($1 - middle) }
-      // The larger side only gains nodes as the split point moves outwards, so it can rule out all further candidates.
-      var leastOfLarger = [0, 0]
-      for splitPoint in candidates {
-        let sides = [range.lowerBound..<splitPoint, splitPoint..<range.upperBound]
-        let larger = splitPoint < middle ? 1 : 0
-        if leastOfLarger[larger] < best.nodes { leastOfLarger[larger] = sample.mostNodes(sides[larger]) }
-        guard leastOfLarger[larger] < best.nodes else { continue }
-        let nodes = leastOfLarger[larger] + sample.mostNodes(sides[1 - larger])
-        if nodes < best.nodes { best = (splitPoint, nodes) }
+  init(width: Int, bits: Int, sample: TreeSample, _ pool: WorkerPool) {
+    var splitPoints: [Range<Int>: Int] = [:]
+    var level = [0..<bits]
+    while !level.isEmpty {
+      // Each half of each range is a task.
+      let next = Atomic(0)
+      let found = pool.map { [level] _ in
+        var splits: [TreeSample.Split] = []
+        while case let task = next.add(1, ordering: .relaxed).oldValue, task < 2 * level.count {
+          splits.append(sample.bestSplit(of: level[task / 2], inLowerHalf: task % 2 == 0))
+        }
+        return splits
       }
-      return best.splitPoint
+      level = Dictionary(found.joined().map { ($0.range, $0) }) { $0.rank < $1.rank ? $0 : $1 }.values.flatMap {
+        split in
+        splitPoints[split.range] = split.point
+        return split.sides.filter { $0.count > 64 }
+      }
     }
+    self.init(width: width, bits: bits) { splitPoints[$0]! }
   }
 }
 
 /// States by which a shape is chosen, and how many different values ranges of their bits have.
 final class TreeSample {
+  fileprivate struct Split {
+    var range: Range<Int>
+    var point: Int
+    var nodes: Int = .max
+    var sides: [Range<Int>] { [range.lowerBound..<point, point..<range.upperBound] }
+    /// Of equally good splits, the one nearest to the middle comes first.
+    var rank: (Int, Int, Int) { (nodes, abs(point - (range.lowerBound + range.upperBound) / 2), point) }
+  }
+
   let count: Int
   private let width: Int
   private let states: [UInt64]
   /// By word, the bits in which some states differ.
   private let varying: [UInt64]
-  private var table: [UInt64]
-  private var known: [Range<Int>: Int] = [:]
+  private let known: Mutex<[Range<Int>: Int]> = Mutex([:])
 
   /// - Parameter states: Packed states, one after another.
   init(width: Int, states: [UInt64]) {
@@ -51,13 +58,26 @@ final class TreeSample {
     varying = (0..<width).map { word in
       stride(from: word, to: states.count, by: width).reduce(0) { $0 | (states[$1] ^ states[word]) }
     }
-    var slots = 16
-    while slots < count * 2 { slots *= 2 }
-    table = Array(repeating: 0, count: slots)
+  }
+
+  fileprivate func bestSplit(of range: Range<Int>, inLowerHalf: Bool) -> Split {
+    let middle = (range.lowerBound + range.upperBound) / 2
+    var best = Split(range: range, point: middle)
+    // Every eighth bit, or 64 candidates.
+    let step = max(8, range.count / 64 / 8 * 8)
+    let points = stride(from: range.lowerBound + step, through: range.upperBound - step, by: step)
+    for point in inLowerHalf ? points.reversed().filter({ $0 < middle }) : points.filter({ $0 >= middle }) {
+      var split = Split(range: range, point: point)
+      // The larger side only gains nodes as the split point moves outwards, so it can rule out all further candidates.
+      guard mostNodes(split.sides[inLowerHalf ? 1 : 0]) < best.nodes else { break }
+      split.nodes = split.sides.reduce(0) { $0 + mostNodes($1) }
+      if split.nodes < best.nodes { best = split }
+    }
+    return best
   }
 
   /// The most nodes that the values of a range can need.
-  fileprivate func mostNodes(_ range: Range<Int>) -> Int {
+  private func mostNodes(_ range: Range<Int>) -> Int {
     if range.count <= NodeTable.idBits { return 0 }
     let leaves = (range.count + 63) / 64
     return distinct(range) * (2 * leaves - 1)
@@ -81,14 +101,14 @@ final class TreeSample {
     func varies(_ bit: Int) -> Bool { varying[bit / 64] >> (bit % 64) & 1 == 1 }
     guard let lowest = whole.first(where: varies), let highest = whole.last(where: varies) else { return 1 }
     let range = lowest..<highest + 1
-    if let count = known[range] { return count }
+    if let count = known.withLock({ $0[range] }) { return count }
     let (first, last) = (range.lowerBound / 64, (range.upperBound - 1) / 64)
     let low = UInt64.max << UInt64(range.lowerBound % 64)
     let high = UInt64.max >> UInt64(63 - (range.upperBound - 1) % 64)
+    var table = [UInt64](repeating: 0, count: 2 << (Int.bitWidth - self.count.leadingZeroBitCount))
     var count = 0
     states.withUnsafeBufferPointer { states in
       table.withUnsafeMutableBufferPointer { table in
-        table.update(repeating: 0)
         let mask = table.count - 1
         var state = 0
         while state < states.count {
@@ -110,7 +130,7 @@ final class TreeSample {
         }
       }
     }
-    known[range] = count
+    known.withLock { [count] in $0[range] = count }
     return count
   }
 }

@@ -23,9 +23,8 @@ final class TableSupervisor {
   private var rowBytes: Int { min(search.bounds.memory / 16, max(48 << 20, store.table.byteCount)) }
 
   /// Tables must not be why a search runs out of memory. To give them up, it needs room for the states in both forms.
-  private var lacksMemory: Bool {
-    tables != nil && earlierStatistics?.givenUp == nil && search.byteCount > search.bounds.memory / 3
-  }
+  private var isMemoryScarce: Bool { search.byteCount > search.bounds.memory / 3 }
+  private var lacksMemory: Bool { tables != nil && earlierStatistics?.givenUp == nil && isMemoryScarce }
 
   func wantsRendezvous(at now: ContinuousClock.Instant) -> Bool {
     lacksMemory || tables != nil && nextReview.map { now > $0 } ?? false
@@ -43,6 +42,7 @@ final class TableSupervisor {
     statistics.lookups += tables.workers.reduce(0) { $0 + Int($1.descent.pointee.lookups) }
     statistics.rows += tables.filledRows
     statistics.values = tables.valueCount
+    statistics.direct = tables.directNames
     return statistics
   }
 
@@ -57,9 +57,7 @@ final class TableSupervisor {
     // A search for cycles visits states in an order in which few rows are in the processor's cache, so it is faster
     // without tables.
     let seeksCycles = search.liveness.map { $0.isWanted && $0.entersCycles } ?? false && !search.isAcyclicSoFar
-    if trial.thresholds.use == .auto && seeksCycles { return }
-    // A late attempt must leave room to give the tables up again.
-    if trial.thresholds.use == .auto && search.byteCount > search.bounds.memory / 3 { return }
+    if trial.thresholds.use == .auto && (seeksCycles || isMemoryScarce) { return }
     do { try beginTables() } catch {
       if trial.thresholds.use == .always { earlierStatistics = TableStatistics(obstacle: error.text) }
     }
@@ -74,7 +72,8 @@ final class TableSupervisor {
       search.system, goals: search.goals.map(\.index), sample: sampleOfLevel, workers: search.pool.count,
       mostBytes: rowBytes, trial.thresholds)
     guard adopt(tables) else {
-      guard trial.thresholds.use == .auto, !search.isStopped else { throw .noRoom }
+      if search.isStopped { throw TableObstacle("the search was stopped before they began") }
+      guard trial.thresholds.use == .auto else { throw .noRoom }
       return endAttempt()
     }
     earlierStatistics?.givenUp = nil
@@ -128,7 +127,9 @@ final class TableSupervisor {
     let claims = search.workers.map(\.tabled.wantedClaim)
     store.shared.pointee.largestClaim = claims.reduce(SuccessorBlock.capacity) { max($0, $1) }
     let statistics = tableStatistics ?? TableStatistics()
-    let isLost = trial.isLost(work: workDone, lookups: statistics.lookups, rows: statistics.rows)
+    let isLost =
+      trial.isLost(work: workDone, lookups: statistics.lookups, rows: statistics.rows)
+      && !trial.restart(after: tables.dropWastefulActions)
     scheduleReview()
     // The search tries only once to give up its tables. If memory for the conversion is lacking, the states keep their keys.
     if tables.isGivenUp || isLost || lacksMemory, earlierStatistics?.givenUp == nil {

@@ -155,7 +155,10 @@ final class TabledExpansion: WorkerFeature {
       let result = flaw == nil ? keys.worker.compare(source: source) : .agrees
       if result == .postponed { nextComparison = first + source + 1 }
       if case .contradicts(let fact) = result, !control.pointee.isStopped {
-        flaw = samples.asymmetry(of: 0, isThorough: true, seed: 0) ?? .tablesDisagree(about: fact.rawValue)
+        for _ in 0..<1000 where flaw == nil {
+          flaw = samples.determinism.examine(block.packedSources, workspace.position(ofSource: 0))
+        }
+        flaw = flaw ?? samples.asymmetry(of: 0, isThorough: true, seed: 0) ?? .tablesDisagree(about: fact.rawValue)
       }
       workspace.note(flaw, atSource: 0)
       workerState.pointee.sourceCount = 0

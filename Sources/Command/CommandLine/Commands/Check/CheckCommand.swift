@@ -82,6 +82,8 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited, Shardable 
 
   /// For tests: the tables hold so many rows, and every state is compared with the compiled code.
   @Option(help: .private) var tableRows: Int?
+  /// For tests: the tables leave every n-th action to the compiled code.
+  @Option(help: .private) var directEvery: Int?
 
   @OptionGroup var memory: MemoryOption
 
@@ -281,6 +283,7 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited, Shardable 
   func validate() throws {
     if let maxDepth, maxDepth < 1 { throw ValidationError("--max-depth \(maxDepth): must be at least 1") }
     if let tableRows, tableRows < 1 { throw ValidationError("--table-rows \(tableRows): must be at least 1") }
+    if let directEvery, directEvery < 1 { throw ValidationError("--direct-every \(directEvery): must be at least 1") }
     if let fewestFaults, !(1...64).contains(fewestFaults) {
       throw ValidationError("--fewest-faults \(fewestFaults): must be 1 to 64")
     }
@@ -311,6 +314,7 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited, Shardable 
       spillFolder: spill)
     request.options.tables.use = sieve == .always ? .never : tables ?? .auto
     if let tableRows { request.options.tables = TableThresholds(rows: tableRows) }
+    if let directEvery { request.options.tables.directInterval = directEvery }
     if lossy != nil, let shard = shard.value { request.options.hashSeed = UInt64(shard.number - 1) }
     if let checkpoint {
       request.options.checkpoint = CheckpointOptions(folder: checkpoint, notes: SavedSearch.notes(file, model, self))
