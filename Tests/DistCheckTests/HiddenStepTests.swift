@@ -50,6 +50,32 @@ import Testing
     #expect(try Checker(try Spinning(change: change).lowered()).replay(trace.token).violated == ["done"])
   }
 
+  /// Its view is false. The search never evaluates `mayStop`, and evaluates the goal only in the initial state.
+  struct Overlooked: Specification {
+    var hasGoal = false, traps = false
+    struct State: Variables { var time = Bounded<0, 5>(0), isBegun = false }
+    var actions: Actions<State> {
+      Action("Tick") { s in
+        s.isBegun = true
+        if s.time < 5 { s.time += 1 }
+      }
+    }
+    func failsOnceBegun(_ s: State) -> Bool { Bounded<0, 1>(s.isBegun ? 2 + s.time.value : 0) == 0 }
+    func mayStop(_ s: State) -> Bool { hasGoal || failsOnceBegun(s) }
+    var properties: Properties<State> {
+      Always("early") { s in traps ? Bounded<0, 2>(s.time.value) >= 0 : s.time < 3 }
+      if hasGoal { Sometimes("start") { s in failsOnceBegun(s) } }
+      View("no time") { s in s.time = 0 }
+    }
+  }
+
+  @Test(arguments: [false, true], [false, true]) func aFailureThatTheSearchNeverMeetsHidesNoFalseView(
+    hasGoal: Bool, traps: Bool
+  ) throws {
+    let result = Checker(try Overlooked(hasGoal: hasGoal, traps: traps).lowered()).check()
+    #expect(result.fault?.fault.message.contains(#"property "early" tells them apart"#) == true)
+  }
+
   /// Each takes its own lock, and then waits for the other one.
   struct Embrace: Specification {
     typealias Worker = ID<Workers, 2>

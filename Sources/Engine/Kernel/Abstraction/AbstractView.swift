@@ -65,7 +65,9 @@ package struct AbstractView {
       guard walk.step(), system.isWithinConstraint(walk.state) else { return nil }
       let (state, image) = (system.canonical(walk.state), representative(of: walk.state, system))
       guard state != image else { continue }
-      let differing = zip(observations(of: state, system), observations(of: image, system)).first { $0 != $1 }
+      let differing = zip(observations(of: state, system), observations(of: image, system)).first {
+        $0 != $1 && $0.hash != nil && $1.hash != nil
+      }
       guard let part = differing?.0.part else { continue }
       let changes = Value.changes(from: system.layout.value(at: state), to: system.layout.value(at: image))
       let texts = changes.prefix(3).map { change in
@@ -80,13 +82,19 @@ package struct AbstractView {
     return nil
   }
 
-  /// For each part of the specification, a hash of its results in a state.
-  private func observations(of state: [UInt64], _ system: TransitionSystem) -> [(part: String, hash: UInt64)] {
+  /// For each part of the specification, a hash of its results in a state; nil for a goal or a temporal property that fails.
+  ///
+  /// The search does not evaluate these everywhere, so a failure that it never meets must not hide the other parts.
+  private func observations(of state: [UInt64], _ system: TransitionSystem) -> [(part: String, hash: UInt64?)] {
     let scan = SuccessorScan(system)
     defer { scan.deallocate() }
     var successors = system.actions.map { _ in Set<UInt64>() }
-    var values = system.properties.map { property in
-      Set([property.predicate.atoms.reduce(0) { mix($0, $1.value(state) == true ? 2 : 1) }])
+    var values = system.properties.map { property -> Set<UInt64>? in
+      let hash: UInt64? = unlessFailing {
+        evaluating { property.predicate.atoms.reduce(0) { mix($0, $1.value(state) == true ? 2 : 1) } }
+      }
+      if case .always = property.predicate { return [hash ?? 0] }
+      return hash.map { [$0] }
     }
     scan.forEachSuccessor(of: state) { choice, successor in
       let next = representative(of: Array(UnsafeBufferPointer(start: successor, count: state.count)), system)
@@ -94,15 +102,22 @@ package struct AbstractView {
       successors[choice.action].insert(hash)
       for (index, property) in system.properties.enumerated() {
         if case .step(let holds) = property.predicate {
-          values[index].insert(mix(hash, holds(state, successor) ? 2 : 1))
+          values[index]?.insert(mix(hash, evaluating { holds(state, successor) } ? 2 : 1))
         }
       }
       return true
     }
-    return zip(system.actions, successors).map { ("action \($0.name)", $1.reduce(0, &+)) }
-      + zip(system.properties, values).map { ("property \"\($0.name)\"", $1.reduce(0, &+)) }
-      + [
-        ("the state constraint", system.isWithinConstraint(state) ? 1 : 0), ("mayStop", system.mayStop(state) ? 1 : 0),
-      ]
+    var results: [(part: String, hash: UInt64?)] = []
+    for (action, hashes) in zip(system.actions, successors) {
+      results.append(("action \(action.name)", hashes.reduce(0, &+)))
+    }
+    for (property, hashes) in zip(system.properties, values) {
+      results.append(("property \"\(property.name)\"", hashes?.reduce(0, &+)))
+    }
+    results.append(("the state constraint", system.isWithinConstraint(state) ? 1 : 0))
+    let isStuck = zip(system.actions, successors).allSatisfy { $0.isCrash || $1.isEmpty }
+    let mayStop: Bool? = isStuck ? unlessFailing { evaluating { system.mayStop(state) } } : true
+    results.append(("mayStop", mayStop.map { $0 ? 2 : 1 } ?? 0))
+    return results
   }
 }

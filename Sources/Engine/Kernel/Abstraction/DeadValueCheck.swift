@@ -45,14 +45,18 @@ package final class DeadValueCheck {
   }
 
   private func behaveAlike(_ state: [UInt64], _ image: [UInt64], _ removal: Removal) -> Bool {
-    guard predicates.allSatisfy({ holds in evaluating { holds(state) == holds(image) } }) else { return false }
+    // A goal may fail once it has a witness, and that must not hide the rest of the state.
+    for holds in predicates where unlessFailing({ evaluating { holds(state) != holds(image) } }) == true {
+      return false
+    }
     guard system.isWithinConstraint(state) else { return true }
     let (steps, others) = (scan.steps(from: state), scan.steps(from: image))
     let targets = steps.map { $0.target.changed(by: removal.remove) }
     let otherTargets = others.map { $0.target.changed(by: removal.remove) }
     guard let dropper = removal.dropper else {
       return steps.map(\.choice) == others.map(\.choice) && targets == otherTargets
-        && system.mayStop(state) == system.mayStop(image)
+        && (steps.contains { !system.actions[$0.choice.action].isCrash }
+          || system.mayStop(state) == system.mayStop(image))
     }
     return dropper.receipts(in: state, of: system)?.state == image && Set(targets).isSubset(of: otherTargets + [image])
   }

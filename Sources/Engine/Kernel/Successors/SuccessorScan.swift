@@ -93,13 +93,12 @@ package struct SuccessorScan {
   /// Whether nothing but the crash of a role can happen in a state in which the system may not stop.
   package func isDeadlock(_ state: [UInt64]) -> Bool {
     unlessFailing { () -> Bool? in
-      let mayStop = evaluating { system.mayStop(state) }
       var isStuck = true
       forEachSuccessor(of: state) { choice, _ in
         isStuck = system.actions[choice.action].isCrash
         return isStuck
       }
-      return isStuck && !mayStop
+      return isStuck && !evaluating { system.mayStop(state) }
     } ?? false
   }
 
