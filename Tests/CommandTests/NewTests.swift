@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// `distcheck new`.
-@Suite(.timed) struct NewTests {
+@Suite(.timed, .needs(.slow)) struct NewTests {
   let workspace = try! Workspace()
 
   @Test func writesWhatCanBeChecked() async throws {

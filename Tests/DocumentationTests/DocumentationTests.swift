@@ -281,13 +281,12 @@ extension Workspace {
 
   /// What a run prints on standard output, and after it what it prints on standard error.
   fileprivate func distcheck(_ arguments: [String]) async throws -> (status: Int32, output: String) {
-    // The documents' own specifications are small.
-    let isSmall = !arguments.contains { $0.hasPrefix("Specs/") }
     let outcome = try await Outcome.of(
       Executable.url, arguments, in: folder,
       environment: [
         "DISTCHECK_CACHE": Self.documentCache.path,
-        "DISTCHECK_OPTIMIZE": isSmall ? "never" : nil,
+        // Only the blocks that are marked `nightly` need the optimiser.
+        "DISTCHECK_OPTIMIZE": Scale.isNightly ? nil : "never",
       ],
       limit: .seconds(600))
     return (outcome.code, outcome.output + outcome.errors)

@@ -4,21 +4,22 @@ import Testing
 
 /// Nothing that a release has offered goes away. `Released/lists.py`, which has recorded the lists, compares them.
 @Suite(.timed) struct InterfaceTests {
-  private func compare(_ kind: String, of release: Release, build: URL = Release.build) async throws -> Outcome {
-    try await release.shell(
-      #"python3 -B ../../lists.py compare .. "$@""#, Workspace(), arguments: [Release.root.path, build.path, kind])
+  private func compare(_ kind: String, of releases: [Release], build: URL = Release.build) async throws -> Outcome {
+    try await releases[0].shell(
+      #"python3 -B ../../lists.py compare "$@""#, Workspace(),
+      arguments: releases.map(\.folder.path) + [Release.root.path, build.path, "--kind", kind])
   }
 
-  @Test(.needs(.slow), arguments: Release.all, ["symbols", "options", "exit-codes"])
-  func nothingIsMissing(release: Release, kind: String) async throws {
-    let outcome = try await compare(kind, of: release)
+  @Test(.needs(.slow), arguments: ["symbols", "options", "exit-codes"])
+  func nothingIsMissing(kind: String) async throws {
+    let outcome = try await compare(kind, of: Release.all)
     #expect(outcome.code == 0, "missing:\n\(outcome.output)\(outcome.errors)")
   }
 
   /// The first release had neither the explorer nor `distcheck serve`.
   @Test(.needs(.slow), arguments: Array(Release.all.dropFirst()))
   func noRouteIsMissing(release: Release) async throws {
-    let outcome = try await compare("routes", of: release)
+    let outcome = try await compare("routes", of: [release])
     #expect(outcome.code == 0, "missing:\n\(outcome.output)\(outcome.errors)")
   }
 
@@ -28,7 +29,7 @@ import Testing
     for name in try FileManager.default.contentsOfDirectory(atPath: modules) where name.hasSuffix(".swiftmodule") {
       try build.write("Modules/\(name)", "no module")
     }
-    let outcome = try await compare("symbols", of: .first, build: build.folder)
+    let outcome = try await compare("symbols", of: [.first], build: build.folder)
     withExtendedLifetime(build) {}
     #expect(outcome.code != 0)
     #expect(outcome.errors.contains("swift-symbolgraph-extract"))

@@ -1,13 +1,14 @@
 """Records what a release offers, and tells what a later build lacks of it.
 
     python3 lists.py record RELEASE CHECKOUT BUILD
-    python3 lists.py compare RELEASE CHECKOUT BUILD {symbols,options,exit-codes,routes}
+    python3 lists.py compare RELEASE… CHECKOUT BUILD --kind {symbols,options,exit-codes,routes}
 
 RELEASE is a folder beside this file. BUILD is the folder with the executable and `Modules` that were built from CHECKOUT.
 `compare` prints a line for each thing that is missing, and then fails.
 """
 
 import argparse
+import functools
 import json
 import os
 import re
@@ -24,6 +25,7 @@ from typing import Any
 import symbols
 
 
+@functools.cache
 def output(build: Path, *arguments: str) -> str:
     return subprocess.run([build / "distcheck", *arguments], check=True, stdout=subprocess.PIPE, text=True).stdout
 
@@ -161,13 +163,18 @@ def missing(kind: str, release: Path, checkout: Path, build: Path) -> list[str]:
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("action", choices=["record", "compare"])
-    for name in ("release", "checkout", "build"):
+    parser.add_argument("releases", nargs="+", type=lambda path: Path(path).resolve())
+    for name in ("checkout", "build"):
         parser.add_argument(name, type=lambda path: Path(path).resolve())
-    parser.add_argument("kind", nargs="?", default="symbols", choices=["symbols", "options", "exit-codes", "routes"])
+    parser.add_argument("--kind", default="symbols", choices=["symbols", "options", "exit-codes", "routes"])
     given = parser.parse_args()
-    if given.action == "record":
-        record(given.release, given.checkout, given.build)
-    elif lines := missing(given.kind, given.release, given.checkout, given.build):
+    lines: list[str] = []
+    for release in given.releases:
+        if given.action == "record":
+            record(release, given.checkout, given.build)
+        else:
+            lines += [f"{release.name}: {line}" for line in missing(given.kind, release, given.checkout, given.build)]
+    if lines:
         print("\n".join(lines))
         sys.exit(1)
 

@@ -4,6 +4,7 @@ A line is `Owner: declaration`, or the declaration alone at the top level. Attri
 values of default arguments are left out, because no caller depends on them.
 """
 
+import functools
 import json
 import re
 import shutil
@@ -78,6 +79,7 @@ def module_folder(build: Path) -> Path:
     return build / "Modules" if (build / "Modules").exists() else build
 
 
+@functools.cache
 def extract(name: str, build: Path) -> list[Symbol]:
     """The symbol graphs of a module: its own, and one for each module whose types it extends."""
     compiler = shutil.which("swiftc")

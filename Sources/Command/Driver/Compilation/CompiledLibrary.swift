@@ -10,7 +10,7 @@ package struct CompiledLibrary: Sendable {
   private let modules: URL
   private let headers: URL
   /// Empty where the archive is used. Paths, since each URL of so many files would cost a look at the disk.
-  let objects: [String]
+  private let objects: [String]
   private let archive: String
 
   /// The targets that `DistCheck` depends on, directly or not.
@@ -45,8 +45,8 @@ package struct CompiledLibrary: Sendable {
   /// The flags that let the compiler, or an editor, import it.
   package var compilerFlags: [String] { ["-I", modules.path, "-I", headers.path] + Platform.compilerFlags }
 
-  /// Beside `objects`.
-  var linkerFlags: [String] { objects.isEmpty ? Platform.linkerFlags(wholeArchive: archive) : [] }
+  /// As inputs of the compiler, the objects would make a link take nearly twice as long.
+  var linkerFlags: [String] { objects.isEmpty ? Platform.linkerFlags(wholeArchive: archive) : objects }
 
   /// All that goes into a program.
   var files: [String] { Self.targets.flatMap(moduleFiles) + (objects.isEmpty ? [archive] : objects) }

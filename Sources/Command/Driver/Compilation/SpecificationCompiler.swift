@@ -247,7 +247,7 @@ struct SpecificationCompiler: Sendable {
   func linkArguments(sharing library: URL? = nil) -> [String] {
     let linker = toolchain.usesLLD ? ["-use-ld=lld", "-Xlinker", "--build-id=none"] : []
     let flags = library.map { [$0.path] } ?? toolchain.library.linkerFlags + Platform.linkerFlagsForAllocations
-    return linker + (library == nil ? toolchain.library.objects : []) + flags.flatMap { ["-Xlinker", $0] }
+    return linker + flags.flatMap { ["-Xlinker", $0] }
   }
 
   /// The loader would replace `$LIB` and the like in the library's path.
@@ -261,9 +261,8 @@ struct SpecificationCompiler: Sendable {
     guard canShareLibrary else { return nil }
     if let library = cache.program(for: sharedLibraryInputs) { return library }
     let work = try cache.workFolder()
-    // The compiler wants an input of its own, and an archive goes straight to the linker.
-    let input =
-      toolchain.library.objects.isEmpty ? [try work.write("", to: "Empty.swift"), "-module-name", "Empty"] : []
+    // The compiler wants an input of its own.
+    let input = [try work.write("", to: "Empty.swift"), "-module-name", "Empty"]
     let arguments = ["-emit-library", "-Xlinker", "--strip-all", "-o", work.program.path] + input + linkArguments()
     guard try await run(toolchain.compiler, arguments, in: work).isSuccess else { return nil }
     return try cache.add(work, inputs: sharedLibraryInputs)
