@@ -1,23 +1,35 @@
 /* Specs/paxos.swift, model "three ballots", for Spin.
 
-   Messages are never removed, so the network is a set of bits that say which have been sent. Ballots are 1 to 3 and
-   values 1 and 2, so that 0 can stand for none. One process takes all steps, which keeps the state vector short. */
+   Messages are never removed, so the network is a set of bits that say which have been sent. Ballots and
+   values begin with 1, so that 0 can stand for none. One process takes all steps, which keeps the state vector short. */
+
+#ifdef FOUR_BALLOTS
+#define BALLOT_BITS 3
+#define BALLOT_SET 5
+#define PAIRS 8
+#define FOURTH(text) text
+#else
+#define BALLOT_BITS 2
+#define BALLOT_SET 4
+#define PAIRS 6
+#define FOURTH(text)
+#endif
 
 typedef Acceptor {
-  unsigned maxBal : 2;
-  unsigned maxVBal : 2;
+  unsigned maxBal : BALLOT_BITS;
+  unsigned maxVBal : BALLOT_BITS;
   unsigned maxVal : 2;
-  unsigned sent2b : 6  /* a set of PAIR(b, v) */
+  unsigned sent2b : PAIRS  /* a set of PAIR(b, v) */
 }
 Acceptor acc[3];
-unsigned sent1a : 4;   /* a set of ballots */
-unsigned sent2a : 6;   /* a set of PAIR(b, v) */
+unsigned sent1a : BALLOT_SET;   /* a set of ballots */
+unsigned sent2a : PAIRS;   /* a set of PAIR(b, v) */
 /* An acceptor answers a ballot at most once: 0 until then, and afterwards the REPORT of its last vote. */
-byte sent1b[9];
+byte sent1b[9 FOURTH(+ 3)];
 
 #define PAIR(b, v) (1 << (2 * (b) + (v) - 3))
 #define PROPOSALS(b) (PAIR(b, 1) | PAIR(b, 2))
-#define ANSWER(a, b) sent1b[3 * (a) + (b) - 1]
+#define ANSWER(a, b) sent1b[3 * (b) + (a) - 3]
 #define REPORT(bal, val) (16 | (bal) << 2 | (val))
 
 /* Whether x and y have both answered, and the later of their votes, if there is one, is that of x and is for v.
@@ -38,7 +50,7 @@ byte sent1b[9];
 #define BALLOT(b) PHASE1A(b) PHASE2A(b, 1) PHASE2A(b, 2) ACCEPTOR(0, b) ACCEPTOR(1, b) ACCEPTOR(2, b)
 
 #define CHOSEN(v) ((acc[0].sent2b & acc[1].sent2b | acc[0].sent2b & acc[2].sent2b | acc[1].sent2b & acc[2].sent2b) \
-  & (PAIR(1, v) | PAIR(2, v) | PAIR(3, v)))
+  & (PAIR(1, v) | PAIR(2, v) | PAIR(3, v) FOURTH(| PAIR(4, v))))
 #define ONE_PROPOSAL(b) ((sent2a & PROPOSALS(b)) != PROPOSALS(b))
 #define VOTE_IS_PROPOSED(a) (acc[a].maxVal == 0 -> acc[a].maxVBal == 0 \
   : sent2a & PAIR(acc[a].maxVBal, acc[a].maxVal) && acc[a].maxBal >= acc[a].maxVBal)
@@ -48,9 +60,9 @@ byte sent1b[9];
 
 active proctype paxos() {
   do
-  BALLOT(1) BALLOT(2) BALLOT(3)
+  BALLOT(1) BALLOT(2) BALLOT(3) FOURTH(BALLOT(4))
   INVARIANT(!(CHOSEN(1) && CHOSEN(2)))
-  INVARIANT(ONE_PROPOSAL(1) && ONE_PROPOSAL(2) && ONE_PROPOSAL(3))
+  INVARIANT(ONE_PROPOSAL(1) && ONE_PROPOSAL(2) && ONE_PROPOSAL(3) FOURTH(&& ONE_PROPOSAL(4)))
   INVARIANT(VOTE_IS_PROPOSED(0) && VOTE_IS_PROPOSED(1) && VOTE_IS_PROPOSED(2))
   od
 }
