@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// Mistakes that can be foreseen, and what is said beneath the compiler's message.
-@Suite(.timed, .needs(.slow)) struct AdviceTests {
+@Suite(.timed) struct AdviceTests {
   /// Where a mistake stands.
   enum Place { case field, helper, action, property }
 

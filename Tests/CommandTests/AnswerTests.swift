@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// The model that is asked for is the one that is checked, whatever names there are and whatever a specification does.
-@Suite(.timed, .serialized, .needs(.slow)) struct AnswerTests {
+@Suite(.timed, .serialized) struct AnswerTests {
   let workspace = try! Workspace(in: Library.workspace)
 
   /// The environment variable WAY says how the specification misbehaves.
@@ -113,6 +113,7 @@ import Testing
 
   /// `initial`, the models and assumptions have no more time than the search.
   @Test(
+    .needs(.slow),
     arguments: [
       ("models", "the list of models was being computed"),
       ("initial", "good: stopped while assumptions and initial states were being computed"),

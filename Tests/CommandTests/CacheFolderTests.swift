@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 
 /// The folder of compiled specifications: what may be in it, whose it is, and several that use it at once.
-@Suite(.timed, .needs(.slow)) struct CacheFolderTests {
+@Suite(.timed) struct CacheFolderTests {
   let workspace: Workspace
 
   init() async throws {
@@ -48,7 +48,7 @@ import Testing
   }
 
   /// Of more than a thousand entries the longest unused go; what lies between them stays.
-  @Test func eviction() async throws {
+  @Test(.needs(.slow)) func eviction() async throws {
     expectHolds(try await run())
     let real = try entry()
     let manifest = try String(contentsOfFile: "\(cache)/\(real)/manifest", encoding: .utf8)
@@ -149,7 +149,7 @@ import Testing
   }
 
   /// From an empty cache, and with a cache whose only entry is damaged.
-  @Test func tenAtOnce() async throws {
+  @Test(.needs(.slow)) func tenAtOnce() async throws {
     // The optimised program needs nothing else from the cache.
     let environment = environment + Workspace.optimized
     expectHolds(try await workspace.run("counter.swift", "--no-self-check", environment: environment))

@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 
 /// Draws, rates and quantities, from the text of a specification to the report.
-@Suite(.timed, .needs(.slow)) struct ChanceTests {
+@Suite(.timed) struct ChanceTests {
   private func run(_ arguments: String...) async throws -> Outcome { try await run(arguments) }
 
   private func run(_ arguments: [String]) async throws -> Outcome {
@@ -125,7 +125,7 @@ import Testing
     #expect(range(try await quantities("--model", "wrong", "-D", "way=instant")[0]["time"]) == "3/4")
   }
 
-  @Test func aSweepIsATableAndAPlot() async throws {
+  @Test(.needs(.slow)) func aSweepIsATableAndAPlot() async throws {
     let file = Library.workspace.folder.appending(path: "sweep.svg")
     let outcome = try await run("chance.swift", "-D", "p=1/10,0.25,1e0", "--plot", file.path)
     let rows = outcome.output.split(separator: "\n").map { $0.split(separator: " ").prefix(5).joined(separator: " ") }

@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// `--checkpoint` and `distcheck resume`: a search ends with the same numbers however often it was interrupted.
-@Suite(.timed, .needs(.slow)) struct CheckpointTests {
+@Suite(.timed) struct CheckpointTests {
   private let workspace: Workspace
 
   init() async throws {

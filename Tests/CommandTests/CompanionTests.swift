@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// Specifications of more than one file: `// distcheck: with FILE` and `--with FILE`.
-@Suite(.timed, .needs(.slow)) struct CompanionTests {
+@Suite(.timed) struct CompanionTests {
   let workspace = try! Workspace()
 
   private static func specification(_ directive: String = "") -> String {

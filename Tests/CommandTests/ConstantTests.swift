@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// `-D name=value`.
-@Suite(.timed, .needs(.slow)) struct ConstantTests {
+@Suite(.timed) struct ConstantTests {
   /// Setting, distinct and generated states.
   @Test(arguments: [
     ("limit=1", 16, 57), ("byte=255", 32, 121), ("flag=false", 8, 15), ("color=green", 32, 129), ("level=4", 32, 121),
@@ -219,7 +219,7 @@ import Testing
     """
 
   /// 2 has no identity 2.
-  @Test func constantsAreKeptAtAnotherSize() async throws {
+  @Test(.needs(.slow)) func constantsAreKeptAtAnotherSize() async throws {
     let workspace = try Workspace()
     try workspace.write("carried.swift", Self.carried)
     for (model, size, code) in [
@@ -258,7 +258,7 @@ import Testing
     #expect(outcome.code == 0, "\(outcome.errors)")
   }
 
-  @Test func listOfModelsWhoseConstantsFail() async throws {
+  @Test(.needs(.slow)) func listOfModelsWhoseConstantsFail() async throws {
     let workspace = try Workspace()
     try workspace.write(
       "failing.swift",

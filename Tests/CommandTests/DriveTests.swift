@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 
 /// `distcheck drive`, with real processes as drivers.
-@Suite(.timed, .needs(.slow, .python)) struct DriveTests {
+@Suite(.timed, .needs(.python)) struct DriveTests {
   private let workspace: Workspace
   private let specification = Checkout.root.appending(path: "Examples/Logs/lock-server.swift").path
 
@@ -196,11 +196,11 @@ import Testing
   }
 
   @Test func pythonStub() async throws { try await runStub("python", "driver.py") }
-  @Test(.needs(.tool("go"))) func goStub() async throws { try await runStub("go", "driver.go") }
-  @Test(.needs(.tool("rustc"))) func rustStub() async throws { try await runStub("rust", "driver.rs") }
-  @Test(.needs(.java)) func javaStub() async throws { try await runStub("java", "Driver.java") }
-  @Test(.needs(.tool("node"))) func javaScriptStub() async throws {
+  @Test(.needs(.slow, .tool("go"))) func goStub() async throws { try await runStub("go", "driver.go") }
+  @Test(.needs(.slow, .tool("rustc"))) func rustStub() async throws { try await runStub("rust", "driver.rs") }
+  @Test(.needs(.slow, .java)) func javaStub() async throws { try await runStub("java", "Driver.java") }
+  @Test(.needs(.slow, .tool("node"))) func javaScriptStub() async throws {
     try await runStub("javascript", "driver.js")
   }
-  @Test func swiftStub() async throws { try await runStub("swift", "driver.swift") }
+  @Test(.needs(.slow)) func swiftStub() async throws { try await runStub("swift", "driver.swift") }
 }

@@ -4,7 +4,7 @@ import Testing
 
 /// `Examples/Etcd`: the recorded logs of three etcd nodes fit the election, and changed logs do not. These tests need
 /// no etcd; `Tests/nightly etcd` runs a real cluster.
-@Suite(.timed, .serialized, .needs(.slow)) struct EtcdExampleTests {
+@Suite(.timed, .serialized) struct EtcdExampleTests {
   private static let example = URL(fileURLWithPath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
     .deletingLastPathComponent().appending(path: "Examples/Etcd").path
   private static let logs = ["n1.log", "n2.log", "n3.log"]

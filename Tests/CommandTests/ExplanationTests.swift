@@ -2,7 +2,7 @@ import TestSupport
 import Testing
 
 /// `--why-not` and `--explain-guards` name the conditions of the source.
-@Suite(.timed, .needs(.slow)) struct ExplanationTests {
+@Suite(.timed) struct ExplanationTests {
   private static let lock = """
     import DistCheck
 
@@ -51,7 +51,7 @@ import Testing
     #expect(!outcome.output.contains("s.tries[c] > 0"))
   }
 
-  @Test func atTheEndOfAnExecution() async throws {
+  @Test(.needs(.slow)) func atTheEndOfAnExecution() async throws {
     let workspace = try Workspace()
     try workspace.write("lock.swift", Self.lock)
     let found = try await workspace.shell("exec \"$distcheck\" lock.swift --model holds")
@@ -63,7 +63,7 @@ import Testing
     #expect(patience.output.contains(" < 2 is false, line 26, column "))
   }
 
-  @Test func whatIsNotNeeded() async throws {
+  @Test(.needs(.slow)) func whatIsNotNeeded() async throws {
     let workspace = try Workspace()
     let holding = Self.lock.replacing(".expects(.violates(\"patience\"))", with: "")
       .replacing("s.tries[0] < 2 && s.tries[1] < 2", with: "s.tries[0] <= 2 && s.tries[1] <= 2")
@@ -82,7 +82,7 @@ import Testing
   }
 
   /// Of an implication that holds, the right side may never matter.
-  @Test func conditionsWithOneOutcome() async throws {
+  @Test(.needs(.slow)) func conditionsWithOneOutcome() async throws {
     let workspace = try Workspace()
     let idle = Self.lock.replacing(".expects(.violates(\"patience\"))", with: "")
       .replacing(
@@ -130,6 +130,7 @@ import Testing
 
   /// Of an action that is never enabled, only conditions that exclude each other are named, and none that is true.
   @Test(
+    .needs(.slow),
     arguments: [
       ("Overtake", "never true: s.y > s.x\n"), ("Both", "never true together: s.x > 2 && s.x < 2\n"),
       ("Refuse", "never true: !(s.y < 5)\n"),
@@ -143,7 +144,7 @@ import Testing
   }
 
   /// Without the condition of X, its effect fails. What cannot be explained does not keep the others from it.
-  @Test func whatKeepsAnEffectFromFailingIsNeeded() async throws {
+  @Test(.needs(.slow)) func whatKeepsAnEffectFromFailingIsNeeded() async throws {
     let workspace = try Workspace()
     try workspace.write("counter.swift", Self.counter)
     let outcome = try await workspace.shell("exec \"$distcheck\" counter.swift --explain-guards")

@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 
 /// Files that a run leaves for other programs and for people.
-@Suite(.timed, .needs(.slow)) struct ExportTests {
+@Suite(.timed) struct ExportTests {
   /// The folder that the fixtures are in, where names must not meet those of other tests.
   private let name = "export-\(UUID().uuidString)"
 

@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// Paths: folders, several at once, and names that are not plain.
-@Suite(.timed, .needs(.slow)) struct FolderTests {
+@Suite(.timed) struct FolderTests {
   let workspace = try! Workspace()
 
   @Test func specificationsByName() async throws {
@@ -22,7 +22,7 @@ import Testing
   }
 
   /// Files that are compiled ahead keep their place in the output, and so do their errors.
-  @Test func filesAheadKeepTheirOrder() async throws {
+  @Test(.needs(.slow)) func filesAheadKeepTheirOrder() async throws {
     let names = ["a", "b", "c", "d"].map { "specs/\($0).swift" }
     for name in names { try workspace.write(name, Fixture.counter()) }
     try workspace.write(names[2], Fixture.counter().replacing("s.n += 1", with: "s.m += 1"))
@@ -54,7 +54,7 @@ import Testing
     #expect(outcome.output.hasSuffix("models: 1 passed, 2 failed\n"))
   }
 
-  @Test func spacesAndOtherLetters() async throws {
+  @Test(.needs(.slow)) func spacesAndOtherLetters() async throws {
     let path = "ein Ordner/Größe ✓ (2).swift"
     try workspace.write(path, Fixture.counter(mayStop: "s.n == 3 && UInt8(Int(s.n) + 253) == 0"))
     let failed = try await workspace.run(path, environment: Workspace.optimized)

@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// Checkpoints whose checksums are right and whose numbers are not; and such as somebody else has written.
-@Suite(.timed, .needs(.slow)) struct ForgedCheckpointTests {
+@Suite(.timed) struct ForgedCheckpointTests {
   private let workspace: Workspace
 
   init() async throws {
@@ -43,7 +43,7 @@ import Testing
 
   /// Each number of the beginning becomes another: refused, or without consequence. So does one of the rest, states and
   /// their parts: one that another state can have is not told from it, but it is no fault of distcheck.
-  @Test(arguments: ["narrow", "wide"])
+  @Test(.needs(.slow), arguments: ["narrow", "wide"])
   func numbers(model: String) async throws {
     let size = Scale.isNightly ? "-D nodes=3 -D limit=60" : "-D limit=5"
     let search = "../long.swift --model \(model) \(size)"

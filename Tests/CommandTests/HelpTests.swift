@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// `--help`, `help TOPIC` and `--version`.
-@Suite(.timed, .needs(.slow)) struct HelpTests {
+@Suite(.timed) struct HelpTests {
   private let workspace: Workspace
 
   init() throws { workspace = try Workspace() }

@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// `distcheck history`: what it ends with, and its messages. The readers and models have tests of their own.
-@Suite(.timed, .needs(.slow)) struct HistoryTests {
+@Suite(.timed) struct HistoryTests {
   private static let root = URL(fileURLWithPath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
     .deletingLastPathComponent()
   private static let examples = root.appending(path: "Examples/Histories")
@@ -77,7 +77,7 @@ import Testing
   }
 
   /// A pop returns what nobody pushed, and then forty time-outs make the search for a sequential order explode.
-  @Test func violationComesFirstAndMemoryIsBounded() async throws {
+  @Test(.needs(.slow)) func violationComesFirstAndMemoryIsBounded() async throws {
     var lines = ["process,type,f,value", "0,invoke,pop,", "0,ok,pop,0"]
     for number in 1...40 { lines += ["\(number),invoke,push,\(number)", "\(number),info,push,\(number)"] }
     try workspace.write("stack.csv", lines.joined(separator: "\n"))

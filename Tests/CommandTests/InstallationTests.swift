@@ -4,12 +4,12 @@ import Testing
 
 /// The tools and files that the command needs, and its support for shells and editors.
 /// `Tests/Scripts/Systems/installed` tries whole installed copies.
-@Suite(.timed, .needs(.slow)) struct InstallationTests {
+@Suite(.timed) struct InstallationTests {
   private let workspace = try! Workspace()
   private let built = Executable.folder.path
 
   /// A build folder of unknown layout has only the products.
-  @Test func theArchiveAndTheModulesAreEnough() async throws {
+  @Test(.needs(.slow)) func theArchiveAndTheModulesAreEnough() async throws {
     try workspace.write("counter.swift", Fixture.counter.source)
     _ = try await workspace.shell("mkdir library; ln -s '\(Executable.modules.path)'/DistCheck*.swiftmodule library")
     let environment: [String: String?] = ["DISTCHECK_LIBRARY": "library"]

@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// `distcheck log`, and `distcheck verify` of what it has written.
-@Suite(.timed, .needs(.slow)) struct LogCommandTests {
+@Suite(.timed) struct LogCommandTests {
   private static let root = URL(fileURLWithPath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
     .deletingLastPathComponent()
 
@@ -70,7 +70,7 @@ import Testing
     #expect(transitions.count == 1_145)
   }
 
-  @Test func tourOfALargeModel() async throws {
+  @Test(.needs(.slow)) func tourOfALargeModel() async throws {
     let specification = Self.specification("two-phase-commit")
     let large = try await shell("\"$distcheck\" log '\(specification)' --model seven --tour --max-states 10000")
     #expect(large.code == 20)

@@ -2,7 +2,7 @@ import TestSupport
 import Testing
 
 /// Counterexamples that are too long to read, and too long for one frame.
-@Suite(.timed, .needs(.slow)) struct LongTraceTests {
+@Suite(.timed) struct LongTraceTests {
   private let workspace: Workspace
 
   init() throws {

@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// `distcheck mutate` lists the changes that no property notices.
-@Suite(.timed, .needs(.slow)) struct MutationTests {
+@Suite(.timed) struct MutationTests {
   /// - Parameter property: What is always true of the state.
   private static func counter(_ property: String = "s.n <= 3", expectation: String = ".holds") -> String {
     """
@@ -47,7 +47,7 @@ import Testing
   /// Several tests look at this run.
   private static let plain = Task { try await run(counter()) }
 
-  @Test func showsWhatNoPropertyNotices() async throws {
+  @Test(.needs(.slow)) func showsWhatNoPropertyNotices() async throws {
     let outcome = try await Self.plain.value
     #expect(outcome.code == 0, "\(outcome.errors)")
     #expect(
@@ -70,7 +70,7 @@ import Testing
     #expect(unfinished.contains("− while s.n > 0 { s.n -= 1 }"), "\(outcome.output)")
   }
 
-  @Test func functionsOfActionsAreChanged() async throws {
+  @Test(.needs(.slow)) func functionsOfActionsAreChanged() async throws {
     let outcome = try await Self.run(Self.counter(), "--json")
     let report = try #require(
       try JSONSerialization.jsonObject(with: Data(outcome.output.utf8)) as? [String: Any])
@@ -79,7 +79,7 @@ import Testing
     #expect(mutants.contains { $0["finding"] as? String == "violates \"bounded\"" })
   }
 
-  @Test func onlyTheChosenLinesAreChanged() async throws {
+  @Test(.needs(.slow)) func onlyTheChosenLinesAreChanged() async throws {
     let mutants =
       try await Self.run(Self.counter(), "--json --line 10 --line 15").report?["mutants"] as? [[String: Any]]
     #expect(Set(mutants?.compactMap { $0["line"] as? Int } ?? []) == [10, 15])
@@ -131,7 +131,7 @@ import Testing
     #expect(report["notCompiled"] as? Int == 1)
   }
 
-  @Test func strictEndsWithOne() async throws {
+  @Test(.needs(.slow)) func strictEndsWithOne() async throws {
     #expect(try await Self.run(Self.counter(), "--strict").code == 1)
   }
 

@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// `distcheck new`.
-@Suite(.timed, .needs(.slow)) struct NewTests {
+@Suite(.timed) struct NewTests {
   let workspace = try! Workspace()
 
   @Test func writesWhatCanBeChecked() async throws {

@@ -4,7 +4,7 @@ import Testing
 
 /// `Examples/Postgres`: each recording satisfies the model of its isolation level, and violates the next stronger one.
 /// These tests need no PostgreSQL; `Tests/nightly postgres` runs a real server.
-@Suite(.timed, .needs(.slow)) struct PostgresExampleTests {
+@Suite(.timed) struct PostgresExampleTests {
   private static let recordings = URL(fileURLWithPath: #filePath).deletingLastPathComponent()
     .deletingLastPathComponent().deletingLastPathComponent().appending(path: "Examples/Postgres/recordings").path
 

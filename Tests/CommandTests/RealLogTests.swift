@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// `distcheck verify` on several files, on pipes, and on what a mapping or a log leaves open.
-@Suite(.timed, .needs(.slow)) struct RealLogTests {
+@Suite(.timed) struct RealLogTests {
   private let workspace: Workspace
 
   /// One folder, so that the mapping is compiled once.
@@ -135,7 +135,7 @@ import Testing
   }
 
   /// Optimised, because a `begin` that calls functions with typed throws was once miscompiled.
-  @Test func whatAGuardHasRead() async throws {
+  @Test(.needs(.slow)) func whatAGuardHasRead() async throws {
     try write("a", ["Take a t=1", "Take b t=2"])
     let outcome = try await verify("a", skew: 0, isOptimized: true)
     #expect(outcome.code == 12, "\(outcome.errors)")

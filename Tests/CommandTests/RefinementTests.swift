@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// `Refines`: each step is one of another specification, or changes nothing that it sees.
-@Suite(.timed, .needs(.slow)) struct RefinementTests {
+@Suite(.timed) struct RefinementTests {
   /// A clock with minutes is one with hours. It can be set back, jump, or begin at the wrong time.
   private static let clock = """
     import DistCheck
@@ -92,7 +92,7 @@ import Testing
     #expect(outcome.output.contains("violates \"hours\""), "\(outcome.output)\(outcome.errors)")
   }
 
-  @Test(.needs(.z3)) func isProved() async throws {
+  @Test(.needs(.z3, .slow)) func isProved() async throws {
     let proof = try await run("prove clock.swift")
     #expect(proof.code == 0, "\(proof.output)\(proof.errors)")
     #expect(proof.output.contains("right: proves \"hours\" for any number of steps"))

@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// The token of a counterexample shows it again; no other token does.
-@Suite(.timed, .needs(.slow)) struct ReplayTests {
+@Suite(.timed) struct ReplayTests {
   @Test func roundTrip() async throws {
     let found = try await Library.run(.values, "--full")
     let token = try #require(found.token)
@@ -37,7 +37,7 @@ import Testing
     #expect(replayed.output.contains("  deadlock\n      1. Initial state\n           n: 0\n      2. Up\n"))
   }
 
-  @Test func fault() async throws {
+  @Test(.needs(.slow)) func fault() async throws {
     let found = try await Library.run(.faults, "--model", "index")
     let replayed = try await Library.run(.faults, "--replay", try #require(found.token))
     #expect(replayed.code == 0)

@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// `Examples/ReplicatedStore`: the specification follows the processes while they run, and `distcheck verify` their logs.
-@Suite(.timed, .needs(.slow)) struct ReplicatedStoreTests {
+@Suite(.timed) struct ReplicatedStoreTests {
   private static let example = URL(fileURLWithPath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
     .deletingLastPathComponent().appending(path: "Examples/ReplicatedStore").path
 
@@ -24,7 +24,7 @@ import Testing
       """)
   }
 
-  @Test func models() async throws {
+  @Test(.needs(.slow)) func models() async throws {
     let outcome = try await workspace.run("\(Self.example)/replicated-store.swift", environment: Workspace.optimized)
     #expect(outcome.code == 0, "\(outcome.output)")
   }
@@ -44,7 +44,7 @@ import Testing
   }
 
   /// A replica says that it has stored what a crash makes it forget: both name the line with which it starts again.
-  @Test func bug() async throws {
+  @Test(.needs(.slow)) func bug() async throws {
     let run = try await run("logs --bug")
     #expect(run.code == 1 && run.errors.isEmpty, "\(run.output)\(run.errors)")
     let place = try #require(run.output.firstMatch(of: #/^(replica-\d\.ndjson:\d+): rejected\n/#), "\(run.output)")

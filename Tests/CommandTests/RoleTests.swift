@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// Programs, counters and scenarios with the other commands.
-@Suite(.timed, .needs(.slow)) struct RoleTests {
+@Suite(.timed) struct RoleTests {
   private static let root = URL(filePath: #filePath).appending(path: "../../..").standardized
   let workspace = try! Workspace()
 
@@ -73,7 +73,7 @@ import Testing
     #expect(both.output.hasPrefix("Scenario(\"hasty"))
   }
 
-  @Test func everyCommandCanBeginInTheMiddle() async throws {
+  @Test(.needs(.slow)) func everyCommandCanBeginInTheMiddle() async throws {
     let search = try await workspace.run("lock.swift", "--model", "hasty", "--from", "inside")
     #expect(search.output.contains("hasty: violates \"alone\" from \"inside\" on"))
     #expect(search.output.contains("2. toss(w1, true)") && !search.output.contains("4. "), "\(search.output)")
@@ -114,7 +114,7 @@ import Testing
     #expect(try workspace.contents(of: "run.ndjson").contains("toss"))
   }
 
-  @Test(.needs(.z3)) func proofsAndReductionsSeeThePrograms() async throws {
+  @Test(.needs(.z3, .slow)) func proofsAndReductionsSeeThePrograms() async throws {
     let found = try await workspace.run("prove", "lock.swift", "--timeout", "1h")
     #expect(found.code == 0, "\(found.output)\(found.errors)")
     let lemmas = found.output.split(separator: "\n").filter { $0.contains("Inductive(") }
@@ -128,7 +128,7 @@ import Testing
   }
 
   /// The server's address and `Mode` take no memory, and the index of a lost reply is a difference of two counts.
-  @Test(.needs(.z3)) func proofsSeeServices() async throws {
+  @Test(.needs(.z3, .slow)) func proofsSeeServices() async throws {
     try workspace.write(
       "service.swift",
       """
@@ -163,7 +163,7 @@ import Testing
   }
 
   /// By ranks, `b` falls from 2 to 1 when `a` overtakes it. No short search gets that far.
-  @Test(.needs(.z3)) func proofsSeeCountersBeforeTheyAreRenumbered() async throws {
+  @Test(.needs(.z3, .slow)) func proofsSeeCountersBeforeTheyAreRenumbered() async throws {
     try workspace.write(
       "late.swift",
       """
@@ -200,6 +200,7 @@ import Testing
   }
 
   @Test(
+    .needs(.slow),
     arguments: [
       "table-commit", "applied-index", "stale-read", "late-reply", "lost-lease", "unfenced-read", "stale-plan",
       "failed-write",

@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// `--shard` divides a job, and `distcheck merge` gives what one run would have given.
-@Suite(.timed, .needs(.slow)) struct ShardTests {
+@Suite(.timed) struct ShardTests {
   private let workspace: Workspace
 
   init() async throws {
@@ -50,14 +50,14 @@ import Testing
     #expect(try workspace.contents(of: "merged.html").contains("other violation"))
   }
 
-  @Test func aSweepAndAFolder() async throws {
+  @Test(.needs(.slow)) func aSweepAndAFolder() async throws {
     try await expectAsOneRun("verdicts.swift --model holds -D always=2...4", shards: 4, shares: [1, 1, 1, 0])
     try workspace.write("folder/counter.swift", Fixture.counter.source)
     try workspace.write("folder/verdicts.swift", Fixture.verdicts.source)
     try await expectAsOneRun("folder", shards: 2, shares: [1, 11])
   }
 
-  @Test func walksAndSwarms() async throws {
+  @Test(.needs(.slow)) func walksAndSwarms() async throws {
     let walks = try await merged("simulate verdicts.swift --model holds --walks 10 --seed 1", shards: 3, "--json")
     let report = try #require(try JSONSerialization.jsonObject(with: Data(walks.output.utf8)) as? [String: Any])
     #expect(walks.code == 0 && report["walks"] as? Int == 10 && report["steps"] as? Int == 30)

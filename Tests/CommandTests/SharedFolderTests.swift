@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// Two searches in one folder, and files in it that are not ours.
-@Suite(.timed, .needs(.slow)) struct SharedFolderTests {
+@Suite(.timed) struct SharedFolderTests {
   private let workspace: Workspace
 
   init() async throws {
@@ -25,6 +25,7 @@ import Testing
 
   /// The second is refused and told who has the folder; the first comes to the right numbers.
   @Test(
+    .needs(.slow),
     arguments: [
       "--spill disk", "--spill disk --checkpoint CK", "--spill . --checkpoint saved", "--checkpoint saved",
     ])

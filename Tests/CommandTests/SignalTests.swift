@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// SIGINT, SIGTERM and SIGHUP, at any time: exit code 20 and a line, and nothing is left running.
-@Suite(.timed, .needs(.slow)) struct SignalTests {
+@Suite(.timed) struct SignalTests {
   let workspace = try! Workspace(in: Library.workspace)
 
   private static let numbers = [SIGINT, SIGTERM, SIGHUP]

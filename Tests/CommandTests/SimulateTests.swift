@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// `distcheck simulate`: what it prints, with which exit code, and what it refuses.
-@Suite(.timed, .needs(.slow)) struct SimulateTests {
+@Suite(.timed) struct SimulateTests {
   private func simulate(_ fixture: Fixture, _ arguments: String...) async throws -> Outcome {
     try await Library.compiled.wait(for: fixture)
     let words = (["simulate", fixture.name] + arguments).map { "'\($0)'" }.joined(separator: " ")
@@ -11,6 +11,7 @@ import Testing
   }
 
   @Test(
+    .needs(.slow),
     arguments: [
       ("holds", 0, "  holds: inconclusive: nothing wrong in 50 random walks\n"),
       ("expected violation", 0, "  expected violation: violates \"below\" in random walk 1 (as expected)\n"),
@@ -191,6 +192,7 @@ import Testing
   // MARK: Refused
 
   @Test(
+    .needs(.slow),
     arguments: [
       ([], "Missing expected argument '<path>' (see distcheck --help)"),
       (["missing.swift"], "missing.swift: no such file or folder"),

@@ -2,7 +2,7 @@ import TestSupport
 import Testing
 
 /// Which copy of Z3 is loaded, as `distcheck doctor` tells it.
-@Suite(.timed, .needs(.slow, .tool("clang", isMandatoryInCI: true))) struct SolverLibraryTests {
+@Suite(.timed, .needs(.tool("clang", isMandatoryInCI: true))) struct SolverLibraryTests {
   /// The copies know nothing but their version.
   @Test func theChosenCopyComesFirst() async throws {
     let workspace = try Workspace()

@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// A search that time or a signal ends: what it has covered is still reported.
-@Suite(.timed, .needs(.slow)) struct StopTests {
+@Suite(.timed) struct StopTests {
   let workspace = try! Workspace(in: Library.workspace)
 
   @Test func timeout() async throws {

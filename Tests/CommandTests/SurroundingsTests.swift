@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// What is wrong around distcheck: exit code 70, one line, and nothing left behind.
-@Suite(.timed, .needs(.slow)) struct SurroundingsTests {
+@Suite(.timed) struct SurroundingsTests {
   let workspace: Workspace
 
   init() throws {
@@ -30,7 +30,7 @@ import Testing
         + "swift build --product DistCheckArchive, or set DISTCHECK_LIBRARY to its folder\n")
   }
 
-  @Test func noHome() async throws {
+  @Test(.needs(.slow)) func noHome() async throws {
     let outcome = try await workspace.run(
       "counter.swift", environment: ["DISTCHECK_CACHE": nil, "XDG_CACHE_HOME": nil, "HOME": nil])
     #expect(outcome.code == 0)

@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// Colour and progress are for terminals.
-@Suite(.timed, .needs(.slow)) struct TerminalTests {
+@Suite(.timed) struct TerminalTests {
   /// Runs with standard output and standard error on a terminal, except where the line redirects them.
   private func onTerminal(_ line: String, environment: [String: String?] = [:]) async throws -> Outcome {
     try await Library.workspace.shell(
@@ -43,7 +43,7 @@ import Testing
   }
 
   /// Whoever has just saved a file sees what it says when it is run again, only sooner.
-  @Test(.needs(.terminal)) func firstVerdicts() async throws {
+  @Test(.needs(.terminal, .slow)) func firstVerdicts() async throws {
     _ = try await Library.workspace.shell("{ cat verdicts.swift; echo '// \(UUID())'; } > saved.swift")
     func verdicts() async throws -> String {
       let outcome = try await onTerminal("saved.swift 2> /dev/null", environment: ["DISTCHECK_OPTIMIZE": "auto"])

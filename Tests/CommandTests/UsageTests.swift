@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// Wrong usage: exit code 64, and one line that says what is wrong. `OptionTests` has the cases that need no process.
-@Suite(.timed, .needs(.slow)) struct UsageTests {
+@Suite(.timed) struct UsageTests {
   @Test(arguments: [
     ([], "Missing expected argument '<paths> ...' (see distcheck --help)"),
     (["--bogus", "counter.swift"], "Unknown option '--bogus' (see distcheck --help)"),

@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// `distcheck verify`: logs of two-phase commit that hold and that do not, in every form that they come in.
-@Suite(.timed, .needs(.slow)) struct VerifyTests {
+@Suite(.timed) struct VerifyTests {
   private static let root = URL(fileURLWithPath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
     .deletingLastPathComponent()
   private static let specification = root.appending(path: "Specs/two-phase-commit.swift").path
@@ -57,7 +57,7 @@ import Testing
   }
 
   /// A short log is not worth the optimised build.
-  @Test func theUnoptimizedBuildGoesFirst() async throws {
+  @Test(.needs(.slow)) func theUnoptimizedBuildGoesFirst() async throws {
     try write("good.ndjson", Self.good)
     let outcome = try await verify("good.ndjson", input: "DISTCHECK_OPTIMIZE=auto DISTCHECK_CACHE=cache ")
     #expect(outcome.code == 0 && outcome.output.hasPrefix("good.ndjson: accepted\n"), "\(outcome.errors)")
@@ -94,7 +94,7 @@ import Testing
   }
 
   /// Each field that the mapping reads matters, at its line.
-  @Test func everyFieldMatters() async throws {
+  @Test(.needs(.slow)) func everyFieldMatters() async throws {
     let others = [
       ("\"prepared\"", "\"committed\""), ("\"committed\"", "\"aborted\""), ("\"rm-0\"", "\"rm-1\""),
       ("\"rm-1\"", "\"rm-0\""), ("\"TMCommit\"", "\"TMAbort\""), ("\"RMRcvCommitMsg\"", "\"RMRcvAbortMsg\""),
