@@ -52,7 +52,7 @@ import Testing
 
   /// Its view is false. The search never evaluates `mayStop`, and evaluates the goal only in the initial state.
   struct Overlooked: Specification {
-    var hasGoal = false, traps = false
+    var hasGoal = false, traps = false, bound = 5
     struct State: Variables { var time = Bounded<0, 5>(0), isBegun = false }
     var actions: Actions<State> {
       Action("Tick") { s in
@@ -61,6 +61,7 @@ import Testing
       }
     }
     func failsOnceBegun(_ s: State) -> Bool { Bounded<0, 1>(s.isBegun ? 2 + s.time.value : 0) == 0 }
+    func constraint(_ s: State) -> Bool { s.time <= bound }
     func mayStop(_ s: State) -> Bool { hasGoal || failsOnceBegun(s) }
     var properties: Properties<State> {
       Always("early") { s in traps ? Bounded<0, 2>(s.time.value) >= 0 : s.time < 3 }
@@ -72,8 +73,11 @@ import Testing
   @Test(arguments: [false, true], [false, true]) func aFailureThatTheSearchNeverMeetsHidesNoFalseView(
     hasGoal: Bool, traps: Bool
   ) throws {
-    let result = Checker(try Overlooked(hasGoal: hasGoal, traps: traps).lowered()).check()
-    #expect(result.fault?.fault.message.contains(#"property "early" tells them apart"#) == true)
+    // With the lower bound, the invariant is false only outside the constraint.
+    for bound in [2, 5] {
+      let result = Checker(try Overlooked(hasGoal: hasGoal, traps: traps, bound: bound).lowered()).check()
+      #expect(result.fault?.fault.message.contains(#"property "early" tells them apart"#) == true)
+    }
   }
 
   /// Each takes its own lock, and then waits for the other one.

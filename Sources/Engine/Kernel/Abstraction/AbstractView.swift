@@ -62,13 +62,10 @@ package struct AbstractView {
   private func flaw(near sample: [UInt64], in system: TransitionSystem) -> Flaw? {
     let walk = PlainWalk(system, seed: Int(truncatingIfNeeded: sample.reduce(0, mix)), from: sample)
     for _ in 0..<6 {
-      guard walk.step(), system.isWithinConstraint(walk.state) else { return nil }
+      guard walk.step() else { return nil }
       let (state, image) = (system.canonical(walk.state), representative(of: walk.state, system))
       guard state != image else { continue }
-      let differing = zip(observations(of: state, system), observations(of: image, system)).first {
-        $0 != $1 && $0.hash != nil && $1.hash != nil
-      }
-      guard let part = differing?.0.part else { continue }
+      guard let part = difference(between: state, image, system) else { continue }
       let changes = Value.changes(from: system.layout.value(at: state), to: system.layout.value(at: image))
       let texts = changes.prefix(3).map { change in
         if case .replaced(let before, let after) = change.kind {
@@ -82,9 +79,26 @@ package struct AbstractView {
     return nil
   }
 
-  /// For each part of the specification, a hash of its results in a state; nil for a goal or a temporal property that fails.
+  /// The first part of the specification that tells a state from its representative.
+  private func difference(between state: [UInt64], _ image: [UInt64], _ system: TransitionSystem) -> String? {
+    let part = unlessFailing { () -> String? in
+      guard evaluating({ system.isWithinConstraint(state) }) else { return nil }
+      let pairs = zip(observations(of: state, system), observations(of: image, system))
+      return pairs.first { $0 != $1 && $0.hash != nil && $1.hash != nil }?.0.part
+    }
+    if let part { return part }
+    // Invariants also count outside the constraint, and where a step fails. A failure on one side is a difference.
+    let invariant = system.properties.first { property in
+      guard case .always(let holds) = property.predicate else { return false }
+      func value(in state: [UInt64]) -> Bool? { unlessFailing { evaluating { holds(state) } } }
+      return value(in: state) != value(in: image)
+    }
+    return invariant.map { "property \"\($0.name)\"" }
+  }
+
+  /// For each part of the specification, a hash of its results in a state; nil for a property that fails.
   ///
-  /// The search does not evaluate these everywhere, so a failure that it never meets must not hide the other parts.
+  /// The search does not evaluate goals everywhere, so a failure that it never meets must not hide the other parts.
   private func observations(of state: [UInt64], _ system: TransitionSystem) -> [(part: String, hash: UInt64?)] {
     let scan = SuccessorScan(system)
     defer { scan.deallocate() }
@@ -93,7 +107,6 @@ package struct AbstractView {
       let hash: UInt64? = unlessFailing {
         evaluating { property.predicate.atoms.reduce(0) { mix($0, $1.value(state) == true ? 2 : 1) } }
       }
-      if case .always = property.predicate { return [hash ?? 0] }
       return hash.map { [$0] }
     }
     scan.forEachSuccessor(of: state) { choice, successor in
