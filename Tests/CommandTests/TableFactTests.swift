@@ -18,7 +18,7 @@ import Testing
     let (outcome, tables) = try await check(options)
     #expect(outcome.code == 0 && outcome.errors.isEmpty, "\(outcome)")
     #expect(
-      tables.count == 15 && tables.allSatisfy { $0["states"].integer ?? 0 > 0 && $0["givenUp"] == .null }, "\(tables)")
+      tables.count == 16 && tables.allSatisfy { $0["states"].integer ?? 0 > 0 && $0["givenUp"] == .null }, "\(tables)")
   }
 
   @Test func theDefaultSearchFindsALateLivelock() async throws {

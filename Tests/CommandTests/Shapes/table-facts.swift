@@ -279,3 +279,20 @@ struct Digits: Specification {
     Model("long digits", Digits(longest: 2)).expects(.violates("short")).nightly()
   }
 }
+
+/// The property reads `excuses` only in the last state. Its larger projection gives that state the former key of the second one.
+struct Rekeyed: Specification {
+  struct State: Variables {
+    var flag = ID<Nodes, 2>.Map(false)
+    var excuses = Log<100, Bool>()
+  }
+  var actions: Actions<State> {
+    Action("Shift") { s in
+      s.flag[0] = s.flag[1]
+      s.flag[1] = !s.flag[0]
+    }
+  }
+  @inline(never) func isExcused(_ s: State) -> Bool { s.excuses.contains(true) }
+  var properties: Properties<State> { Always("small") { s in !s.flag[0] || isExcused(s) } }
+  static var models: Models { Model("rekeyed", Rekeyed()).expects(.violates("small")) }
+}
