@@ -80,6 +80,22 @@ import Testing
     }
   }
 
+  /// Its goal is true only of the representative of a state outside the constraint.
+  struct Mirage: Specification {
+    struct State: Variables { var isOver = false, isMarked = false }
+    var actions: Actions<State> { Action("End") { s in s = State(isOver: true, isMarked: true) } }
+    func constraint(_ s: State) -> Bool { !s.isOver }
+    var properties: Properties<State> {
+      Sometimes("unmarked") { s in s.isOver && !s.isMarked }
+      View("no mark") { s in s.isMarked = false }
+    }
+  }
+
+  @Test func aViewReachesNoGoalOutsideTheConstraint() throws {
+    let result = Checker(try Mirage().lowered()).check()
+    #expect(result.fault?.fault.message.contains(#"property "unmarked" tells them apart"#) == true)
+  }
+
   /// Each takes its own lock, and then waits for the other one.
   struct Embrace: Specification {
     typealias Worker = ID<Workers, 2>

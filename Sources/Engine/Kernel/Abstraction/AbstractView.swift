@@ -87,13 +87,18 @@ package struct AbstractView {
       return pairs.first { $0 != $1 && $0.hash != nil && $1.hash != nil }?.0.part
     }
     if let part { return part }
-    // Invariants also count outside the constraint, and where a step fails. A failure on one side is a difference.
-    let invariant = system.properties.first { property in
-      guard case .always(let holds) = property.predicate else { return false }
-      func value(in state: [UInt64]) -> Bool? { unlessFailing { evaluating { holds(state) } } }
-      return value(in: state) != value(in: image)
+    func values(_ holds: @escaping (UnsafeRawPointer) -> Bool) -> Set<Bool?> {
+      Set([state, image].map { (words: [UInt64]) -> Bool? in unlessFailing { evaluating { holds(words) } } })
     }
-    return invariant.map { "property \"\($0.name)\"" }
+    // Invariants and goals also count outside the constraint, and where a step fails. Only a goal may fail on one side.
+    let differing = system.properties.first { property in
+      switch property.predicate {
+      case .always(let holds): values(holds).count > 1
+      case .sometimes(let holds): values(holds) == [false, true]
+      default: false
+      }
+    }
+    return differing.map { "property \"\($0.name)\"" }
   }
 
   /// For each part of the specification, a hash of its results in a state; nil for a property that fails.
