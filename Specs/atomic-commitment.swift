@@ -13,16 +13,20 @@ import DistCheck
 /// With a reliable broadcast, a participant first forwards the decision to all others, and only then acts on it. So if
 /// nobody who lives has heard of a decision, nobody has acted on one, and it is safe to abort.
 ///
-/// Assumed: a crash is noticed, and nobody who lives is taken for dead. Messages are not lost. Whoever dies stays dead.
-/// Nothing has to be bounded.
+/// Two-phase commit also ends if the dead restart, and recover from their logs. The modules have no such actions. A
+/// participant logs its yes before it sends it, and the coordinator its commit. Whoever finds no record presumes abort.
+///
+/// Assumed: a crash is noticed, and nobody who lives is taken for dead. Only a restart loses messages. A participant's
+/// decision is durable, and no record is ever deleted. Only the number of restarts has to be bounded.
 struct AtomicCommitment<let participants: Int>: Specification {
   /// Whether participants forward the decision that they receive: the reliable broadcast.
   var forwards = true
   /// Whether a participant forwards the decision before it decides itself, and not afterwards.
   var forwardsFirst = true
+  /// Whether the dead restart. Only the simple broadcast has rules for that.
+  var restarts = false
 
-  enum Process {}
-  typealias Participant = ID<Process, participants>
+  typealias Participant = ID<Participants, participants>
   enum Vote: Enumeration { case yes, no }
   enum Decision: Enumeration { case commit, abort }
 
@@ -45,6 +49,8 @@ struct AtomicCommitment<let participants: Int>: Specification {
     /// The decision that participant i has forwarded to j is `forward[i][j]`. `forward[i][i]` is what i has received.
     var forward = Participant.Map<Participant.Map<Decision?>>(Participant.Map(nil))
     var decision = Participant.Map<Decision?>(nil)
+    var loggedYes = Participant.Set()
+    var loggedCommit = false
 
     /// Whether participant i lives and has not decided yet.
     func isUndecided(_ i: Participant) -> Bool { alive.contains(i) && decision[i] == nil }
@@ -89,6 +95,7 @@ struct AtomicCommitment<let participants: Int>: Specification {
       s.coordinator.alive && s.coordinator.decision == nil && !s.coordinator.vote.contains(nil)
     } then: { s in
       s.coordinator.decision = s.coordinator.vote.contains(.no) ? .abort : .commit
+      s.loggedCommit = s.coordinator.decision == .commit
     }
     Action("coordBroadcast", for: Participant.self, fairness: coordinatorMoves) { s, i in
       s.coordinator.alive && s.coordinator.decision != nil && s.coordinator.broadcast[i] == nil
@@ -104,6 +111,7 @@ struct AtomicCommitment<let participants: Int>: Specification {
     Action("sendVote", for: Participant.self, fairness: participantMoves) { s, i in
       s.alive.contains(i) && s.coordinator.request.contains(i) && !s.voteSent.contains(i)
     } then: { s, i in
+      if s.vote[i] == .yes { s.loggedYes.insert(i) }
       s.voteSent.insert(i)
     }
     // Whoever has voted no need not wait for the decision.
@@ -156,6 +164,23 @@ struct AtomicCommitment<let participants: Int>: Specification {
       } then: { s, i in
         s.decision[i] = s.coordinator.broadcast[i]
       }
+      if restarts {
+        // The coordinator has forgotten the votes and whom it has told, so it broadcasts again.
+        Action("coordRecover", fairness: coordinatorMoves) { s in
+          !s.coordinator.alive
+        } then: { s in
+          s.coordinator = Coordinator(request: s.coordinator.request, decision: s.loggedCommit ? .commit : .abort)
+        }
+        // A participant that has logged no yes has lost its work. Any other one has to wait for the decision.
+        Action("parRecover", for: Participant.self, fairness: participantMoves) { s, i in
+          !s.alive.contains(i)
+        } then: { s, i in
+          s.alive.insert(i)
+          if s.loggedYes.contains(i) { return }
+          s.vote[i] = .no
+          s.decision[i] = .abort
+        }
+      }
     }
   }
 
@@ -171,6 +196,8 @@ struct AtomicCommitment<let participants: Int>: Specification {
     }
     Eventually("whoever lives decides") { s in s.alive.allSatisfy { i in s.decision[i] != nil } }
 
+    if restarts { Eventually("everybody decides") { s in !s.decision.contains(nil) } }
+    EventuallyAlways("only a yes blocks") { s in s.alive.subtracting(s.loggedYes).allSatisfy { s.decision[$0] != nil } }
     if forwards && forwardsFirst {
       Always("whoever commits has told all others") { s in
         Participant.all.allSatisfy { i in s.decision[i] != .commit || s.forward[i].allSatisfy { $0 == .commit } }
@@ -180,8 +207,8 @@ struct AtomicCommitment<let participants: Int>: Specification {
       s.voteSent.isSubset(of: s.coordinator.request) && s.coordinator.vote.keys { $0 != nil }.isSubset(of: s.voteSent)
     }
     Step("whoever is dead does nothing") { before, after in
-      (before.coordinator.alive || after.coordinator == before.coordinator)
-        && before.alive.complement.allSatisfy { i in
+      (before.coordinator.alive || after.coordinator.alive || after.coordinator == before.coordinator)
+        && after.alive.complement.allSatisfy { i in
           after.decision[i] == before.decision[i] && after.forward[i] == before.forward[i]
             && after.voteSent.contains(i) == before.voteSent.contains(i)
         }
@@ -198,6 +225,9 @@ struct AtomicCommitment<let participants: Int>: Specification {
     Model("reliable broadcast, three participants", AtomicCommitment<3>()).nightly()
     Model("simple broadcast", AtomicCommitment<2>(forwards: false)).expects(.violates("whoever lives decides"))
     Model("simple broadcast, nobody crashes", AtomicCommitment<2>(forwards: false)).faults(.none)
+      .checking("a commit needs all votes", "all commit, unless there is a no or a crash", "whoever lives decides")
+    Model("simple broadcast, who is blocked", AtomicCommitment<2>(forwards: false)).checking("only a yes blocks")
+    Model("recovery from the logs", AtomicCommitment<2>(forwards: false, restarts: true)).faults([.crash: 3])
     // One participant commits and dies, and another aborts.
     Model("decided before it is forwarded", AtomicCommitment<2>(forwardsFirst: false))
       .expects(.violates("all decisions are the same"))

@@ -13,8 +13,8 @@ import DistCheck
 /// A slow reply can come when the breaker has opened since. It says nothing about the service of today, so the breaker
 /// has to ignore it. For that, gobreaker numbers the states of a breaker, and calls the number its generation.
 ///
-/// Assumed: the service restarts whenever it is down, and each call ends in a reply or a failure. Callers call again
-/// and again. A call that an open breaker refuses is no step. Nothing has to be bounded.
+/// Assumed: the service restarts whenever it is down. A call can hang for ever; any other trial ends before its deadline.
+/// Callers call again and again. A call that an open breaker refuses is no step. Only faults have to be bounded.
 ///
 /// ``CascadingFailure`` shows what breakers do for a chain of services.
 struct CircuitBreaker<let callers: Int>: Specification {
@@ -24,12 +24,13 @@ struct CircuitBreaker<let callers: Int>: Specification {
   var trials = 1
   /// Whether the breaker ignores replies to calls that began before it changed its state.
   var ignoresLateReplies = true
+  /// Whether the breaker opens again if a trial call does not end.
+  var hasTrialDeadline = true
 
-  enum Callers {}
-  typealias Caller = ID<Callers, callers>
+  typealias Caller = ID<Clients, callers>
   enum Breaker: Enumeration { case closed, open, halfOpen }
   enum Service: Enumeration { case up, down, weak }
-  enum Call: Enumeration { case none, waiting, succeeded, failed }
+  enum Call: Enumeration { case none, waiting, succeeded, failed, hung }
 
   struct State: Variables {
     var breaker = Breaker.closed
@@ -101,6 +102,16 @@ struct CircuitBreaker<let callers: Int>: Specification {
     } then: { s in
       s.change(to: .halfOpen)
     }
+    Action("TrialDeadline", for: Caller.self, fairness: .weak) { s, c in
+      hasTrialDeadline && s.breaker == .halfOpen && s.call[c] == .hung && !s.late.contains(c)
+    } then: { s, _ in
+      s.change(to: .open)
+    }
+    Action("Hang", for: Caller.self, fault: .loss) { s, c in
+      s.call[c] == .waiting
+    } then: { s, c in
+      s.call[c] = .hung
+    }
     Action("Restart", fairness: .weak) { s in
       s.service == .down
     } then: { s in
@@ -144,5 +155,8 @@ struct CircuitBreaker<let callers: Int>: Specification {
     Model("late replies count", CircuitBreaker<2>(ignoresLateReplies: false)).faults([.crash: 1])
       .refutes("the breaker closes only if the service has answered")
     Model("two outages", CircuitBreaker<2>()).faults([.crash: 2])
+    Model("a call never ends", CircuitBreaker<3>()).faults([.crash: 1, .loss: 1])
+    Model("a trial without a deadline", CircuitBreaker<2>(hasTrialDeadline: false)).faults([.crash: 1, .loss: 1])
+      .expects(.deadlocks)
   }
 }

@@ -12,8 +12,11 @@ import DistCheck
 /// it need if the sender has n messages outstanding? Between two copies of a message, the receiver can process n − 1
 /// older and n − 1 newer messages. So it needs 2n − 1 numbers. If copies overtake each other, no window is enough.
 ///
+/// An attacker on the wire replays and forges messages. An authentication code stops forgeries, but a replayed message
+/// has a valid code. So the receiver also has to refuse numbers that are too old for its window, as DTLS does.
+///
 /// Assumed: an acknowledgement can take any time. One that is lost is no different, as it is sent again for the next
-/// copy. Bounded: four messages, and three copies on their way.
+/// copy. Nobody can forge a code or an acknowledgement. Bounded: four messages, and three copies on their way.
 struct MessageDelivery: Specification {
   enum Moment: Enumeration { case before, together, after }
 
@@ -27,9 +30,12 @@ struct MessageDelivery: Specification {
   /// or after it.
   var writesDown = Moment.together
   var transport = Transport.fifo.losing
+  var hasAttacker = false
+  var checksCode = true
+  var refusesOld = false
 
   typealias Number = Bounded<1, 4>
-  struct Message: NetworkMessage { var number: Number }
+  struct Message: NetworkMessage { var number: Number, hasValidCode = true }
 
   struct State: BitwiseCopyable {
     // The sender.
@@ -66,6 +72,8 @@ struct MessageDelivery: Specification {
       s.network.send(Message(number: n))
     }
     Action("Receive", receiving: \.network) { s, message in
+      if checksCode && !message.hasValidCode { return }
+      if refusesOld && s.remembered.contains(where: { $0 >= message.number + outstanding }) { return }
       if s.remembered.contains(message.number) { return }
       s.remember(message.number, window: window)
       s.process(message.number)
@@ -77,6 +85,18 @@ struct MessageDelivery: Specification {
     }
 
     Action("Lose", losing: \.network)
+    if hasAttacker {
+      Action("Replay", for: Number.self, fault: .replay) { s, n in
+        s.sent.contains(n) && !s.network.isFull
+      } then: { s, n in
+        s.network.send(Message(number: n))
+      }
+      Action("Forge", for: Number.self, fault: .forgery) { s, _ in
+        !s.network.isFull
+      } then: { s, n in
+        s.network.send(Message(number: n, hasValidCode: false))
+      }
+    }
     /// The receiver crashes halfway through a message, and restarts.
     Action("Crash", receiving: \.network, fault: .crash) { s, message in
       !s.remembered.contains(message.number)
@@ -93,6 +113,8 @@ struct MessageDelivery: Specification {
     Always("at most once") { s in s.processedTwice.isEmpty }
     Always("the receiver's memory is bounded") { s in s.remembered.count <= window }
     AlwaysPossible("at least once") { s in s.processed == .all }
+    if repeats { AlwaysPossible("the sender can stop repeating") { s in s.acknowledged == s.processed } }
+    if hasAttacker { Always("only what was sent is processed") { s in s.processed.isSubset(of: s.sent) } }
   }
 
   func mayStop(_ s: State) -> Bool { true }
@@ -120,5 +142,9 @@ struct MessageDelivery: Specification {
       .expects(.violates("at most once"))
     Model("copies overtake each other, all is remembered", MessageDelivery(window: 4, transport: .unordered.losing))
       .expects(.holds, distinctStates: 1_631, generatedStates: 8_026, depth: 16)
+
+    Model("an attacker", MessageDelivery(hasAttacker: true, refusesOld: true))
+    Model("a replay", MessageDelivery(hasAttacker: true)).refutes("at most once")
+    Model("a forgery", MessageDelivery(hasAttacker: true, checksCode: false)).refutes("only what was sent is processed")
   }
 }

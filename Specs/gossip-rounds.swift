@@ -6,6 +6,9 @@ import DistCheck
 /// Anti-entropy, as in Demers et al., "Epidemic Algorithms for Replicated Database Maintenance", 1987. Pull reaches the
 /// last few nodes much sooner than push.
 ///
+/// A call costs 1 for its header, and 1 for each entry of the database in each direction in which that is sent. So push
+/// and pull together need the fewest calls, and can still cost the most.
+///
 /// Assumed: no call is lost, and nothing is passed on within a round. Nodes are alike, so the state only counts them.
 ///
 ///     distcheck Specs/gossip-rounds.swift -D nodes=2...16 -D style=push,pull,both --plot rounds.svg
@@ -13,6 +16,7 @@ struct GossipRounds: Specification {
   enum Style { case push, pull, both }
   var nodes = 5
   var style = Style.push
+  var entries = 100
 
   typealias Count = Bounded<0, 1000>
 
@@ -50,6 +54,8 @@ struct GossipRounds: Specification {
   var properties: Properties<State> {
     Always("a node calls once in a round") { s in s.calls <= nodes }
     Expected("rounds", of: .steps("EndRound")) { s in s.knowing == nodes }
+    let size = 1 + (style == .both ? 2 : 1) * entries
+    Expected("cost", of: .steps { before, after in Fraction(after.calls > before.calls ? size : 0) })
     Probability("all know after three rounds", within: 3, counting: "EndRound") { s in s.knowing == nodes }
     Quantile("rounds for 99 %", 0.99, counting: "EndRound") { s in s.knowing == nodes }
   }
@@ -57,6 +63,7 @@ struct GossipRounds: Specification {
   static var models: Models {
     let three = "all know after three rounds"
     Model("push", GossipRounds()).expects("rounds", is: 72271 / 18375).expects(three, is: 849 / 2048)
+      .expects("cost", is: Fraction(72271 * 5 * 101, 18375))  // Rounds × nodes × size, just below 1987.
     Model("pull", GossipRounds(style: .pull)).expects("rounds", is: 2924 / 875).expects(
       three, is: 10_622_593 / 16_777_216)
     Model("push and pull", GossipRounds(style: .both)).expects("rounds", is: 76367 / 32258)
@@ -65,6 +72,7 @@ struct GossipRounds: Specification {
     Model("three nodes", GossipRounds(nodes: 3)).expects("rounds", is: 7 / 3).expects("rounds for 99 %", is: 5)
     Model("ten nodes", GossipRounds(nodes: 10)).checking("rounds")
       .expects("rounds", is: "22646428578863490804364445916119/3744986481670686413375590376000")
+    Model("fewer calls cost less", GossipRounds(style: .both)).expects("cost", atMost: 1987).refutes("cost")
     Model("the number who know doubles in each round", GossipRounds(nodes: 8)).expects("rounds", atMost: 3).refutes(
       "rounds")
   }

@@ -77,7 +77,7 @@ struct SharedRateLimiter<let servers: Int>: Specification {
     Always("keeps the limit") { s in s.count <= limit }
     AlwaysPossible("there will be another window") { s in s.count == 0 }
     Always("only a key that exists has an expiry") { s in s.count > 0 || !s.expires }
-    AlwaysPossible("servers finish their requests") { s in s.step.allSatisfy { $0 == .idle } }
+    if commands != .script { AlwaysPossible("servers finish their requests") { s in s.step == Server.Map(.idle) } }
     Sometimes("a request is refused") { s in s.count == limit }
   }
 

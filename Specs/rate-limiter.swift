@@ -105,7 +105,6 @@ struct RateLimiter<let limit: Int>: Specification {
   var properties: Properties<State> {
     Always("keeps the limit") { s in s.sum(algorithm == .leakyBucket ? s.leaked : s.accepted) <= limit }
     Always("refuses only above the limit") { s in accepts(s) || s.sum(s.accepted) >= limit }
-    Always("nobody waits") { s in s.waiting == 0 }
     if algorithm == .tokenBucket {
       Always("a full bucket at most, and then one request a tick") { s in
         (1...limit).allSatisfy { ticks in s.sum(s.accepted, last: ticks) < bucket + ticks }
@@ -119,6 +118,7 @@ struct RateLimiter<let limit: Int>: Specification {
       Always("less than twice the limit") { s in s.sum(s.accepted) < 2 * limit }
     }
     if algorithm == .leakyBucket {
+      Always("nobody waits") { s in s.waiting == 0 }
       Sometimes("requests leave at the full rate") { s in s.sum(s.leaked) == limit }
     }
     Sometimes("a request is refused") { s in !accepts(s) }
@@ -152,4 +152,43 @@ struct RateLimiter<let limit: Int>: Specification {
     Model("leaky bucket, a burst has to wait", RateLimiter<3>(algorithm: .leakyBucket))
       .expects(.violates("nobody waits"))
   }
+}
+
+/// A token bucket without a timer: each request adds the tokens that were earned since the last refill. A tick earns only
+/// a fraction of a token. The bucket counts whole tokens, so it has to keep the rest of the time for the next refill.
+struct LazyTokenBucket: Specification {
+  var bucket = 2
+  var ticksPerToken = 3
+
+  struct State: Variables {
+    var tokens = 0
+    var sinceRefill = 0
+    /// What a bucket holds that is refilled at every tick. Its unit is the fraction that a tick earns.
+    var exact = 0
+    var hasRefused = false
+  }
+
+  var actions: Actions<State> {
+    Action("Request") { s in
+      s.tokens = min(s.tokens + s.sinceRefill / ticksPerToken, bucket)
+      s.sinceRefill = s.tokens == bucket ? 0 : s.sinceRefill % ticksPerToken
+      s.hasRefused = s.tokens == 0
+      if s.hasRefused { return }
+      s.tokens -= 1
+      s.exact -= ticksPerToken
+    }
+    Action("Tick") { s in
+      // A longer time than this fills the bucket no further.
+      s.sinceRefill = min(s.sinceRefill + 1, bucket * ticksPerToken)
+      s.exact = min(s.exact + 1, bucket * ticksPerToken)
+      s.hasRefused = false
+    }
+  }
+
+  var properties: Properties<State> {
+    Always("a token is earned before it is spent") { s in s.exact >= 0 }
+    Always("no fraction of a token is lost") { s in !s.hasRefused || s.exact < ticksPerToken }
+  }
+
+  static var models: Models { Model("a third of a token a tick", LazyTokenBucket()) }
 }
