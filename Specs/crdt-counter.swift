@@ -26,11 +26,12 @@ struct CRDTCounter<let nodes: Int>: Specification {
   var keepsGreater = true
   /// Whether convergence is claimed only of behaviour in which increments come to an end.
   var assumesEnd = true
-  /// Whether values are compared with the specification. That needs a history, so only four increments are explored.
+  /// Whether values are compared with the specification. That needs a history, so increments are bounded.
   var checksValue = false
+  var maxIncrements = 4
 
   /// Increments are numbered in the order in which they happen.
-  typealias Increments = Subset<Bounded<1, 5>>
+  typealias Increments = Subset<Bounded<1, 16>>
 
   struct State: Variables, Equatable {
     /// What each node knows of the increments of each.
@@ -83,7 +84,8 @@ struct CRDTCounter<let nodes: Int>: Specification {
   }
 
   func constraint(_ s: State) -> Bool {
-    Node.all.allSatisfy { n in s.counter[n][n] <= limit } && (!checksValue || Self.increments(in: s.seen) <= 4)
+    Node.all.allSatisfy { n in s.counter[n][n] <= limit }
+      && (!checksValue || Self.increments(in: s.seen) <= maxIncrements)
   }
 
   /// Whether a step is nothing but gossip.
@@ -118,11 +120,7 @@ struct CRDTCounter<let nodes: Int>: Specification {
         Node.all.allSatisfy { n in Node.all.allSatisfy { o in after.counter[n][o] >= before.counter[n][o] } }
       }
     }
-    if assumesEnd {
-      Temporal("convergence", eventually(always(onlyGossip)) ==> convergence)
-    } else {
-      Temporal("convergence", convergence)
-    }
+    Temporal("convergence", assumesEnd ? eventually(always(onlyGossip)) ==> convergence : convergence)
   }
 
   static var models: Models {

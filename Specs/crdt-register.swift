@@ -3,13 +3,12 @@ import DistCheck
 
 /// A replicated register in which the last writer wins (LWW-Register). Who was last is for the clocks to say.
 ///
-/// Shapiro, Preguiça, Baquero and Zawirski, "A Comprehensive Study of Convergent and Commutative Replicated Data
-/// Types", 2011, specification 8. What it has in common with other state-based types is in `crdt.swift`.
+/// Specification 8 of Shapiro et al., 2011. `crdt.swift` has the reference, and what all state-based types assume.
 ///
 /// Assumed: no two writes have the same timestamp, and a write has a later one than all writes that its replica knew
 /// of. Lamport's logical clocks see to that, together with the identity of the replica. Clocks that show the time do so
 /// while they are synchronised. Of two concurrent writes one is lost in any case.
-struct LWWRegister: StateBased, Specification {
+struct LWWRegister<let replicas: Int, let updates: Int>: StateBased, Specification {
   enum Clock: Enumeration {
     /// Shows one more than the latest timestamp that the replica knows of.
     case logical
@@ -24,7 +23,7 @@ struct LWWRegister: StateBased, Specification {
   /// Whether the value is compared with the specification. The history that this needs makes more states.
   var checksValue = true
 
-  typealias Time = Bounded<0, 6>
+  typealias Time = Bounded<0, 99>
   struct Timestamp: BitwiseCopyable, Equatable {
     var time: Time = 0
     var replica: Replica = 0
@@ -36,11 +35,12 @@ struct LWWRegister: StateBased, Specification {
     var t = Timestamp()
   }
   enum Operation: Enumeration { case assign }
+  typealias State = Replicas<replicas, updates, Payload, Operation>
 
   /// The value is that of the last write in one order of all writes, the arbitration order. With logical clocks a write
   /// is later if a longer chain of writes led to it, or else if its replica has the greater number. With other clocks
   /// it is later if it happened later.
-  func specification(_ seen: Updates, _ history: UpdateHistory<Operation>) -> Update? {
+  func specification(_ seen: Updates, _ history: State.History) -> Update? {
     if clock != .logical { return seen.max() }
     var chain = Update.Map<Int>(0)
     for w in seen { chain[w] = 1 + history.saw[w].reduce(0) { longest, v in max(longest, chain[v]) } }
@@ -63,7 +63,7 @@ struct LWWRegister: StateBased, Specification {
     } then: { s, g in
       s.update(g, .assign) { r, w in r = Payload(x: w, t: now(r, g, w)) }
     }
-    gossip { x, y in merge(x, y) }
+    State.gossip { x, y in merge(x, y) }
   }
 
   func query(_ r: Payload) -> Update? { r.x }
@@ -92,15 +92,15 @@ struct LWWRegister: StateBased, Specification {
   }
 
   static var models: Models {
-    Model("LWW-Register", LWWRegister(checksValue: false))
+    Model("LWW-Register", LWWRegister<3, 4>(checksValue: false))
       .expects(.holds, distinctStates: 10_632, generatedStates: 68_311, depth: 10)
-    Model("LWW-Register with synchronised clocks", LWWRegister(clock: .synchronised))
+    Model("LWW-Register with synchronised clocks", LWWRegister<3, 4>(clock: .synchronised))
     // Whoever merges two such writes keeps the one that it hears of last.
-    Model("LWW-Register without a tie-break", LWWRegister(breaksTies: false))
+    Model("LWW-Register without a tie-break", LWWRegister<3, 4>(breaksTies: false))
       .refutes("strong eventual consistency")
     // A replica replaces a value that came from the clock that is ahead. The next merge brings the old value back.
-    Model("LWW-Register with skewed clocks", LWWRegister(clock: .skewed))
+    Model("LWW-Register with skewed clocks", LWWRegister<3, 4>(clock: .skewed))
       .refutes("a value that was replaced does not come back")
-    Model("LWW-Register and its specification", LWWRegister()).checking("the last writer wins")
+    Model("LWW-Register and its specification", LWWRegister<3, 4>()).checking("the last writer wins")
   }
 }

@@ -4,9 +4,8 @@ import DistCheck
 
 /// A replicated sequence, such as a text that several people edit at the same time: a replicated growable array (RGA).
 ///
-/// The data type of Roh et al. (2011); names and algorithm as in specification 19 of Shapiro, Preguiça, Baquero and
-/// Zawirski, "A Comprehensive Study of Convergent and Commutative Replicated Data Types", 2011. What it has in common
-/// with other operation-based types, and the assumptions, are in `crdt-operations.swift`.
+/// The data type of Roh et al. (2011); names and algorithm as in specification 19 of Shapiro et al., 2011. What it has
+/// in common with other operation-based types, and the assumptions, are in `crdt-operations.swift`.
 ///
 /// The idea: an operation does not name an index, which would change with every edit. It names the element to the right
 /// of which another one is added. Where two replicas do so in the same place, the element with the later timestamp
@@ -21,7 +20,7 @@ import DistCheck
 /// 3. One total order agrees with every list that was ever read. It includes the deleted elements.
 ///
 /// That leaves the order of concurrent insertions open. `specification` says which order RGA chooses.
-struct RGA: OperationBased, Specification {
+struct RGA<let replicas: Int, let updates: Int>: OperationBased, Specification {
   var deliversTooEarly = false
   var deliversAgain = false
   /// Whether timestamps decide between elements that are added in the same place.
@@ -33,9 +32,11 @@ struct RGA: OperationBased, Specification {
 
   /// An element of the sequence. Its timestamp stands for it.
   typealias Vertex = Update
-  typealias Vertices = Log<4, Vertex>
+  typealias Vertices = Log<updates, Vertex>
   /// How many elements stand to the left of a place in the list that a user sees.
-  typealias Index = Bounded<0, 3>
+  typealias Index = Bounded<0, updates>
+  typealias State = Broadcast<replicas, updates, Self>
+  var interchangeable: Interchangeable { Replica.self }
 
   struct Payload: Variables, Equatable {
     /// All vertices, from left to right.
@@ -60,14 +61,14 @@ struct RGA: OperationBased, Specification {
       !s.sent.isFull && k <= query(s.payload[g]).count
     } then: { s, g, k in
       let u = query(s.payload[g]).vertex(at: k.value)
-      broadcast(&s, .insert(at: k), from: g) { now in .addRight(of: u, now) }
+      s.broadcast(.insert(at: k), of: self, from: g) { now in .addRight(of: u, now) }
     }
     Action("Delete", for: Replica.self, Vertex.self) { s, g, w in
       !s.sent.isFull && query(s.payload[g]).contains(w)
     } then: { s, g, w in
-      broadcast(&s, .delete(w), from: g) { _ in .remove(w) }
+      s.broadcast(.delete(w), of: self, from: g) { _ in .remove(w) }
     }
-    delivery { x, effect in downstream(&x, effect) }
+    State.delivery(of: self) { x, effect in downstream(&x, effect) }
   }
 
   func downstream(_ x: inout Payload, _ effect: Effect) {
@@ -86,7 +87,7 @@ struct RGA: OperationBased, Specification {
   func query(_ x: Payload) -> Vertices { x.VA.only(x.VR.complement) }
 
   /// The elements that some updates insert and do not delete.
-  func elements(_ seen: Updates, _ history: UpdateHistory<Operation>) -> Updates {
+  func elements(_ seen: Updates, _ history: State.History) -> Updates {
     Updates { a in
       guard seen.contains(a), case .insert = history.operation[a] else { return false }
       return !seen.contains { u in history.operation[u] == .delete(a) }
@@ -95,7 +96,7 @@ struct RGA: OperationBased, Specification {
 
   /// As if one person made all insertions in the order of their timestamps, each directly after the element that its
   /// user saw to the left, and made the deletions last.
-  func specification(_ seen: Updates, _ history: UpdateHistory<Operation>) -> Vertices {
+  func specification(_ seen: Updates, _ history: State.History) -> Vertices {
     var list = Vertices()
     for a in seen {
       guard case .insert(let k) = history.operation[a] else { continue }
@@ -136,7 +137,7 @@ struct RGA: OperationBased, Specification {
   }
 
   var properties: Properties<State> {
-    if heedsTimestamps && keepsTombstones { commutativity }
+    if heedsTimestamps && keepsTombstones { State.commutativity(of: self) }
     eventualConsistency
     strongListSpecification
     meetsSpecification("of insertions in one place, the later comes first")
@@ -146,35 +147,35 @@ struct RGA: OperationBased, Specification {
   }
 
   static var models: Models {
-    Model("sequence", RGA(checksListOrder: false)).symmetric()
+    Model("sequence", RGA<3, 4>(checksListOrder: false)).symmetric()
       .expects(.holds, distinctStates: 23_053, generatedStates: 69_155, depth: 13)
     // Each replica puts what arrives last first.
-    Model("sequence without timestamps", RGA(heedsTimestamps: false)).refutes("strong eventual consistency")
+    Model("sequence without timestamps", RGA<3, 4>(heedsTimestamps: false)).refutes("strong eventual consistency")
     // Where the neighbour is gone, there is no place for what was added next to it.
-    Model("sequence without tombstones", RGA(keepsTombstones: false)).refutes("strong eventual consistency")
+    Model("sequence without tombstones", RGA<3, 4>(keepsTombstones: false)).refutes("strong eventual consistency")
     // An element is lost if it arrives before its left neighbour.
-    Model("sequence without causal delivery", RGA(deliversTooEarly: true)).refutes("strong eventual consistency")
+    Model("sequence without causal delivery", RGA<3, 4>(deliversTooEarly: true)).refutes("strong eventual consistency")
     // An element that arrives twice is there twice.
-    Model("sequence with repeated delivery", RGA(deliversAgain: true)).refutes("strong eventual consistency")
-    Model("the strong list specification", RGA()).symmetric()
+    Model("sequence with repeated delivery", RGA<3, 4>(deliversAgain: true)).refutes("strong eventual consistency")
+    Model("the strong list specification", RGA<3, 4>()).symmetric()
       .checking(
         "a list has what was inserted and not deleted", "an element is inserted at its index",
         "one order agrees with all lists ever read")
   }
 }
 
-extension RGA.Vertices {
+extension Log where Entry: Finite {
   /// The place of a vertex, from 1. The left end is nil, and has place 0.
-  func place(of u: Update?) -> Int? { u == nil ? 0 : indices.first { self[$0] == u } }
-  func vertex(at place: Int) -> Update? { place == 0 ? nil : self[place] }
+  fileprivate func place(of u: Entry?) -> Int? { u == nil ? 0 : indices.first { self[$0] == u } }
+  fileprivate func vertex(at place: Int) -> Entry? { place == 0 ? nil : self[place] }
 
-  func only(_ kept: Updates) -> Self {
+  fileprivate func only(_ kept: Subset<Entry>) -> Self {
     var result = Self()
     for v in self where kept.contains(v) { result.append(v) }
     return result
   }
 
-  mutating func insert(_ w: Update, after place: Int) {
+  fileprivate mutating func insert(_ w: Entry, after place: Int) {
     let old = self
     truncate(after: place)
     append(w)

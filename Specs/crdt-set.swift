@@ -4,14 +4,12 @@ import DistCheck
 /// A replicated set (OR-Set, for observed-remove): a remove takes away the adds that its replica has observed, and no
 /// others. So an element can be added again, and an add wins over a concurrent remove.
 ///
-/// Shapiro, Preguiça, Baquero and Zawirski, "A Comprehensive Study of Convergent and Commutative Replicated Data
-/// Types", 2011, specification 15, but with states instead of operations. So this set keeps tombstones. What it has in
-/// common with other state-based types is in `crdt.swift`.
+/// Specification 15 of Shapiro et al., 2011, for two elements, and with states instead of operations. So this set keeps
+/// tombstones. `crdt.swift` has the reference, and what all state-based types assume.
 ///
-/// A tombstone tells a removed add from one that is new. It can be forgotten once no replica has that add any more.
-/// Here a replica just knows when that is so. In a real system it has to hear it from all
-/// others, and states that are still on their way count as well.
-struct ORSet: StateBased, Specification {
+/// A tombstone tells a removed add from a new one. It can be forgotten once no replica has that add. Here a replica just
+/// knows when that is so. A real one has to hear it from all others, and states that are under way count as well.
+struct ORSet<let replicas: Int, let updates: Int>: StateBased, Specification {
   /// Whether replicas forget tombstones.
   var collects = false
   /// Whether they keep a tombstone as long as a replica has the add.
@@ -20,7 +18,7 @@ struct ORSet: StateBased, Specification {
   var checksValue = true
 
   typealias Element = SetElement
-  typealias Operation = SetOperation
+  typealias State = Replicas<replicas, updates, Payload, SetOperation>
 
   struct Payload: Variables, Equatable {
     /// The elements, each with the tags of its adds. The number of an update is its tag.
@@ -29,9 +27,7 @@ struct ORSet: StateBased, Specification {
     var T = Updates()
   }
 
-  func specification(_ seen: Updates, _ history: UpdateHistory<Operation>) -> Subset<Element> {
-    history.elements(of: seen)
-  }
+  func specification(_ seen: Updates, _ history: State.History) -> Subset<Element> { history.elements(of: seen) }
 
   var actions: Actions<State> {
     Action("Add", for: Replica.self, Element.self) { s, _, _ in
@@ -54,7 +50,7 @@ struct ORSet: StateBased, Specification {
         s.payload[i].T.remove(tag)
       }
     }
-    gossip { x, y in merge(x, y) }
+    State.gossip { x, y in merge(x, y) }
   }
 
   func has(_ x: Payload, _ tag: Update) -> Bool { x.E.contains { tags in tags.contains(tag) } }
@@ -88,14 +84,14 @@ struct ORSet: StateBased, Specification {
   }
 
   static var models: Models {
-    Model("OR-Set", ORSet(checksValue: false))
+    Model("OR-Set", ORSet<3, 4>(checksValue: false))
       .expects(.holds, distinctStates: 82_029, generatedStates: 532_315, depth: 11)
-    Model("OR-Set that collects tombstones", ORSet(collects: true, checksValue: false))
+    Model("OR-Set that collects tombstones", ORSet<3, 4>(collects: true, checksValue: false))
     // Another replica still has the add, and gives it back.
-    Model("OR-Set that collects tombstones too early", ORSet(collects: true, waits: false))
+    Model("OR-Set that collects tombstones too early", ORSet<3, 4>(collects: true, waits: false))
       .refutes("what was removed does not come back")
     // Replicas need not collect, so this includes the executions in which none does.
-    Model("OR-Set and its specification", ORSet(collects: true))
+    Model("OR-Set and its specification", ORSet<3, 4>(collects: true))
       .checking("a remove takes away what it had observed, and nothing else")
   }
 }

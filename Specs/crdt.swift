@@ -11,21 +11,20 @@ import DistCheck
 ///
 /// The idea: states are partially ordered. An update leads upwards, and `merge` gives the least state above two others.
 /// So `merge` is associative, commutative and idempotent: it does not matter in which order states are merged, nor how
-/// often. These laws are checked for all states that three replicas can have at the same time.
+/// often. These laws are checked for all states that the replicas can have at the same time.
 ///
 /// Two counters come first. The gossip, the laws and the assumptions of all such types follow, in ``StateBased``.
 ///
 /// Specification 6: a counter that can only be incremented. Each replica counts its own increments.
-struct GCounter: StateBased, Specification {
+struct GCounter<let replicas: Int, let updates: Int>: StateBased, Specification {
   /// Whether all replicas count in the same entry.
   var sharesEntry = false
   /// Whether replica 0 may stop for ever, at any moment.
   var oneMayStop = false
 
-  struct Payload: Variables, Equatable {
-    var P = Counts(0)
-  }
-  enum Operation: Enumeration { case increment }
+  typealias Counts = Replica.Map<Bounded<0, updates>>
+  struct Payload: Variables, Equatable { var P = Counts(0) }
+  typealias State = Replicas<replicas, updates, Payload, CounterOperation>
 
   func query(_ x: Payload) -> Int { Replica.all.reduce(0) { sum, i in sum + x.P[i] } }
   func compare(_ x: Payload, _ y: Payload) -> Bool { Replica.all.allSatisfy { i in x.P[i] <= y.P[i] } }
@@ -37,59 +36,52 @@ struct GCounter: StateBased, Specification {
     } then: { s, g in
       s.update(g, .increment) { x, _ in x.P[sharesEntry ? 0 : g] += 1 }
     }
-    gossip(oneMayStop: oneMayStop) { x, y in merge(x, y) }
+    State.gossip(oneMayStop: oneMayStop) { x, y in merge(x, y) }
   }
 
-  /// The value that a replica must have if it has seen these updates.
-  func specification(_ seen: Updates, _ history: UpdateHistory<Operation>) -> Int { seen.count }
+  func specification(_ seen: Updates, _ history: State.History) -> Int { seen.count }
 
   var properties: Properties<State> {
     semilattice
     eventualConsistency
     meetsSpecification("every increment counts")
     if oneMayStop {
-      EventuallyAlways("the others converge") { s in s.delivered[1] == s.delivered[2] && s.payload[1] == s.payload[2] }
+      EventuallyAlways("the others converge") { s in s.allPairs { i, j in i == 0 || j == 0 || s[i] == s[j] } }
     }
-    Sometimes("the value is 4") { s in s.payload.contains { x in query(x) == 4 } }
+    Sometimes("the value is \(updates)") { s in s.payload.contains { x in query(x) == updates } }
   }
 
   static var models: Models {
-    Model("G-Counter", GCounter()).expects(.holds, distinctStates: 7_397, generatedStates: 47_575, depth: 10)
-    Model("G-Counter without gossip", GCounter()).fairness(.none, of: "Merge").expects(.violates("convergence"))
+    Model("G-Counter", GCounter<3, 4>()).expects(.holds, distinctStates: 7_397, generatedStates: 47_575, depth: 10)
+    Model("G-Counter without gossip", GCounter<3, 4>()).fairness(.none, of: "Merge").expects(.violates("convergence"))
     // Two increments at the same time become one. All laws hold, so the replicas agree: on the wrong number.
-    Model("G-Counter with one entry for all", GCounter(sharesEntry: true)).expects(.violates("every increment counts"))
-    // No replica is needed for the others to converge. But an increment is lost if its replica stops before it gossips.
-    Model("G-Counter with a replica that stops", GCounter(oneMayStop: true)).checking("the others converge")
-    Model("G-Counter with a replica left behind", GCounter(oneMayStop: true)).refutes("convergence")
+    Model("G-Counter with one entry for all", GCounter<3, 4>(sharesEntry: true)).expects(
+      .violates("every increment counts"))
+    // The others converge without replica 0. But an increment is lost if its replica stops before it gossips.
+    Model("G-Counter with a replica that stops", GCounter<3, 4>(oneMayStop: true)).checking("the others converge")
+    Model("G-Counter with a replica left behind", GCounter<3, 4>(oneMayStop: true)).refutes("convergence")
   }
 }
 
-typealias Count = Bounded<0, 4>
-typealias Counts = Replica.Map<Count>
-
 /// Specification 7: a counter that can be decremented as well. Decrements are counted apart, since states only grow.
-struct PNCounter: StateBased, Specification {
+struct PNCounter<let replicas: Int, let updates: Int>: StateBased, Specification {
   /// Whether counts are added when states are merged. Otherwise the greater one is taken.
   var mergesByAddition = false
   /// Whether the value is compared with the specification. The history that this needs makes more states.
   var checksValue = true
 
-  struct Payload: Variables, Equatable {
-    var P = Counts(0)
-    var N = Counts(0)
-  }
-  typealias Operation = CounterOperation
+  typealias Count = Bounded<0, updates>
+  typealias Counts = Replica.Map<Count>
+  struct Payload: Variables, Equatable { var P = Counts(0), N = Counts(0) }
+  typealias State = Replicas<replicas, updates, Payload, CounterOperation>
 
   func query(_ x: Payload) -> Int { Replica.all.reduce(0) { sum, i in sum + x.P[i] - x.N[i] } }
   func compare(_ x: Payload, _ y: Payload) -> Bool {
     Replica.all.allSatisfy { i in x.P[i] <= y.P[i] && x.N[i] <= y.N[i] }
   }
   func merge(_ x: Payload, _ y: Payload) -> Payload {
-    if mergesByAddition {
-      Payload(P: Counts { i in Count(x.P[i] + y.P[i]) }, N: Counts { i in Count(x.N[i] + y.N[i]) })
-    } else {
-      Payload(P: Counts { i in max(x.P[i], y.P[i]) }, N: Counts { i in max(x.N[i], y.N[i]) })
-    }
+    func join(_ a: Count, _ b: Count) -> Count { mergesByAddition ? Count(a + b) : max(a, b) }
+    return Payload(P: Counts { i in join(x.P[i], y.P[i]) }, N: Counts { i in join(x.N[i], y.N[i]) })
   }
 
   var actions: Actions<State> {
@@ -103,10 +95,10 @@ struct PNCounter: StateBased, Specification {
     } then: { s, g in
       s.update(g, .decrement) { x, _ in x.N[g] += 1 }
     }
-    gossip { x, y in merge(x, y) }
+    State.gossip { x, y in merge(x, y) }
   }
 
-  func specification(_ seen: Updates, _ history: UpdateHistory<Operation>) -> Int { history.sum(of: seen) }
+  func specification(_ seen: Updates, _ history: State.History) -> Int { history.sum(of: seen) }
 
   var properties: Properties<State> {
     // Addition breaks these laws at once. Without them the search goes on, to what comes of that.
@@ -118,39 +110,37 @@ struct PNCounter: StateBased, Specification {
   }
 
   static var models: Models {
-    Model("PN-Counter", PNCounter(checksValue: false))
+    Model("PN-Counter", PNCounter<3, 4>(checksValue: false))
       .expects(.holds, distinctStates: 90_846, generatedStates: 588_979, depth: 10)
     // Addition is not idempotent: an increment that comes back counts again.
-    Model("PN-Counter merged by addition", PNCounter(mergesByAddition: true))
+    Model("PN-Counter merged by addition", PNCounter<3, 4>(mergesByAddition: true))
       .refutes("strong eventual consistency")
-    Model("PN-Counter and its specification", PNCounter()).checking("every increment and decrement counts")
+    Model("PN-Counter and its specification", PNCounter<3, 4>()).checking("every increment and decrement counts")
   }
 }
 
-/// What all state-based types have in common. `crdt-register.swift` and `crdt-set.swift` add a register and a set. Types
-/// that send operations instead of states are in `crdt-operations.swift` and `crdt-sequence.swift`.
-/// `Companions/crdt-replicas.swift` declares the replicas, and records their updates.
+/// What the counters above have in common with the types of `crdt-register.swift` and `crdt-set.swift`. Types that send
+/// operations instead of states are in `crdt-operations.swift` and `crdt-sequence.swift`.
 ///
 /// Agreement alone says little: a counter that ignores its updates converges too. So each type also has a
 /// specification, which gives its value as a function of the operations that a replica has seen. That form is due to
 /// Burckhardt et al. (2014), as described in Attiya et al., "Specification and Complexity of Collaborative Text
 /// Editing", 2016.
 ///
-/// Assumed: a replica merges the state that another one has now. This covers states that arrive late, since a late
-/// state is that of a replica that has heard nothing since. Every replica hears of every other again and again. There
-/// are at most four updates, so that replicas can converge after the last one. (`crdt-counter.swift` is a counter
-/// whose increments need not end.)
-protocol StateBased: ReplicatedType where State == Replicas<Payload, Operation> {
+/// Assumed: a replica merges the state that another one has now, so no state is under way or late. Every replica hears
+/// of every other again and again, and none loses its state. Only the G-Counter has models in which one replica stops.
+/// Updates are bounded, so that replicas can converge after the last one. In `crdt-counter.swift` they need not end.
+protocol StateBased: ReplicatedType where State.Payload: Equatable {
   /// Whether x is below y, or equal.
-  func compare(_ x: Payload, _ y: Payload) -> Bool
-  func merge(_ x: Payload, _ y: Payload) -> Payload
+  func compare(_ x: State.Payload, _ y: State.Payload) -> Bool
+  func merge(_ x: State.Payload, _ y: State.Payload) -> State.Payload
 }
 
-extension StateBased {
+extension Replicas {
   /// Replica i merges the state of replica j into its own. Each type hands its `merge` in, since `distcheck mutate`
   /// changes only the functions that `actions` calls by name.
-  func gossip(oneMayStop: Bool = false, _ merge: @escaping (Payload, Payload) -> Payload) -> Action<State> {
-    let action = Action<State>("Merge", for: Replica.self, Replica.self, fairness: .weak.each) { _, i, j in
+  static func gossip(oneMayStop: Bool = false, _ merge: @escaping (Payload, Payload) -> Payload) -> Action<Self> {
+    let action = Action<Self>("Merge", for: Replica.self, Replica.self, fairness: .weak.each) { _, i, j in
       i != j
     } then: { s, i, j in
       s.payload[i] = merge(s.payload[i], s.payload[j])
@@ -158,37 +148,33 @@ extension StateBased {
     }
     return oneMayStop ? action.fair(for: Replica.self, Replica.self) { _, i, j in i != 0 && j != 0 } : action
   }
+}
 
+extension StateBased {
   @PropertiesBuilder<State> var semilattice: Properties<State> {
-    Always("merge is associative") { s in
-      s.allTriples { x, y, z in merge(merge(x, y), z) == merge(x, merge(y, z)) }
-    }
+    Always("merge is associative") { s in s.allTriples { x, y, z in merge(merge(x, y), z) == merge(x, merge(y, z)) } }
     Always("merge is commutative") { s in s.allTriples { x, y, _ in merge(x, y) == merge(y, x) } }
     Always("merge is idempotent") { s in s.allTriples { x, _, _ in merge(x, x) == x } }
     Always("merge agrees with the order") { s in s.allTriples { x, y, _ in compare(x, y) == (merge(x, y) == y) } }
     Step("states only grow") { before, after in
-      Replica.all.allSatisfy { i in compare(before.payload[i], after.payload[i]) }
+      Replica.all.allSatisfy { i in compare(before[i].payload, after[i].payload) }
     }
   }
+}
 
+extension ReplicatedType {
   /// The property that every replica has the value which the specification gives.
   func meetsSpecification(_ name: String) -> Property<State> {
-    Always(name) { s in
-      Replica.all.allSatisfy { i in query(s.payload[i]) == specification(s.delivered[i], s.history) }
-    }
+    Always(name) { s in Replica.all.allSatisfy { query(s[$0].payload) == specification(s[$0].delivered, s.history) } }
   }
 
   @PropertiesBuilder<State> var eventualConsistency: Properties<State> {
     // Replicas that know of the same updates have the same value, however they heard of them.
     Always("strong eventual consistency") { s in
-      Replica.all.allSatisfy { i in
-        Replica.all.allSatisfy { j in
-          s.delivered[i] != s.delivered[j] || query(s.payload[i]) == query(s.payload[j])
-        }
-      }
+      s.allPairs { i, j in s[i].delivered != s[j].delivered || query(s[i].payload) == query(s[j].payload) }
     }
     EventuallyAlways("convergence") { s in
-      Replica.all.allSatisfy { i in s.delivered[i] == s.allDelivered && query(s.payload[i]) == query(s.payload[0]) }
+      s.allPairs { i, j in s[i].delivered == s[j].delivered && query(s[i].payload) == query(s[j].payload) }
     }
   }
 }

@@ -3,27 +3,47 @@ import DistCheck
 // The replicas of `crdt.swift` and of the other replicated types, and the history by which their values are specified.
 
 /// What a type has, whether its replicas send states or operations.
-protocol ReplicatedType: Specification {
-  /// What a replica keeps.
-  associatedtype Payload: Variables, Equatable
-  /// What a user asks for.
-  associatedtype Operation: BitwiseCopyable
+protocol ReplicatedType: Specification where State: ReplicatedState {
   associatedtype Value: BitwiseCopyable, Equatable
 
-  func query(_ x: Payload) -> Value
+  typealias Replica = State.Replica
+  typealias Update = State.Update
+  typealias Updates = Subset<Update>
+
+  func query(_ x: State.Payload) -> Value
   /// The value that a replica must have if it has seen these updates.
-  func specification(_ seen: Updates, _ history: UpdateHistory<Operation>) -> Value
+  func specification(_ seen: Updates, _ history: State.History) -> Value
 }
 
-enum Sites {}
-typealias Replica = ID<Sites, 3>
+/// What the shared properties read, whatever the sizes are.
+protocol ReplicatedState {
+  associatedtype Replica: Finite
+  /// Updates are numbered in the order in which they happen, at whatever replica.
+  associatedtype Update: Finite
+  /// What a replica keeps.
+  associatedtype Payload
+  associatedtype History
 
-/// Updates are numbered in the order in which they happen, at whatever replica.
-typealias Update = Bounded<1, 4>
-typealias Updates = Subset<Update>
+  var history: History { get }
+  subscript(i: Replica) -> (payload: Payload, delivered: Subset<Update>) { get }
+}
+
+extension ReplicatedState {
+  var allDelivered: Subset<Update> { Replica.all.reduce([]) { all, i in all.union(self[i].delivered) } }
+
+  func allTriples(satisfy law: (Payload, Payload, Payload) -> Bool) -> Bool {
+    allPairs { i, j in Replica.all.allSatisfy { k in law(self[i].payload, self[j].payload, self[k].payload) } }
+  }
+  func allPairs(satisfy law: (Replica, Replica) -> Bool) -> Bool {
+    Replica.all.allSatisfy { i in Replica.all.allSatisfy { j in law(i, j) } }
+  }
+}
 
 /// What users have done. Only specifications read it, and a search stores only the fields that they read.
-struct UpdateHistory<Operation: BitwiseCopyable>: Variables {
+struct UpdateHistory<Replica: Finite, let updates: Int, Operation: BitwiseCopyable>: Variables {
+  typealias Update = Bounded<1, updates>
+  typealias Updates = Subset<Update>
+
   @Ghost var operation = Update.Map<Operation?>(nil)
   @Ghost var source = Update.Map<Replica?>(nil)
   /// The updates that the source had seen before: the visibility relation.
@@ -38,7 +58,7 @@ struct UpdateHistory<Operation: BitwiseCopyable>: Variables {
 
 enum CounterOperation: Enumeration { case increment, decrement }
 
-extension UpdateHistory<CounterOperation> {
+extension UpdateHistory where Operation == CounterOperation {
   /// The specification of a counter: the increments less the decrements.
   func sum(of seen: Updates) -> Int { seen.reduce(0) { sum, u in operation[u] == .increment ? sum + 1 : sum - 1 } }
 }
@@ -49,7 +69,7 @@ enum SetOperation: BitwiseCopyable, Equatable {
   case remove(SetElement)
 }
 
-extension UpdateHistory<SetOperation> {
+extension UpdateHistory where Operation == SetOperation {
   /// The specification of an observed-remove set: it has an element if there is an add that no remove had seen.
   func elements(of seen: Updates) -> Subset<SetElement> {
     Subset { e in
@@ -60,13 +80,18 @@ extension UpdateHistory<SetOperation> {
   }
 }
 
-struct Replicas<Payload: Variables, Operation: BitwiseCopyable>: Variables {
+struct Replicas<let n: Int, let updates: Int, Payload: Variables & Equatable, Operation: BitwiseCopyable>:
+  Variables, ReplicatedState
+{
+  typealias Replica = ID<Servers, n>
+  typealias Update = Bounded<1, updates>
+
   var payload = Replica.Map<Payload>(Payload())
   /// The updates that each replica has seen, its own and those of others. The payloads do not depend on it.
-  var delivered = Replica.Map<Updates>([])
-  var history = UpdateHistory<Operation>()
+  var delivered = Replica.Map<Subset<Update>>([])
+  var history = UpdateHistory<Replica, updates, Operation>()
 
-  var allDelivered: Updates { Replica.all.reduce([]) { all, i in all.union(delivered[i]) } }
+  subscript(i: Replica) -> (payload: Payload, delivered: Subset<Update>) { (payload[i], delivered[i]) }
   var canUpdate: Bool { allDelivered != .all }
 
   /// Updates replica g. The change is given the number of the update, which is unique.
@@ -75,11 +100,5 @@ struct Replicas<Payload: Variables, Operation: BitwiseCopyable>: Variables {
     change(&payload[g], number)
     history.add(number, operation, at: g, after: delivered[g])
     delivered[g].insert(number)
-  }
-
-  func allTriples(satisfy law: (Payload, Payload, Payload) -> Bool) -> Bool {
-    Replica.all.allSatisfy { i in
-      Replica.all.allSatisfy { j in Replica.all.allSatisfy { k in law(payload[i], payload[j], payload[k]) } }
-    }
   }
 }
