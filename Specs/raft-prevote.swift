@@ -12,10 +12,11 @@ import DistCheck
 /// anything can still reach enough of them to prevent an election. So it has to step down by itself.
 ///
 /// Assumed: a link works in both directions or not at all. Election timeouts are long (section 5.6 of the Raft paper): a
-/// candidate has the answers of all that it reaches before anybody else times out, so that an election is one step. Weak
-/// fairness: a server that hears from no leader times out in the end, and a leader goes on sending heartbeats.
+/// server has the answers of all that it reaches before anybody else times out. So the pre-vote, the election and the
+/// winner's first heartbeat are one step. Weak fairness: a server that does not hear from its leader times out in the end,
+/// and a leader goes on sending.
 ///
-/// Logs are left out, as in ``RaftElections``. Nothing has to be bounded.
+/// A leader appends one entry when it is elected, and a request carries its whole log. Nothing has to be bounded.
 struct RaftPreVote<let servers: Int>: Specification {
   /// Whether a server starts an election only if a majority has lost the leader as well.
   var preVote = true
@@ -23,67 +24,86 @@ struct RaftPreVote<let servers: Int>: Specification {
   var checkQuorum = true
   /// The servers that may stop for ever. To the others, such a server is one that has lost all its links.
   var failing = Server.Set()
+  /// Whether a leader is claimed as soon as one server reaches a majority, whose members need not reach each other.
+  var claimsOneIsEnough = false
 
   typealias Server = ID<Servers, servers>
-  typealias Term = Bounded<0, servers>
-  enum Role: Enumeration { case follower, leader }
+  /// Only the order of terms counts, and that of logs. They are numbered from 0 without gaps, so in a trace a rank can fall.
+  typealias Rank = Bounded<0, servers>
 
   struct State: Variables {
-    var currentTerm = Server.Map<Term>(0)
-    var role = Server.Map<Role>(.follower)
+    var currentTerm = Server.Map<Rank>(0)
+    /// How up-to-date its log is.
+    var log = Server.Map<Rank>(0)
+    /// The leader of its term, if it has heard from that leader since its last timeout. A leader names itself.
+    var leader = Server.Map<Server?>(nil)
     /// The servers that each can reach, itself included.
     var links = Server.Map<Server.Set>(.all)
 
-    /// Whether it reaches a leader that is not in an older term. Then it does not time out, and grants no pre-vote.
-    func hearsFromLeader(_ i: Server) -> Bool {
-      links[i].contains { j in role[j] == .leader && currentTerm[j] >= currentTerm[i] }
+    /// Whether server j gets the heartbeats of leader i. Then it does not time out.
+    func follows(_ j: Server, _ i: Server) -> Bool {
+      leader[j] == i && leader[i] == i && links[i].contains(j) && currentTerm[j] == currentTerm[i]
     }
 
-    /// Whether it is a leader that a majority follows.
-    func leads(_ i: Server) -> Bool {
-      role[i] == .leader && Server.Set { j in links[i].contains(j) && currentTerm[j] == currentTerm[i] }.isMajority
+    /// Whether a majority follows server i, and has its log.
+    func leads(_ i: Server) -> Bool { Server.Set { j in follows(j, i) && log[j] == log[i] }.isMajority }
+
+    /// Whether server j knows no other leader, and would vote for server i in the term after that of i.
+    func grantsPreVote(_ j: Server, to i: Server) -> Bool {
+      (leader[j] == nil || leader[j] == i) && currentTerm[i] >= currentTerm[j] && log[i] >= log[j]
     }
 
-    mutating func updateTerm(_ i: Server, _ term: Term) {
+    mutating func updateTerm(_ i: Server, _ term: Rank) {
       if term <= currentTerm[i] { return }
-      role[i] = .follower
+      leader[i] = nil
       currentTerm[i] = term
     }
 
-    /// Numbers terms anew, from 0 and without gaps, as only their order counts. So in a trace a term can fall.
-    mutating func settleTerms() {
-      let terms = currentTerm
-      currentTerm = Server.Map { i in Term(Term.all.count { term in term < terms[i] && terms.contains(term) }) }
+    /// The candidate's term is newer than all others, as if it had timed out a few times before.
+    mutating func runElection(_ i: Server) {
+      let term: Rank = currentTerm.max + 1
+      for j in links[i] { updateTerm(j, term) }
+      guard links[i].intersection(log.keys { $0 <= log[i] }).isMajority else { return }
+      for j in links[i] { leader[j] = i }
+      log[i] = log.max + 1
+    }
+
+    mutating func renumber() { (currentTerm, log) = (ranks(currentTerm), ranks(log)) }
+
+    func ranks(_ values: Server.Map<Rank>) -> Server.Map<Rank> {
+      Server.Map { i in Rank(Rank.all.count { $0 < values[i] && values.contains($0) }) }
     }
   }
 
+  var interchangeable: Interchangeable { if failing.isEmpty { Server.self } }
+
   var actions: Actions<State> {
-    /// Server i starts an election, and wins if it reaches a majority. Its term is newer than all others, as if it had timed
-    /// out a few times before.
+    /// Server i forgets its leader, and asks for pre-votes. A request changes nothing, but a refusal can bring a newer term.
     Action("Timeout", for: Server.self, fairness: .weak.each) { s, i in
-      !s.hearsFromLeader(i)
-        && (!preVote || Server.Set { j in s.links[i].contains(j) && !s.hearsFromLeader(j) }.isMajority)
+      !Server.all.contains { s.follows(i, $0) }
     } then: { s, i in
-      let term: Term = s.currentTerm.max + 1
-      for j in s.links[i] { s.updateTerm(j, term) }
-      if s.links[i].isMajority { s.role[i] = .leader }
-      s.settleTerms()
+      s.leader[i] = nil
+      let granted = Server.Set { j in s.links[i].contains(j) && s.grantsPreVote(j, to: i) }
+      for j in s.links[i] { s.updateTerm(i, s.currentTerm[j]) }
+      if !preVote || granted.isMajority { s.runElection(i) }
+      s.renumber()
     }
 
-    /// Leader i sends a heartbeat to server j, and hears the answer.
+    /// Leader i sends its log to server j, and hears the answer.
     Action("AppendEntries", for: Server.self, Server.self, fairness: .weak.each) { s, i, j in
-      s.role[i] == .leader && i != j && s.links[i].contains(j)
+      s.leader[i] == i && i != j && s.links[i].contains(j)
     } then: { s, i, j in
       s.updateTerm(j, s.currentTerm[i])
+      if s.currentTerm[j] == s.currentTerm[i] { (s.leader[j], s.log[j]) = (i, s.log[i]) }
       s.updateTerm(i, s.currentTerm[j])
-      s.settleTerms()
+      s.renumber()
     }
 
     if checkQuorum {
       Action("CheckQuorum", for: Server.self, fairness: .weak.each) { s, i in
-        s.role[i] == .leader && !s.links[i].isMajority
+        s.leader[i] == i && !s.links[i].isMajority
       } then: { s, i in
-        s.role[i] = .follower
+        s.leader[i] = nil
       }
     }
 
@@ -101,9 +121,14 @@ struct RaftPreVote<let servers: Int>: Specification {
     }
   }
 
-  /// Links stay as they are, and some server reaches a majority.
+  /// Links stay as they are, and the servers of some majority reach each other.
   var linksStay: Formula<State> {
-    step { before, after in before.links == after.links && after.links.contains { $0.isMajority } }
+    step { before, after in before.links == after.links }
+      && now { s in
+        Server.Set.allValues.contains { group in
+          group.isMajority && group.count { group.isSubset(of: s.links[$0]) } >= (claimsOneIsEnough ? 1 : group.count)
+        }
+      }
   }
   var leaderStays: Formula<State> {
     step { before, after in Server.all.contains { i in before.leads(i) && after.leads(i) } }
@@ -112,25 +137,28 @@ struct RaftPreVote<let servers: Int>: Specification {
   var properties: Properties<State> {
     Temporal("a leader stays once links do", eventually(always(linksStay)) ==> eventually(always(leaderStays)))
     Always("election safety") { s in
-      Term.all.allSatisfy { term in Server.all.count { i in s.role[i] == .leader && s.currentTerm[i] == term } <= 1 }
+      Rank.all.allSatisfy { term in Server.all.count { i in s.leader[i] == i && s.currentTerm[i] == term } <= 1 }
     }
-    // What pre-vote is for. A term that rises shows as one that catches up with another, or passes it.
+    // What pre-vote is for.
     if preVote {
-      Step("a server that reaches no leader keeps its term") { before, after in
-        Server.all.allSatisfy { i in
-          let rises = Server.all.contains { j in
-            (after.currentTerm[i].value - after.currentTerm[j].value).signum()
-              > (before.currentTerm[i].value - before.currentTerm[j].value).signum()
-          }
-          return !rises || before.links[i].contains { j in before.role[j] == .leader || after.role[j] == .leader }
-        }
+      Step("nobody is elected while a majority follows a leader") { s, t in
+        !Server.all.contains { s.leads($0) } || Server.all.allSatisfy { i in s.leader[i] == i || t.leader[i] != i }
       }
+      /// A new term shows in that a server no longer has the latest one.
+      Step("only a winner begins a new term") { s, t in
+        let latest = t.currentTerm.keys { $0 == t.currentTerm.max }
+        return s.currentTerm.keys { $0 == s.currentTerm.max }.isSubset(of: latest)
+          || latest.contains { t.leader[$0] == $0 }
+      }
+    }
+    Step("a server hears only from a leader that it reaches") { s, t in
+      Server.all.allSatisfy { i in t.leader[i] == s.leader[i] || s.links[i].contains(t.leader[i] ?? i) }
     }
     Always("links work in both directions") { s in
       Server.all.allSatisfy { i in s.links[i].allSatisfy { j in s.links[j].contains(i) } }
     }
     AlwaysPossible("all links work") { s in s.links.allSatisfy { $0 == .all } }
-    Sometimes("there are two leaders") { s in s.role.count { $0 == .leader } > 1 }
+    Sometimes("there are two leaders") { s in Server.all.count { s.leader[$0] == $0 } > 1 }
     if !failing.isEmpty {
       let haveStopped: Formula<State> = now { s in
         Server.all.allSatisfy { i in s.links[i] == (failing.contains(i) ? [i] : failing.complement) }
@@ -143,16 +171,29 @@ struct RaftPreVote<let servers: Int>: Specification {
 
   static var models: Models {
     // raft-prevote.py, an independent search, has found the same counts, and the same of the property.
-    Model("three servers", RaftPreVote<3>()).expects(.holds, distinctStates: 176, generatedStates: 1_411, depth: 10)
-    Model("four servers", RaftPreVote<4>()).expects(.holds, distinctStates: 2_368, generatedStates: 34_977, depth: 13)
+    Model("three servers", RaftPreVote<3>()).expects(.holds, distinctStates: 3_896, generatedStates: 35_107, depth: 16)
+    Model("four servers", RaftPreVote<4>()).symmetric()
+      .expects(.holds, distinctStates: 27_191, generatedStates: 446_545, depth: 26)
 
-    // One link is down, and its two ends depose each other. No fairness helps: the third always hears from a leader.
-    Model("no pre-vote", RaftPreVote<3>(preVote: false)).fairness(.strong.each, of: "Timeout", "AppendEntries")
-      .expects(.violates("a leader stays once links do"))
+    // One link is down, and its two ends depose each other.
+    Model("no pre-vote", RaftPreVote<3>(preVote: false)).expects(.violates("a leader stays once links do"))
     // A leader reaches one of three others. That one does not help the other two to elect a leader.
-    Model("no check-quorum", RaftPreVote<4>(checkQuorum: false)).expects(.violates("a leader stays once links do"))
+    Model("no check-quorum", RaftPreVote<4>(checkQuorum: false)).symmetric()
+      .expects(.violates("a leader stays once links do"))
     Model("neither", RaftPreVote<3>(preVote: false, checkQuorum: false))
       .expects(.violates("a leader stays once links do"))
+    // Only one server reaches a majority, and its log is behind. It asks for pre-votes for ever.
+    Model("one server reaches a majority", RaftPreVote<4>(claimsOneIsEnough: true)).symmetric()
+      .refutes("a leader stays once links do")
+
+    Scenario("a leader steps down, and comes back", RaftPreVote<3>()) {
+      for step in ["Cut(s0, s2)", "Timeout(s0)", "Cut(s0, s1)", "CheckQuorum(s0)", "Heal(s0, s1)", "Timeout(s0)"] {
+        step
+      }
+      Check("its follower elects it without a timeout") { s in s.leader[0] == 0 }
+      for step in ["Heal(s0, s2)", "AppendEntries(s0, s2)"] { step }
+      Check("a request brings the term and the new entry") { s in s.follows(2, 0) && s.log[2] > s.log[1] }
+    }
 
     Model("one of three stops", RaftPreVote<3>(failing: [0]))
     Model("two of three stop", RaftPreVote<3>(failing: [0, 1])).expects(.violates("a survivor leads"))

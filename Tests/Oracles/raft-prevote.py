@@ -1,11 +1,13 @@
-"""A breadth-first search of the model in raft-prevote.swift, written apart from it, in plain Python.
+"""A breadth-first search of the model in raft-prevote.swift, apart from the engine, in plain Python.
 
 Prints distinct states, generated states and depth, and whether a leader stays once links do. That is decided for each set
 of links by itself: by the strongly connected components in which weak fairness of each instance lets a behaviour stay.
-Usage: python3 raft-prevote.py 4; python3 raft-prevote.py 3 --no-pre-vote; python3 raft-prevote.py 4 --no-check-quorum
+Usage: python3 raft-prevote.py SERVERS [--orbits] [--no-pre-vote] [--no-check-quorum] [--one-is-enough]
 """
 
 import sys
+from functools import cache
+from itertools import combinations, permutations
 
 N = int(sys.argv[1])
 PRE_VOTE, CHECK_QUORUM = "--no-pre-vote" not in sys.argv, "--no-check-quorum" not in sys.argv
@@ -16,36 +18,86 @@ def many(servers):
     return 2 * len(servers) > N
 
 
-# A state: (terms, leaders, links that are down). Terms are ranks.
-def state(terms, leaders, down):
-    ranks = sorted(set(terms))
-    return tuple(ranks.index(term) for term in terms), frozenset(leaders), down
+# A state: (terms, logs, the leader that each knows, links that are down). Terms and logs are ranks.
+NOBODY = -1
 
 
+def ranks(values):
+    return tuple(map(sorted(set(values)).index, values))
+
+
+def state(terms, logs, known, down):
+    return ranks(terms), ranks(logs), tuple(known), down
+
+
+def put(values, servers, value):
+    return [value if j in servers else values[j] for j in range(N)]
+
+
+@cache
 def reached(i, down):
     return {j for j in range(N) if frozenset((i, j)) not in down}
 
 
-def steps(terms, leaders, down):
+def followers(i, terms, known, down):
+    return {j for j in reached(i, down) if known[i] == known[j] == i and terms[j] == terms[i]}
+
+
+def timeout(i, terms, logs, known, down):
+    asked = reached(i, down)
+    voters = {j for j in asked if logs[j] <= logs[i]}
+    if PRE_VOTE and not many({i} | {j for j in voters if known[j] in (NOBODY, i) and terms[j] < terms[i] + 1}):
+        return state(put(terms, {i}, max(terms[j] for j in asked)), logs, put(known, {i}, NOBODY), down)
+    if many(voters):
+        return state(put(terms, asked, N), put(logs, {i}, N), put(known, asked, i), down)
+    return state(put(terms, asked, N), logs, put(known, asked, NOBODY), down)
+
+
+def steps(terms, logs, known, down):
     """What the protocol does: pairs of an instance and a state."""
-    heard = {i for i in range(N) if any(j in leaders and terms[j] >= terms[i] for j in reached(i, down))}
-    for i in set(range(N)) - heard:
-        others = reached(i, down)
-        if many(others - heard) or not PRE_VOTE:
-            new = [max(terms) + 1 if j in others else terms[j] for j in range(N)]
-            yield ("timeout", i), state(new, leaders - others | ({i} if many(others) else set()), down)
-    for i, j in PAIRS:
-        if i in leaders and j in reached(i, down):
-            new = [max(terms[i], terms[j]) if k in (i, j) else terms[k] for k in range(N)]
-            yield ("append", i, j), state(new, {k for k in leaders if new[k] == terms[k]}, down)
+    leaders = [i for i in range(N) if known[i] == i]
+    for i in set(range(N)).difference(*(followers(i, terms, known, down) for i in leaders)):
+        yield ("timeout", i), timeout(i, terms, logs, known, down)
     for i in leaders:
+        for j in reached(i, down) - {i}:
+            if terms[j] > terms[i]:
+                yield ("append", i, j), state(put(terms, {i}, terms[j]), logs, put(known, {i}, NOBODY), down)
+            else:
+                yield (
+                    ("append", i, j),
+                    state(put(terms, {j}, terms[i]), put(logs, {j}, logs[i]), put(known, {j}, i), down),
+                )
         if CHECK_QUORUM and not many(reached(i, down)):
-            yield ("check", i), state(terms, leaders - {i}, down)
+            yield ("check", i), state(terms, logs, put(known, {i}, NOBODY), down)
 
 
 def leads(s):
-    terms, leaders, down = s
-    return {i for i in leaders if many({j for j in reached(i, down) if terms[j] == terms[i]})}
+    terms, logs, known, down = s
+    return {i for i in range(N) if many({j for j in followers(i, terms, known, down) if logs[j] == logs[i]})}
+
+
+@cache
+def is_connected(down):
+    if "--one-is-enough" in sys.argv:
+        return any(many(reached(i, down)) for i in range(N))
+    return any(not any(link <= set(group) for link in down) for group in combinations(range(N), N // 2 + 1))
+
+
+@cache
+def least_links(down):
+    """The least renaming of these links, and the orders of servers that give it."""
+    renamed = {order: sorted(sorted(map(order.index, link)) for link in down) for order in permutations(range(N))}
+    least = min(renamed.values())
+    return frozenset(map(frozenset, least)), [order for order in renamed if renamed[order] == least]
+
+
+def representative(s):
+    if "--orbits" not in sys.argv:
+        return s
+    terms, logs, known, down = s
+    down, orders = least_links(down)
+    rows = min([(terms[i], logs[i], NOBODY if known[i] == NOBODY else o.index(known[i])) for i in o] for o in orders)
+    return *zip(*rows), down
 
 
 def components(graph):
@@ -88,20 +140,24 @@ def stays(graph):
     return True
 
 
-level = [state([0] * N, set(), frozenset())]
+level = [state([0] * N, [0] * N, [NOBODY] * N, frozenset())]
 seen, generated, depth, graph = set(level), 1, 0, {}
 while level:
     depth += 1
     following = []
     for s in level:
-        own = list(steps(*s))
-        graph[s] = [(a, t) for a, t in own if t != s]
-        for t in [t for _, t in own] + [(s[0], s[1], s[2] ^ {frozenset(pair)}) for pair in PAIRS]:
+        successors = [t for _, t in steps(*s)] + [(*s[:3], s[3] ^ {frozenset(pair)}) for pair in PAIRS]
+        for t in map(representative, successors):
             generated += 1
             if t not in seen:
                 seen.add(t)
                 following.append(t)
     level = following
 print(f"{len(seen)} distinct, {generated} generated, depth {depth}")
-useful = {s: edges for s, edges in graph.items() if any(many(reached(i, s[2])) for i in range(N))}
-print("a leader stays once links do" if stays(useful) else "no leader need stay")
+# Fairness tells servers apart, so this graph renames none.
+todo = [s for s in seen if is_connected(s[3])]
+while todo:
+    if (s := todo.pop()) not in graph:
+        graph[s] = [(a, t) for a, t in steps(*s) if t != s]
+        todo += [t for _, t in graph[s]]
+print("a leader stays once links do" if stays(graph) else "no leader need stay")
