@@ -1,3 +1,4 @@
+// distcheck: with raft-membership.swift
 import DistCheck
 
 /// Raft's membership changes by joint consensus: from one configuration to any other, however different.
@@ -10,18 +11,13 @@ import DistCheck
 /// majorities can be disjoint (figure 10). So a leader first appends a joint configuration, which needs both majorities.
 /// Once that is committed, the old members can no longer decide alone, and the leader appends the new configuration.
 ///
-/// Assumed: messages can be lost or late, and servers keep their terms and logs. For fewer states, a request and its reply
-/// are one step, and so is a successful election; others are left out. To commit an entry, a leader counts only servers
-/// that are still in its term. Nothing is lost by that: the same replies could have come before any of the servers went on
-/// to another term.
+/// ``RaftReplication``, in raft-membership.swift, has the state, the rules that no configuration affects, and the
+/// assumptions. No server restarts here.
 ///
 /// The state constraint bounds terms and logs. Left out: how new servers catch up, when a removed leader steps down, and
 /// how removed servers disrupt the others.
 struct RaftJointConsensus<let servers: Int>: Specification {
   typealias Server = ID<Servers, servers>
-  typealias Term = Bounded<0, 4>
-  typealias Index = Bounded<0, 5>
-  enum Role: Enumeration { case follower, leader }
   /// C_old, C_old,new and C_new in the paper.
   enum Configuration: Enumeration { case old, joint, new }
 
@@ -41,61 +37,11 @@ struct RaftJointConsensus<let servers: Int>: Specification {
   /// Whether a server that is no longer a member can still be elected (section 4.2.2 of Ongaro's dissertation).
   var electsRemoved = false
 
-  struct Entry: Equatable {
-    var term: Term
-    /// The configuration from here on. An entry that does not change it repeats it.
-    var configuration: Configuration
-  }
+  typealias Base = RaftReplication<servers, Configuration>
+  typealias State = Base.State
 
-  struct State: BitwiseCopyable {
-    var currentTerm = Server.Map<Term>(0)
-    var role = Server.Map<Role>(.follower)
-    /// Begins with the old configuration.
-    var log: Server.Map<Log<5, Entry>>
-    /// Of a leader: the last entry that it knows to be committed.
-    var commitIndex = Server.Map<Index>(1)
-    /// History, which only the properties read: the entries that were ever committed.
-    var committed: Log<5, Entry>
-
-    func configuration(_ i: Server) -> Configuration { log[i].last!.configuration }
-
-    func lastTerm(_ i: Server) -> Term { log[i].last!.term }
-
-    /// Whether the log of server i is at least as up-to-date as that of server j.
-    func isUpToDate(_ i: Server, for j: Server) -> Bool {
-      lastTerm(i) > lastTerm(j) || lastTerm(i) == lastTerm(j) && log[i].count >= log[j].count
-    }
-
-    /// Up to where two logs agree.
-    func matchIndex(_ i: Server, _ j: Server) -> Int {
-      var index = 1
-      while log[i].agrees(with: log[j], upTo: index + 1) { index += 1 }
-      return index
-    }
-
-    /// The first term that is new to all of a group.
-    func newTerm(for group: Server.Set) -> Term {
-      var latest: Term = 0
-      for i in group { latest = max(latest, currentTerm[i]) }
-      return latest + 1
-    }
-
-    mutating func becomeFollower(_ i: Server, _ term: Term) {
-      role[i] = .follower
-      currentTerm[i] = term
-      commitIndex[i] = 1
-    }
-
-    mutating func append(_ configuration: Configuration, _ i: Server) {
-      log[i].append(Entry(term: currentTerm[i], configuration: configuration))
-    }
-  }
-
-  var initial: Initial<State> {
-    var log = Log<5, Entry>()
-    log.append(Entry(term: 0, configuration: .old))
-    State(log: Server.Map(log), committed: log)
-  }
+  var base: Base { Base(maxTerm: maxTerm, maxEntries: maxEntries, failing: failing) }
+  var initial: Initial<State> { base.start(in: .old) }
 
   func members(_ configuration: Configuration) -> Server.Set {
     switch configuration {
@@ -130,14 +76,11 @@ struct RaftJointConsensus<let servers: Int>: Specification {
     }
   }
 
-  /// Only the steps of survivors are fair, so a failing server can stop anywhere.
-  /// No fair step leaves the state constraint, which would hide the behaviours that stall.
-  var fairness: Fairness { failing.isEmpty ? .none : .weak.each }
   var survivors: Server.Set { failing.complement }
 
   var actions: Actions<State> {
     /// Server i is elected by a quorum of its configuration.
-    Action("BecomeLeader", for: Server.self, Server.Set.self, fairness: fairness) { s, i, voters in
+    Action("BecomeLeader", for: Server.self, Server.Set.self, fairness: base.fairness) { s, i, voters in
       s.role[i] == .follower && voters.contains(i) && voters.isSubset(of: electorate(s, i))
         && isQuorum(voters, in: s.configuration(i)) && voters.allSatisfy { j in s.isUpToDate(i, for: j) }
     } then: { s, i, voters in
@@ -149,112 +92,27 @@ struct RaftJointConsensus<let servers: Int>: Specification {
       voters.union([i]).isSubset(of: survivors) && s.currentTerm.max < maxTerm
     }
 
-    /// One entry a term is enough: it is there to be committed, and has no content.
-    Action("ClientRequest", for: Server.self, fairness: fairness) { s, i in
-      s.role[i] == .leader && s.lastTerm(i) < s.currentTerm[i]
-    } then: { s, i in
-      s.append(s.configuration(i), i)
-    }
-    .fair(for: Server.self) { s, i in survivors.contains(i) && s.log[i].count < maxEntries }
+    base.clientRequest
 
-    Action("ChangeConfiguration", for: Server.self, Configuration.self, fairness: fairness) { s, i, next in
+    Action("ChangeConfiguration", for: Server.self, Configuration.self, fairness: base.fairness) { s, i, next in
       s.role[i] == .leader && canChange(s, i, to: next)
     } then: { s, i, next in
       s.append(next, i)
     }
     .fair(for: Server.self) { s, i in survivors.contains(i) && s.log[i].count < maxEntries }
 
-    /// Leader i sends server j the next entry that it does not have, and hears the answer.
-    Action("AppendEntries", for: Server.self, Server.self, fairness: fairness) { s, i, j in
-      s.role[i] == .leader && i != j && (s.currentTerm[j] > s.currentTerm[i] || s.matchIndex(i, j) < s.log[i].count)
-    } then: { s, i, j in
-      if s.currentTerm[j] > s.currentTerm[i] {
-        s.becomeFollower(i, s.currentTerm[j])
-      } else {
-        s.becomeFollower(j, s.currentTerm[i])
-        let matchIndex = s.matchIndex(i, j)
-        s.log[j].truncate(after: matchIndex)
-        s.log[j].append(s.log[i][matchIndex + 1])
-      }
-    }
-    .fair(for: Server.self, Server.self) { _, i, j in failing.isDisjoint(with: [i, j]) }
-
-    /// Leader i commits the entries up to n, which a quorum has.
-    Action("AdvanceCommitIndex", for: Server.self, Index.self, fairness: fairness) { s, i, n in
-      s.role[i] == .leader && n > s.commitIndex[i] && n <= s.log[i].count && s.log[i][n.value].term == s.currentTerm[i]
-        && isQuorum(
-          Server.Set { j in s.currentTerm[j] == s.currentTerm[i] && s.matchIndex(i, j) >= n.value },
-          in: s.configuration(i))
-    } then: { s, i, n in
-      s.commitIndex[i] = n
-      while s.committed.count < n.value { s.committed.append(s.log[i][s.committed.count + 1]) }
-    }
-    .fair(for: Server.self) { _, i in survivors.contains(i) }
+    base.appendEntries
+    base.advanceCommitIndex { s, i, group in isQuorum(group, in: s.configuration(i)) }
   }
 
-  func constraint(_ s: State) -> Bool {
-    s.currentTerm.allSatisfy { $0 <= maxTerm } && s.log.allSatisfy { $0.count <= maxEntries }
-  }
+  func constraint(_ s: State) -> Bool { base.constraint(s) }
 
   var properties: Properties<State> {
-    Always("election safety") { s in
-      Server.all.allSatisfy { i in
-        Server.all.allSatisfy { j in
-          i == j || s.role[i] != .leader || s.role[j] != .leader || s.currentTerm[i] != s.currentTerm[j]
-        }
-      }
-    }
-
-    /// A leader has all that was committed in earlier terms. The last entry was committed in its own term.
-    Always("leader completeness") { s in
-      Server.all.allSatisfy { i in
-        s.role[i] != .leader || s.currentTerm[i] <= s.committed.last!.term || s.committed.isPrefix(of: s.log[i])
-      }
-    }
-
-    Always("state machine safety") { s in
-      Server.all.allSatisfy { i in s.log[i].agrees(with: s.committed, upTo: s.commitIndex[i].value) }
-    }
-
-    Always("no entry is of a later term than its server") { s in
-      Server.all.allSatisfy { i in s.log[i].allSatisfy { $0.term <= s.currentTerm[i] } }
-    }
-
-    Step("terms never fall") { s, t in Server.all.allSatisfy { i in s.currentTerm[i] <= t.currentTerm[i] } }
-
-    /// So a follower neither makes entries nor changes the configuration.
-    Step("a log grows only towards that of the leader of its term") { s, t in
-      Server.all.allSatisfy { j in
-        s.log[j] == t.log[j]
-          || !t.log[j].isPrefix(of: s.log[j])
-            && Server.all.contains { i in
-              t.role[i] == .leader && t.currentTerm[i] == t.currentTerm[j] && t.log[j].isPrefix(of: t.log[i])
-            }
-      }
-    }
-
-    Step("a leader keeps its term, its entries and what it has committed") { s, t in
-      Server.all.allSatisfy { i in
-        s.role[i] != .leader || t.role[i] != .leader
-          || s.currentTerm[i] == t.currentTerm[i] && s.log[i].isPrefix(of: t.log[i])
-            && s.commitIndex[i] <= t.commitIndex[i]
-      }
-    }
-
-    Step("only a leader commits") { s, t in
-      Server.all.allSatisfy { i in s.role[i] == .leader || t.commitIndex[i] <= s.commitIndex[i] }
-    }
-
+    base.properties
     Sometimes("the new configuration is committed") { s in s.committed.last!.configuration == .new }
     Sometimes("a leader completes what another has begun") { s in
       let last = s.committed.last!
       return last.configuration == .new && s.committed.contains { $0.configuration == .joint && $0.term < last.term }
-    }
-
-    Always("log matching") { s in
-      s.log.allSatisfy { a in
-        s.log.allSatisfy { b in a.count > b.count || a.last!.term != b[a.count].term || a.isPrefix(of: b) }
-      }
     }
 
     if !failing.isEmpty {
@@ -282,20 +140,6 @@ struct RaftJointConsensus<let servers: Int>: Specification {
       .expects(.violates("election safety"))
 
     Model("from three servers to two", RaftJointConsensus<3>(new: [1, 2], maxTerm: 3))
-    Scenario("a deposed leader steps down, and loses its change", RaftJointConsensus<5>()) {
-      "BecomeLeader(s0, {s0, s1})"
-      Check("the first term is 1") { s in s.currentTerm[0] == 1 }
-      "ChangeConfiguration(s0, joint)"
-      "BecomeLeader(s1, {s1, s2})"
-      "AppendEntries(s0, s1)"
-      Check("the answer deposes it") { s in s.role[0] == .follower && s.currentTerm[0] == 2 }
-      "ClientRequest(s1)"
-      "AppendEntries(s1, s0)"
-      Check("its change is replaced") { s in s.log[0] == s.log[1] }
-      "BecomeLeader(s0, {s0, s2})"
-      "AppendEntries(s1, s0)"
-      Check("a leader with nothing to send is deposed too") { s in s.role[1] == .follower }
-    }
 
     Model(
       "one of three stops", RaftJointConsensus<4>(new: [1, 2, 3], maxEntries: 5, failing: [1], electsRemoved: true))

@@ -13,10 +13,7 @@ import DistCheck
 /// differ by two servers, and can have disjoint majorities. The correction: a leader first commits an entry of its own
 /// term. A majority of the old configuration then has that entry, and no longer votes for an earlier leader.
 ///
-/// Assumed: servers crash and restart, but keep their terms and logs. Messages can be lost or late. For fewer states, a
-/// request and its reply are one step, and so is a successful election; others are left out. To commit an entry, a leader
-/// counts only servers that are still in its term. Nothing is lost by that: the same replies could have come before any of
-/// the servers went on to another term.
+/// ``RaftReplication``, below, has the state, the rules that no configuration affects, and the assumptions.
 ///
 /// The state constraint bounds terms and logs. Left out: how new servers catch up (section 4.2.1), and how removed ones
 /// disrupt the others (section 4.2.3).
@@ -36,74 +33,17 @@ struct RaftMembership<let servers: Int>: Specification {
   var joining = Server.Set()
 
   typealias Server = ID<Servers, servers>
-  typealias Term = Bounded<0, 4>
-  typealias Index = Bounded<0, 5>
-  enum Role: Enumeration { case follower, leader }
+  typealias Base = RaftReplication<servers, Server.Set>
+  typealias State = Base.State
 
-  struct Entry: Equatable {
-    var term: Term
-    /// The configuration from here on. An entry that does not change it repeats it.
-    var configuration: Server.Set
-  }
-
-  struct State: BitwiseCopyable {
-    var currentTerm = Server.Map<Term>(0)
-    var role = Server.Map<Role>(.follower)
-    /// Begins with the configuration that all servers know from the start.
-    var log: Server.Map<Log<5, Entry>>
-    /// Of a leader: the last entry that it knows to be committed.
-    var commitIndex = Server.Map<Index>(1)
-    /// History, which only the properties read: the entries that were ever committed.
-    var committed: Log<5, Entry>
-
-    func configuration(_ i: Server) -> Server.Set { log[i].last!.configuration }
-
-    func lastTerm(_ i: Server) -> Term { log[i].last!.term }
-
-    func lastCommitted(_ i: Server) -> Entry { log[i][commitIndex[i].value] }
-
-    /// Whether a group has a majority of the members that server i knows.
-    func isQuorum(_ group: Server.Set, for i: Server) -> Bool {
-      2 * group.intersection(configuration(i)).count > configuration(i).count
-    }
-
-    /// Whether the log of server i is at least as up-to-date as that of server j.
-    func isUpToDate(_ i: Server, for j: Server) -> Bool {
-      lastTerm(i) > lastTerm(j) || lastTerm(i) == lastTerm(j) && log[i].count >= log[j].count
-    }
-
-    /// Up to where two logs agree.
-    func matchIndex(_ i: Server, _ j: Server) -> Int {
-      var index = 1
-      while log[i].agrees(with: log[j], upTo: index + 1) { index += 1 }
-      return index
-    }
-
-    /// The first term that is new to all of a group.
-    func newTerm(for group: Server.Set) -> Term {
-      var latest: Term = 0
-      for i in group { latest = max(latest, currentTerm[i]) }
-      return latest + 1
-    }
-
-    mutating func becomeFollower(_ i: Server, _ term: Term) {
-      role[i] = .follower
-      currentTerm[i] = term
-      commitIndex[i] = 1
-    }
-
-    mutating func append(_ configuration: Server.Set, _ i: Server) {
-      log[i].append(Entry(term: currentTerm[i], configuration: configuration))
-    }
-  }
-
-  var initial: Initial<State> {
-    var log = Log<5, Entry>()
-    log.append(Entry(term: 0, configuration: joining.complement))
-    State(log: Server.Map(log), committed: log)
-  }
-
+  var base: Base { Base(maxTerm: maxTerm, maxEntries: maxEntries, failing: failing) }
+  var initial: Initial<State> { base.start(in: joining.complement) }
   var interchangeable: Interchangeable { if failing.isEmpty && joining.isEmpty { Server.self } }
+
+  /// Whether a group has a majority of the members that server i knows.
+  func isQuorum(_ s: State, _ group: Server.Set, for i: Server) -> Bool {
+    2 * group.intersection(s.configuration(i)).count > s.configuration(i).count
+  }
 
   func canChangeConfiguration(_ s: State, _ i: Server) -> Bool {
     s.role[i] == .leader
@@ -111,15 +51,12 @@ struct RaftMembership<let servers: Int>: Specification {
       && (s.lastCommitted(i).configuration == s.configuration(i) || !commitsChangeFirst)
   }
 
-  /// Only the steps of survivors are fair, so a failing server can stop anywhere.
-  /// No fair step leaves the state constraint, which would hide the behaviours that stall.
-  var fairness: Fairness { failing.isEmpty ? .none : .weak.each }
   var survivors: Server.Set { failing.complement }
 
   var actions: Actions<State> {
     /// Server i is elected by a majority of the members that it knows. It votes for itself if it is one of them.
-    Action("BecomeLeader", for: Server.self, Server.Set.self, fairness: fairness) { s, i, voters in
-      s.role[i] == .follower && voters.isSubset(of: s.configuration(i)) && s.isQuorum(voters, for: i)
+    Action("BecomeLeader", for: Server.self, Server.Set.self, fairness: base.fairness) { s, i, voters in
+      s.role[i] == .follower && voters.isSubset(of: s.configuration(i)) && isQuorum(s, voters, for: i)
         && (voters.contains(i) || !s.configuration(i).contains(i) && electsRemoved)
         && voters.allSatisfy { j in s.isUpToDate(i, for: j) }
     } then: { s, i, voters in
@@ -139,15 +76,9 @@ struct RaftMembership<let servers: Int>: Specification {
       s.becomeFollower(i, s.currentTerm[i])
     }
 
-    /// One entry a term is enough: it is there to be committed, and has no content.
-    Action("ClientRequest", for: Server.self, fairness: fairness) { s, i in
-      s.role[i] == .leader && s.lastTerm(i) < s.currentTerm[i]
-    } then: { s, i in
-      s.append(s.configuration(i), i)
-    }
-    .fair(for: Server.self) { s, i in survivors.contains(i) && s.log[i].count < maxEntries }
+    base.clientRequest
 
-    Action("AddServer", for: Server.self, Server.self, fairness: fairness) { s, i, new in
+    Action("AddServer", for: Server.self, Server.self, fairness: base.fairness) { s, i, new in
       canChangeConfiguration(s, i) && !s.configuration(i).contains(new)
     } then: { s, i, new in
       s.append(s.configuration(i).union([new]), i)
@@ -156,7 +87,7 @@ struct RaftMembership<let servers: Int>: Specification {
       failing.isDisjoint(with: [i, new]) && s.log[i].count < maxEntries
     }
 
-    Action("RemoveServer", for: Server.self, Server.self, fairness: fairness) { s, i, old in
+    Action("RemoveServer", for: Server.self, Server.self, fairness: base.fairness) { s, i, old in
       canChangeConfiguration(s, i) && s.configuration(i).contains(old) && s.configuration(i) != [old]
     } then: { s, i, old in
       s.append(s.configuration(i).subtracting([old]), i)
@@ -165,36 +96,11 @@ struct RaftMembership<let servers: Int>: Specification {
       survivors.contains(i) && failing.contains(old) && s.log[i].count < maxEntries
     }
 
-    /// Leader i sends server j the next entry that it does not have, and hears the answer.
-    Action("AppendEntries", for: Server.self, Server.self, fairness: fairness) { s, i, j in
-      s.role[i] == .leader && i != j && (s.currentTerm[j] > s.currentTerm[i] || s.matchIndex(i, j) < s.log[i].count)
-    } then: { s, i, j in
-      if s.currentTerm[j] > s.currentTerm[i] {
-        s.becomeFollower(i, s.currentTerm[j])
-      } else {
-        s.becomeFollower(j, s.currentTerm[i])
-        let matchIndex = s.matchIndex(i, j)
-        s.log[j].truncate(after: matchIndex)
-        s.log[j].append(s.log[i][matchIndex + 1])
-      }
-    }
-    .fair(for: Server.self, Server.self) { _, i, j in failing.isDisjoint(with: [i, j]) }
-
-    /// Leader i commits the entries up to n, which a majority has.
-    Action("AdvanceCommitIndex", for: Server.self, Index.self, fairness: fairness) { s, i, n in
-      s.role[i] == .leader && n > s.commitIndex[i] && n <= s.log[i].count && s.log[i][n.value].term == s.currentTerm[i]
-        && s.isQuorum(
-          Server.Set { j in s.currentTerm[j] == s.currentTerm[i] && s.matchIndex(i, j) >= n.value }, for: i)
-    } then: { s, i, n in
-      s.commitIndex[i] = n
-      while s.committed.count < n.value { s.committed.append(s.log[i][s.committed.count + 1]) }
-    }
-    .fair(for: Server.self) { _, i in survivors.contains(i) }
+    base.appendEntries
+    base.advanceCommitIndex { s, i, group in isQuorum(s, group, for: i) }
   }
 
-  func constraint(_ s: State) -> Bool {
-    s.currentTerm.allSatisfy { $0 <= maxTerm } && s.log.allSatisfy { $0.count <= maxEntries }
-  }
+  func constraint(_ s: State) -> Bool { base.constraint(s) }
 
   /// Whether the removal of a survivor has left the other survivors without a majority of the members that server i knows.
   func hasShrunkTooFar(_ s: State, _ i: Server) -> Bool {
@@ -204,54 +110,7 @@ struct RaftMembership<let servers: Int>: Specification {
   }
 
   var properties: Properties<State> {
-    Always("election safety") { s in
-      Server.all.allSatisfy { i in
-        Server.all.allSatisfy { j in
-          i == j || s.role[i] != .leader || s.role[j] != .leader || s.currentTerm[i] != s.currentTerm[j]
-        }
-      }
-    }
-
-    /// A leader has all that was committed in earlier terms. The last entry was committed in its own term.
-    Always("leader completeness") { s in
-      Server.all.allSatisfy { i in
-        s.role[i] != .leader || s.currentTerm[i] <= s.committed.last!.term || s.committed.isPrefix(of: s.log[i])
-      }
-    }
-
-    Always("state machine safety") { s in
-      Server.all.allSatisfy { i in s.log[i].agrees(with: s.committed, upTo: s.commitIndex[i].value) }
-    }
-
-    Always("no entry is of a later term than its server") { s in
-      Server.all.allSatisfy { i in s.log[i].allSatisfy { $0.term <= s.currentTerm[i] } }
-    }
-
-    Step("terms never fall") { s, t in Server.all.allSatisfy { i in s.currentTerm[i] <= t.currentTerm[i] } }
-
-    /// So a follower neither makes entries nor changes the configuration.
-    Step("a log grows only towards that of the leader of its term") { s, t in
-      Server.all.allSatisfy { j in
-        s.log[j] == t.log[j]
-          || !t.log[j].isPrefix(of: s.log[j])
-            && Server.all.contains { i in
-              t.role[i] == .leader && t.currentTerm[i] == t.currentTerm[j] && t.log[j].isPrefix(of: t.log[i])
-            }
-      }
-    }
-
-    Step("a leader keeps its term, its entries and what it has committed") { s, t in
-      Server.all.allSatisfy { i in
-        s.role[i] != .leader || t.role[i] != .leader
-          || s.currentTerm[i] == t.currentTerm[i] && s.log[i].isPrefix(of: t.log[i])
-            && s.commitIndex[i] <= t.commitIndex[i]
-      }
-    }
-
-    Step("only a leader commits") { s, t in
-      Server.all.allSatisfy { i in s.role[i] == .leader || t.commitIndex[i] <= s.commitIndex[i] }
-    }
-
+    base.properties
     Always("a configuration has members") { s in s.log.allSatisfy { !$0.last!.configuration.isEmpty } }
 
     Sometimes("a server comes back") { s in
@@ -263,12 +122,6 @@ struct RaftMembership<let servers: Int>: Specification {
           s.committed.last!.configuration == .all && s.configuration(i) != .all && s.configuration(j) != .all
             && s.configuration(i) != s.configuration(j)
         }
-      }
-    }
-
-    Always("log matching") { s in
-      s.log.allSatisfy { a in
-        s.log.allSatisfy { b in a.count > b.count || a.last!.term != b[a.count].term || a.isPrefix(of: b) }
       }
     }
 
@@ -351,5 +204,185 @@ struct RaftMembership<let servers: Int>: Specification {
       .checking("the survivors complete every change", "election safety", "leader completeness", "state machine safety")
     Model("two of three cannot be replaced", RaftMembership<4>(maxTerm: 1, failing: [0, 1], joining: [3])).faults(.none)
       .refutes("the survivors complete every change")
+  }
+}
+
+/// Raft with configurations in its log, whatever a configuration is. ``RaftJointConsensus`` builds on it too.
+///
+/// Assumed: servers crash and restart, but keep their terms and logs. Messages can be lost or late. For fewer states, a
+/// request and its reply are one step, and so is a successful election; others are left out. To commit an entry, a leader
+/// counts only servers that are still in its term. Nothing is lost by that: the same replies could have come before any of
+/// the servers went on to another term.
+struct RaftReplication<let servers: Int, Configuration: BitwiseCopyable & Equatable> {
+  var maxTerm: Int
+  var maxEntries: Int
+  var failing: Server.Set
+
+  typealias Server = ID<Servers, servers>
+  typealias Term = Bounded<0, 4>
+  typealias Index = Bounded<0, 5>
+  enum Role: Enumeration { case follower, leader }
+
+  struct Entry: Equatable {
+    var term: Term
+    /// The configuration from here on. An entry that does not change it repeats it.
+    var configuration: Configuration
+  }
+
+  struct State: BitwiseCopyable {
+    var currentTerm = Server.Map<Term>(0)
+    var role = Server.Map<Role>(.follower)
+    /// Begins with the configuration that all servers know from the start.
+    var log: Server.Map<Log<5, Entry>>
+    /// Of a leader: the last entry that it knows to be committed.
+    var commitIndex = Server.Map<Index>(1)
+    /// History, which only the properties read: the entries that were ever committed.
+    var committed: Log<5, Entry>
+
+    func configuration(_ i: Server) -> Configuration { log[i].last!.configuration }
+
+    func lastTerm(_ i: Server) -> Term { log[i].last!.term }
+
+    func lastCommitted(_ i: Server) -> Entry { log[i][commitIndex[i].value] }
+
+    /// Whether the log of server i is at least as up-to-date as that of server j.
+    func isUpToDate(_ i: Server, for j: Server) -> Bool {
+      lastTerm(i) > lastTerm(j) || lastTerm(i) == lastTerm(j) && log[i].count >= log[j].count
+    }
+
+    /// Up to where two logs agree.
+    func matchIndex(_ i: Server, _ j: Server) -> Int {
+      var index = 1
+      while log[i].agrees(with: log[j], upTo: index + 1) { index += 1 }
+      return index
+    }
+
+    /// The first term that is new to all of a group.
+    func newTerm(for group: Server.Set) -> Term {
+      var latest: Term = 0
+      for i in group { latest = max(latest, currentTerm[i]) }
+      return latest + 1
+    }
+
+    mutating func becomeFollower(_ i: Server, _ term: Term) {
+      role[i] = .follower
+      currentTerm[i] = term
+      commitIndex[i] = 1
+    }
+
+    mutating func append(_ configuration: Configuration, _ i: Server) {
+      log[i].append(Entry(term: currentTerm[i], configuration: configuration))
+    }
+  }
+
+  func start(in configuration: Configuration) -> State {
+    var log = Log<5, Entry>()
+    log.append(Entry(term: 0, configuration: configuration))
+    return State(log: Server.Map(log), committed: log)
+  }
+
+  /// Only the steps of survivors are fair, so a failing server can stop anywhere.
+  /// No fair step leaves the state constraint, which would hide the behaviours that stall.
+  var fairness: Fairness { failing.isEmpty ? .none : .weak.each }
+  var survivors: Server.Set { failing.complement }
+
+  /// One entry a term is enough: it is there to be committed, and has no content.
+  var clientRequest: Action<State> {
+    Action("ClientRequest", for: Server.self, fairness: fairness) { s, i in
+      s.role[i] == .leader && s.lastTerm(i) < s.currentTerm[i]
+    } then: { s, i in
+      s.append(s.configuration(i), i)
+    }
+    .fair(for: Server.self) { s, i in survivors.contains(i) && s.log[i].count < maxEntries }
+  }
+
+  /// Leader i sends server j the next entry that it does not have, and hears the answer.
+  var appendEntries: Action<State> {
+    Action("AppendEntries", for: Server.self, Server.self, fairness: fairness) { s, i, j in
+      s.role[i] == .leader && i != j && (s.currentTerm[j] > s.currentTerm[i] || s.matchIndex(i, j) < s.log[i].count)
+    } then: { s, i, j in
+      if s.currentTerm[j] > s.currentTerm[i] {
+        s.becomeFollower(i, s.currentTerm[j])
+      } else {
+        s.becomeFollower(j, s.currentTerm[i])
+        let matchIndex = s.matchIndex(i, j)
+        s.log[j].truncate(after: matchIndex)
+        s.log[j].append(s.log[i][matchIndex + 1])
+      }
+    }
+    .fair(for: Server.self, Server.self) { _, i, j in failing.isDisjoint(with: [i, j]) }
+  }
+
+  /// Leader i commits the entries up to n, which a quorum has.
+  @inline(__always)
+  func advanceCommitIndex(isQuorum: @escaping (State, Server, Server.Set) -> Bool) -> Action<State> {
+    Action("AdvanceCommitIndex", for: Server.self, Index.self, fairness: fairness) { s, i, n in
+      s.role[i] == .leader && n > s.commitIndex[i] && n <= s.log[i].count && s.log[i][n.value].term == s.currentTerm[i]
+        && isQuorum(s, i, Server.Set { j in s.currentTerm[j] == s.currentTerm[i] && s.matchIndex(i, j) >= n.value })
+    } then: { s, i, n in
+      s.commitIndex[i] = n
+      while s.committed.count < n.value { s.committed.append(s.log[i][s.committed.count + 1]) }
+    }
+    .fair(for: Server.self) { _, i in survivors.contains(i) }
+  }
+
+  func constraint(_ s: State) -> Bool {
+    s.currentTerm.allSatisfy { $0 <= maxTerm } && s.log.allSatisfy { $0.count <= maxEntries }
+  }
+
+  @PropertiesBuilder<State> var properties: Properties<State> {
+    Always("election safety") { s in
+      Server.all.allSatisfy { i in
+        Server.all.allSatisfy { j in
+          i == j || s.role[i] != .leader || s.role[j] != .leader || s.currentTerm[i] != s.currentTerm[j]
+        }
+      }
+    }
+
+    Always("log matching") { s in
+      s.log.allSatisfy { a in
+        s.log.allSatisfy { b in a.count > b.count || a.last!.term != b[a.count].term || a.isPrefix(of: b) }
+      }
+    }
+
+    /// A leader has all that was committed in earlier terms. The last entry was committed in its own term.
+    Always("leader completeness") { s in
+      Server.all.allSatisfy { i in
+        s.role[i] != .leader || s.currentTerm[i] <= s.committed.last!.term || s.committed.isPrefix(of: s.log[i])
+      }
+    }
+
+    Always("state machine safety") { s in
+      Server.all.allSatisfy { i in s.log[i].agrees(with: s.committed, upTo: s.commitIndex[i].value) }
+    }
+
+    Always("no entry is of a later term than its server") { s in
+      Server.all.allSatisfy { i in s.log[i].allSatisfy { $0.term <= s.currentTerm[i] } }
+    }
+
+    Step("terms never fall") { s, t in Server.all.allSatisfy { i in s.currentTerm[i] <= t.currentTerm[i] } }
+
+    /// So a follower neither makes entries nor changes the configuration.
+    Step("a log grows only towards that of the leader of its term") { s, t in
+      Server.all.allSatisfy { j in
+        s.log[j] == t.log[j]
+          || !t.log[j].isPrefix(of: s.log[j])
+            && Server.all.contains { i in
+              t.role[i] == .leader && t.currentTerm[i] == t.currentTerm[j] && t.log[j].isPrefix(of: t.log[i])
+            }
+      }
+    }
+
+    Step("a leader keeps its term, its entries and what it has committed") { s, t in
+      Server.all.allSatisfy { i in
+        s.role[i] != .leader || t.role[i] != .leader
+          || s.currentTerm[i] == t.currentTerm[i] && s.log[i].isPrefix(of: t.log[i])
+            && s.commitIndex[i] <= t.commitIndex[i]
+      }
+    }
+
+    Step("only a leader commits") { s, t in
+      Server.all.allSatisfy { i in s.role[i] == .leader || t.commitIndex[i] <= s.commitIndex[i] }
+    }
   }
 }
