@@ -13,7 +13,8 @@ import DistCheck
 /// server sends to itself: these are its `acks`, which it handles in their order (Advance). Ready also hands committed
 /// entries to the application, and ApplyConfChange changes the configuration when the application applies an entry.
 ///
-/// Assumptions: servers do not lie. Messages are reordered and lost, as the transport says. Time is not modelled.
+/// Assumptions: servers do not lie. Time is not modelled. Messages are lost and, if `maxMessages` is above 1,
+/// reordered, as the transport says.
 ///
 /// Left out: restarts, snapshots and compaction, learners, pre-votes, checks of the quorum, leader transfer, reads, and
 /// limits on the size of messages and on their number. So a message carries all entries that a peer lacks.
@@ -851,10 +852,12 @@ struct SizedEtcdRaft<
       }
     }
 
-    /// Two logs that have an entry of the same term at the same index are the same up to there.
-    Always("log matching") { s in
-      Server.all.allSatisfy { i in
-        Server.all.allSatisfy { j in j.index <= i.index || s.logsMatch(i, j) }
+    if maxEntries > 1 {
+      /// Two logs that have an entry of the same term at the same index are the same up to there.
+      Always("log matching") { s in
+        Server.all.allSatisfy { i in
+          Server.all.allSatisfy { j in j.index <= i.index || s.logsMatch(i, j) }
+        }
       }
     }
 
@@ -1096,69 +1099,61 @@ struct SizedEtcdRaft<
     // Counts are given where Tests/Oracles/etcd-raft.py, an independent search, has found the same. The capacities leave
     // room for one step beyond the bounds: one entry, and the messages that a server sends at once.
     Model(
-      "one term",
-      EtcdRaft<3, 5, 6, 3>(maxTerm: 1, maxEntries: 1, oneAtATime: true, heartbeats: false, kinds: [], checksRules: true)
-    )
-    .expects(.holds, distinctStates: 5_639, generatedStates: 27_949, depth: 52)
-    Model("two terms", EtcdRaft<3, 5, 6, 3>(maxEntries: 2, oneAtATime: true, heartbeats: false, kinds: []))
-    Model("heartbeats", EtcdRaft<3, 5, 6, 3>(maxTerm: 1, maxEntries: 2, oneAtATime: true, kinds: []))
+      "one term", Three(maxTerm: 1, maxEntries: 1, oneAtATime: true, heartbeats: false, kinds: [], checksRules: true)
+    ).expects(.holds, distinctStates: 5_639, generatedStates: 27_949, depth: 52)
+    Model("two terms", Three(maxEntries: 2, oneAtATime: true, heartbeats: false, kinds: []))
+    Model("heartbeats", Three(maxTerm: 1, maxEntries: 2, oneAtATime: true, kinds: []))
     Model(
       "two servers",
       EtcdRaft<2, 5, 4, 12>(maxEntries: 1, maxMessages: 1, oneAtATime: true, kinds: [], checksRules: true)
-    )
-    .expects(.holds, distinctStates: 713, generatedStates: 2_303, depth: 40)
+    ).expects(.holds, distinctStates: 713, generatedStates: 2_303, depth: 40)
     Model(
       "two servers at once",
       EtcdRaft<2, 5, 4, 12>(maxEntries: 2, maxMessages: 1, heartbeats: false, kinds: [], checksRules: true)
-    )
-    .expects(.holds, distinctStates: 5_417, generatedStates: 20_209, depth: 53)
+    ).expects(.holds, distinctStates: 5_417, generatedStates: 20_209, depth: 53)
     Model(
       "bootstrap",
       EtcdRaft<2, 5, 4, 12>(
         maxEntries: 3, maxMessages: 1, bootstraps: true, heartbeats: false, kinds: [], checksRules: true)
     ).expects(.holds, distinctStates: 543, generatedStates: 1_753, depth: 46)
 
-    Model(
-      "a server leaves",
-      EtcdRaft<3, 5, 6, 3>(maxTerm: 1, maxEntries: 2, maxChanges: 1, oneAtATime: true, heartbeats: false))
+    Model("a server leaves", Three(maxTerm: 1, maxEntries: 2, maxChanges: 1, oneAtATime: true, heartbeats: false))
     Model(
       "one joins, and leaves",
       EtcdRaft<2, 5, 4, 12>(
         maxEntries: 4, maxMessages: 1, initialVoters: [0], oneAtATime: true, heartbeats: false, checksRules: true)
     ).expects(.holds, distinctStates: 8_462, generatedStates: 25_338, depth: 77)
     Model(
-      "two changes",
-      EtcdRaft<3, 5, 6, 3>(maxEntries: 4, maxMessages: 1, initialVoters: [0, 1], oneAtATime: true, heartbeats: false))
+      "two changes", Three(maxEntries: 4, maxMessages: 1, initialVoters: [0, 1], oneAtATime: true, heartbeats: false))
     Model(
       "a swap",
-      EtcdRaft<3, 5, 6, 3>(
+      Three(
         maxTerm: 1, maxEntries: 3, maxMessages: 2, initialVoters: [0, 1], firstLeader: 0, oneAtATime: true,
         heartbeats: false, kinds: [.swap], checksRules: true)
     ).expects(.holds, distinctStates: 27_362, generatedStates: 136_091, depth: 74)
     Model(
       "a swap, two terms",
-      EtcdRaft<3, 5, 6, 3>(
+      Three(
         maxEntries: 4, maxMessages: 2, initialVoters: [0, 1], firstLeader: 0, oneAtATime: true, heartbeats: false,
         kinds: [.swap])
     ).nightly()
 
     Model(
       "two votes in a term",
-      EtcdRaft<3, 5, 6, 3>(maxTerm: 1, maxEntries: 1, oneAtATime: true, heartbeats: false, kinds: [], votesOnce: false)
+      Three(maxTerm: 1, maxEntries: 1, oneAtATime: true, heartbeats: false, kinds: [], votesOnce: false)
     ).expects(.violates("election safety"))
     Model(
-      "votes for any log",
-      EtcdRaft<3, 5, 6, 3>(maxEntries: 1, oneAtATime: true, heartbeats: false, kinds: [], checksLogOnVote: false)
+      "votes for any log", Three(maxEntries: 1, oneAtATime: true, heartbeats: false, kinds: [], checksLogOnVote: false)
     ).expects(.violates("leader completeness"))
     // The follower does not have what the heartbeat says is committed.
     Model(
       "heartbeats with any commitment",
-      EtcdRaft<3, 5, 6, 3>(maxTerm: 1, maxEntries: 2, oneAtATime: true, kinds: [], boundsHeartbeatCommit: false)
+      Three(maxTerm: 1, maxEntries: 2, oneAtATime: true, kinds: [], boundsHeartbeatCommit: false)
     ).expects(.violates("state machine safety"))
     // The leader removes the two others, and commits alone. They have not applied that, and elect one of them.
     Model(
       "two changes at once",
-      EtcdRaft<3, 5, 6, 3>(
+      Three(
         maxEntries: 4, maxMessages: 3, firstLeader: 0, oneAtATime: true, heartbeats: false, candidates: [1],
         kinds: [.remove], transport: .fifo, waitsForPendingChange: false)
     ).expects(.violates("leader completeness"))
@@ -1172,8 +1167,7 @@ struct SizedEtcdRaft<
 
     // The first entry is a probe. It takes two more for an acknowledgement to come while a later entry is on its way.
     Model(
-      "three entries",
-      EtcdRaft<2, 5, 6, 3>(maxTerm: 1, maxEntries: 3, firstLeader: 0, oneAtATime: true, kinds: [], checksRules: true))
+      "three entries", Two(maxTerm: 1, maxEntries: 3, firstLeader: 0, oneAtATime: true, kinds: [], checksRules: true))
 
     scenarios
 

@@ -1,3 +1,4 @@
+// distcheck: continued in Companions/raft-logs.swift
 import DistCheck
 
 /// Raft's log replication with requests that carry several entries.
@@ -13,9 +14,9 @@ import DistCheck
 /// one entry or by a whole term, limiting the size of a request, and sending the next one before the reply. So there is
 /// no `nextIndex`, and a refusal needs no reply.
 ///
-/// Assumptions: messages are reordered and lost; a request that is sent again stands for a duplicate. An election is a
-/// single step of a majority, and no server restarts: ``Raft`` has the messages of elections, and restarts. An entry is
-/// nothing but its term. Guards bound the terms, the logs and the messages on their way.
+/// Assumptions: messages are lost, and reordered if `maxMessages` is above 1; a request that is sent again stands for a
+/// duplicate. An election is a single step of a majority, and no server restarts: ``Raft`` has the messages of elections,
+/// and restarts. An entry is nothing but its term. Guards bound the terms, the logs and the messages on their way.
 struct RaftBatches<let servers: Int, let capacity: Int>: Specification {
   var maxTerm = 2
   /// The length of the longest log.
@@ -71,6 +72,10 @@ struct RaftBatches<let servers: Int, let capacity: Int>: Specification {
       currentTerm[i] = term
       leaders.remove(i)
       matchIndex[i] = Server.Map(0)
+    }
+
+    var logs: RaftLogs<servers, capacity, 8> {
+      RaftLogs(currentTerm: currentTerm, log: log, leaders: leaders, matchIndex: matchIndex, commitIndex: commitIndex)
     }
   }
 
@@ -152,30 +157,19 @@ struct RaftBatches<let servers: Int, let capacity: Int>: Specification {
   }
 
   var properties: Properties<State> {
-    /// A log is the start of the log of the leader who wrote its last entry. So two logs that have an entry of the same
-    /// term at the same index are the same up to there, even if they exist at different times.
-    Always("log matching") { s in
-      s.log.allSatisfy { log in log.isPrefix(of: s.written[log.last ?? 0]) }
+    if maxEntries > 1 && maxTerm > 1 {
+      /// A log is the start of the log of the leader who wrote its last entry. So two logs that have an entry of the same
+      /// term at the same index are the same up to there, even if they exist at different times.
+      Always("log matching") { s in s.log.allSatisfy { log in log.isPrefix(of: s.written[log.last ?? 0]) } }
     }
 
     /// A server that lacks a committed entry does not lead the latest term, and no majority would vote for it.
     Always("leader completeness") { s in
-      Server.all.allSatisfy { i in
-        if s.committed.isPrefix(of: s.log[i]) { return true }
-        let voters = s.log.keys { ($0.last ?? 0, $0.count) <= (s.log[i].last ?? 0, s.log[i].count) }
-        return !voters.isMajority && !(s.leaders.contains(i) && s.currentTerm[i] == s.currentTerm.max)
-      }
+      s.logs.electOnlyLogs(with: s.committed)
+        && s.leaders.allSatisfy { i in s.currentTerm[i] < s.currentTerm.max || s.committed.isPrefix(of: s.log[i]) }
     }
 
-    /// What commitment rests on. With three servers, a wrong count often does no harm that the other properties see.
-    Always("acknowledged entries are there") { s in
-      Server.all.allSatisfy { i in
-        Server.all.allSatisfy { j in
-          s.matchIndex[i][j] == 0 || s.currentTerm[j] > s.currentTerm[i]
-            || s.currentTerm[j] == s.currentTerm[i] && s.log[j].agrees(with: s.log[i], upTo: s.matchIndex[i][j].value)
-        }
-      }
-    }
+    Always("acknowledged entries are there") { s in s.logs.haveWhatIsAcknowledged }
 
     /// No two servers, at whatever times, take different entries at the same index for committed.
     Always("state machine safety") { s in
@@ -198,24 +192,11 @@ struct RaftBatches<let servers: Int, let capacity: Int>: Specification {
     }
 
     Step("terms never fall") { s, t in Server.all.allSatisfy { i in s.currentTerm[i] <= t.currentTerm[i] } }
+    Step("a leader keeps its entries, and what it knows of its followers") { s, t in s.logs.leadersKeepAll(in: t.logs) }
 
-    Step("a leader keeps its entries, and what it knows of its followers") { s, t in
-      s.leaders.intersection(t.leaders).allSatisfy { i in
-        s.currentTerm[i] != t.currentTerm[i]
-          || s.log[i].isPrefix(of: t.log[i]) && Server.all.allSatisfy { j in s.matchIndex[i][j] <= t.matchIndex[i][j] }
-      }
-    }
-
-    // The bounds allow no successor to the leader of the last term. Nor can it commit a log that earlier terms have filled.
     if !failing.isEmpty {
       EventuallyAlways("the survivors commit the log of the last leader") { s in
-        guard let i = s.leaders.first(where: { s.currentTerm[$0] >= maxTerm }) else { return false }
-        let log = s.log[i]
-        return failing.contains(i)
-          || log.count >= maxEntries
-            && survivors.allSatisfy { j in
-              s.log[j] == log && (s.commitIndex[j] == log.count || log.last != s.currentTerm[i])
-            }
+        s.logs.areCommitted(by: survivors, maxTerm, maxEntries) ?? false
       }
     }
   }
@@ -240,10 +221,8 @@ struct RaftBatches<let servers: Int, let capacity: Int>: Specification {
     // A message to a server that has stopped is lost in the end, which makes room for the next.
     Model("one of three stops", RaftBatches<3, 3>(maxEntries: 1, failing: [0])).fairness(.weak, of: "Lose")
     Model("one of three stops, two entries", RaftBatches<3, 3>(maxTerm: 1, failing: [0])).fairness(.weak, of: "Lose")
-    Model("two of three stop", RaftBatches<3, 3>(maxTerm: 1, maxEntries: 1, failing: [0, 1])).fairness(
-      .weak, of: "Lose"
-    )
-    .expects(.violates("the survivors commit the log of the last leader"))
+    Model("two of three stop", RaftBatches<3, 3>(maxTerm: 1, maxEntries: 1, failing: [0, 1]))
+      .fairness(.weak, of: "Lose").expects(.violates("the survivors commit the log of the last leader"))
   }
 }
 

@@ -280,9 +280,11 @@ struct RaftDisk<let servers: Int>: Specification {
   var properties: Properties<State> {
     Always("election safety") { s in s.elected.allSatisfy { $0.count <= 1 } }
 
-    Always("leader completeness") { s in
-      Server.all.allSatisfy { i in
-        !s.leads(i) || Term.allValues.allSatisfy { $0 > s.term(i) || s.committed[$0].isPrefix(of: s.log(i)) }
+    if maxTerm > 1 {
+      Always("leader completeness") { s in
+        Server.all.allSatisfy { i in
+          !s.leads(i) || Term.allValues.allSatisfy { $0 > s.term(i) || s.committed[$0].isPrefix(of: s.log(i)) }
+        }
       }
     }
 
@@ -322,6 +324,10 @@ struct RaftDisk<let servers: Int>: Specification {
         if old.currentTerm != new.currentTerm { return old.currentTerm < new.currentTerm }
         return old.votedFor == nil || old.votedFor == new.votedFor
       }
+    }
+
+    Step("a candidate gives way before it takes entries") { before, after in
+      Server.all.allSatisfy { i in after.memory[i].role != .candidate || before.log(i) == after.log(i) }
     }
 
     Step("what is committed stays committed") { before, after in

@@ -18,8 +18,7 @@ import DistCheck
 ///
 /// Reads do not affect each other, so the search follows one read, at a server called the reader. The rest is the worst
 /// case for that read. The reader learns of commitments only while it leads. Its clock is slow, and all others are
-/// fast.
-/// Other leaders send no heartbeats, which could only depose the reader sooner or delay an election.
+/// fast. Other leaders send no heartbeats, which could only depose the reader sooner or delay an election.
 ///
 /// Left out: restarts, after which a server has to wait an election timeout before it votes; transfer of leadership;
 /// reads on followers.
@@ -221,6 +220,12 @@ struct RaftReads<let servers: Int>: Specification {
 
     Always("only a leader has a lease") { s in s.lease == 0 || s.readerLeads }
     Always("only a leader collects acknowledgements") { s in s.acknowledged.isEmpty || s.readerLeads }
+    Always("who acknowledges knows the leader's term") { s in
+      s.network.allSatisfy { m in
+        guard case .acknowledgement(s.round) = m.body else { return true }
+        return s.currentTerm[m.from] >= s.currentTerm[s.reader]
+      }
+    }
 
     Sometimes("the last leader reads all writes") { s in
       s.due == maxWrites && s.answer == maxWrites && s.currentTerm[s.reader] == maxTerm
@@ -271,13 +276,9 @@ struct RaftReads<let servers: Int>: Specification {
     }
 
     // A message to a server that has stopped is lost in the end, which makes room for the next.
-    Model("one of three stops", RaftReads<3>(maxWrites: 0, failing: [0], abandonsRounds: false)).fairness(
-      .weak, of: "Lose"
-    )
-    .checking("the read is answered")
-    Model("two of three stop", RaftReads<3>(maxWrites: 0, failing: [0, 1], abandonsRounds: false)).fairness(
-      .weak, of: "Lose"
-    )
-    .refutes("the read is answered")
+    Model("one of three stops", RaftReads<3>(maxWrites: 0, failing: [0], abandonsRounds: false))
+      .fairness(.weak, of: "Lose").checking("the read is answered")
+    Model("two of three stop", RaftReads<3>(maxWrites: 0, failing: [0, 1], abandonsRounds: false))
+      .fairness(.weak, of: "Lose").refutes("the read is answered")
   }
 }

@@ -1,3 +1,4 @@
+// distcheck: continued in Companions/raft-logs.swift
 import DistCheck
 
 /// Raft's log compaction: a server replaces the committed part of its log by a snapshot of its state machine.
@@ -7,14 +8,12 @@ import DistCheck
 ///
 /// Each server takes snapshots by itself. A snapshot keeps the index and term of its last entry, which elections and
 /// the consistency check still need. A leader cannot send entries that it has discarded, so it sends its snapshot
-/// instead.
-/// Unlike in figure 13, a follower ignores a snapshot that ends within what it has applied.
+/// instead. Unlike in figure 13, a follower ignores a snapshot that ends within what it has applied.
 ///
-/// Assumptions: requests are reordered and lost; one that is sent again stands for a duplicate. A reply arrives at
-/// once, which hides nothing, since the leader can wait before it commits. A snapshot travels in one piece, and is
-/// saved in one step with the shortened log. As in ``RaftBatches``, an election is a single step, and a leader may send
-/// any of its entries at any time. An entry is nothing but its term, and is applied as soon as it is committed. The
-/// state machine is the list of the entries that it has applied.
+/// Assumptions: the network, elections and entries are as in ``RaftBatches``, and a leader may send any of its entries at
+/// any time. A reply arrives at once, which hides nothing, since the leader can wait before it commits. A snapshot
+/// travels in one piece, and is saved in one step with the shortened log. An entry is applied as soon as it is
+/// committed. The state machine is the list of the entries that it has applied.
 struct RaftSnapshots<let servers: Int>: Specification {
   var maxTerm = 2
   /// The largest index of an entry.
@@ -118,6 +117,12 @@ struct RaftSnapshots<let servers: Int>: Specification {
       var whole = snapshot[i].machine
       for entry in log[i] { whole.append(entry) }
       return whole
+    }
+
+    var logs: RaftLogs<servers, 3, 3> {
+      RaftLogs(
+        currentTerm: currentTerm, log: Server.Map { wholeLog($0) }, leaders: leaders, matchIndex: matchIndex,
+        commitIndex: commitIndex)
     }
   }
 
@@ -233,10 +238,9 @@ struct RaftSnapshots<let servers: Int>: Specification {
   }
 
   var properties: Properties<State> {
-    /// Up to each of its entries, a log is that of the leader who wrote the entry. So two logs match, at whatever
-    /// times.
-    Always("log matching") { s in
-      Server.all.allSatisfy { i in s.wholeLog(i).isPrefix(of: s.written[s.wholeLog(i).last ?? 0]) }
+    if maxEntries > 1 && maxTerm > 1 {
+      /// A log is the start of the log of the leader who wrote its last entry. So two logs match, at whatever times.
+      Always("log matching") { s in s.logs.log.allSatisfy { log in log.isPrefix(of: s.written[log.last ?? 0]) } }
     }
 
     /// Otherwise a deposed leader could append an entry of its own term after entries of a later one.
@@ -251,25 +255,8 @@ struct RaftSnapshots<let servers: Int>: Specification {
         && s.leaders.allSatisfy { s.currentTerm[$0] < s.currentTerm.max || complete.contains($0) }
     }
 
-    /// Leader completeness one election ahead, which saves a term: figure 8 needs only three this way.
-    Always("only a complete log could be elected") { s in
-      let logs = Server.Map { i in s.wholeLog(i) }
-      return logs.allSatisfy { log in
-        s.committed.isPrefix(of: log)
-          || !logs.keys { ($0.last ?? 0, $0.count) <= (log.last ?? 0, log.count) }.isMajority
-      }
-    }
-
-    /// What commitment rests on. With three servers, a wrong count often does no harm that the other properties see.
-    Always("acknowledged entries are there") { s in
-      Server.all.allSatisfy { i in
-        Server.all.allSatisfy { j in
-          s.matchIndex[i][j] == 0 || s.currentTerm[j] > s.currentTerm[i]
-            || s.currentTerm[j] == s.currentTerm[i]
-              && s.wholeLog(j).agrees(with: s.wholeLog(i), upTo: s.matchIndex[i][j].value)
-        }
-      }
-    }
+    Always("only a complete log could be elected") { s in s.logs.electOnlyLogs(with: s.committed) }
+    Always("acknowledged entries are there") { s in s.logs.haveWhatIsAcknowledged }
 
     /// Each state machine has applied the committed entries up to its server's commit index, each once and in order.
     Always("state machine safety") { s in
@@ -304,14 +291,7 @@ struct RaftSnapshots<let servers: Int>: Specification {
     }
 
     Step("terms never fall") { s, t in Server.all.allSatisfy { i in s.currentTerm[i] <= t.currentTerm[i] } }
-
-    Step("a leader keeps its entries, and what it knows of its followers") { s, t in
-      s.leaders.intersection(t.leaders).allSatisfy { i in
-        s.currentTerm[i] != t.currentTerm[i]
-          || s.wholeLog(i).isPrefix(of: t.wholeLog(i))
-            && Server.all.allSatisfy { j in s.matchIndex[i][j] <= t.matchIndex[i][j] }
-      }
-    }
+    Step("a leader keeps its entries, and what it knows of its followers") { s, t in s.logs.leadersKeepAll(in: t.logs) }
 
     Step("no snapshot goes back") { s, t in Server.all.allSatisfy { i in s.offset(i) <= t.offset(i) } }
 
@@ -323,19 +303,10 @@ struct RaftSnapshots<let servers: Int>: Specification {
       }
     }
 
-    // The bounds allow no successor to the leader of the last term. Nor can it commit a log that earlier terms have filled.
     if !failing.isEmpty {
       EventuallyAlways("the survivors commit the log of the last leader") { s in
-        guard let i = s.leaders.first(where: { s.currentTerm[$0] >= maxTerm }) else {
-          // The last leader has restarted.
-          return restarts && s.currentTerm.max >= maxTerm
-        }
-        let log = s.wholeLog(i)
-        return failing.contains(i)
-          || log.count >= maxEntries
-            && survivors.allSatisfy { j in
-              s.wholeLog(j) == log && (s.commitIndex[j] == log.count || log.last != s.currentTerm[i])
-            }
+        // The last leader may have restarted.
+        s.logs.areCommitted(by: survivors, maxTerm, maxEntries) ?? (restarts && s.currentTerm.max >= maxTerm)
       }
     }
   }
@@ -356,7 +327,7 @@ struct RaftSnapshots<let servers: Int>: Specification {
     Model("three terms, one entry", RaftSnapshots<3>(maxTerm: 3, maxEntries: 1)).symmetric()
       .checking(
         "only a complete log could be elected", "acknowledged entries are there", "state machine safety",
-        "log matching", "terms never fall", "no snapshot goes back")
+        "terms never fall", "no snapshot goes back")
 
     // A message to a server that has stopped is lost in the end, which makes room for the next.
     Model("one of three stops", RaftSnapshots<3>(maxEntries: 1, failing: [0])).fairness(.weak, of: "Lose")

@@ -1,4 +1,3 @@
-// distcheck: continued in Companions/raft-support.swift
 // distcheck: continued in Companions/raft-lemmas.swift
 // distcheck: continued in Companions/raft-progress.swift
 // distcheck: continued in Companions/raft-models.swift
@@ -9,11 +8,17 @@ import DistCheck
 /// Ongaro, Ousterhout: In Search of an Understandable Consensus Algorithm (extended version), 2014.
 /// The actions are those of Ongaro's own specification, raft.tla, under the same names.
 ///
-/// Assumptions: servers crash and restart, but do not lie; what is durable survives a crash. Messages are reordered,
-/// lost and duplicated, as the transport says. Time is not modelled: an election timeout can happen at any moment.
+/// Assumptions: servers crash and restart, but do not lie; what is durable survives a crash. Time is not modelled: an
+/// election timeout can happen at any moment. Messages are lost, as the transport says. Only models with `maxMessages`
+/// above 1 reorder messages, or deliver a request twice.
 ///
 /// This file has figures 2 and 3 of the paper. The folder Companions has the lemmas of the proof, the claims of progress,
-/// and the models with their bounds.
+/// and the models with their bounds. The rules depart from figure 2 in these points:
+/// - Entries have no commands, and nothing applies them. So there is no `lastApplied`, and no reply to a client.
+/// - A request carries at most one entry. A leader sends requests at any time, to one server in each step.
+/// - The leader limits `leaderCommit` to the end of its request. In the figure, the follower does so.
+/// - A follower never lowers its commit index. Read literally, rule 5 of AppendEntries lets a short request lower it.
+/// - A reply says up to where the logs agree. In the figure, the leader knows which request it answers.
 ///
 /// Left to other files: requests with several entries, and figures 7 and 8 step by step (``RaftBatches``); writes to a
 /// disk (``RaftDisk``); compaction (``RaftSnapshots``); reads (``RaftReads``); membership changes (``RaftMembership``).
@@ -289,34 +294,43 @@ struct Raft<let servers: Int>: Specification {
 
   // MARK: What Raft guarantees (figure 3)
 
+  /// A model checks a guarantee only if its bounds leave room for a violation.
   var properties: Properties<State> {
     /// At most one leader is elected in a term.
     Always("election safety") { s in
       s.elected.allSatisfy { $0.count <= 1 }
     }
 
-    /// A leader never overwrites or deletes entries of its own log.
-    Step("leader append-only") { before, after in
-      Server.all.allSatisfy { i in
-        before.role[i] != .leader || after.role[i] != .leader || before.log[i].isPrefix(of: after.log[i])
+    if maxEntries > 0 {
+      /// A leader never overwrites or deletes entries of its own log.
+      Step("leader append-only") { before, after in
+        Server.all.allSatisfy { i in
+          before.role[i] != .leader || after.role[i] != .leader || before.log[i].isPrefix(of: after.log[i])
+        }
       }
     }
 
-    /// Two logs that have an entry of the same term at the same index are the same up to there.
-    Always("log matching") { s in
-      Server.all.allSatisfy { i in
-        Server.all.allSatisfy { j in s.logsMatch(i, j) }
+    if maxEntries > 1 && maxTerm > 1 {
+      /// Two logs that have an entry of the same term at the same index are the same up to there.
+      Always("log matching") { s in
+        Server.all.allSatisfy { i in
+          Server.all.allSatisfy { j in s.logsMatch(i, j) }
+        }
       }
     }
 
-    /// An entry that is committed in some term is in the logs of the leaders of all later terms.
-    Always("leader completeness") { s in
-      Server.all.allSatisfy { i in s.role[i] != .leader || s.isComplete(i) }
+    if maxEntries > 0 && maxTerm > 1 {
+      /// An entry that is committed in some term is in the logs of the leaders of all later terms.
+      Always("leader completeness") { s in
+        Server.all.allSatisfy { i in s.role[i] != .leader || s.isComplete(i) }
+      }
     }
 
-    /// No two servers, at whatever times, take different entries at the same index for committed.
-    Always("state machine safety") { s in
-      Server.all.allSatisfy { i in s.log[i].agrees(with: s.committed, upTo: s.commitIndex[i].value) }
+    if maxEntries > 0 {
+      /// No two servers, at whatever times, take different entries at the same index for committed.
+      Always("state machine safety") { s in
+        Server.all.allSatisfy { i in s.log[i].agrees(with: s.committed, upTo: s.commitIndex[i].value) }
+      }
     }
 
     Sometimes("a leader is elected") { s in

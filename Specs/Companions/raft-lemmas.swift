@@ -25,14 +25,13 @@ extension Raft {
             || after.restarts > before.restarts
         }
       }
-
-      /// A follower that is still in an earlier term could let the leader of another term overwrite what was counted.
-      Always("who is counted knows the leader's term") { s in
-        Server.all.allSatisfy { i in
-          s.role[i] != .leader
-            || Server.all.allSatisfy { j in s.matchIndex[i][j] == 0 || s.currentTerm[j] >= s.currentTerm[i] }
+      // A message that a server discards looks like one that is lost, so this needs a transport that loses none.
+      if !transport.loses {
+        Step("no server ignores a newer term") { before, after in
+          before.network.allSatisfy { m in m.body.term <= after.currentTerm[m.to] || after.network.contains(m) }
         }
       }
+
       /// Until a server goes on to a later term, it has the entries and the vote for which it is counted.
       Always("what a server counts is there") { s in
         Server.all.allSatisfy { i in
@@ -42,6 +41,16 @@ extension Raft {
                 || s.log[i].agrees(with: s.log[j], upTo: s.matchIndex[i][j].value)
                   && (!s.votesGranted[i].contains(j) || s.currentTerm[j] == s.currentTerm[i] && s.votedFor[j] == i)
             }
+        }
+      }
+    }
+
+    if maxTerm <= lemmasUpToTerm && keepsAllRules && maxEntries > 0 {
+      /// A follower that is still in an earlier term could let the leader of another term overwrite what was counted.
+      Always("who is counted knows the leader's term") { s in
+        Server.all.allSatisfy { i in
+          s.role[i] != .leader
+            || Server.all.allSatisfy { j in s.matchIndex[i][j] == 0 || s.currentTerm[j] >= s.currentTerm[i] }
         }
       }
       /// A count left over from an earlier term could commit an entry that no majority has.
@@ -65,5 +74,54 @@ extension Raft {
         }
       }
     }
+  }
+}
+
+// What the rules and properties of raft.swift call: accessors, the history, and comparisons of logs.
+
+extension Raft.Message {
+  var term: Raft.Term {
+    switch self {
+    case .requestVoteRequest(let request): request.term
+    case .requestVoteResponse(let reply): reply.term
+    case .appendEntriesRequest(let request): request.term
+    case .appendEntriesResponse(let reply): reply.term
+    }
+  }
+
+  var isResponse: Bool {
+    switch self {
+    case .requestVoteRequest, .appendEntriesRequest: false
+    case .requestVoteResponse, .appendEntriesResponse: true
+    }
+  }
+}
+
+extension Raft.State {
+  mutating func recordCommitment(by i: Raft.Server) {
+    for index in 1...commitIndex[i].value {
+      if committed.contains(index: index) {
+        committedIn[index] = min(committedIn[index], currentTerm[i])
+      } else {
+        committed.append(log[i][index])
+        committedIn.append(currentTerm[i])
+      }
+    }
+  }
+
+  /// Whether the logs of two servers are the same up to every index at which they have entries of the same term.
+  func logsMatch(_ i: Raft.Server, _ j: Raft.Server) -> Bool {
+    for index in 1..<min(log[i].count, log[j].count) + 1 where log[i][index] == log[j][index] {
+      if !log[i].agrees(with: log[j], upTo: index) { return false }
+    }
+    return true
+  }
+
+  /// Whether a log has every entry that was committed before its server's current term.
+  func isComplete(_ i: Raft.Server) -> Bool {
+    for index in 1..<committed.count + 1 where committedIn[index] < currentTerm[i] {
+      if !log[i].contains(index: index) || log[i][index] != committed[index] { return false }
+    }
+    return true
   }
 }

@@ -71,7 +71,7 @@ extension Raft {
           eventually(
             always { s in stopping.complement.contains { s.role[$0] == .leader } } && always(enabled("ClientRequest"))))
       }
-      for i in Server.all {
+      for i in Server.all where maxEntries > 0 {
         LeadsTo("leader \(i.index) commits its entries, or is deposed") { s in
           staysUp(i) && s.role[i] == .leader && s.lastTerm(i) == s.currentTerm[i]
         } then: { s in
@@ -97,7 +97,7 @@ extension Raft {
       /// Liveness is not checked beyond the constraint, so it would say little if elections could go on. The first
       /// candidate of a calm term can lose, and a leader that stops costs one more election.
       Always("elections end once it is calm") { s in s.currentTerm.max <= calmFrom + 1 + stopping.count }
-      if beginsWithTwoLeaders || !stopping.isEmpty {
+      if maxEntries > 0 && (beginsWithTwoLeaders || !stopping.isEmpty) {
         /// A leader that stops can take this knowledge with it, until its successor commits an entry.
         LeadsTo("all servers learn what is committed") { s in
           stopping.isEmpty

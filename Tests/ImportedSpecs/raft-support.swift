@@ -1,1 +1,0 @@
-../../Specs/Companions/raft-support.swift
