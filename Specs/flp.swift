@@ -65,7 +65,7 @@ struct FLP<let n: Int>: Specification {
     } else {
       // All proposals of a round are for the same value, because two majorities share a process.
       let proposed = Value.all.first { v in s.count(.proposal(v), at: p) > 0 }
-      // Another rule in place of 0 does not help. Try one: `s.heard[p].contains(0) ? 1 : 0`.
+      // Another rule in place of 0 does not help. Try `proposed ?? 1`. A rule must treat all processes alike.
       let x = proposed ?? 0
       if s.count(.proposal(x), at: p) > 1 || isHasty { s.decision[p] = x }
       s.sent[p].enqueue(.report(x))
@@ -152,7 +152,6 @@ struct FLP<let n: Int>: Specification {
   }
 
   func mayStop(_ s: State) -> Bool { s.active.isEmpty }
-
 }
 
 extension FLP.State {
@@ -178,5 +177,4 @@ extension FLP.State {
   }
 
   func reporting(_ v: FLP.Value) -> FLP.Process.Set { FLP.Process.Set { p in sent[p].front == .report(v) } }
-
 }

@@ -30,16 +30,17 @@ extension FLP {
       Check("p0 goes on without it") { s in s.sent[0].count == 2 }
     }
 
-    // Only p1 sees the majority for 1. Its one proposal is too few to decide, and p2 does not wait for it.
+    let isSplit = { (s: FLP<3>.State) in Set([s.reporting(0), s.reporting(1)]) == [[0, 1], [2]] }
+    // Only p1 sees the majority. Its one proposal is too few to decide, and p2 does not wait for it.
     Scenario("a round that ends as it began", FLP<3>()) {
-      Check("they favour 1, 1 and 0") { s in s.reporting(1) == [0, 1] && s.reporting(0) == [2] }
+      Check("p2 disagrees with the others") { s in isSplit(s) }
       "Receive(p0, p2)"
       "Receive(p1, p0)"
       "Receive(p2, p0)"
       "Receive(p0, p1)"
       "Receive(p1, p0)"
       "Receive(p2, p0)"
-      Check("they still do") { s in s.reporting(1) == [0, 1] && s.reporting(0) == [2] }
+      Check("it still does") { s in isSplit(s) }
     }
 
     // To wait for all tolerates no crash at all.
