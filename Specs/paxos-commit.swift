@@ -137,8 +137,10 @@ struct PaxosCommit<let resourceManagers: Int, let acceptors: Int, let ballots: I
 
   var properties: Properties<State> {
     Always("one decision") { s in !(s.sentCommit && s.sentAbort) }
-    Always("nobody aborts what another commits") { s in
-      !(s.rmState.contains(.committed) && s.rmState.contains(.aborted))
+    if resourceManagers > 1 {
+      Always("nobody aborts what another commits") { s in
+        !(s.rmState.contains(.committed) && s.rmState.contains(.aborted))
+      }
     }
     Step("an RM's decision is final") { before, after in
       RM.all.allSatisfy { rm in

@@ -27,9 +27,8 @@ struct ThreePhaseCommit<let sites: Int>: Specification {
   /// Whether a backup brings the others into its own state before it decides.
   var backupAligns = true
 
-  enum Sites {}
   /// Site 0 is the coordinator. Its backup is the lowest site that is up.
-  typealias Site = ID<Sites, sites>
+  typealias Site = ID<Servers, sites>
   enum Phase: Enumeration { case initial, waiting, prepared, committed, aborted }
 
   struct State: Variables {
