@@ -38,7 +38,12 @@ final class TableTrialTests {
     #expect(DirectCode.wastefulActions(traces: [400, 3000, 400, 400], sources: 1000).isEmpty)
   }
 
-  @Test func changedTablesAreJudgedAfresh() {
+  @Test func onlyALongSearchJudgesChangedTablesAfresh() {
+    searchPlainly()
+    #expect(loss(cost: { _ in 5 }, misses: 0.6) != nil)
+    let isRestartedEarly = trial.restart { true }
+    #expect(!isRestartedEarly)
+    trial.end(work: work, lookups: lookups, rows: rows)
     searchPlainly()
     #expect(loss(cost: { _ in 5 }, misses: 0.6) != nil)
     let isRestarted = !trial.restart { false } && trial.restart { true }

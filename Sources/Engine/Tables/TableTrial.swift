@@ -108,9 +108,9 @@ package final class TableTrial {
     return recent > recentPlain && spent.time - plain * spent.work > allowed
   }
 
-  /// Judges the tables afresh, if `change` has removed the cause of their loss.
+  /// Judges the tables afresh, if `change` has removed the cause of their loss. A short search cannot afford to lose twice.
   package func restart(after change: () -> Bool) -> Bool {
-    guard !isTooCostly, change() else { return false }
+    guard !isTooCostly, nextAttempt != .zero, change() else { return false }
     spent = Account(lookups: spent.lookups, rows: spent.rows)
     reviewed = spent
     return true
