@@ -25,10 +25,11 @@ import Testing
 
   @Test func whatWasLeftOutIsNotSaidToHold() throws {
     let output = try replay("safety").output
-    #expect(output.contains(/\n  \? node 0…1 counts +was left out\n/))
-    #expect(output.contains(/\n  ✓ small +holds\*/) && output.contains("\n  * only for safety: "))
+    #expect(output.contains(/\n  \? node 0–1 counts +was left out\n/))
+    #expect(output.contains(/\n  ✓ small +holds\*/) && output.contains("Only safety was checked: "))
     let stopped = try replay("stopped")
-    #expect(stopped.code == 20 && stopped.output.contains(/\n  \? no deadlock +is not settled in any model\n/))
+    #expect(stopped.code == 20 && stopped.output.contains(/\n  \? no deadlock +was not fully checked in any model\n/))
+    #expect(stopped.output.contains("models: 0 passed, 0 failed, 4 open"))
   }
 
   @Test(arguments: [60, 80, 120]) func theUnexpectedComesLastAndInFull(columns: Int) throws {
@@ -46,7 +47,7 @@ import Testing
   @Test func markdownAndPageHaveTheTable() throws {
     let run = try replay("good").run
     let markdown = run.markdown()
-    #expect(markdown.contains(/\n\| bounded \| holds\\\* in 3 models; .*"careless".* \| ✓ \| ✓ \| ✓\\\* \| ◆ \|\n/))
+    #expect(markdown.contains(/\n\| bounded \| holds\\\* in 3 models<br>.*overshoots.*true \| ✓ \| ✓ \| ✓\\\* \| ◆ \|\n/))
     #expect(markdown.contains(/\n\| node 1 counts \| .* \| ✓ \| ✓ \|  \| \? \|\n/))
     let row = try #require(HTMLPage(run).text.firstMatch(of: /<th scope="row">bounded<.*/))
       .0

@@ -11,7 +11,7 @@ import Testing
   /// Each model states its verdict.
   @Test(.needs(.slow)) func verdicts() async throws {
     let outcome = try await workspace.run(path("Tests/CommandTests/Calls/verdicts"), "--optimize", "never")
-    #expect(outcome.code == 0 && outcome.output.contains(" passed, 0 failed"), "\(outcome.output)\(outcome.errors)")
+    #expect(outcome.code == 0 && outcome.output.contains("all as expected"), "\(outcome.output)\(outcome.errors)")
     for remark in [
       "loses no request of put", "add handles one request at a time", "node.number has its default",
       "ask: timeout never happens",

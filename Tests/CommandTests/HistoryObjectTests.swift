@@ -32,7 +32,7 @@ import Testing
     #expect(try await history("lease.ndjson --object lease.swift --model sequential").code == 0)
     #expect(try await history("expires.ndjson --object lease.swift --model linearizable").code == 0)
     let search = try await workspace.shell("\"$distcheck\" lease.swift --optimize never")
-    #expect(search.code == 0 && search.output.contains("models: 2 passed"), "\(search.output)\(search.errors)")
+    #expect(search.code == 0 && search.output.contains("2 models, all as expected"), "\(search.output)\(search.errors)")
   }
 
   @Test(.needs(.slow)) func revisions() async throws {

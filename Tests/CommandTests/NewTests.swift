@@ -18,7 +18,7 @@ import Testing
     #expect(checked.code == 0)
     #expect(checked.errors.isEmpty)
     #expect(checked.output.contains("  careless server: violates \"mutual exclusion\" (as expected)\n"))
-    #expect(checked.output.hasSuffix("models: 2 passed, 0 failed\n"))
+    #expect(checked.output.contains("2 models, all as expected"))
     #expect(!checked.output.contains("never enabled"))
   }
 
@@ -41,6 +41,12 @@ import Testing
       ])
     // The models of the original are in a file of their own.
     #expect(try await workspace.run("mine.swift", "--list").output.contains("three ballots"))
+    let original = try String(contentsOf: Checkout.root.appending(path: "Specs/paxos.swift"), encoding: .utf8)
+    let copy = try workspace.contents(of: "mine.swift")
+    #expect(!copy.contains("distinctStates") && copy.contains(".expects(.violates("))
+    try workspace.write("copy.swift", original)
+    let alone = try await workspace.run("copy.swift")
+    #expect(alone.code == 65 && alone.errors.contains("distcheck new NAME --from"))
     let unknown = try await workspace.run("new", "third", "--from", "paxo")
     #expect(unknown.code == 64 && unknown.errors.contains("it has fast-paxos, "))
   }

@@ -55,23 +55,41 @@ import Testing
     let outcome = try await run("good.swift")
     #expect(outcome.code == 0)
     #expect(
-      outcome.output == """
-        good.swift: 4 models as expected; verdicts are only for the sizes below
-          ✓ bounded          holds* in 3 models; largest "large": nodes=3 top=3 ceiling=9
-                             fails on purpose in "careless": overshoots=true
-          ✓ node 0…1 counts  holds if fair in 2 models; largest "large": nodes=3 top=3 ceiling=9
-          ✓ no deadlock      holds* in 3 models; largest "large": nodes=3 top=3 ceiling=9
-          ✓ reached: "moves"
-        models and their states, by default nodes=2 top=1 overshoots=false ceiling=9
-          ✓ small     holds   4  nodes=2
-          ✓ large     holds  64  nodes=3 top=3
-          ✓ cut       holds*  9  nodes=2 top=5 ceiling=2 (1 property)
-          ◆ careless  fails   6  nodes=2 overshoots=true
-          * only within the state constraint
-          never enabled in any model: Idle (guard at good.swift:12)
-        models: 4 passed, 0 failed; 1 left out, which --nightly adds
+      outcome.stableOutput == """
+        good.swift: 4 models, all as expected (83 states, TIME)
+
+                                      holds in  and fails, as it should, with
+          ✓ bounded                   3 models  overshoots=true
+          ✓ node 0–1 counts, if fair  2 models
+          ✓ no deadlock; reached "moves"
+
+          ✓ small     holds    4 states  nodes=2
+          ✓ large     holds   64 states  nodes=3 top=3
+          ✓ cut       holds*   9 states  nodes=2 top=5 ceiling=2 (1 property)
+          ◆ careless  fails    6 states  nodes=2 overshoots=true
+
+        Checked for nodes=2–3, top=1|3|5, overshoots=false, ceiling=2|9, but not in all combinations, nor
+        with every property. Nothing is known beyond these bounds. --nightly adds 1 model.
+        * In "cut", properties hold only within the state constraint.
+        never enabled in any model: Idle (guard at good.swift:12)
 
         """)
+  }
+
+  @Test func lemmasAndModelsAreCountedUnlessOneFails() async throws {
+    let lemmas = #"Lemmas { Always("low") { s in s.count.max < 6 }; Step("rises") { $1.count.max >= $0.count.max } }"#
+    let workspace = try Workspace()
+    try workspace.write(
+      "long.swift",
+      Self.counters.replacing("Sometimes(", with: "\(lemmas)\nSometimes(").replacing("<9>(top: 9)", with: "<2>(top: 6)")
+        .replacing(#"Model("small", Counters<2>())"#, with: #"for k in 1...4 { Model("top \(k)", Counters<2>(top: k)) }"#))
+    let good = try await workspace.run("long.swift")
+    #expect(good.code == 0 && good.output.contains("✓ 2 lemmas; no deadlock"))
+    #expect(!good.output.contains("rises") && !good.output.contains("top 1") && good.output.contains("--verbose"))
+    let bad = try await workspace.run("long.swift", "--nightly")
+    #expect(bad.code == 12 && bad.output.contains(/✗ low +fails in "huge"\n  ✓ 1 lemma;/))
+    #expect(bad.output.contains(/\n\n  ✗ huge +fails .*\n\n/))
+    #expect(try await !workspace.run("long.swift", "--json").output.contains("lemma"))
   }
 
   @Test func aViolationThatWasLeftOutGetsNoTick() async throws {
@@ -118,17 +136,15 @@ import Testing
       }
 
       """)
-    let output = try await workspace.run("two.swift").output
-    #expect(
-      output.contains(/safe \(Stairs\) +holds in "lazy"\n/) && output.contains(/safe \(Coin\) +holds in "fair"\n/))
-    #expect(
-      output.contains(/◆ heads +fails on purpose in "fair"/)
-        && output.contains(/◆ off the floor +fails as well in "lazy"/))
+    let output = try await workspace.run("two.swift").stableOutput
+    #expect(output.contains(/Stairs .*\n  ✓ safe +1 model\n/) && output.contains(/Coin\n  ✓ safe +1 model\n/))
+    #expect(output.contains(/◆ heads +no model +"fair"\n/))
+    #expect(output.contains(/◆ off the floor +no model +"lazy" \(as a side effect\)/))
     #expect(!output.contains("no deadlock") && output.contains("(may stop)"))
     #expect(try await workspace.run("two.swift", "--safety").output.contains(/\n  \? lazy +holds\*/))
     let merged = try await workspace.shell(
       #"for n in 1 2; do "$distcheck" two.swift --shard $n/2 --json > $n.json; done; "$distcheck" merge 1.json 2.json"#)
-    #expect(merged.output == output)
+    #expect(merged.stableOutput == output)
   }
 
   @Test func aFileThatPassesTakesOneLine() async throws {
@@ -160,12 +176,13 @@ import Testing
     #expect(outcome.output.hasSuffix("\r\u{1B}[K"))
   }
 
-  @Test(.needs(.nightly)) func raftFitsOneScreen() async throws {
+  @Test(.needs(.nightly), arguments: ["raft", "paxos", "cap", "flp", "pbft", "crdt"])
+  func theMainFilesFitOneScreen(name: String) async throws {
     let path = Checkout.root.appending(path: "Specs").path
     let outcome = try await Workspace().shell(
-      "ln -s '\(path)' . && \"$distcheck\" Specs/raft.swift", environment: Workspace.optimized + ["COLUMNS": nil])
+      "ln -s '\(path)' . && \"$distcheck\" Specs/\(name).swift", environment: Workspace.optimized + ["COLUMNS": nil])
     let lines = outcome.output.split(separator: "\n", omittingEmptySubsequences: false).dropLast()
-    #expect(outcome.code == 0 && lines.count <= 50 && lines.allSatisfy { $0.count <= 100 })
-    #expect(lines.prefix(10).contains { $0.contains(/log matching +holds.*servers=3 maxTerm=4/) })
+    #expect(outcome.code == 0 && lines.count <= 25 && lines.allSatisfy { $0.count <= 100 })
+    #expect(!outcome.output.contains("…"))
   }
 }

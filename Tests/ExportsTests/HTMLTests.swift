@@ -1,4 +1,5 @@
 import DistCheckExports
+import DistCheckKernel
 import DistCheckReporting
 import Foundation
 import TestSupport
@@ -63,20 +64,42 @@ import Testing
       summary.record(.checked(report, .init(values: [], isChosen: false)))
       recorder.record(.checked(report, .init(values: [], isChosen: false)))
     }
-    #expect(lines.filter { $0.contains("forgets") } == ["  it forgets (votes.swift:7)"])
+    #expect(lines.filter { $0.contains("forgets") } == ["it forgets (votes.swift:7)"])
     #expect(HTMLPage(recorder.run).text.contains("<li>it forgets (votes.swift:7)</li>"))
   }
 
-  private func document(at fragment: String) async throws -> String {
+  private func document(at fragment: String, of page: String? = nil) async throws -> String {
     let workspace = try Workspace()
-    let file = try workspace.write("page.html", page)
+    let file = try workspace.write("page.html", page ?? self.page)
     let outcome = try await Outcome.of(
       URL(fileURLWithPath: try #require(Browser.path)),
       [
-        "--headless", "--no-sandbox", "--disable-gpu", "--user-data-dir=\(workspace.folder.path)/browser", "--dump-dom",
+        "--headless", "--no-sandbox", "--disable-gpu", "--user-data-dir=\(workspace.folder.path)/browser", "--window-size=1400,900", "--dump-dom",
         "\(file.absoluteString)\(fragment)",
       ], in: workspace.folder)
     return outcome.output
+  }
+
+  /// One process sends to all others at once, so the arrows lie close together.
+  @Test(.needs(.browser), arguments: [6, 9]) func labelsDoNotOverlapAndAllColumnsFit(count: Int) async throws {
+    var trace = Fixture.trace
+    let messages = (1..<count).map { Interaction.Message(sender: "Server 0", receiver: "Server \($0)", text: "vote(term: 1)") }
+    trace.steps[1].interaction.sent = messages
+    trace.steps[2].interaction.received = messages
+    let recorder = RunRecorder()
+    recorder.record(.checked(Fixture.report(named: "many", trace: trace), .init(values: [], isChosen: true)))
+    let probe = """
+      <script>
+      const boxes = [...document.querySelectorAll(".label")].map(label => label.getBoundingClientRect());
+      const covered = boxes.filter(a => boxes.some(b =>
+        a !== b && a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom));
+      const pane = document.querySelector(".diagram");
+      document.title = `${boxes.length} labels, ${covered.length} covered, ${pane.scrollWidth - pane.clientWidth} clipped`;
+      </script>
+      """
+    let probed = HTMLPage(recorder.run).text.replacing(/'sha256-[^']*'/, with: "'unsafe-inline'") + probe
+    let title = try await document(at: "#model=1&step=2", of: probed).firstMatch(of: /<title>(.*)<\/title>/)?.1
+    #expect(title == "\(count - 1) labels, 0 covered, 0 clipped")
   }
 
   @Test(.needs(.browser)) func opensAtTheFailure() async throws {

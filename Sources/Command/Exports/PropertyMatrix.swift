@@ -7,7 +7,7 @@ struct PropertyMatrix {
   private let indices: [Int]
 
   private static let legend =
-    "✓ holds · ◆ fails in a model that is meant to fail · ✗ fails · ? not settled · empty: not checked"
+    "✓ holds · ◆ fails in a model that is meant to fail · ✗ fails · ? not fully checked · empty: not checked"
 
   /// One for each file of which some model was searched.
   static func all(of run: Run) -> [PropertyMatrix] {
@@ -25,7 +25,21 @@ struct PropertyMatrix {
   }
 
   private func phrases(_ property: FileResults.PropertyResult) -> [String] {
-    results.phrases(for: property, room: 100).map(\.text)
+    let verb =
+      property.isGoal ? "reached" : "holds\(property.isLimited ? "*" : "")\(property.needsFairness ? " if fair" : "")"
+    let causes = results.causes(of: property).joined(separator: "; ")
+    return [
+      results.problem(of: property),
+      property.marks.contains(.holds) ? "\(verb) in \(results.support(of: property))" : nil,
+      causes.isEmpty ? nil : "fails, as it should, with \(causes)",
+    ].compactMap { $0 }
+  }
+
+  private var footnotes: [String] { results.limits.map { "* " + $0 } }
+
+  /// Two specifications may mean different things by one name.
+  private func name(of property: FileResults.PropertyResult) -> String {
+    property.name + (results.hasSeveralSpecifications ? property.specification.map { " (\($0))" } ?? "" : "")
   }
 
   /// With a star where the verdict of the model has a limit.
@@ -39,14 +53,14 @@ struct PropertyMatrix {
     let rows =
       [["property", "result"] + numbers, ["---", "---"] + numbers.map { _ in ":-:" }]
       + results.properties.map { property in
-        [property.name.markdown, phrases(property).map(\.markdown).joined(separator: "<br>")]
+        [name(of: property).markdown, phrases(property).map(\.markdown).joined(separator: "<br>")]
           + property.marks.enumerated().map { model, mark in mark.map { sign($0, model: model).markdown } ?? "" }
       }
     let names = zip(numbers, results.models).map {
       "**\($0)** \(([$1.name] + $1.notes).joined(separator: " ").markdown)"
     }.joined(separator: " · ")
     let table = rows.map { "| \($0.joined(separator: " | ")) |" }.joined(separator: "\n")
-    return (["### \(results.path.markdown)", table, names, Self.legend] + results.footnotes.map(\.markdown))
+    return (["### \(results.path.markdown)", table, names, Self.legend] + footnotes.map(\.markdown))
       .map { $0 + "\n\n" }.joined()
   }
 
@@ -59,7 +73,7 @@ struct PropertyMatrix {
         mark.map { "<td class=\"\($0.cssClass)\"><span class=\"mark\">\(sign($0, model: model))</span></td>" }
           ?? "<td></td>"
       }
-      return "<tr><th scope=\"row\">\(property.name.escapedForMarkup)</th>"
+      return "<tr><th scope=\"row\">\(name(of: property).escapedForMarkup)</th>"
         + "<td class=\"result\">\(phrases(property).map(\.escapedForMarkup).joined(separator: "<br>"))</td>\(marks.joined())</tr>"
     }
     return """
@@ -67,7 +81,7 @@ struct PropertyMatrix {
       <div class="wide"><table><caption>Properties by models</caption>
       <thead><tr><th scope="col">property</th><th scope="col">result</th>\(heads.joined())</tr></thead>
       <tbody>\(rows.joined(separator: "\n"))</tbody></table></div>
-      <ul class="remarks">\(([Self.legend] + results.footnotes).map { "<li>\($0.escapedForMarkup)</li>" }.joined())</ul>
+      <ul class="remarks">\(([Self.legend] + footnotes).map { "<li>\($0.escapedForMarkup)</li>" }.joined())</ul>
       """
   }
 }

@@ -20,6 +20,8 @@ public struct SequenceDiagram: Equatable {
 
   /// The processes: everything that takes a step, or sends or receives a message.
   public private(set) var processes: [String] = []
+  /// The name of each process with its roles, unless the name says these: `customer c0`.
+  private(set) var headings: [String] = []
   /// The process that takes each step; nil if there is none, or if it is unknown.
   public private(set) var owners: [Int?] = []
   /// In the order in which they were sent.
@@ -35,15 +37,22 @@ public struct SequenceDiagram: Equatable {
             [$0.sender, $0.receiver].compactMap { $0 }
           }
       })
+    headings = processes.map { name in
+      let roles = trace.presentation.roles.filter { $0.first == name }.compactMap(\.last)
+      return roles.allSatisfy(name.hasPrefix) ? name : "\(roles.joined(separator: ", ")) \(name)"
+    }
     let processIndices = Dictionary(uniqueKeysWithValues: processes.enumerated().map { ($1, $0) })
     owners = interactions.map { $0.process.flatMap { processIndices[$0] } }
     /// A message that does not say where it goes has no receiver before it is read.
     var sent: [(message: Interaction.Message, sender: Int?, step: Int, wasRead: Bool)] = []
     for (step, interaction) in interactions.enumerated() {
       for (position, message) in (interaction.received + interaction.dropped).enumerated() {
+        // The shards of earlier releases do not say when a message was sent.
+        let origin: Int? = trace.presentation.origins.dropFirst(step).first?.dropFirst(position).first ?? nil
         // A message that stays on its network can have another receiver each time.
         let alike = sent.indices.filter {
           sent[$0].message.text == message.text && sent[$0].message.sender == message.sender
+            && (origin ?? sent[$0].step) == sent[$0].step
         }
         let exact = alike.filter { sent[$0].message.receiver == message.receiver }
         let candidates = exact.isEmpty ? alike : exact

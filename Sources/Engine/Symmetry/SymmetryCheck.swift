@@ -182,9 +182,9 @@ package final class SymmetryCheck {
     var steps: Steps?
 
     /// The search reports the errors of a state, but it never explores an image.
-    func fails(unlike other: Observation) -> Bool {
+    func fails(unlike other: Observation, in system: TransitionSystem) -> Bool {
       func isLost<Value>(_ own: Value?, _ theirs: Value?) -> Bool { own == nil && theirs != nil }
-      let isStuck = steps?.counts.allSatisfy { $0 == 0 } ?? false
+      let isStuck = steps.map { steps in system.isStuck { steps.counts[$0] > 0 } } ?? false
       return zip(holds, other.holds).contains(where: isLost) || isLost(isWithinConstraint, other.isWithinConstraint)
         || isLost(steps, other.steps) || isStuck && isLost(mayStop, other.mayStop)
     }
@@ -248,7 +248,7 @@ package final class SymmetryCheck {
     if let old = before.isWithinConstraint, after.isWithinConstraint == !old {
       return asymmetry("state constraint", "it is not symmetric: it is \(old) in some state, but \(!old)")
     }
-    if after.fails(unlike: before) {
+    if after.fails(unlike: before, in: system) {
       return asymmetry("symmetry", "the specification is not symmetric: it fails in some state only")
     }
     // Actions before properties: what they do wrong shows in the properties, too, where it is harder to understand.

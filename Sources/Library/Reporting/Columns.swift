@@ -14,10 +14,11 @@ extension StringProtocol {
 
 extension Character {
   /// Terminals give two columns to emoji, and to the scripts of East Asia.
-  fileprivate var width: Int {
+  package var width: Int {
     guard let scalar = unicodeScalars.first, scalar.value >= 0x1100 else { return 1 }
     switch scalar.value {
-    case 0x1100...0x115F, 0x2E80...0xA4CF, 0xAC00...0xD7A3, 0xF900...0xFAFF, 0xFF00...0xFF60, 0x20000...0x3FFFD:
+    case 0x1100...0x115F, 0x2E80...0xA4CF, 0xAC00...0xD7A3, 0xF900...0xFAFF, 0xFE30...0xFE6F, 0xFF00...0xFF60,
+      0xFFE0...0xFFE6, 0x20000...0x3FFFD:
       return 2
     default: return scalar.properties.isEmojiPresentation || unicodeScalars.contains("\u{FE0F}") ? 2 : 1
     }
@@ -52,6 +53,38 @@ extension String {
         lines.append(indent + (lines.isEmpty ? "" : "  ") + word)
         used = lines[lines.count - 1].width
       }
+    }
+    return lines
+  }
+}
+
+extension [String] {
+  /// The items, joined by a separator and a space, in as few lines as fit. Only an item that is too long by itself is broken.
+  package func flowed(to columns: Int, separator: String) -> [String] {
+    var lines: [String] = []
+    for (index, item) in enumerated() {
+      let text = item + (index == count - 1 ? "" : separator)
+      if let last = lines.last, last.width + 1 + text.width <= columns {
+        lines[lines.count - 1] += " " + text
+      } else {
+        lines += text.wrapped(to: columns).flatMap { $0.broken(at: columns) }
+      }
+    }
+    return lines
+  }
+}
+
+extension String {
+  fileprivate func broken(at columns: Int) -> [String] {
+    var lines: [String] = [""]
+    var used = 0
+    for character in self {
+      if used > 0 && used + character.width > columns {
+        lines.append("")
+        used = 0
+      }
+      lines[lines.count - 1].append(character)
+      used += character.width
     }
     return lines
   }

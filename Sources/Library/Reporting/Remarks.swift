@@ -77,11 +77,11 @@ struct Remarks {
   }
 
   /// For which constants the verdict is, and the properties by their verdicts.
-  ///
-  /// - Parameter mayStop: Whether the model does not look for deadlocks.
-  func scope(mayStop: Bool) -> [String] {
-    let sizes =
-      report.constants.isEmpty ? [] : [style.dim("for " + report.constants.map(\.setting).joined(separator: " "))]
+  func scope(_ traits: ModelTraits?) -> [String] {
+    let mayStop = traits?.mayStop ?? false
+    let constants = report.shownConstants(traits).map(\.setting).joined(separator: " ")
+    let parts = [constants.isEmpty ? nil : "for \(constants)", report.faultsOfCounterexample].compactMap { $0 }
+    let sizes = parts.isEmpty ? [] : [style.dim(parts.joined(separator: ", "))]
     guard report.scenario == nil else { return sizes }
     func line(_ title: String, _ isListed: (Property) -> Bool) -> [String] {
       let names = report.properties.filter { isListed($0) && !(mayStop && $0.kind == .deadlock) }.map {
@@ -94,7 +94,7 @@ struct Remarks {
     return sizes + line("holds") { $0.verdict == .holds && $0.kind != .sometimes }
       + line("reached") { $0.verdict == .holds && $0.kind == .sometimes }
       + line("also violated") { $0.verdict == .violated && $0.kind != .sometimes && $0.name != shown }
-      + line("not settled") { $0.verdict == .inconclusive } + line("left out") { $0.verdict == .leftOut }
+      + line("not fully checked") { $0.verdict == .inconclusive } + line("left out") { $0.verdict == .leftOut }
   }
 
   /// Remarks on temporal properties. Properties with the same remark share a line.

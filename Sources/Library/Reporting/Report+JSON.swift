@@ -27,7 +27,7 @@ extension Report: JSONRecord {
     .later("quantities", \.quantities), .key("markov", \.markov), .later("chance", \.facts.hasChance),
     .key("actions", \.actions), .key("error", \.fault), .key("faults", \.faults), .key("conditions", \.conditions),
     .later("allocations", \.allocations), .key("expectation", \.expectation), .sparse("tables", \.facts.tables),
-    .sparse("remarks", \.specificationRemarks), .sparse("sums", \.sums),
+    .sparse("remarks", \.specificationRemarks), .sparse("sums", \.sums), .sparse("lemmas", \.facts.lemmas),
   ]
 
   public var json: JSON {
@@ -44,6 +44,8 @@ extension Report: JSONRecord {
   public var published: JSON {
     var copy = self
     copy.sums = []
+    copy.facts.lemmas = []
+    copy.scenario?.trace = scenario?.trace?.withoutPresentation
     copy.actions = shownActions
     copy.quantities = quantities.map(\.published)
     copy.fault?.frames = []
@@ -136,6 +138,7 @@ extension Report.Trace: JSONRecord {
     .key("token", \.token), .key("loop", \.loop), .key("steps", \.steps), .later("reasons", \.reasons),
     .key("declaration", \.declaration), .sparse("modifiers", \.modifiers), .sparse("earlierSteps", \.earlierSteps),
     .sparse("shape", \.shape), .sparse("omittedSteps", \.omittedSteps), .sparse("simplicity", \.simplicity),
+    .sparse("presentation", \.presentation) { $0.presentation != .blank },
   ]
 
   public var json: JSON {
@@ -156,11 +159,30 @@ extension Report.Trace: JSONRecord {
 
   /// The trace without the text form and the type of its states.
   public var published: Report.Trace {
-    var copy = self
+    var copy = withoutPresentation
     copy.shape = .null
     for index in steps.indices { copy.steps[index].lines = [] }
     return copy
   }
+
+  /// Programs may compare the titles in JSON, so these name a late request as its arguments do.
+  var withoutPresentation: Report.Trace {
+    var copy = self
+    copy.presentation = .blank
+    for (index, step) in steps.enumerated() where step.arguments.contains(JSON(Value.lateRequest)) {
+      guard let range = step.title.ranges(of: TransitionSystem.lateRequestTitle).last else { continue }
+      copy.steps[index].title.replaceSubrange(range, with: Value.lateRequest.description)
+    }
+    return copy
+  }
+}
+
+extension TracePresentation: JSONRecord {
+  package static let blank: Self = Self()
+  package static let keys: [JSONKey<Self>] = [
+    .key("irrelevant", \.irrelevant), .key("bookkeeping", \.bookkeeping), .key("networks", \.networks),
+    .key("roles", \.roles), .key("origins", \.origins), .key("defaults", \.defaults),
+  ]
 }
 
 extension Report.Step: JSONRecord {

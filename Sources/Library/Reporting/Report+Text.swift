@@ -41,6 +41,17 @@ extension Report {
     return verdict == .violated ? "" : " \(faults.budget.phrase)"
   }
 
+  /// A counterexample needs only the sizes, and the constants that differ from their defaults. Other verdicts rest on all.
+  package func shownConstants(_ traits: ModelTraits?) -> [JSON.Member] {
+    counterexample == nil ? constants : constants.filter { traits?.defaults.members.contains($0) != true }
+  }
+
+  /// The budget under which the counterexample was found, unless the headline counts its faults.
+  package var faultsOfCounterexample: String? {
+    guard let counterexample, faults?.fewest?.first == nil else { return nil }
+    return (faults?.budget ?? (counterexample.steps.contains { $0.fault != nil } ? .unlimited : nil))?.phrase
+  }
+
   /// A note on the properties that were left out, for a model that holds.
   private var leftOut: String {
     func note(_ kind: CheckResult.Property.Kind, _ name: String) -> String? {
@@ -83,7 +94,7 @@ extension Report {
     if stopReason == .lossy { return nothingWrong }
     let reason =
       switch (isComplete, stopReason) {
-      case (true, nil) where quantities.contains { $0.verdict == .inconclusive }: "a quantity is not settled"
+      case (true, nil) where quantities.contains { $0.verdict == .inconclusive }: "a quantity is undecided"
       case (true, nil): "not everything was checked"
       case (true, _): "\(explain(stopReason)) after all states had been explored"
       case (false, _): explain(stopReason)

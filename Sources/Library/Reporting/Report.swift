@@ -156,6 +156,7 @@ public struct Report: Equatable, Sendable {
     package var earlierSteps: [String] = []
     /// The type of the states, as `JSON.init(_: Shape)` writes it. Only the command uses it.
     package var shape = JSON.null
+    package var presentation: TracePresentation = TracePresentation()
 
     /// How many steps text shows at each end of a long trace.
     static let shownAtEachEnd = 100
@@ -273,7 +274,7 @@ extension Report {
       for action in actions
       where action.isOptional && action.name.hasSuffix(": timeout") && action.coverage.enabled == 0 {
         specificationRemarks.append(
-          Remark(line: action.line, text: "\(action.name) never happens with the faults \(faults.budget)"))
+          Remark(line: action.line, text: "\(action.name) never happens \(faults.budget.phrase)"))
       }
     }
     quantities = result.scenarioSteps == nil ? result.questions.map { Quantity($0) } : []
@@ -331,7 +332,9 @@ extension Report.Trace {
       omittedSteps == 0
       ? trace.steps : Array(trace.steps.prefix(Self.shownAtEachEnd) + trace.steps.suffix(Self.shownAtEachEnd))
     // Text does not show interactions.
-    let interactions = omittedSteps == 0 ? trace.interactions : kept.map { _ in Interaction() }
+    let (interactions, presentation) =
+      omittedSteps == 0 ? trace.diagram : (kept.map { _ in Interaction() }, TracePresentation(trace))
+    self.presentation = presentation
     var state = JSON.null
     steps = zip(kept, interactions).map { step, interaction in
       state = step.state.map { JSON($0).sharing(with: state) } ?? .null

@@ -93,15 +93,7 @@ extension Report.Line {
     StateFormatter(width: width).summary(of: lines)
   }
 
-  /// The path without any index: `node.role` of `node[n1].role`.
-  fileprivate var name: String {
-    var depth = 0
-    return path.filter { character in
-      if character == "[" { depth += 1 }
-      defer { if character == "]" { depth -= 1 } }
-      return depth == 0
-    }
-  }
+  fileprivate var name: String { Value.field(of: path) }
 
   /// The ranges of the indices in the path, without their brackets.
   fileprivate var indexRanges: [Range<String.Index>] {

@@ -31,8 +31,10 @@ private struct TraceFormatter {
     let digits = "\(trace.length)".count
     let padding = String(repeating: " ", count: digits - "\(index + 1)".count)
     let indent = String(repeating: " ", count: digits + 4)
-    let fault = step.fault.map { style.dim(" (fault: \($0))") } ?? ""
-    var lines = ["\(padding)\(style.dim("\(index + 1).")) \(style.bold(step.title))\(fault)"]
+    let note = index == 0 && !isFull ? trace.omission : step.fault.map { "fault: \($0)" }
+    var lines = [
+      "\(padding)\(style.dim("\(index + 1).")) \(style.bold(step.title))\(note.map { style.dim(" (\($0))") } ?? "")"
+    ]
     lines += effects(of: step, isWhole: isFull || index == 0, width: columns - indent.count).map { indent + $0 }
     for fairness in step.fairness { lines.append(indent + style.green("✓ ") + style.dim(fairness)) }
     guard index == trace.loop else { return lines }
@@ -41,7 +43,7 @@ private struct TraceFormatter {
 
   private func effects(of step: Report.Step, isWhole: Bool, width: Int) -> [String] {
     if step.state.isNull { return [style.red("the specification fails here")] }
-    if isWhole { return Report.Line.text(of: step.lines, width: width) }
+    if isWhole { return Report.Line.text(of: isFull ? step.lines : trace.openingLines, width: width) }
     if step.changes.isEmpty { return [style.dim("nothing changes")] }
     return step.changes.flatMap { change -> [String] in
       // Each added or removed element gets a line if one line is too short.
@@ -100,6 +102,17 @@ extension Report.Trace {
   ///   - columns: The width that lines should fit, where there is a choice.
   public func text(_ style: Style, isFull: Bool = false, columns: Int = 100) -> [String] {
     TraceFormatter(trace: self, style: style, isFull: isFull, columns: columns).text
+  }
+
+  /// The parts of the initial state that a reader needs.
+  package var openingLines: [Report.Line] {
+    steps.first?.lines.filter { !presentation.irrelevant.covers($0.path) } ?? []
+  }
+
+  /// Says how many of the user's fields `openingLines` leaves out.
+  package var omission: String? {
+    let count = presentation.irrelevant.count { !presentation.bookkeeping.contains($0) }
+    return count == 0 ? nil : "\(counted(count, "unchanged field")) left out"
   }
 
   /// The steps with their indices, a run of ticks as one step with the index of its last.

@@ -7,41 +7,9 @@ struct LogNaming {
   let names: LogNameTables
 
   func named(_ layout: Layout) -> Layout {
-    var result = layout
-    switch layout.kind {
-    case .integer: break
-    case .ordinal(let values):
-      guard let identity = layout.identity else { break }
-      let known = names.existing(identity.type)?.names ?? names.reported[identity.name] ?? []
-      result.kind = .ordinal(values.indices.map { $0 < known.count ? .name(known[$0]) : .integer($0) })
-    case .enumeration(var enumeration):
-      enumeration.cases = enumeration.cases.map { .init(name: $0.name, payload: $0.payload.map(named)) }
-      result.kind = .enumeration(enumeration)
-    case .record(let fields): result.kind = .record(fields.map(field))
-    case .subset(let values): result.kind = .subset(members(values, of: layout.domain))
-    case .map(let keys, let value): result.kind = .map(keys: members(keys, of: layout.domain), value: named(value))
-    case .list(var list):
-      list.element = named(list.element)
-      result.kind = .list(list)
-    case .packet(let from, let to, let body): result.kind = .packet(from: field(from), to: field(to), body: field(body))
-    case .hidden(let hidden, let shown): result.kind = .hidden(hidden, behind: field(shown))
-    }
-    return result
-  }
-
-  private func field(_ field: Layout.Field) -> Layout.Field {
-    Layout.Field(name: field.name, offset: field.offset, layout: named(field.layout))
-  }
-
-  /// The elements of a set, or the keys of a map.
-  private func members(_ values: [Value], of domain: Layout.Domain?) -> [Value] {
-    guard let domain else { return values }
-    let layout = named(domain.layout)
-    let memory = UnsafeMutableRawPointer.allocate(byteCount: max(8, layout.size), alignment: 16)
-    defer { memory.deallocate() }
-    return values.indices.map { ordinal in
-      domain.write(ordinal, memory)
-      return layout.value(at: memory)
+    layout.renaming { kind, index in
+      let known = names.existing(kind.type)?.names ?? names.reported[kind.name] ?? []
+      return index < known.count ? .name(known[index]) : .integer(index)
     }
   }
 }

@@ -45,7 +45,7 @@ struct NewCommand: ParsableCommand {
     let type = try typeName(of: path)
     let url = URL(fileURLWithPath: path)
     let original = try from.map(Self.catalogued)
-    var files = [(path: path, text: original?.joinedSource ?? (style ?? .program).template(type: type))]
+    var files = [(path: path, text: original.map(Self.withoutCounts) ?? (style ?? .program).template(type: type))]
     // The specifications that it is compiled with go beside it, unless they are there already.
     for directive in files[0].text.matches(of: SpecificationFile.directive) {
       let other = String((path.lastIndex(of: "/").map { path[...$0] } ?? "") + directive.path)
@@ -67,6 +67,14 @@ struct NewCommand: ParsableCommand {
     writeEditorFlags(in: url.deletingLastPathComponent())
     let others = files.count > 1 ? ", with \(files.dropFirst().map(\.path).joined(separator: " and "))" : ""
     Terminal.print("\(path) is written\(others); check it with: distcheck \(path.shellPath)")
+  }
+
+  /// The text without its expected counts of states, which the first edit would make false.
+  private static func withoutCounts(_ file: SpecificationFile) -> String {
+    file.joinedSource.replacing(
+      /(\.expects\()\s*(\.\w+(?:\("[^"]*"\))?)(?:,\s*(?:distinctStates|generatedStates|depth): [\d_]+)+\s*/
+    ) { $0.1 + $0.2 }
+    .replacing(/(?m)^\h*\.expects\(\.holds\)\n|\.expects\(\.holds\)/, with: "")
   }
 
   private static func catalogued(_ given: String) throws -> SpecificationFile {

@@ -25,7 +25,7 @@ final class Tally {
 
   func count(_ status: Status, passes: Bool) {
     statuses.append(status)
-    if passes { passed += 1 } else { failed += 1 }
+    if passes { passed += 1 } else if status != .inconclusive { failed += 1 }
   }
 
   /// Has something count for the exit code that is no further model.

@@ -89,7 +89,12 @@ package struct SpecificationFile: Sendable {
         let added = try add(String(directive.path.hasPrefix("/") ? directive.path : folder + directive.path))
         if directive.kind != "with" { continuations += added }
       } catch {
-        throw CommandError(error.status == .usage ? .notASpecification : error.status, "\(place): \(error.message)")
+        let isCatalogued =
+          (try? Installation.shared("Specs").appending(path: directive.path).checkResourceIsReachable()) ?? false
+        let advice = "; to copy a file of the catalogue with its companions, run: distcheck new NAME --from ORIGINAL"
+        throw CommandError(
+          error.status == .usage ? .notASpecification : error.status,
+          "\(place): \(error.message)" + (isCatalogued && error.message.hasSuffix("no such file") ? advice : ""))
       }
     }
     return continuations

@@ -12,7 +12,7 @@ extension HTMLPage {
 
   /// The hash of `script`, which the content security policy allows to run. When a script changes, `HTMLTests` fails and
   /// prints the new hash.
-  static let scriptHash = "sha256-3XkiG9Xlj7V8+Hp+LtDsjc1v9VLsVe4I2Dn8N/sh3cw="
+  static let scriptHash = "sha256-r/XQcz6jTMigeacnpM+A6d0JUviy7IZd/JpU2W9TQgA="
 }
 
 /// The files that `distcheck explore` serves, beside `HTMLPage.viewer`.

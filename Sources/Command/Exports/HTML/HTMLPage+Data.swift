@@ -38,11 +38,11 @@ extension HTMLPage {
       let received = message.receivedAt.flatMap { shownIndices[$0] }
       return .array([
         .integer(sent), .integer(message.sender), JSON(received), .integer(message.receiver),
-        .string(message.text.visible()), .boolean(message.isLost),
+        .string(trace.brief(message.text)), .boolean(message.isLost),
       ])
     }
     return .object([
-      "processes": .array(diagram.processes.map { .string($0.visible()) }),
+      "processes": .array(diagram.headings.map { .string($0.visible()) }),
       "paths": .array(parts.paths.map { .string($0.visible()) }),
       "order": .array(parts.order.map { .integer($0) }),
       "steps": .array(steps), "messages": .array(messages),

@@ -68,10 +68,13 @@ public struct HTMLPage {
   private func section(_ index: Int) -> String {
     let model = run.models[index]
     let remarks = model.remarks.map { "<li>\(escaped($0))</li>" }.joined()
+    let report = model.result?.report
+    let constants = report?.shownConstants(model.result?.context.traits) ?? model.constants
+    let scope = [model.specification] + constants.map(\.setting) + [report?.faultsOfCounterexample].compactMap { $0 }
     return """
       <section id="model=\(index + 1)" class="\(model.kind)">
       <h2>\(mark(model))\(escaped(model.label ?? model.specification))</h2>
-      <p class="file">\(escaped(([model.specification] + model.constantLines).joined(separator: " · ")))</p>
+      <p class="file">\(escaped(scope.joined(separator: " · ")))</p>
       <p class="verdict">\(escaped(model.verdict))</p>
       <ul class="remarks">\(remarks)</ul>
       \(model.exhibits.indices.map { exhibit(model.exhibits[$0], index, $0) }.joined(separator: "\n"))

@@ -5,18 +5,21 @@ extension FileResults {
   /// The verdicts of all models of a file on one property.
   package struct PropertyResult {
     package var name: String
-    /// Whether it is a `Sometimes`.
-    var isGoal: Bool
+    /// Nil for the absence of deadlocks, which all specifications share.
+    var specification: String?
+    var rank: Rank
     /// By model; nil where the model does not check it.
     package var marks: [Mark?]
     /// Whether it holds only within a limit in some model, and whether only under fairness.
     var isLimited = false
     var needsFairness = false
     var vacuousCount = 0
-    /// The model with the most states among those in which it holds.
-    var largest: Int?
     /// The models that are there to break it. Others may break it on the way to their own property.
     var breakers: [Int] = []
+
+    enum Rank: CaseIterable { case guarantee, lemma, deadlock, goal }
+
+    var isGoal: Bool { rank == .goal }
 
     package var mark: Mark {
       [.fails, .holds, .failsOnPurpose].first { marks.contains($0) } ?? .unsettled
@@ -25,31 +28,27 @@ extension FileResults {
     func models(_ mark: Mark) -> [Int] { marks.indices.filter { marks[$0] == mark } }
 
     fileprivate func hasResults(of other: Self) -> Bool {
-      (isGoal, marks, isLimited, needsFairness) == (other.isGoal, other.marks, other.isLimited, other.needsFairness)
+      (rank, marks, isLimited, needsFairness) == (other.rank, other.marks, other.isLimited, other.needsFairness)
     }
   }
 
-  /// In the order of their declaration, with the quantities of which something is claimed. Goals come last.
+  /// In the order of their declaration, with the quantities of which something is claimed. Lemmas and goals come last.
   package var properties: [PropertyResult] {
     let claims = models.indices.flatMap { index in models[index].claims.map { (model: index, claim: $0) } }
     let groups = claims.groups { model, claim -> [String?] in
       [claim.kind == .deadlock ? nil : models[model].context.traits?.specification, claim.kind?.rawValue, claim.name]
     }
-    let results = groups.map { key, members -> (specification: String?, result: PropertyResult) in
+    let results = groups.map { key, members -> PropertyResult in
       let first = members[0].claim
-      let title = first.kind == .deadlock ? "no deadlock" : first.name.visible()
-      var result = PropertyResult(name: title, isGoal: first.kind == .sometimes, marks: models.map { _ in nil })
+      let isLemma = members.allSatisfy { models[$0.model].report?.facts.lemmas.contains(first.name) ?? false }
+      var result = PropertyResult(
+        name: first.kind == .deadlock ? "no deadlock" : first.name.visible(), specification: key[0],
+        rank: first.kind == .deadlock ? .deadlock : first.kind == .sometimes ? .goal : isLemma ? .lemma : .guarantee,
+        marks: models.map { _ in nil })
       for (model, claim) in members { note(claim, model: model, in: &result) }
-      return (key[0], result)
-    }
-    // Two specifications may mean different things by one name.
-    let owners = Dictionary(grouping: results, by: \.result.name).mapValues { Set($0.map(\.specification)).count }
-    let named = results.map { specification, result in
-      var result = result
-      if let specification, owners[result.name]! > 1 { result.name += " (\(specification))" }
       return result
     }
-    return named.filter { !$0.isGoal } + named.filter(\.isGoal)
+    return PropertyResult.Rank.allCases.flatMap { rank in results.filter { $0.rank == rank } }
   }
 
   private func note(_ claim: Claim, model: Int, in result: inout PropertyResult) {
@@ -65,24 +64,18 @@ extension FileResults {
       result.marks[model] = .holds
       result.isLimited = result.isLimited || !report.limits.isEmpty
       if claim.isVacuous { result.vacuousCount += 1 } else if claim.needsFairness { result.needsFairness = true }
-      // A model that breaks another property on purpose is not the design, however large it is.
-      func size(_ index: Int) -> (Int, Int, Int) {
-        let report = models[index].report!
-        let isVacuous = report.properties.contains { $0.name == claim.name && $0.temporal?.isVacuous ?? false }
-        return (isVacuous ? 0 : 1, report.verdict == .holds ? 1 : 0, report.distinctStates)
-      }
-      if result.largest.map({ size($0) < size(model) }) ?? true { result.largest = model }
     }
   }
 
-  /// Properties that a loop has declared share a line if they have the same results: `node 0…2 decides`.
+  /// Properties that a loop has declared share a line if they have the same results: `node 0–2 decides`.
   var groupedProperties: [PropertyResult] {
     var groups: [(result: PropertyResult, run: (before: Substring, numbers: ClosedRange<Int>, after: Substring)?)] = []
     for result in properties {
       let run = result.name.wholeMatch(of: /(\D*)(0|[1-9][0-9]{0,8})(\D*)/).map {
         ($0.1, Int($0.2)!...Int($0.2)!, $0.3)
       }
-      guard let run, let last = groups.last, let open = last.run, result.hasResults(of: last.result),
+      guard let run, let last = groups.last, let open = last.run, result.rank == .guarantee,
+        result.hasResults(of: last.result),
         (open.before, open.numbers.upperBound + 1, open.after) == (run.0, run.1.lowerBound, run.2)
       else {
         groups.append((result, run))
@@ -91,62 +84,43 @@ extension FileResults {
       let numbers = open.numbers.lowerBound...run.1.upperBound
       groups[groups.count - 1].run?.numbers = numbers
       groups[groups.count - 1].result.vacuousCount = max(last.result.vacuousCount, result.vacuousCount)
-      groups[groups.count - 1].result.name = "\(open.before)\(numbers.lowerBound)…\(numbers.upperBound)\(open.after)"
+      groups[groups.count - 1].result.name = "\(open.before)\(numbers.lowerBound)–\(numbers.upperBound)\(open.after)"
     }
     return groups.map(\.result)
   }
 
-  /// One phrase for each verdict that a property has in some model, the most urgent first.
-  ///
-  /// - Parameter room: The columns that a phrase should fit.
-  package func phrases(for property: PropertyResult, room: Int = .max) -> [(mark: Mark, text: String)] {
-    let verb =
-      property.isGoal ? (holds: "reached", fails: "never reached") : (holds: "holds", fails: "fails")
-    let phrases = [Mark.fails, .holds, .failsOnPurpose].compactMap { mark -> (Mark, String)? in
-      let isOnPurpose = mark == .failsOnPurpose && !property.breakers.isEmpty
-      let found = isOnPurpose ? property.breakers : property.models(mark)
-      // A side effect in a model that is broken on purpose says little about a property that holds in the others.
-      if mark == .failsOnPurpose && !isOnPurpose && property.marks.contains(.holds) { return nil }
-      guard let first = found.first else { return nil }
-      guard mark == .holds else {
-        let head = "\(verb.fails)\(mark == .fails ? "" : isOnPurpose ? " on purpose" : " as well") in "
-        guard found.count == 1 else { return (mark, head + names(found, room: room - head.width)) }
-        let changed = settings(of: models[first]).filter { $0.importance == .culprit }
-        return (mark, phrase(head + models[first].name.quoted, with: changed, room: room))
-      }
-      let largest = models[property.largest ?? first]
-      let vacuous =
-        property.vacuousCount == 0
-        ? "" : property.vacuousCount == found.count ? ", vacuously" : ", \(property.vacuousCount) vacuous"
-      let head =
-        verb.holds + (property.isLimited && !property.isGoal ? "*" : "")
-        + (property.needsFairness ? " if fair" : "") + " in "
-        + (found.count == 1 ? largest.name.quoted : "\(found.count) models") + vacuous
-      guard !property.isGoal else { return (mark, head) }
-      let sizes = settings(of: largest).filter { $0.isNumber || $0.importance > .usual }
-      return (
-        mark, phrase(head + (found.count == 1 ? "" : "; largest \(largest.name.quoted)"), with: sizes, room: room)
-      )
-    }
-    guard phrases.isEmpty else { return phrases }
-    return [(.unsettled, property.marks.contains(.unsettled) ? "is not settled in any model" : "was left out")]
+  /// The models in which a property holds: `3 models (1 vacuously)`.
+  func support(of property: PropertyResult) -> String {
+    let count = property.models(.holds).count
+    let vacuous = property.vacuousCount == count ? "" : "\(property.vacuousCount) "
+    return count == 0
+      ? "no model" : counted(count, "model") + (property.vacuousCount > 0 ? " (\(vacuous)vacuously)" : "")
   }
 
-  private func phrase(_ head: String, with settings: [Setting], room: Int) -> String {
-    let text = settings.text(in: room - head.width - 2)
-    return text.isEmpty || text == "…" ? head : "\(head): \(text)"
+  /// The settings that break a property on purpose.
+  func causes(of property: PropertyResult) -> [String] {
+    let holding = property.models(.holds).map { models[$0] }
+    // A side effect in a model that is broken on purpose says little about a property that holds in the others.
+    if property.breakers.isEmpty && holding.isEmpty {
+      return property.models(.failsOnPurpose).map { "\(models[$0].name.quoted) (as a side effect)" }
+    }
+    let searches = property.breakers.filter { models[$0].report?.scenario == nil }
+    return (searches.isEmpty ? property.breakers : searches).map { difference(of: models[$0], from: holding) }
+      .withoutRepetitions
   }
 
-  /// `"a", "b" and 3 more`
-  func names(_ indices: [Int], room: Int) -> String {
-    for count in (1...max(1, min(6, indices.count))).reversed() {
-      let rest = indices.count - count
-      let text =
-        indices.prefix(count).map { models[$0].name.quoted }.joined(separator: ", ")
-        + (rest > 0 ? " and \(rest) more" : "")
-      if text.width <= room || indices.count == 1 { return text }
+  /// Where a property fails unexpectedly, or why it has no verdict.
+  func problem(of property: PropertyResult) -> String? {
+    switch property.mark {
+    case .fails: "\(property.isGoal ? "never reached" : "fails") in \(names(property.models(.fails)))"
+    case .unsettled: property.marks.contains(.unsettled) ? "was not fully checked in any model" : "was left out"
+    case .holds, .failsOnPurpose, .notChecked: nil
     }
-    return "\(indices.count) models"
+  }
+
+  /// `"a" and "b"`, or `3 models`
+  func names(_ indices: [Int]) -> String {
+    indices.count > 2 ? "\(indices.count) models" : indices.map { models[$0].name.quoted }.joined(separator: " and ")
   }
 }
 
@@ -179,5 +153,5 @@ extension FileResults.Model {
       }
   }
 
-  private var mayStop: Bool { context.traits?.mayStop ?? false }
+  var mayStop: Bool { context.traits?.mayStop ?? false }
 }

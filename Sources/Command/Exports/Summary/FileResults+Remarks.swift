@@ -6,7 +6,7 @@ extension Report {
   package var limits: [String] {
     guard scenario == nil else { return [] }
     var limits = statesOutsideConstraint > 0 ? [Self.constraintLimit] : []
-    if faults != nil { limits.append("within a budget for faults") }
+    if let faults { limits.append(faults.budget.phrase) }
     if let view = facts.view { limits.append("if the view \(view.quoted) is right") }
     if let start = facts.start { limits.append("from \(start.quoted) on") }
     if reductions.contains("partial-order") || !facts.deadMessages.isEmpty {
@@ -27,8 +27,8 @@ extension Report {
 }
 
 extension FileResults {
-  /// The meaning of the star behind "holds", and the properties that were left out.
-  package var footnotes: [String] {
+  /// A sentence for each other limit of a verdict.
+  var limits: [String] {
     let limits = collect { report in
       let holds = report.properties.contains { $0.verdict == .holds && $0.kind != .sometimes }
       return holds || report.verdict == .holds ? report.limits : []
@@ -39,18 +39,23 @@ extension FileResults {
     let beyond =
       cut.isEmpty
       ? ""
-      : "; what leaves it could violate \(cut.count == 1 ? cut[0].text.quoted : "\(cut.count) temporal properties")"
+      : "; runs that leave it could violate \(cut.count == 1 ? cut[0].text.quoted : "\(cut.count) temporal properties")"
     return limits.map {
-      "* only \($0.text)\($0.text == Report.constraintLimit ? beyond : "")\(place($0.models, among: limits.count))"
+      "In \(names($0.models)), properties hold only \($0.text)\($0.text == Report.constraintLimit ? beyond : "")."
     }
-      + (isOfSafetyOnly ? ["* only for safety: temporal properties and quantities were left out"] : [])
+      + (isOfSafetyOnly ? ["Only safety was checked: temporal properties and quantities were left out."] : [])
   }
 
   var isOfSafetyOnly: Bool { models.contains { $0.report?.verdict == .holds && $0.report?.isOfSafetyOnly ?? false } }
 
-  /// With only one limit, the stars say which models have it.
-  private func place(_ indices: [Int], among limitCount: Int) -> String {
-    limitCount == 1 ? "" : " (\(names(indices, room: 40)))"
+  /// Where properties hold in a model that assumes more, or looks for less. A row of that model would say so too.
+  var assumptions: [String] {
+    let holding = models.indices.filter { models[$0].report?.scenario == nil && models[$0].report?.verdict == .holds }
+    let fair = Set(properties.filter(\.needsFairness).flatMap { $0.models(.holds) }).sorted()
+    return [
+      ("Deadlocks were not looked for", holding.filter { models[$0].mayStop }),
+      ("Other fairness is assumed", fair.filter { models[$0].context.traits?.hasOtherFairness ?? false }),
+    ].filter { !$1.isEmpty }.map { "\($0) in \(names($1))." }
   }
 
   /// Actions that no model enables. Only a complete search can tell.
@@ -75,7 +80,7 @@ extension FileResults {
     collect { $0.expectation.isMet ? $0.quantities.notes + $0.chanceNotes + $0.allocationNotes : [] }.map {
       text, found in
       let isCommon = found.count == models.count { $0.report?.quantities.isEmpty == false } || text.hasPrefix("slow: ")
-      return isCommon ? text : "\(text) (\(names(found, room: 40)))"
+      return isCommon ? text : "\(text) (\(names(found)))"
     }
   }
 

@@ -1,23 +1,49 @@
 import DistCheckReporting
 
 extension FileResults {
-  /// The answer first: a line for each property, then one for each model, then what limits the verdicts.
-  func text(_ style: Style, columns: Int) -> [String] {
-    let remarks =
-      footnotes.map { ($0, style.yellow) } + idleActions.map { ($0, style.yellow) }
-      + (specificationNotes + notes).map { ($0, style.dim) }
-    return "\(path.visible()): \(outcome)".wrapped(to: columns).map(style.heading) + propertyLines(style, columns)
-      + modelLines(style, columns)
-      + remarks.flatMap { text, color in text.visible().wrapped(to: columns - 2).map { "  " + color($0) } }
+  /// A longer list of models shows only those that need attention or have quantities.
+  private static let mostListedModels: Int = 5
+
+  /// The answer first: the properties, then the models, then the limits of the verdicts.
+  ///
+  /// - Parameter leftOut: The number of nightly models to mention.
+  func text(_ style: Style, columns: Int, leftOut: Int) -> [String] {
+    func paragraph(_ sentences: [String], _ color: (String) -> String = { $0 }) -> [String] {
+      sentences.joined(separator: " ").visible().split(separator: " ").map(String.init).flowed(
+        to: columns, separator: ""
+      ).map(color)
+    }
+    let listed = models.filter {
+      models.count <= Self.mostListedModels || ![.holds, .failsOnPurpose].contains($0.mark)
+        || $0.report?.quantities.contains { $0.verdict != .leftOut } ?? false
+    }
+    let isShortened = listed.count < models.count
+    let star = listed.contains { $0.verdict.hasSuffix("*") } ? ["*"] : []
+    let options =
+      (isShortened ? ["--verbose shows each model."] : [])
+      + (leftOut > 0 ? ["--nightly adds \(counted(leftOut, "model"))."] : [])
+    let bounds = bounds
+    var remarks = paragraph(bounds + (bounds.isEmpty ? [] : ["Nothing is known beyond these bounds."]) + options)
+    remarks += paragraph(star + limits + (isShortened ? assumptions : []), style.yellow)
+    remarks += idleActions.flatMap { $0.visible().wrapped(to: columns) }.map(style.yellow)
+    remarks += (specificationNotes + notes).flatMap { $0.visible().wrapped(to: columns) }.map(style.dim)
+    let parts = [
+      "\(path.visible()): \(outcome)".wrapped(to: columns).map(style.heading),
+      PropertySummary(self, style, columns: columns).lines, lines(for: listed, style, columns), remarks,
+    ]
+    return Array(parts.filter { !$0.isEmpty }.joined(separator: [""]))
   }
 
-  /// `24 models as expected`
+  /// `24 models, all as expected (6.9 million states, 9.10 s)`
   private var outcome: String {
-    let (all, open) = (counted(models.count, "model"), models.count { $0.mark == .unsettled })
     let unexpected = models.count { $0.mark == .fails || $0.mark == .notChecked }
+    let open = models.count { $0.mark == .unsettled }
     let others = [(unexpected, "not as expected"), (open, "open")].filter { $0.0 > 0 }.map { "\($0) \($1)" }
-    return (others.isEmpty ? "\(all) as expected" : "\(all), \(others.joined(separator: ", "))")
-      + (models.allSatisfy(\.constants.isEmpty) ? "" : "; verdicts are only for the sizes below")
+    let reports = models.compactMap(\.report)
+    let seconds = reports.reduce(0) { $0 + $1.seconds + ($1.markov?.seconds ?? 0) }
+    return "\(counted(models.count, "model")), "
+      + (others.isEmpty ? models.count == 1 ? "as expected" : "all as expected" : others.joined(separator: ", "))
+      + " (\(rounded(reports.reduce(0) { $0 + $1.distinctStates }, "state")), \(formatted(seconds: seconds)))"
   }
 
   /// For a file among several, if it has passed.
@@ -40,94 +66,26 @@ extension FileResults {
     return "\(mark.colored(mark.rawValue, style)) \(name)  \(text.fitted(to: columns - name.width - 4))"
   }
 
-  // MARK: Properties
-
-  private func propertyLines(_ style: Style, _ columns: Int) -> [String] {
-    var properties = groupedProperties
-    // A goal that is reached only shows that the models do something, so these share a line.
-    let reached = properties.filter {
-      $0.isGoal && $0.marks.allSatisfy { $0 != .fails && $0 != .failsOnPurpose } && $0.mark == .holds
+  private func lines(for models: [Model], _ style: Style, _ columns: Int) -> [String] {
+    let nameWidth = models.map { $0.name.visible().width }.filter { $0 <= columns * 2 / 5 }.max() ?? 0
+    let verdictWidth = models.map(\.verdict.width).max() ?? 0
+    let sizeWidth = models.map(\.size.width).max() ?? 0
+    return models.flatMap { model -> [String] in
+      let result =
+        model.mark.colored(model.verdict.padded(to: verdictWidth), style)
+        + "".padded(to: sizeWidth - model.size.width + 2) + model.size
+      let row = SummaryRow(
+        mark: model.mark, name: model.name.visible(), result: result, details: settings(of: model) + model.notes)
+      let values = model.isAsExpected ? model.report?.quantities.valueLines(style) ?? [] : []
+      return row.lines(nameWidth: nameWidth, style, columns: columns)
+        + values.flatMap { "      \($0)".wrapped(to: columns) }
     }
-    properties.removeAll { property in property.isGoal && reached.contains { $0.name == property.name } }
-    // A few long names must not take the room of all verdicts.
-    let widths = properties.map(\.name.width)
-    let width = widths.filter { $0 <= columns / (widths.allSatisfy { $0 <= columns / 3 } ? 3 : 4) }.max() ?? 0
-    let lines = properties.flatMap { self.lines(for: $0, nameWidth: width, style, columns) }
-    guard !reached.isEmpty else { return lines }
-    let goals = ("reached: " + reached.map { "\"\($0.name)\"" }.joined(separator: ", ")).wrapped(to: columns - 4)
-    return lines + goals.enumerated().map { ($0 == 0 ? "  \(style.green(Mark.holds.rawValue)) " : "    ") + $1 }
   }
+}
 
-  private func lines(for property: PropertyResult, nameWidth: Int, _ style: Style, _ columns: Int) -> [String] {
-    let name = property.name.fitted(to: columns - 4).padded(to: nameWidth)
-    var head = "  \(property.mark.colored(property.mark.rawValue, style)) \(style.bold(name))"
-    var (lines, room) = ([String](), columns - 6 - name.width)
-    let indent = String(repeating: " ", count: 4 + nameWidth)
-    // A long name keeps its line if not even the verdict and the name of a model fit behind it.
-    if name.width > nameWidth && phrases(for: property, room: room)[0].text.width > room {
-      (lines, head, room) = ([head], indent, columns - 6 - nameWidth)
-    }
-    let rest = phrases(for: property, room: columns - 6 - nameWidth).dropFirst()
-    for (index, phrase) in ([phrases(for: property, room: room)[0]] + rest).enumerated() {
-      let text = phrase.text.fitted(to: index == 0 ? room : columns - 6 - nameWidth)
-      lines.append("\(index == 0 ? head : indent)  \(phrase.mark == .holds ? text : phrase.mark.colored(text, style))")
-    }
-    return lines
-  }
-
-  // MARK: Models
-
-  private func modelLines(_ style: Style, _ columns: Int) -> [String] {
-    let cells = models.map { (name: $0.name.visible().fitted(to: columns / 2), verdict: $0.verdict, size: $0.size) }
-    let widths = (
-      name: cells.map(\.name.width).max() ?? 0, verdict: cells.map(\.verdict.width).max() ?? 0,
-      size: cells.map(\.size.width).max() ?? 0
-    )
-    let room = columns - widths.name - widths.verdict - widths.size - 9
-    var all = models.map { model in
-      settings(of: model).filter { $0.importance > .usual }
-        + (model.report?.reductions.contains("symmetry") ?? false
-          ? [Setting(text: "(orbits)", importance: .note)] : [])
-        + model.notes.map { Setting(text: $0, importance: .note) }
-    }
-    // The heading has the usual sizes, so they need not crowd out what differs.
-    if all.contains(where: { $0.text(in: .max).width > room }) {
-      all = all.map { $0.filter { !$0.isUsual } }
-    }
-    var (lines, lastHeading) = ([String](), [String]())
-    for (index, model) in models.enumerated() {
-      let heading = heading(of: model, columns)
-      if heading != lastHeading && (model.report != nil || index == 0) {
-        lines += heading.map(style.dim)
-        lastHeading = heading
-      }
-      let (name, verdict, size) = cells[index]
-      let row =
-        "  \(model.mark.colored(model.mark.rawValue, style)) \(name.padded(to: widths.name))  "
-        + model.mark.colored(verdict.padded(to: widths.verdict), style)
-        + String(repeating: " ", count: widths.size - size.width + 1) + size
-      let settings = all[index].text(in: room)
-      lines.append(settings.isEmpty || room < 1 ? row : "\(row)  \(settings)")
-      guard model.isAsExpected else { continue }
-      lines += (model.report?.quantities.valueLines(style) ?? []).flatMap { "      \($0)".wrapped(to: columns) }
-    }
-    return lines
-  }
-
-  /// Up to two lines. A truth value matters least: a model that changes it shows what it was.
-  private func heading(of model: Model, _ columns: Int) -> [String] {
-    let owner = hasSeveralSpecifications ? model.context.traits.map { " of \($0.specification)" } ?? "" : ""
-    let head = "models\(owner) and their states"
-    let usual = usualConstants(of: model).map {
-      Setting(
-        text: $0.setting, importance: $0.value.boolean != nil ? .usual : $0.value.integer == nil ? .other : .changed)
-    }
-    guard !usual.isEmpty else { return [head.fitted(to: columns)] }
-    let wanted = usual.text(in: .max).width + head.width + 13 > columns ? usual.filter { !$0.isUsual } : usual
-    let lines = "\(head), by default \(wanted.isEmpty ? "…" : wanted.text(in: 2 * columns - head.width - 30))".wrapped(
-      to: columns)
-    return lines.map { $0.fitted(to: columns) }
-  }
+/// `4,200 states`, `6.9 million states`
+private func rounded(_ count: Int, _ noun: String) -> String {
+  count < 1_000_000 ? counted(count, noun) : "\(fixed(Double(count) / 1e6, digits: 1)) million \(noun)s"
 }
 
 extension FileResults.Model {
@@ -142,11 +100,8 @@ extension FileResults.Model {
     }
   }
 
-  /// Its states, in at most four columns: 942, 4.2k, 170k, 1.7M.
   fileprivate var size: String {
-    guard let report, report.scenario == nil else { return "–" }
-    var (number, units) = (Double(report.distinctStates), ["", "k", "M", "G", "T"][...])
-    while number >= 999.5 && units.count > 1 { (number, units) = (number / 1000, units.dropFirst()) }
-    return (number < 9.95 && units.first != "" ? fixed(number, digits: 1) : "\(Int(number.rounded()))") + units.first!
+    guard let report, report.scenario == nil else { return "" }
+    return rounded(report.distinctStates, report.reductions.contains("symmetry") ? "orbit" : "state")
   }
 }

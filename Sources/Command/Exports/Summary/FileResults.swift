@@ -1,3 +1,4 @@
+import DistCheckKernel
 import DistCheckReporting
 
 /// The results of all models of one file, for a report that says each thing once.
@@ -46,6 +47,8 @@ package struct FileResults {
     }
 
     var isAsExpected: Bool { report?.expectation.isMet ?? false }
+    var specification: String? { context.traits?.specification }
+    fileprivate var budget: FaultBudget { report?.faults?.budget ?? .unlimited }
     fileprivate var defaults: [JSON.Member]? { context.traits?.defaults.members }
 
     /// The other settings on which its verdict depends, in brackets.
@@ -58,36 +61,13 @@ package struct FileResults {
   package init(path: String, models: [Model] = []) { (self.path, self.models) = (path, models) }
 
   var isAsExpected: Bool { models.allSatisfy(\.isAsExpected) }
-  var hasSeveralSpecifications: Bool { Set(models.compactMap(\.context.traits?.specification)).count > 1 }
+  var hasSeveralSpecifications: Bool { Set(models.compactMap(\.specification)).count > 1 }
 
   // MARK: What sets a model apart
 
-  /// A constant with its value, or something else that a model says.
-  struct Setting {
-    /// Where a line has no room for all settings, the least important go first.
-    enum Importance: Comparable {
-      case usual
-      /// A changed value that is neither a number nor a truth value. Such values are long.
-      case other
-      /// A size that most models of the file have.
-      case usualSize
-      case changed
-      /// No model that holds has it, so it is probably why this one does not.
-      case culprit
-      /// It checks less than the others.
-      case note
-    }
-
-    var text: String
-    var importance: Importance
-    var isNumber = false
-
-    var isUsual: Bool { importance == .usual || importance == .usualSize }
-  }
-
   /// The usual values among the models that have the same constants: the most common sizes, and the
   /// defaults, which can depend on these. Shards of earlier releases tell no defaults, so there the values take their place.
-  func usualConstants(of model: Model) -> [JSON.Member] {
+  private func usualConstants(of model: Model) -> [JSON.Member] {
     let alike = models.filter {
       $0.constants.map(\.key) == model.constants.map(\.key)
         && [nil, model.context.traits?.specification].contains($0.context.traits?.specification)
@@ -100,35 +80,30 @@ package struct FileResults {
     }
   }
 
-  func settings(of model: Model) -> [Setting] {
-    let holding = models.filter { $0.mark == .holds }
-    let constants = zip(model.constants, usualConstants(of: model)).map { constant, usual in
-      let isNumber = constant.value.integer != nil
-      let isSize = model.defaults?.allSatisfy { $0.key != constant.key } ?? false
-      let importance: Setting.Importance =
-        if constant == usual {
-          isSize ? .usualSize : .usual
-        } else if model.mark != .holds && !holding.contains(where: { $0.constants.contains(constant) }) {
-          .culprit
-        } else {
-          isNumber || constant.value.boolean != nil ? .changed : .other
-        }
-      return Setting(text: constant.setting, importance: importance, isNumber: isNumber)
-    }
-    let budget = model.report?.faults.map { Setting(text: "faults=\($0.budget)", importance: .changed) }
-    return constants + (budget.map { [$0] } ?? [])
+  private func changedConstants(of model: Model) -> [JSON.Member] {
+    zip(model.constants, usualConstants(of: model)).filter { $0 != $1 }.map(\.0)
   }
-}
 
-extension [FileResults.Setting] {
-  /// As many as there is room for. `…` stands for the others, unless they have their usual values.
-  func text(in room: Int) -> String {
-    var (kept, isCut) = (self, false)
-    while true {
-      let text = (kept.map(\.text) + (isCut ? ["…"] : [])).joined(separator: " ")
-      guard text.width > room, let least = kept.map(\.importance).min() else { return text }
-      let dropped = kept.remove(at: kept.lastIndex { $0.importance == least }!)
-      isCut = isCut || !dropped.isUsual
+  /// Its sizes if the models differ in them, its changed constants, and its budget for faults.
+  func settings(of model: Model) -> [String] {
+    let changed = changedConstants(of: model)
+    let shown = model.constants.filter { constant in
+      let isSize = model.defaults?.allSatisfy { $0.key != constant.key } ?? false
+      return changed.contains(constant) || isSize && models.contains { !$0.constants.contains(constant) }
     }
+    return shown.map(\.setting) + (model.budget == .unlimited ? [] : ["(\(model.budget.phrase))"])
+  }
+
+  /// The one or two settings of a model that none of some others has; the name of the model if there are more, or none.
+  func difference(of model: Model, from others: [Model]) -> String {
+    var settings = changedConstants(of: model).filter { constant in !others.contains { $0.constants.contains(constant) }
+    }
+    .map(\.setting)
+    if !others.contains(where: { $0.budget == model.budget }), model.budget.phrase.hasPrefix("with ") {
+      settings.append(String(model.budget.phrase.dropFirst("with ".count)))
+    }
+    let isTelling =
+      (1...2).contains(settings.count) && !others.isEmpty && model.context.traits?.hasOtherFairness != true
+    return isTelling ? settings.joined(separator: " and ") : model.name.quoted
   }
 }

@@ -27,13 +27,19 @@ package final class SummaryRecorder: Recorder {
     case .checked(let report, let context): add(FileResults.Model(report, context), to: report.specification)
     case .notChecked(let model):
       add(FileResults.Model(model), to: model.specification)
+      details.record(event)
     case .revised(let report):
       guard file?.path == report.specification,
         let index = file?.models.lastIndex(where: { $0.name == report.model && $0.constants == report.constants })
       else { return unexpected.append(event) }
       file?.models[index].report = report
     case .ended(_, _, let leftOut):
-      showFile(isOnlyModel: pathWidth == nil && file?.models.count == 1 && leftOut == 0)
+      let isOnlyModel = pathWidth == nil && file?.models.count == 1 && leftOut == 0
+      // The first line of a summary counts the models. The count is repeated only below longer output.
+      if pathWidth == nil && file?.isAsExpected == true && unexpected.isEmpty {
+        return showFile(isOnlyModel: isOnlyModel, leftOut: leftOut)
+      }
+      showFile(isOnlyModel: isOnlyModel)
       if needsFootnote {
         let note =
           "* only within a state constraint, a budget for faults or another limit; the file's own report says which"
@@ -57,7 +63,7 @@ package final class SummaryRecorder: Recorder {
     file?.models.append(model)
   }
 
-  private func showFile(isOnlyModel: Bool = false) {
+  private func showFile(isOnlyModel: Bool = false, leftOut: Int = 0) {
     guard let file else { return }
     self.file = nil
     let events = file.models.map { model in model.report.map { RunEvent.checked($0, model.context) } }
@@ -71,7 +77,7 @@ package final class SummaryRecorder: Recorder {
       needsFootnote = needsFootnote || file.properties.contains { $0.isLimited && !$0.isGoal }
       return write(file.line(style, pathWidth: pathWidth, columns: options.columns))
     }
-    file.text(style, columns: options.columns).forEach(write)
+    file.text(style, columns: options.columns, leftOut: leftOut).forEach(write)
     unexpected += zip(file.models, events).compactMap { $0.isAsExpected ? nil : $1 }
   }
 }

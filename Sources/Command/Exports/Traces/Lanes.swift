@@ -1,61 +1,151 @@
+import DistCheckKernel
 import DistCheckReporting
 
 extension Report.Trace {
-  /// A sequence diagram in text: a column for each process, its steps in it, and messages as arrows.
+  /// A sequence diagram in text: a column for each process, its steps in it with their changes, and messages as arrows.
   ///
   /// - Parameter width: Columns of the terminal; no line is longer.
-  public func lanes(width: Int) -> [String] { Lanes(trace: self, width: width).lines }
+  public func lanes(width: Int) -> [String] { Lanes(self, width: width).lines }
+
+  /// A title or a message without the fields that tell nothing. A message keeps at least one field.
+  func brief(_ text: String) -> String {
+    presentation.defaults.reduce(text) { text, field in
+      text.replacing(", \(field),", with: ",").replacing(", \(field))", with: ")").replacing("(\(field), ", with: "(")
+    }.visible()
+  }
 }
 
 private struct Lanes {
-  let trace: Report.Trace
-  let width: Int
+  private let trace: Report.Trace
+  private let width: Int
+  private let diagram: SequenceDiagram
+  private let margin: Int
+  private let gap: Int
+  /// Where each process has its line. Empty if there are too many processes for arrows.
+  private let columns: [Int]
 
-  var lines: [String] {
-    let diagram = SequenceDiagram(trace)
-    let endings = TraceListing(trace: trace).endings
-    let margin = "\(trace.steps.count)".count + 2
-    let gap = min(32, (width - margin) / max(1, diagram.processes.count))
-    // There are too many processes for arrows, so each step gets a line with the name of its process.
-    if gap < 6 || diagram.processes.isEmpty {
-      return trace.foldedSteps.map { index, step, isRun in
-        let owner = (isRun ? nil : diagram.owners[index]).map { "\(diagram.processes[$0]): " } ?? ""
-        return "\(Self.number(index, margin))\(owner)\(step.title)".visible().clipped(to: width)
-      } + endings
-    }
-    let columns = diagram.processes.indices.map { margin + $0 * gap }
-    func row() -> TextRow {
-      var row = TextRow(width: width)
-      for column in columns { row.put("│", at: column) }
-      return row
-    }
-    var header = TextRow(width: width)
-    for (column, name) in zip(columns, diagram.processes) {
-      header.put(name.visible().clipped(to: gap - 1), at: column)
-    }
-    var lines = [header.text]
-    func draw(_ isHere: (SequenceDiagram.Message) -> Bool) {
-      for message in diagram.messages where isHere(message) && message.sender != message.receiver {
-        var arrow = row()
-        arrow.draw(message, from: columns[message.sender], to: columns[message.receiver], margin: margin)
-        lines.append(arrow.text)
-      }
-    }
-    for (index, step, isRun) in trace.foldedSteps {
-      draw { $0.receivedAt == index }
-      var line = row()
-      line.put(Self.number(index, margin), at: 0)
-      line.put(step.title.visible(), of: (isRun ? nil : diagram.owners[index]).map { columns[$0] }, from: margin)
-      lines.append(line.text)
-      draw { $0.sentAt == index && $0.receivedAt == nil }
-      if index == trace.loop && index < trace.steps.count - 1 { lines.append("then, again and again:") }
-    }
-    return lines + endings
+  init(_ trace: Report.Trace, width: Int) {
+    self.trace = trace
+    self.width = max(width, 12)
+    diagram = SequenceDiagram(trace)
+    margin = "\(trace.steps.count)".count + 2
+    gap = min(32, (width - margin) / max(1, diagram.processes.count))
+    columns = gap < 6 ? [] : Array(stride(from: margin, to: margin + gap * diagram.processes.count, by: gap))
   }
 
-  private static func number(_ index: Int, _ margin: Int) -> String {
-    let text = "\(index + 1). "
-    return String(repeating: " ", count: max(0, margin - text.count)) + text
+  var lines: [String] {
+    let arrows = columns.isEmpty ? [] : diagram.messages.filter { $0.sender != $0.receiver }
+    let departures = Dictionary(grouping: arrows, by: \.sentAt)
+    let arrivals = Dictionary(grouping: arrows, by: \.receivedAt)
+    var lines = header.map(\.text)
+    for (index, step, isRun) in trace.foldedSteps {
+      let sent = departures[index] ?? []
+      let notes = index == 0 ? constantParts : changes(of: step, showsSent: sent.count < step.interaction.sent.count)
+      var rows = (arrivals[index] ?? []).flatMap(draw)
+      rows += draw(step, number: index + 1, owner: isRun ? nil : diagram.owners[index], notes: notes)
+      lines += (rows + sent.filter { $0.receivedAt == nil }.flatMap(draw)).map(\.text)
+      if index == trace.loop && index < trace.steps.count - 1 { lines.append("then, again and again:") }
+    }
+    return lines + TraceListing(trace: trace).endings + legend
+  }
+
+  private var header: [TextRow] {
+    let names = zip(columns, diagram.headings).map { _, heading in
+      heading.visible().split(separator: " ").map(String.init).flowed(to: gap - 1, separator: "")
+    }
+    var rows = Array(repeating: TextRow(width: width), count: names.map(\.count).max() ?? 0)
+    for (column, lines) in zip(columns, names) {
+      for (row, line) in zip(rows.indices.suffix(lines.count), lines) { rows[row].put(line, at: column) }
+    }
+    return rows
+  }
+
+  private var legend: [String] {
+    let texts = trace.steps.map(\.title) + diagram.messages.map(\.text)
+    let omitted = trace.presentation.defaults.filter { field in
+      texts.contains { $0.contains(field) && !trace.brief($0).contains(field) }
+    }
+    return omitted.isEmpty
+      ? [] : ["messages leave out (\(omitted.joined(separator: ", ")))".visible()].flowed(to: width, separator: "")
+  }
+
+  /// The parts of the initial state that no change shows. A change of one entry shows all that are equal.
+  private var constantParts: [String] {
+    let changed = Set(trace.steps.lazy.flatMap(\.changes).map { Value.field(of: $0.path) })
+    let entries = Dictionary(grouping: trace.openingLines) { Value.field(of: $0.path) }
+    let shown = changed.filter { Set(entries[$0]?.map(\.text) ?? []).count <= 1 }
+    let hidden = trace.presentation.bookkeeping + trace.presentation.networks + shown
+    return Report.Line.summary(of: trace.openingLines.filter { !hidden.covers($0.path) }).map {
+      "\($0.path): \($0.text)"
+    }
+  }
+
+  /// - Parameter showsSent: Whether some message of the step has no arrow.
+  private func changes(of step: Report.Step, showsSent: Bool) -> [String] {
+    if step.state.isNull { return ["the specification fails here"] }
+    return step.changes.compactMap { change in
+      guard (trace.presentation.bookkeeping + trace.presentation.networks).covers(change.path) else {
+        return change.text(.plain)
+      }
+      var sent = change
+      sent.removed = []
+      return showsSent && !sent.added.isEmpty ? sent.text(.plain) : nil
+    }
+  }
+
+  /// A row with the lines of the processes, and a text over them.
+  private func row(_ text: String = "", at start: Int = 0) -> TextRow {
+    var row = TextRow(width: width)
+    for column in columns { row.put("│", at: column) }
+    if !text.isEmpty { row.put(" \(text) ", at: start - 1) }
+    return row
+  }
+
+  /// A dot in the column of the process, and the text on the side that has room for it.
+  private func draw(_ step: Report.Step, number: Int, owner: Int?, notes: [String]) -> [TextRow] {
+    let name = columns.isEmpty ? owner.map { "\(diagram.processes[$0]): " } ?? "" : ""
+    let remark = number == 1 ? trace.omission : step.fault.map { "fault: \($0)" }
+    let title = trace.brief(name + step.title + (remark.map { " (\($0))" } ?? ""))
+    let notes = notes.map { $0.visible() }
+    let column = columns.isEmpty ? margin - 2 : columns[owner ?? 0]
+    let right = width - column - 2
+    let left = column - margin - 3
+    let isLeft = left > right && (title.width > right || notes.contains { $0.width + 2 > right })
+    let room = isLeft ? left : right
+    let texts =
+      [title].flowed(to: room, separator: "")
+      + notes.flowed(to: room - 2, separator: ";").map { isLeft ? $0 : "  " + $0 }
+    var rows = texts.map { row($0, at: isLeft ? column - 1 - $0.width : column + 2) }
+    rows[0].put("\(number).", at: margin - 2 - "\(number)".count)
+    if owner != nil && !columns.isEmpty { rows[0].put("●", at: column) }
+    return rows
+  }
+
+  /// An arrow, dashed if the message is still on its way at the end. Text that has no room on it stands beside or above it.
+  private func draw(_ message: SequenceDiagram.Message) -> [TextRow] {
+    let isRightward = message.sender < message.receiver
+    let left = columns[min(message.sender, message.receiver)] + 1
+    let right = columns[max(message.sender, message.receiver)] - 1
+    let isOpen = message.receivedAt == nil
+    var arrow = row()
+    arrow.put(String(repeating: isOpen ? "┄" : "─", count: right - left + 1), at: left)
+    let heads = isOpen ? ["▷", "◁"] : message.isLost ? ["✗", "✗"] : ["▶", "◀"]
+    arrow.put(heads[isRightward ? 0 : 1], at: isRightward ? right : left)
+    let label = trace.brief(message.text)
+    let fits = label.width + 4 <= right - left
+    if fits { arrow.put(" \(label) ", at: left + (right - left - label.width - 2) / 2 + (isRightward ? 0 : 1)) }
+    let parts = [fits ? nil : label, message.departure].compactMap { $0 }
+    let note = parts.joined(separator: ", ")
+    if note.isEmpty { return [arrow] }
+    if right + 3 + note.width <= width {
+      arrow.put("\(note) ", at: right + 3)
+    } else if left - 2 - note.width >= margin + 2 {
+      arrow.put(" \(note) ", at: left - 3 - note.width)
+    } else {
+      let start = max(margin + 2, min(left + 1, width - note.width))
+      return parts.flowed(to: width - start, separator: ",").map { row($0, at: start) } + [arrow]
+    }
+    return [arrow]
   }
 }
 
@@ -69,7 +159,7 @@ private struct TextRow {
   mutating func put(_ string: String, at column: Int) {
     var column = column
     for character in string {
-      let width = character.columns
+      let width = character.width
       guard column >= 0, column + width <= cells.count else { return }
       cells[column] = String(character)
       if width == 2 { cells[column + 1] = "" }
@@ -77,80 +167,9 @@ private struct TextRow {
     }
   }
 
-  /// Puts a step into the column of its process: a dot, and its title where there is room for it, on the right or on the left.
-  ///
-  /// - Parameters:
-  ///   - column: Nil for a step of nobody.
-  ///   - margin: Where the first process has its column.
-  mutating func put(_ title: String, of column: Int?, from margin: Int) {
-    guard let column else {
-      return put(title.clipped(to: cells.count - margin - 2) + " ", at: margin + 2)
-    }
-    let (left, right) = (column - margin - 1, cells.count - column - 2)
-    if title.columns > right && left > right {
-      let text = title.clipped(to: left)
-      put(" \(text) ●", at: column - text.columns - 2)
-    } else {
-      put("● \(title.clipped(to: right)) ", at: column)
-    }
-  }
-
-  /// Draws an arrow, dashed if the message is still on its way when the trace ends. What has no room on the arrow stands
-  /// beside it.
-  mutating func draw(_ message: SequenceDiagram.Message, from sender: Int, to receiver: Int, margin: Int) {
-    let (left, right) = (min(sender, receiver) + 1, max(sender, receiver) - 1)
-    let isOpen = message.receivedAt == nil
-    put(String(repeating: isOpen ? "┄" : "─", count: right - left + 1), at: left)
-    let heads = isOpen ? ["▷", "◁"] : message.isLost ? ["✗", "✗"] : ["▶", "◀"]
-    put(heads[sender < receiver ? 0 : 1], at: sender < receiver ? right : left)
-    let (shaft, label) = (right - left, message.text.visible())
-    let (before, after) = (left - margin - 3, cells.count - right - 3)
-    let isBeside = label.columns > shaft - 4 && max(before, after) > shaft - 4
-    let note = [isBeside ? label : nil, message.departure].compactMap { $0 }.joined(separator: ", ")
-    if note.columns > after && before > after {
-      let text = note.clipped(to: before)
-      put(" \(text) ", at: left - text.columns - 3)
-    } else if !note.isEmpty {
-      put("\(note.clipped(to: after)) ", at: right + 3)
-    }
-    guard shaft >= 7, !isBeside else { return }
-    let text = " \(label.clipped(to: shaft - 4)) "
-    put(text, at: left + (shaft - text.columns) / 2 + (sender < receiver ? 0 : 1))
-  }
-
   var text: String {
     var text = cells.joined()
     while text.last == " " { text.removeLast() }
     return text
-  }
-}
-
-extension Character {
-  /// The width in terminal columns: two for wide letters and emoji.
-  fileprivate var columns: Int {
-    guard let scalar = unicodeScalars.first else { return 0 }
-    if scalar.properties.isEmojiPresentation || unicodeScalars.contains("\u{FE0F}") { return 2 }
-    return switch scalar.value {
-    case 0x1100...0x115F, 0x2E80...0x303E, 0x3041...0xA4CF, 0xAC00...0xD7A3, 0xF900...0xFAFF, 0xFE30...0xFE6F,
-      0xFF00...0xFF60, 0xFFE0...0xFFE6, 0x1F300...0x1F64F, 0x1F900...0x1F9FF, 0x20000...0x3FFFD:
-      2
-    default: 1
-    }
-  }
-}
-
-extension String {
-  fileprivate var columns: Int { reduce(0) { $0 + $1.columns } }
-
-  /// The text, shortened to a width.
-  fileprivate func clipped(to room: Int) -> String {
-    if columns <= room { return self }
-    var (text, used) = ("", 0)
-    for character in self {
-      used += character.columns
-      if used > room - 1 { break }
-      text.append(character)
-    }
-    return room > 0 ? text + "…" : ""
   }
 }

@@ -40,7 +40,7 @@ struct TraceDiagram {
     head: [String], participant: (Int, String) -> String, note: ([Int], String) -> String,
     message: (Int, Int, Fate, String) -> String, loop beginning: String, end: String
   ) -> [String] {
-    let names = diagram.processes.isEmpty ? ["system"] : diagram.processes
+    let names = diagram.processes.isEmpty ? ["system"] : diagram.headings
     var lines = head + names.enumerated().map { participant($0, $1) }
     let everybody = names.count == 1 ? [0] : [0, names.count - 1]
     let isLoop = trace.loop.map { $0 < trace.steps.count - 1 } ?? false

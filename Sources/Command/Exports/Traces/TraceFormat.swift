@@ -29,10 +29,10 @@ public enum TraceFormat: String, CaseIterable, Sendable {
 struct TraceListing {
   let trace: Report.Trace
 
-  /// One line for each change of a step. For the first step, the whole state.
+  /// One line for each change of a step. For the first step, the initial state.
   func changeLines(at index: Int) -> [String] {
     index == 0
-      ? Report.Line.summary(of: trace.steps[0].lines).map { "\($0.path): \($0.text)" }
+      ? Report.Line.summary(of: trace.openingLines).map { "\($0.path): \($0.text)" }
       : trace.steps[index].changes.map { $0.text(.plain) }
   }
 

@@ -55,7 +55,7 @@ package final class DeadValueCheck {
     let otherTargets = others.map { $0.target.changed(by: removal.remove) }
     guard let dropper = removal.dropper else {
       return steps.map(\.choice) == others.map(\.choice) && targets == otherTargets
-        && (steps.contains { !system.actions[$0.choice.action].isCrash }
+        && (!system.isStuck { action in steps.contains { $0.choice.action == action } }
           || system.mayStop(state) == system.mayStop(image))
     }
     return dropper.receipts(in: state, of: system)?.state == image && Set(targets).isSubset(of: otherTargets + [image])

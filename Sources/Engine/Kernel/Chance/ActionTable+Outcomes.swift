@@ -112,7 +112,11 @@ package final class OutcomeTable {
 
   /// `Toss(p0)`, without what is drawn.
   package func title(of ordinal: Int, in state: UnsafeRawPointer) -> String {
-    TransitionSystem.title(action.name, action.arguments(state, instance(of: ordinal, in: state)))
+    TransitionSystem.title(action.name, arguments(of: ordinal, in: state))
+  }
+
+  func arguments(of ordinal: Int, in state: UnsafeRawPointer) -> [Value] {
+    action.arguments(state, instance(of: ordinal, in: state))
   }
 
   /// All outcomes of an instance are the same instance, for fairness and for logs.

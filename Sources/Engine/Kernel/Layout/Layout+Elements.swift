@@ -62,6 +62,14 @@ extension Layout {
     }
   }
 
+  /// Values to try: all if they are few, and of an integer some small ones and a large one.
+  var samples: [[UInt8]] {
+    guard case .integer = kind else { return allValues ?? fewValues }
+    return (Array(0...16) + [1 << (4 * size + 2)]).map { (number: Int) in
+      withUnsafeBytes(of: number) { Array($0.prefix(size)) }
+    }
+  }
+
   /// Nil if there are more than 256.
   private var allValues: [[UInt8]]? {
     let zero = [UInt8](repeating: 0, count: size)

@@ -22,6 +22,9 @@ public indirect enum Value: Equatable {
   /// An optional without a value.
   package static var absent: Value { .name("nil") }
 
+  /// The argument of a step that serves a request whose caller no longer waits. JSON and saved runs have this text.
+  package static var lateRequest: Value { .name("too late") }
+
   public struct Field: Equatable {
     public var name: String
     public var value: Value
@@ -141,6 +144,16 @@ extension Value {
   package static func path(_ path: String, _ name: String, _ index: Int) -> String {
     let name = name.isEmpty ? "\(index)" : name
     return path.isEmpty ? name : "\(path).\(name)"
+  }
+
+  /// A path without its indices: `node.role` of `node[n1].role`.
+  package static func field(of path: String) -> String {
+    var depth = 0
+    return path.filter { character in
+      if character == "[" { depth += 1 }
+      defer { if character == "]" { depth -= 1 } }
+      return depth == 0
+    }
   }
 
   /// The elements of `left` that are not in `right`, counted as often as they occur.

@@ -195,6 +195,7 @@ extension CheckResult {
     isSymmetric = system.isSymmetric
     isReduced = system.relation != nil
     facts.start = system.start
+    facts.lemmas = system.lemmas
     remarks = system.remarks
     questions = system.quantities.map(\.question)
     facts.hasChance = system.hasChance

@@ -10,6 +10,7 @@ package struct SearchFacts: Equatable, Sendable {
   /// The networks whose dead messages it has received at once.
   package var deadMessages: [String] = []
   package var ghosts: [GhostField] = []
+  package var lemmas: [String] = []
   /// Whether draws were treated as choices, or rates left out.
   package var hasChance: Bool = false
   /// The view on which the verdict rests.

@@ -93,12 +93,8 @@ package struct SuccessorScan {
   /// Whether nothing but the crash of a role can happen in a state in which the system may not stop.
   package func isDeadlock(_ state: [UInt64]) -> Bool {
     unlessFailing { () -> Bool? in
-      var isStuck = true
-      forEachSuccessor(of: state) { choice, _ in
-        isStuck = system.actions[choice.action].isCrash
-        return isStuck
-      }
-      return isStuck && !evaluating { system.mayStop(state) }
+      system.isStuck { action in !forEachSuccessor(of: state, action: action) { _, _ in false } }
+        && !evaluating { system.mayStop(state) }
     } ?? false
   }
 

@@ -17,6 +17,9 @@ public struct TransitionSystem {
   public var actions: [ActionTable]
   public var properties: [PropertyTable]
   package var quantities: [QuantityTable] = []
+  /// The names of the properties that are declared as lemmas.
+  package var lemmas: [String] = []
+  package var prefixes: UniquePrefixes = UniquePrefixes([])
   /// Computed values that traces show beside the state.
   public var views: [StateView] = []
   /// The state constraint: states outside are checked but neither counted nor explored further.
@@ -122,6 +125,11 @@ extension TransitionSystem {
   /// The names of the actions that the user knows of.
   package var actionNames: [String] { actions.filter { !$0.isImplicit }.map(\.name) }
 
+  /// Whether nothing but the crash of a role can happen, given which actions are enabled.
+  package func isStuck(_ isEnabled: (_ action: Int) -> Bool) -> Bool {
+    actions.indices.allSatisfy { actions[$0].isCrash || !isEnabled($0) }
+  }
+
   /// The states of a path with the numbers that traces show for counters; nil where those are the numbers that are stored.
   func growingStates(_ path: Path) -> [[UInt64]]? { growth?(initialStates[path.initial], path.choices) }
 
@@ -200,6 +208,8 @@ public struct ActionTable {
   package var actor: ((_ state: UnsafeRawPointer, _ ordinal: Int, _ arguments: [Value]) -> String)?
   /// The actor, if the specification names one for all instances.
   package var actorName: String?
+  /// The type of the actor, if the specification computes it.
+  package var actorType: Any.Type?
   /// Of a step of a program or a service: the offset in the state of the message that an instance takes, if it takes one.
   /// It drops all other messages that it removes.
   package var messageOffset: ((_ state: UnsafeRawPointer, _ ordinal: Int) -> Int?)?

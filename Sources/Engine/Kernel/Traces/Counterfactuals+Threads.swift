@@ -17,10 +17,20 @@ extension Counterfactuals {
     let servers = blockedServers()
     return zip(threads, simple).compactMap { thread, simple in
       if simple == nil && idle.contains(thread.offset) { return nil }
-      let name = thread.path.hasSuffix(".at") ? String(thread.path.dropLast(3)) : thread.path
       let condition = simple ?? condition(for: thread, by: plainParts, triesPairs: true)
-      return "\(name) waits at \"\(line(of: thread))\"" + (condition.map { ", and could go on if \($0)" } ?? "")
+      return "\(thread.threadName) waits at \"\(line(of: thread))\""
+        + (condition.map { ", and could go on if \($0)" } ?? "")
     } + servers
+  }
+
+  /// Says where a thread is: `client[c0] is at "read"`.
+  func position(of thread: Part, assertion: String? = nil) -> String {
+    let line = line(of: thread)
+    if ["done", "crashed"].contains(line) { return "\(thread.threadName) has \(line == "done" ? "finished" : line)" }
+    // The line of an assertion has its name, behind its procedures and before the number of a repetition.
+    let unnumbered = String(line.reversed().drop(while: \.isNumber).drop { $0 == " " }.reversed())
+    let isAssertion = assertion.map { name in [line, unnumbered].contains { ".\($0)".hasSuffix(".\(name)") } } ?? false
+    return "\(thread.threadName) \(isAssertion ? "has reached the assertion" : "is at \"\(line)\"")"
   }
 
   /// The actions of roles and servers.
@@ -70,6 +80,8 @@ extension Counterfactuals {
 
 extension Counterfactuals.Part {
   var isProgramCounter: Bool { if case .line? = layout.feature { true } else { false } }
+
+  var threadName: String { path.hasSuffix(".at") ? String(path.dropLast(3)) : path }
 
   /// The value of a program counter behind its last line.
   fileprivate var noLine: UInt8 { if case .ordinal(let lines) = layout.kind { UInt8(lines.count) } else { .max } }

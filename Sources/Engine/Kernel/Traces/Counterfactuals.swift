@@ -120,8 +120,9 @@ final class Counterfactuals {
 
   /// `phase[rm0] = aborted`; of messages and the like only those without which it would be true: `msgs contains vote(a0), vote(a1)`.
   /// Of a set that is too small, the few elements with any of which it would be true: `votes lacks n1`.
-  func text(of index: Int, _ holds: @escaping (UnsafeRawPointer) -> Bool) -> String {
+  func text(of index: Int, against property: String, _ holds: @escaping (UnsafeRawPointer) -> Bool) -> String {
     let part = parts[index]
+    if part.isProgramCounter { return position(of: part, assertion: property) }
     let own = bytes(of: part, in: own)
     let value = value(own, of: part)
     if value.elements.isEmpty, let meaning = part.layout.emptyMeans { return "\(part.path) = \(value), as \(meaning)" }
@@ -138,6 +139,9 @@ final class Counterfactuals {
   func text(of index: Int, since before: [UInt64]) -> String {
     let part = parts[index]
     let (old, new) = (value(bytes(of: part, in: before), of: part), value(bytes(of: part, in: own), of: part))
+    if part.isProgramCounter {
+      return old == new ? position(of: part) : "\(part.threadName) went from \"\(old)\" to \"\(new)\""
+    }
     guard let change = Value.changes(from: old, to: new, path: part.path).first else { return "\(part.path) = \(new)" }
     switch change.kind {
     case .replaced(let before, let after): return "\(change.path) changed from \(before) to \(after)"

@@ -97,12 +97,19 @@ public struct GuidedExecution {
     let shown = shownState
     let actions = system.actions.map { pattern.concerns($0.name) }
     return successors(atMost: 1_000_000).filter { choice, _, _ in
-      actions[choice.action]
-        && [
-          system.title(of: choice, in: shown),
-          system.actions[choice.action].outcomes?.title(of: choice.ordinal, in: shown),
-        ]
-        .contains { $0.map { pattern.matches(system.actions[choice.action].name, title: $0) } ?? false }
+      actions[choice.action] && matches(pattern, choice, in: shown)
+    }
+  }
+
+  /// A scenario can leave out what a step draws. It can also spell the step as earlier releases did.
+  private func matches(_ pattern: TitlePattern, _ choice: Path.Choice, in state: UnsafePointer<UInt64>) -> Bool {
+    let action = system.actions[choice.action]
+    let lists = [action.arguments(state, choice.ordinal), action.outcomes?.arguments(of: choice.ordinal, in: state)]
+    return lists.compactMap { $0 }.contains { arguments in
+      let released = TransitionSystem.verbatimTitle(action.name, arguments.map(system.prefixes.shortening))
+      return [TransitionSystem.title(action.name, arguments), released].contains {
+        pattern.matches(action.name, title: $0)
+      }
     }
   }
 
@@ -143,16 +150,14 @@ public struct GuidedExecution {
       let trial = Counterfactuals(system, of: state, among: states)
       defer { trial.end() }
       for action in actions {
-        let condition = trial.condition(for: action) { [system] choice, state in
-          pattern.matches(system.actions[action].name, title: system.title(of: choice, in: state))
-        }
+        let condition = trial.condition(for: action) { matches(pattern, $0, in: $1) }
         guard let condition else { continue }
         reasons.append("\(text) could happen if \(condition)")
         break
       }
     }
     if let budget = system.faultLimits?.budget, actions.contains(where: { system.actions[$0].fault != nil }) {
-      reasons.append("it can be a fault, and the budget for faults is \(budget)")
+      reasons.append("it can be a fault, and the model is checked \(budget.phrase)")
     }
     let steps = steps(atMost: 1_000)
     let alike = steps.filter { pattern.concerns($0.action) }

@@ -35,11 +35,16 @@ public struct Interaction: Equatable, Sendable {
 
 extension Trace {
   /// One for each step. Linear in the length of the trace, the size of a state, and the number of messages on their way.
-  public var interactions: [Interaction] {
-    guard let system else { return steps.map { _ in Interaction() } }
+  public var interactions: [Interaction] { diagram.interactions }
+
+  package var diagram: (interactions: [Interaction], presentation: TracePresentation) {
+    var presentation = TracePresentation(self)
+    guard let system else { return (steps.map { _ in Interaction() }, presentation) }
     var conversation = Conversation(InteractionFinder(system))
     for (index, step) in steps.enumerated() { conversation.add(step, from: index > 0 ? steps[index - 1].state : nil) }
-    return conversation.finished()
+    presentation.origins = conversation.origins
+    presentation.defaults = TracePresentation.defaults(of: conversation.sentValues)
+    return (conversation.finished(), presentation)
   }
 }
 
@@ -60,9 +65,13 @@ private struct Conversation {
   /// By case of a message, who has received such messages.
   private var receivers: [String: Set<String>] = [:]
 
+  private(set) var origins: [[Int?]] = []
+  private(set) var sentValues: [Value] = []
+
   init(_ finder: InteractionFinder) { self.finder = finder }
 
   mutating func add(_ step: Trace.Step, from before: Value?) {
+    origins.append([])
     guard let before else { return interactions.append(Interaction()) }
     let exchange = finder.exchange(of: step, from: before)
     var interaction = Interaction()
@@ -79,6 +88,7 @@ private struct Conversation {
     for (position, letter) in exchange.sent.enumerated() {
       interaction.sent.append(letter.message)
       interaction.sent[position].sender = letter.message.sender ?? interaction.process
+      sentValues.append(letter.value)
       underWay.append(Flight(letter: letter, sentAt: (number, position)))
     }
     interactions.append(interaction)
@@ -97,9 +107,13 @@ private struct Conversation {
     return process == sender ? Interaction.server : process
   }
 
-  /// The oldest copy that is on its way.
+  /// The oldest copy on its way that the letter can be.
   private func flight(of letter: InteractionFinder.Letter) -> Int? {
-    underWay.firstIndex { $0.letter.value == letter.value }
+    let copies = underWay.indices.lazy.filter { index in
+      let other = underWay[index].letter
+      return other.value == letter.value && (letter.connection == nil || other.connection == letter.connection)
+    }
+    return copies.dropFirst(letter.olderCopies).first ?? copies.last
   }
 
   private func message(_ flight: Flight) -> Interaction.Message {
@@ -112,7 +126,9 @@ private struct Conversation {
     var found = letter.message
     found.receiver = found.receiver ?? receiver
     if let receiver { receivers[letter.kind, default: []].insert(receiver) }
-    guard let index = flight(of: letter) else { return found }
+    let index = flight(of: letter)
+    origins[place.step].append(index.map { underWay[$0].sentAt.step })
+    guard let index else { return found }
     var flight = letter.stays ? underWay[index] : underWay.remove(at: index)
     // The message of a service has its label only where it is sent.
     if let receiver { receivers[flight.letter.kind, default: []].insert(receiver) }

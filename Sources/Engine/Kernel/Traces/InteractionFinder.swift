@@ -11,6 +11,9 @@ package struct InteractionFinder {
     var canBeReceived = true
     /// Whether it is still there after the step that receives it.
     var stays = false
+    var connection: [Int]?
+    /// How many messages that look the same were sent earlier on its connection, and are passed over.
+    var olderCopies: Int = 0
 
     var isUnaddressed: Bool { canBeReceived && message.sender == nil && message.receiver == nil }
 
@@ -109,6 +112,7 @@ package struct InteractionFinder {
     }
     exchange.received = [own].compactMap { $0 } + (action.messageOffset == nil ? others : [])
     exchange.dropped = action.messageOffset == nil ? [] : others
+    exchange.addConnections(of: step)
     let named = step.actor ?? process(action, step.arguments)
     (exchange.process, exchange.isNamed) = (named ?? (owners.count == 1 ? owners[0] : nil), named != nil)
     return exchange

@@ -12,23 +12,24 @@ extension Trace {
   ///
   /// - Parameter names: What the execution violates: properties, or `deadlock`.
   package mutating func addReasons(against names: [String], of system: TransitionSystem) {
-    for name in names {
-      for reason in reasons(against: name, of: system) where !reasons.contains(reason) { reasons.append(reason) }
-    }
-  }
-
-  private func reasons(against name: String, of system: TransitionSystem) -> [String] {
-    let property = system.properties.first { $0.name == name }
-    guard loop == nil, property?.refinement == nil, steps.last?.state != nil else { return [] }
+    guard !names.isEmpty, steps.last?.state != nil else { return }
     var states: [[UInt64]] = []
     // A ghost field that the search has left out can overflow on the way.
-    ignoringTraps { states = system.growingStates(path) ?? (try? path.states(in: system)) ?? [] }
-    guard let last = states.last else { return [] }
+    ignoringTraps { [path] in states = system.growingStates(path) ?? (try? path.states(in: system)) ?? [] }
+    guard !states.isEmpty else { return }
+    irrelevantFields = fields(irrelevantTo: names, of: system, states)
+    reasons = (reasons + names.flatMap { reasons(against: $0, of: system, states) }).withoutRepetitions
+  }
+
+  private func reasons(against name: String, of system: TransitionSystem, _ states: [[UInt64]]) -> [String] {
+    let property = system.properties.first { $0.name == name }
+    guard loop == nil, property?.refinement == nil, let last = states.last else { return [] }
     switch property?.writtenPredicate ?? property?.predicate {
     case .always(let holds):
       let trial = Counterfactuals(system, of: last, among: states)
       defer { trial.end() }
-      return because(trial.decisiveParts { holds($0) }.map { trial.text(of: $0) { holds($0) } }, isOver: trial.isOver)
+      return because(
+        trial.decisiveParts { holds($0) }.map { trial.text(of: $0, against: name) { holds($0) } }, isOver: trial.isOver)
     case .step(let holds): return states.count > 1 ? reasons(against: holds, states, system) : []
     case .sometimes, .possible, .temporal: return []
     // The deadlock is declared nowhere.

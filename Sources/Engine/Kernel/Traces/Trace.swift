@@ -16,6 +16,8 @@ public struct Trace {
     package var actor: String?
     package var receivedMessage: Value?
     package var isTick = false
+    var receivedOffset: Int?
+    var envelopes: (before: [ServiceMessage], after: [ServiceMessage]) = ([], [])
 
     package init(action: String?, arguments: [Value], fault: FaultKind? = nil, state: Value? = nil, changes: [Change]) {
       self.action = action
@@ -33,6 +35,8 @@ public struct Trace {
   public var loop: Int?
   /// Lines that say which parts of the last state make it a counterexample, if single parts decide.
   public var reasons: [String] = []
+  /// The fields that a reader of a counterexample does not need to see in its initial state.
+  var irrelevantFields: [String] = []
   /// How much there is to read, where the execution was chosen for that among all of its length.
   public var simplicity: Simplicity?
   /// Replays this execution: `distcheck SPEC --replay TOKEN`.
@@ -79,15 +83,22 @@ extension Trace {
     self.path = path
     self.system = system
     token = ReplayToken(path, failing: failing, fingerprint: system.fingerprint)
+    let services = system.layout.sites { $0 == .service }
+    steps[0].envelopes.after = ServiceMessage.all(of: services, in: shown[0])
     for (number, choice) in path.choices.enumerated() {
       if control?.pointee.isLeft ?? false { throw .stopped }
       let after = system.shownValue(of: shown[number + 1]).sharing(with: value)
       var step = Step(choice, in: shown[number], of: system)
       (step.state, step.changes) = (after, Value.changes(from: value, to: after))
+      step.envelopes = (steps[number].envelopes.after, ServiceMessage.all(of: services, in: shown[number + 1]))
       steps.append(step)
       value = after
     }
-    if let failing { steps.append(Step(failing, in: shown.last!, of: system)) }
+    if let failing {
+      var step = Step(failing, in: shown.last!, of: system)
+      step.envelopes.before = steps[path.choices.count].envelopes.after
+      steps.append(step)
+    }
     lastState = states.last!
   }
 
@@ -114,7 +125,8 @@ extension Trace.Step {
       action: action.name, arguments: action.arguments(state, ordinal), fault: action.fault(of: ordinal, in: state),
       changes: [])
     (actor, isTick) = (action.actor?(state, ordinal, arguments), action.isTick)
-    receivedMessage = action.messageOffset?(state, ordinal).flatMap { system.layout.element(at: $0, in: state) }
+    receivedOffset = action.messageOffset?(state, ordinal)
+    receivedMessage = receivedOffset.flatMap { system.layout.element(at: $0, in: state) }
   }
 }
 
@@ -137,6 +149,13 @@ extension TransitionSystem {
   }
 
   package static func title(_ action: String, _ arguments: [Value]) -> String {
+    // "Too late" would suggest that the request has no effect.
+    verbatimTitle(action, arguments.map { $0 == .lateRequest ? .name(lateRequestTitle) : $0 })
+  }
+
+  package static let lateRequestTitle: String = "late request"
+
+  static func verbatimTitle(_ action: String, _ arguments: [Value]) -> String {
     switch arguments.count {
     case 0: action
     // A message that is a struct has one pair of parentheses.

@@ -133,6 +133,7 @@ struct ExploreTask: ModelTask {
       return property.predicate
     }
     guard let text = request.condition else { return nil }
+    let system = system.prefixes.occur(in: text) ? system : system.withShortPrefixes
     do throws(FieldCondition.Mistake) {
       let condition = try FieldCondition(text, of: system.shownShape)
       return .sometimes { state in

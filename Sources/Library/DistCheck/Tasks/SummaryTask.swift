@@ -18,7 +18,7 @@ struct SummaryTask: ModelTask {
     }
     let graph: StateGraph
     do throws(StateGraph.Obstacle) {
-      graph = try StateGraph(system, limit: request.maxStates) { ce_interrupted() }
+      graph = try StateGraph(system.withShortPrefixes, limit: request.maxStates) { ce_interrupted() }
     } catch {
       switch error {
       case .tooManyStates: return channel.send(.summary(nil))

@@ -104,7 +104,7 @@ struct Receipts {
       let isLate = lateOffset.map { message.load(fromByteOffset: $0, as: UInt8.self) & 1 != 0 } ?? false
       return [namedTakers?.value(k % takerCount)].compactMap { $0 }
         + zip(parameters, layouts).compactMap { $1?.value(at: message + $0.offset) }
-        + (isLate ? [.name("too late")] : []) + (isDuplication ? [.name("and it stays")] : [])
+        + (isLate ? [.lateRequest] : []) + (isDuplication ? [.name("and it stays")] : [])
     }
     if action.fault == nil { (action.fault, action.isFaulty) = (.duplication, { receipt($1, in: $0).isDuplication }) }
     action.takesMessage = { state, k in

@@ -15,7 +15,10 @@ struct LoweredService {
   private(set) var outlived: [LoweredRole] = []
 
   /// Nil for one that nothing uses.
-  init?(_ site: Layout.Site, _ roles: [LoweredRole], _ allServes: [Serve], _ initialStates: [[UInt64]])
+  init?(
+    _ site: Layout.Site, _ roles: [LoweredRole], _ allServes: [Serve], _ prefixes: UniquePrefixes,
+    _ initialStates: [[UInt64]]
+  )
     throws(SpecificationError)
   {
     self.site = site
@@ -64,7 +67,7 @@ struct LoweredService {
     isCorrected = hasOrder && (canClose || table.areSeveral)
     addresses.marksEnds = hasOrder && canClose
     addresses.callers = callers.map {
-      ($0.name, $0.declaration.isSingle ? nil : try? Layout.of($0.declaration.identity))
+      ($0.name, $0.declaration.isSingle ? nil : try? prefixes.applied(to: Layout.of($0.declaration.identity)))
     }
     addresses.server = answering.isEmpty ? site.field : Interaction.anyServer
     guard declaration.isMethod else { return }

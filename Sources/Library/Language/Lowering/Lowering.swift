@@ -145,8 +145,11 @@ extension TransitionSystem {
     for entry in entries { try entry.table.validateParameters() }
     if states.isEmpty { throw .noInitialState }
     if entries.isEmpty { throw .noActions }
+    let named = entries.flatMap { $0.table.parameterTypes + [$0.table.actorType].compactMap { $0 } }
+    let identities = named.filter { $0 is any AnyID.Type }.compactMap { try? Layout.of($0).identity }
+    let prefixes = UniquePrefixes(declaredLayout.identityKinds + identities)
     let programs = try ProgramLowering(
-      entries.map { ($0.table, $0.declaration) }, declaredLayout, states, mayStop: mayStop)
+      entries.map { ($0.table, $0.declaration) }, declaredLayout, prefixes, states, mayStop: mayStop)
     let normalization = try Normalization(programs)
     let (layout, actionTables) = (normalization.layout, normalization.actions(wrappedBy: wrap))
     states = normalization.initialStates
@@ -168,7 +171,9 @@ extension TransitionSystem {
       properties: propertyTables,
       isWithinConstraint: isWithinConstraint, mayStop: programs.mayStop, interchangeable: kinds)
     self.assumptions = assumed.map(\.name)
-    self.views = views
+    self.views = views.map(prefixes.applied)
+    self.prefixes = prefixes
+    lemmas = declared.filter(\.isLemma).map(\.name)
     remarks = programs.remarks
     released = programs.released.map { .init(layout: Normalization.numbering($0.layout), actionCount: $0.actionCount) }
     describeParameter = { type in
@@ -236,6 +241,10 @@ extension TransitionSystem {
     return system
   }
 }
+
+private protocol AnyID {}
+
+extension ID: AnyID {}
 
 extension Layout {
   /// The value of a finite type, as a person sees it.

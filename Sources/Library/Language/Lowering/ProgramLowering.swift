@@ -17,9 +17,11 @@ struct ProgramLowering {
   private(set) var released: TransitionSystem.ReleasedForm?
 
   init(
-    _ entries: [(table: ActionTable, declaration: ActionDeclaration?)], _ layout: Layout, _ initialStates: [[UInt64]],
+    _ entries: [(table: ActionTable, declaration: ActionDeclaration?)], _ declared: Layout, _ prefixes: UniquePrefixes,
+    _ initialStates: [[UInt64]],
     mayStop: @escaping (UnsafeRawPointer) -> Bool
   ) throws(SpecificationError) {
+    let layout = prefixes.applied(to: declared)
     (self.layout, self.initialStates) = (layout, initialStates)
     self.mayStop = mayStop
     try lowerRoles(entries.compactMap { if case .role(let role)? = $0.declaration { role } else { nil } })
@@ -28,7 +30,7 @@ struct ProgramLowering {
     }
     var services: [LoweredService] = []
     for site in layout.sites(where: { $0 == .service }).sorted(by: { $0.offset < $1.offset }) {
-      if let service = try LoweredService(site, roles, serves, initialStates) { services.append(service) }
+      if let service = try LoweredService(site, roles, serves, prefixes, initialStates) { services.append(service) }
     }
     func complete(_ table: inout ActionTable, answering answered: ServiceDeclaration?) {
       services.first { $0.site.offset == answered?.offset }?.complete(&table)
@@ -62,6 +64,7 @@ struct ProgramLowering {
     }
     self.layout = services.reduce(self.layout) { $1.described(in: $0) }
     for (role, action) in last { add(action, of: role) }
+    actions = actions.map { [whole = self.layout] in prefixes.applied(to: $0, in: whole) { try? Layout.of($0) } }
     collectAssertions()
     for role in roles {
       let fields = services.filter { $0.outlived.contains { $0.name == role.name } }.map(\.site.field).joined(

@@ -11,6 +11,7 @@ extension Action {
     with {
       $0.actor = { _, _, _ in actor }
       $0.actorName = actor
+      $0.actorType = nil
     }
   }
 
@@ -18,6 +19,7 @@ extension Action {
   public func by<First: BitwiseCopyable, Actor: BitwiseCopyable>(_ actor: @escaping (First) -> Actor) -> Action {
     let arguments = InstanceArguments(table.identity)
     return with { table in
+      table.actorType = Actor.self
       table.actor = { state, k, _ in "\(Value(describing: actor(arguments[0, of: k, in: state])))" }
       if table.parameterTypes.first == First.self { return }
       table.refuse("by says that its first parameter is of type \(First.self), which it is not")

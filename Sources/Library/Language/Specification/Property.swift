@@ -2,10 +2,11 @@ import DistCheckKernel
 
 /// A claim about a specification: made by `Always`, `Step`, `Sometimes` and others.
 public struct Property<State: BitwiseCopyable> {
-  private let name: String
+  let name: String
   private let location: SourceLocation
   private let claim: Claim
   private var isStrengthening: Bool = false
+  fileprivate(set) var isLemma: Bool = false
 
   private enum Claim {
     case predicate(PropertyTable.Predicate)
@@ -162,6 +163,21 @@ public func AlwaysPossible<State: BitwiseCopyable>(
   _ name: String, file: String = #fileID, line: Int = #line, holds: @escaping (borrowing State) -> Bool
 ) -> Property<State> {
   Property(name, file, line, .possible { holds($0.assumingMemoryBound(to: State.self).pointee) })
+}
+
+/// Properties that support the protocol's guarantees. All are checked, but a summary only counts those that hold.
+@inlinable @inline(__always)
+public func Lemmas<State: BitwiseCopyable>(@PropertiesBuilder<State> _ body: () -> Properties<State>) -> Properties<
+  State
+> {
+  markedAsLemmas(body())
+}
+
+@usableFromInline
+func markedAsLemmas<State>(_ properties: Properties<State>) -> Properties<State> {
+  var lemmas = properties
+  for index in lemmas.indices { lemmas[index].isLemma = true }
+  return lemmas
 }
 
 @resultBuilder

@@ -106,6 +106,7 @@ extension ID: LayoutDescribing {
     var layout = Layout(
       typeName: "\(Self.self)", size: 1, stride: 1, kind: .ordinal((0..<size).map { .identity(name, $0) }),
       identity: kind)
+    if Kind.self != Singles.self { layout.identity?.prefix = name }
     if Kind.self is any DataKind.Type || ["Values", "Keys"].contains("\(Kind.self)") { layout.feature = .data }
     return layout
   }

@@ -21,7 +21,7 @@ extension Report {
         switch quantity.verdict {
         case .violated: "it violates \"\(quantity.name)\""
         case .holds: "that holds"
-        case .inconclusive, .leftOut: "\"\(quantity.name)\" is not settled"
+        case .inconclusive, .leftOut: "\"\(quantity.name)\" is undecided"
         }
       expectation.mismatches.append("expected \(expectation.outcome), but \(found)")
     }

@@ -12,7 +12,7 @@ public final class JSONRecorder: Recorder {
     case .simulated(let report, _): write(report.published)
     case .verified(let report, _): write(report.json)
     case .outcomes(let report, _): write(report.published)
-    case .proved(let report): write(report.json)
+    case .proved(let report): write(report.published)
     case .agreement(let report): write(report.json)
     case .explained(let reports, _): for report in reports { write(report.json) }
     case .fallacies(let report): write(report.json)
@@ -21,6 +21,17 @@ public final class JSONRecorder: Recorder {
     case .notChecked(let model): write(model.json)
     case .beganSweep, .endedSweep, .revised, .ended: break
     }
+  }
+}
+
+extension ProofReport {
+  fileprivate var published: JSON {
+    var copy = self
+    for (index, property) in properties.enumerated() {
+      copy.properties[index].step = property.step?.withoutPresentation
+      copy.properties[index].counterexample = property.counterexample?.withoutPresentation
+    }
+    return copy.json
   }
 }
 

@@ -26,8 +26,19 @@ public enum RunEvent {
   case notChecked(NotChecked)
   /// The verdict on a model is withdrawn, because another build disagrees.
   case revised(Report)
-  /// The last event: how many models were as expected, how many were not, and how many nightly models were left out.
+  /// The last event: how many models were as expected, how many have failed, and how many nightly models were left out.
+  /// A model without a verdict is in none of these counts.
   case ended(passed: Int, failed: Int, leftOut: Int = 0)
+
+  /// Whether it reports a model that has neither passed nor failed.
+  var isOpen: Bool {
+    switch self {
+    case .checked(let report, _): Status(of: report) == .inconclusive
+    case .simulated(let report, _): Status(of: report) == .inconclusive
+    case .notChecked(let model): model.exitCode == Status.inconclusive.rawValue
+    default: false
+    }
+  }
 
   /// A model, as its file describes it.
   public struct Listing {

@@ -26,6 +26,7 @@ public final class TextRecorder: Recorder {
   /// The file whose name was printed last.
   private var file: String?
   private var sweep: Sweep?
+  private var openCount: Int = 0
 
   private struct Sweep {
     var model: String
@@ -42,6 +43,7 @@ public final class TextRecorder: Recorder {
   }
 
   public func record(_ event: RunEvent) {
+    if event.isOpen { openCount += 1 }
     switch event {
     case .listed(let models, let file): list(models, file)
     case .beganSweep(let model, let file, let names):
@@ -70,9 +72,9 @@ public final class TextRecorder: Recorder {
       head(report.specification)
       say([report.headline(style)], indent: 2)
     case .ended(let passed, let failed, let leftOut):
-      guard options.countsModels && passed + failed + leftOut > 1 else { break }
+      guard options.countsModels && passed + failed + openCount + leftOut > 1 else { break }
       let nightly = leftOut > 0 ? style.dim("; \(leftOut) left out, which --nightly adds") : ""
-      let line = "models: \(passed) passed, \(failed) failed\(nightly)"
+      let line = "models: \(passed) passed, \(failed) failed\(openCount > 0 ? ", \(openCount) open" : "")\(nightly)"
       write(
         options.hint.isEmpty || line.width + options.hint.width > options.columns
           ? line : line + style.dim(options.hint))
@@ -112,7 +114,7 @@ public final class TextRecorder: Recorder {
     head(report.specification)
     say([report.headline(style)], indent: 2)
     say(
-      [report.counts()] + Remarks(report: report, style: style).scope(mayStop: context.traits?.mayStop ?? false)
+      [report.counts()] + Remarks(report: report, style: style).scope(context.traits)
         + report.quantityLines(style)
         + report.remarks(style), indent: 4)
     for quantity in report.quantities { showSchedules(of: quantity, context) }

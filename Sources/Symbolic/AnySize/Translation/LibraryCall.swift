@@ -60,7 +60,7 @@ struct LibraryCall {
       case ("Action", _), ("Role", _), ("Processes", _), ("On", _):
         "write an Action with one of for:, each:, receiving: and losing:"
       case ("DefaultStringInterpolation", _), ("String", _): "use strings only as names"
-      default: "use the operations that \"distcheck help proofs\" lists"
+      default: "use the operations that \"distcheck help allsizes\" lists"
       }
     return Refusal("\(callee.name[...].cut(at: ".")?.after ?? callee.symbol) is not covered: \(advice)")
   }

@@ -394,6 +394,7 @@ struct Primitives {
   }
 
   private mutating func addDeclarations() {
+    add("Lemmas(_:)") { try $0.machine.call($0[0]) }
     for builder in ["Initial", "Actions", "Properties", "Assumptions"].map({ "\($0)Builder.build" }) {
       add("\(builder)Expression(_:)") { call in
         if case .array = call[0] {

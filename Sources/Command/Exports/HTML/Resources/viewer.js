@@ -30,6 +30,40 @@ function widthOf(text, fontSize) {
   return Math.ceil(ruler.measureText(text).width);
 }
 
+// Places the labels of arrows so that none covers another, or a dot. A box is given by its centre and its size.
+class Labels {
+  constructor(group, area) { Object.assign(this, { group, area, obstacles: [] }); }
+
+  // The arrows of the selected step come first. Another arrow gets its label only if there is room on it.
+  show(selected, others) {
+    this.group.replaceChildren();
+    this.taken = [...this.obstacles];
+    for (const arrow of selected) this.place(arrow, "now", [0, 1, -1, 2, -2, 3, -3]);
+    if (others.length > 60) return;
+    for (const arrow of others) {
+      if (widthOf(arrow.text, 11) <= Math.abs(arrow.to[0] - arrow.from[0]) + 60) this.place(arrow, "", [0]);
+    }
+  }
+
+  place({ from, to, text }, kind, shifts) {
+    const { left, right, bottom } = this.area, lines = [];
+    for (const word of short(text, 400).split(" ")) {
+      const fits = lines.length > 0 && widthOf(`${lines.at(-1)} ${word}`, 11) < right - left - 4;
+      lines.push(fits ? `${lines.pop()} ${word}` : word);
+    }
+    const width = Math.max(...lines.map(line => widthOf(line, 11))) + 4, height = 14 * lines.length + 2;
+    const boxes = shifts.flatMap(shift => [0.5, 0.65, 0.35, 0.8, 0.2].map(part => ({ width, height,
+      x: Math.max(left + width / 2, Math.min(right - width / 2, from[0] + (to[0] - from[0]) * part)),
+      y: Math.max(height / 2, Math.min(bottom - height / 2, from[1] + (to[1] - from[1]) * part + shift * height)) })));
+    const box = boxes.find(({ x, y }) => this.taken.every(other =>
+      2 * Math.abs(x - other.x) >= width + other.width || 2 * Math.abs(y - other.y) >= height + other.height));
+    if (!box) return;
+    this.taken.push(box);
+    const label = draw(this.group, "text", { class: `label ${kind}`, "text-anchor": "middle" });
+    lines.forEach((line, k) => draw(label, "tspan", { x: box.x, y: box.y - height / 2 + 14 * k + 12 }, line));
+  }
+}
+
 class Viewer {
   constructor(article, trace, prefix) {
     Object.assign(this, { article, trace, prefix, step: -1, arrows: [], longest: trace.paths.map(() => 0) });
@@ -45,17 +79,22 @@ class Viewer {
       onclick: () => choose(to(this.step), this) }));
     const [first, back, next, last] = this.buttons;
     this.state = make("div", { className: "state", tabIndex: 0, role: "region", ariaLabel: "State" });
+    this.panes = make("div", { className: "panes" });
+    this.panes.append(this.diagram(), this.state);
     this.element = make("div", { className: "viewer" },
       make("div", { className: "controls" }, first, back, this.label, next, last,
         make("kbd", { textContent: "or the keys ← and →" })),
-      make("div", { className: "panes" }, this.diagram(), this.state));
+      this.panes);
     article.querySelector(".steps").before(this.element);
   }
 
   diagram() {
     const { processes, steps, messages, loop } = this.trace;
-    // The diagram fills the available width, and scrolls if the processes need more.
-    const room = this.article.clientWidth * (innerWidth < 900 ? 1 : 0.6) - 28, side = loop === null ? 0 : 44;
+    // Many processes take room from the state, then push it below the diagram. Only then does the diagram scroll.
+    const side = loop === null ? 0 : 44, needed = (240 + 88 * processes.length + side) / this.article.clientWidth;
+    const share = innerWidth < 900 || needed > 0.72 ? 1 : Math.max(0.6, needed);
+    this.panes.style.gridTemplateColumns = share === 1 ? "100%" : `${share * 100}% minmax(0, 1fr)`;
+    const room = this.article.clientWidth * share - 20;
     const wanted = Math.min(room / 2, Math.max(250, ...steps.map(step => widthOf(step.title, 15) + 56)));
     const gap = Math.max(72, Math.min(150, (room - wanted - side) / Math.max(1, processes.length)));
     const titles = Math.max(Math.min(200, room / 2), room - side - gap * processes.length);
@@ -101,20 +140,14 @@ class Viewer {
       const line = draw(picture, "path", { class: kind, d: path, "marker-end": `url(#${id})` });
       this.arrows.push({ sent, received, line });
       if (isLost) draw(picture, "text", { x: to[0] - side * 6, y: to[1] + 4, "text-anchor": "middle" }, "✗");
-      if (received === null) continue;
-      const length = widthOf(text, 11), position = {
-        x: Math.max(titles + length / 2, Math.min(width - length / 2, from[0] * 0.45 + to[0] * 0.55)),
-        y: (from[1] * 0.45 + to[1] * 0.55) - 4, "text-anchor": "middle" };
-      const label = draw(picture, "text", position, text);
-      // A label that does not fit is shown only while its step is selected.
-      const isHidden = messages.length > 40 || length > Math.abs(to[0] - from[0] || gap) - 12;
-      if (isHidden) label.style.display = "none";
-      Object.assign(this.arrows.at(-1), { label, isHidden });
+      Object.assign(this.arrows.at(-1), { from, to, text });
     }
+    this.labels = new Labels(draw(picture, "g", {}), { left: titles, right: width, bottom: this.tops.at(-1) });
     steps.forEach((step, index) => {
       if (step.owner === undefined) return;
       const kind = "dot" + (step.fault ? " fault" : "");
       draw(picture, "circle", { class: kind, cx: x(step.owner), cy: y(index), r: 4.5 });
+      this.labels.obstacles.push({ x: x(step.owner), y: y(index), width: 10, height: 10 });
     });
     if (loop !== null) {
       const end = steps.length - 1, left = width - 40, right = width - 14;
@@ -137,12 +170,9 @@ class Viewer {
     this.step = step;
     this.buttons.forEach((button, k) => { button.disabled = step === (k < 2 ? 0 : steps.length - 1); });
     this.label.textContent = `${steps[step].n} of ${steps.at(-1).n}`;
-    for (const { sent, received, line, label, isHidden } of this.arrows) {
-      const isNow = sent === step || received === step;
-      line.classList.toggle("now", isNow);
-      label?.classList.toggle("now", isNow);
-      if (isHidden) label.style.display = isNow ? "" : "none";
-    }
+    const isNow = arrow => arrow.sent === step || arrow.received === step;
+    for (const arrow of this.arrows) arrow.line.classList.toggle("now", isNow(arrow));
+    this.labels.show(this.arrows.filter(isNow), this.arrows.filter(arrow => !isNow(arrow) && arrow.received !== null));
     const values = [], remarks = new Map();
     for (let k = 0; k <= step; k++) for (const [path, text] of steps[k].changes) values[path] = text;
     if (step > 0) for (const [path, , remark] of steps[step].changes) remarks.set(path, remark);

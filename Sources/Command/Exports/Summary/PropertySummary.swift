@@ -1,0 +1,68 @@
+import DistCheckReporting
+
+/// The table of a file's properties: where each holds, and what breaks it on purpose.
+struct PropertySummary {
+  private typealias Property = FileResults.PropertyResult
+
+  private let file: FileResults
+  private let style: Style
+  private let columns: Int
+  private let listed: [Property]
+  /// The lemmas, goals and deadlocks of which there is no more to say than that all is well.
+  private let minor: [Property]
+
+  init(_ file: FileResults, _ style: Style, columns: Int) {
+    self.file = file
+    self.style = style
+    self.columns = columns
+    func isMinor(_ property: Property) -> Bool {
+      property.rank != .guarantee && property.mark == .holds && property.breakers.isEmpty
+        && property.vacuousCount < property.models(.holds).count
+    }
+    let all = file.groupedProperties
+    listed = all.filter { !isMinor($0) }
+    minor = all.filter(isMinor)
+  }
+
+  var lines: [String] {
+    // A few long names must not take the room of all results.
+    let nameWidth = listed.map { name(of: $0).width }.filter { $0 <= columns * 9 / 20 }.max() ?? 0
+    let hasCauses = listed.contains { !file.causes(of: $0).isEmpty }
+    let countWidth = listed.contains { $0.models(.holds).count > 9 } ? 9 : 8
+    var heading = listed.contains { $0.mark == .holds } || hasCauses ? "holds in" : ""
+    if hasCauses { heading = heading.padded(to: countWidth) + "  and fails, as it should, with" }
+    var lines: [String] = []
+    for (specification, properties) in listed.groups(by: { file.hasSeveralSpecifications ? $0.specification : nil }) {
+      let owner = file.hasSeveralSpecifications ? "  " + (specification ?? "all specifications") : ""
+      let title = lines.isEmpty && !heading.isEmpty ? (owner + " ").padded(to: nameWidth + 6) + heading : owner
+      if !title.isEmpty { lines += title.wrapped(to: columns).map(style.dim) }
+      for property in properties {
+        let problem = file.problem(of: property)
+        let row = SummaryRow(
+          mark: property.mark, name: name(of: property),
+          result: problem.map { property.mark.colored($0, style) } ?? file.support(of: property).padded(to: countWidth),
+          details: problem == nil ? file.causes(of: property) : [], separator: ";")
+        lines += row.lines(nameWidth: nameWidth, style, columns: columns)
+      }
+    }
+    return lines
+      + (minor.isEmpty ? [] : SummaryRow(mark: .holds, name: minorText).lines(nameWidth: 0, style, columns: columns))
+  }
+
+  private func name(of property: Property) -> String {
+    (property.isGoal ? "sometimes " : "") + property.name + (property.needsFairness ? ", if fair" : "")
+  }
+
+  /// `6 lemmas; no deadlock; 3 goals reached`
+  private var minorText: String {
+    let lemmas = minor.filter { $0.rank == .lemma }
+    let fair = lemmas.count(where: \.needsFairness)
+    var parts = lemmas.isEmpty ? [] : [counted(lemmas.count, "lemma") + (fair > 0 ? " (\(fair) if fair)" : "")]
+    parts += minor.filter { $0.rank == .deadlock }.map(\.name)
+    let goals = minor.filter(\.isGoal).map(\.name.quoted)
+    if goals.isEmpty { return parts.joined(separator: "; ") }
+    let named = (parts + ["reached " + goals.joined(separator: ", ")]).joined(separator: "; ")
+    return named.width + 4 <= columns
+      ? named : (parts + ["\(counted(goals.count, "goal")) reached"]).joined(separator: "; ")
+  }
+}

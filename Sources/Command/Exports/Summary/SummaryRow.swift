@@ -1,0 +1,28 @@
+import DistCheckReporting
+
+/// A property or a model in a summary. Text that does not fit goes on in the next line.
+struct SummaryRow {
+  var mark: FileResults.Mark
+  var name: String
+  var result: String = ""
+  var details: [String] = []
+  var separator: String = ""
+
+  func lines(nameWidth: Int, _ style: Style, columns: Int) -> [String] {
+    var lines = [name].flowed(to: columns - 4, separator: "").enumerated().map {
+      ($0 == 0 ? "  \(mark.colored(mark.rawValue, style)) " : "    ") + $1
+    }
+    func put(_ texts: [String], at column: Int) {
+      for text in texts where !text.isEmpty {
+        if lines[lines.count - 1].width + 2 > column { lines.append("") }
+        lines[lines.count - 1] = lines[lines.count - 1].padded(to: column) + text
+      }
+    }
+    let start = nameWidth + 6
+    put(result.wrapped(to: columns - start), at: start)
+    let behind = start + result.width + 2
+    let column = columns - behind >= min(24, details.map(\.width).max() ?? 0) ? behind : 6
+    put(details.flowed(to: columns - column, separator: separator), at: column)
+    return lines.map { String($0.reversed().drop { $0 == " " }.reversed()) }
+  }
+}

@@ -1,0 +1,64 @@
+/// A request or a reply in a state, with the hidden parts that tell it from others that look alike.
+struct ServiceMessage {
+  var offset: Int
+  var value: Value
+  /// Identifies the service and the calling thread.
+  var connection: [Int]
+  var isLate: Bool
+
+  static func all(of services: [Layout.Site], in state: UnsafeRawPointer) -> [ServiceMessage] {
+    var messages: [ServiceMessage] = []
+    for service in services {
+      for (index, field) in service.layout.storedFields.enumerated() {
+        var network = field.layout
+        var start = service.offset + field.offset
+        while case .hidden(_, let shown) = network.kind {
+          network = shown.layout
+          start += shown.offset
+        }
+        guard case .list(let list) = network.kind, case .packet(let from, let to, _) = list.element.kind else {
+          continue
+        }
+        let isRequest = index == 0
+        let caller = isRequest ? from : to
+        for slot in 0..<list.count(at: state + start) {
+          let offset = start + list.offset(of: slot)
+          var bytes = UnsafeRawBufferPointer(start: state + offset + caller.offset, count: caller.layout.size).map {
+            Int($0)
+          }
+          // The caller of a request ends with the marks of its envelope.
+          let marks = isRequest ? bytes.removeLast() : 0
+          messages.append(
+            ServiceMessage(
+              offset: offset, value: list.element.value(at: state + offset), connection: [start] + bytes,
+              isLate: marks & 1 == 1))
+        }
+      }
+    }
+    return messages
+  }
+
+  func isCopy(of other: ServiceMessage) -> Bool { connection == other.connection && value == other.value }
+}
+
+extension InteractionFinder.Exchange {
+  /// Says on which connections the messages of services travel.
+  mutating func addConnections(of step: Trace.Step) {
+    var gone = step.envelopes.before
+    let new = step.envelopes.after.filter { gone.firstIndex(where: $0.isCopy).map { gone.remove(at: $0) } == nil }
+    if let own = step.envelopes.before.first(where: { $0.offset == step.receivedOffset }), !received.isEmpty {
+      received[0].connection = own.connection
+      // On one connection, every late request is older than every current one.
+      received[0].olderCopies = own.isLate ? 0 : step.envelopes.before.count { $0.isLate && $0.isCopy(of: own) }
+    }
+    func connect(_ letters: inout [InteractionFinder.Letter], to messages: [ServiceMessage]) {
+      var rest = messages
+      for index in letters.indices {
+        let match = rest.firstIndex { $0.value == letters[index].value }
+        letters[index].connection = match.map { rest.remove(at: $0).connection }
+      }
+    }
+    connect(&sent, to: new)
+    connect(&dropped, to: gone)
+  }
+}

@@ -1,0 +1,93 @@
+import DistCheckRuntime
+
+extension Trace {
+  /// The library's bookkeeping, and the fields that neither change nor decide a violated property.
+  ///
+  /// Compiled code does not say what it reads. So a field counts as read if another value changes the result of a predicate
+  /// in the first or in the last step. A field that differs among the initial states is a choice of this trace, and stays.
+  func fields(irrelevantTo names: [String], of system: TransitionSystem, _ states: [[UInt64]]) -> [String] {
+    guard system.start == nil else { return [] }
+    let bookkeeping = TracePresentation(self).bookkeeping
+    let properties = system.properties.filter { names.contains($0.name) }
+    // Deadlocks, traps and loops depend on all guards.
+    guard properties.count == names.count, properties.allSatisfy({ $0.kind == .always || $0.kind == .step }) else {
+      return bookkeeping
+    }
+    let changed = Set(steps.lazy.flatMap(\.changes).map { Value.field(of: $0.path) })
+    var unread: Set<String>?
+    for index in [states.count - 1, 0] {
+      let trial = Counterfactuals(system, of: states[index], among: states)
+      defer { trial.end() }
+      let fields = Dictionary(grouping: trial.parts) { Value.field(of: $0.path) }.filter { field, parts in
+        unread?.contains(field) ?? true && !bookkeeping.covers(field) && !changed.contains(where: [field].covers)
+          && !parts.contains(where: trial.differsInitially)
+      }
+      let tests = properties.flatMap { Self.tests(of: $0, states[max(0, index - 1)], states[index]) }
+      var rest = fields.filter { _, parts in !tests.contains { trial.isAffected($0, by: parts) } }
+      for test in tests {
+        for part in trial.affectingTogether(test, rest.values.joined().sorted { $0.offset < $1.offset }) {
+          rest[Value.field(of: part.path)] = nil
+        }
+      }
+      unread = Set(rest.keys)
+      if trial.isOver { return bookkeeping }
+    }
+    return bookkeeping + (unread ?? []).sorted()
+  }
+
+  /// A property as predicates of the state after a step.
+  private static func tests(of property: PropertyTable, _ before: [UInt64], _ after: [UInt64])
+    -> [(UnsafeRawPointer) -> Bool]
+  {
+    switch property.writtenPredicate ?? property.predicate {
+    case .always(let holds): return [holds]
+    case .step(let holds):
+      // The field does not change in the step, so the earlier state gets the other value too.
+      func inBoth(_ state: UnsafeRawPointer) -> Bool {
+        let words = state.assumingMemoryBound(to: UInt64.self)
+        let earlier: [UInt64] = before.indices.map { before[$0] ^ after[$0] ^ words[$0] }
+        return holds(earlier, state)
+      }
+      return [inBoth]
+    case .sometimes, .possible, .temporal: return []
+    }
+  }
+}
+
+extension Counterfactuals {
+  fileprivate func differsInitially(_ part: Part) -> Bool {
+    let first = bytes(of: part, in: initial)
+    return system.initialStates.count > 1000 || system.initialStates.contains { bytes(of: part, in: $0) != first }
+  }
+
+  /// The parts that change a predicate only together, as far as random values show them.
+  fileprivate func affectingTogether(_ holds: @escaping (UnsafeRawPointer) -> Bool, _ parts: [Part]) -> [Part] {
+    let isTrueNow = isTrue([], holds)
+    let samples = parts.map { ($0, $0.layout.samples) }.filter { $1.count > 1 }
+    return (0..<(samples.count > 1 ? 32 : 0)).flatMap { (round: Int) -> [Part] in
+      var changes: [Replacement] = samples.map { part, values in
+        (part, values[Int(hash(UInt64(part.offset * 32 + round + 1)) >> 32) % values.count])
+      }
+      guard isTrue(changes, holds) != isTrueNow else { return [] }
+      for index in changes.indices.reversed() {
+        let change = changes.remove(at: index)
+        if isTrue(changes, holds) == isTrueNow { changes.append(change) }
+      }
+      return changes.map(\.part)
+    }
+  }
+
+  /// Whether another value in one of the parts, or in all of them, changes a predicate. A part without values to try may do so.
+  fileprivate func isAffected(_ holds: @escaping (UnsafeRawPointer) -> Bool, by parts: [Part]) -> Bool {
+    let isTrueNow = isTrue([], holds)
+    return parts.contains { part in
+      let own = bytes(of: part, in: own)
+      let smaller = (0..<part.layout.elementCount(of: own)).map { part.layout.removing($0, from: own) }
+      let values = (part.layout.samples + part.layout.additions(to: own) + smaller).filter { $0 != own }
+      if values.isEmpty { return part.layout.samples.isEmpty }
+      return values.contains { value in
+        isTrue([(part, value)], holds) != isTrueNow || isTrue(parts.map { ($0, value) }, holds) != isTrueNow
+      }
+    }
+  }
+}

@@ -1,0 +1,78 @@
+/// The facts that text and diagrams need to show a trace briefly. Fields are paths without indices.
+package struct TracePresentation: Equatable, Sendable {
+  /// The fields that the text of the initial state leaves out.
+  package var irrelevant: [String] = []
+  /// The fields that the library keeps for itself, such as program counters.
+  package var bookkeeping: [String] = []
+  package var networks: [String] = []
+  /// Pairs of a process and a role that it has.
+  package var roles: [[String]] = []
+  /// By step, the steps that have sent the messages that it receives, and then those that it drops.
+  package var origins: [[Int?]] = []
+  /// The parts of messages that tell nothing: `leased: false`.
+  package var defaults: [String] = []
+
+  package init() {}
+
+  /// Without the parts about messages.
+  package init(_ trace: Trace) {
+    irrelevant = trace.irrelevantFields
+    if let system = trace.system { visit(system.layout, "") }
+  }
+
+  private mutating func visit(_ layout: Layout, _ path: String, isRole: Bool = false) {
+    let isRole = isRole || layout.feature == .processes
+    switch (layout.feature, layout.kind) {
+    case (.line?, _), (.service?, _): bookkeeping.append(path)
+    case (_, .record(let fields)):
+      for (index, field) in fields.enumerated() {
+        let inner = Value.path(path, field.name, index)
+        let isOwn = Self.libraryFields.contains { layout.typeName.hasPrefix($0.type) && field.name == $0.name }
+        if isOwn { bookkeeping.append(inner) } else { visit(field.layout, inner) }
+      }
+    case (_, .hidden(_, let shown)): visit(shown.layout, path, isRole: isRole)
+    case (_, .map(let keys, let value)):
+      if isRole { roles += keys.map { ["\($0)", path] } }
+      visit(value, path)
+    case (_, .list(let list)) where list.links != nil: networks.append(path)
+    default: break
+    }
+  }
+
+  private static let libraryFields: [(type: String, name: String)] = [
+    ("Store<", "previous"), ("Store<", "staleReads"), ("Cursor<", "rest"), ("Cursor<", "current"),
+  ]
+
+  /// The default arguments of a store's requests, and the fields of long messages that are empty, zero or false in each
+  /// of several. In a short message such a field often decides, as `granted: false` does.
+  static func defaults(of messages: [Value]) -> [String] {
+    var values: [String: [String]] = [:]
+    var inShortMessages: Set<String> = []
+    func visit(_ value: Value) {
+      switch value {
+      case .variant(_, let inner), .packet(_, _, let inner): visit(inner)
+      case .record(let fields):
+        if fields.count < 4 { inShortMessages.formUnion(fields.map(\.name)) }
+        for field in fields {
+          if field.isLabeled { values[field.name, default: []].append("\(field.value)") }
+          visit(field.value)
+        }
+      default: break
+      }
+    }
+    messages.forEach(visit)
+    return values.compactMap { name, texts -> String? in
+      if let own = ["if": "always", "leased": "false"][name], texts.contains(own) { return "\(name): \(own)" }
+      let isConstant = texts.count > 1 && Set(texts).count == 1 && !inShortMessages.contains(name)
+      return isConstant && ["false", "nil", "0", "[]", "{}"].contains(texts[0]) ? "\(name): \(texts[0])" : nil
+    }.sorted()
+  }
+}
+
+extension [String] {
+  /// Whether a path lies in one of these fields.
+  package func covers(_ path: String) -> Bool {
+    let field = Value.field(of: path)
+    return contains { field == $0 || field.hasPrefix($0 + ".") }
+  }
+}
