@@ -163,6 +163,9 @@ struct ABD<let processors: Int>: Specification {
         s.phase[p] == .record && !s.writing.contains(p) && s.writing.contains { w in s.newest[p].value == w }
       }
     }
+    AlwaysEventually("messages end with the operations") { s in
+      s.crashed.complement.contains { p in s.phase[p] != .idle } || s.network.allSatisfy { s.crashed.contains($0.to) }
+    }
   }
 
   func mayStop(_ s: State) -> Bool { !s.crashed.isEmpty }

@@ -33,7 +33,7 @@ struct Bully<let nodes: Int>: Specification {
   /// Which procedure a node calls at others.
   enum Stage: Enumeration { case idle, areYouThere, halt, newCoordinator }
 
-  struct State: Variables {
+  struct State: Variables, Equatable {
     var up = Node.Set.all
     /// Whom a node follows, itself included. Without a coordinator, it takes part in an election.
     var coordinator = Node.Map<Node?>(nil)
@@ -157,6 +157,12 @@ struct Bully<let nodes: Int>: Specification {
         s.up.contains { i in s.coordinator[i] == i && s.stage[i] == .idle }
       }
     }
+    if halts {
+      Always("a node follows only the one that has halted it") { s in
+        Node.all.allSatisfy { i in s.coordinator[i] == nil || s.coordinator[i] == s.haltedBy[i] }
+      }
+    }
+    Temporal("every run ends", eventually(always(step { before, after in before == after })))
   }
 
   /// Once all follow the highest, nothing happens until a node crashes.

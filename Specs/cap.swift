@@ -220,7 +220,12 @@ struct ReplicatedRegister<let nodes: Int>: Specification {
       Always("consistent until a message is lost") { s in s.hasLost || s.history.isLinearizable }
     case .eventual: Temporal("eventually consistent", heals ==> converges)
     }
-    Temporal("available", answersAll)
+    if answersAtOnce {
+      Always("available") { s in s.request.allSatisfy { $0 == nil } }
+    } else {
+      Temporal("available", answersAll)
+    }
+    Temporal("repetitions end", heals ==> eventually(always { s in s.network.allSatisfy { m in m.from == 0 } }))
     if canPartition && !answersAlone { Temporal("available once the partition heals", heals ==> answersAll) }
     Step("no copy goes back") { before, after in
       Node.all.allSatisfy { n in before.copy[n].version <= after.copy[n].version }
@@ -232,7 +237,6 @@ struct ReplicatedRegister<let nodes: Int>: Specification {
   }
 
   func mayStop(_ s: State) -> Bool { true }
-
 }
 
 /// The proof of the CAP theorem and of its corollary. A client of node 0 writes 1, and a client of node 1 reads. Each
@@ -318,5 +322,4 @@ struct CutOff: Specification {
   }
 
   func mayStop(_ s: State) -> Bool { true }
-
 }

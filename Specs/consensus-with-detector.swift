@@ -164,6 +164,7 @@ struct ChandraTouegConsensus<let n: Int>: Specification {
         && after.acks.subtracting(before.acks).subtracting([after.coordinator]).isSubset(of: before.waiting)
     }
     Sometimes("a later coordinator proposes the decision again") { s in s.proposal != nil && !s.broadcast.isEmpty }
+    Step("rounds end with the last process") { s, t in !s.active.isEmpty || s.coordinator == t.coordinator }
   }
 
   func mayStop(_ s: State) -> Bool { s.active.isEmpty }

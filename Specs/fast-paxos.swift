@@ -29,7 +29,7 @@ struct FastPaxos<let acceptors: Int, let values: Int, let rounds: Int>: Specific
   typealias Value = ID<Values, values>
   typealias Round = Bounded<1, rounds>
 
-  struct State: Variables {
+  struct State: Variables, Equatable {
     /// The highest round in which an acceptor has taken part. It promises to ignore all lower ones.
     var rnd = Acceptor.Map<Round>(1)
     /// Phase 1b: the acceptors that have answered the coordinator of a round.
@@ -143,6 +143,7 @@ struct FastPaxos<let acceptors: Int, let values: Int, let rounds: Int>: Specific
     if maxDown > 0 { Temporal("a value is chosen", othersKeepUp ==> eventually { s in !chosen(s).isEmpty }) }
     Sometimes("the fast round chooses") { s in Value.all.contains { v in isChosen(s, 1, v) } }
     Sometimes("recovery from a collision") { s in hasCollided(s) && !chosen(s).isEmpty }
+    Temporal("every run ends", eventually(always(step { before, after in before == after })))
   }
 
   /// No step can be repeated, so every run comes to an end. That must not be before a value is chosen.

@@ -28,7 +28,7 @@ struct FlexiblePaxos<let acceptors: Int, let values: Int, let ballots: Int>: Spe
   /// How many acceptors may stop for ever, at any moment: those with the lowest numbers.
   var maxDown = 0
 
-  struct State: Variables {
+  struct State: Variables, Equatable {
     /// The highest ballot in which an acceptor has taken part. It promises to ignore all lower ones.
     var maxBal = Acceptor.Map<Ballot>(1)
     /// Phase 1b: the acceptors that have answered the leader of a ballot.
@@ -110,6 +110,7 @@ struct FlexiblePaxos<let acceptors: Int, let values: Int, let ballots: Int>: Spe
         Ballot.all.contains { c in isChosen(s, b) && isChosen(s, c) && s.votes[b].isDisjoint(with: s.votes[c]) }
       }
     }
+    Temporal("every run ends", eventually(always(step { before, after in before == after })))
   }
 
   /// No step can be repeated, so every run comes to an end. That must not be before the last ballot has chosen a value.

@@ -235,7 +235,7 @@ struct KafkaReplication<let replicas: Int>: Specification {
       Replica.all.allSatisfy { r in !after.presumesLeadership(r) || before.log[r].isPrefix(of: after.log[r]) }
     }
     // Without KIP-320, a follower can fetch from a later epoch, and then lead in an earlier one.
-    if fencesEpochs {
+    if fencesEpochs && maxRecords > 1 {
       Always("the epochs in a log never fall") { s in
         s.log.allSatisfy { log in log.indices.allSatisfy { i in i == 1 || log[i - 1].epoch <= log[i].epoch } }
       }

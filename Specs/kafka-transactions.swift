@@ -170,6 +170,9 @@ struct KafkaTransactions: Specification {
       !s.isOngoing || Instance.all.contains { i in isValid(s, i) && s.phase[i] != .stopped && s.phase[i] != .ready }
     }
     if fences {
+      Always("the partition knows the epoch of its open results") { s in
+        s.open.isEmpty || s.partitionEpoch == s.newestEpoch
+      }
       Step("epochs and the committed offset never fall") { before, after in
         before.newestEpoch <= after.newestEpoch && before.partitionEpoch <= after.partitionEpoch
           && before.committedOffset <= after.committedOffset

@@ -205,6 +205,8 @@ struct KafkaUncleanShutdown<let brokers: Int>: Specification {
       return s.written == maxRecords && s.isr == s.running && leader.highWatermark == s.log[leader.id].count
     }
     Sometimes("a broker loses a committed record") { s in s.isr.contains { b in s.log[b].count < s.committed.count } }
+    Step("a change of the ISR ends the open request") { s, t in s.isr == t.isr || t.leader?.expansion == nil }
+    EventuallyAlways("requests to the controller end") { s in s.leader?.expansion == nil }
   }
 
   func mayStop(_ s: State) -> Bool { true }

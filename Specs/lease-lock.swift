@@ -136,6 +136,9 @@ struct LeaseLock<let machines: Int>: Specification {
     if fenced != .none {
       Sometimes("the storage has seen a newer token") { s in s.paused.contains { c in s.token[c] < s.newestToken } }
     }
+    Step("a client reads only while it takes its lease for valid") { s, t in
+      Machine.all.allSatisfy { c in t.copy[c] == nil || t.copy[c] == s.copy[c] || s.clocks[c] + margin < s.expiry[c] }
+    }
   }
 
   /// The end of time.

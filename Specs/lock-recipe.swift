@@ -33,7 +33,7 @@ struct LockRecipe<let clients: Int>: Specification {
   /// The sequence number of a znode; 0 stands for none.
   typealias Number = Bounded<0, 5>
 
-  struct State: Variables {
+  struct State: Variables, Equatable {
     /// Who has created each znode, as long as it exists.
     var znodes = Number.Map<Client?>(nil)
     var lastNumber: Number = 0
@@ -165,6 +165,7 @@ struct LockRecipe<let clients: Int>: Specification {
         }
     }
     Sometimes("all but one wait") { s in s.phase.count { $0 == .wait } == clients - 1 }
+    Temporal("every run ends", eventually(always(step { before, after in before == after })))
   }
 
   /// There are no more znodes.
@@ -189,5 +190,7 @@ struct LockRecipe<let clients: Int>: Specification {
       .expects(.violates("whoever waits gets the lock"))
     Model("all watch the first znode", LockRecipe<3>(watchesPredecessor: false)).faults(.none)
       .expects(.violates("a release wakes one client"))
+    // Fairness would hide a client that polls, since the holder releases the lock in the end.
+    Model("the holder takes its time", LockRecipe<3>()).faults([.crash: 1]).fairness(.none).checking("every run ends")
   }
 }

@@ -155,6 +155,7 @@ struct VirtualSynchrony<let processes: Int>: Specification {
     Sometimes("a message of a failed process survives") { s in
       s.failed.complement.contains { p in s.view[p] != .all && !s.delivered[p].isDisjoint(with: s.failed) }
     }
+    Always("each new view has its own flush") { s in s.missing == nil || s.proposal.isSubset(of: s.flushed) }
   }
 
   func mayStop(_ s: State) -> Bool { true }

@@ -34,7 +34,7 @@ struct MultiPaxos<let acceptors: Int, let slots: Int, let ballots: Int>: Specifi
   /// which it is.
   enum Command: Equatable, BitwiseCopyable { case noOp, client(Ballot) }
 
-  struct State: Variables {
+  struct State: Variables, Equatable {
     /// The highest ballot in which an acceptor has taken part. It promises to ignore all lower ones, for all slots.
     var maxBal = Acceptor.Map<Ballot>(1)
     /// Phase 1b: the acceptors that have answered the leader of a ballot.
@@ -167,6 +167,7 @@ struct MultiPaxos<let acceptors: Int, let slots: Int, let ballots: Int>: Specifi
         s.log.contains { log in log.contains(.client(1)) && log.contains(.client(2)) }
       }
     }
+    Temporal("every run ends", eventually(always(step { before, after in before == after })))
   }
 
   /// Nothing but the capacity of the logs stops it.
@@ -189,7 +190,7 @@ struct MultiPaxos<let acceptors: Int, let slots: Int, let ballots: Int>: Specifi
 
     // The first leader may stop too.
     Model("an acceptor stops", MultiPaxos<3, 2, 2>(maxDown: 1)).fairness(.none, of: "Phase1b", "Recover", "Phase2b")
-      .checking("the logs fill")
+      .checking("the logs fill", "every run ends")
     Model("a majority stops", MultiPaxos<3, 1, 2>(maxDown: 2)).fairness(.none, of: "Phase1b", "Recover", "Phase2b")
       .refutes("the logs fill")
   }

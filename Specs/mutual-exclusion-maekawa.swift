@@ -167,6 +167,11 @@ struct Maekawa<let nodes: Int>: Specification {
       s.inside.contains(i)
     }
     Sometimes("one is inside while all others wait") { s in !s.inside.isEmpty && s.requesting == .all }
+    if inquires {
+      Step("a node relinquishes a member only if it has failed at another") { s, t in
+        t.requesting.allSatisfy { i in s.locked[i].isSubset(of: t.locked[i]) || !t.failed[i].isSubset(of: s.locked[i]) }
+      }
+    }
   }
 
   static var models: Models {

@@ -96,6 +96,7 @@ struct RicartAgrawala<let nodes: Int>: Specification {
       s.inside.contains(i)
     }
     Sometimes("one is inside while all others wait") { s in !s.inside.isEmpty && s.requesting == .all }
+    Temporal("nobody polls", eventually(always(!taken("Request"))) ==> eventually(always(!taken("ReceiveRequest"))))
   }
 
   static var models: Models {
@@ -110,5 +111,6 @@ struct RicartAgrawala<let nodes: Int>: Specification {
     Model("nothing decides between equal numbers", RicartAgrawala<2>(breaksTies: false))
       .expects(.violates("mutual exclusion"))
     Model("a message is lost", RicartAgrawala<2>(transport: .unordered.losing)).faults([.loss: 1]).expects(.deadlocks)
+    Model("nodes take their time", RicartAgrawala<2>()).fairness(.none).checking("nobody polls")
   }
 }

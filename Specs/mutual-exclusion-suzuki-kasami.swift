@@ -96,6 +96,12 @@ struct SuzukiKasami<let nodes: Int>: Specification {
       s.havePrivilege.contains(i)
     }
     Sometimes("one is inside while all others wait") { s in s.requesting == .all && !s.havePrivilege.isEmpty }
+    // That keeps a node from starving, which a search with few requests cannot show directly.
+    Step("the token goes to the front of its queue") { before, after in
+      guard let front = before.q.front, !before.requesting.isSubset(of: after.requesting) else { return true }
+      return after.network.contains { m in m.body == .privilege && m.to == front }
+    }
+    EventuallyAlways("messages come to an end") { s in s.network.isEmpty }
   }
 
   static var models: Models {

@@ -146,9 +146,11 @@ struct Paxos<let acceptors: Int, let values: Int, let maxBallot: Int>: Specifica
   }
 
   var properties: Properties<State> {
-    Always("agreement") { s in chosen(s).count <= 1 }
-    Always("one proposal a ballot") { s in
-      Ballot.all.allSatisfy { b in s.msgs.count { $0.isProposal(in: b) } <= 1 }
+    if values > 1 {
+      Always("agreement") { s in chosen(s).count <= 1 }
+      Always("one proposal a ballot") { s in
+        Ballot.all.allSatisfy { b in s.msgs.count { $0.isProposal(in: b) } <= 1 }
+      }
     }
     Always("votes are for proposals") { s in
       Acceptor.all.allSatisfy { a in
@@ -170,7 +172,7 @@ struct Paxos<let acceptors: Int, let values: Int, let maxBallot: Int>: Specifica
         }
       }
     }
-    if checksLemmas && remembersPromise && heedsVotes {
+    if checksLemmas && remembersPromise && heedsVotes && values > 1 {
       // No other value has been, or will be, chosen in a lower ballot.
       Always("proposals are safe") { s in
         let state = asVoting(s)
@@ -192,7 +194,6 @@ struct Paxos<let acceptors: Int, let values: Int, let maxBallot: Int>: Specifica
       Eventually("in the end a value is chosen") { s in !chosen(s).isEmpty }
     }
   }
-
 }
 
 /// Paxos with a learner, which finds out the chosen value: Lamport, "Paxos Made Simple", 2001, section 2.3.

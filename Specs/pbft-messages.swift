@@ -317,13 +317,24 @@ struct PBFTMessages: Specification {
         return s.network.allSatisfy { other in if case .commit(v, n, let e, _) = other { d == e } else { true } }
       }
     }
-    // The paper's committed(m, v, n): f + 1 correct replicas have prepared the request.
-    Always("a new view keeps what is committed") { s in
-      s.network.allSatisfy { m in
-        guard case .newView(let later, _, let o) = m else { return true }
-        return s.network.allSatisfy { other in
-          guard case .commit(let v, let n, let d, _) = other, v < later, o[n] != d else { return true }
-          return Replica.all.count { j in s.network.contains(.commit(v: v, n: n, d: d, i: j)) } <= f
+    if lastView > 0 {
+      // The paper's committed(m, v, n): f + 1 correct replicas have prepared the request.
+      Always("a new view keeps what is committed") { s in
+        s.network.allSatisfy { m in
+          guard case .newView(let later, _, let o) = m else { return true }
+          return s.network.allSatisfy { other in
+            guard case .commit(let v, let n, let d, _) = other, v < later, o[n] != d else { return true }
+            return Replica.all.count { j in s.network.contains(.commit(v: v, n: n, d: d, i: j)) } <= f
+          }
+        }
+      }
+      Always("a new view comes from its primary, and a quorum has asked for it") { s in
+        s.network.allSatisfy { m in
+          guard case .newView(let v, let viewChanges, _) = m else { return true }
+          let sender = s.replica[primary(v)]
+          return (v == faulty || sender.view > v || sender.view == v && sender.isActive)
+            && viewChanges.signers.count > 2 * f
+            && viewChanges.signers.allSatisfy { j in j == liar || s.replica[j].view >= v }
         }
       }
     }
@@ -337,15 +348,6 @@ struct PBFTMessages: Specification {
               Replica.all.count { j in s.network.contains(.commit(v: v, n: n, d: me.executed[n.value], i: j)) } > f
             }
         }
-      }
-    }
-    Always("a new view comes from its primary, and a quorum has asked for it") { s in
-      s.network.allSatisfy { m in
-        guard case .newView(let v, let viewChanges, _) = m else { return true }
-        let sender = s.replica[primary(v)]
-        return (v == faulty || sender.view > v || sender.view == v && sender.isActive)
-          && viewChanges.signers.count > 2 * f
-          && viewChanges.signers.allSatisfy { j in j == liar || s.replica[j].view >= v }
       }
     }
     Step("a replica never goes back on its view, or on what it has accepted there") { s, t in
@@ -374,10 +376,13 @@ struct PBFTMessages: Specification {
         }
       }
     }
+    Always("a replica prepares only what it has accepted") { s in
+      s.replica.allSatisfy { me in me.prepared.allSatisfy { c in c.v < me.view || me.prePrepared[c.n] == c.d } }
+    }
     Always("only a view change makes a null request") { s in
       s.replica.allSatisfy { me in me.view > 0 || !me.prePrepared.contains(.null) }
     }
-    if !lies {
+    if !lies && numbers > 1 {
       Always("correct primaries give a request one number") { s in
         s.replica.allSatisfy { me in me.executed.count < 2 || me.executed[1] != me.executed[2] }
       }

@@ -153,14 +153,22 @@ struct PBFT<let n: Int, let f: Int, let views: Int>: Specification {
       Request.all.allSatisfy { d in !s.executed.contains(d) || View.allValues.contains { v in s.isCommitted(d, in: v) }
       }
     }
-    Always("later views keep what is committed") { s in
-      View.allValues.allSatisfy { v in
-        Request.all.allSatisfy { d in
-          !s.isCommitted(d, in: v)
-            || View.allValues.allSatisfy { w in
-              w <= v || Request.all.allSatisfy { e in e == d || s.prepares[w][e].isEmpty }
-            }
+    if views > 1 {
+      Always("later views keep what is committed") { s in
+        View.allValues.allSatisfy { v in
+          Request.all.allSatisfy { d in
+            !s.isCommitted(d, in: v)
+              || View.allValues.allSatisfy { w in
+                w <= v || Request.all.allSatisfy { e in e == d || s.prepares[w][e].isEmpty }
+              }
+          }
         }
+      }
+    }
+    Always("a replica skips no phase") { s in
+      Request.all.allSatisfy { d in
+        View.allValues.allSatisfy { v in s.commits[v][d].isSubset(of: s.prepares[v][d]) }
+          && Replica.all.allSatisfy { i in s.executed[i] != d || s.commits.contains { $0[d].contains(i) } }
       }
     }
     Step("views never fall, and an execution is final") { s, t in

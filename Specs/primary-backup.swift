@@ -121,6 +121,9 @@ struct PrimaryBackup<let servers: Int>: Specification {
       Sometimes("the spare server takes over from two that are behind") { s in answers(s, 2) && s.upToDate == [2] }
       Sometimes("two servers take themselves for the primary") { s in Server.all.count { i in s.isPrimary(i) } > 1 }
     }
+    Always("the backup knows an acknowledged view") { s in
+      !s.isAcknowledged || s.current.backup.map { s.view[$0] == s.current } != false
+    }
   }
 
   func mayStop(_ s: State) -> Bool { true }

@@ -114,6 +114,8 @@ struct SingleLeaderReplication<let nodes: Int>: Specification {
       .refutes("writes go on")
     Model("semi-synchronous, any follower is promoted", SingleLeaderReplication<3>(promotesLongestLog: false))
       .faults([.crash: 1]).expects(.violates("no acknowledged write is lost"))
+    Model("any follower is promoted, the others follow", SingleLeaderReplication<3>(promotesLongestLog: false))
+      .faults([.crash: 1]).checking("no follower is ahead of its leader")
     Model("semi-synchronous, with a timeout", SingleLeaderReplication<3>(timesOut: true))
       .faults([.crash: 1, .delay: 1]).expects(.violates("no acknowledged write is lost"))
 

@@ -141,6 +141,12 @@ struct SWIM<let members: Int>: Specification {
         s.opinions.allSatisfy { ($0[j].incarnation ?? 0) <= (s.opinions[j][j].incarnation ?? .max) }
       }
     }
+    Step("only a suspect raises its incarnation number") { s, t in
+      Member.all.allSatisfy { j in
+        guard let old = s.opinions[j][j].incarnation, let new = t.opinions[j][j].incarnation else { return true }
+        return new == old || s.opinions.contains { $0[j] == .suspect(old) }
+      }
+    }
     // So what a member knows does not depend on the order in which it has heard the news.
     Always("of two opinions, exactly one overrides the other") { s in
       s.opinions.allSatisfy { a in

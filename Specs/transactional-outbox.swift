@@ -91,6 +91,7 @@ struct TransactionalOutbox<let orders: Int>: Specification {
     Always("nothing is shipped twice") { s in s.shippedTwice.isEmpty }
     AlwaysPossible("what is ordered can still be shipped") { s in s.database.isSubset(of: s.shipped) }
     Sometimes("all is shipped") { s in s.shipped == .all }
+    Temporal("the relay comes to an end", eventually(always(!taken("Relay"))))
   }
 
   func mayStop(_ s: State) -> Bool { true }

@@ -42,7 +42,7 @@ struct Zab<let followers: Int, let leaders: Int, let transactions: Int>: Specifi
     static func < (a: Self, b: Self) -> Bool { a.epoch < b.epoch || a.epoch == b.epoch && a.counter < b.counter }
   }
 
-  struct FollowerState: Variables {
+  struct FollowerState: Variables, Equatable {
     /// The last epoch to which it has agreed. It promises to ignore the leaders of all earlier ones.
     var acceptedEpoch: Epoch = 0
     /// The epoch of the last leader whose history it has taken over.
@@ -51,7 +51,7 @@ struct Zab<let followers: Int, let leaders: Int, let transactions: Int>: Specifi
     var delivered = History()
   }
 
-  struct LeaderState: Variables {
+  struct LeaderState: Variables, Equatable {
     var phase = Phase.election
     var epoch: Epoch = 0
     /// Who has answered in this phase: with ACK-E in discovery, with ACK-LD in synchronisation.
@@ -69,7 +69,7 @@ struct Zab<let followers: Int, let leaders: Int, let transactions: Int>: Specifi
     var proposals: Int { history.count { $0.epoch == epoch } }
   }
 
-  struct State: Variables {
+  struct State: Variables, Equatable {
     var follower = Follower.Map(FollowerState())
     var leader = Leader.Map(LeaderState())
     /// How many transactions have been broadcast.
@@ -185,41 +185,46 @@ struct Zab<let followers: Int, let leaders: Int, let transactions: Int>: Specifi
   }
 
   var properties: Properties<State> {
-    // Who delivers a transaction has delivered all earlier ones of its primary.
-    Always("local primary order") { s in
-      s.follower.allSatisfy { f in
-        f.delivered.indices.allSatisfy { n in
-          let z = f.delivered[n]
-          return z.counter == 1 || n > 1 && f.delivered[n - 1] == Zxid(epoch: z.epoch, counter: z.counter - 1)
+    if transactions > 1 {
+      // Who delivers a transaction has delivered all earlier ones of its primary.
+      Always("local primary order") { s in
+        s.follower.allSatisfy { f in
+          f.delivered.indices.allSatisfy { n in
+            let z = f.delivered[n]
+            return z.counter == 1 || n > 1 && f.delivered[n - 1] == Zxid(epoch: z.epoch, counter: z.counter - 1)
+          }
         }
       }
-    }
-    // The transactions of an earlier primary come first.
-    Always("global primary order") { s in
-      s.follower.allSatisfy { f in
-        f.delivered.indices.allSatisfy { n in n == 1 || f.delivered[n - 1].epoch <= f.delivered[n].epoch }
+      // The transactions of an earlier primary come first.
+      Always("global primary order") { s in
+        s.follower.allSatisfy { f in
+          f.delivered.indices.allSatisfy { n in n == 1 || f.delivered[n - 1].epoch <= f.delivered[n].epoch }
+        }
       }
-    }
-    // Before a primary broadcasts, it has delivered all that anybody will ever deliver of earlier epochs.
-    Always("primary integrity") { s in
-      s.leader.allSatisfy { l in
-        l.proposals == 0
-          || s.follower.allSatisfy { f in
-            f.delivered.allSatisfy { z in
-              z.epoch >= l.epoch || l.history.indices.contains { n in n <= l.committed && l.history[n] == z }
+      // Before a primary broadcasts, it has delivered all that anybody will ever deliver of earlier epochs.
+      Always("primary integrity") { s in
+        s.leader.allSatisfy { l in
+          l.proposals == 0
+            || s.follower.allSatisfy { f in
+              f.delivered.allSatisfy { z in
+                z.epoch >= l.epoch || l.history.indices.contains { n in n <= l.committed && l.history[n] == z }
+              }
             }
-          }
+        }
+      }
+      Always("agreement and total order") { s in
+        s.follower.allSatisfy { f in
+          s.follower.allSatisfy { g in f.delivered.isPrefix(of: g.delivered) || g.delivered.isPrefix(of: f.delivered) }
+        }
+      }
+      Sometimes("a follower delivers transactions of two primaries") { s in
+        s.follower.contains { f in f.delivered.count > 1 && f.delivered[1].epoch != f.delivered[2].epoch }
       }
     }
     // Only what a primary has broadcast is delivered.
     Always("integrity") { s in
       s.follower.allSatisfy { f in
         f.delivered.allSatisfy { z in s.leader.contains { l in l.epoch == z.epoch && l.history.contains(z) } }
-      }
-    }
-    Always("agreement and total order") { s in
-      s.follower.allSatisfy { f in
-        s.follower.allSatisfy { g in f.delivered.isPrefix(of: g.delivered) || g.delivered.isPrefix(of: f.delivered) }
       }
     }
     // So an identifier stands for one transaction.
@@ -257,11 +262,6 @@ struct Zab<let followers: Int, let leaders: Int, let transactions: Int>: Specifi
     Sometimes("two leaders propose the same epoch") { s in
       s.leader[1].epoch > 0 && s.leader[1].epoch == s.leader[2].epoch
     }
-    if transactions > 1 {
-      Sometimes("a follower delivers transactions of two primaries") { s in
-        s.follower.contains { f in f.delivered.count > 1 && f.delivered[1].epoch != f.delivered[2].epoch }
-      }
-    }
     Step("epochs never fall, and nothing is uncommitted") { s, t in
       Follower.all.allSatisfy { f in
         let (old, new) = (s.follower[f], t.follower[f])
@@ -296,6 +296,7 @@ struct Zab<let followers: Int, let leaders: Int, let transactions: Int>: Specifi
           && survivors.allSatisfy { f in s.follower[f].delivered == last.history }
       }
     }
+    Temporal("every run ends", eventually(always(step { before, after in before == after })))
   }
 
   /// No step can be repeated, so every run comes to an end. By then all followers have delivered the history of the
