@@ -47,7 +47,6 @@ struct ABD<let processors: Int>: Specification {
   struct State: Variables {
     var copy = Processor.Map<Copy>(Copy())
 
-    // What each processor is doing.
     var phase = Processor.Map<Phase>(.idle)
     var writing = Processor.Set()
     /// The newest copy that its query has found; then the copy that it records.
@@ -55,7 +54,6 @@ struct ABD<let processors: Int>: Specification {
     /// Who has answered in this phase.
     var answered = Processor.Map<Processor.Set>([])
 
-    /// Records on their way.
     var network = Network<12, Packet<Processor, Copy>>(.unordered)
     var hasWritten = Processor.Set()
     var crashed = Processor.Set()
@@ -173,7 +171,6 @@ struct ABD<let processors: Int>: Specification {
   static var models: Models {
     Model("a writer and a reader", ABD<3>())
       .expects(.holds, distinctStates: 2_876, generatedStates: 9_698, depth: 24)
-    // A read sees a write that is under way, and the next read misses it.
     Model("reads without write-back", ABD<3>(writesBack: false)).expects(.violates("linearizable"))
     // Each processor asks only itself, so a read misses a finished write.
     Model("no majority needed", ABD<2>(quorumSize: 1)).expects(.violates("linearizable"))

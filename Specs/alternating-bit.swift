@@ -141,7 +141,6 @@ struct AlternatingBit<let values: Int, let limit: Int>: Specification {
       .fairness(.none, of: "SndAck")
       .expects(.violates("what is sent is acknowledged"))
     Model("nobody has to move", AlternatingBit<2, 3>()).fairness(.none).expects(.violates("0 is received"))
-    // A late copy of an earlier value is taken for a new one.
     Model("messages overtake", AlternatingBit<2, 3>(keepsOrder: false)).expects(.violates("received once, as sent"))
     Scenario("a message and an acknowledgement are lost", AlternatingBit<2, 3>()) {
       "SndNewValue"

@@ -21,7 +21,6 @@ import DistCheck
 struct AtomicCommitment<let participants: Int>: Specification {
   /// Whether participants forward the decision that they receive: the reliable broadcast.
   var forwards = true
-  /// Whether a participant forwards the decision before it decides itself, and not afterwards.
   var forwardsFirst = true
   /// Whether the dead restart. Only the simple broadcast has rules for that.
   var restarts = false
@@ -52,7 +51,6 @@ struct AtomicCommitment<let participants: Int>: Specification {
     var loggedYes = Participant.Set()
     var loggedCommit = false
 
-    /// Whether participant i lives and has not decided yet.
     func isUndecided(_ i: Participant) -> Bool { alive.contains(i) && decision[i] == nil }
 
     /// Whether neither the coordinator nor a dead participant has sent a decision to anybody who lives.
@@ -63,7 +61,6 @@ struct AtomicCommitment<let participants: Int>: Specification {
     }
   }
 
-  /// Every assignment of votes is a beginning.
   var initial: Initial<State> {
     for vote in Participant.Map<Vote>.allValues { State(vote: vote) }
   }

@@ -19,7 +19,6 @@ import DistCheck
 ///     distcheck prove Specs/bakery.swift -D highestNumber=100
 ///     distcheck prove Specs/bakery.swift --model "reads that overlap writes" -D processes=3
 struct Bakery<let processes: Int, let highestNumber: Int>: Specification {
-  /// Whether a process waits while another one is choosing a number.
   var looksAtFlag = true
   /// Whether the number of the process decides where two have the same number.
   var breaksTies = true
@@ -38,7 +37,6 @@ struct Bakery<let processes: Int, let highestNumber: Int>: Specification {
     var flag = Process.Map<Bool>(false)
 
     var pc = Process.Map<Label>(.ncs)
-    /// Whom a process still has to look at.
     var unchecked = Process.Map<Process.Set>([])
     /// The highest number that it has seen.
     var max = Process.Map<Number>(0)

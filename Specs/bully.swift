@@ -21,7 +21,6 @@ import DistCheck
 /// and a node that does not answer is down. The tasks that a new coordinator hands out are left out. Nothing has to be
 /// bounded.
 struct Bully<let nodes: Int>: Specification {
-  /// Whether a node halts the lower ones before it makes itself the coordinator.
   var halts = true
   /// Whether a node calls others from the highest to the lowest. Otherwise it calls them in any order.
   var highestFirst = true
@@ -40,7 +39,6 @@ struct Bully<let nodes: Int>: Specification {
     /// Who has halted a node. It accepts nobody else as its new coordinator.
     var haltedBy = Node.Map<Node?>(nil)
     var stage = Node.Map<Stage>(.idle)
-    /// Whom a node has still to call in this stage.
     var toCall = Node.Map<Node.Set>([])
 
     /// What node i was doing is over, as when it crashes or another node halts it.
@@ -61,7 +59,6 @@ struct Bully<let nodes: Int>: Specification {
     return !s.up.contains(c) || c == i && s.up.contains { j in s.coordinator[j] != i }
   }
 
-  /// Whether node i calls node j next.
   func calls(_ s: State, _ i: Node, _ j: Node) -> Bool {
     s.toCall[i].contains(j) && (!highestFirst || s.toCall[i].isDisjoint(with: higher(j)))
   }
@@ -173,7 +170,6 @@ struct Bully<let nodes: Int>: Specification {
       .expects(.holds, distinctStates: 3_137, generatedStates: 13_540, depth: 24)
     Model("nodes crash and recover for ever", Bully<3>()).faults([.crash: .max]).checking("one coordinator")
       .expects(.holds, distinctStates: 1_433, generatedStates: 7_882, depth: 25)
-    // A node takes a higher one for dead that is only slow.
     Model("a timeout is too short", Bully<3>()).faults([.delay: 1]).expects(.violates("one coordinator"))
     Model("lower nodes are not halted", Bully<3>(halts: false)).faults([.crash: 1])
       .expects(.violates("one coordinator"))

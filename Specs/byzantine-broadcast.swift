@@ -40,7 +40,6 @@ struct ByzantineBroadcast<let n: Int>: Specification {
     Assume("some processes are correct") { 0 <= f && f < n }
   }
 
-  /// Any processes may be faulty, and any may have heard from the broadcaster.
   var initial: Initial<State> {
     for corr in Process.Set.allValues where corr.count == n - f {
       for heard in Process.Set.allValues { State(corr: corr, pc: Process.Map { p in heard.contains(p) ? .v1 : .v0 }) }

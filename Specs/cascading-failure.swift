@@ -40,7 +40,6 @@ struct CascadingFailure<let services: Int>: Specification {
     var open = Service.Set()
 
     func busyWorkers(_ i: Service) -> Int { waiting.count { $0.at.index >= i.index } }
-    /// Each service has one worker more than the next.
     func workers(_ i: Service) -> Int { services - i.index }
     func accepts(_ i: Service) -> Bool { healthy.contains(i) && busyWorkers(i) < workers(i) }
     /// The position of the first waiting request that can go on.

@@ -36,10 +36,8 @@ struct CorrectChord<let nodes: Int>: Specification {
     /// A closer successor that a member has heard of, and is going to ask.
     var saved = Node.Map<Node?>(nil)
 
-    /// The first successor that is alive.
     func bestSucc(_ n: Node) -> Node? { succ[n].first { m in members.contains(m) } }
 
-    /// All that n reaches from successor to successor.
     func reachable(from n: Node) -> Node.Set {
       var reached = Node.Set()
       var next = bestSucc(n)

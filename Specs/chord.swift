@@ -28,10 +28,8 @@ struct Chord<let nodes: Int>: Specification {
     var succ = Node.Map(Successors())
     var prdc = Node.Map<Node?>(nil)
 
-    /// The first successor that is alive.
     func bestSucc(_ n: Node) -> Node? { succ[n].first { m in members.contains(m) } }
 
-    /// All that n reaches from successor to successor.
     func reachable(from n: Node) -> Node.Set {
       var reached = Node.Set()
       var next = bestSucc(n)
@@ -115,7 +113,6 @@ struct Chord<let nodes: Int>: Specification {
     } then: { s, n in
       _ = s.succ[n].dequeue()
     }
-    // A dead predecessor is forgotten.
     Action("Flush", for: Node.self, fairness: .weak.each) { s, n in
       if let p = s.prdc[n] { !s.members.contains(p) } else { false }
     } then: { s, n in
@@ -158,7 +155,6 @@ struct Chord<let nodes: Int>: Specification {
     // successor.
     Model("two members fail", Chord<4>()).faults([.crash: 2]).expects(.violates("at most one ring"))
     Model("three members always stay", Chord<4>(minMembers: 3)).expects(.violates("at most one ring"))
-    // A node joins by way of a dead successor, and is cut off.
     Model("new successors can be dead", Chord<4>(asksSuccessor: false)).expects(.violates("connected appendages"))
 
     Scenario("a new member takes the place of one that fails", Chord<4>()) {

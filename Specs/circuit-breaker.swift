@@ -22,9 +22,7 @@ struct CircuitBreaker<let callers: Int>: Specification {
   var threshold: Int? = 2
   /// How many trial calls can be under way at once.
   var trials = 1
-  /// Whether the breaker ignores replies to calls that began before it changed its state.
   var ignoresLateReplies = true
-  /// Whether the breaker opens again if a trial call does not end.
   var hasTrialDeadline = true
 
   typealias Caller = ID<Clients, callers>

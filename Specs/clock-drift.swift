@@ -34,7 +34,6 @@ struct ClockDrift: Specification {
   var hold = 1
   /// The ticks from a synchronization to the beginning of the next exchange.
   var pause = 20
-  /// Whether the client reckons with no drift.
   var assumesEqualRates = false
 
   enum Rate: Enumeration { case slow, fast }

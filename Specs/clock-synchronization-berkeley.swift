@@ -15,11 +15,9 @@ import DistCheck
 /// The right clocks have to outnumber the wrong ones, which may agree with each other. ``BerkeleyDrift``, in
 /// `clock-drift.swift`, bounds the distance between the clocks from one round to the next if the rates differ.
 struct BerkeleyClocks<let machines: Int>: Specification {
-  /// Whether clocks that are far from the others are left out.
   var leavesOutFar = true
   /// Whether the master tells each machine the time, and not the correction.
   var tellsTime = false
-  /// How many clocks are wrong.
   var wrongClocks = 1
   /// Whether the round has to end.
   var isFair = false
@@ -52,7 +50,6 @@ struct BerkeleyClocks<let machines: Int>: Specification {
     func average(of group: Machine.Set) -> Int { group.reduce(0) { sum, m in sum + clock[m] } / group.count }
   }
 
-  /// The clocks of the last machines are wrong.
   func isRight(_ m: Machine) -> Bool { m.index < machines - wrongClocks }
 
   var initial: Initial<State> {
@@ -111,7 +108,6 @@ struct BerkeleyClocks<let machines: Int>: Specification {
     Model("corrections", BerkeleyClocks<4>())
     // The time is old when it arrives, and sets a clock back.
     Model("the time instead of corrections", BerkeleyClocks<4>(tellsTime: true)).refutes("the right clocks stay close")
-    // The clock that is far off drags the others along.
     Model("the average of all", BerkeleyClocks<4>(leavesOutFar: false)).refutes("the right clocks stay close")
     Model("one of three is wrong", BerkeleyClocks<3>(isFair: true))
     Model("two of three are wrong", BerkeleyClocks<3>(wrongClocks: 2, isFair: true))

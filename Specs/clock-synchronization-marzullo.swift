@@ -35,7 +35,6 @@ struct MarzulloIntersection<let clocks: Int>: Specification {
     var answers: Clock.Map<Interval>
     var result: Interval?
 
-    /// In how many intervals a time lies.
     func votes(_ time: Time) -> Int { answers.count { $0.contains(time) } }
   }
 
@@ -56,7 +55,6 @@ struct MarzulloIntersection<let clocks: Int>: Specification {
     }
   }
 
-  /// The times that lie in enough intervals.
   func agreed(_ s: State) -> Subset<Time> {
     var enough = clocks - f
     if takesMostAgreed {

@@ -15,7 +15,6 @@ import DistCheck
 struct CristianClock: Specification {
   /// Whether both directions are equally slow.
   var isSymmetric = false
-  /// Whether the client takes them to be so. Then it reckons with no error.
   var assumesSymmetry = false
   /// The least delay that the client reckons with.
   var leastDelay = 1
@@ -33,7 +32,6 @@ struct CristianClock: Specification {
     /// How far the client's clock can be wrong, as the client knows. Before the answer it knows nothing.
     var error: Time?
 
-    /// Time passes while a message is on its way.
     mutating func pass(_ delay: Delay) {
       server += delay
       client += delay
@@ -83,7 +81,6 @@ struct CristianClock: Specification {
   static var models: Models {
     Model("any delays", CristianClock())
     Model("equal delays", CristianClock(isSymmetric: true, assumesSymmetry: true))
-    // One direction is slower, and the client does not notice.
     Model("delays that only seem equal", CristianClock(assumesSymmetry: true))
       .expects(.violates("the error is as small as the client thinks"))
     Model("a message is faster than the least delay", CristianClock(leastDelay: 2))

@@ -40,7 +40,6 @@ struct ChandraTouegConsensus<let n: Int>: Specification {
     var ts = Process.Map<Timestamp>(0)
     var decided = Process.Set()
     var crashed = Process.Set()
-    /// The decisions that have been broadcast.
     var broadcast = Subset<Value>()
 
     // The current round.
@@ -51,7 +50,6 @@ struct ChandraTouegConsensus<let n: Int>: Specification {
 
     var active: Process.Set { decided.union(crashed).complement }
 
-    /// The processes that wait for the coordinator's proposal.
     var waiting: Process.Set { active.subtracting(acks).subtracting(nacks).subtracting([coordinator]) }
 
     func isDecided(_ v: Value) -> Bool { decided.contains { p in estimate[p] == v } }
@@ -84,7 +82,6 @@ struct ChandraTouegConsensus<let n: Int>: Specification {
       s.acks = [s.coordinator]
     }
 
-    /// Process p adopts the proposal.
     Action("Phase3", for: Process.self, fairness: .weak.each) { s, p in
       s.waiting.contains(p) && s.proposal != nil
     } then: { s, p in
@@ -120,7 +117,6 @@ struct ChandraTouegConsensus<let n: Int>: Specification {
       s.beginNextRound()
     }
 
-    /// Process p receives a decision.
     Action("Decide", for: Process.self, Value.self, fairness: .weak.each) { s, p, v in
       s.active.contains(p) && s.broadcast.contains(v)
     } then: { s, p, v in
@@ -173,7 +169,6 @@ struct ChandraTouegConsensus<let n: Int>: Specification {
     // consensus-with-detector.py, an independent search, has found the same counts.
     Model("a minority crashes", ChandraTouegConsensus<3>()).faults([.crash: 1, .delay: .max])
       .expects(.holds, distinctStates: 12_088, generatedStates: 34_050, depth: 24)
-    // The coordinator waits for a majority that is not there.
     Model("a majority crashes", ChandraTouegConsensus<3>()).faults([.crash: 2]).expects(.deadlocks)
 
     // In every round somebody suspects the coordinator before its proposal arrives.

@@ -68,7 +68,6 @@ struct SingleLeaderConsistency<let nodes: Int, let clients: Int>: Specification 
     func isIdle(_ c: Client) -> Bool { pending[c] == 0 && operationsLeft > 0 }
     var followers: Node.Set { up.subtracting([leader]) }
 
-    /// Where a write is in the log, if it is there.
     func index(of write: Index) -> Int? { log.indices.first { i in log[i].value == write } }
 
     /// What a node knows of a key.

@@ -40,7 +40,6 @@ struct ConsistentHashing<let servers: Int, let points: Int>: Specification {
     /// Where each key is.
     var home = Point.Map<Server>(0)
 
-    /// How far it is from a key to a server, clockwise.
     func distance(_ key: Point, _ n: Server) -> Int { (point[n].index - key.index + points) % points }
 
     /// The first of some servers, clockwise from a key.
@@ -48,7 +47,6 @@ struct ConsistentHashing<let servers: Int, let points: Int>: Specification {
       some.min { m, n in distance(key, m) < distance(key, n) }
     }
 
-    /// The next server on the circle after n.
     func successor(_ n: Server) -> Server? { first(point[n], of: members.subtracting([n])) }
 
     /// The server that a client asks for a key; nil if no server in its table is left.
@@ -151,7 +149,6 @@ struct ConsistentHashing<let servers: Int, let points: Int>: Specification {
     Model("modulo hashing", ConsistentHashing<4, 6>(usesModulo: true))
       .expects(.violates("no key moves between servers that stay"))
     Model("old tables, but no server joins", ConsistentHashing<4, 6>(serversJoin: false, maxMissed: 4, maxHops: 0))
-    // A new server stands before the one that the client asks.
     Model("servers do not pass on requests", ConsistentHashing<4, 6>(maxHops: 0))
       .expects(.violates("clients find every key"))
     // The client has missed a join and a leave.

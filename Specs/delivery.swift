@@ -20,7 +20,6 @@ import DistCheck
 struct MessageDelivery: Specification {
   enum Moment: Enumeration { case before, together, after }
 
-  /// Whether the sender repeats a message until it is acknowledged.
   var repeats = true
   /// How many messages the sender sends at a time, counted from the first one that is not acknowledged.
   var outstanding = 2
@@ -129,7 +128,6 @@ struct MessageDelivery: Specification {
     // Counts are those of delivery.py, an independent search.
     Model("repeated and remembered", MessageDelivery())
       .expects(.holds, distinctStates: 1_122, generatedStates: 3_863, depth: 16)
-    // A crash between the two steps repeats the effect, or loses it.
     Model("the number is written down after the effect", MessageDelivery(writesDown: .after))
       .expects(.violates("at most once"))
     Model("the number is written down before the effect", MessageDelivery(writesDown: .before))

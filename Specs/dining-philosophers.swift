@@ -18,9 +18,7 @@ struct DiningPhilosophers<let count: Int>: Specification {
   var startsUneven = true
   /// Whether forks begin in every placement without a cycle of precedence, which is all that Chandy and Misra demand.
   var startsAnyhow = false
-  /// Whether forks get dirty by eating.
   var eatingSoils = true
-  /// Whether a philosopher needs both forks to eat.
   var needsBoth = true
 
   struct State: BitwiseCopyable {

@@ -22,7 +22,6 @@ import DistCheck
 struct DistributedSearch<let ranks: Int>: Specification {
   /// How many batches a rank may have sent to another without an answer.
   var credits = 1
-  /// How many nodes fill a batch.
   var batchSize = 2
   /// After how many levels a checkpoint is due.
   var interval = 1
@@ -33,7 +32,6 @@ struct DistributedSearch<let ranks: Int>: Specification {
   var countsBatches = true
   /// Whether a rank with a backlog goes on storing batches.
   var alwaysReceives = true
-  /// Whether a batch needs a credit.
   var needsCredit = true
   /// Whether a batch of the next level waits until its receiver has begun that level.
   var defersBatches = true
@@ -64,7 +62,6 @@ struct DistributedSearch<let ranks: Int>: Specification {
 
   func owner(_ n: Node) -> Rank { Rank(n.index % ranks) }
 
-  /// The nodes whose distance from node 0 is at most `depth`.
   func nodes(within depth: Int) -> Node.Set {
     var found = Node.Set()
     if depth >= 0 { found.insert(0) }
@@ -111,7 +108,6 @@ struct DistributedSearch<let ranks: Int>: Specification {
   struct Memory: Variables {
     var phase = Phase.killed
     var level: Depth = 0
-    /// The stored nodes, each with its distance from node 0.
     var distance = Node.Map<Depth?>(nil)
     var frontier = Node.Set()
     var next = Node.Set()

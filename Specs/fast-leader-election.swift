@@ -16,11 +16,9 @@ import DistCheck
 /// Left out: observers, weights, reconfiguration, and the synchronisation after an election. So histories do not
 /// change, and a vote only has to name its candidate. The budget of faults bounds the rounds.
 struct FastLeaderElection<let servers: Int>: Specification {
-  /// Whether a vote compares the epochs of two candidates before their transactions.
   var comparesEpochs = true
   /// Whether a server gives up an election that has produced no leader with a majority.
   var timesOut = true
-  /// Whether a server that has crashed can come back.
   var restarts = false
   /// Whether two servers have the same history, so that their numbers decide.
   var hasTie = false

@@ -101,7 +101,6 @@ struct FastPaxos<let acceptors: Int, let values: Int, let rounds: Int>: Specific
     Value.Set { v in Round.all.contains { i in isChosen(s, i, v) } }
   }
 
-  /// Whether all have voted in the fast round without choosing a value.
   func hasCollided(_ s: State) -> Bool {
     Acceptor.all.allSatisfy { a in s.hasVoted(a, 1) } && !Value.all.contains { v in isChosen(s, 1, v) }
   }
@@ -163,7 +162,6 @@ struct FastPaxos<let acceptors: Int, let values: Int, let rounds: Int>: Specific
     Model("a majority as a fast quorum", FastPaxos<3, 2, 2>(fastQuorum: 2)).expects(.violates("agreement"))
     // The rule of classic Paxos, to propose what the latest vote was for, is not enough.
     Model("any reported value", FastPaxos<4, 2, 2>(countsVotes: false)).expects(.violates("agreement"))
-    // The votes are split, and there is no second round.
     Model("no round after a collision", FastPaxos<4, 2, 1>()).expects(.deadlocks)
 
     Model("an acceptor stops", FastPaxos<4, 2, 2>(maxDown: 1))

@@ -28,7 +28,6 @@ struct FencingTokens<let clients: Int, let highest: Int>: Specification {
   typealias Version = Bounded<0, highest>
 
   struct State: Variables {
-    /// The latest lease that the lock service has granted.
     var lastToken: Token = 0
 
     // The storage.

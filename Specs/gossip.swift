@@ -24,7 +24,6 @@ struct AntiEntropy<let sites: Int>: Specification {
   struct State: Variables {
     /// The value of the entry at each site. Only its timestamp matters.
     var valueOf = Site.Map<Timestamp>(0)
-    /// The timestamp of the latest update.
     var latest: Timestamp = 0
   }
 
@@ -88,7 +87,6 @@ struct AntiEntropy<let sites: Int>: Specification {
 struct RumorMongering<let sites: Int>: Specification {
   /// After how many unnecessary calls a site loses interest.
   var k = 1
-  /// Whether sites also run anti-entropy.
   var hasAntiEntropy = true
 
   enum Server {}
@@ -145,7 +143,6 @@ struct RumorMongering<let sites: Int>: Specification {
   static var models: Models {
     Model("rumour, with anti-entropy", RumorMongering<3>())
       .expects(.holds, distinctStates: 31, generatedStates: 91, depth: 6)
-    // Two sites call each other and lose interest, before the third has heard it.
     Model("rumour, without anti-entropy", RumorMongering<3>(hasAntiEntropy: false))
       .expects(.violates("everybody hears the rumour"))
     // More patience makes it less likely, not impossible.

@@ -20,7 +20,6 @@ struct HybridLogicalClocks<let N: Int, let STOP: Int>: Specification {
   var skew = 2
   /// Whether l grows with each event, so that there is no need for c.
   var isNaive = false
-  /// Whether physical clocks go on with each event. Otherwise they stand still.
   var clocksGoOn = true
   /// Whether c begins again as soon as physical time has reached l, and not when it has passed l.
   var resetsEarly = false
@@ -116,7 +115,6 @@ struct HybridLogicalClocks<let N: Int, let STOP: Int>: Specification {
     if !isNaive { Sometimes("c counts") { s in s.clock.contains { $0.c == 3 } } }
   }
 
-  /// The end of time.
   func mayStop(_ s: State) -> Bool { true }
 
   static var models: Models {

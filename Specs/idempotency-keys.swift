@@ -16,13 +16,11 @@ import DistCheck
 /// Assumed: requests and answers take less than a tick of the clock. When the service crashes, it frees the keys that
 /// were reserved. The bank's keys do not expire. Bounded: one payment, and three attempts at it.
 struct IdempotencyKeys: Specification {
-  /// Whether the service reserves a key in the step in which it looks for it.
   var reserves = true
   /// How many ticks the service keeps a key.
   var retention = 3
   /// How many ticks after the beginning the customer still tries again.
   var lastRetry = 2
-  /// Whether the bank is given the key, and charges once for it.
   var bankKnowsKey = false
 
   enum Attempts {}

@@ -73,7 +73,6 @@ struct KafkaIdempotentProducer: Specification {
 
   static let refusal = FaultKind("refusal"), expiry = FaultKind("expiry")
 
-  /// The producer gives a record the next sequence number.
   func number(_ s: inout State, _ record: Record) {
     s.pending[record] = Batch(
       record: record, producer: s.producer, epoch: s.epoch, sequence: .init(s.nextSequence.value))
@@ -86,7 +85,6 @@ struct KafkaIdempotentProducer: Specification {
     s.inFlight = []
   }
 
-  /// The broker appends a batch, or says why it does not.
   func append(_ s: inout State, _ batch: Batch) -> Outcome {
     if isIdempotent {
       let entry = s.entry[batch.producer]

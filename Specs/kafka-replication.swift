@@ -86,7 +86,6 @@ struct KafkaReplication<let replicas: Int>: Specification {
       && (!fencesEpochs || s.replicaState[follower].leaderEpoch == s.replicaState[leader].leaderEpoch)
   }
 
-  /// How many records a follower keeps.
   func truncationOffset(_ s: State, _ follower: Replica, _ leader: Replica) -> Int {
     let log = s.log[follower]
     let leaderLog = s.log[leader]
@@ -105,7 +104,6 @@ struct KafkaReplication<let replicas: Int>: Specification {
     }
   }
 
-  /// The fairness of the steps that survivors take.
   var running: Fairness { survivors == nil ? .none : .weak }
 
   func survives(_ r: Replica?) -> Bool { survivors?.contains { $0 == r } ?? false }

@@ -153,7 +153,6 @@ struct KafkaTransactionOverPartitions<let partitions: Int>: Specification {
     }
   }
 
-  /// Whether some partition has the record of a transaction in this condition.
   func isAnywhere(_ s: State, _ t: Transaction, _ record: Record) -> Bool {
     s.leader.contains { $0.records[t] == record }
   }

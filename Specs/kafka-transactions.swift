@@ -25,7 +25,6 @@ struct KafkaTransactions: Specification {
 
   /// What there is against late requests: nothing, the first step of KIP-890, or the second.
   var defence = Defence.epochs
-  /// Whether older epochs are refused.
   var fences = true
   /// Whether the offset is a part of the transaction. Otherwise the application commits it afterwards.
   var includesOffset = true
@@ -78,16 +77,13 @@ struct KafkaTransactions: Specification {
     }
   }
 
-  /// Whether the coordinator accepts requests of instance i.
   func isValid(_ s: State, _ i: Instance) -> Bool { !fences || s.epoch[i] == s.newestEpoch }
 
-  /// Whether the partition accepts a request.
   func accepts(_ s: State, _ request: Produce) -> Bool {
     (!fences || request.epoch >= s.partitionEpoch)
       && (defence != .verification || s.isOngoing && request.epoch == s.newestEpoch)
   }
 
-  /// The fairness of the steps that survivors take.
   var running: Fairness { survivors == nil ? .none : .weak }
 
   func survives(_ i: Instance) -> Bool { survivors?.contains(i) ?? false }

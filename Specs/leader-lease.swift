@@ -21,7 +21,6 @@ import DistCheck
 struct LeaderLease<let servers: Int>: Specification {
   enum Reads: Enumeration { case atOnce, underLease, byQuorum }
 
-  /// When a leader answers reads.
   var reads = Reads.underLease
   /// How many servers it takes to elect a leader, and to write.
   var quorumSize = servers / 2 + 1
@@ -49,7 +48,6 @@ struct LeaderLease<let servers: Int>: Specification {
     var leaseEnd = Server.Map<Time>(0)
     /// The servers whose writes are in each copy of the data.
     var data = Server.Map<Server.Set>([])
-    /// Whose writes have been acknowledged.
     var acknowledged = Server.Set()
   }
 
@@ -58,7 +56,6 @@ struct LeaderLease<let servers: Int>: Specification {
     Server.Set { j in s.links.connects(i, j) && (s.leader[j] == i || s.clocks[j] >= s.leaseEnd[j]) }
   }
 
-  /// Who accepts server i as the leader of its epoch.
   func followers(_ s: State, _ i: Server) -> Server.Set {
     Server.Set { j in s.links.connects(i, j) && (!fenced || s.epoch[j] <= s.epoch[i]) }
   }
@@ -147,10 +144,8 @@ struct LeaderLease<let servers: Int>: Specification {
   func mayStop(_ s: State) -> Bool { true }
 
   static var models: Models {
-    // Both sides of a partition elect a leader, and both write.
     Model("no quorum", LeaderLease<3>(reads: .atOnce, quorumSize: 1))
       .expects(.violates("whoever answers reads knows all writes"))
-    // The leader that was replaced answers with old data.
     Model("reads ask nobody", LeaderLease<3>(reads: .atOnce))
       .expects(.violates("whoever answers reads knows all writes"))
     Model("reads ask a quorum", LeaderLease<3>(reads: .byQuorum))
@@ -163,7 +158,6 @@ struct LeaderLease<let servers: Int>: Specification {
     // The clock of the leader is behind, and its successor writes already.
     Model("a lease, the leader does not stop early", LeaderLease<3>(margin: 0)).faults([.partition: .max])
       .refutes("whoever answers reads knows all writes")
-    // A voter ends its promise one tick too early.
     Model("a lease, a clock drifts", LeaderLease<3>()).faults([.partition: .max, .drift: 1])
       .refutes("whoever answers reads knows all writes")
 

@@ -141,14 +141,12 @@ struct LeaseLock<let machines: Int>: Specification {
     }
   }
 
-  /// The end of time.
   func mayStop(_ s: State) -> Bool { true }
 
   static var models: Models {
     // Counts are those of lease-lock.py, an independent search.
     Model("a lease", LeaseLock<3>()).faults(.none)
       .expects(.holds, distinctStates: 3_380, generatedStates: 8_077, depth: 24)
-    // Two clients take their leases for valid, as their clocks differ.
     Model("a lease, a client that does not stop early", LeaseLock<3>(margin: 0)).faults(.none)
       .expects(.violates("no change is lost"))
     Model("a lease, a clock drifts", LeaseLock<3>()).faults([.drift: 1]).expects(.violates("no change is lost"))

@@ -17,7 +17,6 @@ import DistCheck
 /// Assumed: ZooKeeper does not fail, and a request is one step. Weak fairness: clients go on, and release the lock in
 /// the end. Bounded: there are five znodes in all.
 struct LockRecipe<let clients: Int>: Specification {
-  /// Whether a znode is deleted when the session of its client ends.
   var isEphemeral = true
   /// Whether `exists` looks for a znode and sets the watch in one step.
   var watchesAtOnce = true

@@ -71,7 +71,6 @@ struct LogicalClocks<let processes: Int, let limit: Int>: Specification {
     } then: { s, p in
       s.events.append(s.next(p))
     }
-    /// Process p receives the message that was sent at event e.
     Action("Receive", for: Process.self, Number.self) { s, p, e in
       !s.events.isFull && s.events.contains(index: e.value) && s.events[e.value].process != p
     } then: { s, p, e in
@@ -106,9 +105,7 @@ struct LogicalClocks<let processes: Int, let limit: Int>: Specification {
     Model("what the clocks tell", LogicalClocks<3, 5>())
       .checking("if a → b, then C(a) < C(b)", "a → b exactly if V(a) < V(b)", "one process influences another")
       .expects(.holds, distinctStates: 11_464, generatedStates: 11_464, depth: 6)
-    // Two processes that have not heard of each other can still have different numbers.
     Model("what Lamport's clock does not tell", LogicalClocks<3, 5>()).expects(.violates("if C(a) < C(b), then a → b"))
-    // An answer gets no larger number than its question.
     Model("timestamps are ignored", LogicalClocks<3, 5>(heedsTimestamps: false))
       .refutes("if a → b, then C(a) < C(b)")
   }

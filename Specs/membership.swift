@@ -21,7 +21,6 @@ struct VirtualSynchrony<let processes: Int>: Specification {
   var flushes = true
   /// Whether members neither send nor deliver anything between the flush and the new view.
   var stops = true
-  /// Who sends messages.
   var senders = Subset<Process>.all
   /// Whether progress is checked. The model has to make the actions fair.
   var checksProgress = false

@@ -25,7 +25,6 @@ import DistCheck
 struct MultiLeaderReplication<let leaders: Int>: Specification {
   enum Rule: Enumeration { case lastArrival, highestTimestamp, versionVectors }
 
-  /// How a leader decides what it keeps.
   var rule = Rule.versionVectors
   /// By how much the clock of leader 0 is ahead of the others. From one write to the next it takes one unit of time.
   var clockAhead = 0
@@ -73,7 +72,6 @@ struct MultiLeaderReplication<let leaders: Int>: Specification {
     s.values[leader] = Writes { v in values.contains(v) && !values.contains { w in drops(s, v, for: w, new: new) } }
   }
 
-  /// The fairness of the steps that survivors take.
   var running: Fairness { survivors == nil ? .none : .weak }
 
   func survives(_ leader: Leader) -> Bool { survivors?.contains(leader) ?? false }

@@ -17,7 +17,6 @@ import DistCheck
 /// Liveness: weak fairness of all actions but `Propose`, as clients may stop asking. Ballots come to an end here, as in
 /// ``Paxos``, and so does the competition of leaders.
 struct MultiPaxos<let acceptors: Int, let slots: Int, let ballots: Int>: Specification {
-  /// Whether a new leader heeds the votes that acceptors report to it.
   var heedsVotes = true
   /// Whether a replica waits for the command of a slot when that of a later slot is already chosen.
   var waitsForGaps = true

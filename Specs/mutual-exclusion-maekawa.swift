@@ -41,7 +41,6 @@ struct Maekawa<let nodes: Int>: Specification {
     var failed = Node.Map<Node.Set>([])
     /// The members whose inquiry has no answer yet.
     var inquiring = Node.Map<Node.Set>([])
-    /// Who is in the critical section.
     var inside = Node.Set()
 
     /// The highest sequence number that a node has sent or received.
@@ -63,7 +62,6 @@ struct Maekawa<let nodes: Int>: Specification {
       return first
     }
 
-    /// Member m locks itself for the earliest request, if there is one.
     mutating func lock(_ m: Node) {
       lockedFor[m] = first(m)
       if let i = lockedFor[m] { network.send(.locked, from: m, to: i) }
@@ -183,7 +181,6 @@ struct Maekawa<let nodes: Int>: Specification {
       .checking("mutual exclusion", "a member counts for one node", "one is inside while all others wait")
       .expects(.holds, distinctStates: 83_058, generatedStates: 387_445, depth: 39)
 
-    // Each member is locked for another node.
     Model("nobody inquires", Maekawa<3>(inquires: false)).expects(.deadlocks)
     // Without the added rule.
     Model("nobody hears of being overtaken", Maekawa<3>(quorum: ID.Map(.all), reportsOvertaking: false, lastNumber: 1))

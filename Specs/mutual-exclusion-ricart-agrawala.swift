@@ -36,7 +36,6 @@ struct RicartAgrawala<let nodes: Int>: Specification {
     var outstandingReplies = Node.Map<Bounded<0, nodes>>(0)
     /// Who has to wait for a reply until the node has left.
     var deferred = Node.Map<Node.Set>([])
-    /// Who is in the critical section.
     var inside = Node.Set()
     var network: Network<12, Packet<Node, Message>>
   }

@@ -16,7 +16,6 @@ struct SuzukiKasami<let nodes: Int>: Specification {
   var transport = Transport.unordered
   /// Whether a node tells a new request from one that was granted before.
   var heedsNumbers = true
-  /// How often each node may ask.
   var maxRequests = 2
 
   typealias Node = ID<Nodes, nodes>
@@ -31,7 +30,6 @@ struct SuzukiKasami<let nodes: Int>: Specification {
     var requesting = Node.Set()
     /// The last request of each node that a node knows of.
     var rn = Node.Map(Node.Map<Number>(0))
-    /// Who has the token: node 0 at first.
     var havePrivilege: Node.Set = [0]
     var network: Network<13, Packet<Node, Message>>
 

@@ -21,7 +21,6 @@ import DistCheck
 struct NetworkTimeProtocol: Specification {
   /// Whether a reply takes as long as its request took.
   var isSymmetric = false
-  /// Whether the client takes θ for exact.
   var assumesSymmetry = false
   /// Whether the client discards a reply that does not repeat the timestamp of its latest request.
   var checksOrigin = true
@@ -137,7 +136,6 @@ struct NetworkTimeProtocol: Specification {
     }
   }
 
-  /// The end of time.
   func mayStop(_ s: State) -> Bool { s.serverClock == 3 }
 
   static var models: Models {

@@ -13,7 +13,6 @@ import DistCheck
 /// The calls of OM(m - 1) within OM(m) do not depend on each other. So they run one after the other here, and it makes
 /// no difference which of the lieutenants are traitors. Nothing has to be bounded.
 struct OralMessages<let n: Int, let m: Int>: Specification {
-  /// How many of the generals are traitors.
   var traitors = m
   /// Whether generals stop waiting for a silent traitor in a step of their own. Otherwise silence is one of his lies.
   var hasDeadlines = false
@@ -41,7 +40,6 @@ struct OralMessages<let n: Int, let m: Int>: Specification {
 
     var isOver: Bool { obeyed.contains { $0 != nil } }
 
-    /// The level of the innermost call.
     var level: Level { Level(commanders.count) }
     var lieutenants: General.Set { General.Set { i in !commanders.contains(i) } }
 

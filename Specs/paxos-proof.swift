@@ -84,7 +84,6 @@ struct Synod<let acceptors: Int, let values: Int, let ballots: Int>: Specificati
 
   func isChosen(_ s: State, _ b: Ballot) -> Bool { hasQuorum(s.votes[b]) }
 
-  /// The values that some ballot has chosen.
   func chosen(_ s: State) -> Value.Set {
     Value.Set { v in Ballot.all.contains { b in s.proposal[b] == v && isChosen(s, b) } }
   }

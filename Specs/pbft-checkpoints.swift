@@ -19,7 +19,6 @@ import DistCheck
 /// Liveness: a correct replica repeats a message until it discards that message. So the state needs no network: a step
 /// looks at what the others hold. Discarded messages and those of faulty replicas may arrive, but need not.
 struct PBFTCheckpoints<let correct: Int>: Specification {
-  /// How many sequence numbers there are.
   var numbers = 6
   /// A replica takes a checkpoint at each multiple of this number.
   var period = 2

@@ -16,9 +16,7 @@ struct Peterson: Specification {
 
   /// Whether a process raises its flag before it gives way to the other, and not after.
   var flagsFirst = true
-  /// Whether a process enters when the other's flag is down.
   var looksAtFlag = true
-  /// Whether a process enters when it is its turn.
   var looksAtTurn = true
 
   struct State: Variables {

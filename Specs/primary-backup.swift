@@ -31,7 +31,6 @@ struct PrimaryBackup<let servers: Int>: Specification {
   }
 
   struct State: Variables {
-    /// The current view, which the view server knows.
     var current = View()
     var isAcknowledged = true
     /// The view that each server has heard of last.
@@ -40,7 +39,6 @@ struct PrimaryBackup<let servers: Int>: Specification {
     var upToDate = Server.Set.all
     var failed = Server.Set()
 
-    /// Whether server i takes itself for the primary.
     func isPrimary(_ i: Server) -> Bool { view[i].primary == i && !failed.contains(i) }
 
     /// Whether the backup of server i, if it has one, is in the same view.
@@ -50,7 +48,6 @@ struct PrimaryBackup<let servers: Int>: Specification {
     }
   }
 
-  /// Whether server i would answer a client.
   func answers(_ s: State, _ i: Server) -> Bool { s.isPrimary(i) && (s.backupAgrees(i) || !asksBackup) }
 
   func hasFailure(_ s: State, _ primary: Server, _ backup: Server?) -> Bool {
@@ -65,7 +62,6 @@ struct PrimaryBackup<let servers: Int>: Specification {
       s.upToDate.formIntersection(Server.Set { j in j == i || j == s.view[i].backup && s.view[j] == s.view[i] })
     }
 
-    /// A server asks for the current view.
     Action("Ping", for: Server.self) { s, i in
       s.view[i] != s.current && !s.failed.contains(i)
     } then: { s, i in

@@ -23,7 +23,6 @@ struct Prisoners<let others: Int>: Specification {
   struct State: BitwiseCopyable {
     var switchAUp: Bool
     var switchBUp: Bool
-    /// How often each has moved switch A up.
     var timesSwitched = OtherPrisoner.Map<Bounded<0, 2>>(0)
     /// How often the counter has moved it down.
     var count = Bounded<0, 15>(0)

@@ -26,9 +26,7 @@ struct PrecisionTimeProtocol: Specification {
   var toMaster = 2
   /// What the slave is told: by how much the way from the master is longer than the mean of both ways.
   var delayAsymmetry = 0
-  /// Whether the switch is a transparent clock.
   var isTransparent = true
-  /// Whether the slave claims to be exact.
   var claimsExactness = true
 
   typealias SequenceId = Bounded<0, 2>

@@ -23,9 +23,7 @@ struct BoundedQueue<let clients: Int>: Specification {
 
   struct State: Variables {
     var queue = Queue<2, Client>()
-    /// The clients that wait for an answer.
     var waiting = Client.Set()
-    /// The clients that a full queue blocks, in line.
     var blocked = Queue<clients, Client>()
     /// The request that the server wants to put into the queue again.
     var followUp: Client?

@@ -20,9 +20,7 @@ struct MetastableFailure: Specification {
   var load = 2
   /// How many attempts the server can answer in a tick.
   var capacity = 3
-  /// Whether clients try once more.
   var retries = true
-  /// Whether the server skips attempts that nobody waits for.
   var skipsExpired = false
 
   typealias Count = Bounded<0, 6>

@@ -17,7 +17,6 @@ import DistCheck
 struct LittlesLaw<let customers: Int>: Specification {
   /// Whether the time of customers counts who give up before they are served.
   var countsWhoGiveUp = true
-  /// Whether the sums are compared only when nobody is in the system.
   var endsEmpty = true
 
   enum Customers {}

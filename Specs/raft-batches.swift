@@ -58,7 +58,6 @@ struct RaftBatches<let servers: Int, let capacity: Int>: Specification {
     var matchIndex = Server.Map(Server.Map<Index>(0))
     var network = Network<2, Packet<Server, Message>>(.unordered.losing)
 
-    /// The entries that a leader has committed.
     @Ghost var committed = Entries()
     /// The log that the leader of each term had when it last appended to it.
     @Ghost var written = Term.Map(Entries())

@@ -21,9 +21,7 @@ struct RaftDisk<let servers: Int>: Specification {
   var maxStopped = 0
   /// Whether a timeout waits until an election is needed. Only then must an election succeed.
   var isCalm = false
-  /// Whether the candidate of a vote is on disk before its term is written.
   var writesCandidateFirst = true
-  /// Whether a follower syncs entries before it acknowledges them.
   var syncsEntries = true
   /// Whether the leader of the last term has to make progress, even after timeouts that compete.
   var checksLastLeader = false

@@ -20,7 +20,6 @@ struct RaftElectionProof<let servers: Int, let maxTerm: Int>: Specification {
     case vote(term: Term, voter: Server, candidate: Server)
   }
 
-  /// Whether `votedFor` is on stable storage.
   var persistsVote = true
 
   struct State: Variables {

@@ -118,7 +118,6 @@ struct RaftElections<let servers: Int, let maxLag: Int>: Specification {
       s.role[i] = .leader
     }
 
-    /// Leader i sends a heartbeat to server j, and hears the answer.
     Action("AppendEntries", for: Server.self, Server.self, fairness: .weak.each) { s, i, j in
       s.role[i] == .leader && i != j && !s.down.contains(j)
     } then: { s, i, j in
@@ -146,7 +145,6 @@ struct RaftElections<let servers: Int, let maxLag: Int>: Specification {
 
   var leader: Formula<State> { now { s in s.role.contains(.leader) } }
 
-  /// One server leads, and all others that are up are followers in its term.
   var allFollow: Formula<State> {
     now { s in
       s.role.count { $0 == .leader } == 1

@@ -21,13 +21,9 @@ struct RaftJointConsensus<let servers: Int>: Specification {
   /// C_old, C_old,new and C_new in the paper.
   enum Configuration: Enumeration { case old, joint, new }
 
-  /// The members of the old configuration.
   var old: Server.Set = [0, 1, 2]
-  /// The members of the new one.
   var new = Server.Set.all
-  /// Whether there is a joint configuration between the two.
   var isJoint = true
-  /// Whether the joint configuration is committed before the new one is appended.
   var commitsJointFirst = true
   var maxTerm = 2
   /// The length of the longest log, with the entry that it begins with.

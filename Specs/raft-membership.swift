@@ -40,7 +40,6 @@ struct RaftMembership<let servers: Int>: Specification {
   var initial: Initial<State> { base.start(in: joining.complement) }
   var interchangeable: Interchangeable { if failing.isEmpty && joining.isEmpty { Server.self } }
 
-  /// Whether a group has a majority of the members that server i knows.
   func isQuorum(_ s: State, _ group: Server.Set, for i: Server) -> Bool {
     2 * group.intersection(s.configuration(i)).count > s.configuration(i).count
   }
@@ -159,7 +158,6 @@ struct RaftMembership<let servers: Int>: Specification {
     // again, by a majority of its own configuration, and does not have what was committed.
     Model("a change before anything is committed in its term", RaftMembership<4>(commitsInTermFirst: false))
       .expects(.violates("leader completeness"))
-    // A leader removes both other servers, and commits alone.
     Model("a change before the last one is committed", RaftMembership<3>(commitsChangeFirst: false))
       .expects(.violates("leader completeness"))
     // Figure 4.6: a leader removes itself, and crashes. The other server cannot be elected without its vote.
@@ -245,7 +243,6 @@ struct RaftReplication<let servers: Int, Configuration: BitwiseCopyable & Equata
 
     func lastCommitted(_ i: Server) -> Entry { log[i][commitIndex[i].value] }
 
-    /// Whether the log of server i is at least as up-to-date as that of server j.
     func isUpToDate(_ i: Server, for j: Server) -> Bool {
       lastTerm(i) > lastTerm(j) || lastTerm(i) == lastTerm(j) && log[i].count >= log[j].count
     }

@@ -18,9 +18,7 @@ import DistCheck
 ///
 /// A leader appends one entry when it is elected, and a request carries its whole log. Nothing has to be bounded.
 struct RaftPreVote<let servers: Int>: Specification {
-  /// Whether a server starts an election only if a majority has lost the leader as well.
   var preVote = true
-  /// Whether a leader that does not reach a majority steps down.
   var checkQuorum = true
   /// The servers that may stop for ever. To the others, such a server is one that has lost all its links.
   var failing = Server.Set()
@@ -89,7 +87,6 @@ struct RaftPreVote<let servers: Int>: Specification {
       s.renumber()
     }
 
-    /// Leader i sends its log to server j, and hears the answer.
     Action("AppendEntries", for: Server.self, Server.self, fairness: .weak.each) { s, i, j in
       s.leader[i] == i && i != j && s.links[i].contains(j)
     } then: { s, i, j in

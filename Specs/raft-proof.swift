@@ -41,12 +41,10 @@ struct RaftCore<let servers: Int, let entries: Int>: Specification {
       currentTerm[i] < term || currentTerm[i] == term && votedFor[i] == nil
     }
 
-    /// Whether two logs have the same just before an index.
     func agree(_ i: Server, _ j: Server, before n: Index) -> Bool {
       n == .min || log[i][n.previous] == log[j][n.previous]
     }
 
-    /// Whether a log reaches up to an index.
     func reaches(_ i: Server, before n: Index) -> Bool { n == .min || log[i][n.previous] != 0 }
 
     mutating func becomeFollower(_ i: Server) {
@@ -65,7 +63,6 @@ struct RaftCore<let servers: Int, let entries: Int>: Specification {
       if !persistsVote { s.votedFor[i] = nil }
     }
 
-    /// Server i hears from server j of a newer term.
     Action("UpdateTerm", for: Server.self, Server.self) { s, i, j in
       s.currentTerm[i] < s.currentTerm[j]
     } then: { s, i, j in
@@ -98,7 +95,6 @@ struct RaftCore<let servers: Int, let entries: Int>: Specification {
       s.role[i] = .leader
     }
 
-    /// Leader i appends an entry to its log, whose end is just before index n.
     Action("ClientRequest", for: Server.self, Index.self) { s, i, n in
       s.role[i] == .leader && s.log[i][n] == 0 && s.reaches(i, before: n)
     } then: { s, i, n in
@@ -238,7 +234,6 @@ struct RaftCore<let servers: Int, let entries: Int>: Specification {
     Sometimes("all logs are full") { s in s.log.allSatisfy { $0.allSatisfy { $0 != 0 } } }
   }
 
-  /// Where terms and logs end.
   func mayStop(_ s: State) -> Bool { true }
 
   static var models: Models {

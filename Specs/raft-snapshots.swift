@@ -66,7 +66,6 @@ struct RaftSnapshots<let servers: Int>: Specification {
 
     var network = Network<2, Packet<Server, Message>>(.unordered.losing)
 
-    /// The entries that a leader has committed.
     @Ghost var committed = Entries()
     /// The log that the leader of each term had when it last appended to it.
     @Ghost var written = Term.Map(Entries())

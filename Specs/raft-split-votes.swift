@@ -17,7 +17,6 @@ struct RaftSplitVotes<let servers: Int>: Specification {
   var range = 4
   /// The slots that a request takes.
   var delay = 2
-  /// How many servers have crashed.
   var down = 0
   /// Whether the network chooses which of the earliest requests comes first. Otherwise that is a fair draw.
   var hasAdversary = false

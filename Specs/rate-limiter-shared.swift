@@ -29,7 +29,6 @@ struct SharedRateLimiter<let servers: Int>: Specification {
     /// The requests that were let through in this window; 0 while there is no key.
     var count: Bounded<0, 8> = 0
     var expires = false
-    /// What each server is doing.
     var step = Server.Map<Step>(.idle)
   }
 
@@ -86,7 +85,6 @@ struct SharedRateLimiter<let servers: Int>: Specification {
   static var models: Models {
     // Counts are those of rate-limiter.py, an independent search.
     Model("a script", SharedRateLimiter<3>()).expects(.holds, distinctStates: 3, generatedStates: 9, depth: 3)
-    // Two servers read the same count.
     Model("read, then write", SharedRateLimiter<3>(commands: .readThenWrite)).faults(.none)
       .expects(.violates("keeps the limit"))
     Model("increment, then expire", SharedRateLimiter<3>(commands: .increment)).faults(.none)

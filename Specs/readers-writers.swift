@@ -18,7 +18,6 @@ struct ReadersWriters<let actors: Int, let requests: Int>: Specification {
     var actor: Actor
   }
 
-  /// Whether a writer waits until nobody reads.
   var writerWaits = true
   /// Whether readers wait behind writers even while others read.
   var servesInOrder = true
@@ -26,7 +25,6 @@ struct ReadersWriters<let actors: Int, let requests: Int>: Specification {
   struct State: Variables {
     var readers = Actor.Set()
     var writers = Actor.Set()
-    /// Who waits, and what for.
     var waiting = Queue<requests, Request>()
 
     func waits(_ actor: Actor, for access: Access) -> Bool {
@@ -55,7 +53,6 @@ struct ReadersWriters<let actors: Int, let requests: Int>: Specification {
     } then: { s, actor in
       s.waiting.enqueue(Request(access: .write, actor: actor))
     }
-    // Whoever is first in the queue begins.
     Action("ReadOrWrite", fairness: .weak) { s in
       guard let first = s.waiting.front else { return false }
       return s.writers.isEmpty && (first.access == .read || s.readers.isEmpty || !writerWaits)

@@ -56,7 +56,6 @@ struct Redlock<let servers: Int>: Specification {
 
     func canSet(_ c: Client, _ i: Server) -> Bool { phase[c] == .asking && timeToLive[i] == 0 }
 
-    /// Server i accepts the key of client c.
     mutating func set(_ c: Client, _ i: Server) {
       key[i] = c
       timeToLive[i] = .max

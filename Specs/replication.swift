@@ -31,7 +31,6 @@ struct SingleLeaderReplication<let nodes: Int>: Specification {
     var up = Node.Set.all
     /// How many writes are in the log of each node. Followers copy them in order, so that is all there is to know.
     var log = Node.Map<Count>(0)
-    /// How many writes were acknowledged to clients.
     var acknowledged: Count = 0
 
     var hasLeader: Bool { up.contains(leader) }

@@ -18,7 +18,6 @@ import DistCheck
 /// bounded.
 struct DolevKlaweRodeh<let nodes: Int>: Specification {
   var transport = Transport.fifo
-  /// Whether no two nodes have the same number.
   var numbersAreUnique = true
 
   typealias Node = ID<Nodes, nodes>
@@ -27,17 +26,14 @@ struct DolevKlaweRodeh<let nodes: Int>: Specification {
 
   struct State: BitwiseCopyable {
     var mynumber: Node.Map<Number>
-    /// Who is still in the election.
     var active = Node.Set.all
     /// The number that an active node stands for.
     var maximum: Node.Map<Number>
     /// The number of the active node behind it.
     var neighbourR = Node.Map<Number?>(nil)
     var leaders = Node.Set()
-    /// Who has heard that there is a leader.
     var knowWinner = Node.Set()
     var network: Network<10, Packet<Node, Message>>
-    /// How many messages have been sent.
     @Ghost var sent: Bounded<0, 99> = 0
 
     mutating func send(_ message: Message, from n: Node) {
@@ -105,13 +101,11 @@ struct DolevKlaweRodeh<let nodes: Int>: Specification {
     return 2 * nodes * log + 2 * nodes
   }
 
-  /// The end of the election.
   func mayStop(_ s: State) -> Bool { true }
 
   static var models: Models {
     Model("four nodes", DolevKlaweRodeh<4>()).expects(.holds, distinctStates: 408, generatedStates: 826, depth: 25)
     Model("five nodes", DolevKlaweRodeh<5>()).expects(.holds, distinctStates: 4_352, generatedStates: 10_976, depth: 31)
-    // Each believes that it is the only active node.
     Model("nodes have the same number", DolevKlaweRodeh<4>(numbersAreUnique: false)).refutes("one leader")
     // A node compares numbers of different phases.
     Model("messages overtake each other", DolevKlaweRodeh<4>(transport: .unordered))

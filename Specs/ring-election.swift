@@ -21,7 +21,6 @@ struct RingElection<let nodes: Int>: Specification {
 
   /// Whether no two nodes have the same name. Otherwise the last is called like the first.
   var namesAreUnique = true
-  /// Whether a candidate that hears of a smaller name passes it on.
   var passesSmaller = true
   /// Whether names rise in the direction in which messages travel. Otherwise they fall.
   var namesRise = true
@@ -118,7 +117,6 @@ struct RingElection<let nodes: Int>: Specification {
     Model("nodes that may stop", RingElection<3>()).fairness(.none).expects(.violates("a leader is elected"))
     // Every step is one towards the end.
     Model("somebody moves", RingElection<3>()).fairness(.weak.together("node"))
-    // A node takes the name of another for its own, and wins too early.
     Model("namesakes", RingElection<3>(namesAreUnique: false))
       .expects(.violates("the smallest wins, all others know that they have lost"))
     Model("smaller names are kept", RingElection<3>(passesSmaller: false)).expects(.violates("a leader is elected"))

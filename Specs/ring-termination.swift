@@ -118,7 +118,6 @@ struct RingTermination<let nodes: Int>: Specification {
     Model("four nodes", RingTermination<4>())
       .expects(.holds, distinctStates: 1_566, generatedStates: 15_986, depth: 12)
     Model("token that may stay", RingTermination<3>()).fairness(.none).expects(.violates("termination is detected"))
-    // A node is activated behind the token, and overlooked.
     Model("never black", RingTermination<3>(blackens: false)).expects(.violates("what is detected has terminated"))
     // They wake each other.
     Model("asleep by turns", RingTermination<3>(claimsFalseLiveness: true))

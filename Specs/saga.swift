@@ -13,7 +13,6 @@ import DistCheck
 /// Assumed: requests are slow but not lost, and the coordinator and the services keep taking steps. Then every saga
 /// ends. Left out: forward recovery, which repeats steps until they succeed. Nothing has to be bounded.
 struct Saga<let customers: Int>: Specification {
-  /// Whether the coordinator writes to its log before a step, not after it.
   var logsFirst = true
   /// Whether a service remembers what was cancelled, and refuses a booking that comes later than its cancellation.
   var remembersCancellations = true
@@ -50,7 +49,6 @@ struct Saga<let customers: Int>: Specification {
     Service(ordinal: sameOrder || c.index % 2 == 0 ? step - 1 : 3 - step)
   }
 
-  /// The service of the latest step that a customer's saga has begun.
   func latest(_ s: State, _ c: Customer) -> Service { service(c, step: s.begun[c].value) }
 
   var actions: Actions<State> {

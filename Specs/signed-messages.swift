@@ -14,11 +14,9 @@ import DistCheck
 /// Rounds stand for the paper's timeouts: a message with r signatures counts in round r, and is ignored if it comes
 /// later. Nothing has to be bounded.
 struct SignedMessages<let n: Int, let m: Int>: Specification {
-  /// How many of the generals are traitors.
   var traitors = m
   /// Orders of the commander arrive in the first round, and are then sent on in m more.
   var rounds = m + 1
-  /// Whether traitors can forge signatures.
   var canForge = false
 
   enum Generals {}
@@ -83,7 +81,6 @@ struct SignedMessages<let n: Int, let m: Int>: Specification {
   }
 
   var actions: Actions<State> {
-    // Lieutenant i receives order v from loyal general j.
     Action("Receive", for: General.self, Order.self, General.self, fairness: .weak) { s, i, v, j in
       s.accepts(i, v, s.sent(j, v))
     } then: { s, i, v, j in

@@ -82,7 +82,6 @@ struct SnapshotDetection<let processes: Int>: Specification {
       if m.body.kind == .question { s.now[p].owes.insert(m.from) }
       if m.body.kind == .answer || s.now[p].activity == .idle { s.now[p].activity = .running }
     }
-    // The observer asks a process for its state.
     Action("Snapshot", for: Process.self, fairness: .weak.each) { s, p in
       !s.red.contains(p)
     } then: { s, p in

@@ -54,7 +54,6 @@ struct LaiYang<let processes: Int>: Specification {
     }
   }
 
-  /// At first the first process has all coins.
   var initial: Initial<State> {
     State(purse: Process.Map { p in p == 0 ? Coins(coins) : 0 })
   }

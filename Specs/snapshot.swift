@@ -31,9 +31,7 @@ struct ChandyLamport<let processes: Int>: Specification {
     var purse: Process.Map<Coins>
     var network: Network<9, Packet<Process, Message>>
 
-    /// The processes that have recorded their states.
     var recorded = Process.Set()
-    /// From whom each process has received a marker.
     var markers = Process.Map<Process.Set>([])
     var snapshot = GlobalState()
     /// What has happened since the snapshot began, for the properties.
@@ -53,7 +51,6 @@ struct ChandyLamport<let processes: Int>: Specification {
     }
   }
 
-  /// At first the first process has all coins.
   var initial: Initial<State> {
     State(purse: Process.Map { p in p == 0 ? Coins(coins) : 0 }, network: Network(transport))
   }
@@ -109,7 +106,6 @@ struct ChandyLamport<let processes: Int>: Specification {
       .expects(.holds, distinctStates: 11_767, generatedStates: 14_123, depth: 22)
     Model("three processes", ChandyLamport<3>(coins: 2, maxEvents: 2))
       .expects(.holds, distinctStates: 201_459, generatedStates: 682_279, depth: 19)
-    // A marker overtakes a coin. Its sender no longer has the coin, and its receiver takes the channel for empty.
     Model("messages overtake each other", ChandyLamport<2>(transport: .unordered))
       .expects(.violates("the system could have been in the recorded state"))
   }

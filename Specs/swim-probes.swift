@@ -18,7 +18,6 @@ struct SWIMProbes<let members: Int>: Specification {
   /// When the prober stops waiting for the direct ack, and when the period ends, in ticks.
   var pingTimeout = 2
   var periodLength = 6
-  /// Whether the prober ignores the acks of earlier periods.
   var checksPeriod = true
   /// Whether progress is checked. The model has to make the actions fair.
   var checksProgress = false

@@ -17,7 +17,6 @@ import DistCheck
 struct SWIMRejoin<let members: Int>: Specification {
   /// Whether a member that hears an outdated "alive" gossips its "suspect" or "dead" again.
   var repeatsAccusations = true
-  /// Whether members repeat the push/pull from time to time.
   var hasPeriodicPushPull = false
 
   enum Members {}

@@ -17,7 +17,6 @@ import DistCheck
 struct SWIM<let members: Int>: Specification {
   /// After how many more probes a suspect is declared dead. With 0 nobody is suspected: one lost probe means death.
   var patience = 1
-  /// Whether a suspect raises its incarnation number.
   var raisesIncarnation = true
   /// Whether "suspect" counts more than "alive" if both have the same incarnation number.
   var suspicionWins = true
@@ -73,7 +72,6 @@ struct SWIM<let members: Int>: Specification {
     }
   }
 
-  /// Member i probes member j.
   func probe(_ s: inout State, _ i: Member, _ j: Member, isAnswered: Bool) {
     switch s.opinions[i][j] {
     case .suspect: if s.probes[i][j] < patience { s.probes[i][j] += 1 }

@@ -29,7 +29,6 @@ struct Tendermint<let correct: Int>: Specification {
   var lastRound = 1
   /// Whether a round lasts until everybody has received the prevotes that anybody has received.
   var timeoutsSuffice = true
-  /// Whether processes remember in a new round what they have locked.
   var keepsLock = true
   /// Whether a proposal with a validRound counts only with the prevotes of that round.
   var checksProof = true

@@ -13,7 +13,6 @@ import DistCheck
 struct TerminationDetection<let nodes: Int, let limit: Int>: Specification {
   typealias Node = ID<Nodes, nodes>
 
-  /// Whether messages on their way are looked at, too.
   var countsMessages = true
 
   struct State: BitwiseCopyable {
@@ -90,7 +89,6 @@ struct TerminationDetection<let nodes: Int, let limit: Int>: Specification {
     Model("four nodes", TerminationDetection<4, 4>())
       .expects(.holds, distinctStates: 4_097, generatedStates: 53_271, depth: 14)
     Model("nobody looks", TerminationDetection<4, 4>()).fairness(.none).expects(.violates("termination is detected"))
-    // A message can still wake a node.
     Model("messages forgotten", TerminationDetection<3, 2>(countsMessages: false))
       .expects(.violates("what is detected has terminated"))
   }

@@ -22,9 +22,7 @@ import DistCheck
 struct ThreePhaseCommit<let sites: Int>: Specification {
   /// Whether sites are prepared before anybody commits. Otherwise this is two-phase commit.
   var hasThirdPhase = true
-  /// Whether a backup takes over from a coordinator that has crashed.
   var hasBackups = true
-  /// Whether a backup brings the others into its own state before it decides.
   var backupAligns = true
 
   /// Site 0 is the coordinator. Its backup is the lowest site that is up.
@@ -50,7 +48,6 @@ struct ThreePhaseCommit<let sites: Int>: Specification {
     s.up.contains(i) && (i == 0 || hasBackups && s.reached(by: i).allSatisfy { j in j.index >= i.index })
   }
 
-  /// Whether all open sites that coordinator i reaches are in its own state.
   func isAligned(_ s: State, _ i: Site) -> Bool {
     s.reached(by: i).allSatisfy { j in !s.isOpen(j) || s.phase[j] == s.phase[i] }
   }

@@ -25,7 +25,6 @@ struct TokenRing<let nodes: Int, let highest: Int>: Specification {
     }
   }
 
-  /// All assignments of counters.
   var initial: Initial<State> {
     for c in Node.Map<Counter>.allValues { State(c: c) }
   }
@@ -56,7 +55,6 @@ struct TokenRing<let nodes: Int, let highest: Int>: Specification {
   static var models: Models {
     Model("six nodes", TokenRing<6, 5>()).expects(.holds, distinctStates: 46_656, generatedStates: 248_832, depth: 1)
     Model("six nodes, five values", TokenRing<6, 4>())
-    // There are too few values: several tokens go around for ever.
     Model("six nodes, four values", TokenRing<6, 3>()).expects(.violates("stabilises"))
     Model("nobody has to move", TokenRing<4, 3>()).fairness(.none).expects(.violates("stabilises"))
     Model("four nodes, three values", TokenRing<4, 2>())

@@ -20,7 +20,6 @@ struct SkeenBroadcast<let processes: Int>: Specification {
   var senders = 2
   /// Whether a message with a final timestamp waits for those before it in the queue.
   var waitsForFront = true
-  /// Whether a process sets its clock forward to each final timestamp.
   var setsClock = true
   var transport = Transport.fifo
 

@@ -18,7 +18,6 @@ import DistCheck
 struct TransactionalOutbox<let orders: Int>: Specification {
   enum Method: Enumeration { case outbox, databaseFirst, brokerFirst }
 
-  /// How the shop writes an order and its message.
   var method = Method.outbox
   /// Whether the warehouse remembers what it has shipped.
   var isIdempotent = true

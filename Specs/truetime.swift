@@ -15,7 +15,6 @@ import DistCheck
 struct TrueTime<let leaders: Int>: Specification {
   /// ε: how far a clock can be from the true time.
   var epsilon = 1
-  /// Whether a leader waits before it shows the result.
   var waits = true
   /// Whether the timestamp is `TT.now().latest`. Otherwise it is what the clock shows.
   var takesLatest = true
@@ -59,7 +58,6 @@ struct TrueTime<let leaders: Int>: Specification {
     Sometimes("one starts after all others are over") { s in s.earlier.contains { $0.count == leaders - 1 } }
   }
 
-  /// The end of time.
   func mayStop(_ s: State) -> Bool { true }
 
   static var models: Models {

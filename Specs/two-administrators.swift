@@ -16,9 +16,7 @@ import DistCheck
 ///
 ///     distcheck fallacies Specs/two-administrators.swift
 struct TwoAdministrators<let sites: Int>: Specification {
-  /// Whether a write depends on the version that was read.
   var comparesVersions = true
-  /// Whether an administrator checks the rule again after a conflict.
   var checksAgain = true
   /// Whether the balancer compares the store with its routes, and not with what it loaded last.
   var reconciles = true

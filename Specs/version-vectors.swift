@@ -63,14 +63,12 @@ struct VersionVectors<let servers: Int, let clients: Int, let writes: Int>: Spec
     var read = Client.Map<Value.Set>([])
     var replaced = Value.Map<Value.Set>([])
 
-    /// All that a server has.
     func vector(_ r: Server) -> VersionVector {
       var vector = VersionVector()
       for version in versions[r] { vector.merge(version.vector) }
       return vector
     }
 
-    /// A server tells a client what it has.
     mutating func answer(_ c: Client, _ r: Server) {
       context[c].merge(vector(r))
       read[c].formUnion(heard[r])
@@ -114,7 +112,6 @@ struct VersionVectors<let servers: Int, let clients: Int, let writes: Int>: Spec
       update(r, Version(value: value, past: s.context[c], entry: entry, number: Bounded(last + 1)), &s)
       s.answer(c, r)
     }
-    /// Server r hears what server q has.
     Action("Sync", for: Server.self, Server.self) { s, r, q in
       !s.heard[q].isSubset(of: s.heard[r])
     } then: { s, r, q in

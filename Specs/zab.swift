@@ -72,7 +72,6 @@ struct Zab<let followers: Int, let leaders: Int, let transactions: Int>: Specifi
   struct State: Variables, Equatable {
     var follower = Follower.Map(FollowerState())
     var leader = Leader.Map(LeaderState())
-    /// How many transactions have been broadcast.
     var broadcasts: Index = 0
 
     /// Whether f has the initial history of l, and has promised nothing to a later leader.
@@ -90,7 +89,6 @@ struct Zab<let followers: Int, let leaders: Int, let transactions: Int>: Specifi
 
   var interchangeable: Interchangeable { if failing.isEmpty { Follower.self } }
 
-  /// Whether the history of a follower is later than the best that a leader has heard of.
   func isLater(_ f: FollowerState, than l: LeaderState) -> Bool {
     if comparesEpochs && f.currentEpoch != l.historyEpoch { return f.currentEpoch > l.historyEpoch }
     return f.history.last ?? Zxid() > l.history.last ?? Zxid()
