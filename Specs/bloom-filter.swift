@@ -78,7 +78,6 @@ struct BloomFilter<let keys: Int, let cells: Int>: Specification {
     Sometimes("a false positive") { s in Key.all.contains { key in s.mayContain(key) && !s.members.contains(key) } }
   }
 
-  /// All keys are in the set.
   func mayStop(_ s: State) -> Bool { s.members == .all }
 
   static var models: Models {

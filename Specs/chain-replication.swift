@@ -11,8 +11,8 @@ import DistCheck
 /// - If the tail fails, its predecessor is the new tail.
 /// - If a server in the middle fails, its predecessor sends its successor the updates that the successor lacks.
 ///
-/// In CRAQ every server answers queries. One that has updates which the tail may lack first asks the tail how far it is.
-/// (Terrace and Freedman, "Object Storage on CRAQ", 2009.)
+/// In CRAQ every server answers queries. One that has updates which the tail may lack is dirty, and first asks the tail
+/// how far it is. (Terrace and Freedman, "Object Storage on CRAQ", 2009.)
 ///
 /// Assumed: servers are fail-stop. They halt when they fail, and the master notices that without mistakes. The master
 /// itself does not fail. Links lose nothing and keep the order, so that sending and receiving are one step. A query is
@@ -68,6 +68,7 @@ struct ChainReplication<let servers: Int, let clients: Int>: Specification {
     // A live server that was taken out still takes itself for what it was.
     func isHead(_ i: Server) -> Bool { !failed.contains(i) && predecessor(i) == nil }
     func isTail(_ i: Server) -> Bool { !failed.contains(i) && successor(i) == nil }
+    func isClean(_ i: Server) -> Bool { !failed.contains(i) && chain.allSatisfy { j in hist[i].isPrefix(of: hist[j]) } }
   }
 
   func takeOut(_ i: Server, _ s: inout State) {
@@ -149,6 +150,13 @@ struct ChainReplication<let servers: Int, let clients: Int>: Specification {
     }
     Step("a server only appends") { before, after in
       Server.all.allSatisfy { i in before.hist[i].isPrefix(of: after.hist[i]) }
+    }
+    if queries == .apportioned {
+      Temporal(
+        "a clean read does not wait for the tail",
+        forAll(Server.self) { i in
+          always(now { s in s.isClean(i) && !s.asked.contains(0) } ==> enabled("Query", Client(0), i))
+        })
     }
     LeadsTo("every update is answered", for: Client.self) { s, c in
       s.asked.contains(c)

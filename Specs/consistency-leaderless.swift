@@ -135,6 +135,7 @@ struct LeaderlessConsistency<let nodes: Int>: Specification {
     ReadYourWrites(\.history)
     MonotonicReads(\.history)
     EventuallyConsistent(\.history)
+    Step("a node that is down stores nothing") { s, t in s.down.allSatisfy { n in s.copy[n] == t.copy[n] } }
     // Eventual consistency speaks only of the reads after that.
     Sometimes("writes and repairs end") { s in isOver(s) }
   }
@@ -159,8 +160,8 @@ struct LeaderlessConsistency<let nodes: Int>: Specification {
     Model("R + W = N, never repaired", LeaderlessConsistency<3>(readQuorum: 1, repair: .none)).faults([.crash: 1])
       .refutes("eventually consistent")
 
-    Model("sloppy quorums", LeaderlessConsistency<4>()).faults([.crash: 1]).checking(
-      "eventually consistent", "writes and repairs end")
+    Model("sloppy quorums", LeaderlessConsistency<4>()).faults([.crash: 1])
+      .checking("eventually consistent", "writes and repairs end", "a node that is down stores nothing")
     // A node comes back, and a read asks it in place of the one that took the write.
     Model("sloppy quorums: not read your writes", LeaderlessConsistency<4>()).faults([.crash: 1])
       .refutes("read your writes")

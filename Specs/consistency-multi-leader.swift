@@ -14,9 +14,8 @@ import DistCheck
 /// | after their causes   | one ahead   | yes             | causal convergence   | sequential consistency |
 ///
 /// The timestamps are those of Johnson and Thomas (1975), and the version vectors those of Parker et al. (1983).
-/// ``MultiLeaderReplication`` names the descriptions that both files follow. Lloyd et al., "Don't Settle for Eventual",
-/// 2011, have a store that receives writes after their causes. ``MultiLeaderReplication`` also says which writes are
-/// lost.
+/// ``MultiLeaderReplication`` names the descriptions that both files follow, and says which writes are lost.
+/// Lloyd et al., "Don't Settle for Eventual", 2011, have a store that receives writes after their causes.
 ///
 /// Assumed: an operation is one step, as no leader waits for another one. No write is lost on its way. The number of
 /// operations is bounded.

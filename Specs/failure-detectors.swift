@@ -116,6 +116,11 @@ struct FailureDetector<let processes: Int>: Specification {
     Temporal("weak accuracy", forSome(Process.self) { p in always { s in s.isTrusted(p) } })
     EventuallyAlways("eventual strong accuracy") { s in s.correct.allSatisfy { p in s.isTrusted(p) } }
     Temporal("eventual weak accuracy", forSome(Process.self) { p in eventually(always { s in s.isTrusted(p) }) })
+    if timeout < Ticks.max {
+      Step("only a mistake raises a timeout") { s, t in
+        t.correct.allSatisfy { p in s.suspected[p].complement.allSatisfy { q in t.delta[p][q] <= s.delta[p][q] } }
+      }
+    }
   }
 
   // Counts are given where failure-detectors.py, an independent search, has found the same.
@@ -143,7 +148,7 @@ struct FailureDetector<let processes: Int>: Specification {
 
     // Class ◇Q, which becomes ◇P if heartbeats carry suspicions.
     Model("one watcher each", FailureDetector<3>(watchesAll: false)).faults([.crash: 1])
-      .checking("weak completeness", "eventual strong accuracy")
+      .checking("weak completeness", "eventual strong accuracy", "only a mistake raises a timeout")
     Model("one watcher each, who tells nobody", FailureDetector<3>(watchesAll: false)).faults([.crash: 1])
       .refutes("strong completeness")
     Model("one watcher each, who tells all", FailureDetector<3>(watchesAll: false, sharesSuspicions: true))

@@ -44,7 +44,6 @@ struct HotStuff<let correct: Int>: Specification {
   /// Views begin with 1. View 0 stands for the prepareQC of the root, which all nodes extend.
   typealias View = Bounded<0, 3>
 
-  /// A quorum certificate.
   struct QC {
     var viewNumber: View
     var node: Node
@@ -170,6 +169,14 @@ struct HotStuff<let correct: Int>: Specification {
     Always("a replica votes for one node in each phase") { s in
       s.prepareVotes[0].isDisjoint(with: s.prepareVotes[1]) && s.preCommitVotes[0].isDisjoint(with: s.preCommitVotes[1])
         && s.commitVotes[0].isDisjoint(with: s.commitVotes[1])
+    }
+    // A replica that rejects the proposal casts no prepare vote, and still goes on.
+    Step("a replica takes the phases in order") { s, t in
+      Replica.all.allSatisfy { i in
+        (hasVoted(i, s.prepareVotes) || !hasVoted(i, t.prepareVotes) || !hasVoted(i, s.preCommitVotes))
+          && (!hasVoted(i, t.commitVotes) || hasVoted(i, s.preCommitVotes))
+          && (s.decided[i] == t.decided[i] || hasVoted(i, s.commitVotes))
+      }
     }
     Always("a correct leader proposes one node") { s in s.isLeaderFaulty || s.justify.contains(nil) }
     Step("the view, and the views of a replica's certificates, never fall") { s, t in

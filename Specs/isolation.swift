@@ -148,8 +148,7 @@ struct Isolation: Specification {
     rest.isEmpty
       || rest.contains { t in
         if !reads(t).allSatisfy({ row in s.source[t][row] == last[row] }) { return false }
-        return isSerial(
-          s, rest.subtracting([t]), after: Map { row in writes(t).contains(row) ? t : last[row] })
+        return isSerial(s, rest.subtracting([t]), after: Map { row in writes(t).contains(row) ? t : last[row] })
       }
   }
 
@@ -168,6 +167,13 @@ struct Isolation: Specification {
     if level != .parallelSnapshots {
       Step("a transaction begins with all that is committed") { before, after in
         after.open.subtracting(before.open).allSatisfy { t in after.snapshot[t] == before.committed }
+      }
+    }
+    if level == .snapshots || level == .parallelSnapshots {
+      Always("only a conflict of writes aborts a transaction") { s in
+        s.phase.keys { $0 == .aborted }.allSatisfy { t in
+          s.committed.subtracting(s.snapshot[t]).contains { u in !writes(u).isDisjoint(with: writes(t)) }
+        }
       }
     }
     AlwaysPossible("open transactions can end") { s in s.open.isEmpty }

@@ -182,21 +182,21 @@ struct PaxosCommit<let resourceManagers: Int, let acceptors: Int, let ballots: I
         Ballot.all.allSatisfy { b in i.phase1b[b].union(i.phase2b[b]).allSatisfy { a in i.mbal[a] >= b } }
       }
     }
-    Step("an acceptor that is down takes no part") { before, after in
-      RM.all.allSatisfy { rm in
-        let (old, new) = (before.instance[rm], after.instance[rm])
-        return Ballot.all.allSatisfy { b in
-          new.phase1b[b].subtracting(old.phase1b[b]).isSubset(of: before.up)
-            && new.phase2b[b].subtracting(old.phase2b[b]).isSubset(of: before.up)
-        }
-      }
-    }
     AlwaysEventually("no RM stays prepared") { s in !s.rmState.contains(.prepared) }
     Sometimes("all commit") { s in s.rmState.allSatisfy { $0 == .committed } }
     Sometimes("an RM aborts by itself") { s in s.rmState.contains(.aborted) && !s.sentAbort }
     Sometimes("a refusal aborts without a time-out") { s in s.sentAbort && s.instance.allSatisfy { $0.phase1a.isEmpty }
     }
     if acceptors > 1 {
+      Step("an acceptor that is down takes no part") { before, after in
+        RM.all.allSatisfy { rm in
+          let (old, new) = (before.instance[rm], after.instance[rm])
+          return Ballot.all.allSatisfy { b in
+            new.phase1b[b].subtracting(old.phase1b[b]).isSubset(of: before.up)
+              && new.phase2b[b].subtracting(old.phase2b[b]).isSubset(of: before.up)
+          }
+        }
+      }
       Sometimes("a later ballot is needed to commit") { s in
         s.sentCommit && s.instance.contains { $0.phase2b[.min].count < quorumSize }
       }
@@ -218,10 +218,8 @@ struct PaxosCommit<let resourceManagers: Int, let acceptors: Int, let ballots: I
       .expects(.holds, distinctStates: 267_572, generatedStates: 958_520, depth: 24)
     Model("two of three acceptors crash", PaxosCommit<1, 3, 3>()).faults([.crash: 2])
       .expects(.violates("no RM stays prepared"))
-    Model("a leader that ignores votes", PaxosCommit<1, 3, 3>(heedsVotes: false)).faults(.none)
-      .refutes("one decision")
-    Model("no majority needed", PaxosCommit<1, 3, 3>(quorumSize: 1)).faults(.none)
-      .refutes("one decision")
+    Model("a leader that ignores votes", PaxosCommit<1, 3, 3>(heedsVotes: false)).faults(.none).refutes("one decision")
+    Model("no majority needed", PaxosCommit<1, 3, 3>(quorumSize: 1)).faults(.none).refutes("one decision")
 
     // With one acceptor this is two-phase commit.
     Model("one acceptor", PaxosCommit<2, 1, 2>()).faults(.none)

@@ -379,6 +379,11 @@ struct PBFTMessages: Specification {
     Always("a replica prepares only what it has accepted") { s in
       s.replica.allSatisfy { me in me.prepared.allSatisfy { c in c.v < me.view || me.prePrepared[c.n] == c.d } }
     }
+    Always("a replica executes only what it has prepared") { s in
+      s.replica.allSatisfy { me in
+        me.executed.indices.allSatisfy { n in me.prepared.contains { c in c.n == n && c.d == me.executed[n] } }
+      }
+    }
     Always("only a view change makes a null request") { s in
       s.replica.allSatisfy { me in me.view > 0 || !me.prePrepared.contains(.null) }
     }

@@ -25,7 +25,7 @@ struct HirschbergSinclair<let processors: Int>: Specification {
   typealias Value = Bounded<1, processors>
   typealias Distance = Bounded<1, 8>
   enum Status: Enumeration { case candidate, lost, won }
-  enum Message {
+  enum Message: Equatable {
     /// A value, and how much further it has to go.
     case from(Value, Distance)
     case ok(Value), no(Value)
@@ -41,6 +41,7 @@ struct HirschbergSinclair<let processors: Int>: Specification {
     /// How many messages have been sent.
     @Ghost var sent: Bounded<0, 99> = 0
 
+    func hasRefusal(for p: Processor) -> Bool { network.contains { $0.body == .no(myvalue[p]) } }
     mutating func send(_ message: Message, from p: Processor, to q: Processor) {
       network.send(message, from: p, to: q)
       sent += 1
@@ -112,6 +113,12 @@ struct HirschbergSinclair<let processors: Int>: Specification {
   var properties: Properties<State> {
     Always("one winner") { s in s.status.count { $0 == .won } <= 1 }
     Always("the largest wins") { s in Processor.all.allSatisfy { p in s.status[p] != .won || s.myvalue[p] == .max } }
+    Step("a refusal travels until its candidate has lost") { s, t in
+      Processor.all.allSatisfy { p in t.status[p] == .lost || !s.hasRefusal(for: p) || t.hasRefusal(for: p) }
+    }
+    Always("whoever sends ok has lost") { s in
+      s.network.allSatisfy { m in if case .ok = m.body { s.status[m.from] == .lost } else { true } }
+    }
     Eventually("somebody wins, and all others lose") { s in s.status.contains(.won) && !s.status.contains(.candidate) }
     Always("O(n log n) messages") { s in s.sent <= mostMessages }
     Sometimes("that many") { s in s.sent == mostMessages }
@@ -139,6 +146,6 @@ struct HirschbergSinclair<let processors: Int>: Specification {
     Model("processors have the same value", HirschbergSinclair<3>(valuesAreUnique: false)).refutes("one winner")
     // The last candidate waits for an answer for ever.
     Model("a message is lost", HirschbergSinclair<3>(transport: .unordered.losing)).faults([.loss: 1])
-      .expects(.violates("somebody wins, and all others lose"))
+      .refutes("somebody wins, and all others lose")
   }
 }

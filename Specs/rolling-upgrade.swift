@@ -89,6 +89,7 @@ struct RollingUpgrade<let nodes: Int>: Specification {
     Always("at most one node is down") { s in s.up.count >= nodes - 1 }
     Always("only the new program is pinned") { s in s.node.allSatisfy { !$0.isPinned || $0.program == .new } }
     EventuallyAlways("the upgrade is complete") { s in s.node.allSatisfy { $0.isUp && $0.writes == .new } }
+    Eventually("the administrator finishes") { s in s.administrator.done == .all }
     Sometimes("old and new nodes serve while one is down") { s in
       s.up != .all && Version.all.allSatisfy { v in s.up.contains { s.node[$0].program == v } }
     }

@@ -145,17 +145,13 @@ struct SchedulingAllocator<let clients: Int, let resources: Int>: Specification 
     Model("out of turn", SchedulingAllocator<2, 2>(keepsToSchedule: false))
       .expects(.violates("nobody holds what somebody earlier wants"))
     // One client is served all the time, while another is first in the schedule for something else.
-    Model("fair to nobody in particular", SchedulingAllocator<2, 2>())
-      .fairness(.weak, of: "Allocate")
+    Model("fair to nobody in particular", SchedulingAllocator<2, 2>()).fairness(.weak, of: "Allocate")
       .expects(.violates("client 0 will obtain resource 0"))
-    Model("nothing allocated", SchedulingAllocator<2, 2>())
-      .fairness(.none, of: "Allocate")
+    Model("nothing allocated", SchedulingAllocator<2, 2>()).fairness(.none, of: "Allocate")
       .expects(.violates("client 0 will obtain resource 0"))
-    Model("nothing returned", SchedulingAllocator<2, 2>())
-      .fairness(.none, of: "Return")
+    Model("nothing returned", SchedulingAllocator<2, 2>()).fairness(.none, of: "Return")
       .expects(.violates("client 0 will return"))
-    Model("nobody scheduled", SchedulingAllocator<2, 2>())
-      .fairness(.none, of: "Schedule")
+    Model("nobody scheduled", SchedulingAllocator<2, 2>()).fairness(.none, of: "Schedule")
       .expects(.violates("client 0 will obtain resource 0"))
     Scenario("a client returns a part", SchedulingAllocator<2, 2>()) {
       "Request(c0, *)"

@@ -69,6 +69,9 @@ struct SimpleAllocator<let clients: Int, let resources: Int>: Specification {
           ? after.alloc[c].isSubset(of: before.alloc[c]) : after.alloc[c] == before.alloc[c].union(given)
       }
     }
+    Step("a client asks only while it holds nothing") { before, after in
+      Client.all.allSatisfy { c in after.unsat[c].isSubset(of: before.unsat[c]) || before.alloc[c].isEmpty }
+    }
     Sometimes("a request is met in part") { s in Client.all.contains { c in !s.alloc[c].isEmpty && !s.unsat[c].isEmpty }
     }
     for c in Client.all {
@@ -92,14 +95,12 @@ struct SimpleAllocator<let clients: Int, let resources: Int>: Specification {
     Model("three clients, two resources", SimpleAllocator<3, 2>())
       .expects(.holds, distinctStates: 400, generatedStates: 1_633, depth: 6)
     // Resources are free again and again, but each time others get them.
-    Model("weakly fair allocator", SimpleAllocator<3, 2>())
-      .fairness(.weak.each(0), of: "Allocate")
+    Model("weakly fair allocator", SimpleAllocator<3, 2>()).fairness(.weak.each(0), of: "Allocate")
       .expects(.violates("client 0 will obtain resource 0"))
     // Each has half of what both want.
     Model("keeping half", SimpleAllocator<2, 2>(returnsUnsatisfied: false))
       .expects(.violates("client 0 will obtain resource 0"))
-    Model("nothing returned", SimpleAllocator<2, 2>())
-      .fairness(.none, of: "Return")
+    Model("nothing returned", SimpleAllocator<2, 2>()).fairness(.none, of: "Return")
       .expects(.violates("client 0 will return"))
     Model("one resource for two", SimpleAllocator<2, 1>(looksForFree: false)).expects(.violates("resource mutex"))
     Scenario("a client returns a part", SimpleAllocator<2, 2>()) {

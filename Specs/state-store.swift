@@ -163,7 +163,6 @@ struct StateStore<let workers: Int, let states: Int, let slots: Int>: Specificat
       probes[w].site = site
     }
 
-    /// Looks at the next slot.
     mutating func moveOn(_ w: Worker, _ site: Site) {
       probes[w].slot = next(probes[w].slot, probes[w].table)
       probes[w].entry = .empty
@@ -225,18 +224,15 @@ struct StateStore<let workers: Int, let states: Int, let slots: Int>: Specificat
     }
   }
 
-  var initial: Initial<State> { initialState }
-
-  var initialState: State {
+  var initial: Initial<State> {
     var state = State()
     state.tables[0].allocate(firstSlots)
-    return state
+    state
   }
 
   var actions: Actions<State> {
     // MARK: A block
 
-    /// Looks whether to rest.
     Action("AtBlocksEnd", for: Worker.self) { s, w in
       s.probes[w].site == .atBlocksEnd
     } then: { s, w in
@@ -455,19 +451,8 @@ struct StateStore<let workers: Int, let states: Int, let slots: Int>: Specificat
     return s.hash(other) == s.hash(key)
   }
 
-  func isMoving(_ site: Site) -> Bool {
-    switch site {
-    case .takeStripe, .enterLoad, .enterExchange: true
-    default: false
-    }
-  }
-
-  func usesTable(_ site: Site) -> Bool {
-    switch site {
-    case .findLoad, .load, .exchange: true
-    default: false
-    }
-  }
+  func isMoving(_ site: Site) -> Bool { ([.takeStripe, .enterLoad, .enterExchange] as Subset).contains(site) }
+  func usesTable(_ site: Site) -> Bool { ([.findLoad, .load, .exchange] as Subset).contains(site) }
 
   var properties: Properties<State> {
     /// Read as what it is not, or read while it is written: what is stored is wrong, whoever asks.
@@ -528,6 +513,9 @@ struct StateStore<let workers: Int, let states: Int, let slots: Int>: Specificat
     Step("after growth all workers go on") { before, after in
       !before.isGrowing || after.isGrowing || !after.probes.contains { $0.site == .resting }
     }
+    Step("workers go on only when there is room") { before, after in
+      !before.rest || after.rest || after.claimed < after.threshold(after.tables[after.current].count.value)
+    }
     AlwaysPossible("the search ends") { s in mayStop(s) }
     Sometimes("all states are stored") { s in Key.all.allSatisfy { key in s.news[key] > 0 } }
     Sometimes("the table has grown") { s in !s.isGrowing && s.tables[s.current].count > firstSlots }
@@ -542,7 +530,6 @@ struct StateStore<let workers: Int, let states: Int, let slots: Int>: Specificat
     }
   }
 
-  /// All is done.
   func mayStop(_ s: State) -> Bool {
     s.nextBlock == blocks && !s.isGrowing && s.probes.allSatisfy { $0.site == .resting && !$0.wantsRoom }
   }
