@@ -225,13 +225,15 @@ struct ReplicatedRegister<let nodes: Int>: Specification {
     } else {
       Temporal("available", answersAll)
     }
-    Temporal("repetitions end", heals ==> eventually(always { s in s.network.allSatisfy { m in m.from == 0 } }))
     if canPartition && !answersAlone { Temporal("available once the partition heals", heals ==> answersAll) }
-    Step("no copy goes back") { before, after in
-      Node.all.allSatisfy { n in before.copy[n].version <= after.copy[n].version }
-    }
-    Always("no copy is ahead of node 0") { s in
-      s.copy.allSatisfy { copy in copy.version < s.copy[0].version || copy == s.copy[0] }
+    Lemmas {
+      Temporal("repetitions end", heals ==> eventually(always { s in s.network.allSatisfy { m in m.from == 0 } }))
+      Step("no copy goes back") { before, after in
+        Node.all.allSatisfy { n in before.copy[n].version <= after.copy[n].version }
+      }
+      Always("no copy is ahead of node 0") { s in
+        s.copy.allSatisfy { copy in copy.version < s.copy[0].version || copy == s.copy[0] }
+      }
     }
     Sometimes("a node learns what another has written") { s in s.copy[1].value != 0 && s.applied[1] == 0 }
   }

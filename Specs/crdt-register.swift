@@ -75,7 +75,7 @@ struct LWWRegister<let replicas: Int, let updates: Int>: StateBased, Specificati
 
   var properties: Properties<State> {
     // Without a tie-break merge is not commutative. A write with a clock that is behind leads downwards.
-    if breaksTies && clock != .skewed { semilattice }
+    if breaksTies && clock != .skewed { Lemmas { semilattice } }
     eventualConsistency
     // So a write is never lost to one that its replica knew of.
     Step("a value that was replaced does not come back") { before, after in

@@ -66,7 +66,7 @@ struct ORSet<let replicas: Int, let updates: Int>: StateBased, Specification {
 
   var properties: Properties<State> {
     // A replica that forgets goes back in the order of states.
-    if !collects { semilattice }
+    if !collects { Lemmas { semilattice } }
     eventualConsistency
     if checksValue { meetsSpecification("a remove takes away what it had observed, and nothing else") }
     Step("what was removed does not come back") { before, after in

@@ -42,7 +42,7 @@ struct GCounter<let replicas: Int, let updates: Int>: StateBased, Specification 
   func specification(_ seen: Updates, _ history: State.History) -> Int { seen.count }
 
   var properties: Properties<State> {
-    semilattice
+    Lemmas { semilattice }
     eventualConsistency
     meetsSpecification("every increment counts")
     if oneMayStop {
@@ -102,7 +102,7 @@ struct PNCounter<let replicas: Int, let updates: Int>: StateBased, Specification
 
   var properties: Properties<State> {
     // Addition breaks these laws at once. Without them the search goes on, to what comes of that.
-    if !mergesByAddition { semilattice }
+    if !mergesByAddition { Lemmas { semilattice } }
     eventualConsistency
     if checksValue { meetsSpecification("every increment and decrement counts") }
     Sometimes("the value is negative") { s in s.payload.contains { x in query(x) < 0 } }

@@ -893,9 +893,9 @@ struct SizedEtcdRaft<
     }
     // A model that leaves out a rule is there to show which of the guarantees above breaks.
     if checksRules || votesOnce && checksLogOnVote && boundsHeartbeatCommit && waitsForPendingChange && entersJoint {
-      lemmas
+      Lemmas { lemmas }
     }
-    if checksRules { rules }
+    if checksRules { Lemmas { rules } }
     if !stopping.isEmpty {
       EventuallyAlways("all that stay up commit a leader's whole log") { s in
         up.contains { i in

@@ -72,7 +72,7 @@ struct FLP<let n: Int>: Specification {
       // The others decide in the next round at the latest. This is the last message that they need.
       if s.decision[p] != nil { s.sent[p].enqueue(.proposal(x)) }
     }
-    s.heard[p] = [p]
+    s.heard[p] = Process.Set(p)
     s.dropOldMessages()
   }
 
@@ -111,10 +111,12 @@ struct FLP<let n: Int>: Specification {
 
   var properties: Properties<State> {
     Always("agreement") { s in !(s.decision.contains(0) && s.decision.contains(1)) }
-    Always("one value is proposed in a round") { s in
-      s.sent.allSatisfy { mine in
-        s.sent.allSatisfy { yours in
-          !(0..<min(mine.count, yours.count)).contains { i in mine[i] == .proposal(0) && yours[i] == .proposal(1) }
+    Lemmas {
+      Always("one value is proposed in a round") { s in
+        s.sent.allSatisfy { mine in
+          s.sent.allSatisfy { yours in
+            !(0..<min(mine.count, yours.count)).contains { i in mine[i] == .proposal(0) && yours[i] == .proposal(1) }
+          }
         }
       }
     }
@@ -136,10 +138,12 @@ struct FLP<let n: Int>: Specification {
     } then: { s in
       s.active.isEmpty
     }
-    Step("who has crashed or decided is silent") { before, after in
-      before.active.complement.allSatisfy { p in
-        !after.active.contains(p) && after.decision[p] == before.decision[p] && after.heard[p] == before.heard[p]
-          && after.sent[p].count <= before.sent[p].count
+    Lemmas {
+      Step("who has crashed or decided is silent") { before, after in
+        before.active.complement.allSatisfy { p in
+          !after.active.contains(p) && after.decision[p] == before.decision[p] && after.heard[p] == before.heard[p]
+            && after.sent[p].count <= before.sent[p].count
+        }
       }
     }
 
@@ -170,7 +174,8 @@ extension FLP.State {
 
   /// Drops the messages of phases that every active process has left. Received that late, they would be ignored.
   mutating func dropOldMessages() {
-    guard let slowest = active.map({ p in sent[p].count }).min() else { return }
+    if active.isEmpty { return }
+    let slowest = active.reduce(Int.max) { least, p in min(least, sent[p].count) }
     for p in FLP.Process.all {
       for _ in 1..<slowest where !sent[p].isEmpty { sent[p].dequeue() }
     }

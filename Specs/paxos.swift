@@ -146,44 +146,46 @@ struct Paxos<let acceptors: Int, let values: Int, let maxBallot: Int>: Specifica
   }
 
   var properties: Properties<State> {
-    if values > 1 {
-      Always("agreement") { s in chosen(s).count <= 1 }
-      Always("one proposal a ballot") { s in
-        Ballot.all.allSatisfy { b in s.msgs.count { $0.isProposal(in: b) } <= 1 }
-      }
-    }
-    Always("votes are for proposals") { s in
-      Acceptor.all.allSatisfy { a in
-        switch s.maxVal[a] {
-        case nil: s.maxVBal[a] == -1
-        case let v?: s.msgs.contains(.phase2a(bal: s.maxVBal[a], val: v)) && s.maxBal[a] >= s.maxVBal[a]
+    if values > 1 { Always("agreement") { s in chosen(s).count <= 1 } }
+    Lemmas {
+      if values > 1 {
+        Always("one proposal a ballot") { s in
+          Ballot.all.allSatisfy { b in s.msgs.count { $0.isProposal(in: b) } <= 1 }
         }
       }
-    }
-    if checksLemmas && remembersPromise {
-      // Messages stay, so this also says that neither ballot of an acceptor ever falls.
-      Always("an acceptor remembers what it has sent") { s in
-        s.msgs.allSatisfy { message in
-          switch message {
-          case .phase1b(let b, _, _, let a): s.maxBal[a] >= b
-          case .phase2b(let b, _, let a): s.maxVBal[a] >= b
-          default: true
+      Always("votes are for proposals") { s in
+        Acceptor.all.allSatisfy { a in
+          switch s.maxVal[a] {
+          case nil: s.maxVBal[a] == -1
+          case let v?: s.msgs.contains(.phase2a(bal: s.maxVBal[a], val: v)) && s.maxBal[a] >= s.maxVBal[a]
           }
         }
       }
-    }
-    if checksLemmas && remembersPromise && heedsVotes && values > 1 {
-      // No other value has been, or will be, chosen in a lower ballot.
-      Always("proposals are safe") { s in
-        let state = asVoting(s)
-        return s.msgs.allSatisfy { m in
-          if case .phase2a(let b, let v) = m { voting.safeAt(state, b, v) } else { true }
+      if checksLemmas && remembersPromise {
+        // Messages stay, so this also says that neither ballot of an acceptor ever falls.
+        Always("an acceptor remembers what it has sent") { s in
+          s.msgs.allSatisfy { message in
+            switch message {
+            case .phase1b(let b, _, _, let a): s.maxBal[a] >= b
+            case .phase2b(let b, _, let a): s.maxVBal[a] >= b
+            default: true
+            }
+          }
+        }
+      }
+      if checksLemmas && remembersPromise && heedsVotes && values > 1 {
+        // No other value has been, or will be, chosen in a lower ballot.
+        Always("proposals are safe") { s in
+          let state = asVoting(s)
+          return s.msgs.allSatisfy { m in
+            if case .phase2a(let b, let v) = m { voting.safeAt(state, b, v) } else { true }
+          }
         }
       }
     }
     // The theorem of the module.
     if isComparedWithVoting { Refines("voting", voting) { s in asVoting(s) } }
-    sanityChecks
+    Lemmas { sanityChecks }
     // An acceptor that forgets can go on for ever making the same promise again.
     if remembersPromise {
       LeadsTo("the highest ballot chooses") { s in
@@ -235,10 +237,12 @@ struct PaxosLearner<let acceptors: Int, let values: Int, let maxBallot: Int>: Sp
     Always("only the chosen value is learned") { s in
       s.learned == nil || synod.chosen(s.synod) == Value.Set(s.learned!)
     }
-    Step("the learner never goes back") { before, after in
-      after.ballot >= before.ballot && (before.learned == nil || after.learned == before.learned)
+    Lemmas {
+      Step("the learner never goes back") { before, after in
+        after.ballot >= before.ballot && (before.learned == nil || after.learned == before.learned)
+      }
     }
     Eventually("in the end a value is learned") { s in s.learned != nil }
-    sanityChecks
+    Lemmas { sanityChecks }
   }
 }

@@ -145,34 +145,38 @@ struct PBFT<let n: Int, let f: Int, let views: Int>: Specification {
     Temporal("the client gets its answer", lastPrimaryIsCorrect ==> eventually(clientIsAnswered))
 
     // The steps of the proof of agreement (4.2 and 4.5.1).
-    Always("a correct replica signs one request in a view") { s in
-      s.prepares.allSatisfy { signers in signers[0].intersection(signers[1]).isSubset(of: s.faulty) }
-    }
-    Always("one request is prepared in a view") { s in s.commits.allSatisfy { $0[0].isEmpty || $0[1].isEmpty } }
-    Always("what is executed is committed") { s in
-      Request.all.allSatisfy { d in !s.executed.contains(d) || View.allValues.contains { v in s.isCommitted(d, in: v) }
+    Lemmas {
+      Always("a correct replica signs one request in a view") { s in
+        s.prepares.allSatisfy { signers in signers[0].intersection(signers[1]).isSubset(of: s.faulty) }
       }
-    }
-    if views > 1 {
-      Always("later views keep what is committed") { s in
-        View.allValues.allSatisfy { v in
-          Request.all.allSatisfy { d in
-            !s.isCommitted(d, in: v)
-              || View.allValues.allSatisfy { w in
-                w <= v || Request.all.allSatisfy { e in e == d || s.prepares[w][e].isEmpty }
-              }
+      Always("one request is prepared in a view") { s in s.commits.allSatisfy { $0[0].isEmpty || $0[1].isEmpty } }
+      Always("what is executed is committed") { s in
+        Request.all.allSatisfy { d in
+          !s.executed.contains(d) || View.allValues.contains { v in s.isCommitted(d, in: v) }
+        }
+      }
+      if views > 1 {
+        Always("later views keep what is committed") { s in
+          View.allValues.allSatisfy { v in
+            Request.all.allSatisfy { d in
+              !s.isCommitted(d, in: v)
+                || View.allValues.allSatisfy { w in
+                  w <= v || Request.all.allSatisfy { e in e == d || s.prepares[w][e].isEmpty }
+                }
+            }
           }
         }
       }
-    }
-    Always("a replica skips no phase") { s in
-      Request.all.allSatisfy { d in
-        View.allValues.allSatisfy { v in s.commits[v][d].isSubset(of: s.prepares[v][d]) }
-          && Replica.all.allSatisfy { i in s.executed[i] != d || s.commits.contains { $0[d].contains(i) } }
+      Always("a replica skips no phase") { s in
+        Request.all.allSatisfy { d in
+          View.allValues.allSatisfy { v in s.commits[v][d].isSubset(of: s.prepares[v][d]) }
+            && Replica.all.allSatisfy { i in s.executed[i] != d || s.commits.contains { $0[d].contains(i) } }
+        }
       }
-    }
-    Step("views never fall, and an execution is final") { s, t in
-      Replica.all.allSatisfy { i in s.view[i] <= t.view[i] && (s.executed[i] == nil || s.executed[i] == t.executed[i]) }
+      Step("views never fall, and an execution is final") { s, t in
+        Replica.all.allSatisfy { i in s.view[i] <= t.view[i] && (s.executed[i] == nil || s.executed[i] == t.executed[i])
+        }
+      }
     }
     coverage
   }

@@ -341,7 +341,7 @@ struct Raft<let servers: Int>: Specification {
     }
 
     progress
-    lemmas
+    Lemmas { lemmas }
   }
 
   // MARK: Constants, which the models set

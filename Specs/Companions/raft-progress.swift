@@ -83,12 +83,14 @@ extension Raft {
     if calmFrom < .max && maxTerm <= lemmasUpToTerm {
       /// A server follows the leader of its term, and refuses a request only for a reason of figure 2. Otherwise there
       /// would be needless elections, which calm timeouts hide.
-      Step("servers give way when they should") { before, after in
-        after.network.allSatisfy { reply in
-          !reply.body.isResponse || before.network.contains(reply)
-            || before.network.contains { m in
-              m.to == reply.from && m.from == reply.to && justifies(m, reply.body, before, after)
-            }
+      Lemmas {
+        Step("servers give way when they should") { before, after in
+          after.network.allSatisfy { reply in
+            !reply.body.isResponse || before.network.contains(reply)
+              || before.network.contains { m in
+                m.to == reply.from && m.from == reply.to && justifies(m, reply.body, before, after)
+              }
+          }
         }
       }
     }
@@ -96,7 +98,7 @@ extension Raft {
     if calmFrom < .max && maxRestarts == 0 {
       /// Liveness is not checked beyond the constraint, so it would say little if elections could go on. The first
       /// candidate of a calm term can lose, and a leader that stops costs one more election.
-      Always("elections end once it is calm") { s in s.currentTerm.max <= calmFrom + 1 + stopping.count }
+      Lemmas { Always("elections end once it is calm") { s in s.currentTerm.max <= calmFrom + 1 + stopping.count } }
       if maxEntries > 0 && (beginsWithTwoLeaders || !stopping.isEmpty) {
         /// A leader that stops can take this knowledge with it, until its successor commits an entry.
         LeadsTo("all servers learn what is committed") { s in

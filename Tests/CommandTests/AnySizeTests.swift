@@ -170,7 +170,7 @@ import Testing
           Inductive("on its way") { s in s.sent.allSatisfy { $0.epoch <= s.epoch[$0.to] || s.holders.isEmpty } }
           Inductive("newest") { s in s.holders.allSatisfy { n in s.sent.allSatisfy { $0.epoch <= s.epoch[n] } } }
           Step("too late") { old, new in !old.isRejected || old.isAccepted || !new.isAccepted }
-          Inductive("one vote") { s in s.yes.isDisjoint(with: s.no) }
+          Lemmas { Inductive("one vote") { s in s.yes.isDisjoint(with: s.no) } }
           Inductive("blocked") { s in !s.isRejected || Node.Set.allValues.allSatisfy { !$0.isMajority || !$0.isDisjoint(with: s.no) } }
           Inductive("voter") { s in s.yes.isEmpty || s.voter != nil }
         }

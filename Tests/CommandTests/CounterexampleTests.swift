@@ -12,20 +12,20 @@ import Testing
       var spare = 3
       typealias Reader = ID<Readers, 1>
       typealias Replica = ID<Replicas, 2>
-      struct Locals: Variables { var answers = 0 }
+      struct Locals: Variables { var answers = 0, most = 1 }
       struct State: Variables {
         var client = Reader.Processes<Locals>()
         var replica = Replica.Processes<NoLocals>()
         var get = Method<Replica, 2, Void, Void>()
         var gossip = Network<1, Packet<Replica, Bool>>(.unordered.losing)
         var seen = Map<Reader.Set, 2, Bool>(false)
-        var isSigned = false, isSealed = false, quota = 5, unread = 7
+        var isSigned = false, isSealed = false, quota = 5, unread: Int? = 7
       }
       var actions: Actions<State> {
         Role(\\.client) {
           for _ in 0..<2 {
             Call("read", to: \\.get, at: 0, attempts: 1) { s, me in } reply: { s, me, _ in me.answers += 1 }
-            Assert("few answers") { s, me in !isStrict || me.answers < 2 || s.isSigned && s.isSealed || s.quota == 10 }
+            Assert("few answers") { s, me in !isStrict || me.answers <= me.most || s.isSigned && s.isSealed || s.quota == 10 }
           }
         }
         Role(\\.replica) { Handle("get", \\.get) { s, me, _ in } }
@@ -68,17 +68,20 @@ import Testing
   }
 
   private func run(_ arguments: String, columns: Int = 120) async throws -> String {
-    let outcome = try await Self.workspace.get().shell("\"$distcheck\" \(arguments)", environment: ["COLUMNS": "\(columns)"])
+    let outcome = try await Self.workspace.get().shell(
+      "\"$distcheck\" \(arguments)", environment: ["COLUMNS": "\(columns)"])
     return outcome.output + outcome.errors
   }
 
   @Test func theInitialStateHasWhatChangesOrDecides() async throws {
     let output = try await run("reads.swift --model strict")
-    let opening = try #require(output.firstMatch(of: /(?s)1\. Initial state(.*?)2\. /)).1
+    let opening = try #require(output.firstMatch(of: /(?s)1\. Initial state(.*?)2\.\s/)).1
     for field in ["answers: 0", "isSigned: false", "isSealed: false", "quota: 5"] { #expect(opening.contains(field)) }
     for field in ["unread", "seen", ".at", "requests"] { #expect(!opening.contains(field)) }
     #expect(output.contains("\n    for isStrict=true, with at most one loss\n"))
     #expect(output.contains("because client[reader0] has reached the assertion and client[reader0].answers = 2"))
+    #expect(output.contains("client[reader0].most = 1"))
+    #expect(try await !run("reads.swift --model overtaken").contains(": \n"))
     #expect(try await run("reads.swift --model strict --full").contains("unread: 7"))
   }
 

@@ -69,8 +69,9 @@ import Testing
           ◆ careless  fails    6 states  nodes=2 overshoots=true
 
         Checked for nodes=2–3, top=1|3|5, overshoots=false, ceiling=2|9, but not in all combinations, nor
-        with every property. Nothing is known beyond these bounds. --nightly adds 1 model.
-        * In "cut", properties hold only within the state constraint.
+        with every property.
+        * In "cut", properties were checked only within the state constraint.
+        Nothing is known beyond these bounds. --nightly adds 1 model.
         never enabled in any model: Idle (guard at good.swift:12)
 
         """)
@@ -82,14 +83,26 @@ import Testing
     try workspace.write(
       "long.swift",
       Self.counters.replacing("Sometimes(", with: "\(lemmas)\nSometimes(").replacing("<9>(top: 9)", with: "<2>(top: 6)")
-        .replacing(#"Model("small", Counters<2>())"#, with: #"for k in 1...4 { Model("top \(k)", Counters<2>(top: k)) }"#))
+        .replacing(
+          #"Model("small", Counters<2>())"#, with: #"for k in 1...4 { Model("top \(k)", Counters<2>(top: k)) }"#))
     let good = try await workspace.run("long.swift")
     #expect(good.code == 0 && good.output.contains("✓ 2 lemmas; no deadlock"))
     #expect(!good.output.contains("rises") && !good.output.contains("top 1") && good.output.contains("--verbose"))
     let bad = try await workspace.run("long.swift", "--nightly")
     #expect(bad.code == 12 && bad.output.contains(/✗ low +fails in "huge"\n  ✓ 1 lemma;/))
-    #expect(bad.output.contains(/\n\n  ✗ huge +fails .*\n\n/))
+    #expect(bad.output.contains(/\n\n  ✗ huge +fails .*violates "low".*\n\n/))
     #expect(try await !workspace.run("long.swift", "--json").output.contains("lemma"))
+  }
+
+  /// The broken model is smaller too, and that is not why it fails.
+  @Test func aDefaultCanBeTheCause() async throws {
+    let workspace = try Workspace()
+    try workspace.write(
+      "default.swift",
+      Self.counters.replacing("var overshoots = false", with: "var overshoots = true")
+        .replacing(
+          /(?s)Model\("small".*checking\("bounded"\)/, with: #"Model("mended", Counters<3>(overshoots: false))"#))
+    #expect(try await workspace.run("default.swift").output.contains(/bounded +1 model +"careless"\n/))
   }
 
   @Test func aViolationThatWasLeftOutGetsNoTick() async throws {

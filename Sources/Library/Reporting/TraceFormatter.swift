@@ -112,7 +112,7 @@ extension Report.Trace {
   /// Says how many of the user's fields `openingLines` leaves out.
   package var omission: String? {
     let count = presentation.irrelevant.count { !presentation.bookkeeping.contains($0) }
-    return count == 0 ? nil : "\(counted(count, "unchanged field")) left out"
+    return count == 0 ? nil : "--full shows \(counted(count, "more field"))"
   }
 
   /// The steps with their indices, a run of ticks as one step with the index of its last.

@@ -71,7 +71,7 @@ struct NewCommand: ParsableCommand {
 
   /// The text without its expected counts of states, which the first edit would make false.
   private static func withoutCounts(_ file: SpecificationFile) -> String {
-    file.joinedSource.replacing(
+    file.joinedSource.replacing(/`?Companions\/[\w-]+\.swift`?(?=[ ,.])/, with: "the rest of this file").replacing(
       /(\.expects\()\s*(\.\w+(?:\("[^"]*"\))?)(?:,\s*(?:distinctStates|generatedStates|depth): [\d_]+)+\s*/
     ) { $0.1 + $0.2 }
     .replacing(/(?m)^\h*\.expects\(\.holds\)\n|\.expects\(\.holds\)/, with: "")

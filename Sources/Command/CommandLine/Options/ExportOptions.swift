@@ -97,7 +97,13 @@ struct ExportOptions: ParsableArguments {
     options.isFull = isFull
     options.showsCoverage = showsCoverage
     options.columns = Terminal.columns
-    if lanes { options.drawing = { $0.lanes(width: Terminal.columns - $1) } }
+    if lanes {
+      options.drawing = { trace, indent in
+        var trace = trace
+        if isFull { trace.presentation.irrelevant = [] }
+        return trace.lanes(width: Terminal.columns - indent)
+      }
+    }
     return options
   }
 

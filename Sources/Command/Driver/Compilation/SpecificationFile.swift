@@ -91,7 +91,10 @@ package struct SpecificationFile: Sendable {
       } catch {
         let isCatalogued =
           (try? Installation.shared("Specs").appending(path: directive.path).checkResourceIsReachable()) ?? false
-        let advice = "; to copy a file of the catalogue with its companions, run: distcheck new NAME --from ORIGINAL"
+        let name = String(file.name.dropLast(".swift".count))
+        let isOriginal = (try? Installation.names(in: "Specs", suffix: ".swift").contains(name)) ?? false
+        let advice =
+          "; to copy a file of the catalogue with its companions, run: distcheck new NAME --from \(isOriginal ? name : "ORIGINAL")"
         throw CommandError(
           error.status == .usage ? .notASpecification : error.status,
           "\(place): \(error.message)" + (isCatalogued && error.message.hasSuffix("no such file") ? advice : ""))

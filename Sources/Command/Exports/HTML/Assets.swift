@@ -12,7 +12,7 @@ extension HTMLPage {
 
   /// The hash of `script`, which the content security policy allows to run. When a script changes, `HTMLTests` fails and
   /// prints the new hash.
-  static let scriptHash = "sha256-r/XQcz6jTMigeacnpM+A6d0JUviy7IZd/JpU2W9TQgA="
+  static let scriptHash = "sha256-d2uVwsYF3gcQijuhKZuamjxNcQn6xASEt2xFKRmYN0w="
 }
 
 /// The files that `distcheck explore` serves, beside `HTMLPage.viewer`.

@@ -25,11 +25,9 @@ extension FileResults {
       (text: "\(key)=\(Self.text(of: members.map(\.value)))", isNumber: members.contains { $0.value.integer != nil })
     }
     // Many switches would bury the sizes.
-    let others = all.filter { !$0.isNumber }.map(\.text)
-    let texts =
-      others.joined(separator: ", ").width <= 60
-      ? all.map(\.text)
-      : all.filter(\.isNumber).map(\.text) + ["\(counted(others.count, "constant")) that --list shows"]
+    let numbers = all.filter(\.isNumber).map(\.text)
+    let isBrief = [0, all.count].contains(numbers.count) || all.map(\.text).joined(separator: ", ").width <= 100
+    let texts = isBrief ? all.map(\.text) : numbers + ["and \(counted(all.count - numbers.count, "more constant"))"]
     func combinations(_ indices: [Int]) -> Double {
       Double(Set(indices.map { models[$0].constants.map(\.setting) }).count)
     }

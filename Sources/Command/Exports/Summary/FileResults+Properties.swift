@@ -35,8 +35,21 @@ extension FileResults {
   /// In the order of their declaration, with the quantities of which something is claimed. Lemmas and goals come last.
   package var properties: [PropertyResult] {
     let claims = models.indices.flatMap { index in models[index].claims.map { (model: index, claim: $0) } }
-    let groups = claims.groups { model, claim -> [String?] in
-      [claim.kind == .deadlock ? nil : models[model].context.traits?.specification, claim.kind?.rawValue, claim.name]
+    func key(_ model: Int, _ claim: Claim) -> [String?] {
+      [claim.kind == .deadlock ? nil : models[model].specification, claim.kind?.rawValue, claim.name]
+    }
+    // The first model need not check all properties, so a new one goes behind its predecessor.
+    var order: [[String?]] = []
+    for model in models.indices {
+      var next = order.count
+      for key in models[model].claims.filter({ $0.kind != .deadlock }).map({ key(model, $0) }) {
+        if let known = order.firstIndex(of: key) { next = known } else { order.insert(key, at: next) }
+        next += 1
+      }
+    }
+    let positions = Dictionary(uniqueKeysWithValues: zip(order, 0...))
+    let groups = claims.groups { key($0.model, $0.claim) }.sorted {
+      positions[$0.key, default: .max] < positions[$1.key, default: .max]
     }
     let results = groups.map { key, members -> PropertyResult in
       let first = members[0].claim

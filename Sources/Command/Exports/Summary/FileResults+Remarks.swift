@@ -41,7 +41,7 @@ extension FileResults {
       ? ""
       : "; runs that leave it could violate \(cut.count == 1 ? cut[0].text.quoted : "\(cut.count) temporal properties")"
     return limits.map {
-      "In \(names($0.models)), properties hold only \($0.text)\($0.text == Report.constraintLimit ? beyond : "")."
+      "In \(names($0.models)), properties \($0.text.hasPrefix("if ") ? "hold" : "were checked") only \($0.text)\($0.text == Report.constraintLimit ? beyond : "")."
     }
       + (isOfSafetyOnly ? ["Only safety was checked: temporal properties and quantities were left out."] : [])
   }

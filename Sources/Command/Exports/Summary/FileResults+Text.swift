@@ -17,14 +17,15 @@ extension FileResults {
       models.count <= Self.mostListedModels || ![.holds, .failsOnPurpose].contains($0.mark)
         || $0.report?.quantities.contains { $0.verdict != .leftOut } ?? false
     }
+    let bounds = bounds
     let isShortened = listed.count < models.count
     let star = listed.contains { $0.verdict.hasSuffix("*") } ? ["*"] : []
     let options =
-      (isShortened ? ["--verbose shows each model."] : [])
+      (isShortened || bounds.contains { $0.contains(" more constant") } ? ["--verbose shows each model."] : [])
       + (leftOut > 0 ? ["--nightly adds \(counted(leftOut, "model"))."] : [])
-    let bounds = bounds
-    var remarks = paragraph(bounds + (bounds.isEmpty ? [] : ["Nothing is known beyond these bounds."]) + options)
+    var remarks = bounds.flatMap { paragraph([$0]) }
     remarks += paragraph(star + limits + (isShortened ? assumptions : []), style.yellow)
+    remarks += paragraph((bounds.isEmpty ? [] : ["Nothing is known beyond these bounds."]) + options)
     remarks += idleActions.flatMap { $0.visible().wrapped(to: columns) }.map(style.yellow)
     remarks += (specificationNotes + notes).flatMap { $0.visible().wrapped(to: columns) }.map(style.dim)
     let parts = [
@@ -74,8 +75,10 @@ extension FileResults {
       let result =
         model.mark.colored(model.verdict.padded(to: verdictWidth), style)
         + "".padded(to: sizeWidth - model.size.width + 2) + model.size
+      let mismatches = model.mark == .fails ? model.report?.expectation.mismatches ?? [] : []
       let row = SummaryRow(
-        mark: model.mark, name: model.name.visible(), result: result, details: settings(of: model) + model.notes)
+        mark: model.mark, name: model.name.visible(), result: result,
+        details: settings(of: model) + model.notes + mismatches.map { "(\($0.visible()))" })
       let values = model.isAsExpected ? model.report?.quantities.valueLines(style) ?? [] : []
       return row.lines(nameWidth: nameWidth, style, columns: columns)
         + values.flatMap { "      \($0)".wrapped(to: columns) }

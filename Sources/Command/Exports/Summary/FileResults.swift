@@ -51,6 +51,10 @@ package struct FileResults {
     fileprivate var budget: FaultBudget { report?.faults?.budget ?? .unlimited }
     fileprivate var defaults: [JSON.Member]? { context.traits?.defaults.members }
 
+    fileprivate func isSize(_ constant: JSON.Member) -> Bool {
+      defaults?.allSatisfy { $0.key != constant.key } ?? false
+    }
+
     /// The other settings on which its verdict depends, in brackets.
     package var notes: [String] { (context.traits?.notes ?? []).map { "(\($0))" } }
   }
@@ -80,30 +84,29 @@ package struct FileResults {
     }
   }
 
-  private func changedConstants(of model: Model) -> [JSON.Member] {
-    zip(model.constants, usualConstants(of: model)).filter { $0 != $1 }.map(\.0)
-  }
-
   /// Its sizes if the models differ in them, its changed constants, and its budget for faults.
   func settings(of model: Model) -> [String] {
-    let changed = changedConstants(of: model)
+    let changed = zip(model.constants, usualConstants(of: model)).filter { $0 != $1 }.map(\.0)
     let shown = model.constants.filter { constant in
-      let isSize = model.defaults?.allSatisfy { $0.key != constant.key } ?? false
-      return changed.contains(constant) || isSize && models.contains { !$0.constants.contains(constant) }
+      changed.contains(constant) || model.isSize(constant) && models.contains { !$0.constants.contains(constant) }
     }
     return shown.map(\.setting) + (model.budget == .unlimited ? [] : ["(\(model.budget.phrase))"])
   }
 
-  /// The one or two settings of a model that none of some others has; the name of the model if there are more, or none.
+  /// The setting of a model that none of some others has; the name of the model if there are more, or none.
   func difference(of model: Model, from others: [Model]) -> String {
-    var settings = changedConstants(of: model).filter { constant in !others.contains { $0.constants.contains(constant) }
-    }
-    .map(\.setting)
+    let own = model.constants.filter { constant in !others.contains { $0.constants.contains(constant) } }
+    // A broken model is often smaller too, so its size need not be the cause.
+    if own.contains(where: model.isSize) { return model.name.quoted }
+    // Two switches can each be harmless, and break a property together.
+    let shared = model.constants.filter { $0.value.integer == nil && !own.contains($0) }
+    guard others.contains(where: { shared.allSatisfy($0.constants.contains) }) else { return model.name.quoted }
+    var settings = own.map(\.setting)
     if !others.contains(where: { $0.budget == model.budget }), model.budget.phrase.hasPrefix("with ") {
-      settings.append(String(model.budget.phrase.dropFirst("with ".count)))
+      settings.append(String(model.budget.phrase.trimmingPrefix("with ").trimmingPrefix("at most ")))
     }
     let isTelling =
-      (1...2).contains(settings.count) && !others.isEmpty && model.context.traits?.hasOtherFairness != true
-    return isTelling ? settings.joined(separator: " and ") : model.name.quoted
+      settings.count == 1 && model.context.traits?.hasOtherFairness != true
+    return isTelling ? settings[0] : model.name.quoted
   }
 }

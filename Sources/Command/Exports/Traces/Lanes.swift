@@ -16,6 +16,9 @@ extension Report.Trace {
 }
 
 private struct Lanes {
+  /// With this many columns on its right, text wraps there. On the left it could seem to belong to another process.
+  private static let leastRoom: Int = 28
+
   private let trace: Report.Trace
   private let width: Int
   private let diagram: SequenceDiagram
@@ -110,12 +113,16 @@ private struct Lanes {
     let column = columns.isEmpty ? margin - 2 : columns[owner ?? 0]
     let right = width - column - 2
     let left = column - margin - 3
-    let isLeft = left > right && (title.width > right || notes.contains { $0.width + 2 > right })
+    let isNarrow =
+      right < Self.leastRoom
+      || ([title] + notes).contains { $0.split(separator: " ").contains { $0.width + 5 > right } }
+    let isLeft = left > right && isNarrow && (title.width > right || notes.contains { $0.width + 2 > right })
     let room = isLeft ? left : right
     let texts =
       [title].flowed(to: room, separator: "")
       + notes.flowed(to: room - 2, separator: ";").map { isLeft ? $0 : "  " + $0 }
     var rows = texts.map { row($0, at: isLeft ? column - 1 - $0.width : column + 2) }
+    for index in rows.indices where isLeft { rows[index].put("┤", at: column) }
     rows[0].put("\(number).", at: margin - 2 - "\(number)".count)
     if owner != nil && !columns.isEmpty { rows[0].put("●", at: column) }
     return rows
@@ -142,7 +149,7 @@ private struct Lanes {
     } else if left - 2 - note.width >= margin + 2 {
       arrow.put(" \(note) ", at: left - 3 - note.width)
     } else {
-      let start = max(margin + 2, min(left + 1, width - note.width))
+      let start = max(margin + 2, min(left + 1, width - min(note.width, Self.leastRoom)))
       return parts.flowed(to: width - start, separator: ",").map { row($0, at: start) } + [arrow]
     }
     return [arrow]

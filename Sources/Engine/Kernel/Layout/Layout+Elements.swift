@@ -64,6 +64,7 @@ extension Layout {
 
   /// Values to try: all if they are few, and of an integer some small ones and a large one.
   var samples: [[UInt8]] {
+    if case .enumeration(let enumeration) = kind, size > 0 { return values(of: enumeration) { $0.samples } ?? [] }
     guard case .integer = kind else { return allValues ?? fewValues }
     return (Array(0...16) + [1 << (4 * size + 2)]).map { (number: Int) in
       withUnsafeBytes(of: number) { Array($0.prefix(size)) }
@@ -84,17 +85,24 @@ extension Layout {
         values = values.flatMap { value in parts.map { value.writing($0, at: field.offset) } }
       }
     case .enumeration(let enumeration) where size > 0:
-      for (tag, alternative) in enumeration.cases.enumerated() {
-        guard let payloads = alternative.payload.map(\.allValues) ?? [[]] else { return nil }
-        values += payloads.map { payload in
-          var value = zero.writing(payload, at: 0)
-          value.withUnsafeMutableBytes { enumeration.inject($0.baseAddress!, tag) }
-          return value
-        }
-      }
+      guard let all = self.values(of: enumeration, \.allValues) else { return nil }
+      values = all
     default: return nil
     }
     return values.count <= 256 ? values : nil
+  }
+
+  private func values(of enumeration: Enumeration, _ valuesOfPayload: (Layout) -> [[UInt8]]?) -> [[UInt8]]? {
+    var values: [[UInt8]] = []
+    for (tag, alternative) in enumeration.cases.enumerated() {
+      guard let payloads = alternative.payload.map(valuesOfPayload) ?? [[]], !payloads.isEmpty else { return nil }
+      values += payloads.map { payload in
+        var value = [UInt8](repeating: 0, count: size).writing(payload, at: 0)
+        value.withUnsafeMutableBytes { enumeration.inject($0.baseAddress!, tag) }
+        return value
+      }
+    }
+    return values
   }
 
   /// All values of a type that has few, and the whole set of one that has subsets.

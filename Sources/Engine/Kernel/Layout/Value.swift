@@ -127,8 +127,11 @@ extension Value {
       }
     case (.set(let old), .set(let new)):
       let (removed, added) = (difference(old, new).map(\.description), difference(new, old).map(\.description))
-      return [Change(path: path, kind: .membership(added: added, removed: removed))]
-    case (.links(let old), .links(let new)):
+      // Hidden marks can change the order of a set.
+      return added.isEmpty && removed.isEmpty
+        ? [] : [Change(path: path, kind: .membership(added: added, removed: removed))]
+    case (.links(let old), .links(let new))
+    where before.elements.count != after.elements.count || !difference(before.elements, after.elements).isEmpty:
       return changes(from: .set(old.flatMap { $0 }), to: .set(new.flatMap { $0 }), path: path)
     case (.sequence(let old), .sequence(let new)) where new.starts(with: old):
       return [Change(path: path, kind: .membership(added: new[old.count...].map(\.description), removed: []))]

@@ -109,12 +109,22 @@ final class Counterfactuals {
 
   /// The indices of the parts that could each make a predicate true alone.
   func decisiveParts(_ holds: @escaping (UnsafeRawPointer) -> Bool) -> [Int] {
-    parts.indices.filter { index in
+    let decisive = parts.indices.filter { index in
       let part = parts[index]
       // No state of the trace may have had what a set lacks.
       let larger = part.layout.additions(to: bytes(of: part, in: own))
       let whole = larger.count > 1 ? part.layout.fewValues : []
       return (others(than: part) + larger + whole).contains { isTrue([(part, $0)], holds) }
+    }
+    // An assertion can fail because a local has kept its initial value, so that the trace offers no other.
+    let processes = decisive.filter { parts[$0].isProgramCounter }.map {
+      parts[$0].path.split(separator: ".").dropLast()
+    }
+    return parts.indices.filter { index in
+      let part = parts[index]
+      let isLocal = processes.contains { part.path.split(separator: ".").starts(with: $0) }
+      return decisive.contains(index)
+        || isLocal && part.layout.size > 0 && part.layout.samples.contains { isTrue([(part, $0)], holds) }
     }
   }
 

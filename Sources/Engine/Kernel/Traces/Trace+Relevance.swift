@@ -9,8 +9,9 @@ extension Trace {
     guard system.start == nil else { return [] }
     let bookkeeping = TracePresentation(self).bookkeeping
     let properties = system.properties.filter { names.contains($0.name) }
-    // Deadlocks, traps and loops depend on all guards.
-    guard properties.count == names.count, properties.allSatisfy({ $0.kind == .always || $0.kind == .step }) else {
+    // Deadlocks, traps and refinements depend on all guards.
+    guard properties.count == names.count, properties.allSatisfy({ [.always, .step, .temporal].contains($0.kind) })
+    else {
       return bookkeeping
     }
     let changed = Set(steps.lazy.flatMap(\.changes).map { Value.field(of: $0.path) })
@@ -39,17 +40,19 @@ extension Trace {
   private static func tests(of property: PropertyTable, _ before: [UInt64], _ after: [UInt64])
     -> [(UnsafeRawPointer) -> Bool]
   {
-    switch property.writtenPredicate ?? property.predicate {
-    case .always(let holds): return [holds]
-    case .step(let holds):
-      // The field does not change in the step, so the earlier state gets the other value too.
-      func inBoth(_ state: UnsafeRawPointer) -> Bool {
-        let words = state.assumingMemoryBound(to: UInt64.self)
-        let earlier: [UInt64] = before.indices.map { before[$0] ^ after[$0] ^ words[$0] }
-        return holds(earlier, state)
+    var atoms = property.predicate.atoms
+    if case .step(let holds) = property.writtenPredicate ?? property.predicate { atoms = [.step(holds)] }
+    return atoms.map { atom in
+      switch atom {
+      case .state(let holds): return holds
+      case .step(let holds):
+        // The field does not change in the step, so the earlier state gets the other value too.
+        return { state in
+          let words = state.assumingMemoryBound(to: UInt64.self)
+          let earlier: [UInt64] = before.indices.map { before[$0] ^ after[$0] ^ words[$0] }
+          return holds(earlier, state)
+        }
       }
-      return [inBoth]
-    case .sometimes, .possible, .temporal: return []
     }
   }
 }

@@ -468,7 +468,7 @@ final class BreadthFirstSearch<Store: StateStore> {
     guard pool.count > 1 else { return nil }
     let idle = (ContinuousClock.now - start) * pool.count - workTime
     return Contention(
-      meetings: pool.rendezvousCount, idleSeconds: idle / .seconds(1),
+      meetings: pool.rendezvousCount, idleSeconds: max(.zero, idle) / .seconds(1),
       serialSeconds: (.now - start - pool.parallelTime) / .seconds(1), lostExchanges: pool.lostExchanges)
   }
 

@@ -59,6 +59,8 @@ class Labels {
       2 * Math.abs(x - other.x) >= width + other.width || 2 * Math.abs(y - other.y) >= height + other.height));
     if (!box) return;
     this.taken.push(box);
+    // An arrow that showed between two words would look like a minus sign.
+    draw(this.group, "rect", { x: box.x - width / 2, y: box.y - height / 2 + 2, width, height: height - 4, rx: 3 });
     const label = draw(this.group, "text", { class: `label ${kind}`, "text-anchor": "middle" });
     lines.forEach((line, k) => draw(label, "tspan", { x: box.x, y: box.y - height / 2 + 14 * k + 12 }, line));
   }
@@ -94,7 +96,7 @@ class Viewer {
     const side = loop === null ? 0 : 44, needed = (240 + 88 * processes.length + side) / this.article.clientWidth;
     const share = innerWidth < 900 || needed > 0.72 ? 1 : Math.max(0.6, needed);
     this.panes.style.gridTemplateColumns = share === 1 ? "100%" : `${share * 100}% minmax(0, 1fr)`;
-    const room = this.article.clientWidth * share - 20;
+    const room = this.article.clientWidth * share - 28;
     const wanted = Math.min(room / 2, Math.max(250, ...steps.map(step => widthOf(step.title, 15) + 56)));
     const gap = Math.max(72, Math.min(150, (room - wanted - side) / Math.max(1, processes.length)));
     const titles = Math.max(Math.min(200, room / 2), room - side - gap * processes.length);
@@ -121,17 +123,17 @@ class Viewer {
     // Long titles take several lines, so the rows are measured in the page.
     this.article.append(this.list);
     this.tops = [...this.rows.map(row => row.offsetTop), this.list.offsetHeight];
-    const picture = draw(this.list, "svg", { width, height: this.tops.at(-1), "aria-hidden": "true" });
+    const picture = draw(this.list, "svg", { width, height: this.tops.at(-1) - 1, "aria-hidden": "true" });
     const id = `${this.prefix}-head`;
     const head = draw(draw(picture, "defs", {}), "marker", { id, viewBox: "0 0 8 8", refX: 8, refY: 4, markerWidth: 8,
       markerHeight: 8, markerUnits: "userSpaceOnUse", orient: "auto-start-reverse" });
     draw(head, "path", { d: "M0 0 8 4 0 8z", fill: "context-stroke" });
     processes.forEach((_, lane) =>
-      draw(picture, "line", { class: "lane", x1: x(lane), x2: x(lane), y1: 0, y2: this.tops.at(-1) }));
+      draw(picture, "line", { class: "lane", x1: x(lane), x2: x(lane), y1: 0, y2: this.tops.at(-1) - 1 }));
     for (const [sent, sender, received, receiver, text, isLost] of messages) {
       const from = [x(sender), y(sent)], side = Math.sign(receiver - sender) || 1;
       const to = received === null
-        ? [x(sender) + side * gap * 0.4, y(sent) + height * 0.4] : [x(receiver), y(received)];
+        ? [x(receiver) + side * gap * (sender === receiver ? 0.4 : -0.2), y(sent) + height * 0.3] : [x(receiver), y(received)];
       if (isLost) to[0] -= side * gap * 0.3;
       const kind = "message" + (isLost ? " lost" : "") + (received === null ? " open" : "");
       const path = sender === receiver && received !== null
@@ -172,7 +174,8 @@ class Viewer {
     this.label.textContent = `${steps[step].n} of ${steps.at(-1).n}`;
     const isNow = arrow => arrow.sent === step || arrow.received === step;
     for (const arrow of this.arrows) arrow.line.classList.toggle("now", isNow(arrow));
-    this.labels.show(this.arrows.filter(isNow), this.arrows.filter(arrow => !isNow(arrow) && arrow.received !== null));
+    const ended = this.arrows.filter(arrow => arrow.received !== null);
+    this.labels.show(ended.filter(isNow), ended.filter(arrow => !isNow(arrow)));
     const values = [], remarks = new Map();
     for (let k = 0; k <= step; k++) for (const [path, text] of steps[k].changes) values[path] = text;
     if (step > 0) for (const [path, , remark] of steps[step].changes) remarks.set(path, remark);
