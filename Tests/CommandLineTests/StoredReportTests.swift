@@ -24,7 +24,7 @@ import Testing
   }
 
   @Test func whatWasLeftOutIsNotSaidToHold() throws {
-    let output = try replay("safety").output
+    let output = try replay("safety", columns: 200).output
     #expect(output.contains(/\n  \? node 0–1 counts +was left out\n/))
     #expect(output.contains(/\n  ✓ small +holds\*/) && output.contains("Only safety was checked: "))
     let stopped = try replay("stopped")

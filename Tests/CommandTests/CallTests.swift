@@ -49,6 +49,6 @@ import Testing
     let lines = try String(contentsOfFile: file, encoding: .utf8).split(separator: "\n")
     #expect(lines.count { !$0.drop(while: \.isWhitespace).hasPrefix("//") } <= mostLines)
     let outcome = try await workspace.run(file, "--no-self-check")
-    #expect(outcome.code == 0 && outcome.output.contains("fails on purpose"), "\(outcome.output)\(outcome.errors)")
+    #expect(outcome.code == 0 && outcome.output.contains("fails, as it should"), "\(outcome.output)\(outcome.errors)")
   }
 }

@@ -34,7 +34,7 @@ import Testing
     let outcome = try await workspace.run(name, "--no-self-check", environment: Workspace.optimized)
     #expect(outcome.code == 0)
     #expect(outcome.errors.isEmpty)
-    #expect(outcome.output.hasSuffix("models: \(models) passed, 0 failed\n"))
+    #expect(outcome.output.hasPrefix("\(name): \(models) models, all as expected"))
   }
 
   /// A compiler that says something and dies, or ends with a code.

@@ -56,13 +56,39 @@ import Testing
       outcome.stableOutput.contains(
         """
                  0                1                server
-              1. │ Initial state  │                │
+              1. │ Initial state (--full shows 1 more field)
               2. │                ● Change(1, green)
-              3. │                │                ● Fill
+                 │                │   step: 0 → 1; │
+                 │                │   color: red → green;
+                 │                │   message: ping → vote(term: 3,
+                 │                │     granted: true);
+                 │                │   leader: nil → 1;
+                 │                │   terms[green]: -1 → 2;
+                 │                │   inner.number: -1 → 5;
+                 │                │   inner.pair.0: false → true;
+                 │                │   array[1]: false → true
+              3. │                │           Fill ●
+                 │        step: 1 → 2; nodes: + 1; ┤
+                 │        log: + (number: 7, pair: ┤
+                 │                │   (false, 2)); ┤
+                 │          queue: + green, + red; ┤
+                 │                │ bag: + 4, + 4; ┤
+                 │              values: + from(1); ┤
+                 │        network: + vote(term: 1, ┤
+                 │                granted: false); ┤
+                 │              links: + 0→1 green ┤
               4. │ Receive(vote(term: 1, granted: false))
+                 │   step: 2 → 3  │                │
                  │──── green ────▶│ sent at 3      │
               5. │                ● Deliver(0→1 green)
+                 │                │   step: 3 → 4; │
+                 │                │   queue: [green, red] → [red,
+                 │                │     green]; bag: − 4
               6. │ End(4)         │                │
+                 │   step: 4 → 5; │                │
+                 │   message: vote(term: 3, granted: true) →
+                 │     from(0); leader: 1 → nil;   │
+                 │   log: [(number: 7, pair: (false, 2))] → []
             because step = 5
             replay: distcheck values.swift --replay TOKEN
 

@@ -18,7 +18,7 @@ import Testing
     #expect(checked.code == 0)
     #expect(checked.errors.isEmpty)
     #expect(checked.output.contains("  careless server: violates \"mutual exclusion\" (as expected)\n"))
-    #expect(checked.output.contains("2 models, all as expected"))
+    #expect(checked.output.hasSuffix("models: 2 passed, 0 failed\n"))
     #expect(!checked.output.contains("never enabled"))
   }
 

@@ -58,7 +58,7 @@ import Testing
   func everySearchChecksIt(_ options: String) async throws {
     let outcome = try await run("clock.swift \(options)")
     #expect(outcome.code == 0, "\(outcome.output)\(outcome.errors)")
-    #expect(outcome.output.contains("models: 4 passed, 0 failed"))
+    #expect(outcome.output.contains("4 models, all as expected"))
   }
 
   @Test func showsTheStepThatIsNone() async throws {

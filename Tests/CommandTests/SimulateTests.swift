@@ -75,7 +75,7 @@ import Testing
   @Test func allModels() async throws {
     let outcome = try await simulate(.verdicts, "--walks", "20", "--seed", "1")
     #expect(outcome.code == 12)
-    #expect(outcome.output.hasSuffix("models: 5 passed, 6 failed\n"))
+    #expect(outcome.output.hasSuffix("models: 5 passed, 5 failed, 1 open\n"))
     #expect(outcome.errors.contains("the assumption \"the limit is positive\" is false"))
   }
 

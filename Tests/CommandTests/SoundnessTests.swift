@@ -106,7 +106,7 @@ import Testing
       """)
     for options in ["", "--reduce --analyze-first"] {
       let outcome = try await workspace.shell("\"$distcheck\" reduced.swift --no-self-check \(options)")
-      #expect(outcome.code == 0 && outcome.output.contains("4 passed"), "\(options): \(outcome)")
+      #expect(outcome.code == 0 && outcome.output.contains("4 models, all as expected"), "\(options): \(outcome)")
     }
   }
 

@@ -14,7 +14,7 @@ import Testing
           values: violates "unfinished"
             6 distinct, 7 generated, depth 6, TIME, MEMORY
             expected holds, but it violates "unfinished"
-              1. Initial state
+              1. Initial state (--full shows 1 more field)
                    step: 0
                    color: red
                    message: ping
@@ -29,7 +29,6 @@ import Testing
                    links: []
                    inner.number: -1
                    inner.pair.0: false
-                   inner.pair.1: 2
                    array: false for all
               2. Change(1, green)
                    step: 0 → 1

@@ -1,4 +1,5 @@
 import DistCheckExports
+import DistCheckKernel
 import DistCheckLogs
 import DistCheckReporting
 import Foundation
@@ -20,15 +21,19 @@ import Testing
   }
 
   @Test func lanes() {
+    var trace = exhibit.trace
+    trace.presentation.networks = ["network"]
     #expect(
-      exhibit.trace.lanes(width: 60).joined(separator: "\n") == """
+      trace.lanes(width: 60).joined(separator: "\n") == """
            Server 0                    Server 1
         1. │ Initial state             │
         2. ● Vote(0)                   │
+           │   term[0]: 0 → 1          │
            │────────── vote ──────────▶│
         3. │                           ● Receive(0→1 vote)
+           │                           │   leader: nil → 0
            │─────────── no ───────────✗│ sent at 2
-        4. │ Lose(0→1 no)              │
+        4. │ Lose(0→1 no) (fault: loss)
         5. │ Rest                      │
         stops here for ever
         """)
