@@ -47,7 +47,8 @@ import Testing
   @Test func markdownAndPageHaveTheTable() throws {
     let run = try replay("good").run
     let markdown = run.markdown()
-    #expect(markdown.contains(/\n\| bounded \| holds\\\* in 3 models<br>.*overshoots.*true \| ✓ \| ✓ \| ✓\\\* \| ◆ \|\n/))
+    #expect(
+      markdown.contains(/\n\| bounded \| holds\\\* in 3 models<br>.*overshoots.*true \| ✓ \| ✓ \| ✓\\\* \| ◆ \|\n/))
     #expect(markdown.contains(/\n\| node 1 counts \| .* \| ✓ \| ✓ \|  \| \? \|\n/))
     let row = try #require(HTMLPage(run).text.firstMatch(of: /<th scope="row">bounded<.*/))
       .0

@@ -10,7 +10,6 @@ protocol Numbered: BitwiseCopyable {
 
 /// Tables as a specification: one action for each number of parameters.
 struct TableSpecification<State: Numbered>: Specification {
-  enum Node {}
   static var radices: [[Int]] { [[], [5], [2, 3], [2, 2, 3], [2, 2, 2, 2]] }
 
   var table: TableSystem
