@@ -66,7 +66,10 @@ struct RaftPreVote<let servers: Int>: Specification {
       log[i] = log.max + 1
     }
 
-    mutating func renumber() { (currentTerm, log) = (ranks(currentTerm), ranks(log)) }
+    mutating func renumber() {
+      currentTerm = ranks(currentTerm)
+      log = ranks(log)
+    }
 
     func ranks(_ values: Server.Map<Rank>) -> Server.Map<Rank> {
       Server.Map { i in Rank(Rank.all.count { $0 < values[i] && values.contains($0) }) }
@@ -91,7 +94,10 @@ struct RaftPreVote<let servers: Int>: Specification {
       s.leader[i] == i && i != j && s.links[i].contains(j)
     } then: { s, i, j in
       s.updateTerm(j, s.currentTerm[i])
-      if s.currentTerm[j] == s.currentTerm[i] { (s.leader[j], s.log[j]) = (i, s.log[i]) }
+      if s.currentTerm[j] == s.currentTerm[i] {
+        s.leader[j] = i
+        s.log[j] = s.log[i]
+      }
       s.updateTerm(i, s.currentTerm[j])
       s.renumber()
     }

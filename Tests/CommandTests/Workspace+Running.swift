@@ -57,7 +57,8 @@ extension Outcome {
   /// Standard output without what differs from run to run, and without the lists of constants and properties, which
   /// `SummaryTests` covers.
   var stableOutput: String {
-    output.replacing(/\n    (for \w+=|holds: |reached: |also violated: |with any |with at most |without faults|not fully checked: |left out: ).*/, with: "")
+    output.replacing(/\n    (for \w+=|holds: |reached: |also violated: |not fully checked: |left out: ).*/, with: "")
+      .replacing(/\n    (with any |with at most |without faults).*/, with: "")
       .replacing(/\d+\.\d+ s, +\d+\.\d+ MB/, with: "TIME, MEMORY")
       .replacing(/, \d+\.\d+ s\)/, with: ", TIME)")
       .replacing(/--replay [0-9a-z]+/, with: "--replay TOKEN")

@@ -74,7 +74,8 @@ import Testing
     let outcome = try await Outcome.of(
       URL(fileURLWithPath: try #require(Browser.path)),
       [
-        "--headless", "--no-sandbox", "--disable-gpu", "--user-data-dir=\(workspace.folder.path)/browser", "--window-size=1400,900", "--dump-dom",
+        "--headless", "--no-sandbox", "--disable-gpu", "--user-data-dir=\(workspace.folder.path)/browser",
+        "--window-size=1400,900", "--dump-dom",
         "\(file.absoluteString)\(fragment)",
       ], in: workspace.folder)
     return outcome.output
@@ -83,7 +84,9 @@ import Testing
   /// One process sends to all others at once, so the arrows lie close together.
   @Test(.needs(.browser), arguments: [6, 9]) func labelsDoNotOverlapAndAllColumnsFit(count: Int) async throws {
     var trace = Fixture.trace
-    let messages = (1..<count).map { Interaction.Message(sender: "Server 0", receiver: "Server \($0)", text: "vote(term: 1)") }
+    let messages = (1..<count).map {
+      Interaction.Message(sender: "Server 0", receiver: "Server \($0)", text: "vote(term: 1)")
+    }
     trace.steps[1].interaction.sent = messages
     trace.steps[2].interaction.received = messages
     let recorder = RunRecorder()

@@ -44,12 +44,12 @@ struct ServiceMessage {
 extension InteractionFinder.Exchange {
   /// Says on which connections the messages of services travel.
   mutating func addConnections(of step: Trace.Step) {
-    var gone = step.envelopes.before
-    let new = step.envelopes.after.filter { gone.firstIndex(where: $0.isCopy).map { gone.remove(at: $0) } == nil }
-    if let own = step.envelopes.before.first(where: { $0.offset == step.receivedOffset }), !received.isEmpty {
+    var gone = step.envelopesBefore
+    let new = step.envelopesAfter.filter { gone.firstIndex(where: $0.isCopy).map { gone.remove(at: $0) } == nil }
+    if let own = step.envelopesBefore.first(where: { $0.offset == step.receivedOffset }), !received.isEmpty {
       received[0].connection = own.connection
       // On one connection, every late request is older than every current one.
-      received[0].olderCopies = own.isLate ? 0 : step.envelopes.before.count { $0.isLate && $0.isCopy(of: own) }
+      received[0].olderCopies = own.isLate ? 0 : step.envelopesBefore.count { $0.isLate && $0.isCopy(of: own) }
     }
     func connect(_ letters: inout [InteractionFinder.Letter], to messages: [ServiceMessage]) {
       var rest = messages

@@ -17,7 +17,8 @@ public struct Trace {
     package var receivedMessage: Value?
     package var isTick = false
     var receivedOffset: Int?
-    var envelopes: (before: [ServiceMessage], after: [ServiceMessage]) = ([], [])
+    var envelopesBefore: [ServiceMessage] = []
+    var envelopesAfter: [ServiceMessage] = []
 
     package init(action: String?, arguments: [Value], fault: FaultKind? = nil, state: Value? = nil, changes: [Change]) {
       self.action = action
@@ -84,19 +85,20 @@ extension Trace {
     self.system = system
     token = ReplayToken(path, failing: failing, fingerprint: system.fingerprint)
     let services = system.layout.sites { $0 == .service }
-    steps[0].envelopes.after = ServiceMessage.all(of: services, in: shown[0])
+    steps[0].envelopesAfter = ServiceMessage.all(of: services, in: shown[0])
     for (number, choice) in path.choices.enumerated() {
       if control?.pointee.isLeft ?? false { throw .stopped }
       let after = system.shownValue(of: shown[number + 1]).sharing(with: value)
       var step = Step(choice, in: shown[number], of: system)
       (step.state, step.changes) = (after, Value.changes(from: value, to: after))
-      step.envelopes = (steps[number].envelopes.after, ServiceMessage.all(of: services, in: shown[number + 1]))
+      step.envelopesBefore = steps[number].envelopesAfter
+      step.envelopesAfter = ServiceMessage.all(of: services, in: shown[number + 1])
       steps.append(step)
       value = after
     }
     if let failing {
       var step = Step(failing, in: shown.last!, of: system)
-      step.envelopes.before = steps[path.choices.count].envelopes.after
+      step.envelopesBefore = steps[path.choices.count].envelopesAfter
       steps.append(step)
     }
     lastState = states.last!
