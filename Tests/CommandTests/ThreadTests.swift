@@ -53,5 +53,6 @@ import Testing
   /// Tokens stay: they say which of several counterexamples it is.
   private func withoutCosts(_ outcome: Outcome) -> String {
     outcome.output.replacing(/\d+\.\d+ s, +\d+\.\d+ MB/, with: "TIME, MEMORY")
+      .replacing(/, \d+\.\d+ s\)/, with: ", TIME)")
   }
 }
