@@ -136,7 +136,7 @@ import Testing
     let outcome = try await workspace.shell(
       """
       "$distcheck" watch lock.swift --no-self-check > output 2> errors & watcher=$!
-      until grep -q '^models:' output; do kill -0 $watcher || exit 1; sleep 0.1; done
+      until grep -q 'as expected' output; do kill -0 $watcher || exit 1; sleep 0.1; done
       sed 's/"overtaken", Lock<2>())/&.fairness(.strong.each, of: "Grant")/' lock.swift > new && mv new lock.swift
       until grep -q '→ holds' output; do kill -0 $watcher || exit 1; sleep 0.1; done
       kill -INT $watcher; wait $watcher; cat output
