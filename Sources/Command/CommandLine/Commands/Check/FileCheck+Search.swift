@@ -76,6 +76,7 @@ extension FileCheck {
     tally.count(Status(of: report), passes: report.expectation.isMet)
     var context = RunEvent.Context(values: values, isChosen: isChosen)
     context.traits = model?.traits
+    if let name = model?.traits?.specification, runner.file.mayAlwaysStop(name) { context.traits?.mayStop = true }
     if let folder = options.checkpoint, report.checkpoint?.isWritten ?? false, report.verdict == .inconclusive,
       !options.continues
     {
