@@ -29,16 +29,35 @@ struct AnomalyList {
   /// Whether the gap is that nothing was read which could show an anomaly.
   private(set) var isVacuous = false
 
+  private var polls: Int = 0
+
+  /// Whether the check is to give up. Asks at the first call, and then seldom.
+  mutating func stops(_ isStopped: () -> Bool) -> Bool {
+    if polls & 15 == 0, isStopped() { gap = Verdict.noTime }
+    polls += 1
+    return gap == Verdict.noTime
+  }
+
   mutating func showsNothing(because reason: String) { (gap, isVacuous) = (reason, true) }
+
+  private static func named(_ name: String, _ violation: Violation) -> Violation {
+    var example = violation
+    example.anomaly = example.anomaly ?? name
+    example.core = Set(example.core).sorted()
+    return example
+  }
 
   mutating func add(
     _ name: String, witness: String? = nil, count: Int = 1, forbiddenBy models: [String], example: () -> Violation
   ) {
     let index = all.firstIndex { $0.name == name } ?? all.count
+    // An instance that more models forbid becomes the example.
+    if index < all.count, all[index].forbiddenBy.count < models.count {
+      all[index].forbiddenBy = models.map(ConsistencyModel.init)
+      all[index].example = Self.named(name, example())
+    }
     if index == all.count {
-      var example = example()
-      example.anomaly = example.anomaly ?? name
-      example.core = Set(example.core).sorted()
+      let example = Self.named(name, example())
       all.append(Anomaly(name: name, count: 0, example: example, forbiddenBy: models.map(ConsistencyModel.init)))
     }
     all[index].count += count

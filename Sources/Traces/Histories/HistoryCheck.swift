@@ -1,3 +1,5 @@
+import DistCheckLogs
+
 /// Finds out which models of a lattice a history satisfies, with as few checks as the implications allow.
 ///
 /// If the strongest model holds, one check is enough. Else the next one is always that whose answer decides most,

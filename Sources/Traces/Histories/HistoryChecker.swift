@@ -11,7 +11,7 @@ final class HistoryChecker {
   /// For each model whose verdict depends on something that the file leaves open, that question.
   private(set) var openQuestions: [ConsistencyModel: (question: String, isEssential: Bool)] = [:]
 
-  static let nothingRead: String = "nothing was read, so no result could have been wrong"
+  fileprivate static let nothingRead: String = "nothing was read, so no result could have been wrong"
   private static let noBeginnings = "the file has only completions, and does not say when operations began"
   private static let noFinalRead =
     "no read is marked as final, so nothing shows whether the replicas converge; mark the last reads with "
@@ -46,11 +46,15 @@ final class HistoryChecker {
     return verdict
   }
 
-  /// Why the history could not have violated a model, whatever the store did; nil if it could.
-  func vacuity(of model: ConsistencyModel) -> String? {
-    if let silence { return silence }
-    guard Lattice.workloads[model] != nil, case let list = anomalies({ false }), list.isVacuous else { return nil }
-    return list.gap
+  /// Why it shows nothing that the history fits a model: no reply could have been wrong, or one was not checked.
+  func vacuity(of model: ConsistencyModel, isStopped: () -> Bool) -> String? {
+    if let reason = history.unchecked ?? silence { return reason }
+    guard Lattice.workloads[model] != nil else {
+      return history.hasUncheckedDrain
+        ? "a value is enqueued twice, so the order within a drain was not checked; record dequeues" : nil
+    }
+    let list = anomalies(isStopped)
+    return list.isVacuous || list.gap == Verdict.noTime ? list.gap : nil
   }
 
   private func ownVerdict(for model: ConsistencyModel, _ isStopped: () -> Bool) -> Verdict {
@@ -91,8 +95,10 @@ final class HistoryChecker {
     if history.type == .bank || Lattice.workloads[model] != nil {
       return anomalies(isStopped).gap.map(Verdict.unknown) ?? .holds
     }
-    if history.type == .counter, model.name == "eventual" {
-      if history.finalReads > 0 { return anomalies(isStopped).undecided[model.name].map(Verdict.unknown) ?? .holds }
+    if history.type == .counter || history.type == .set, model.name == "eventual" {
+      if history.finalReads > 0, case let list = anomalies(isStopped) {
+        return (list.undecided[model.name] ?? list.gap).map(Verdict.unknown) ?? .holds
+      }
       if (0..<history.count).contains(where: { history.span($0).isFinal }) {
         return .unknown("no final read succeeded")
       }
@@ -143,14 +149,15 @@ final class HistoryChecker {
       switch (history.workload, history.type) {
       case (.uniqueIDs, _): list = SimpleAnomalies(objects: objects).duplicatedIDs()
       case (.object, _) where history.service == .echo: list = SimpleAnomalies(objects: objects).wrongEchoes()
-      case (.kafka, _): list = KafkaAnomalies(history).list
-      case (nil, .set): list = SetAnomalies(objects).list
-      case (nil, .queue): list = QueueAnomalies(objects).list
-      case (nil, .counter): list = SimpleAnomalies(objects: objects).counterAnomalies()
+      case (.kafka, _): list = KafkaAnomalies(history, isStopped: isStopped).list
+      case (nil, .set): list = SetAnomalies(objects, isStopped: isStopped).list
+      case (nil, .queue): list = QueueAnomalies(objects, isStopped: isStopped).list
+      case (nil, .counter): list = SimpleAnomalies(objects: objects).counterAnomalies(isStopped: isStopped)
       default: break
       }
+      list.addDivergence(of: history)
     } else if history.type == .bank {
-      list = history.bankAnomalies()
+      list = history.bankAnomalies(isStopped: isStopped)
     } else if let relations = relations(isStopped) {
       list = TransactionAnomalies(relations, isStopped: isStopped).list
     } else {
@@ -165,7 +172,7 @@ final class HistoryChecker {
 extension RecordedHistory {
   /// How many reads are marked as final, and returned something.
   var finalReads: Int {
-    guard type == .counter, case .operations(let operations) = content else {
+    guard type == .counter || type == .set, case .operations(let operations) = content else {
       return (0..<count).count { span($0).isFinal && span($0).outcome == .ok }
     }
     return operations.count { $0.call == .read && $0.span.isFinal && $0.span.outcome == .ok }
@@ -176,13 +183,16 @@ extension RecordedHistory {
     guard (0..<count).contains(where: { span($0).outcome == .ok }) else { return "no operation succeeded" }
     let hasResult =
       switch content {
+      case .operations where service == .etcd: calls.contains { $0.result != nil && $0.function != "defragment" }
       case .operations(let operations) where workload == .uniqueIDs || type == .mutex:
         operations.count { $0.span.outcome == .ok } > 1
-          || operations.contains { $0.span.outcome == .ok && $0.call == .release }
+          || operations.contains { $0.span.outcome == .ok && ($0.call == .release || $0.answer == 0) }
       case .operations(let operations):
         workload != nil
           || operations.contains {
-            $0.span.outcome == .ok && ![.write, .append, .add, .remove, .put, .increment].contains(Effect($0).kind)
+            $0.span.outcome == .ok
+              && ($0.answer != Names.none
+                || ![.write, .append, .add, .remove, .put, .increment].contains(Effect($0).kind))
           }
       case .registerTransactions(let transactions), .listTransactions(let transactions):
         transactions.contains { $0.span.outcome == .ok && accesses(of: $0).contains { $0.kind == .read } }

@@ -1,3 +1,5 @@
+import DistCheckLogs
+
 extension HistoryReport {
   /// How long the other models may take before a known violation is announced.
   private static let patience = Duration.milliseconds(300)
@@ -54,15 +56,15 @@ extension HistoryReport {
       early = nil
       settleByRelatives(checker, limit: limit.map { $0 * 0.9 - (.now - start) }, memory: memory, isStopped: isStopped)
     }
-    for index in findings.indices where findings[index].verdict.isHolding {
-      guard let reason = checker.vacuity(of: findings[index].model) else { continue }
-      findings[index] = HistoryCheck.Finding(model: findings[index].model, verdict: .unknown(reason))
-      if reason == HistoryChecker.nothingRead { untestedCount += 1 }
-    }
     var memoryGuard = MemoryGuard(limit: memory)
     func isLate() -> Bool {
       let now = ContinuousClock.now
       return stops() || limit.map { now - start >= $0 } ?? false || memoryGuard.isExceeded(at: now)
+    }
+    for index in findings.indices where findings[index].verdict.isHolding {
+      guard let reason = checker.vacuity(of: findings[index].model, isStopped: isLate) else { continue }
+      findings[index] = HistoryCheck.Finding(
+        model: findings[index].model, verdict: .unknown(reason), isStopped: reason == Verdict.noTime)
     }
     if history.count > 0 {
       if summary != .holds || checker.knownAnomalies != nil { take(checker.anomalies(isLate)) }
@@ -78,7 +80,8 @@ extension HistoryReport {
     _ checker: HistoryChecker, limit: Duration?, memory: Int?, isStopped: () -> Bool
   ) {
     let (whole, open) = (
-      Lattice.models(of: history), findings.undecided.map(\.model).filter { checker.vacuity(of: $0) == nil }
+      Lattice.models(of: history),
+      findings.undecided.map(\.model).filter { checker.vacuity(of: $0, isStopped: isStopped) == nil }
     )
     let related = whole.only { other in
       open.contains { whole.implies($0, other.model) || whole.implies(other.model, $0) }

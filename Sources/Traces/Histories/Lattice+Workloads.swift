@@ -12,22 +12,36 @@ extension Lattice {
 
   /// The models that a history can be checked against, with the cheap checks of its workload.
   public static func models(of history: RecordedHistory) -> Lattice {
+    models(of: history, withConvergence: history.finalReads > 0)
+  }
+
+  static func models(of history: RecordedHistory, withConvergence: Bool) -> Lattice {
+    let usual = usualModels(of: history, withConvergence: withConvergence)
+    guard history.divergence != nil else { return usual }
+    // A late effect of an unknown outcome is linearizable, so linearizability does not show that final reads agree.
+    return Lattice(
+      usual.entries.map { entry in
+        var entry = entry
+        entry.implies.removeAll { $0 == convergence.model || $0 == setFull.model }
+        return entry
+      })
+  }
+
+  private static func usualModels(of history: RecordedHistory, withConvergence: Bool) -> Lattice {
     switch (history.workload, history.type) {
     case (.uniqueIDs, _): Lattice([uniqueIDs])
     case (.kafka, _): Lattice([kafka])
     case (.object, _): history.service == .echo ? Lattice([echo]) : anyObject
     case (nil, .bank): .bank
-    case (nil, .set): anyObject(with: setFull)
+    case (nil, .set): withConvergence ? anyObject(with: setFull, convergence) : anyObject(with: setFull)
     case (nil, .queue): anyObject(with: totalQueue)
-    case (nil, .counter): history.finalReads > 0 ? counter : anyObject(with: counterBounds)
+    case (nil, .counter): withConvergence ? anyObject(with: counterBounds, convergence) : anyObject(with: counterBounds)
     case (nil, let type): models(for: type)
     }
   }
 
   /// The cheap checks, which weak stores are to pass as well.
   public static let workloads = Lattice([setFull, totalQueue, counterBounds, uniqueIDs, kafka, echo])
-
-  static let counter: Lattice = anyObject(with: counterBounds, convergence)
 
   private static let anyObject = objects.only { ["linearizable", "sequential"].contains($0.model.name) }
 
@@ -57,7 +71,7 @@ extension Lattice {
     "A read has all adds that were over when it began, and none that began after it.")
   private static let convergence: Entry = Entry(
     "eventual", "eventual consistency", "Maelstrom", implies: [],
-    "A final read is the sum of all adds that succeeded, and of some whose outcome is unknown.")
+    "The final reads agree. They have all adds that succeeded, and some whose outcome is unknown.")
   private static let echo: Entry = Entry(
     "echo", "the echo", "Maelstrom", implies: [], "Each reply repeats its request.")
   private static let uniqueIDs = Entry(

@@ -144,7 +144,7 @@ extension Lattice {
   public static func models(of history: RecordedHistory, named models: [ConsistencyModel]) -> Lattice {
     let isDerivable = history.hasTransactions && history.type != .bank
     let derived = DerivedModel.all.filter { isDerivable && models.contains(ConsistencyModel($0.name)) }
-    let all: Lattice = history.type == .counter ? .counter : .models(of: history)
+    let all: Lattice = .models(of: history, withConvergence: true)
     return Lattice(all.only { models.contains($0.model) }.entries + derived.map(\.entry))
   }
 }

@@ -14,7 +14,7 @@ struct HistoryCommand: AsyncParsableCommand, TimeLimited {
     discussion: """
       Reads histories of Jepsen, Maelstrom, Knossos, Elle, Porcupine, etcd, dbcop, Plume and AWDIT, JSON and CSV (distcheck help histories); the \
       content tells the format. Exit code 0: the models that you named hold, or you named none; 12: one of them is violated; \
-      20: there was no answer in time, or the history shows nothing; 65: it cannot be read, or leaves open how to read it; 75: the \
+      20: there was no answer in time, the history shows nothing, or a reply was not checked; 65: it cannot be read, or leaves open how to read it; 75: the \
       type of --object failed.
       """)
 
@@ -137,8 +137,8 @@ struct HistoryCommand: AsyncParsableCommand, TimeLimited {
     if report.summary == .empty || report.isStopped || report.history.reading.stoppedAtLine != nil {
       return .inconclusive
     }
-    // Scripts rely on code 0 for a history of writes alone.
-    let open = report.findings.undecided.count - report.untestedCount
+    if report.history.unchecked != nil { return .inconclusive }
+    let open = report.findings.undecided.count
     return open == report.findings.count || report.isSelective && open > 0 ? .inconclusive : .success
   }
 

@@ -36,14 +36,32 @@ struct HistoryReadingOptions: ParsableArguments {
 
   @Option(
     name: .customLong("ignore"), parsing: .singleValue,
-    help: ArgumentHelp("Leave out the events of this function, or of this process.", valueName: "name"))
+    help: ArgumentHelp("Leave out the events of this function or process, or this field of replies.", valueName: "name")
+  )
   var ignored: [String] = []
+
+  @Option(
+    name: .customLong("ignore-reply"), parsing: .singleValue,
+    help: ArgumentHelp(
+      "The replies to this function only acknowledge it: add, remove or delete.", valueName: "function"))
+  var acknowledged: [String] = []
+
+  @Option(
+    name: .customLong("error"), parsing: .singleValue,
+    help: ArgumentHelp("What an error with this text in it means: \(Self.meanings).", valueName: "text=meaning"),
+    transform: { text in
+      guard let sign = text.lastIndex(of: "="), let meaning = ErrorMeaning(rawValue: String(text[sign...].dropFirst()))
+      else { throw ValidationError("write TEXT=MEANING, where MEANING is one of \(Self.meanings)") }
+      return (String(text[..<sign]), meaning)
+    })
+  var errors: [(String, ErrorMeaning)] = []
 
   @Flag(help: "The bank lets its accounts be overdrawn.")
   var negativeBalances = false
 
   private static let types =
     RecordedHistory.ObjectType.allCases.map(\.rawValue) + [RecordedHistory.Workload.uniqueIDs, .kafka].map(\.rawValue)
+  private static let meanings: String = ErrorMeaning.allCases.map(\.rawValue).joined(separator: ", ")
   private static let fieldNames = ReadingOptions.Field.allCases.map(\.rawValue).joined(separator: ", ")
 
   func validate() throws {
@@ -58,6 +76,9 @@ struct HistoryReadingOptions: ParsableArguments {
     }
     for text in fields where Self.halves(text).flatMap({ ReadingOptions.Field(rawValue: $0.left) }) == nil {
       throw ValidationError("--field \(text): write FIELD=NAME, where FIELD is one of \(Self.fieldNames)")
+    }
+    for name in acknowledged where !["add", "remove", "delete"].contains(name) {
+      throw ValidationError("--ignore-reply \(name): write add, remove or delete")
     }
     let known = ReadingOptions.functionNames
     for text in functions where Self.halves(text).map({ object != nil || known.contains($0.right) }) != true {
@@ -75,6 +96,8 @@ struct HistoryReadingOptions: ParsableArguments {
     }
     for (name, function) in functions.compactMap(Self.halves) { options.functions[name] = function }
     (options.ignored, options.allowsNegativeBalances) = (Set(ignored.map { Self.name($0[...]) }), negativeBalances)
+    options.acknowledged = Set(acknowledged)
+    options.errors = errors.map { ($0, $1) }
     return options
   }
 

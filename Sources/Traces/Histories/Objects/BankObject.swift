@@ -4,17 +4,17 @@
 /// read has no balance yet, and what is moved there does not matter.
 struct BankObject: SequentialSpecification {
   let initial = 0
-  private let transactions: [[(kind: RecordedHistory.Access.Kind, account: Int, amount: Int)]]
-  private var states: NumberedStates<[Int]>
-  private static let unread = Int.min
+  private let transactions: [[(kind: RecordedHistory.Access.Kind, account: Int, amount: Int128)]]
+  private var states: NumberedStates<[Int128]>
+  private static let unread = Int128.min
   static let learnsFromReads = true
 
   init(_ transactions: [ArraySlice<RecordedHistory.Access>], _ history: RecordedHistory) {
     self.transactions = transactions.map { transaction in
-      transaction.map { ($0.kind, Int($0.key), Int(history.names[$0.value]) ?? 0) }
+      transaction.map { ($0.kind, Int($0.key), Int128(history.names[$0.value]) ?? 0) }
     }
     states = NumberedStates(
-      initial: history.initialBalances ?? Array(repeating: Self.unread, count: history.keys.count))
+      initial: history.initialBalances?.map { Int128($0) } ?? Array(repeating: Self.unread, count: history.keys.count))
   }
 
   /// O(accounts).
@@ -22,7 +22,7 @@ struct BankObject: SequentialSpecification {
     var balances = states[state]
     for (kind, account, amount) in transactions[operation] {
       if kind == .increase {
-        if balances[account] != Self.unread { balances[account] &+= amount }
+        if balances[account] != Self.unread { balances[account] += amount }
       } else if balances[account] == Self.unread {
         balances[account] = amount
       } else if balances[account] != amount {

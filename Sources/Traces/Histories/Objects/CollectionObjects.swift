@@ -55,10 +55,10 @@ struct SetObject: SequentialSpecification {
     switch effect.kind {
     case .contains: return isThere == (effect.other == 1) ? state : impossible
     case .add:
-      if isThere { return state }
+      if isThere { return effect.answered(from: state, to: state) }
       elements.insert(effect.value, at: index)
     default:
-      if !isThere { return state }
+      if !isThere { return effect.answered(from: state, to: state) }
       elements.remove(at: index)
     }
     return states.number(of: elements)

@@ -13,9 +13,21 @@ final class EtcdStore: ExternalObject, @unchecked Sendable {
 
   private struct State: Hashable {
     var (revision, compacted): (Int, Int) = (1, -1)
-    var entries: [String: Entry] = [:]
-    var leases: Set<Int> = []
+    /// These three are maps of `maps`: from keys to entries, of the leases that exist, and from the revisions
+    /// that somebody reads to their entries.
+    var entries: Int = 0
+    var leases: Int = 0
+    var snapshots: Int = 0
   }
+
+  /// The errors that say something of the store, by a part of their text.
+  private enum Refusal: String, CaseIterable {
+    case compacted = "has been compacted"
+    case future = "future rev"
+    case noLease = "lease not found"
+  }
+
+  static func isAnswer(error: String) -> Bool { Refusal.allCases.contains { error.contains($0.rawValue) } }
 
   let name: String = "etcd"
   private let file: String
@@ -27,6 +39,15 @@ final class EtcdStore: ExternalObject, @unchecked Sendable {
   private var claimed: Set<Int> = []
   private var seen: [Int: String] = [:]
   private(set) var lastRevision = 1
+  private var maps: PersistentMaps = PersistentMaps(capacity: 0)
+  private var entries: NumberedStates<Entry?> = NumberedStates(initial: nil)
+  /// The keys that are put. During a search they are sorted and distinct.
+  private var keys: [[UInt8]] = []
+  private var keysOfLeases: [Int: Set<String>] = [:]
+  private var leaseNumbers: [Int: Int] = [:]
+  private var snapshotNumbers: [Int: Int] = [:]
+  /// Older records have no versions.
+  private var hasVersions: Bool = false
 
   init(file: String) { self.file = file }
 
@@ -44,14 +65,21 @@ final class EtcdStore: ExternalObject, @unchecked Sendable {
         "this is no request of etcd's robustness tests; --object reads other types", file: file, line: line)
     }
     operations.append((request, reply))
+    for put in branches.joined().filter({ $0["Type"] == "put-operation" }).map({ $0["Put"] }) {
+      keys.append(Array(put["Key"].text.utf8))
+      if put["LeaseID"].whole != 0 { keysOfLeases[put["LeaseID"].whole, default: []].insert(put["Key"].text) }
+    }
+    if type == "leaseGrant" { _ = leaseNumbers.number(of: request["LeaseGrant"]["LeaseID"].whole) }
     let steps = reply.map { branches[$0["Txn"]["Failure"] == true ? 1 : 0] } ?? Array(branches.joined())
-    let isAnswered = type != "compact" && type != "defragment" && reply?["ClientError"].text == ""
+    let isAnswered = type != "compact" && type != "defragment" && reply?.error == ""
     hints.append(
       (
         isAnswered ? reply!["Revision"].whole : 0,
         reply == nil && type == "txn" ? steps.map { $0["Put"]["Value"].stored } : nil
       ))
     if let reply {
+      _ = snapshotNumbers.number(of: request["Range"]["Revision"].whole)
+      hasVersions = hasVersions || reply["Range"]["KVs"].array.contains { $0["Version"].whole > 0 }
       lastRevision = max(lastRevision, reply["Revision"].whole)
       if steps.contains(where: { $0["Type"] == "put-operation" && $0["Put"]["LeaseID"].whole == 0 })
         || reply["Txn"]["Results"].array.contains(where: { $0["Deleted"].whole > 0 })
@@ -66,7 +94,12 @@ final class EtcdStore: ExternalObject, @unchecked Sendable {
     return ("", ["range", "txn", "defragment"].contains(type) && steps.allSatisfy { $0["Type"] == "range-operation" })
   }
 
-  func forgetStates() { states = .init(initial: State()) }
+  func forgetStates() {
+    states = .init(initial: State())
+    entries = .init(initial: nil)
+    keys = Set(keys).sorted { $0.lexicographicallyPrecedes($1) }
+    maps = PersistentMaps(capacity: max(keys.count, leaseNumbers.count, snapshotNumbers.count))
+  }
 
   func state(after operation: Int, in number: Int) -> Int? {
     var state = states[number]
@@ -78,6 +111,9 @@ final class EtcdStore: ExternalObject, @unchecked Sendable {
     }
     let (request, reply) = operations[operation]
     let (before, fits) = (state, apply(request, to: &state, reply ?? .null))
+    if state.revision > before.revision, let snapshot = snapshotNumbers[state.revision] {
+      maps.set(snapshot, to: state.entries, in: &state.snapshots)
+    }
     if reply != nil { return !fits ? nil : state == before ? number : states.number(of: state) }
     // To have changed nothing is the same as not to have happened.
     return state == before ? nil : states.number(of: state)
@@ -85,68 +121,95 @@ final class EtcdStore: ExternalObject, @unchecked Sendable {
 
   /// - Returns: Whether the reply is the right one.
   private func apply(_ request: JSON, to state: inout State, _ reply: JSON) -> Bool {
-    let (before, isRefused) = (state.entries, !reply["ClientError"].text.isEmpty)
+    func isRefused(_ refusal: Refusal) -> Bool { reply.error.contains(refusal.rawValue) }
     var fits = true
     switch request["Type"].text {
     case "range":
       let wanted = request["Range"]["Revision"].whole
-      if wanted > state.revision || wanted > 0 && wanted < state.compacted { return isRefused }
-      if wanted == 0 || wanted == state.revision { fits = isResult(reply["Range"], of: request["Range"], in: state) }
-    case "txn": fits = run(request["Txn"], on: &state, reply["Txn"])
-    case "leaseGrant": state.leases.insert(request["LeaseGrant"]["LeaseID"].whole)
+      if wanted > state.revision { return isRefused(.future) }
+      if wanted > 0, wanted < state.compacted { return isRefused(.compacted) }
+      let old = wanted > 0 ? snapshotNumbers[wanted].map { maps.value(of: $0, in: state.snapshots) } : nil
+      fits = isResult(reply["Range"], of: request["Range"], in: old ?? state.entries)
+    case "txn":
+      let fails = request["Txn"]["Conditions"].array.contains { condition in
+        let entry = entry(condition["Key"].text, in: state)
+        let version = condition["ExpectedVersion"].whole
+        return version > 0 ? entry?.version != version : entry?.revision ?? 0 != condition["ExpectedRevision"].whole
+      }
+      let steps = request["Txn"][fails ? "OperationsOnFailure" : "OperationsOnSuccess"].array
+      if steps.map({ $0["Put"]["LeaseID"].whole }).contains(where: { $0 != 0 && !has(lease: $0, state) }) {
+        return isRefused(.noLease)
+      }
+      fits = run(steps, on: &state, reply["Txn"]["Results"].array) && fails == (reply["Txn"]["Failure"] == true)
+    case "leaseGrant": maps.set(leaseNumbers[request["LeaseGrant"]["LeaseID"].whole]!, to: 1, in: &state.leases)
     case "leaseRevoke":
       let lease = request["LeaseRevoke"]["LeaseID"].whole
-      state.leases.remove(lease)
-      state.entries = before.filter { lease == 0 || $0.value.lease != lease }
-      if state.entries.count < before.count { state.revision += 1 }
+      guard has(lease: lease, state) else { return isRefused(.noLease) }
+      maps.set(leaseNumbers[lease]!, to: 0, in: &state.leases)
+      let attached = keysOfLeases[lease, default: []].filter { entry($0, in: state)?.lease == lease }
+      for key in attached { maps.set(rank(key), to: 0, in: &state.entries) }
+      if !attached.isEmpty { state.revision += 1 }
     case "compact":
       let wanted = request["Compact"]["Revision"].whole
-      guard wanted > state.compacted, wanted <= state.revision else { return isRefused }
+      guard wanted > state.compacted, wanted <= state.revision else {
+        return isRefused(wanted > state.revision ? .future : .compacted)
+      }
       state.compacted = wanted
-      return !isRefused
-    default: return true
+      return reply.error.isEmpty
+    default: return reply.error.isEmpty
     }
-    return (fits || reply["PartialResponse"] == true) && !isRefused && reply["Revision"].whole == state.revision
+    let isPartial = reply["PartialResponse"] == true && reply["Range"].isNull && reply["Txn"].isNull
+    return (fits || isPartial) && reply.error.isEmpty && reply["Revision"].whole == state.revision
   }
 
-  private func run(_ transaction: JSON, on state: inout State, _ reply: JSON) -> Bool {
-    let fails = transaction["Conditions"].array.contains { condition in
-      let (entry, version) = (state.entries[condition["Key"].text], condition["ExpectedVersion"].whole)
-      return version > 0 ? entry?.version != version : entry?.revision ?? 0 != condition["ExpectedRevision"].whole
-    }
-    let (steps, next) = (transaction[fails ? "OperationsOnFailure" : "OperationsOnSuccess"].array, state.revision + 1)
-    var results = reply["Results"].array[...]
-    var fits = fails == (reply["Failure"] == true) && results.count == steps.count
-    for step in steps {
-      let result = results.popFirst() ?? .null
+  private func has(lease: Int, _ state: State) -> Bool {
+    leaseNumbers[lease].map { maps.value(of: $0, in: state.leases) } == 1
+  }
+
+  /// How many of the keys come before a text.
+  private func rank(_ text: String) -> Int { keys.partitionIndex { !$0.lexicographicallyPrecedes(text.utf8) } }
+
+  private func entry(_ key: String, in state: State) -> Entry? {
+    let index = rank(key)
+    return index < keys.count && keys[index].elementsEqual(key.utf8)
+      ? entries[maps.value(of: index, in: state.entries)] : nil
+  }
+
+  private func run(_ steps: [JSON], on state: inout State, _ results: [JSON]) -> Bool {
+    let next = state.revision + 1
+    var fits = results.count == steps.count
+    for (index, step) in steps.enumerated() {
+      let result = index < results.count ? results[index] : .null
       switch step["Type"].text {
       case "put-operation":
-        let (key, lease) = (step["Put"]["Key"].text, step["Put"]["LeaseID"].whole)
-        guard lease == 0 || state.leases.contains(lease) else { continue }
-        state.entries[key] = Entry(
-          value: step["Put"]["Value"].stored, revision: next, version: (state.entries[key]?.version ?? 0) + 1,
-          lease: lease)
+        let key = step["Put"]["Key"].text
+        let new = Entry(
+          value: step["Put"]["Value"].stored, revision: next, version: (entry(key, in: state)?.version ?? 0) + 1,
+          lease: step["Put"]["LeaseID"].whole)
+        maps.set(rank(key), to: entries.number(of: new), in: &state.entries)
         state.revision = next
       case "delete-operation":
-        let wasThere = state.entries.removeValue(forKey: step["Delete"]["Key"].text) != nil
-        if wasThere { state.revision = next }
+        let wasThere = entry(step["Delete"]["Key"].text, in: state) != nil
         fits = fits && result["Deleted"].whole == (wasThere ? 1 : 0)
-      default: fits = fits && isResult(result, of: step["Range"], in: state)
+        guard wasThere else { break }
+        maps.set(rank(step["Delete"]["Key"].text), to: 0, in: &state.entries)
+        state.revision = next
+      default: fits = fits && isResult(result, of: step["Range"], in: state.entries)
       }
     }
     return fits
   }
 
-  private func isResult(_ result: JSON, of range: JSON, in state: State) -> Bool {
+  private func isResult(_ result: JSON, of range: JSON, in map: Int) -> Bool {
     let (start, end, limit) = (range["Start"].text, range["End"].text, range["Limit"].whole)
-    let keys = state.entries.keys.filter { end.isEmpty ? $0 == start : start <= $0 && ($0 < end || end == "\0") }
-      .sorted()
-    return result["Count"].whole == keys.count
-      && keys.prefix(limit > 0 ? limit : .max).elementsEqual(result["KVs"].array) { key, pair in
-        let entry = state.entries[key]!
-        // Older records have no versions.
-        return pair["Key"].text == key && pair["ModRevision"].whole == entry.revision
-          && [0, entry.version].contains(pair["Version"].whole)
+    let first = rank(start)
+    let found = maps.entries(
+      in: first..<max(first, end == "\0" ? keys.count : rank(end.isEmpty ? start + "\0" : end)), of: map)
+    return result["Count"].whole == found.count
+      && found.prefix(limit > 0 ? limit : .max).elementsEqual(result["KVs"].array) { own, pair in
+        let entry = entries[own.value]!
+        return pair["Key"].text.utf8.elementsEqual(keys[own.key]) && pair["ModRevision"].whole == entry.revision
+          && (pair["Version"].whole == entry.version || pair["Version"].whole == 0 && !hasVersions)
           && (range["KeysOnly"] == true || pair["Value"].stored == entry.value)
       }
   }
@@ -165,8 +228,12 @@ final class EtcdStore: ExternalObject, @unchecked Sendable {
       $0["ExpectedVersion"].whole > 0
         ? " if version \($0["ExpectedVersion"])" : " if at \($0["ExpectedRevision"].whole)"
     }
-    let head = (steps.isEmpty ? call.function : steps.joined(separator: ", ")) + conditions.joined()
+    let revision = max(request["Range"]["Revision"].whole, request["Compact"]["Revision"].whole)
+    let head =
+      (steps.isEmpty ? call.function : steps.joined(separator: ", ")) + conditions.joined()
+      + (revision > 0 ? " at revision \(revision)" : "")
     guard let reply = call.result.flatMap({ JSON(parsing: $0) }) else { return "\(head) → ?" }
+    guard reply.error.isEmpty else { return "\(head) → \(reply.error)" }
     let pairs = ([reply["Range"]] + reply["Txn"]["Results"].array).flatMap { $0["KVs"].array }.map {
       "\($0["Value"].stored) at \($0["ModRevision"]), "
     }
@@ -179,6 +246,7 @@ final class EtcdStore: ExternalObject, @unchecked Sendable {
 extension JSON {
   fileprivate var whole: Int { integer ?? 0 }
   fileprivate var text: String { string ?? "" }
+  fileprivate var error: String { self["ClientError"].text + self["Error"].text }
   /// A long value is recorded as its hash.
   fileprivate var stored: String { self["Hash"].whole == 0 ? self["Value"].text : "hash \(self["Hash"])" }
 }
@@ -195,7 +263,7 @@ extension RecordedHistory {
     }
     reading.initial = "empty"
     remarks.append(
-      "Watches are not checked. Reads at older revisions only tell which request with unknown outcome has made a revision."
+      "Watches are not checked."
     )
   }
 }

@@ -68,7 +68,8 @@ struct LinearizabilityCheck {
   /// Some operations that cannot be ordered, where that is decided without a search: none if all can.
   func quickConflict(_ part: ObjectPart) -> [Int]? {
     switch objects.type {
-    case .register where objects.history.object == nil: ValueZones(part).map { $0.conflict() ?? [] }
+    case .register where objects.history.object == nil && !objects.hasAnswers:
+      ValueZones(part).map { $0.conflict() ?? [] }
     case .queue: QueueOrder(part).map { $0.conflict() ?? [] }
     case .stack:
       StackOrder(part).flatMap { order in

@@ -38,7 +38,8 @@ struct LinearizabilityExplainer {
 
   /// The last operations of a long history of a register, if they have no order whatever value the register had before.
   private func shortestEnding(of part: ObjectPart, isStopped: () -> Bool) -> ObjectPart {
-    guard objects.type == .register || objects.type == .casRegister, objects.history.object == nil else { return part }
+    guard objects.type == .register || objects.type == .casRegister, objects.history.object == nil, !objects.hasAnswers
+    else { return part }
     for length in sequence(first: 64, next: { 4 * $0 }).prefix(while: { 4 * $0 < part.effects.count }) {
       let start = part.intervals[part.effects.count - length].begin
       var (ending, lastWrites) = (ObjectPart(), [Int32: Int]())
@@ -124,7 +125,8 @@ struct LinearizabilityExplainer {
     return core.suffix(100).compactMap { index in
       let effect = part.effects[index]
       guard
-        [.read, .compareAndSet, .take, .remove].contains(effect.kind) || effect.kind == .contains && effect.other == 1,
+        [.read, .compareAndSet, .mismatch, .take, .remove].contains(effect.kind)
+          || effect.kind == .contains && effect.other == 1,
         effect.value >= 0, objects.type != .set || effect.kind != .read
       else { return nil }
       return part.historyIndices.indices.last { other in

@@ -7,6 +7,9 @@ struct ObjectHistory {
   /// Whether it has sets that are read as a whole; else each of their elements is an object.
   let hasWholeSets: Bool
 
+  /// Whether some reply to a change says what it has found. Only the searches understand that.
+  let hasAnswers: Bool
+
   /// Whether the objects are registers that are read and written, for which most models are defined.
   var hasRegisters: Bool { type == .register && history.workload == nil }
 
@@ -16,6 +19,7 @@ struct ObjectHistory {
   init?(_ history: RecordedHistory) {
     guard case .operations(let operations) = history.content else { return nil }
     (self.history, self.operations) = (history, operations)
+    hasAnswers = operations.contains { $0.answer != Names.none }
     var type = RecordedHistory.ObjectType.register
     search: for operation in operations {
       switch operation.call {
@@ -65,7 +69,16 @@ struct ObjectHistory {
     var part = part
     while true {
       var needed: Set<Int32> = []
-      for effect in part.effects where effect.kind != .write && effect.kind != .put { needed.insert(effect.value) }
+      for effect in part.effects where effect.kind != .write && effect.kind != .put || effect.answer >= 0 {
+        needed.insert(effect.value)
+      }
+      if hasAnswers {
+        // A refusal can notice such a value, but cannot tell it from another.
+        for (index, effect) in part.effects.enumerated() where !part.intervals[index].isRequired {
+          if effect.kind == .write, !needed.contains(effect.value) { part.effects[index].value = .max }
+        }
+        return part
+      }
       let kept = part.filter { index in
         guard !part.intervals[index].isRequired else { return true }
         let effect = part.effects[index]

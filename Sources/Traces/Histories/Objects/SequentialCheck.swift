@@ -5,7 +5,7 @@ struct SequentialCheck {
   let objects: ObjectHistory
 
   func verdict(isStopped: () -> Bool) -> Verdict {
-    if objects.hasRegisters { return registerVerdict(isStopped: isStopped) }
+    if objects.hasRegisters, !objects.hasAnswers { return registerVerdict(isStopped: isStopped) }
     let sets = GrowingSetOrder(history: objects.history, operations: objects.operations)
     if objects.type == .set, let verdict = sets.verdict(isStopped: isStopped) { return verdict }
     // Most histories are linearizable, and for queues and stacks that is far easier to see.

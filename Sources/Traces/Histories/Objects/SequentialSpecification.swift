@@ -30,6 +30,8 @@ struct Effect: Hashable {
     case write
     /// From `value` to `other`.
     case compareAndSet
+    /// A `cas` or an operation of a lock that was refused, since the state was not `value`.
+    case mismatch
     case append
     case add, remove
     /// `other` is 1 if `value` was there.
@@ -46,8 +48,11 @@ struct Effect: Hashable {
   var kind: Kind
   var value: Int32
   var other: Int32 = 0
+  /// As in the operation.
+  var answer: Int32 = Names.none
 
   init(_ operation: RecordedHistory.Operation) {
+    answer = operation.answer
     switch operation.call {
     case .read: (kind, value) = (.read, operation.result)
     case .write(let new): (kind, value) = (.write, new)
@@ -65,6 +70,10 @@ struct Effect: Hashable {
       (kind, value) = (.increment, Int32(truncatingIfNeeded: amount))
       other = Int32(truncatingIfNeeded: amount >> 32)
     }
+    guard answer == 0, kind == .compareAndSet || kind == .acquire || kind == .release else { return }
+    if kind == .release { value = 1 }
+    kind = .mismatch
+    other = 0
   }
 
   /// A read or a write of a number, whose meaning is up to the object.
@@ -77,7 +86,12 @@ struct Effect: Hashable {
   var amount: Int { Int(other) << 32 | Int(UInt32(bitPattern: value)) }
 
   /// Whether it never changes anything. Without a known answer such an operation says nothing.
-  var isQuery: Bool { kind == .read || kind == .contains }
+  var isQuery: Bool { kind == .read || kind == .contains || kind == .mismatch }
+
+  /// The new state, if the reply rightly says whether that is a change.
+  func answered(from state: Int, to new: Int) -> Int {
+    answer < 0 || (answer == 1) == (state != new) ? new : impossible
+  }
 
   /// Whether it changes nothing, given what it returned.
   var isReadOnly: Bool {
@@ -93,7 +107,8 @@ struct RegisterObject: SequentialSpecification {
   func state(after operation: Int, in state: Int) -> Int {
     let effect = effects[operation]
     switch effect.kind {
-    case .write: return Int(effect.value)
+    case .write: return effect.answered(from: state, to: Int(effect.value))
+    case .mismatch: return Int(effect.value) != state ? state : impossible
     case .compareAndSet: return Int(effect.value) == state ? Int(effect.other) : impossible
     default: return Int(effect.value) == state ? state : impossible
     }
@@ -108,8 +123,8 @@ struct ElementObject: SequentialSpecification {
   func state(after operation: Int, in state: Int) -> Int {
     let effect = effects[operation]
     switch effect.kind {
-    case .add: return 1
-    case .remove: return 0
+    case .add: return effect.answered(from: state, to: 1)
+    case .remove: return effect.answered(from: state, to: 0)
     default: return Int(effect.other) == state ? state : impossible
     }
   }
@@ -121,24 +136,36 @@ struct MutexObject: SequentialSpecification {
   let initial = 0
 
   func state(after operation: Int, in state: Int) -> Int {
-    effects[operation].kind == .acquire ? (state == 0 ? 1 : impossible) : (state == 1 ? 0 : impossible)
+    switch effects[operation].kind {
+    case .acquire: state == 0 ? 1 : impossible
+    case .release: state == 1 ? 0 : impossible
+    default: state != effects[operation].value ? state : impossible
+    }
   }
 }
 
 /// A number that is added to.
 struct CounterObject: SequentialSpecification {
   let effects: [Effect]
-  /// The number that each read returned.
-  let counts: [Int]
+  /// The total that each operation returned.
+  private let totals: [Int128?]
+  /// A state is its sum, unless a sum may need more than 63 bits.
+  private var large: NumberedStates<Int128>?
   let initial: Int
 
   init(effects: [Effect], _ history: RecordedHistory) {
-    (self.effects, initial) = (effects, history.initialCount)
-    counts = effects.map { $0.kind == .read && $0.value >= 0 ? Int(history.names[$0.value]) ?? impossible + 1 : 0 }
+    self.effects = effects
+    totals = effects.map { Int128(history.names[$0.kind == .read ? $0.value : $0.answer]) }
+    let start = Int128(history.initialCount)
+    let bound = effects.reduce(abs(start)) { $0 + ($1.kind == .increment ? abs(Int128($1.amount)) : 0) }
+    large = bound > Int.max ? NumberedStates(initial: start) : nil
+    initial = large == nil ? history.initialCount : 0
   }
 
-  func state(after operation: Int, in state: Int) -> Int {
-    if effects[operation].kind == .increment { return state &+ effects[operation].amount }
-    return counts[operation] == state && effects[operation].value != Names.none ? state : impossible
+  mutating func state(after operation: Int, in state: Int) -> Int {
+    let before = large?[state] ?? Int128(state)
+    guard effects[operation].kind == .increment else { return totals[operation] == before ? state : impossible }
+    let sum = before + Int128(effects[operation].amount)
+    return totals[operation] ?? sum == sum ? large?.number(of: sum) ?? Int(sum) : impossible
   }
 }

@@ -55,8 +55,9 @@ struct SetOrder {
   private var steps: [(move: Move, alternatives: [Move], newlySeen: [Int32])] = []
   private var configuration = FingerprintSet.Fingerprint()
 
-  /// Nil if an element that is removed is also added or removed twice.
+  /// Nil if an element that is removed is also added or removed twice, or if a reply says that it has changed the set.
   init?(_ part: ObjectPart, lists: [[Int32]]) {
+    guard part.effects.allSatisfy({ $0.answer != 1 }) else { return nil }
     var numbers: [Int32: Int32] = [:]
     var repeated: [Int32] = []
     func number(_ value: Int32) -> Int32 {

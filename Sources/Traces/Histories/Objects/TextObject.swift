@@ -27,7 +27,7 @@ struct TextObject: SequentialSpecification {
       let bytes = number < 0 ? [] : Array(names[number].utf8)
       return bytes.allSatisfy { $0 < 0x80 } ? bytes : Array(names[number].decomposedStringWithCanonicalMapping.utf8)
     }
-    let read = Set(effects.filter { $0.kind == .read }.map(\.value)).map(text)
+    let read = Set(effects.filter { $0.kind == .read || $0.answer >= 0 }.map(\.value)).map(text)
       .sorted { $0.lexicographicallyPrecedes($1) }
     var found: [[UInt8]] = []
     for text in read {
@@ -51,7 +51,7 @@ struct TextObject: SequentialSpecification {
   func state(after operation: Int, in state: Int) -> Int {
     switch effects[operation].kind {
     case .read: return state == states[operation] ? state : impossible
-    case .write: return states[operation]
+    case .write: return effects[operation].answered(from: state, to: states[operation])
     default: break
     }
     guard state != Self.lost else { return state }

@@ -11,6 +11,7 @@ struct EventFields {
   var isFinal = false
   /// Jepsen's number of the event.
   var index: Value?
+  var error: Value?
 
   /// - Parameter renamed: The fields that the file calls by other names.
   init(_ event: EventText, renamed: [(field: ReadingOptions.Field, name: String)]) {
@@ -24,6 +25,8 @@ struct EventFields {
         if name[0] & 0x20 != 0 || !hasTwin(field.rawValue) { set(field, value, event) }
       } else if isEqualIgnoringCase(name, "index") {
         index = value
+      } else if isEqualIgnoringCase(name, "error") || isEqualIgnoringCase(name, "err"), event.kind(value) != .null {
+        error = value
       }
       for (field, own) in renamed
       where own.utf8.elementsEqual(name) || own.lowercased() == event.string(token).lowercased() && !hasTwin(own) {

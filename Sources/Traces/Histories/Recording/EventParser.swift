@@ -15,6 +15,8 @@ struct EventParser {
   private var json = JSONText()
   private var edn = EDNText()
 
+  var isStopped: () -> Bool = { false }
+
   init(builder: HistoryBuilder) { self.builder = builder }
 
   mutating func take(_ event: ArraySlice<UInt8>, _ line: Int, isJSON: Bool) throws(LogError) {
@@ -40,6 +42,8 @@ struct EventParser {
   }
 
   private mutating func add(_ event: EventText) throws(LogError) {
+    if builder.hasEvents == false { throw builder.error("there is something behind dbcop's history", event.line) }
+    if isFirst, try DbcopDocument(event)?.read(into: &builder) != nil { return }
     if isFirst { (isFirst, records) = (false, OperationRecords(first: event, &builder)) }
     if try records?.take(event, builder) != nil { return }
     let fields = try builder.fields(event)
@@ -63,9 +67,12 @@ struct EventParser {
   mutating func finish() throws(LogError) -> RecordedHistory {
     if let records = records.take() {
       let (clientOrder, overlapping) = records.orders()
-      func read(_ order: [OperationRecords.Moment], heedsAllFlags: Bool = false) throws(LogError) -> RecordedHistory {
+      func read(_ order: [OperationRecords.Moment], heedsAllFlags: Bool = false, of other: OperationRecords? = nil)
+        throws(LogError) -> RecordedHistory
+      {
         var parser = self
-        for (text, line) in records.events(order, heedsAllFlags: heedsAllFlags, &parser.builder) {
+        for (text, line) in (other ?? records).events(order, heedsAllFlags: heedsAllFlags, &parser.builder) {
+          if isStopped() { throw builder.error("the reading was stopped", line) }
           try parser.take(ArraySlice(text.utf8), line, isJSON: true)
         }
         return try parser.finish()
@@ -81,6 +88,14 @@ struct EventParser {
         history.rivals.append(
           .init(
             history: try read(overlapping ?? clientOrder, heedsAllFlags: true), question: question, isEssential: true))
+      }
+      if let strict = records.withRefusals, case let orders = strict.orders() {
+        let question =
+          "it holds only if a false ok is no refusal by the store; give such records an error, or a status of fail or info"
+        history.rivals.append(
+          .init(
+            history: try read(orders.overlapping ?? orders.clients, of: strict), question: question, isEssential: false,
+            role: .moreAnswers))
       }
       history.reading.processField = records.clientField
       return history

@@ -95,6 +95,7 @@ struct EventText {
     case .number:
       // Languages differ in whether they write 1.0 or 1.
       var digits = string(value)
+      if digits.contains(where: \.isLetter), let number = Double(digits), abs(number) < 0x1p53 { digits = "\(number)" }
       guard digits.contains("."), !digits.contains(where: \.isLetter) else { return digits }
       while digits.last == "0" { digits.removeLast() }
       return digits.last == "." ? String(digits.dropLast()) : digits
@@ -103,7 +104,7 @@ struct EventText {
   }
 
   /// The same within a list or a map, where a text needs quotes unless it is a plain word.
-  private func nested(_ value: Value) -> String {
+  func nested(_ value: Value) -> String {
     let text = shown(value)
     guard isText(value) else { return text }
     let isWord =

@@ -12,6 +12,7 @@ extension HistoryBuilder {
     let accounts =
       event.members(value).map { (number(ofKey: $0, event), $1) }
       + event.elements(value).enumerated().map { (keys.number(of: String($0)), $1) }
+    guard Set(accounts.map(\.0)).count == accounts.count else { throw error("an account has two balances", event.line) }
     var list: [Int32] = []
     for (account, balance) in accounts where event.kind(balance) != .null {
       guard let amount = Int(event.shown(balance)) else {

@@ -4,6 +4,10 @@ extension HistoryBuilder {
   /// The history. O(operations).
   mutating func finish() throws(LogError) -> RecordedHistory {
     let type = try workload == nil ? inferredType() : .register
+    if workload == .kafka {
+      keys = kafka.keys
+      names = kafka.values
+    }
     let content: RecordedHistory.Content
     switch type {
     case .listAppend: content = .listTransactions(transactions)
@@ -15,26 +19,32 @@ extension HistoryBuilder {
     var history = RecordedHistory(type, content)
     (history.accesses, history.lists, history.names, history.keys) = (accesses, lists, names, keys)
     (history.processes, history.times, history.remarks) = (processes, clock.times, allRemarks)
-    (history.workload, history.calls, history.kafkaSteps) = (workload, calls, kafkaSteps)
+    (history.workload, history.calls, history.kafkaSteps) = (workload, calls, kafka.steps)
     (history.hasRealTime, history.hasBeginnings) = (hasEvents, firstCompletion == nil)
     history.hasUnorderedDrains = hasUnorderedDrains
     history.allowsNegativeBalances = options.allowsNegativeBalances
     history.reading.keys = hasKeyField ? "field \(options.fields[.key] ?? "key")" : arePairs == true ? "pairs" : nil
     history.reading.processField = namesProcesses == true ? options.fields[.process] ?? "process" : nil
-    if history.count > 0 { try setInitialValue(of: &history) }
-    if namesProcesses == false, options.fields[.process] != ReadingOptions.absent, history.count > 1 {
-      history.rivals.append(
-        RecordedHistory.Rival(
-          history: history.inOneProcess,
-          question:
-            "the events name no process; \(processAdvice), or --field process=none if each operation has its own",
-          isEssential: !unused.names.isEmpty))
-    }
-    // The check of a log follows a client through its unknown outcomes.
-    if workload != .kafka { history.separate(abandoned) }
+    history.unchecked = unchecked
+    history.divergence = history.findDivergence()
+    answers.apply(to: &history, options)
+    for index in history.rivals.indices { try complete(&history.rivals[index].history) }
+    try complete(&history)
     history.service = service
     if service == .etcd { try history.useEtcd(file: file) }
     return history
+  }
+
+  private func complete(_ history: inout RecordedHistory) throws(LogError) {
+    if history.count > 0 { try setInitialValue(of: &history) }
+    if namesProcesses == false, options.fields[.process] != ReadingOptions.absent, history.count > 1 {
+      let question =
+        "the events name no process; \(processAdvice), or --field process=none if each operation has its own"
+      history.rivals.append(
+        .init(history: history.inOneProcess, question: question, isEssential: !unused.names.isEmpty))
+    }
+    // The check of a log follows a client through its unknown outcomes.
+    if workload != .kafka { history.separate(abandoned) }
   }
 
   private var allRemarks: [String] {

@@ -24,6 +24,9 @@ extension HistoryBuilder {
       guard balances.count == keys.count else {
         throw LogError("--initial \(text): write one balance for all accounts, or a map with each account", file: file)
       }
+      if let unread = Set(byAccount.keys).subtracting((0..<Int32(keys.count)).map { keys[$0] }).min() {
+        history.unchecked = "--initial names the account \(unread), which no read has"
+      }
       history.initialBalances = balances
     default: throw unfit
     }
@@ -105,6 +108,7 @@ extension RecordedHistory {
         }
         switch operation.call {
         case .write(let value): visit(.write, value)
+        case .compareAndSet where operation.answer == 0: break
         case .compareAndSet(let expected, let new):
           visit(.read, expected)
           visit(.write, new)

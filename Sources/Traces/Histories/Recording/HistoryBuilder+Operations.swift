@@ -145,22 +145,47 @@ extension HistoryBuilder {
 
   static let noSet = "what this read of a set returned is no list; see --type and --keys"
 
-  /// The invocation says what was written. A reply matters only if it says that nothing was.
+  /// Whether an error is what the store has answered, rather than a reason why there is no answer.
+  func isAnswer(_ error: String?, to function: Function, _ index: Int) -> Bool {
+    guard function != .txn, let meaning = error.flatMap({ ErrorMeaning(of: $0, options) }) else { return false }
+    if workload != nil { return workload == .object && service == nil && meaning.isAnswer }
+    return meaning.answers(function) && (operations[index].key != Self.openKey || arePairs != true && !hasKeyField)
+  }
+
+  mutating func takeError(_ json: String, _ function: Function, _ index: Int) {
+    if workload != nil {
+      calls[index].result = #"{"error":\#(json)}"#
+    } else if function.returnsValue {
+      operations[index].result = Names.none
+      absentReads.append(index)
+    } else if function == .contains {
+      operations[index].result = 0
+    } else {
+      answers.add(.truth(false), to: function, at: index)
+    }
+    guard !remarks.contains(where: { $0.hasPrefix("Errors") }) else { return }
+    remarks.append("Errors such as \(json.prefix(60)) count as answers. See --error.")
+  }
+
+  /// The invocation says what was written. A reply may say what the operation has found.
   private mutating func take(reply: Value, _ function: Function, _ index: Int, _ event: Event) throws(LogError) {
     let call = operations[index].call
-    if event.isFalse(reply) {
+    if function == .add || function == .remove || function == .delete {
+      let repeats = function != .delete && names[Effect(operations[index]).value] == event.string(reply)
+      if let number = event.integer(reply) {
+        answers.add(.number(number, repeatsArgument: repeats), to: function, at: index)
+      } else if event.kind(reply) == .boolean, !repeats {
+        answers.add(.truth(!event.isFalse(reply)), to: function, at: index)
+      }
+    } else if event.isFalse(reply) {
       switch call {
-      case .compareAndSet, .acquire, .release:
-        operations[index].span.outcome = .failed
-        let remark = "Each \(function.name) that returned false counts as failed."
-        if !remarks.contains(remark) { remarks.append(remark) }
-      case .write(let value) where function == .delete || function != .transfer && names[value] == "false": break
+      case .compareAndSet, .acquire, .release: answers.add(.truth(false), to: function, at: index)
+      case .write(let value) where function != .transfer && names[value] == "false": break
       case .enqueue(let value) where names[value] == "false", .push(let value) where names[value] == "false": break
-      case .add, .remove: break
       default:
         throw error("this \(function.name) is ok and returned false; if it had no effect, its type is fail", event.line)
       }
-    } else if call == .write(Names.none), function != .delete, event.kind(reply) != .null,
+    } else if call == .write(Names.none), event.kind(reply) != .null,
       !["ok", "true"].contains(event.shown(reply).lowercased())
     {
       throw error(
@@ -225,6 +250,7 @@ extension HistoryBuilder {
   }
 
   private mutating func settleCounter() throws(LogError) {
+    for index in absentReads { operations[index].result = names.number(of: "0") }
     for index in operations.indices {
       let operation = operations[index]
       switch operation.call {

@@ -23,7 +23,11 @@ struct HistoryBuilder {
   var valueKinds = ValueKinds()
   var remarks: [String] = []
   var calls: [WrittenCall] = []
-  var kafkaSteps: [[KafkaStep]] = []
+  var kafka: KafkaReader = KafkaReader()
+  var answers: Answers = Answers()
+  /// The reads that were told that there is no such key.
+  var absentReads: [Int] = []
+  var unchecked: String?
 
   /// The types of object that the user and the operations so far allow.
   var types: Set<ObjectType>
@@ -86,8 +90,9 @@ struct HistoryBuilder {
       throw error("this is no event: it is to be a map with :type and :f", event.line)
     }
     let fields = EventFields(event, renamed: renamedFields)
-    // Jepsen's faults are events as well, and no operations.
+    // Jepsen's faults and diagnostics are events as well, and no operations.
     if let process = fields.process, event.isText(process, "nemesis") { return nil }
+    if let f = fields.f, event.isText(f, "debug-topic-partitions") { return nil }
     guard !options.ignored.isEmpty else { return fields }
     return [fields.f, fields.process].contains { $0.map { options.ignored.contains(event.shown($0)) } ?? false }
       ? nil : fields
@@ -170,6 +175,8 @@ struct HistoryBuilder {
     guard case .busy(let index, let function) = running[Int(process)] else {
       throw notRunning(processes[process], event.line)
     }
+    let isAnswer = outcome != .ok && isAnswer(fields.error.map(event.shown), to: function, index)
+    let outcome = isAnswer ? .ok : outcome
     running[Int(process)] = outcome == .unknown ? .gone(index: index) : .idle
     let end = try tick(event, fields)
     func close(_ span: inout RecordedHistory.Span) {
@@ -178,10 +185,16 @@ struct HistoryBuilder {
     }
     if transactions.isEmpty { close(&operations[index].span) } else { close(&transactions[index].span) }
     if outcome == .ok { try requireSame(function, index, event, fields) }
-    if workload != nil {
+    if isAnswer {
+      takeError(event.json(fields.error!), function, index)
+    } else if workload != nil {
       try endCall(function, index, event, fields)
     } else if function == .txn {
       try endTransaction(index, event, fields)
+    } else if outcome != .ok, function == .drain, let value = fields.value, arePairs != true,
+      event.next(value) > value + 1
+    {
+      unchecked = "the drain that ends in line \(event.line) has elements, but is not ok; record them as dequeues"
     } else if outcome != .failed {
       try endOperation(function, index, event, fields)
     }

@@ -28,6 +28,7 @@ extension RecordedHistory {
       }
     } catch { if !wasStopped { throw error } }
     var reader = HistoryReader(file: name, options: options)
+    reader.events.isStopped = stops
     var unpolledBytes = 0
     while !wasStopped, let line = try input.nextBytes() {
       try reader.take(line, input.line)
@@ -36,12 +37,10 @@ extension RecordedHistory {
       unpolledBytes = 0
       if stops() { break }
     }
-    guard wasStopped else {
-      self = try reader.finish()
-      return
-    }
-    self = (try? reader.finish()) ?? RecordedHistory(options.type ?? .register, .operations([]))
-    reading.stoppedAtLine = input.line
+    var history = RecordedHistory(options.type ?? .register, .operations([]))
+    do { history = try reader.finish() } catch { if !wasStopped { throw error } }
+    if wasStopped { history.reading.stoppedAtLine = input.line }
+    self = history
   }
 
   /// - Parameter type: What was read and written, where the operations are not to say it.
@@ -71,7 +70,7 @@ extension RecordedHistory {
 struct HistoryReader {
   private enum Format { case unknown, events, jepsenLog, jepsenTable, sessions, plume, csv }
 
-  private var events: EventParser
+  var events: EventParser
   private var format = Format.unknown
   private var splitter: ItemSplitter
   private var sessions = SessionText()
@@ -98,6 +97,9 @@ struct HistoryReader {
       if let event = JepsenLog.event(line, isTable: format == .jepsenTable) {
         try events.take(event[...], number, isJSON: false)
       } else if format == .jepsenTable, line.contains(where: { $0 > 0x20 }) {
+        if String(decoding: line.prefix(30), as: UTF8.self).contains(/^\d+(\t| +:)/) {
+          events.builder.unchecked = "line \(number) begins as an operation does, but is none; mend or remove it"
+        }
         otherLines = (otherLines?.first ?? number, (otherLines?.count ?? 0) + 1)
       }
     case .sessions: try sessions.take(line, number, &events.builder)

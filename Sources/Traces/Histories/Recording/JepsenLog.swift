@@ -42,9 +42,11 @@ enum JepsenLog {
     return word
   }
 
-  /// The value that begins a text. An error may follow it, which need not be EDN.
+  /// The value that begins a text, and as a further field the error behind it, which need not be EDN.
   private static func value(in text: Slice<UnsafeRawBufferPointer>) -> [UInt8] {
     guard text.contains(where: { $0 > 0x20 }) else { return Array("nil".utf8) }
-    return Array(text.prefix(EDNText.lengthOfFirstValue(in: UnsafeRawBufferPointer(rebasing: text)) ?? text.count))
+    let length = EDNText.lengthOfFirstValue(in: UnsafeRawBufferPointer(rebasing: text)) ?? text.count
+    let error = text.dropFirst(length).drop { $0 <= 0x20 }.filter { 0x20..<0x7F ~= $0 && !#"\""#.utf8.contains($0) }
+    return text.prefix(length) + (error.isEmpty ? [] : Array(#" :error ""#.utf8) + error + [UInt8(ascii: "\"")])
   }
 }

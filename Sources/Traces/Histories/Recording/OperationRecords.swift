@@ -16,6 +16,8 @@ struct OperationRecords {
     var outcome: String
     /// The function, if it has failed only by a false `ok`, which may be a field that this function never sets.
     var unconfirmed: String?
+    /// Whether it is a refusal or an unknown outcome, and the file does not say which.
+    var mayBeRefusal: Bool
     /// The members of its two events, in JSON.
     var (invocation, completion): (String, String)
   }
@@ -59,6 +61,8 @@ struct OperationRecords {
   private var confirmed: Set<String> = []
   /// The first line with a false `ok`, and nothing else about its outcome.
   private var bareRefusal: Int?
+  private var unchecked: String?
+  private var firstAnswer: String?
   let clientField: String?
 
   /// Nil unless the event is such a record.
@@ -104,22 +108,45 @@ struct OperationRecords {
         "the status \"\(status.prefix(40))\" is not one of \(Self.outcomes.keys.sorted().joined(separator: ", "))")
     }
     let doubts = ["error", "err", "unknown", "timeout", "timedout", "persisted"]
-    let isDoubtful = doubts.contains {
-      (output[[$0]] ?? record[[$0]]).map {
-        !["", "0", "false", "ok", "nil", "<nil>", "null", "none"].contains(event.shown($0).lowercased())
-      } ?? false
+    func text(_ name: String) -> String? {
+      [output[[name]], record[[name]]].compactMap { $0.map(event.shown) }.first { !Self.isZero($0) }
     }
-    if outcome == "ok", end == .max || isDoubtful { outcome = "info" }
+    let error = text("error") ?? text("err")
+    var answer: String?
+    if let error, end != .max {
+      let meaning = ErrorMeaning(of: error, builder.options)
+      let isAnswer =
+        builder.service == .etcd
+        ? EtcdStore.isAnswer(error: error)
+        : isWhole ? meaning?.isAnswer ?? (outcome == "ok") : function.map { meaning?.answers($0) } == true
+      if isAnswer {
+        answer = error
+        outcome = isWhole ? "ok" : "fail"
+        if isWhole, builder.service == nil { firstAnswer = firstAnswer ?? error }
+      } else if outcome == "ok" || status == "error" {
+        outcome = meaning == .fail ? "fail" : "info"
+        if meaning?.isAnswer != false, builder.service == nil, unchecked == nil {
+          unchecked =
+            "the error \"\(error.prefix(60))\" in line \(event.line) may be an answer; say what it means, as in --error TEXT=info, or use --object"
+        }
+      }
+    }
+    if outcome == "ok" || answer != nil, end == .max || doubts[2...].contains(where: { text($0) != nil }) {
+      outcome = "info"
+      answer = nil
+    }
     var unconfirmed: String?
+    var isRefused = false
     if !isWhole, outcome == "ok", let flag = output[["ok", "success"]] ?? record[["ok", "success"]] {
       let isConditional = [.cas, .acquire, .release].contains(function)
+      isRefused = isConditional && event.isFalse(flag)
       if !event.isFalse(flag) {
         if !isConditional { confirmed.insert(name) }
       } else if output.name(doubts) ?? record.name(doubts) == nil {
         // A bare false does not say whether the operation may still take effect.
         (outcome, bareRefusal) = ("info", bareRefusal ?? event.line)
-      } else {
-        (outcome, unconfirmed) = ("fail", isConditional ? nil : name)
+      } else if !isConditional {
+        (outcome, unconfirmed) = ("fail", name)
       }
     }
 
@@ -132,12 +159,18 @@ struct OperationRecords {
     if !isWhole, let reply, event.kind(reply) == .object {
       let known = names[.value]! + names[.type]! + doubts + ["ok", "success", "exists", "found", "key"]
       result = output[["exists", "found"]].map(event.isFalse) == true ? nil : output[names[.value]!]
+      if [.contains, .remove, .delete].contains(function) { result = output[["exists", "found"]] ?? result }
       if function?.returnsValue == true, outcome == "ok" || unconfirmed != nil, output.name(names[.value]!) == nil,
         let other = output.others(than: known).min()
       {
         throw fail("the output has no value; if that is its field \(other), rename it or say --field value=\(other)")
       }
-      unused.formUnion(output.others(than: known))
+      let others = output.others(than: known).filter { !builder.options.ignored.contains($0) }
+      unused.formUnion(others)
+      if outcome == "ok", unchecked == nil, let other = others.filter({ text(Members.plain($0)) != nil }).min() {
+        unchecked =
+          "the field \(other) of the reply in line \(event.line) is not checked; say --ignore \(other), or use --object"
+      }
     }
     // Go writes the zero of each field that a request does not use.
     if function?.returnsValue == true {
@@ -162,11 +195,31 @@ struct OperationRecords {
       value.map { ",\"\(name)\":\(event.json($0))" } ?? ""
     }
     let common = "\"f\":\(JSON.string(name))" + member("key", field(.key)) + member("final", field(.final))
+    var completion = isRefused ? #","value":false"# : member("value", result)
+    if let answer = answer.map(JSON.string) {
+      if !isWhole {
+        completion = #","error":\#(answer)"#
+      } else if output.name(["error", "err"]) == nil {
+        completion = #","value":{"error":\#(answer)}"#
+      }
+    }
     records.append(
       Record(
         client: record[names[.process]!].map(event.shown), line: event.line, call: call, end: end, outcome: outcome,
-        unconfirmed: unconfirmed,
-        invocation: common + member("value", argument), completion: common + member("value", result)))
+        unconfirmed: unconfirmed, mayBeRefusal: isRefused && outcome == "info",
+        invocation: common + member("value", argument), completion: common + completion))
+  }
+
+  private static func isZero(_ text: String) -> Bool {
+    ["", "0", "false", "ok", "nil", "<nil>", "null", "none", "[]", "{}"].contains(text.lowercased())
+  }
+
+  /// The same records where each bare false is a refusal; nil if there is none.
+  var withRefusals: OperationRecords? {
+    guard records.contains(where: \.mayBeRefusal) else { return nil }
+    var copy = self
+    for index in records.indices where records[index].mayBeRefusal { copy.records[index].outcome = "ok" }
+    return copy
   }
 
   /// In billionths of the file's unit. Writers mark a missing return by -1, or by the greatest integer.
@@ -249,6 +302,10 @@ struct OperationRecords {
         "A false ok counts as an unknown outcome, first in line \(bareRefusal); a status can say fail.")
     }
     builder.renamedFields = []
+    builder.unchecked = unchecked
+    if let firstAnswer {
+      builder.remarks.append("The type gets errors such as \"\(firstAnswer.prefix(60))\" as replies. See --error.")
+    }
     let unknown = counted(records.count { $0.outcome == "info" }, "unknown outcome")
     builder.remarks.append("Each record is an operation, ordered by the times of its call and its return; \(unknown).")
     if let overlap {

@@ -15,8 +15,12 @@ public struct ReadingOptions: Sendable {
   public var fields: [Field: String] = [:]
   /// For a function of the file, the one of ``functionNames`` that it stands for.
   public var functions: [String: String] = [:]
-  /// Functions and processes whose events are left out.
+  /// Functions and processes whose events are left out, and fields of replies that are.
   public var ignored: Set<String> = []
+  /// Functions whose replies only acknowledge them.
+  package var acknowledged: Set<String> = []
+  /// What an error with such a text in it means. The first that fits counts.
+  package var errors: [(text: String, meaning: ErrorMeaning)] = []
   /// Whether a bank lets its accounts be overdrawn.
   public var allowsNegativeBalances = false
   /// The models that will be checked. They decide between types that fit the file equally well.
@@ -70,6 +74,8 @@ extension RecordedHistory {
       case moreOrders
       /// It has the order of each client, but breaks ties between their times at will.
       case finerTimes
+      /// It checks replies that may be mere acknowledgements, so it can only confirm a model.
+      case moreAnswers
     }
   }
 }

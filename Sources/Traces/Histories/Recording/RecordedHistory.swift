@@ -35,6 +35,8 @@ public struct RecordedHistory: Sendable {
     /// For a read of a set, it is the index of the elements in ``RecordedHistory/lists``, or `Names.none` for the empty
     /// set. For `contains`, it is 1 or 0.
     public var result: Int32
+    /// 1 or 0 if the reply says whether the operation has changed something. For a counter, the name of the new total.
+    var answer: Int32 = Names.none
 
     public init(span: Span, key: Int32, call: Call, result: Int32) {
       (self.span, self.key, self.call, self.result) = (span, key, call, result)
@@ -128,6 +130,8 @@ public struct RecordedHistory: Sendable {
   public internal(set) var reading = Reading()
   public internal(set) var workload: Workload?
 
+  /// The first thing in the file that no check looks at, and what to do about it. No model holds with it.
+  package internal(set) var unchecked: String?
   /// Whether the file says when operations began. If not, each is taken to begin just before it ends.
   var hasBeginnings = true
   /// The initial value of a counter.
@@ -143,6 +147,8 @@ public struct RecordedHistory: Sendable {
   var kafkaSteps: [[KafkaStep]] = []
   var object: (any ExternalObject)?
   var service: Service?
+  /// Two final reads that differ, although nobody has begun or finished a change between them.
+  var divergence: (first: Int, second: Int)?
   var rivals: [Rival] = []
 
   /// The type as `--type` and the report name it.

@@ -12,9 +12,6 @@ extension HistoryReport {
           + "necessary for a level and not sufficient."
       ]
     }
-    if history.type == .queue, isStrongest, history.hasDrains, history.repeatedWrites() != nil {
-      return ["A value is enqueued twice, so the order within a drain was not checked."]
-    }
     guard !isSelective, !isStrongest, history.type == .register, history.workload == nil else { return [] }
     return registerNotes(on: history, isStopped: isStopped)
   }
@@ -66,5 +63,12 @@ extension RecordedHistory {
     return nil
   }
 
-  fileprivate var hasDrains: Bool { (0..<count).dropFirst().contains { span($0).begin == span($0 - 1).begin } }
+  /// The dequeues of a drain share its span, and only the check of distinct values keeps their order.
+  var hasUncheckedDrain: Bool {
+    guard type == .queue, case .operations(let operations) = content else { return false }
+    return zip(operations, operations.dropFirst()).contains {
+      $0.span.begin == $1.span.begin && $1.result >= 0 && $0.result != $1.result
+    }
+      && repeatedWrites() != nil
+  }
 }

@@ -17,8 +17,6 @@ public struct HistoryReport: Sendable {
   public var refusal: String?
   /// Whether it has only the first violation, and other models are still being checked.
   var isEarly = false
-  /// How many models are open only because all operations that succeeded are writes.
-  package internal(set) var untestedCount: Int = 0
 
   public init(
     file: String, history: RecordedHistory, lattice: Lattice, findings: [HistoryCheck.Finding],

@@ -145,6 +145,9 @@ extension RecordedHistory {
     let (call, result): (String, String?) =
       switch operation.call {
       case .read: ("read\(key)", type == .set ? set(operation.result, elements: elements) : value(operation.result))
+      case .write where operation.answer >= 0: ("delete\(key)", nil)
+      case .contains(let value) where operation.answer == 0:
+        (operation.result == 1 ? "add \(names[value])\(at("to"))" : "remove \(names[value])\(at("from"))", nil)
       case .write(let value): ("write\(assign(self.value(value)))", nil)
       case .compareAndSet(let expected, let new): ("cas\(key) from \(names[expected]) to \(names[new])", nil)
       case .append(let value): ("append \(self.value(value))\(at("to"))", nil)
@@ -161,6 +164,8 @@ extension RecordedHistory {
       case .increment(let amount): ("add \(amount)\(at("to"))", nil)
       }
     return switch operation.span.outcome {
+    case .ok where operation.answer >= 0:
+      "\(call) → \(type == .counter ? names[operation.answer] : "\(operation.answer == 1)")"
     case .ok: "\(call) → \(result ?? "ok")"
     case .failed: "\(call) → failed"
     case .unknown: "\(call) → ?"

@@ -5,7 +5,7 @@ extension RecordedHistory {
   private static let keepers = ["non-monotonic-snapshot-isolation", "repeatable-read"]
 
   /// O(accesses).
-  func bankAnomalies() -> AnomalyList {
+  func bankAnomalies(isStopped: () -> Bool) -> AnomalyList {
     guard case .registerTransactions(let transactions) = content else { return AnomalyList() }
     let known = transactions.indices.filter { transactions[$0].span.outcome == .ok }
     let accounts = Set(known.lazy.flatMap { accesses(of: transactions[$0]).map(\.key) })
@@ -13,6 +13,7 @@ extension RecordedHistory {
     var list = AnomalyList()
     var totals: [(read: Int, total: Int128)] = []
     for read in known where accesses(of: transactions[read]).first?.kind != .increase {
+      if list.stops(isStopped) { return list }
       let balances = accesses(of: transactions[read])
       if !allowsNegativeBalances, let negative = balances.first(where: { amounts[Int($0.value)] < 0 }) {
         list.add("negative-balance", witness: label(read), forbiddenBy: Self.keepers) {

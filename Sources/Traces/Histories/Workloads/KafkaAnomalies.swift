@@ -1,156 +1,193 @@
-/// Lost, duplicated, skipped and reordered records of a Kafka-like log, after Jepsen's test of Redpanda (Kingsbury 2022).
+/// The anomalies of a Kafka-like log, after Jepsen's test of Redpanda (Kingsbury 2022).
 ///
-/// Offsets may have gaps. So a poll skips something only if a send or another poll shows a record there. O(n log n).
+/// Offsets may have gaps. So a poll skips something only if a send or another poll shows a record there.
+/// A poll shows the log whatever becomes of its transaction, but delivers its records only if that commits.
 struct KafkaAnomalies {
-  private typealias Record = KafkaStep.Record
+  typealias Record = KafkaStep.Record
   /// A record at an offset, and the operation that showed it there.
-  private typealias Entry = (offset: Int64, value: Int32, operation: Int)
+  typealias Entry = (offset: Int64, value: Int32, operation: Int)
 
-  private let history: RecordedHistory
+  let history: RecordedHistory
+  private var sends: [(record: Record, operation: Int)] = []
+  private var polls: [(record: Record, operation: Int)] = []
+  /// The operations that have sent each record and have not failed, by their beginnings.
+  private var senders: [KeyedValue: [Int]] = [:]
+  /// An operation has committed if it is ok, or if its outcome is unknown and somebody has polled what only it has sent.
+  private(set) var isCommitted: [Bool]
   /// The log of each key, by offset.
-  private var logs: [[Entry]]
-  private var sends: [KeyedValue: [Int]] = [:]
-  private var polled: Set<KeyedValue> = []
+  private(set) var logs: [[Entry]]
+  /// Where each record has been seen.
+  private var places: [KeyedValue: [Entry]] = [:]
+  /// For each key, the last seek after which a consumer has read the key to its end, and that consumer's last poll.
+  var sweeps: [Int32: (seek: Int, poll: Int)] = [:]
   private var reported: [String: Set<KeyedValue>] = [:]
-  private(set) var list = AnomalyList()
+  var list: AnomalyList = AnomalyList()
 
-  init(_ history: RecordedHistory) {
+  init(_ history: RecordedHistory, isStopped: () -> Bool) {
     self.history = history
     logs = Array(repeating: [], count: history.keys.count)
-    var lastPolled = [Entry?](repeating: nil, count: history.keys.count)
-    forEachRecord { this, record, index, isSend in
-      let outcome = history.span(index).outcome
-      if isSend { this.sends[KeyedValue(record.key, record.value), default: []].append(index) }
-      // A consumer may have got its records although its operation failed later.
-      if !isSend { this.polled.insert(KeyedValue(record.key, record.value)) }
-      guard outcome == .ok, let offset = record.offset else { return }
-      this.logs[Int(record.key)].append((offset, record.value, index))
-      if !isSend, offset > lastPolled[Int(record.key)]?.offset ?? .min {
-        lastPolled[Int(record.key)] = (offset, record.value, index)
-      }
-    }
-    for key in logs.indices { settleLog(Int32(key)) }
-    checkRecords(lastPolled)
-    checkClients()
-    if polled.isEmpty { list.gap = "no poll returned a record" }
-  }
-
-  private mutating func forEachRecord(_ body: (inout Self, Record, _ operation: Int, _ isSend: Bool) -> Void) {
+    isCommitted = (0..<history.count).map { history.span($0).outcome == .ok }
     for (index, steps) in history.kafkaSteps.enumerated() {
       for step in steps {
-        if case .send(let record) = step { body(&self, record, index, true) }
-        if case .poll(let records) = step { for record in records { body(&self, record, index, false) } }
+        if case .send(let record) = step { sends.append((record, index)) }
+        if case .poll(let records) = step { polls += records.map { ($0, index) } }
       }
     }
+    for (record, index) in sends where history.span(index).outcome != .failed {
+      senders[record.name, default: []].append(index)
+    }
+    for (record, index) in polls {
+      if let sender = onlySender(of: record), sender != index { isCommitted[sender] = true }
+    }
+    for (record, index) in sends.filter({ isCommitted[$0.operation] }) + polls {
+      if let offset = record.offset { logs[Int(record.key)].append((offset, record.value, index)) }
+    }
+    for key in logs.indices where !list.stops(isStopped) { settleLog(Int32(key)) }
+    checkClients(isStopped)
+    guard !list.stops(isStopped) else { return }
+    checkSends()
+    checkPolls()
+    checkDependencies()
+    if polls.isEmpty { list.gap = "no poll returned a record" }
+  }
+
+  private func onlySender(of record: Record) -> Int? { senders[record.name].flatMap { $0.count == 1 ? $0[0] : nil } }
+
+  /// A poll can tell the offset that a send did not learn.
+  func offset(of record: Record) -> Int64? {
+    record.offset ?? (onlySender(of: record) == nil ? nil : places[record.name]?[0].offset)
   }
 
   /// Notes an anomaly once for each record that it concerns.
-  private mutating func add(_ name: String, _ key: Int32, _ value: Int32, core: [Int], _ summary: (String) -> String) {
-    guard reported[name, default: []].insert(KeyedValue(key, value)).inserted else { return }
-    let record = history.name(of: KeyedValue(key, value))
-    list.add(name, witness: record, forbiddenBy: ["kafka"]) { Violation(core: core, summary: summary(record)) }
+  mutating func add(_ name: String, _ record: KeyedValue, core: [Int], _ summary: (String) -> String) {
+    guard reported[name, default: []].insert(record).inserted else { return }
+    let text = history.name(of: record)
+    list.add(name, witness: text, forbiddenBy: ["kafka"]) { Violation(core: core, summary: summary(text)) }
   }
 
   /// Leaves one entry for each offset.
   private mutating func settleLog(_ key: Int32) {
     var log: [Entry] = []
-    var places: [Int32: [Entry]] = [:]
     let names = history.names
     for entry in logs[Int(key)].sorted(by: { ($0.offset, $0.operation) < ($1.offset, $1.operation) }) {
+      let name = KeyedValue(key, entry.value)
       if let last = log.last, last.offset == entry.offset {
         guard last.value != entry.value else { continue }
-        add("inconsistent-offsets", key, entry.value, core: [last.operation, entry.operation]) {
+        add("inconsistent-offsets", name, core: [last.operation, entry.operation]) {
           "offset \(entry.offset) has both \(names[last.value]) and \($0)"
         }
       } else {
         log.append(entry)
       }
-      if places[entry.value]?.last?.offset != entry.offset { places[entry.value, default: []].append(entry) }
-      let all = places[entry.value]!
-      if all.count > max(1, sends[KeyedValue(key, entry.value)]?.count ?? 0) {
-        add("duplicated", key, entry.value, core: [all[0].operation, entry.operation]) {
-          "\($0) is at offset \(all[0].offset), and again at \(entry.offset)"
-        }
+      if places[name]?.last?.offset != entry.offset { places[name, default: []].append(entry) }
+      guard let all = places[name], all.count > max(1, senders[name]?.count ?? 0) else { continue }
+      add("duplicated", name, core: [all[0].operation, entry.operation]) {
+        "\($0) is at offset \(all[0].offset), and again at \(entry.offset)"
       }
     }
     logs[Int(key)] = log
   }
 
-  private mutating func checkRecords(_ lastPolled: [Entry?]) {
+  /// Each committed send has to be delivered.
+  private mutating func checkSends() {
     let history = history
+    var delivered: [KeyedValue: Set<Int64>] = [:]
+    var furthest: [Int32: Entry] = [:]
+    for (record, index) in polls where history.span(index).outcome != .failed {
+      delivered[record.name, default: []].insert(record.offset!)
+      if isCommitted[index], record.offset! > furthest[record.key]?.offset ?? -1 {
+        furthest[record.key] = (record.offset!, record.value, index)
+      }
+    }
     var unseen = 0
-    forEachRecord { this, record, index, isSend in
-      guard history.span(index).outcome == .ok else { return }
-      let name = KeyedValue(record.key, record.value)
-      if isSend {
-        guard !this.polled.contains(name) else { return }
-        guard let offset = record.offset, let last = lastPolled[Int(record.key)], last.offset > offset else {
-          return unseen += 1
+    let committed = sends.filter { isCommitted[$0.operation] }
+    // Equal messages need a delivery each. Those that know their offset choose first.
+    for (record, index) in committed.filter({ $0.record.offset != nil }) + committed.filter({ $0.record.offset == nil })
+    {
+      let own = (onlySender(of: record) == nil ? record.offset : nil) ?? delivered[record.name]?.first
+      if let own, delivered[record.name]?.remove(own) != nil { continue }
+      let isTorn = history.span(index).outcome != .ok
+      let rest = isTorn ? "; another send of \(history.label(index)) was polled" : ""
+      if let offset = offset(of: record), let last = furthest[record.key], last.offset > offset {
+        add(isTorn ? "torn" : "lost", record.name, core: [index, last.operation]) {
+          "no committed poll returned \($0) at offset \(offset), though \(history.label(last.operation)) got to offset \(last.offset)\(rest)"
         }
-        this.add("lost", record.key, record.value, core: [index, last.operation]) {
-          "no poll returned \($0) at offset \(offset), though \(history.label(last.operation)) got to offset \(last.offset)"
-        }
-      } else if let sends = this.sends[name] {
-        guard sends.allSatisfy({ history.span($0).outcome == .failed }) else { return }
-        this.add("G1a", record.key, record.value, core: [sends[0], index]) {
-          "\(history.label(index)) returned \($0), whose send failed"
+      } else if let (seek, poll) = sweeps[record.key],
+        history.span(seek).begin > (isTorn ? history.span(index).begin : history.span(index).end)
+      {
+        add(isTorn ? "torn" : "unseen", record.name, core: [index, seek, poll]) {
+          "no committed poll returned \($0), though \(history.process(poll)) then read that key until nothing was left\(rest)"
         }
       } else {
-        this.add("unexpected", record.key, record.value, core: [index]) {
-          "\(history.label(index)) returned \($0), which nobody had sent"
-        }
+        unseen += 1
       }
     }
-    if unseen > 0 {
-      list.notes.append("No poll got as far as \(counted(unseen, "record")), so they may be lost as well.")
+    guard unseen > 0 else { return }
+    list.gap =
+      "no poll got as far as \(counted(unseen, "record")); at the end, seek to the beginning and poll until nothing is left"
+  }
+
+  /// Each polled record has to come from an earlier send that has not failed.
+  private mutating func checkPolls() {
+    let attempts = Dictionary(sends.map { ($0.record.name, $0.operation) }) { first, _ in first }
+    for (record, index) in polls {
+      var finding: (name: String, send: Int?, reason: String)?
+      if let first = senders[record.name]?[0] {
+        if onlySender(of: record) == index {
+          finding = ("precommitted-read", nil, ", which it had sent itself and not yet committed")
+        } else if history.hasBeginnings, history.span(index).end < history.span(first).begin {
+          finding = ("premature", first, " before anybody began to send it")
+        }
+      } else {
+        finding =
+          attempts[record.name].map { ("G1a", $0, ", whose send failed") } ?? (
+            "unexpected", nil, ", which nobody had sent"
+          )
+      }
+      guard let (name, send, reason) = finding, case let label = history.label(index) else { continue }
+      add(name, record.name, core: [send ?? index, index]) { "\(label) returned \($0)\(reason)" }
     }
   }
 
-  /// Follows each producer and each consumer through the logs.
-  private mutating func checkClients() {
-    struct Client {
-      var sent: [Int32: Entry] = [:]
-      var polled: [Int32: Entry] = [:]
-      var isSubscribed = false
+  /// A transaction commits after those whose records it has polled. These dependencies and real time have no cycle.
+  private mutating func checkDependencies() {
+    var sources = [[(sender: Int, name: KeyedValue)]](repeating: [], count: history.count)
+    var readers = [[Int]](repeating: [], count: history.count)
+    for (record, index) in polls {
+      guard let sender = onlySender(of: record), sender != index else { continue }
+      sources[index].append((sender, record.name))
+      readers[sender].append(index)
     }
-    var clients = [Client](repeating: Client(), count: history.processes.count)
-    for (index, steps) in history.kafkaSteps.enumerated() {
-      let (process, isKnown) = (Int(history.span(index).process), history.span(index).outcome == .ok)
-      if clients[process].isSubscribed { clients[process].polled = [:] }
-      for step in steps {
-        switch step {
-        case .send(let record) where isKnown: follow(record, index, &clients[process].sent, isPoll: false)
-        case .poll(let records) where isKnown:
-          for record in records { follow(record, index, &clients[process].polled, isPoll: true) }
-        case .poll: clients[process].polled = [:]
-        case .assign(let keys):
-          clients[process].polled = clients[process].polled.filter { isKnown && keys.contains($0.key) }
-          if isKnown, !keys.isEmpty { clients[process].isSubscribed = false }
-        case .subscribe: (clients[process].isSubscribed, clients[process].polled) = (true, [:])
-        case .send: break
+    var waiting = sources.map(\.count)
+    var ready = waiting.indices.filter { waiting[$0] == 0 }
+    // Of each operation and those on which it depends, the last to begin.
+    var latest = Array(0..<history.count)
+    while let index = ready.popLast() {
+      for (sender, name) in sources[index] {
+        latest[index] = max(latest[index], latest[sender])
+        guard history.hasBeginnings, history.span(index).end < history.span(latest[sender]).begin else { continue }
+        let labels = [index, latest[sender]].map(history.label)
+        add("premature", name, core: [index, sender, latest[sender]]) {
+          "\(labels[0]) returned \($0) before \(labels[1]) began, on which its sender depends"
         }
       }
+      for reader in readers[index] {
+        waiting[reader] -= 1
+        if waiting[reader] == 0 { ready.append(reader) }
+      }
     }
-    if history.kafkaSteps.joined().contains(where: { if case .subscribe = $0 { true } else { false } }) {
-      list.notes.append("A group may move a subscriber, so its offsets are compared only within one operation.")
+    // Each operation that still waits has a source that does too.
+    func source(of index: Int) -> (sender: Int, name: KeyedValue) { sources[index].first { waiting[$0.sender] > 0 }! }
+    guard var start = waiting.firstIndex(where: { $0 > 0 }) else { return }
+    var visited: Set<Int> = []
+    while visited.insert(start).inserted { start = source(of: start).sender }
+    let cycle = sequence(first: start) { source(of: $0).sender == start ? nil : source(of: $0).sender }
+    add("G1c", source(of: start).name, core: Array(cycle)) { _ in
+      "each of these transactions has polled what another of them has sent"
     }
   }
+}
 
-  private mutating func follow(_ record: Record, _ index: Int, _ positions: inout [Int32: Entry], isPoll: Bool) {
-    guard let offset = record.offset,
-      let last = positions.updateValue((offset, record.value, index), forKey: record.key)
-    else { return }
-    let (process, log) = (history.process(index), logs[Int(record.key)])
-    guard offset > last.offset else {
-      return add("out-of-order", record.key, record.value, core: [last.operation, index]) {
-        "\(process) \(isPoll ? "polled" : "sent") \($0) at offset \(offset), after offset \(last.offset)"
-      }
-    }
-    guard isPoll else { return }
-    for entry in log[log.partitionIndex { $0.offset > last.offset }...].prefix(while: { $0.offset < offset }) {
-      add("skipped", record.key, entry.value, core: [last.operation, index, entry.operation]) {
-        "\(process) polled offset \(last.offset) and then \(offset), but not \($0) at offset \(entry.offset)"
-      }
-    }
-  }
+extension KafkaStep.Record {
+  var name: KeyedValue { KeyedValue(key, value) }
 }

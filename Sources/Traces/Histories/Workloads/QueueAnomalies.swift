@@ -24,7 +24,7 @@ struct QueueAnomalies {
   private var latencies: Latencies
   private(set) var list = AnomalyList()
 
-  init(_ objects: ObjectHistory) {
+  init(_ objects: ObjectHistory, isStopped: () -> Bool) {
     (history, operations, latencies) = (objects.history, objects.operations, Latencies(objects.history))
     queues = Array(repeating: Queue(), count: objects.keyCount)
     var (elements, order) = ([KeyedValue: Element](), [KeyedValue]())
@@ -42,7 +42,10 @@ struct QueueAnomalies {
         queues[key].lastTake = operation.span.begin
       }
     }
-    for element in order { judge(element, elements[element]!) }
+    for element in order {
+      if list.stops(isStopped) { return }
+      judge(element, elements[element]!)
+    }
     for queue in queues where !queue.left.isEmpty { findLost(queue) }
     list.notes += latencies.note("no dequeue missed an element")
   }
@@ -50,6 +53,14 @@ struct QueueAnomalies {
   private mutating func judge(_ element: KeyedValue, _ state: Element) {
     let (history, operations) = (history, operations)
     var name: String { history.name(of: element) }
+    let early = state.takes.first { operations[$0].span.end < state.puts.first.map { operations[$0].span.begin } ?? 0 }
+    if let early {
+      list.add("premature", witness: name, forbiddenBy: ["total-queue"]) {
+        Violation(
+          core: [early, state.puts[0]],
+          summary: "\(history.label(early)) returned \(name) before anybody began to enqueue it")
+      }
+    }
     if state.puts.isEmpty {
       return list.add("unexpected", witness: name, forbiddenBy: ["total-queue", "sequential"]) {
         Violation(

@@ -11,6 +11,8 @@ struct SetAnomalies {
     var lastAbsent: Int?
     /// How many reads have it, counted back from the last one to the first that lacks it.
     var streak = 0
+    /// The same among the final reads.
+    var finalStreak: Int = 0
     var lastRead = -1
     var isDuplicated = false
   }
@@ -21,7 +23,7 @@ struct SetAnomalies {
   private var numbers: [KeyedValue: Int] = [:]
   private(set) var list = AnomalyList()
 
-  init(_ objects: ObjectHistory) {
+  init(_ objects: ObjectHistory, isStopped: () -> Bool) {
     (history, operations) = (objects.history, objects.operations)
     var reads: [Int32: [Int]] = [:]
     for (index, operation) in operations.enumerated() where operation.span.outcome != .failed {
@@ -32,7 +34,10 @@ struct SetAnomalies {
         elements[number].state.isAdded = true
         if isKnown { show(number, by: index) }
         elements[number].state.add = elements[number].state.add ?? index
-      case .remove(let value): elements[number(operation.key, value)].state.isRemoved = true
+      case .remove(let value):
+        let number = number(operation.key, value)
+        elements[number].state.isRemoved = true
+        if operation.answer == 1 { observe(number, by: index) }
       case .contains(let value) where isKnown:
         let number = number(operation.key, value)
         if operation.result == 1 { observe(number, by: index) } else { elements[number].state.lastAbsent = index }
@@ -40,7 +45,8 @@ struct SetAnomalies {
       default: break
       }
     }
-    for (key, some) in reads.sorted(by: { $0.key < $1.key }) { take(reads: some, of: key) }
+    for (key, some) in reads.sorted(by: { $0.key < $1.key }) { take(reads: some, of: key, isStopped) }
+    if list.stops(isStopped) { return }
     judge(reads)
     if !operations.contains(where: { $0.span.outcome == .ok && Effect($0).isQuery }) {
       list.showsNothing(because: "the set was never read")
@@ -68,8 +74,10 @@ struct SetAnomalies {
     elements[number].state.lastPresent = max(elements[number].state.lastPresent ?? index, index)
   }
 
-  private mutating func take(reads: [Int], of key: Int32) {
-    for (distance, read) in reads.reversed().enumerated() {
+  private mutating func take(reads: [Int], of key: Int32, _ isStopped: () -> Bool) {
+    var finalDistance = 0
+    for (distance, read) in reads.reversed().enumerated() where !list.stops(isStopped) {
+      defer { if span(read).isFinal { finalDistance += 1 } }
       for value in history.elements(operations[read].result) {
         let number = number(key, value)
         if elements[number].state.lastRead == read, !elements[number].state.isDuplicated {
@@ -81,6 +89,9 @@ struct SetAnomalies {
         }
         elements[number].state.lastRead = read
         if elements[number].state.streak == distance { elements[number].state.streak += 1 }
+        if span(read).isFinal, elements[number].state.finalStreak == finalDistance {
+          elements[number].state.finalStreak += 1
+        }
         observe(number, by: read)
       }
     }
@@ -90,17 +101,38 @@ struct SetAnomalies {
     var latencies = Latencies(history)
     let (history, operations) = (history, operations)
     var unread = 0
+    let finals = reads.mapValues { $0.filter { span($0).isFinal } }
     for (element, state) in elements {
       guard let known = state.known else { continue }
       var name: String { history.name(of: element) }
+      var shown: String {
+        history.label(known) + (operations[known].call == .add(element.value) ? " had added" : " had read")
+      }
       guard state.isAdded else {
-        list.add("unexpected", witness: name, forbiddenBy: ["set-full", "sequential"]) {
+        list.add(
+          "unexpected", witness: name,
+          forbiddenBy: ["set-full", "sequential"] + (finals.values.joined().isEmpty ? [] : ["eventual"])
+        ) {
           Violation(core: [known], summary: "\(history.label(known)) returned \(name), which nobody had added")
         }
         continue
       }
+      if let add = state.add, span(known).end < span(add).begin {
+        list.add("premature", witness: name, forbiddenBy: ["set-full"]) {
+          Violation(
+            core: [known, add], summary: "\(history.label(known)) returned \(name) before anybody began to add it")
+        }
+      }
       // An absence says nothing if somebody may have removed the element.
       if state.isRemoved { continue }
+      if let final = finals[element.key]?.dropLast(state.finalStreak).last, span(final).begin > span(known).end {
+        list.add("lost", witness: name, forbiddenBy: ["set-full", "eventual"]) {
+          Violation(
+            core: [state.add ?? known, known, final],
+            summary: "the final read \(history.label(final)) lacks \(name), though \(shown) it before")
+        }
+        continue
+      }
       let lastLacking = (reads[element.key] ?? []).dropLast(state.streak).last
       guard let absent = [lastLacking, state.lastAbsent].compactMap({ $0 }).max(), span(absent).begin > span(known).end
       else {
@@ -110,8 +142,7 @@ struct SetAnomalies {
       let isLost = absent > state.lastPresent ?? -1
       if !isLost { latencies.add(from: span(known).end, to: span(absent).begin) }
       list.add(isLost ? "lost" : "stale", witness: name, forbiddenBy: [isLost ? "set-full" : "linearizable"]) {
-        let shown = history.label(known) + (operations[known].call == .add(element.value) ? " had added" : " had read")
-        return Violation(
+        Violation(
           core: [state.add ?? known, known, absent],
           summary: "\(history.label(absent)) lacks \(name), though \(shown) it before"
             + (isLost ? ", and no later read has it" : "; later reads have it"))

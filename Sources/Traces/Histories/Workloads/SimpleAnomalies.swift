@@ -3,7 +3,7 @@ struct SimpleAnomalies {
   let objects: ObjectHistory
 
   /// A read has all adds that were over when it began, and any of those that overlap it or have an unknown outcome.
-  func counterAnomalies() -> AnomalyList {
+  func counterAnomalies(isStopped: () -> Bool) -> AnomalyList {
     let history = objects.history
     /// The sums so far: of adds that ended, and of the negative and the positive ones that began and that ended.
     struct Sums {
@@ -40,17 +40,18 @@ struct SimpleAnomalies {
       }
     }
     if !hasReads { list.showsNothing(because: "the counter was never read") }
-    addFinalReads(to: &list)
+    addFinalReads(to: &list, isStopped)
     return list
   }
 
   /// A final read has all adds that were over when it began, and each other one either wholly or not at all.
-  private func addFinalReads(to list: inout AnomalyList) {
+  private func addFinalReads(to list: inout AnomalyList, _ isStopped: () -> Bool) {
     let (history, operations) = (objects.history, objects.operations)
     let adds = Dictionary(grouping: operations.filter { $0.call != .read && $0.span.outcome != .failed }, by: \.key)
-    var (results, differ): ([Int32: Int32], Bool) = ([:], false)
+    var known: [[Int128]: Bool?] = [:]
     for (index, read) in operations.enumerated()
     where read.call == .read && read.span.isFinal && read.span.outcome == .ok {
+      guard !isStopped() else { return list.gap = Verdict.noTime }
       var (sum, doubtful) = (Int128(history.initialCount), [Int128]())
       for add in adds[read.key] ?? [] where add.span.begin < read.span.end {
         if add.span.end < read.span.begin {
@@ -60,15 +61,15 @@ struct SimpleAnomalies {
         }
       }
       let found = history.names[read.result]
-      switch Int128(found).map({ Self.isSum($0 - sum, ofSome: doubtful) }) ?? false {
-      case true?:
-        guard !differ, let other = results.updateValue(read.result, forKey: read.key), other != read.result else {
-          break
-        }
-        differ = true
-        list.notes.append(
-          "Final reads differ: \(history.names[other]) and \(found). Adds that were not over explain that, but it is not shown that the replicas converge."
-        )
+      let isPossible: Bool? =
+        Int128(found).map { total in
+          let answer = known[doubtful + [total - sum]] ?? Self.isSum(total - sum, ofSome: doubtful, isStopped)
+          known[doubtful + [total - sum]] = .some(answer)
+          return answer
+        } ?? false
+      switch isPossible {
+      case true?: break
+      case nil where isStopped(): return list.gap = Verdict.noTime
       case nil: list.undecided["eventual"] = "the adds with unknown outcome have too many sums"
       case false?:
         list.add("diverged", witness: history.label(index), forbiddenBy: ["eventual"]) {
@@ -84,12 +85,16 @@ struct SimpleAnomalies {
   }
 
   /// Subset sum, with the sums so far as ranges. Nil if there are too many.
-  private static func isSum(_ wanted: Int128, ofSome amounts: [Int128]) -> Bool? {
+  private static func isSum(_ wanted: Int128, ofSome amounts: [Int128], _ isStopped: () -> Bool) -> Bool? {
     var (sums, work): ([ClosedRange<Int128>], Int) = ([0...0], 0)
     if wanted == amounts.reduce(0, +) { return true }
+    var gain = amounts.reduce(0) { $0 + max(0, $1) }
+    var loss = amounts.reduce(0) { $0 + min(0, $1) }
     for amount in amounts.sorted(by: { $0.magnitude < $1.magnitude }) where !sums.contains(where: { $0 ~= wanted }) {
+      sums.removeAll { $0.lowerBound + loss > wanted || $0.upperBound + gain < wanted }
+      if amount < 0 { loss -= amount } else { gain -= amount }
       work += sums.count
-      guard work < 2_000_000 else { return nil }
+      guard work < 2_000_000, !isStopped() else { return nil }
       let all = sums + sums.map { $0.lowerBound + amount...$0.upperBound + amount }
       sums = all.sorted { $0.lowerBound < $1.lowerBound }.reduce(into: []) { merged, range in
         guard let last = merged.last, last.upperBound + 1 >= range.lowerBound else { return merged.append(range) }
@@ -101,7 +106,8 @@ struct SimpleAnomalies {
 
   func wrongEchoes() -> AnomalyList {
     var list = AnomalyList()
-    for (index, call) in objects.history.calls.enumerated() where call.result != nil && call.result != call.argument {
+    for (index, call) in objects.history.calls.enumerated()
+    where call.result != nil && objects.operations[index].answer == 0 {
       let label = objects.history.label(index)
       list.add("wrong-echo", witness: label, forbiddenBy: ["echo"]) {
         Violation(core: [index], summary: "the reply to \(label) does not repeat its request")

@@ -1,15 +1,15 @@
 import DistCheckSystem
 
 /// Tells a search when it has used up its memory, by asking the system how much the process has grown.
-struct MemoryGuard {
+package struct MemoryGuard {
   private let most: Int
   private var lastLook = ContinuousClock.now
 
   /// A search stops at a third of the limit, since a table that doubles needs three times its size for a moment.
-  init(limit: Int?) { most = limit.map { Machine.residentMemory + $0 / 3 } ?? .max }
+  package init(limit: Int?) { most = limit.map { Machine.residentMemory + $0 / 3 } ?? .max }
 
   /// Looks at most once a millisecond.
-  mutating func isExceeded(at now: ContinuousClock.Instant) -> Bool {
+  package mutating func isExceeded(at now: ContinuousClock.Instant) -> Bool {
     guard most != .max, now - lastLook >= .milliseconds(1) else { return false }
     lastLook = now
     guard Machine.residentMemory > most else { return false }

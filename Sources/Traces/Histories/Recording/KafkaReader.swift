@@ -1,0 +1,103 @@
+import DistCheckLogs
+
+/// A part of an operation on a Kafka-like log.
+enum KafkaStep: Sendable {
+  struct Record: Sendable {
+    var key: Int32
+    var value: Int32
+    /// Nil for a send that did not learn it.
+    var offset: Int64?
+  }
+
+  case send(Record)
+  case poll([Record])
+  /// The consumer goes on with these keys, where it was or from their beginning.
+  case assign([Int32], rewinds: Bool)
+  /// The consumer joins a group, which may move it between any two operations.
+  case subscribe
+  /// The group has moved the consumer in these keys during the operation.
+  case rebalance([Int32])
+}
+
+/// Reads the operations on a Kafka-like log. Its errors have no place.
+struct KafkaReader {
+  private(set) var steps: [[KafkaStep]] = []
+  private(set) var keys: Names = Names()
+  private(set) var values: Names = Names()
+
+  private static let wrongForm: LogError = LogError(
+    "the value is to be a list of [send KEY [OFFSET VALUE]] and [poll {KEY [[OFFSET VALUE]]}]")
+
+  mutating func begin(_ function: Function, _ event: EventText, _ value: EventText.Value?) throws(LogError) {
+    switch function {
+    case .subscribe: steps.append([.subscribe])
+    case .crash: steps.append([.assign([], rewinds: false)])
+    case .assign:
+      let rewinds = event.member("seek-to-beginning?", of: 0).map(event.shown) == "true"
+      steps.append([.assign(numbers(ofKeys: value, event), rewinds: rewinds)])
+    default: steps.append(try parse(event, value).map { if case .poll = $0 { .poll([]) } else { $0 } })
+    }
+  }
+
+  /// - Parameter isSure: Whether the operation has learned all its offsets, if it names any.
+  mutating func end(_ index: Int, _ event: EventText, _ value: EventText.Value?, isSure: Bool) throws(LogError) {
+    var ended = try parse(event, value)
+    var sent = steps[index].compactMap { if case .send(let record) = $0 { record } else { nil } }[...]
+    let changed = LogError("the operation ends with other sends than it began with")
+    for (position, token) in event.elements(value!).enumerated() {
+      guard case .send(let whole) = ended[position] else { continue }
+      guard let begun = steps[index].isEmpty ? whole : sent.popFirst(), begun.key == whole.key else { throw changed }
+      // A message can itself be a pair, so the invocation decides.
+      let split = record(whole.key, Array(event.elements(token))[2], event)
+      if let split, split.value == begun.value || whole.value == begun.value && isSure {
+        ended[position] = .send(split)
+      } else if whole.value != begun.value {
+        throw changed
+      }
+    }
+    guard sent.isEmpty || !isSure else { throw changed }
+    let moves = event.member("rebalance-log", of: 0).map { Array(event.elements($0)) } ?? []
+    steps[index] =
+      moves.map { .rebalance(numbers(ofKeys: event.member("keys", of: $0), event)) } + ended + sent.map { .send($0) }
+  }
+
+  private mutating func numbers(ofKeys list: EventText.Value?, _ event: EventText) -> [Int32] {
+    list.map { event.elements($0).map { keys.number(of: $0, in: event) } } ?? []
+  }
+
+  /// Takes all that follows the key of a send for its message.
+  private mutating func parse(_ event: EventText, _ value: EventText.Value?) throws(LogError) -> [KafkaStep] {
+    guard let value, event.kind(value) == .array else { throw Self.wrongForm }
+    var steps: [KafkaStep] = []
+    for step in event.elements(value) {
+      let parts = Array(event.elements(step))
+      if parts.count == 3, event.isText(parts[0], "send") {
+        steps.append(
+          .send(.init(key: keys.number(of: parts[1], in: event), value: values.number(of: event.nested(parts[2])))))
+        continue
+      }
+      guard 1...2 ~= parts.count, event.isText(parts[0], "poll"),
+        parts.count == 1 || [.null, .object].contains(event.kind(parts[1]))
+      else { throw Self.wrongForm }
+      var records: [KafkaStep.Record] = []
+      for (key, list) in event.members(parts[parts.count - 1]) {
+        guard event.kind(list) == .array || event.kind(list) == .null else { throw Self.wrongForm }
+        let key = keys.number(of: key, in: event)
+        for element in event.elements(list) {
+          guard let record = record(key, element, event), record.offset != nil else { throw Self.wrongForm }
+          records.append(record)
+        }
+      }
+      steps.append(.poll(records))
+    }
+    return steps
+  }
+
+  /// Reads `[OFFSET VALUE]`. A client that does not know the offset writes nil or -1.
+  private mutating func record(_ key: Int32, _ pair: EventText.Value, _ event: EventText) -> KafkaStep.Record? {
+    guard let (first, second) = event.pair(pair), let offset = event.kind(first) == .null ? -1 : event.integer(first),
+      offset >= -1
+    else { return nil }
+    return KafkaStep.Record(key: key, value: values.number(of: event.nested(second)), offset: offset < 0 ? nil : offset)
+  }
+}

@@ -1,0 +1,49 @@
+extension RecordedHistory {
+  /// Two final reads of a register, a counter or a set that differ, with no change going on between them.
+  ///
+  /// A change with unknown outcome is no excuse: a read is final if such changes have had their time.
+  func findDivergence() -> (first: Int, second: Int)? {
+    guard case .operations(let operations) = content, workload == nil, [.register, .counter, .set].contains(type),
+      finalReads > 1
+    else { return nil }
+    // By key, when each change began, and when it and all earlier ones were over.
+    var changes: [Int32: [(begin: Int32, over: Int32)]] = [:]
+    for operation in operations where operation.span.outcome != .failed && !Effect(operation).isQuery {
+      let over = max(
+        operation.span.outcome == .ok ? operation.span.end : operation.span.begin,
+        changes[operation.key]?.last?.over ?? 0)
+      changes[operation.key, default: []].append((operation.span.begin, over))
+    }
+    // By key and number of earlier changes, the first read that overlaps no change.
+    var firsts: [KeyedValue: Int] = [:]
+    for (index, read) in operations.enumerated()
+    where read.call == .read && read.span.isFinal && read.span.outcome == .ok {
+      let own = changes[read.key] ?? []
+      let count = own.partitionIndex { $0.begin > read.span.end }
+      guard count == 0 || own[count - 1].over < read.span.begin else { continue }
+      let period = KeyedValue(read.key, Int32(count))
+      let first = firsts[period] ?? index
+      firsts[period] = first
+      let other = operations[first].result
+      if type == .set ? Set(elements(other)) != Set(elements(read.result)) : other != read.result {
+        return (first, index)
+      }
+    }
+    return nil
+  }
+}
+
+extension AnomalyList {
+  mutating func addDivergence(of history: RecordedHistory) {
+    guard let (first, second) = history.divergence,
+      !all.contains(where: { $0.forbiddenBy.contains(ConsistencyModel("eventual")) })
+    else { return }
+    add(
+      "diverged", witness: history.label(second),
+      forbiddenBy: history.type == .set ? ["set-full", "eventual"] : ["eventual"]
+    ) {
+      Violation(
+        core: [first, second], summary: "the final reads \(history.label(first)) and \(history.label(second)) differ")
+    }
+  }
+}

@@ -1,0 +1,85 @@
+// Follows each producer and each consumer through the logs.
+extension KafkaAnomalies {
+  private struct Client {
+    var sent: [Int32: Entry] = [:]
+    var polled: [Int32: Entry] = [:]
+    var isSubscribed: Bool = false
+    /// The keys that it reads from their beginning, with the operation that has sought it.
+    var rewound: [Int32: Int] = [:]
+  }
+
+  mutating func checkClients(_ isStopped: () -> Bool) {
+    var clients = [Client](repeating: Client(), count: history.processes.count)
+    for index in history.kafkaSteps.indices where !list.stops(isStopped) {
+      follow(index, &clients[Int(history.span(index).process)])
+    }
+    if history.kafkaSteps.joined().contains(where: { if case .subscribe = $0 { true } else { false } }) {
+      list.notes.append("A group may move a subscriber, so its offsets are compared only within one operation.")
+    }
+  }
+
+  private mutating func follow(_ index: Int, _ client: inout Client) {
+    let outcome = history.span(index).outcome
+    if client.isSubscribed { client.polled = [:] }
+    var sent: [Int32: Entry] = [:]
+    var polled: [Int32: Entry] = [:]
+    var moved: Set<Int32> = []
+    var hasPolled = false
+    for step in history.kafkaSteps[index] {
+      switch step {
+      case .send(let record) where isCommitted[index]:
+        sent[record.key] = advance(to: record, index, from: sent[record.key] ?? client.sent[record.key], isPoll: false)
+      case .poll(let records):
+        hasPolled = true
+        for key in moved {
+          polled[key] = nil
+          client.polled[key] = nil
+        }
+        for record in records {
+          polled[record.key] = advance(
+            to: record, index, from: polled[record.key] ?? client.polled[record.key], isPoll: true)
+          if sweeps[record.key]?.seek == client.rewound[record.key] { sweeps[record.key] = nil }
+        }
+        guard records.isEmpty, outcome == .ok else { break }
+        for (key, seek) in client.rewound where seek >= sweeps[key]?.seek ?? 0 { sweeps[key] = (seek, index) }
+      case .assign(let keys, let rewinds) where outcome != .failed:
+        client.polled = client.polled.filter { !rewinds && keys.contains($0.key) }
+        client.rewound = client.rewound.filter { keys.contains($0.key) }
+        guard outcome == .ok, !keys.isEmpty else { break }
+        client.isSubscribed = false
+        for key in keys where rewinds {
+          client.polled[key] = (-1, Names.none, index)
+          client.rewound[key] = index
+        }
+      case .subscribe where outcome != .failed: client = Client(sent: client.sent, isSubscribed: true)
+      case .rebalance(let keys): moved.formUnion(keys)
+      case .send, .assign, .subscribe: break
+      }
+    }
+    // An abort takes the consumer back to where it was. After an unknown outcome, nobody knows where it is.
+    if outcome == .unknown, hasPolled { client.polled = [:] }
+    guard outcome == .ok else { return }
+    client.sent.merge(sent) { $1 }
+    client.polled.merge(polled) { $1 }
+  }
+
+  /// - Returns: The client's new position.
+  private mutating func advance(to record: Record, _ index: Int, from last: Entry?, isPoll: Bool) -> Entry? {
+    guard let offset = offset(of: record) else { return last }
+    let process = history.process(index)
+    if let last, offset <= last.offset {
+      add("out-of-order", record.name, core: [last.operation, index]) {
+        "\(process) \(isPoll ? "polled" : "sent") \($0) at offset \(offset), after offset \(last.offset)"
+      }
+    } else if let last, isPoll, case let log = logs[Int(record.key)] {
+      for entry in log[log.partitionIndex { $0.offset > last.offset }...].prefix(while: { $0.offset < offset }) {
+        let start =
+          last.offset < 0 ? "sought the beginning and then polled offset" : "polled offset \(last.offset) and then"
+        add("skipped", KeyedValue(record.key, entry.value), core: [last.operation, index, entry.operation]) {
+          "\(process) \(start) \(offset), but not \($0) at offset \(entry.offset)"
+        }
+      }
+    }
+    return (offset, record.value, index)
+  }
+}
