@@ -227,8 +227,17 @@ public struct Request: ReflectedCodable, Sendable {
     /// Whether orders are followed that differ only in events which have commuted in trials.
     package var triesAllOrders = false
     package var wantsTimeline = false
+    package var memory: Int?
+    package var allowedGaps: [Gap] = []
     /// If set, no log is read. The answer says why these instances are not enabled.
     package var guards: Guards?
+
+    /// What can keep a part of an accepted log from being checked.
+    package enum Gap: String, Codable, CaseIterable, Sendable {
+      case cutOff = "cut-off"
+      case missingLines = "missing-lines"
+      case unusedOrder = "unused-order"
+    }
 
     package struct Guards: ReflectedCodable, Sendable {
       /// The file with the LLVM IR of the specification.

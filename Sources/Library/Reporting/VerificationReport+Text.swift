@@ -49,6 +49,8 @@ extension VerificationReport {
       "no order that was tried gets beyond \(rejection!.place.text(withFile: true)), but not all were tried"
     case "states":
       "more than \(grouped(limit ?? mostStates)) states fit the next line; \(progress); see --max-states"
+    case "memory": "out of memory; \(progress); see --memory"
+    case "unchecked": "what was checked fits, but not all was checked"
     case "time": "out of time; \(progress)"
     case "interrupt": "interrupted; \(progress)"
     default: "not all orders were tried; \(progress)"

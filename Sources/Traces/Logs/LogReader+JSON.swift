@@ -3,10 +3,12 @@ extension LogReader {
   /// Reads the next line that has fields without a pattern.
   func nextWithFields(into record: LogRecord) throws(LogError) -> Form? {
     while true {
+      try pollStop()
       if let document = splitter.next() {
         guard let failure = parse(document.bytes, into: record, line: document.line) else { return .splitJSON }
         // Node.js prints objects in its own syntax, with the first brace alone in its line.
         guard forms.contains(.json), document.bytes.starts(with: "{\n".utf8) else { throw failure }
+        suspects.add(document.bytes, line: document.line)
         for (offset, text) in document.bytes.split(separator: 10).enumerated() {
           noteOther(Array(text), line: document.line + offset)
         }
@@ -14,6 +16,10 @@ extension LogReader {
       }
       guard let bytes = try lines.next() else {
         if splitter.open != nil { try giveUpObject(record) }
+        if splitter.isInArray {
+          _ = splitter.abandon()
+          pendingCutOff = cutOff("the array does not end", line: lines.number)
+        }
         return nil
       }
       if splitter.isAtWork {
@@ -84,7 +90,8 @@ extension LogReader {
       !wasInArray && parts[0].trimmed.count > 1 && parts.dropFirst().contains { $0.first == UInt8(ascii: "{") }
     let failure = parse(swallowsLines ? Array(parts[0]) : document.bytes, into: record, line: document.line)
     guard let failure else { return }
-    guard !swallowsLines, try lines.peek() == nil else { throw failure }
+    let isAtEnd = failure.line ?? .max >= document.line + document.bytes.trimmed.count { $0 == 10 }
+    guard !swallowsLines, isAtEnd, try lines.peek() == nil else { throw failure }
     pendingCutOff = cutOff(failure.reason, line: failure.line ?? document.line)
   }
 
@@ -93,7 +100,7 @@ extension LogReader {
   /// Reads a line that ends with a JSON object; nil if it does not.
   func readPrefixedJSON(_ line: ProgramOutput.Line, into record: LogRecord) throws(LogError) -> Form? {
     let plain = LinePrefix.withoutColours(line.bytes)
-    let text = EscapedJSON.unescaping(plain) ?? plain
+    let (text, rest) = EscapedJSON.unescaping(plain) ?? (plain, [])
     var (start, first) = (LinePrefix.objectStart(in: text[...]), (object: [UInt8], failure: LogError)?.none)
     // The message before the fields can have an object too.
     while let offset = start {
@@ -106,6 +113,17 @@ extension LogReader {
         // It is the value of a pair.
         if offset > 0, text[offset - 1] == UInt8(ascii: "=") { return nil }
         record.madeExtras.prefix = prefix.bytes
+        // Two writers may have shared the line.
+        if let earlier = LinePrefix.objectStart(in: prefix.bytes[...]) {
+          suspects.add(prefix.bytes[earlier...], line: line.number)
+        }
+        if EscapedJSON.unescaping(rest) == nil {
+          suspects.add(rest, line: line.number)
+        } else {
+          var next = line
+          next.bytes = rest
+          lines.putBack([next])
+        }
         return prefix.bytes.isEmpty ? .json : form
       }
       if first == nil, forms.contains(form) || forms.isEmpty && prefix.isUsual { first = (object, failure) }

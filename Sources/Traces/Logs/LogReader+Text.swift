@@ -49,6 +49,7 @@ extension LogReader {
   func nextMatch(into record: LogRecord) throws(LogError) -> Bool {
     guard let pattern else { return false }
     while true {
+      try pollStop()
       var window: [ProgramOutput.Line] = []
       while window.count < pattern.lineCount, let bytes = try lines.next() { window.append(lines.keep(bytes)) }
       guard var line = window.first else { return false }
@@ -125,10 +126,13 @@ extension LogReader {
       table = nil
       noteOther(header.bytes, line: header.number)
       lines.putBack(parts)
-    } else if row.isUnfinished {
+    } else if row.isUnfinished, cells.count < needed {
       throw cutOff(reason, line: first.number)
     } else if cells.count == 1, csv.fitsWithAnotherSeparator(row.bytes) {
       throw LogError("its cells have another separator than those of the header", file: name, line: first.number)
+    } else if zip(csv.names, cells).contains(where: { !$1.bytes.isEmpty && knownValues[$0]?.contains($1.bytes) == true }
+    ) {
+      throw LogError(reason, file: name, line: first.number)
     } else if cells.count == 1 || first.bytes[0].isSpace || 2 * cells.count < needed {
       for part in parts { noteOther(part.bytes, line: part.number) }
     } else {

@@ -40,8 +40,9 @@ public final class LogReader {
   package private(set) var otherLines = 0
   package private(set) var otherText: [(line: Int, text: String)] = []
 
-  /// Other text that may have pairs in it.
-  private var suspects: [(line: Int, bytes: [UInt8])] = []
+  package var suspects: SuspectText
+  /// Asked where much is read without a record to return.
+  package var isStopped: () -> Bool = { false }
 
   /// The number of skipped lines: empty lines, and other text.
   public var passedOver: Int { emptyLines + otherLines }
@@ -61,6 +62,7 @@ public final class LogReader {
     path: String, name: String, format: LogFormat, spool: Spool?, isStopped: @escaping () -> Bool
   ) throws(LogError) {
     (self.format, self.name) = (format, name)
+    suspects = SuspectText(file: name)
     if case .pattern(let text) = format { pattern = try LinePattern(text, needsNames: true) } else { pattern = nil }
     lines = ProgramOutput(try LogInput(path: path, name: name, spool: spool, isStopped: isStopped))
   }
@@ -134,7 +136,13 @@ public final class LogReader {
     var batches = OpenTelemetry()
     do throws(LogError) {
       repeat {
-        if OpenTelemetry.isBatch(record.root) { try batches.add(record) } else { noteOther(record) }
+        if OpenTelemetry.isBatch(record.root) {
+          try batches.add(record)
+        } else if ["resource_logs", "resource_spans"].contains(where: { record.root[$0].isPresent }) {
+          throw record.error("OpenTelemetry's JSON has names such as resourceLogs, without underscores")
+        } else {
+          noteOther(record)
+        }
       } while try nextWithFields(into: record) != nil
     } catch {
       guard error.isCutOff else { throw error }
@@ -179,33 +187,19 @@ public final class LogReader {
 
   private func noteOther(_ record: LogRecord) {
     // The text of a line of pairs has its prefix already.
-    let (text, prefix) = (Array(record.text(limit: 2_000).utf8), record.extras?.prefix ?? [])
+    let (text, prefix) = (Array(record.text(limit: .max).utf8), record.extras?.prefix ?? [])
     noteOther(prefix.isEmpty || text.first != UInt8(ascii: "{") ? text : prefix + [0x20] + text, line: record.line)
   }
 
   func noteOther(_ bytes: [UInt8], line: Int) {
     if bytes.isBlank { return emptyLines += 1 }
     otherLines += 1
-    if pattern == nil, suspects.count < 1_000, bytes.contains(where: { $0.isOne(of: "=\"'") }) {
-      suspects.append((line, Array(bytes.prefix(2_000))))
-    }
+    if pattern == nil { suspects.add(bytes, line: line) }
     if otherText.count < 3 { otherText.append((line, LinePrefix.withoutColours(bytes.prefix(400)).trimmed.text)) }
   }
 
-  /// An error for the first line of other text that has two of the fields which the mapping reads. It was probably an event.
-  package func lostEvent(withFields fields: [String]) -> LogError? {
-    for (line, bytes) in suspects where !fields.isEmpty {
-      let words = bytes.split { !$0.isLetter && !$0.isDigit && !$0.isOne(of: "_-.@") }
-      let keys = words.filter { word in
-        ["=", "\":", "\\\":", "':"].contains { bytes[word.endIndex...].starts(with: $0.utf8) }
-      }
-      let found = fields.filter(keys.map(\.text).contains)
-      guard found.count >= min(2, fields.count) else { continue }
-      return LogError(
-        "it has fields that the mapping reads (\(found.joined(separator: ", "))), but is no event in the form of the "
-          + "others; mend or remove the line, or give --pattern", file: name, line: line)
-    }
-    return nil
+  func pollStop() throws(LogError) {
+    if line & 255 == 255, isStopped() { throw LogError("the reading was stopped", file: name) }
   }
 
   func cutOff(_ reason: String, line: Int) -> LogError {

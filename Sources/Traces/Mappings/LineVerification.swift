@@ -184,6 +184,7 @@ final class LineVerification {
   /// Adds to a report what was noticed on the way.
   private func concluding(_ report: () -> VerificationReport) -> VerificationReport {
     pass.draft.notes += unused.notes
+    if let text = unused.contradiction { pass.gaps.append((.unusedOrder, text)) }
     if let (fault, part, line) = tracker.firstError { pass.noteError(fault, part, at: locations.location(of: line)) }
     if let (property, line) = tracker.firstBroken {
       let location = locations.location(of: line)
@@ -238,7 +239,7 @@ private struct UnusedOrder {
   /// Receipts of messages that no line had sent, and hashes of the ids that were sent.
   private var early: [String: Int] = [:]
   private var sent: Set<Int> = []
-  private var contradiction: String?
+  private(set) var contradiction: String?
 
   mutating func note(_ event: RawEvent, _ record: LogRecord) {
     if event.time != nil { kinds.insert("times") }
@@ -259,7 +260,7 @@ private struct UnusedOrder {
     let note =
       "the mapping's \(kinds.sorted().joined(separator: " and ")) order nothing, since the lines count in the order of the "
       + "file; if it has several processes, set `order` to .partial(skew:)"
-    return [note] + (contradiction.map { [$0] } ?? [])
+    return [note]
   }
 }
 

@@ -30,6 +30,7 @@ package final class LogSource {
   @exclusivity(unchecked) private(set) var index = -1
   /// If set, reading gives up at this moment rather than wait for a pipe.
   var patience: ContinuousClock.Instant?
+  var fieldsRead: () -> [String] = { [] }
   private var wasStopped = false
 
   /// - Parameter keepsPipes: Whether the log may be read once more.
@@ -66,7 +67,7 @@ package final class LogSource {
   private func noteProgress() {
     guard let reader else { return }
     file.passedOver = reader.passedOver
-    if reader.otherLines > 0 { file.reader = reader }
+    if !reader.suspects.isEmpty { file.reader = reader }
     (file.counts.read, file.counts.format, file.counts.other) = (reader.line, reader.description, reader.otherLines)
     file.counts.otherText = reader.otherText.map { .init(file: reader.name, line: $0.line, text: $0.text) }
   }
@@ -94,6 +95,11 @@ package final class LogSource {
       ) {
         [unowned self] in
         wasStopped = isStopped() || patience.map { ContinuousClock.now > $0 } ?? false
+        return wasStopped
+      }
+      reader?.suspects.fields = fieldsRead
+      reader?.isStopped = { [unowned self] in
+        wasStopped = isStopped()
         return wasStopped
       }
       if let earlier, try reader?.resume(after: earlier) == true { files[index - 1].counts.cutOff = nil }
@@ -152,9 +158,9 @@ package final class LogSource {
   }
 
   /// An error for a line that was taken for other text, although it has fields that the mapping reads.
-  func lostEvent(withFields fields: [String]) -> LogError? {
+  func lostEvent() -> LogError? {
     noteProgress()
-    return files.lazy.compactMap { $0.reader?.lostEvent(withFields: fields) }.first
+    return files.lazy.compactMap { $0.reader?.suspects.lostEvent() }.first
   }
 
   /// Why it is an error that no line of this log was checked; nil if one was.

@@ -17,6 +17,9 @@ package final class LogVerification {
   /// How many lines the mapping has said nothing of.
   @exclusivity(unchecked) var blankLines = 0
 
+  /// What the pass could not check.
+  var gaps: [(kind: Request.Verification.Gap, text: String)] = []
+
   var tracker: LogTracker { follower.tracker }
 
   /// - Parameter interpreter: Makes a mapping that is ready for the first line. The log may have to be read twice.
@@ -27,9 +30,13 @@ package final class LogVerification {
     var mapping = try interpreter()
     let start = ContinuousClock.now
     let deadline = request.timeoutMilliseconds.map { start + .milliseconds($0) }
+    var memoryGuard = MemoryGuard(limit: Bounds(memory: request.memory).memory)
+    var isFull = false
     func pass(isWhole: Bool) throws -> VerificationReport {
       let verification = try LogVerification(system, mapping, request, specification, pattern, thresholds) {
-        ce_interrupted() || deadline.map { ContinuousClock.now >= $0 } ?? false
+        let now = ContinuousClock.now
+        isFull = isFull || memoryGuard.isExceeded(at: now)
+        return isFull || ce_interrupted() || deadline.map { now >= $0 } ?? false
       }
       return try verification.run(isWhole: isWhole)
     }
@@ -38,6 +45,7 @@ package final class LogVerification {
       mapping = try interpreter()
       report = try pass(isWhole: true)
     }
+    if isFull, report.stopReason == "time" { report.stopReason = "memory" }
     report.seconds = ((ContinuousClock.now - start) / .microseconds(1)).rounded() / 1e6
     report.peakMemory = MachineMemory.peak
     return report
@@ -66,6 +74,7 @@ package final class LogVerification {
     // With several processes, coverage is counted at the end, along the behaviour that was found.
     if isPartial && request.countsCoverage { options.historyLimit = 1 << 28 }
     follower = try LogFollower(system, interpreter, options)
+    for source in sources { source.fieldsRead = { [use = follower.use] in use.found } }
   }
 
   /// - Parameter isWhole: Whether the events of several processes are all read before the first is followed.
@@ -85,18 +94,37 @@ package final class LogVerification {
       } else {
         report = try LineVerification(self, record).run()
       }
-      if let error = sources.lazy.compactMap({ [follower] in $0.lostEvent(withFields: follower.use.found) }).first,
+      if let error = sources.lazy.compactMap({ $0.lostEvent() }).first,
         report.files.contains(where: { $0.name == error.file && $0.read >= error.line ?? 0 })
       {
         throw LogFailure.log(error)
       }
       if report.verdict == .accepted, let failure = sources.lazy.compactMap(\.uncheckedFailure).first { throw failure }
-      return report
+      return namingGaps(in: report)
     } catch is LogSource.Stopped {
       return stopped()
     } catch let error as ImpossibleOrder {
       throw LogFailure.log(LogError(error.reason, file: error.file, line: error.line))
     }
+  }
+
+  /// A log with a gap is accepted only if the user allows that gap.
+  private func namingGaps(in given: VerificationReport) -> VerificationReport {
+    var report = given
+    for missing in sources.compactMap({ RotatedFiles.firstMissing(among: $0.files.map(\.counts.name)) }) {
+      gaps.append((.missingLines, "\(missing) is missing between the rotated files, so its lines are lost"))
+    }
+    for file in report.files where report.verdict == .accepted && file.matched == 0 && file.other > 0 {
+      gaps.append((.missingLines, "\(file.name) has text, but no event"))
+    }
+    report.notes += gaps.map(\.text)
+    let kinds = gaps.map(\.kind) + (report.files.contains { $0.cutOff != nil } ? [.cutOff] : [])
+    let open = kinds.withoutRepetitions.filter { !request.allowedGaps.contains($0) }
+    guard report.verdict == .accepted, !open.isEmpty else { return report }
+    report.verdict = .inconclusive
+    report.stopReason = "unchecked"
+    report.notes.append("to accept such a log, say " + open.map { "--allow \($0.rawValue)" }.joined(separator: " "))
+    return report
   }
 
   /// Counts the line that was interpreted last as one that is compared with the specification.
@@ -122,9 +150,6 @@ package final class LogVerification {
     for file in sources.flatMap(\.files) {
       report.lines += file.counts.matched
       report.skippedLines += file.counts.skipped + file.passedOver
-    }
-    for missing in sources.compactMap({ RotatedFiles.firstMissing(among: $0.files.map(\.counts.name)) }) {
-      report.notes.append("\(missing) is missing between the rotated files, so its lines are lost")
     }
     report.states = report.strategy == "depth" && verdict == .accepted ? 1 : tracker.stateCount
     report.mostStates = tracker.mostStates

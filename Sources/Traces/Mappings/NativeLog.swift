@@ -35,6 +35,11 @@ package final class NativeLog: LogInterpreter {
     for (name, value) in try line.fields where !Self.fields.contains(name) {
       throw value.error("an event has the fields \(Self.fields.dropLast().joined(separator: ", "))")
     }
+    if line["mutation"].isPresent || line["initial"].isPresent,
+      Self.fields[..<3].contains(where: { line[$0].isPresent })
+    {
+      throw line.error("a step needs a line of its own")
+    }
     if line["mutation"].isPresent { return event.isSkipped = true }
     if line["initial"].isPresent {
       event.observation.alternatives = [[]]

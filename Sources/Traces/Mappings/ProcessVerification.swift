@@ -103,7 +103,8 @@ final class ProcessVerification {
     pass.draft.ordering.means = events.processCount > 1 ? means : [.lines]
     var notes: [String] = []
     if events.hasTimes, skew == nil, events.processCount > 1 {
-      notes.append("the times order nothing, since the mapping has no skew; set its `order` to .partial(skew:)")
+      pass.gaps.append(
+        (.unusedOrder, "the times order nothing, since the mapping has no skew; set its `order` to .partial(skew:)"))
     }
     if hasSpans { notes.append("the spans of one service count in the order in which they began") }
     defer { pass.draft.notes += notes }
@@ -117,7 +118,7 @@ final class ProcessVerification {
     if isRejected { notes += events.clockGaps.prefix(5).map { "\($0), so a line may be lost or skipped there" } }
     if !events.unknownClockKeys.isEmpty {
       let keys = events.unknownClockKeys.prefix(8).joined(separator: ", ")
-      notes.append("keys of clocks that name no process with a line, and order nothing: \(keys)")
+      pass.gaps.append((.missingLines, "keys of clocks that name no process with a line, and order nothing: \(keys)"))
       let processes = events.unmentionedProcesses.prefix(8).joined(separator: ", ")
       if !processes.isEmpty { notes.append("processes that no other clock names: \(processes)") }
     }
@@ -127,9 +128,8 @@ final class ProcessVerification {
     }
     let (unsent, unreceived) = (events.unsentMessages, events.unreceivedMessages)
     if !unsent.isEmpty {
-      notes.append(
-        "no line sends \(grouped(unsent.count)) of the messages that are received, so they order nothing"
-          + examples(unsent))
+      let text = "no line sends \(grouped(unsent.count)) of the messages that are received, so they order nothing"
+      pass.gaps.append((.missingLines, text + examples(unsent)))
     }
     if unreceived.count > 0, !hasSpans {
       notes.append(

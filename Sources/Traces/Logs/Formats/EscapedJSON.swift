@@ -10,8 +10,8 @@ enum EscapedJSON {
     return (try? record.root.string).map { Array($0.utf8) }
   }
 
-  /// A line up to the end of such an object, with the object itself in its place; nil for other lines.
-  static func unescaping(_ line: [UInt8]) -> [UInt8]? {
+  /// A line up to the end of such an object, with the object itself in its place, and the rest. Nil for other lines.
+  static func unescaping(_ line: [UInt8]) -> (text: [UInt8], rest: [UInt8])? {
     func isOpening(_ index: Int) -> Bool {
       guard line[index] == UInt8(ascii: "{") else { return false }
       let gap = line[(index + 1)...].prefix { $0.isOne(of: " \\nrt") }
@@ -23,12 +23,21 @@ enum EscapedJSON {
     guard prefix.last != UInt8(ascii: "="), LinePrefix.objectStart(in: prefix) == nil,
       prefix.count(where: { $0 == quote }) % 2 == 0
     else { return nil }
-    // The text behind it can have braces, too.
-    let ends = line.indices[start...].filter { line[$0] == UInt8(ascii: "}") }.reversed().prefix(8)
-    let objects = ends.lazy.compactMap { content(of: line[start...$0]) }
-    return (objects.first { (try? LogRecord().read($0, file: "", line: 0)) != nil } ?? objects.first).map {
-      prefix + $0
+    var brackets = BracketCounter(allowsEDN: false)
+    var isEscaped = false
+    let closing = line.indices[start...].first { index in
+      isEscaped = !isEscaped && line[index] == backslash
+      return !isEscaped && brackets.take(line[index])
     }
+    guard let end = closing ?? line[start...].lastIndex(of: UInt8(ascii: "}")),
+      let object = content(of: line[start...end])
+    else { return nil }
+    let rest = line[(end + 1)...]
+    let isQuoted = prefix.count < start
+    return (
+      prefix + object,
+      Array(isQuoted ? rest.drop { $0 != quote && $0 != UInt8(ascii: "{") }.trimmingPrefix([quote]) : rest)
+    )
   }
 
   private static let backslash: UInt8 = UInt8(ascii: "\\")

@@ -1,6 +1,6 @@
 import DistCheckJSON
 
-/// The log records and spans of OpenTelemetry's JSON encoding (OTLP), each as one flat JSON object.
+/// The log records and spans of OpenTelemetry's JSON encoding (OTLP), and the spans of Jaeger's, each as one flat JSON object.
 ///
 /// An exporter writes batches, grouped by resource, and writes a span when it ends. So the order in the file means
 /// nothing, and all of a file is collected and sorted.
@@ -17,13 +17,34 @@ struct OpenTelemetry {
   private(set) var hasSpans = false
 
   static func isBatch(_ root: LogValue) -> Bool {
-    ["resourceLogs", "resourceSpans", "resourceMetrics"].contains { root[$0].kind == .array }
+    ["resourceLogs", "resourceSpans", "resourceMetrics", "batches"].contains {
+      $0 == "batches" ? root[$0][0]["resource"].isPresent : unwrapped(root)[$0].kind == .array
+    } || !jaegerTraces(in: root).isEmpty
+  }
+
+  /// Version 3 of Jaeger's API wraps a batch in `result`, and Tempo's in `trace`.
+  private static func unwrapped(_ root: LogValue) -> LogValue {
+    ["result", "trace"].map { root[$0] }.first { $0["resourceSpans"].isPresent } ?? root
+  }
+
+  private static func jaegerTraces(in root: LogValue) -> [LogValue] {
+    let traces = (try? root["data"].elements) ?? [root["data"].isPresent ? root["data"] : root]
+    return traces.contains { $0["spans"][0]["spanID"].isPresent } ? traces : []
   }
 
   mutating func add(_ batch: LogRecord) throws(LogError) {
     var position = (offset: 0, line: batch.line)
+    if let error = try batch.root["errors"].elementsOrNone.first { throw error.error("the export reports an error") }
+    for trace in Self.jaegerTraces(in: batch.root) {
+      for span in try trace["spans"].elementsOrNone {
+        position = batch.position(of: span, from: position)
+        try add(jaegerSpan: span, of: trace, line: position.line)
+      }
+    }
     for (signal, lists) in [("Logs", ["logRecords", "logs"]), ("Spans", ["spans"])] {
-      for group in try batch.root["resource" + signal].elementsOrNone {
+      for group in try Self.unwrapped(batch.root)["resource" + signal].elementsOrNone
+        + (signal == "Spans" ? batch.root["batches"].elementsOrNone : [])
+      {
         let resource = try Self.attributes(group["resource"]["attributes"])
         // Versions before 0.15 call a scope an instrumentation library.
         for scope in try Self.elements(of: group, in: ["scope" + signal, "instrumentationLibrary" + signal]) {
@@ -63,11 +84,7 @@ struct OpenTelemetry {
     for name in ["startTimeUnixNano", "timeUnixNano", "observedTimeUnixNano"] where nanoseconds == 0 {
       if item[name].isPresent { nanoseconds = try item[name].integer }
     }
-    let identity = ["service.name", "service.instance.id", "host.name", "process.pid"].compactMap { key in
-      resource.first { $0.name == key }?.text.filter { $0 != "\"" }
-    }
-    var origin = RecordOrigin(
-      process: identity.isEmpty ? nil : identity.joined(separator: "/"), time: Double(nanoseconds) / 1e9)
+    var origin = Self.origin(of: resource, nanoseconds: nanoseconds)
     if isSpan {
       hasSpans = true
       func span(_ owner: LogValue, _ field: String) -> String? {
@@ -81,9 +98,48 @@ struct OpenTelemetry {
     entries.append(Entry(text: Self.object(members), line: line, nanoseconds: nanoseconds, origin: origin))
   }
 
+  /// Gives a span the fields that it would have in OTLP, beside its own.
+  private mutating func add(jaegerSpan span: LogValue, of trace: LogValue, line: Int) throws(LogError) {
+    let process = span["process"].isPresent ? span["process"] : trace["processes"][try span["processID"].string]
+    let resource =
+      try [("service.name", JSON.string(process["serviceName"].string).description)] + Self.attributes(process["tags"])
+    let (nanoseconds, overflows) = try span["startTime"].integer.multipliedReportingOverflow(by: 1_000)
+    guard !overflows else { throw span["startTime"].error("it is no time in microseconds") }
+    var members = try Self.attributes(span["tags"])
+    members += [
+      ("name", JSON.string(try span["operationName"].string).description), ("startTimeUnixNano", "\(nanoseconds)"),
+    ]
+    members += try span.fields.filter { $0.name != "tags" }.map { ($0.name, $0.value.source) } + resource
+    func id(_ owner: LogValue, _ field: String = "spanID") throws(LogError) -> String {
+      "\(try owner["traceID"].string)/\(try owner[field].string)".lowercased()
+    }
+    var origin = Self.origin(of: resource, nanoseconds: nanoseconds)
+    origin.span = try id(span)
+    for reference in try span["references"].elementsOrNone { origin.causes.append(try id(reference)) }
+    if (try? span["parentSpanID"].string)?.contains(where: { $0 != "0" }) == true {
+      origin.causes.append(try id(span, "parentSpanID"))
+    }
+    hasSpans = true
+    entries.append(Entry(text: Self.object(members), line: line, nanoseconds: nanoseconds, origin: origin))
+  }
+
+  private static func origin(of resource: Members, nanoseconds: Int) -> RecordOrigin {
+    let identity = ["service.name", "service.instance.id", "host.name", "hostname", "process.pid"].compactMap { key in
+      resource.first { $0.name == key }?.text.filter { $0 != "\"" }
+    }
+    return RecordOrigin(
+      process: identity.isEmpty ? nil : identity.joined(separator: "/"), time: Double(nanoseconds) / 1e9)
+  }
+
   /// The entries by their times, but no span before its parent or before a span that it links to.
   mutating func next(into record: LogRecord, file: String) throws(LogError) -> Bool {
-    if !isSorted { sort() }
+    if !isSorted {
+      if let untimed = entries.first(where: { $0.nanoseconds == 0 }), entries.contains(where: { $0.nanoseconds > 0 }) {
+        throw LogError(
+          "the record has no time, and others have, so it cannot be sorted", file: file, line: untimed.line)
+      }
+      sort()
+    }
     guard let entry = entries.popLast() else { return false }
     try record.read(Array(entry.text.utf8), file: file, line: entry.line)
     record.origin = entry.origin
@@ -117,8 +173,9 @@ struct OpenTelemetry {
     return members
   }
 
-  /// `{"intValue": "3"}` as `3`.
+  /// `{"intValue": "3"}` as `3`. Jaeger's values are plain already.
   private static func plain(_ value: LogValue) throws(LogError) -> String {
+    if value.isPresent, value.kind != .object { return value.source }
     guard value.isPresent, let (kind, content) = try value.fields.first else { return "null" }
     switch kind {
     case "intValue": return "\(try content.integer)"

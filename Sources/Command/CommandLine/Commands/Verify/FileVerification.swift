@@ -144,6 +144,7 @@ struct FileVerification {
     guard let answer = await runner.tryAsking(program, .verify(subject, request(log)), within: patience),
       case .verified(let verification)? = answer.events.last,
       [.accepted, .rejected, .violated].contains(verification.report.verdict)
+        || verification.report.stopReason == "unchecked"
     else { return nil }
     Terminal.passOn(answer.printed)
     return verification.report
@@ -160,6 +161,8 @@ struct FileVerification {
     request.maxStates = options.maxStates.count
     request.timeoutMilliseconds = limit?.milliseconds
     request.countsCoverage = options.coverage || options.coverageFile != nil
+    request.memory = options.memory.size?.bytes
+    request.allowedGaps = options.allowedGaps
     request.explains = options.explain
     (request.triesAllOrders, request.wantsTimeline) = (options.allOrders, options.html != nil)
     request.wantsTrace = options.full || options.json.isSet
@@ -184,7 +187,8 @@ struct FileVerification {
     else { return }
     var request = Request.Verification(log: log, mapping: options.mapping)
     request.guards = .init(code: code.path, instances: candidates.compactMap(\.element.instance), names: report.names)
-    let events = try? await runner.ask(programs.make(.optimized, .quiet), .verify(subject, request), about: nil)
+    let events = try? await runner.ask(
+      programs.make(.optimized, .quiet), .verify(subject, request), about: nil, deadline: limit?.deadline)
     var indices = candidates.map(\.offset)[...]
     for case .explained(let explanation) in events ?? [] {
       guard let index = indices.popFirst(), let reason = explanation?.reasons.first else { continue }

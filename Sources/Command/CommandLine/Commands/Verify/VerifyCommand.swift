@@ -1,6 +1,7 @@
 import ArgumentParser
 import DistCheckDriver
 import DistCheckLogs
+import DistCheckMessages
 import DistCheckReporting
 
 /// `distcheck verify`: whether the log of a real system is a behaviour of a specification.
@@ -11,7 +12,7 @@ struct VerifyCommand: AsyncParsableCommand, StateLimited, TimeLimited {
     discussion: """
       The mapping, a Swift file beside the specification, says what the lines of the log mean \
       (distcheck help logs). Exit code 0: the log is a behaviour of the specification, or the beginning of one; \
-      12: it is not; 65: a line cannot be read, or no line of some file was checked; 20: a limit or a signal stopped it.
+      12: it is not; 65: a line cannot be read, or no line of some file was checked; 20: a limit or a signal stopped it, or a part was not checked.
       """)
 
   enum Strategy: String, ExpressibleByArgument, CaseIterable { case auto, breadth, depth }
@@ -67,6 +68,13 @@ struct VerifyCommand: AsyncParsableCommand, StateLimited, TimeLimited {
 
   @OptionGroup var timeout: TimeoutOption<Self>
   static let timeoutHelp = "Stop after this time: 90, 90s, 5m, 2h."
+
+  @OptionGroup var memory: MemoryOption
+
+  @Option(
+    name: .customLong("allow"), parsing: .singleValue,
+    help: ArgumentHelp("Accept a log in spite of this gap. Repeatable.", valueName: "gap"))
+  var allowedGaps: [Request.Verification.Gap] = []
 
   @Flag(help: "Draw the behaviours that fit the last lines.")
   var explain = false
@@ -128,3 +136,5 @@ struct VerifyCommand: AsyncParsableCommand, StateLimited, TimeLimited {
     try Status.mostSerious(tally.statuses).exitUnlessSuccess()
   }
 }
+
+extension Request.Verification.Gap: ExpressibleByArgument {}
