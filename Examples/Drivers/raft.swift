@@ -43,7 +43,8 @@ struct Raft<let nodes: Int>: Specification {
 
   var actions: Actions<State> { DriverSteps() }
 
-  func mayStop(_ s: State) -> Bool { true }
+  /// A run ends before a log outgrows its type.
+  func constraint(_ s: State) -> Bool { s.all { $0.log.count <= 20 } }
 
   var properties: Properties<State> {
     // The five guarantees of Raft.

@@ -70,7 +70,7 @@ class Driver:
             remaining = [self.limiter.get_window_stats(self.rate, key)[1] for key in self.keys]
         except Exception as error:
             return {"error": repr(error)}
-        return {"state": {"allowed": allowed, "remaining": remaining}}
+        return {"result": allowed, "state": {"remaining": remaining}}
 
 
 def main() -> None:

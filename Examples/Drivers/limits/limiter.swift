@@ -26,8 +26,6 @@ struct Limiter<let keys: Int>: Specification {
     /// The seconds since the current sliding window began. These windows are aligned with the clock.
     var phase = 0
     var remaining = Key.Map<Int>(Settings().limit)
-    /// The answer to the last step, if that was a `Hit` or a `Test`.
-    var allowed: Bool? = nil
 
     func lifetime(for key: Key) -> Int {
       switch settings.strategy {
@@ -43,8 +41,7 @@ struct Limiter<let keys: Int>: Specification {
       return used[key].reduce(0) { $0 + min($1, settings.window) } / settings.window
     }
 
-    mutating func answer(_ answer: Bool?) {
-      allowed = answer
+    mutating func recount() {
       for key in Key.all { remaining[key] = settings.limit - load(of: key) }
     }
   }
@@ -63,12 +60,12 @@ struct Limiter<let keys: Int>: Specification {
         let lifetime = s.lifetime(for: key)
         for _ in 0..<min(cost.value, s.remaining[key]) { s.used[key].append(lifetime) }
       }
-      s.answer(fits)
+      s.recount()
     }
-    Action("Test", for: Key.self, Cost.self) { s, key, cost in s.answer(cost.value <= s.remaining[key]) }
+    Action("Test", for: Key.self, Cost.self) { _, _, _ in }
     Action("Clear", for: Key.self) { s, key in
       s.used[key] = Log()
-      s.answer(nil)
+      s.recount()
     }
     Action("Tick") { s in
       let tick = s.settings.tick
@@ -78,15 +75,18 @@ struct Limiter<let keys: Int>: Specification {
         for seconds in before where seconds > tick { s.used[key].append(seconds - tick) }
       }
       if s.settings.strategy == .sliding { s.phase = (s.phase + tick) % s.settings.window }
-      s.answer(nil)
+      s.recount()
     }
     // The storage frees expired entries in the background, which must not change any quota.
-    Action("Sweep") { s in s.answer(nil) }
+    Action("Sweep") { _ in }
   }
 
   var properties: Properties<State> {
     Always("the limit is kept") { s in Key.all.allSatisfy { s.load(of: $0) <= s.settings.limit } }
-    Sometimes("a request is refused") { s in s.allowed == false }
+    Sometimes("a quota is used up") { s in s.remaining[0] == 0 }
+    for call in ["Hit", "Test"] {
+      Returns(call, for: Key.self, Cost.self) { s, _, key, cost in cost.value <= s.remaining[key] }
+    }
   }
 
   static var models: Models {

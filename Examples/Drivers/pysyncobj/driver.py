@@ -80,9 +80,9 @@ class Server:
         self.use_clock()
         self.raft.doTick()
 
-    def receive(self, sender: int, message: bytes) -> None:
+    def receive(self, sender: int, message: object) -> None:
         self.use_clock()
-        self.transport._onMessageReceived(self.peers[sender], pickle.loads(message))
+        self.transport._onMessageReceived(self.peers[sender], message)
         self.tick()
 
     def private(self, name: str) -> Any:
@@ -111,6 +111,7 @@ class Cluster:
         self.size = size
         self.may_restart = may_restart
         self.proposals = 0
+        self.note = ""
         self.links: dict[tuple[int, ...], deque[bytes]] = {}
         self.servers = [Server(self, number) for number in range(size)]
         for pair in combinations(range(size), 2):
@@ -129,9 +130,12 @@ class Cluster:
     def take(self, action: str, args: list[int]) -> Server:
         """Takes a step, and returns the only server whose state it can change."""
         server = self.servers[args[-1]]
+        self.note = ""
         match action:
             case "Deliver":
-                server.receive(args[0], self.links[tuple(args)].popleft())
+                message = pickle.loads(self.links[tuple(args)].popleft())
+                self.note = " ".join(f"{k}={len(v) if k == 'entries' else v}" for k, v in message.items())
+                server.receive(args[0], message)
             case "Timeout":
                 server.tick(2 * ELECTION_SECONDS)
             case "Heartbeat":
@@ -180,6 +184,7 @@ def main() -> None:
             else:
                 changed = [cluster.take(request["action"], request["args"])]
             reply = {"state": {"node": {server.number: server.state() for server in changed}}, "steps": cluster.steps()}
+            reply["note"] = cluster.note
         except Exception as error:
             reply = {"error": repr(error)}
         print(json.dumps(reply), flush=True)

@@ -110,11 +110,15 @@ private final class LocalDriver: DriverConnection {
     return ([], nil)
   }
 
+  func finish() -> DriverEnding { .clean }
+
   private static func json(_ value: Any) -> JSON {
     let mirror = Mirror(reflecting: value)
     let children = mirror.children.map(\.value)
     if mirror.displayStyle == .optional { return children.first.map(json) ?? .null }
-    if let number = value as? any BinaryInteger { return .integer(Int(clamping: number)) }
+    if let number = value as? any BinaryInteger {
+      return Int(exactly: number).map(JSON.integer) ?? .string("\(number)")
+    }
     if let simple = (value as? Bool).map(JSON.boolean) ?? (value as? Double).map(JSON.number) { return simple }
     switch mirror.displayStyle {
     case .collection, .set: return .array(children.map(json))

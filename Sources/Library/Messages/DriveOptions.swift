@@ -13,6 +13,8 @@ public struct DriveOptions: ReflectedCodable, Sendable {
   /// Actions that the code takes by itself, and how many such steps can come before a step, and after it.
   public var hidden: [String] = []
   public var hiddenSteps: Int = 3
+  /// The weights of actions in walks. Each walk draws the weights of the other actions, from 1 down.
+  public var weights: [String: Double] = [:]
   /// The text of a saved failure. If it is set, only that is run.
   public var replay: String?
 

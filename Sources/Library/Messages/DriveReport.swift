@@ -20,7 +20,7 @@ public struct DriveReport: ReflectedCodable, Sendable {
 
   package struct Finding: ReflectedCodable, Sendable {
     package enum Kind: String, Codable, Sendable {
-      case difference, refused, forbidden, violation, error, died, hangs, malformed
+      case difference, refused, forbidden, violation, error, died, hangs, malformed, deadlock, overflow
     }
 
     package var kind: Kind
@@ -30,7 +30,7 @@ public struct DriveReport: ReflectedCodable, Sendable {
     /// Further lines of explanation.
     package var details: [String] = []
     package var trace: Report.Trace?
-    /// The lines that the driver was sent, from `reset` on.
+    /// The lines that the driver was sent, from `reset` on; none if no single run is to blame.
     package var requests: [String] = []
     package var originalSteps: Int = 0
     /// The part of the work that has found it: `the tour`.
@@ -66,6 +66,12 @@ public struct DriveReport: ReflectedCodable, Sendable {
   package var actions: [Action] = []
   package var fieldsCompared: [String] = []
   package var fieldsNotCompared: [String] = []
+  /// The leaves of the state are its parts that are neither structs nor maps.
+  package var leaves: Int = 0
+  package var leavesCompared: Int = 0
+  /// The largest parts of which no leaf was compared: `node[*].vote`.
+  package var partsNotCompared: [String] = []
+  package var resultsCompared: Int = 0
   package var finding: Finding?
   /// The first difference between two runs with the same requests.
   package var nondeterminism: String?
@@ -81,7 +87,9 @@ public struct DriveReport: ReflectedCodable, Sendable {
   public var agrees: Bool { verdict == .agrees }
 
   /// The shrunk failure, for ``DriveOptions/replay``.
-  public var replay: String? { finding.map { $0.requests.joined(separator: "\n") + "\n" } }
+  public var replay: String? {
+    finding.flatMap { $0.requests.isEmpty ? nil : $0.requests.joined(separator: "\n") + "\n" }
+  }
 
   package var status: Status {
     switch verdict {
@@ -97,7 +105,7 @@ public struct DriveReport: ReflectedCodable, Sendable {
     let found: JSON? = finding.map { finding in
       .object([
         "kind": .string(finding.kind.rawValue), "message": .string(finding.message), "property": JSON(finding.property),
-        "steps": .integer(finding.requests.count - 1), "originalSteps": .integer(finding.originalSteps),
+        "steps": .integer(max(0, finding.requests.count - 1)), "originalSteps": .integer(finding.originalSteps),
         "origin": .string(finding.origin), "differences": (try? JSON(encoding: finding.differences)) ?? .null,
         "details": all(finding.details), "requests": .array(finding.requests.compactMap { JSON(parsing: $0) }),
         "standardError": all(finding.standardError), "trace": finding.trace?.published.json ?? .null,
@@ -110,7 +118,10 @@ public struct DriveReport: ReflectedCodable, Sendable {
       "scenarios": .integer(scenarios), "counterexamples": .integer(counterexamples), "walks": .integer(walks),
       "steps": .integer(steps), "transitions": JSON(transitions), "transitionsTaken": .integer(transitionsTaken),
       "actions": (try? JSON(encoding: actions)) ?? .null, "fieldsCompared": all(fieldsCompared),
-      "fieldsNotCompared": all(fieldsNotCompared), "finding": found ?? .null, "nondeterminism": JSON(nondeterminism),
+      "fieldsNotCompared": all(fieldsNotCompared), "leaves": .integer(leaves),
+      "leavesCompared": .integer(leavesCompared),
+      "partsNotCompared": all(partsNotCompared), "resultsCompared": .integer(resultsCompared),
+      "finding": found ?? .null, "nondeterminism": JSON(nondeterminism),
       "stopReason": JSON(stopReason), "notes": all(notes), "seconds": .number(seconds),
       "ownSeconds": .number(ownSeconds),
     ])
@@ -136,7 +147,7 @@ extension DriveReport: CustomStringConvertible {
     }
     if tourRuns > 0 { work.append("a tour of \(counted(tourRuns, "run"))") }
     if walks > 0 { work.append(counted(walks, "walk")) }
-    if let finding {
+    if let finding, !finding.requests.isEmpty {
       let count = finding.requests.count - 1
       work = [
         "found by \(finding.origin)",
@@ -153,11 +164,14 @@ extension DriveReport: CustomStringConvertible {
     lines += ["transitions: \(share)", "actions: \(actions.count { $0.taken > 0 }) of \(actions.count)"]
     let refusals = actions.map(\.refused).reduce(0, +)
     if refusals > 0 { lines[lines.count - 1] += "; \(counted(refusals, "step")) rightly refused" }
+    let verb = isThin ? "read" : "compared"
+    let counts = leaves > 0 ? " \(grouped(leavesCompared)) of \(counted(leaves, "leaf", "leaves"))" : ""
     let lists = [
-      ("never taken", actions.filter { $0.taken == 0 }.map(\.name)), (isThin ? "read" : "compared", fieldsCompared),
-      (isThin ? "never read" : "never compared", fieldsNotCompared),
+      ("never taken", actions.filter { $0.taken == 0 }.map(\.name)), (verb + counts, fieldsCompared),
+      ("never \(verb)", partsNotCompared),
     ]
-    return lines + lists.filter { !$1.isEmpty }.map { "\($0): \($1.joined(separator: ", "))" } + notes
+    lines += lists.filter { !$1.isEmpty }.map { "\($0): \($1.joined(separator: ", "))" }
+    return lines + (resultsCompared > 0 ? ["compared \(counted(resultsCompared, "result"))"] : []) + notes
   }
 
   package func text(_ style: Style, drawing: ((Report.Trace) -> [String])? = nil) -> [String] {

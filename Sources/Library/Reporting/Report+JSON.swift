@@ -193,7 +193,7 @@ extension Report.Step: JSONRecord {
     .key("changes", \.changes), .key("fairness", \.fairness), .key("process", \.interaction.process),
     .later("sent", \.interaction.sent), .later("received", \.interaction.received),
     .later("dropped", \.interaction.dropped), .later("tick", \.isTick), .key("state", \.state),
-    .sparse("lines", \.lines),
+    .sparse("lines", \.lines), .sparse("notes", \.notes),
   ]
 }
 

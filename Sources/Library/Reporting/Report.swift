@@ -179,6 +179,8 @@ public struct Report: Equatable, Sendable {
     public var interaction = Interaction()
     /// Whether it only lets time pass.
     package var isTick = false
+    /// What a driver has said of the step: its note and its result.
+    package var notes: [String] = []
     public var state: JSON = .null
     /// The whole state as lines of path and text.
     public var lines: [Line] = []

@@ -35,6 +35,7 @@ private struct TraceFormatter {
     var lines = [
       "\(padding)\(style.dim("\(index + 1).")) \(style.bold(step.title))\(note.map { style.dim(" (\($0))") } ?? "")"
     ]
+    lines += step.notes.map { indent + style.dim($0) }
     lines += effects(of: step, isWhole: isFull || index == 0, width: columns - indent.count).map { indent + $0 }
     for fairness in step.fairness { lines.append(indent + style.green("✓ ") + style.dim(fairness)) }
     guard index == trace.loop else { return lines }
@@ -44,7 +45,7 @@ private struct TraceFormatter {
   private func effects(of step: Report.Step, isWhole: Bool, width: Int) -> [String] {
     if step.state.isNull { return [style.red("the specification fails here")] }
     if isWhole { return Report.Line.text(of: isFull ? step.lines : trace.openingLines, width: width) }
-    if step.changes.isEmpty { return [style.dim("nothing changes")] }
+    if step.changes.isEmpty && step.notes.isEmpty { return [style.dim("nothing changes")] }
     return step.changes.flatMap { change -> [String] in
       // Each added or removed element gets a line if one line is too short.
       let parts = change.parts(style)
@@ -72,7 +73,7 @@ private struct TickFolder {
   private func canFold(_ index: Int) -> Bool {
     guard trace.omittedSteps == 0, index < trace.steps.count, index != trace.loop else { return false }
     let step = trace.steps[index]
-    let isQuiet = step.interaction.sent.isEmpty && step.interaction.received.isEmpty
+    let isQuiet = step.interaction.sent.isEmpty && step.interaction.received.isEmpty && step.notes.isEmpty
     return step.isTick && isQuiet && step.fault == nil && step.fairness.isEmpty && !step.state.isNull
   }
 

@@ -52,6 +52,11 @@ extension LogTracker {
     return found
   }
 
+  /// The line of each step that led to a state of the set; nil for the initial state and for hidden steps.
+  package func lines(to index: Int) -> [Int?] {
+    steps(to: index).map { $0.isHidden || $0.action < 0 ? nil : Int($0.line) }
+  }
+
   /// Ends the behaviour that leads to the first state with the steps of a line.
   func forgetSteps(behind line: Int) {
     var node = current.note(0).node

@@ -61,10 +61,14 @@ package final class Campaign {
     defer { for connection in connections { connection.close() } }
     let (ticks, tracking) = (clock(), try trackerOptions())
     sessions = connections.map { DriverSession($0, system, tracking, mapping: mapping) }
-    if let text = options.replay { replay(text) } else { explore() }
+    if let text = options.replay { replay(text) } else { try explore() }
     report.add(sessions, of: system, graph, isMapped: mapping != nil, isReplay: options.replay != nil)
     if failure == nil, options.replay == nil, !isInterrupted() { repeatAWalk() }
+    if failure == nil { finishDrivers() }
     if case .failed(let error)? = failure?.halt { throw error }
+    if report.agrees, failure == nil, options.replay == nil {
+      try requireWeighted(among: sessions.flatMap(\.coverage.actions).map(\.name))
+    }
     if let (halt, session, origin) = failure, case .found(let finding) = halt {
       for other in sessions where other !== session { other.connection.close() }
       (report.verdict, report.stopReason, report.finding) = (.differs, nil, investigate(finding, in: session))
@@ -72,6 +76,13 @@ package final class Campaign {
     }
     (report.seconds, report.ownSeconds) = ((ContinuousClock.now - start) / .seconds(1), Double(clock() - ticks) / 1e6)
     return report
+  }
+
+  private func requireWeighted(among actions: [String]) throws(Event.Failure) {
+    guard let name = options.weights.keys.sorted().first(where: { !actions.contains($0) }) else { return }
+    throw .init(
+      code: Status.usage.rawValue,
+      message: "--weight \(name): is not one of \(actions.withoutRepetitions.joined(separator: ", "))")
   }
 
   private func trackerOptions() throws(Event.Failure) -> LogTracker.Options {
@@ -101,6 +112,7 @@ package final class Campaign {
       switch error {
       case .stopped: return false
       case .outOfBounds(let reason): session.coverage.endings[reason, default: 0] += 1
+      case .unchecked(let reason): session.coverage.unchecked = "a reply was not compared: \(reason)"
       case .found, .failed:
         lock.withLock { failure = failure ?? (error, session, origin()) }
         isOver.store(true, ordering: .relaxed)
@@ -131,7 +143,7 @@ package final class Campaign {
     let isWhole = attempt("the replay", in: session) { () throws(Halt) in
       plan = try Plan(parsing: text, for: system)
       report.seed = plan.seed
-      try session.follow(plan)
+      try session.follow(plan, isSaved: true)
     }
     guard isWhole else { return noteStop(during: "the replay") }
     guard
@@ -141,11 +153,15 @@ package final class Campaign {
     else { return }
     let text =
       "\(counted(plan.steps.count - session.run.steps.count, "step")) could not be taken, first step \(index + 1), \(plan.steps[index].title)"
-    // Mended code may well send other messages.
-    if session.judge is ThinJudge { report.notes.append(text) } else { report.stopReason = text }
+    // Not to list the failing step is how a thin driver refuses it.
+    let isRefused =
+      session.judge is ThinJudge && index > 0 && index == plan.steps.count - 1 && session.coverage.endings.isEmpty
+      && session.coverage.actions.contains { $0.name == plan.steps[index].action }
+    guard isRefused else { return report.stopReason = text }
+    report.notes.append("the driver no longer lists the last step, \(plan.steps[index].title)")
   }
 
-  private func explore() {
+  private func explore() throws(Event.Failure) {
     let pool = WorkerPool(count: sessions.count)
     pool.run { number in
       let session = sessions[number]
@@ -157,6 +173,7 @@ package final class Campaign {
     }
     guard report.stopReason == nil else { return }
     if let judge = sessions[0].judge as? ModelJudge {
+      try requireWeighted(among: system.actions.map(\.name))
       guard followSources() else { return noteStop(during: "the scenarios and counterexamples") }
       // The walks keep a quarter of the time.
       let whole = deadline
@@ -175,7 +192,7 @@ package final class Campaign {
         guard !isOver.load(ordering: .relaxed),
           attempt(
             "walk \(grouped(number + 1))", in: session,
-            { () throws(Halt) in try session.walk(number, seed: options.seed, depth: options.depth) })
+            { () throws(Halt) in try session.walk(number, options) })
         else {
           if count < .max || givesUpWaiting() || number == worker { noteStop(during: "the walks") }
           return
@@ -262,13 +279,45 @@ package final class Campaign {
     }
   }
 
+  /// A race detector or a sanitizer reports by the exit status.
+  private func finishDrivers() {
+    let whole = deadline.take()
+    WorkerPool(count: sessions.count).run { number in
+      let ending = sessions[number].connection.finish()
+      lock.withLock {
+        if case .failed(let finding) = ending {
+          sessions[number].endsEachRun = true
+          failure = failure ?? (.found(finding), sessions[number], "the end of the driver")
+        } else if case .killed = ending, isInterrupted(), report.agrees {
+          report.verdict = .inconclusive
+          report.stopReason = "interrupted during the end of the driver"
+        } else if case .killed = ending {
+          report.notes.append(
+            "driver \(number) did not end when its input was closed, so it was killed and has no exit status")
+        }
+      }
+    }
+    deadline = whole.map { max($0, .now) }
+  }
+
   // MARK: Failures
 
   private func investigate(_ first: Finding, in session: DriverSession) -> Finding {
+    isOver.store(false, ordering: .relaxed)
+    let end = min(.now + .seconds(30), deadline.map { $0 + .seconds(5) } ?? .now + .seconds(30))
+    deadline = end
+    var first = first
+    if session.endsEachRun {
+      guard options.replay != nil || (try? session.repeatRun(thatEndsWith: first)) == true else {
+        first.details.append("no single run was found that repeats this, so none is saved")
+        return first
+      }
+      first.trace = session.judge.trace(then: nil)
+    }
     var (plan, finding, replies) = (session.run, first, session.replies)
     let (count, (errors, surplus)) = (plan.steps.count, session.connection.close())
     if let surplus, first.kind != .malformed { finding = Finding(malformed: surplus) }
-    finding.standardError = errors
+    if !session.endsEachRun { finding.standardError = errors }
     var shortcut: Plan?
     if let judge = session.judge as? ModelJudge, let graph, let last = plan.steps.last,
       let node = graph.states.index(of: judge.source)
@@ -278,17 +327,15 @@ package final class Campaign {
     }
     /// Runs a plan in a new process.
     func repeated(_ plan: Plan) -> Finding? {
-      var found: Finding?
-      do { try session.follow(plan) } catch { if case .found(let own) = error, own.isLike(first) { found = own } }
+      var found = try? session.finding { () throws(Halt) in try session.follow(plan) }
+      if found?.isLike(first) == false { found = nil }
       let errors = session.connection.close().errors
-      found?.standardError = errors
+      if !session.endsEachRun { found?.standardError = errors }
       report.nondeterminism = report.nondeterminism ?? session.firstDifference(from: replies)
       replies = session.replies
       return found
     }
-    isOver.store(false, ordering: .relaxed)
-    let end = min(.now + .seconds(30), deadline.map { $0 + .seconds(5) } ?? .now + .seconds(30))
-    (deadline, session.isImpatient) = (end, first.kind == .hangs)
+    session.isImpatient = first.kind == .hangs
     func shrink() {
       let shrinker = Shrinker(session, plan, finding)
       // The repetitions keep a fifth of the time.

@@ -25,28 +25,34 @@ extension DriveReport {
       for word in all[0].seen.indices { transitionsTaken += all.reduce(0) { $0 | $1.seen[word] }.nonzeroBitCount }
     }
     fieldsCompared = all.flatMap(\.fields).map(\.name).withoutRepetitions
+    resultsCompared = all.map(\.results).reduce(0, +)
     if !isMapped {
+      let union = all[0].leaves
+      for other in all.dropFirst() { union.formUnion(other.leaves) }
+      leaves = union.count
+      leavesCompared = union.seen
+      partsNotCompared = union.unseen.map { String($0.drop { $0 == "." }) }
+      fieldsCompared = (fieldsCompared + union.seenFields).withoutRepetitions
       let fields = system.plainInitial(0).members.filter { $0.value != .object([JSON.Member]()) }
       fieldsNotCompared = fields.map(\.key).filter { !fieldsCompared.contains($0) }
     }
     addNotes(all, system, judge, isReplay: isReplay)
     if !hidden.isEmpty { notes.append("hidden, and never asked: \(hidden.joined(separator: ", "))") }
-    if all.map(\.overflows).reduce(0, +) >= max(1, walks) {
-      stopReason = stopReason ?? "every run came to a value that is too large for its type"
-    }
+    stopReason = stopReason ?? all.lazy.compactMap(\.unchecked).first
+    if isMapped, !system.results.isEmpty { notes.append("the mapping reads the replies, so Returns was not used") }
     guard stopReason == nil else { return }
     if steps == 0 && !isReplay {
       stopReason = "no step could be asked"
-    } else if fieldsCompared.isEmpty, actions.allSatisfy({ $0.refused == 0 }),
+    } else if fieldsCompared.isEmpty, resultsCompared == 0, actions.allSatisfy({ $0.refused == 0 }),
       steps > 0 || !sessions[0].hasReportedState
     {
       stopReason = "no reply to a step has a part of the state"
     } else if steps > 0, actions.allSatisfy({ $0.taken + $0.refused == 0 }) {
       stopReason = "no reply stands for a step"
-    } else if isThin,
+    } else if isThin, resultsCompared == 0,
       !system.properties.contains(where: { $0.kind == .always || $0.kind == .step || $0.refinement != nil })
     {
-      stopReason = "the driver lists its steps, and the model has no Always, Step or Refines"
+      stopReason = "the driver lists its steps, and the model has no Always, Step, Refines or Returns"
     }
     verdict = stopReason == nil ? .agrees : .nothingCompared
   }
@@ -68,6 +74,9 @@ extension DriveReport {
     guard !isReplay else { return }
     if judge?.isRefusable.contains(true) == false {
       notes.append("no forbidden step was asked; a driver can allow that with \"refuses\"")
+    }
+    for name in system.results.map(\.action) where isThin && !actions.contains(where: { $0.name == name }) {
+      stopReason = stopReason ?? "the driver never listed the action of Returns(\"\(name)\")"
     }
     list("never reached") { index, property in
       isThin && property.kind == .sometimes && !all.contains { $0.reachedGoals.contains(index) }

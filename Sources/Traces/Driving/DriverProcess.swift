@@ -10,6 +10,13 @@ package protocol DriverConnection: AnyObject {
   ///
   /// - Returns: The last lines of the driver's standard error, and a complaint about any unrequested output.
   @discardableResult func close() -> (errors: [String], surplus: String?)
+  /// Ends the driver after runs that have passed, and waits for its last word.
+  func finish() -> DriverEnding
+}
+
+package enum DriverEnding {
+  case clean, killed
+  case failed(Finding)
 }
 
 /// A driver in a process group of its own, behind pipes.
@@ -50,6 +57,7 @@ package final class DriverProcess: DriverConnection {
   @exclusivity(unchecked) private var slowest: Duration = .zero
   @exclusivity(unchecked) private var sleeps: Int = 0
   private var errorTail: [UInt8] = []
+  private var lastOutput: [UInt8] = []
 
   /// - Parameter limit: The time for a reply; nil for the default.
   package init(_ command: [String], number: Int, limit: Duration?, isStopped: @escaping () -> Bool) {
@@ -135,13 +143,26 @@ package final class DriverProcess: DriverConnection {
     return "it writes more than one line for a request: \(JSON.string(text)); print other text to standard error"
   }
 
-  private func readErrors() {
+  private func readErrors() { keepTail(of: 1, in: &errorTail) }
+
+  /// Reads what a driver writes while it ends, since a full pipe would block it.
+  private func drain() {
+    guard poll(watched, 2, 1) > 0 else { return }
+    keepTail(of: 0, in: &lastOutput)
+    readErrors()
+  }
+
+  private func keepTail(of stream: Int, in tail: inout [UInt8]) {
     withUnsafeTemporaryAllocation(byteCount: 1 << 16, alignment: 1) { bytes in
-      let count = read(watched[1].fd, bytes.baseAddress!, bytes.count)
-      if count == 0 { watched[1].fd = -1 }
-      errorTail += bytes[..<max(0, count)]
-      if errorTail.count > 1 << 14 { errorTail.removeFirst(errorTail.count - 4096) }
+      let count = read(watched[stream].fd, bytes.baseAddress!, bytes.count)
+      if count == 0 { watched[stream].fd = -1 }
+      tail += bytes[..<max(0, count)]
+      if tail.count > 1 << 14 { tail.removeFirst(tail.count - 4096) }
     }
+  }
+
+  private static func lastLines(_ count: Int, of tail: [UInt8]) -> [String] {
+    tail.suffix(4096).split(separator: 10).suffix(count).map { String(decoding: $0.suffix(300), as: UTF8.self) }
   }
 
   private func death() -> Halt {
@@ -156,25 +177,47 @@ package final class DriverProcess: DriverConnection {
   }
 
   /// - Returns: How the driver has ended; nil if it had to be killed.
-  private func end(grace: Duration) -> SystemProcess.Termination? {
+  private func end(grace: Duration, isPatient: Bool = false) -> SystemProcess.Termination? {
     guard let running = running.take() else { return nil }
     running.input = nil
     let deadline = ContinuousClock.now + grace
-    while !running.process.hasEnded, .now < deadline { if poll(watched + 1, 1, 1) > 0 { readErrors() } }
+    while !running.process.hasEnded, .now < deadline, !isPatient || !isStopped() { drain() }
     let hasEnded = running.process.hasEnded
     for id in [-running.process.id, running.process.id, running.guardian?.id] { if let id { kill(id, SIGKILL) } }
     _ = try? running.guardian?.reap()
-    readErrors()
+    drain()
     return (try? running.process.reap()).flatMap { hasEnded ? $0 : nil }
+  }
+
+  package func finish() -> DriverEnding {
+    guard running != nil else { return .clean }
+    lastOutput = []
+    // Go's race detector sleeps for a second before it sets the status.
+    let ending = end(grace: max(limit ?? .zero, .seconds(5)), isPatient: true)
+    var finding: Finding
+    if let ending, ending != .exited(0) {
+      finding = Finding(.died, "the driver ends with \(ending.text) when its input is closed")
+    } else if lastOutput.split(separator: 10).contains(where: Self.isReply) {
+      finding = Finding(malformed: "it writes a reply for which there is no request")
+    } else {
+      return ending == nil ? .killed : .clean
+    }
+    finding.details = Self.lastLines(40, of: lastOutput)
+    finding.standardError = Self.lastLines(40, of: errorTail)
+    return .failed(finding)
+  }
+
+  /// Other last words, such as the `PASS` of a test runner, claim nothing.
+  private static func isReply(_ line: ArraySlice<UInt8>) -> Bool {
+    let reply = Reply()
+    return line.withUnsafeBytes { (try? reply.read($0)) != nil } && reply.fields.error ?? reply.fields.state != nil
   }
 
   @discardableResult package func close() -> (errors: [String], surplus: String?) {
     let count = running != nil && poll(watched, 1, 5) > 0 ? read(watched[0].fd, buffer, 120) : 0
     if running != nil { readErrors() }
     // The lines are taken first, since the driver's complaints about its closed input would explain nothing.
-    let lines = errorTail.suffix(4096).split(separator: 10).suffix(12).map {
-      String(decoding: $0.suffix(300), as: UTF8.self)
-    }
+    let lines = Self.lastLines(12, of: errorTail)
     _ = end(grace: .seconds(1))
     return (lines, count > 0 ? Self.surplus(buffer, count) : nil)
   }

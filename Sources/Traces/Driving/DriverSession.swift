@@ -8,7 +8,7 @@ import DistCheckRuntime
 /// One driver and its judge. A session makes one run at a time, and remembers the last run.
 final class DriverSession {
   let connection: any DriverConnection
-  let coverage: Coverage = Coverage()
+  @exclusivity(unchecked) private(set) var coverage: Coverage
   private let system: TransitionSystem
   private let tracking: LogTracker.Options
   private let mapping: (() throws(Halt) -> LogInterpreter)?
@@ -22,12 +22,17 @@ final class DriverSession {
   @exclusivity(unchecked) var isImpatient = false
   /// The session calls this closure before each request.
   @exclusivity(unchecked) var isStopped: () -> Bool
+  /// The earlier runs, up to two million steps. One of them may be to blame for the driver's exit status.
+  private var earlierRuns: [Plan] = []
+  /// Whether each run has a process of its own, whose exit status counts.
+  var endsEachRun: Bool = false
   private var initials: [Int: String] = [:]
 
   init(
     _ connection: any DriverConnection, _ system: TransitionSystem, _ tracking: LogTracker.Options,
     mapping: (() throws(Halt) -> LogInterpreter)?
   ) {
+    coverage = Coverage(PlainDecoder(system.layout))
     (self.connection, self.system, self.tracking, self.mapping, isStopped) = (
       connection, system.copy(), tracking, mapping, tracking.isStopped
     )
@@ -36,6 +41,7 @@ final class DriverSession {
   var hasReportedState: Bool { reply.fields.state != nil }
 
   func reset(seed: Int, initial: Int) throws(Halt) {
+    if judge != nil, coverage.steps + earlierRuns.count < 2_000_000 { earlierRuns.append(run) }
     (run.seed, run.initial) = (seed, initial)
     run.steps.removeAll(keepingCapacity: true)
     replies.removeAll(keepingCapacity: true)
@@ -49,8 +55,10 @@ final class DriverSession {
           .init(
             code: Status.usage.rawValue, message: "the driver lists its steps, so --log and --hidden have no meaning"))
       }
+      coverage = Coverage(PlainDecoder(system.layout, hasDefaults: !isThin))
       judge =
-        isThin ? ThinJudge(system, reply, coverage) : ModelJudge(system, reply, coverage, tracking, mapping: mapping)
+        try isThin
+        ? ThinJudge(system, reply, coverage) : ModelJudge(system, reply, coverage, tracking, mapping: mapping)
     }
     try judge.begin(initial: initial)
   }
@@ -73,6 +81,7 @@ final class DriverSession {
 
   private func exchange(_ request: [UInt8], _ title: @autoclosure () -> String) throws(Halt) {
     if isStopped() { throw .stopped }
+    reply.notes = []
     let line = try connection.exchange(request, isImpatient: isImpatient)
     if replies.count < 64 << 20 {
       replies.append(contentsOf: line)
@@ -88,16 +97,55 @@ final class DriverSession {
     guard mapping == nil else { return }
     if let key = reply.fields.other ?? reply.fields.lines.map({ $0 - 1 }) {
       throw .malformed(
-        "its reply has \"\(reply.string(key).prefix(60))\", which is not one of state, refused, error, action, args, refuses and steps"
+        "its reply has \"\(reply.string(key).prefix(60))\", which is not one of state, partial, result, note, refused, error, action, args, refuses and steps"
       )
     }
     if reply.fields.state.map(reply.kind) ?? .object != .object { throw .malformed("its \"state\" is no object") }
   }
 
   /// Asks those steps of a plan that can be asked.
-  func follow(_ plan: Plan) throws(Halt) {
+  func follow(_ plan: Plan, isSaved: Bool = false) throws(Halt) {
     try reset(seed: plan.seed, initial: plan.initial)
+    (judge as? ModelJudge)?.trustsSteps = isSaved
     for step in plan.steps where try judge.canAsk(step) { try ask(step) }
+  }
+
+  /// Makes a run.
+  ///
+  /// - Returns: How it fails.
+  /// - Throws: Only `Halt.stopped`.
+  func finding(in run: () throws(Halt) -> Void) throws(Halt) -> Finding? {
+    do { try run() } catch {
+      if case .stopped = error { throw error }
+      if case .found(let finding) = error {
+        if endsEachRun { connection.close() }
+        return finding
+      }
+    }
+    guard endsEachRun, case .failed(var finding) = connection.finish() else { return nil }
+    finding.trace = judge.trace(then: nil)
+    return finding
+  }
+
+  /// Looks for a run after which the driver ends in this way, in batches that double and then by bisection.
+  ///
+  /// - Returns: Whether the last run is now such a run.
+  func repeatRun(thatEndsWith wanted: Finding) throws(Halt) -> Bool {
+    func search(_ plans: ArraySlice<Plan>) throws(Halt) -> Bool {
+      let found = try finding { () throws(Halt) in
+        for plan in plans { do throws(Halt) { try follow(plan) } catch { if case .stopped = error { throw error } } }
+      }
+      guard found?.isLike(wanted) == true else { return false }
+      if plans.count == 1 { return true }
+      return try search(plans.prefix(plans.count / 2)) ? true : search(plans.dropFirst(plans.count / 2))
+    }
+    var rest = (earlierRuns + [run])[...]
+    while !rest.isEmpty {
+      let batch = rest.prefix(rest.startIndex + 1)
+      if try search(batch) { return true }
+      rest = rest[batch.endIndex...]
+    }
+    return false
   }
 
   func findOptions() throws(Halt) {
@@ -105,24 +153,23 @@ final class DriverSession {
     try judge.options(into: &options)
   }
 
-  /// Makes a random run. Each walk makes some actions rare (Groce et al., Swarm Testing, 2012). Every second walk also
-  /// holds back single steps for a while, as a slow link or a partition does.
-  func walk(_ number: Int, seed: Int, depth: Int) throws(Halt) {
-    var random = RandomSource(seed: seed, walk: number)
+  /// Makes a random run, which prefers transitions that are new.
+  func walk(_ number: Int, _ settings: DriveOptions) throws(Halt) {
+    var random = RandomSource(seed: settings.seed, walk: number)
     try reset(seed: random.below(1 << 31), initial: random.below(system.initialStates.count))
-    let (salt, spread, period) = (random.next(), UInt64(1 + random.below(7)), 8 + random.below(40))
-    // Short walks come first, since their failures shrink sooner.
-    for position in 0..<min(depth, 10 + 2 * number * (1 + depth / 200)) {
-      try findOptions()
+    try findOptions()
+    var weights = SwarmWeights(&random, given: settings.weights, firstSteps: options)
+    for position in 0..<settings.depth {
+      if position > 0 { try findOptions() }
       if random.below(4) == 0 || options.isEmpty, case let probes = judge.probes, !probes.isEmpty {
-        try ask(probes[random.below(probes.count)])
+        let probe = probes[random.below(probes.count)]
+        if settings.weights[probe.action] != 0 { try ask(probe) }
         try findOptions()
       }
-      let (state, phase) = (judge.stateHash, mix(salt, UInt64(position / period)))
+      let state = judge.stateHash
       var (total, chosen) = (0.0, 0)
       for (index, step) in options.enumerated() {
-        var weight = 1 / Double(1 << (hash(salt ^ step.actionHash) % spread))
-        if number % 2 == 1, hash(phase ^ step.hash) % 3 == 0 { weight /= 32 }
+        var weight = weights.weight(of: step, at: position)
         if coverage.hasSeen(mix(state, step.hash)) { weight /= 3 }
         total += weight
         if random.fraction() * total < weight { chosen = index }
@@ -143,9 +190,9 @@ final class DriverSession {
     }
     for (index, (old, new)) in zip(earlier.split(separator: 10), replies.split(separator: 10)).enumerated()
     where old != new {
-      // The text of an error may have an address in it, and the elements of a set have no order.
+      // The text of an error or a note may have an address in it, and the elements of a set have no order.
       let both = [old, new].map {
-        (JSON(parsing: String(decoding: $0, as: UTF8.self)) ?? .null).replacing("error", by: true)
+        (JSON(parsing: String(decoding: $0, as: UTF8.self)) ?? .null).replacing("error", by: true).without("note")
       }
       guard both[0].sorted(arrays: true) != both[1].sorted(arrays: true) else { continue }
       return

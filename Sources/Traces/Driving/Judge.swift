@@ -36,6 +36,23 @@ extension Finding {
   }
 }
 
+extension Reply {
+  /// The step that the code has taken in place of the one that was asked.
+  func step(insteadOf asked: Step) throws(Halt) -> Step? {
+    guard fields.action != nil || fields.args != nil else { return nil }
+    guard fields.args.map(kind) ?? .array == .array else { throw .malformed("\"args\" is no array") }
+    return Step(fields.action.map(string) ?? asked.action, fields.args.map(json)?.array ?? [])
+  }
+}
+
+extension Report.Trace {
+  /// - Parameter notes: Those of the last steps.
+  init(_ trace: DistCheckKernel.Trace, notes: [[String]]) {
+    self.init(trace)
+    for (index, own) in zip(steps.indices.reversed(), notes.reversed()) { steps[index].notes = own }
+  }
+}
+
 extension Trace {
   /// Appends a step that need not be one of the specification.
   mutating func append(_ step: DistCheckDriving.Step, to state: Value? = nil) {
@@ -58,12 +75,17 @@ final class Coverage {
   @exclusivity(unchecked) private(set) var seen: [UInt64] = Array(repeating: 0, count: 1 << 18)
   /// The fields of the state that the reply to some step had.
   @exclusivity(unchecked) var fields: [(hash: UInt64, name: String)] = []
-  /// How many replies of a thin driver did not fit into the state, and were not checked.
-  var overflows: Int = 0
+  let leaves: LeafCoverage
+  /// How many results were compared.
+  var results: Int = 0
+  /// The first thing that the driver has said, and that nothing has checked.
+  var unchecked: String?
   var reachedGoals: Set<Int> = []
   /// How many runs have ended for each reason.
   var endings: [String: Int] = [:]
   @exclusivity(unchecked) var mostStates = 1
+
+  init(_ decoder: PlainDecoder) { leaves = LeafCoverage(decoder) }
 
   func hasSeen(_ hash: UInt64) -> Bool { seen[Int(hash >> 46)] >> (hash & 63) & 1 == 1 }
   func see(_ hash: UInt64) { seen[Int(hash >> 46)] |= 1 << (hash & 63) }
@@ -74,6 +96,7 @@ final class Coverage {
 
   func noteFields(of reply: Reply) {
     guard let state = reply.fields.state, reply.kind(state) == .object else { return }
+    leaves.note(state, of: reply)
     for key in reply.children(state) where reply.saysSomething(key + 1) {
       note(field: fnv1a(reply.source(key)), reply.string(key))
     }

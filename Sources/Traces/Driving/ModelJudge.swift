@@ -19,7 +19,14 @@ final class ModelJudge: Judge {
   /// Whether each action is hidden, and whether the driver can refuse the action.
   @exclusivity(unchecked) private(set) var isHidden: [Bool] = []
   @exclusivity(unchecked) private(set) var isRefusable: [Bool] = []
+  /// Whether a refusable step may be asked although no run has met it. That is so for the steps of a saved run.
+  var trustsSteps: Bool = false
   private let decoder: PlainDecoder
+  private let results: ResultCheck
+  private var initial: Int = 0
+  /// The notes of the replies, by the tracker's lines.
+  @exclusivity(unchecked) private var notes: [Int: [String]] = [:]
+  private var refuses: JSON = .null
   private let (scratch, words): (UnsafeMutablePointer<UInt64>, Int)
 
   /// The step that is being followed. `usual` reads this property and the reply, and so is built only once.
@@ -38,9 +45,12 @@ final class ModelJudge: Judge {
   init(
     _ system: TransitionSystem, _ reply: Reply, _ coverage: Coverage, _ options: LogTracker.Options,
     mapping: (() throws(Halt) -> LogInterpreter)?
-  ) {
+  ) throws(Halt) {
+    results = try ResultCheck(system, reply, coverage)
     (self.system, self.reply, self.coverage, self.mapping) = (system, reply, coverage, mapping)
-    (table, tracker, decoder) = (StepTable(system), LogTracker(system, options: options), PlainDecoder(system.layout))
+    table = StepTable(system)
+    tracker = LogTracker(system, options: options)
+    decoder = PlainDecoder(system.layout, hasDefaults: true)
     (words, scratch, source) = (system.layout.words, .allocate(capacity: system.layout.words), system.initialStates[0])
     (coverage.actions, lastCounted) = (system.actions.map { .init(name: $0.name) }, system.actions.map { _ in -1 })
     stateAlone.alternatives = [[]]
@@ -65,7 +75,7 @@ final class ModelJudge: Judge {
   /// Decodes the reply over a copy of the state. The slower comparison of values runs only if the copy differs.
   private func agrees(_ state: UnsafePointer<UInt64>) -> Bool {
     guard let value = reply.fields.state else { return true }
-    let key = mix(hash(state, width: words), reply.hash)
+    let key = mix(hash(state, width: words), reply.hash &+ UInt64(initial))
     if agreed[Int(key >> 48)] == key { return true }
     scratch.update(from: state, count: words)
     let isSame = (try? decoder.decode(value, of: reply, to: scratch)) != nil && equal(scratch, state, width: words)
@@ -75,10 +85,21 @@ final class ModelJudge: Judge {
   }
 
   private func differences(_ state: UnsafePointer<UInt64>) -> [DriveReport.Difference] {
-    reported = reported ?? reply.fields.state.map(reply.json)
+    reported = reported ?? reply.fields.state.map(completed)
     return reported.map {
       system.shownValue(of: Array(UnsafeBufferPointer(start: state, count: words))).differences(from: $0)
     } ?? []
+  }
+
+  private func completed(_ state: Int) -> JSON {
+    let first = JSON(system.shownValue(of: system.initialStates[initial]))
+    let isPartial = reply.fields.partial != nil
+    var json = decoder.completed(reply.json(state), initial: first, isPartial: isPartial)
+    for (view, shown) in zip(system.views, first.members.suffix(system.views.count)) {
+      guard let own = view.layout.map({ PlainDecoder($0, hasDefaults: true) }) else { continue }
+      json = json.replacing(shown.key, by: own.completed(json[shown.key], initial: shown.value, isPartial: isPartial))
+    }
+    return json
   }
 
   // MARK: Steps that can be asked
@@ -102,18 +123,18 @@ final class ModelJudge: Judge {
   }
 
   private func evaluate(_ body: @escaping () -> Void) throws(Halt) {
-    do { try catchingTraps(body) } catch { throw halt(error) }
+    do { try catchingTraps(body) } catch { throw halt(error, Halt.outOfBounds) }
   }
 
-  private func halt(_ error: EvaluationError) -> Halt {
+  private func halt(_ error: EvaluationError, _ ending: (String) -> Halt = Halt.unchecked) -> Halt {
     system.renumber == nil
-      ? .evaluation(error) : .outOfBounds("with counters that grow, the specification fails: \(error.message)")
+      ? .evaluation(error) : ending("with counters that grow, the specification fails: \(error.message)")
   }
 
   func canAsk(_ step: Step) throws(Halt) -> Bool {
     guard let action = table.action(of: step), !isHidden[action] else { return false }
     // A scenario of a larger model may name identities that the driver does not have.
-    if isRefusable[action], table.met.contains(where: { $0.hash == step.hash }) { return true }
+    if isRefusable[action], trustsSteps || table.met.contains(where: { $0.hash == step.hash }) { return true }
     var count = 0
     try evaluate { [self] in
       count = tracker.afterHiddenSteps {
@@ -160,6 +181,9 @@ final class ModelJudge: Judge {
     }
     if tracker.onStep == nil { tracker.onStep = { [unowned self] in note($1, in: $0) } }
     if isHidden.isEmpty { try learnActions() }
+    try refuseLateSettings()
+    self.initial = initial
+    notes = [:]
     let outcome: LogTracker.Outcome
     do { outcome = try tracker.begin(in: initial..<initial + 1) } catch { throw .evaluation(error) }
     reported = nil
@@ -168,9 +192,8 @@ final class ModelJudge: Judge {
   }
 
   private func learnActions() throws(Halt) {
-    let (refuses, names) = (
-      reply.fields.refuses.map(reply.json) ?? .array([]), system.actions.map { JSON.string($0.name) }
-    )
+    refuses = reply.fields.refuses.map(reply.json) ?? .array([])
+    let names = system.actions.map { JSON.string($0.name) }
     guard refuses == true || refuses == .array(refuses.array.filter(names.contains)) else {
       throw .malformed(
         "\"refuses\" is neither true nor an array with some of \(system.actionNames.joined(separator: ", "))")
@@ -178,6 +201,14 @@ final class ModelJudge: Judge {
     isHidden = names.indices.map(tracker.options.hidden.actions.contains)
     isRefusable = names.indices.map {
       !isHidden[$0] && (refuses == true ? !system.actions[$0].isAlwaysFault : refuses.array.contains(names[$0]))
+    }
+  }
+
+  /// Only the first reply decides what is asked.
+  private func refuseLateSettings() throws(Halt) {
+    if mapping == nil, reply.fields.steps != nil { throw .malformed("it lists \"steps\", and its first reply did not") }
+    if let later = reply.fields.refuses, reply.json(later).sorted(arrays: true) != refuses.sorted(arrays: true) {
+      throw .malformed("its \"refuses\" is not that of its first reply")
     }
   }
 
@@ -193,6 +224,7 @@ final class ModelJudge: Judge {
   func follow(_ step: Step) throws(Halt) {
     let action = table.action(of: step)!
     (asked, reported) = (step, nil)
+    try refuseLateSettings()
     if let reason = reply.fields.refused {
       var disabled = stateAlone
       disabled.fields = [Self.field { [table] in !table.isEnabled(step, in: $0) }]
@@ -202,16 +234,11 @@ final class ModelJudge: Judge {
       }
       coverage.actions[action].refused += 1
       if mapping == nil, try !advance(stateAlone) { throw difference(after: "refusing \(step.title)", then: step) }
+      if let follower, reply.fields.lines != nil { try followLines(by: follower, asked: []) }
     } else if let follower {
       try followLines(by: follower, asked: usual[action].alternatives)
-    } else if try reply.fields.action != nil || reply.fields.args != nil || hasHidden ? true : !advance(usual[action]) {
-      let (taken, observation) = try stepTaken(for: step)
-      guard try advance(observation) else {
-        var finding = Finding(.forbidden, "the code takes \(taken.title), which the specification does not enable")
-        finding.trace = trace(of: 0, then: taken)
-        throw .found(finding)
-      }
-      guard try advance(stateAlone) else { throw difference(after: taken.title) }
+    } else {
+      try followStep(action, named: reply.step(insteadOf: step))
     }
     if mapping == nil { coverage.noteFields(of: reply) }
     coverage.mostStates = max(coverage.mostStates, tracker.stateCount)
@@ -222,25 +249,42 @@ final class ModelJudge: Judge {
     if !isWithin { throw .outOfBounds("the state leaves the constraint") }
   }
 
-  /// The step that the reply names, or else the one that was asked.
-  private func stepTaken(for step: Step) throws(Halt) -> (Step, Observation) {
-    var observation = Observation()
-    observation.alternatives = usual[table.action(of: step)!].alternatives
-    guard reply.fields.action != nil || reply.fields.args != nil else { return (step, observation) }
-    let taken = Step(
-      reply.fields.action.map(reply.string) ?? step.action, reply.fields.args.map(reply.json)?.array ?? [])
+  /// - Parameter named: The step that the code has taken in place of the one that was asked.
+  private func followStep(_ action: Int, named: Step?) throws(Halt) {
+    let taken = named ?? asked
+    let hasResult = try results.expect(taken)
+    if named == nil, !hasHidden, !hasResult, try advance(usual[action]) { return }
+    var bare = Observation()
+    bare.alternatives = named == nil ? usual[action].alternatives : try patterns(of: taken)
+    var returning = bare
+    returning.fields = [
+      StateField(name: "result", isBefore: false) { [results] question in
+        guard case .agreement(let before, let after) = question else { return .text("") }
+        return .agrees(results.agrees(before, after))
+      }
+    ]
+    guard try advance(hasResult ? returning : bare) else {
+      if hasResult, try advance(bare) { throw results.difference(after: taken, trace: trace(of: 0)) }
+      var finding = Finding(.forbidden, "the code takes \(taken.title), which the specification does not enable")
+      finding.trace = trace(of: 0, then: taken)
+      throw .found(finding)
+    }
+    guard try advance(stateAlone) else { throw difference(after: taken.title) }
+  }
+
+  private func patterns(of taken: Step) throws(Halt) -> [[StepPattern]] {
     guard let action = table.action(of: taken) else {
       throw .malformed("the action \"\(taken.action)\" is not one of \(system.actionNames.joined(separator: ", "))")
     }
-    guard reply.fields.args.map(reply.kind) ?? .array == .array else { throw .malformed("\"args\" is no array") }
-    observation.alternatives[0][0].action = action
-    observation.alternatives[0][0].admits = { [arguments = system.actions[action].arguments] state, choice in
+    var pattern = StepPattern(action: action)
+    pattern.admits = { [arguments = system.actions[action].arguments] state, choice in
       arguments(state, choice.ordinal).starts(with: taken.arguments) { $0.agrees(with: $1) }
     }
-    return (taken, observation)
+    return [[pattern]]
   }
 
   private func followLines(by follower: LogFollower, asked pattern: [[StepPattern]]) throws(Halt) {
+    guard reply.fields.lines.map(reply.kind) ?? .array == .array else { throw .malformed("\"lines\" is no array") }
     let record = LogRecord()
     for line in reply.fields.lines.map({ Array(reply.children($0)) }) ?? [0] {
       do {
@@ -288,7 +332,12 @@ final class ModelJudge: Judge {
     }
   }
 
-  private func advance(_ observation: Observation) throws(Halt) -> Bool { try isFitting(tracker.advance(observation)) }
+  private func advance(_ observation: Observation) throws(Halt) -> Bool { try isFitting(track(observation)) }
+
+  private func track(_ observation: Observation) -> LogTracker.Outcome {
+    if !reply.notes.isEmpty { notes[tracker.lineCount + 1] = reply.notes }
+    return tracker.advance(observation)
+  }
 
   private func isFitting(_ outcome: LogTracker.Outcome) throws(Halt) -> Bool {
     // Recovery from an evaluation error would try other instances than the one that was asked.
@@ -297,7 +346,7 @@ final class ModelJudge: Judge {
     case .fits: return true
     case .rejected: return false
     case .stopped: throw .stopped
-    case .tooMany: throw .outOfBounds("more than \(grouped(tracker.options.maxStates)) states fit")
+    case .tooMany: throw .unchecked("more than \(grouped(tracker.options.maxStates)) states fit")
     case .fails(let error, _): throw halt(error)
     case .broken(let property):
       // If the code has not followed the specification into the violating state, the finding is a difference.
@@ -325,6 +374,12 @@ final class ModelJudge: Judge {
     if tracker.stateCount > 1 {
       finding.details = ["this is the nearest of \(grouped(tracker.stateCount)) states that were possible"]
     }
+    if let state = reply.fields.state,
+      system.shownValue(of: tracker.current.state(nearest)).agrees(with: reply.json(state))
+    {
+      finding.details.append(
+        "the reply lacks that key; a driver that leaves keys out on purpose says \"partial\": true")
+    }
     if hasHidden {
       finding.details.append("hidden steps do not explain it, up to \(tracker.options.hidden.limit) in a row")
     }
@@ -335,12 +390,13 @@ final class ModelJudge: Judge {
     guard let step else { return trace(of: 0) }
     var observation = Observation()
     (asked, observation.alternatives) = (step, usual[table.action(of: step)!].alternatives)
-    return trace(of: 0, then: tracker.advance(observation) == .rejected ? step : nil)
+    return trace(of: 0, then: track(observation) == .rejected ? step : nil)
   }
 
   private func trace(of index: Int, then step: Step? = nil) -> Report.Trace? {
     guard var trace = unlessFailing({ [tracker] in tracker.trace(of: index) }) else { return nil }
     if let step { trace.append(step) }
-    return Report.Trace(trace)
+    let own = tracker.lines(to: index).map { $0.flatMap { notes[$0] } ?? [] }
+    return Report.Trace(trace, notes: own + (step == nil ? [] : [reply.notes]))
   }
 }

@@ -3,7 +3,8 @@ import DistCheckKernel
 import DistCheckReporting
 import DistCheckRuntime
 
-/// Writes plain JSON over a value of one layout. Parts that the JSON leaves out keep their values.
+/// Writes plain JSON over a value of one layout. A key that a map lacks is nil or empty. All other parts that the JSON
+/// leaves out keep their values.
 final class PlainDecoder {
   struct Failure: Error {
     var path: String = ""
@@ -12,19 +13,25 @@ final class PlainDecoder {
     var isTooLarge: Bool = false
   }
 
-  private enum Form { case integer, ordinal, enumeration, record, subset, map, list, hidden }
+  enum Form { case integer, ordinal, enumeration, record, subset, map, list, hidden }
 
   private let layout: Layout
-  private let (form, size): (Form, Int)
+  let (form, size): (Form, Int)
   /// Fields, keys, cases or the names of ordinals, with their hashes.
-  private let (names, hashes): ([String], [UInt64])
+  let (names, hashes): ([String], [UInt64])
   /// A decoder for each field of a record, key of a map or case of an enum. Other containers have one decoder.
-  private let (parts, offsets): ([PlainDecoder?], [Int])
+  let (parts, offsets): ([PlainDecoder?], [Int])
   /// The values of an integer, or of ordinals that stand for numbers.
   private let range: ClosedRange<Int>?
   private let isBoolean: Bool
+  let isOptional: Bool
+  /// Whether a plain value that a map lacks counts as its initial one. `completed(_:initial:)` supplies that value.
+  let hasDefaults: Bool
 
-  init(_ layout: Layout) {
+  init(_ layout: Layout, hasDefaults: Bool = false) {
+    func part(_ layout: Layout) -> PlainDecoder { PlainDecoder(layout, hasDefaults: hasDefaults) }
+    self.hasDefaults = hasDefaults
+    isOptional = if case .enumeration(let enumeration) = layout.kind { enumeration.isOptional } else { false }
     var (names, parts, offsets, range): ([String], [PlainDecoder?], [Int], ClosedRange<Int>?) = ([], [], [], nil)
     switch layout.kind {
     case .integer(let isSigned):
@@ -41,7 +48,7 @@ final class PlainDecoder {
       }
     case .enumeration(let enumeration):
       (form, names, parts) = (
-        .enumeration, enumeration.cases.map(\.name), enumeration.cases.map { $0.payload.map(PlainDecoder.init) }
+        .enumeration, enumeration.cases.map(\.name), enumeration.cases.map { $0.payload.map(part) }
       )
     case .record, .packet:
       let fields = layout.storedFields
@@ -49,13 +56,13 @@ final class PlainDecoder {
         if case .packet = layout.kind { ["from", "to", "body"] } else {
           fields.indices.map { Value.path("", fields[$0].name, $0) }
         }
-      (form, parts, offsets) = (.record, fields.map { PlainDecoder($0.layout) }, fields.map(\.offset))
+      (form, parts, offsets) = (.record, fields.map { part($0.layout) }, fields.map(\.offset))
     case .subset: (form, parts) = (.subset, [layout.domain.map { PlainDecoder($0.layout) }])
     case .map(let keys, let value):
       (form, names, offsets) = (.map, keys.map(\.plainKey), keys.indices.map { $0 * value.stride })
-      parts = Array(repeating: PlainDecoder(value), count: keys.count)
-    case .list(let list): (form, parts) = (.list, [PlainDecoder(list.element)])
-    case .hidden(_, let shown): (form, parts, offsets) = (.hidden, [PlainDecoder(shown.layout)], [shown.offset])
+      parts = Array(repeating: part(value), count: keys.count)
+    case .list(let list): (form, parts) = (.list, [part(list.element)])
+    case .hidden(_, let shown): (form, parts, offsets) = (.hidden, [part(shown.layout)], [shown.offset])
     }
     (self.layout, size, self.names, hashes) = (layout, layout.size, names, names.map { fnv1a($0.utf8) })
     (self.parts, self.offsets, self.range, isBoolean) = (
@@ -63,8 +70,42 @@ final class PlainDecoder {
     )
   }
 
+  /// Whether the type has a value that is nil or empty.
+  var canBeEmpty: Bool {
+    form == .map || form == .hidden ? parts.first??.canBeEmpty ?? true : isOptional || form == .list || form == .subset
+  }
+
+  /// Whether a map says something of such a value by lacking it. Drivers leave out the structs of idle processes.
+  var isImplied: Bool {
+    form == .map || form == .hidden ? parts.first??.isImplied ?? true : canBeEmpty || hasDefaults && form != .record
+  }
+
+  private func empty(_ target: UnsafeMutableRawPointer) {
+    switch layout.kind {
+    case .map, .hidden: for (part, offset) in zip(parts, offsets) { part!.empty(target + offset) }
+    case .list(let list):
+      for slot in 0..<list.count(at: target) {
+        (target + list.offset(of: slot)).initializeMemory(as: UInt8.self, repeating: 0, count: list.element.size)
+      }
+      target.storeBytes(of: 0, toByteOffset: list.countOffset, as: UInt16.self)
+    default:
+      target.initializeMemory(as: UInt8.self, repeating: 0, count: size)
+      if case .enumeration(let enumeration) = layout.kind {
+        enumeration.inject(target, parts.firstIndex { $0 == nil }!)
+      }
+    }
+  }
+
+  /// The keys that the JSON of a map lacks, where that says something.
+  func impliedKeys(in value: Int, of reply: Reply) -> [Int] {
+    guard form == .map, isImplied, reply.fields.partial == nil, reply.kind(value) != .array else { return [] }
+    let present = Set(reply.children(value).lazy.compactMap { self.index(of: $0, reply) })
+    return parts.indices.filter { !present.contains($0) }
+  }
+
   /// - Parameter isNew: Whether there is no earlier value, so that nothing may be left out.
   func decode(_ value: Int, of reply: Reply, to target: UnsafeMutableRawPointer, isNew: Bool = false) throws(Failure) {
+    if reply.kind(value) == .null, form == .list || form == .subset { return empty(target) }
     switch form {
     case .integer, .ordinal:
       var number = try number(value, of: reply)
@@ -93,19 +134,31 @@ final class PlainDecoder {
     Failure(reason: "\(reply.json(value).description.prefix(80)) is no \(layout.typeName)")
   }
 
-  private func index(of name: Int, _ reply: Reply) -> Int? {
+  func index(of name: Int, _ reply: Reply) -> Int? {
     reply.kind(name) == .escapedString
       ? names.firstIndex(of: reply.string(name)) : hashes.firstIndex(of: fnv1a(reply.source(name)))
   }
 
+  /// Reads `"idle"` or `{"case": "idle"}`.
+  private func bareCase(_ value: Int, of reply: Reply) -> Int? {
+    guard let name = reply.member("case", of: value) else { return index(of: value, reply) }
+    return reply.children(value).allSatisfy { $0 + 1 == name || reply.kind($0 + 1) == .null }
+      ? index(of: name, reply) : nil
+  }
+
   private func number(_ value: Int, of reply: Reply) throws(Failure) -> Int {
     guard let range else {
-      guard isBoolean == (reply.kind(value) == .boolean), let index = index(of: value, reply) else {
+      guard isBoolean == (reply.kind(value) == .boolean), let index = bareCase(value, of: reply) else {
         throw unfit(value, reply)
       }
       return index
     }
-    guard let number = reply.integer(value) else { throw unfit(value, reply) }
+    guard let number = reply.integer(value) else {
+      guard range == 0...Int.max, let large = UInt(reply.string(value)), large > Int.max else {
+        throw Failure(reason: unfit(value, reply).reason, isTooLarge: reply.isLarge(value))
+      }
+      return Int(bitPattern: large)
+    }
     guard range ~= number else {
       throw Failure(
         reason: "\(number) is not in \(range)", isTooLarge: number > range.upperBound && layout.identity == nil)
@@ -117,8 +170,15 @@ final class PlainDecoder {
     _ value: Int, of reply: Reply, to target: UnsafeMutableRawPointer, isNew: Bool, isPayload: Bool = false
   ) throws(Failure) {
     let isArray = form == .map && reply.kind(value) == .array
-    guard isArray || reply.kind(value) == .object else { throw unfit(value, reply) }
+    guard isArray || reply.kind(value) == .object || form == .map && reply.kind(value) == .null else {
+      throw unfit(value, reply)
+    }
     var count = 0
+    for key in impliedKeys(in: value, of: reply) {
+      guard canBeEmpty else { throw Failure(reason: "it lacks the key \(names[key])") }
+      parts[key]!.empty(target + offsets[key])
+      count += 1
+    }
     for child in reply.children(value) where !isPayload || !reply.isText(child, "case") {
       guard let index = isArray ? count : index(of: child, reply), index < parts.count else {
         throw Failure(
@@ -142,19 +202,24 @@ final class PlainDecoder {
 
   private func decodeCase(_ value: Int, of reply: Reply, to target: UnsafeMutableRawPointer) throws(Failure) {
     guard case .enumeration(let enumeration) = layout.kind else { return }
-    func member(_ name: StaticString) -> Int? {
-      reply.kind(value) == .object ? reply.children(value).first { reply.isText($0, name) }.map { $0 + 1 } : nil
-    }
     let tag =
       enumeration.isOptional
-      ? parts.firstIndex { ($0 == nil) == (reply.kind(value) == .null) } : index(of: member("case") ?? value, reply)
-    guard let tag, parts[tag] != nil || reply.kind(value) != .object else { throw unfit(value, reply) }
+      ? parts.firstIndex { ($0 == nil) == (reply.kind(value) == .null) }
+      : index(of: reply.member("case", of: value) ?? value, reply)
+    guard let tag, parts[tag] != nil || isOptional || bareCase(value, of: reply) != nil else {
+      throw unfit(value, reply)
+    }
     target.initializeMemory(as: UInt8.self, repeating: 0, count: size)
     if let payload = parts[tag] {
       if payload.form == .record, !enumeration.isOptional {
         try payload.decodeParts(value, of: reply, to: target, isNew: true, isPayload: true)
       } else {
-        guard let own = enumeration.isOptional ? value : member("value") else { throw unfit(value, reply) }
+        guard let own = enumeration.isOptional ? value : reply.member("value", of: value),
+          isOptional
+            || reply.children(value).allSatisfy({
+              $0 + 1 == own || reply.isText($0, "case") || reply.kind($0 + 1) == .null
+            })
+        else { throw unfit(value, reply) }
         try payload.decode(own, of: reply, to: target, isNew: true)
       }
     }
@@ -167,7 +232,7 @@ final class PlainDecoder {
     }
     let (first, stride) = (target + list.elementsOffset, list.element.stride)
     func bytes(_ slot: Int) -> UnsafeMutableRawBufferPointer { .init(start: first + slot * stride, count: part.size) }
-    for slot in 0..<list.count(at: target) { bytes(slot).initializeMemory(as: UInt8.self, repeating: 0) }
+    empty(target)
     let links = list.links.flatMap { $0.keepsOrder(target) ? $0 : nil }
     var count = 0
     for element in reply.children(value) {

@@ -10,26 +10,33 @@ package final class Step: Sendable {
   /// The line that the driver gets, with its line feed.
   let request: [UInt8]
   let (hash, actionHash): (UInt64, UInt64)
+  let isFault: Bool
 
-  init(_ action: String, _ arguments: [JSON]) {
+  /// - Parameter verbatim: The text of the arguments, if `JSON` cannot hold their numbers.
+  init(_ action: String, _ arguments: [JSON], isFault: Bool = false, verbatim: String? = nil) {
+    self.isFault = isFault
     (self.action, self.arguments) = (action, arguments)
-    request = Array("\(JSON.object(["action": .string(action), "args": .array(arguments)]))\n".utf8)
+    request = Array(
+      #"{"action":\#(JSON.string(action)),"args":\#(verbatim ?? JSON.array(arguments).description)}\#n"#.utf8)
     actionHash = fnv1a(action.utf8)
-    hash = mix(actionHash, fnv1a(JSON.array(arguments).sorted().description.utf8))
+    hash = mix(actionHash, fnv1a(JSON.array(arguments).sorted().description.utf8) &+ (verbatim == nil ? 0 : 1))
   }
 
   /// The code chooses drawn values itself, so the request leaves them out.
   convenience init(_ choice: Path.Choice, in state: UnsafePointer<UInt64>, of system: borrowing TransitionSystem) {
     var values = system.actions[choice.action].arguments(state, choice.ordinal)
     if case .variant(ActionTable.drawn, _)? = values.last { values.removeLast() }
-    self.init(system.actions[choice.action].name, values.map { JSON($0) })
+    let isFault = system.actions[choice.action].fault(of: choice.ordinal, in: state) != nil
+    self.init(system.actions[choice.action].name, values.map { JSON($0) }, isFault: isFault)
   }
 
-  convenience init?(_ json: JSON) {
-    guard let action = json["action"].string, json.without("action").without("args").members.isEmpty,
+  convenience init?(_ value: Int, of reply: Reply) {
+    let json = reply.json(value)
+    guard let action = json["action"].string, json.without("action").without("args").without("fault").members.isEmpty,
       json["args"] == .null || json["args"] == .array(json["args"].array)
     else { return nil }
-    self.init(action, json["args"].array)
+    let large = (value..<reply.next(value)).contains(where: reply.isLarge) ? reply.member("args", of: value) : nil
+    self.init(action, json["args"].array, isFault: json["fault"] == true, verbatim: large.map(reply.string))
   }
 
   var title: String {
@@ -70,8 +77,9 @@ extension Plan {
     }
     let lines = text.drop { $0 == "\u{FEFF}" }.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline)
       .enumerated()
-      .filter { !$1.allSatisfy(\.isWhitespace) }.map { (number: $0, json: JSON(parsing: String($1)) ?? .null) }
-    guard let (number, first) = lines.first, let seed = first["reset"]["seed"].integer else {
+      .filter { !$1.allSatisfy(\.isWhitespace) }.map { (number: $0, text: String($1)) }
+    guard let (number, line) = lines.first, let first = JSON(parsing: line), let seed = first["reset"]["seed"].integer
+    else {
       throw refusal(
         lines.first?.number ?? 0,
         #"is no reset such as {"reset": {"seed": 7, "initial": {…}}}, in JSON and with a whole number"#)
@@ -80,8 +88,10 @@ extension Plan {
       throw refusal(number, "has no initial state of this model; see --model and -D")
     }
     self.init(seed: seed, initial: initial)
-    for (number, json) in lines.dropFirst() {
-      guard let step = Step(json) else {
+    let reply = Reply()
+    for (number, line) in lines.dropFirst() {
+      let step = Array(line.utf8).withUnsafeBytes { (try? reply.read($0)).flatMap { Step(0, of: reply) } }
+      guard let step else {
         throw refusal(number, #"is no step such as {"action": "Grant", "args": [1]}"#)
       }
       steps.append(step)

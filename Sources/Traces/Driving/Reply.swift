@@ -1,6 +1,7 @@
 import DistCheckJSON
 import DistCheckLogs
 import DistCheckMessages
+import DistCheckReporting
 import DistCheckRuntime
 import DistCheckSystem
 
@@ -11,6 +12,8 @@ package enum Halt: Error {
   case found(Finding)
   /// The run has left what the specification can follow.
   case outOfBounds(String)
+  /// The same, but the last reply could not be compared.
+  case unchecked(String)
   case stopped
   /// All work has to end.
   case failed(Event.Failure)
@@ -24,8 +27,17 @@ final class Reply {
   @exclusivity(unchecked) private var text: JSONText = JSONText()
   @exclusivity(unchecked) private(set) var fields: Fields = Fields()
 
-  /// The tokens of the reply's members; nil if absent, `null` or `false`. `other` is the key of an unknown member.
-  struct Fields { var state, steps, refused, error, action, args, refuses, lines, other: Int? }
+  /// The note and the result, as a trace shows them.
+  @exclusivity(unchecked) var notes: [String] = []
+  /// A driver that writes `"refused": ""` after its first reset means no refusal by it.
+  @exclusivity(unchecked) private var writesEmptyRefusals: Bool?
+
+  /// The tokens of the reply's members; nil if absent, or a serializer's zero value. `other` is the key of an unknown member.
+  struct Fields {
+    var state, steps, refused, error, action, args, refuses, lines, result, note, partial, other: Int?
+    /// Also true if the list is empty.
+    var hasSteps: Bool = false
+  }
 
   /// - Parameter line: Bytes that have to stay valid until the next call.
   func read(_ line: UnsafeRawBufferPointer) throws(Halt) {
@@ -37,18 +49,43 @@ final class Reply {
     }
     for key in children(0) {
       let value: Int? = kind(key + 1) == .null || kind(key + 1) == .boolean && isText(key + 1, "false") ? nil : key + 1
+      let filled = value.flatMap { isEmpty($0) ? nil : $0 }
       switch true {
       case isText(key, "state"): fields.state = value
-      case isText(key, "steps"): fields.steps = value
-      case isText(key, "refused"): fields.refused = value
-      case isText(key, "error"): fields.error = value
-      case isText(key, "action"): fields.action = value
-      case isText(key, "args"): fields.args = value
-      case isText(key, "refuses"): fields.refuses = value
+      case isText(key, "steps"):
+        fields.steps = filled
+        fields.hasSteps = true
+      case isText(key, "refused"):
+        fields.refused = writesEmptyRefusals == false ? value : filled
+        writesEmptyRefusals = writesEmptyRefusals ?? (value != filled)
+      case isText(key, "error"): fields.error = filled ?? fields.error
+      case isText(key, "action"): fields.action = filled
+      case isText(key, "args"): fields.args = filled
+      case isText(key, "refuses"): fields.refuses = filled
       case isText(key, "lines"): fields.lines = value
+      case isText(key, "result"): fields.result = kind(key + 1) == .null ? nil : key + 1
+      case isText(key, "note"): fields.note = filled
+      case isText(key, "partial"): fields.partial = value
       default: fields.other = key
       }
     }
+    writesEmptyRefusals = writesEmptyRefusals ?? false
+    if let note = fields.note { notes.append(String(string(note).prefix(300)).visible()) }
+    if let result = fields.result { notes.append("returns \(json(result).brief)") }
+  }
+
+  private func isEmpty(_ value: Int) -> Bool {
+    kind(value) == .array ? next(value) == value + 1 : source(value).isEmpty
+  }
+
+  func member(_ name: StaticString, of value: Int) -> Int? {
+    kind(value) == .object ? children(value).first { isText($0, name) }.map { $0 + 1 } : nil
+  }
+
+  /// Whether a value is an integer that `Int` cannot hold.
+  func isLarge(_ value: Int) -> Bool {
+    (kind(value) == .integer || kind(value) == .number) && decimalInteger(source(value)) == nil
+      && source(value).dropFirst().allSatisfy { 48...57 ~= $0 }
   }
 
   var hash: UInt64 { fnv1a(bytes) }
@@ -71,9 +108,14 @@ final class Reply {
     kind(value) == .escapedString ? unescaped(source(value)) : String(decoding: source(value), as: UTF8.self)
   }
 
+  /// A large integer becomes a string, which keeps its digits.
   func json(_ value: Int) -> JSON {
-    kind(value) == .string || kind(value) == .escapedString
-      ? .string(string(value)) : JSON(parsing: string(value)) ?? .null
+    switch kind(value) {
+    case .array: .array(children(value).map(json))
+    case .object: .object(children(value).map { JSON.Member(key: string($0), value: json($0 + 1)) })
+    case .string, .escapedString: .string(string(value))
+    default: isLarge(value) ? .string(string(value)) : JSON(parsing: string(value)) ?? .null
+    }
   }
 
   /// Whether a value contains anything besides empty objects.
@@ -89,7 +131,7 @@ final class Reply {
   func integer(_ value: Int) -> Int? {
     kind(value) == .integer
       ? decimalInteger(source(value))
-      : kind(value) == .number ? Double(string(value)).flatMap { Int(exactly: $0) } : nil
+      : kind(value) == .number && !isLarge(value) ? Double(string(value)).flatMap { Int(exactly: $0) } : nil
   }
 
   /// The elements of an array, or the keys of an object. The value of a key is the next token.

@@ -20,6 +20,12 @@ final class Shrinker {
   /// - Throws: Only `Halt.stopped`. `plan` then holds the shortest failing run so far.
   func shrink(shortcut: Plan?) throws(Halt) {
     if let shortcut { try attempt(shortcut.steps, initial: shortcut.initial) }
+    // A run that fails by its exit status goes on after the step that is to blame.
+    if session.endsEachRun {
+      for length in [0] + sequence(first: 1, next: { 2 * $0 }).prefix(18) where length < plan.steps.count {
+        try attempt(Array(plan.steps.prefix(length)))
+      }
+    }
     try removeSteps()
     var idle = 0
     while idle < min(600, 4 * plan.steps.count * plan.steps.count), plan.steps.count > 1 {
@@ -32,16 +38,17 @@ final class Shrinker {
 
   private func removeSteps() throws(Halt) {
     var count: Int
+    let kept = session.endsEachRun ? 0 : 1
     repeat {
       count = plan.steps.count
       for kind in Set(plan.steps.map(\.actionHash)).sorted() {
         try attempt(plan.steps.filter { $0.actionHash != kind })
       }
       for size in sequence(first: count / 2, next: { $0 > 1 ? $0 / 2 : nil }) where size > 0 {
-        var end = plan.steps.count - 1
+        var end = plan.steps.count - kept
         while end >= size {
           try attempt(Array(plan.steps[..<(end - size)] + plan.steps[end...]))
-          end = min(end - size, plan.steps.count - 1)
+          end = min(end - size, plan.steps.count - kept)
         }
       }
     } while plan.steps.count < count
@@ -97,12 +104,9 @@ final class Shrinker {
   }
 
   private func judge(_ run: () throws(Halt) -> Void) throws(Halt) {
-    do { try run() } catch {
-      if case .stopped = error { throw error }
-      guard case .found(let found) = error else { return }
-      if found.kind == .malformed { session.connection.close() }
-      if found.isLike(finding), session.run.steps.count <= plan.steps.count { (plan, finding) = (session.run, found) }
-    }
+    guard let found = try session.finding(in: run) else { return }
+    if found.kind == .malformed { session.connection.close() }
+    if found.isLike(finding), session.run.steps.count <= plan.steps.count { (plan, finding) = (session.run, found) }
   }
 }
 

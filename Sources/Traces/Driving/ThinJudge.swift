@@ -8,10 +8,12 @@ final class ThinJudge: Judge {
   private let system: TransitionSystem
   private let (reply, coverage): (Reply, Coverage)
   private let decoder: PlainDecoder
+  private let results: ResultCheck
   private let words: Int
   /// The states of the run, one after another.
   @exclusivity(unchecked) private var states: [UInt64] = []
   @exclusivity(unchecked) private var taken: [Step] = []
+  @exclusivity(unchecked) private var notes: [[String]] = []
   @exclusivity(unchecked) private var offered: [Step] = []
   /// The steps that the driver has listed, by the hash of their text.
   @exclusivity(unchecked) private var known: [UInt64: Step] = [:]
@@ -19,7 +21,8 @@ final class ThinJudge: Judge {
   private let predicates: [PropertyTable.Predicate]
   let probes: [Step] = []
 
-  init(_ system: TransitionSystem, _ reply: Reply, _ coverage: Coverage) {
+  init(_ system: TransitionSystem, _ reply: Reply, _ coverage: Coverage) throws(Halt) {
+    results = try ResultCheck(system, reply, coverage)
     (self.system, self.reply, self.coverage, words) = (system, reply, coverage, system.layout.words)
     decoder = PlainDecoder(system.layout)
     predicates = system.properties.map { $0.refinement.map { .step($0.allows) } ?? $0.writtenPredicate ?? $0.predicate }
@@ -32,6 +35,7 @@ final class ThinJudge: Judge {
 
   func begin(initial: Int) throws(Halt) {
     (states, taken) = (system.initialStates[initial], [])
+    notes = [reply.notes]
     try read()
     for property in system.properties
     where unlessFailing({ [states] in property.refinement?.begins(in: states) }) == false {
@@ -44,24 +48,26 @@ final class ThinJudge: Judge {
     guard reply.fields.refused == nil else {
       throw .found(Finding(.refused, "the driver refuses \(step.title), which it has listed"))
     }
+    let actual = try reply.step(insteadOf: step) ?? step
     for _ in 0..<words { states.append(states[states.count - words]) }
     do { try read() } catch {
       states.removeLast(words)
       throw error
     }
-    taken.append(step)
+    taken.append(actual)
+    notes.append(reply.notes)
     coverage.actions[actionHashes.firstIndex(of: step.actionHash)!].taken += 1
     coverage.noteFields(of: reply)
-    try check()
+    try check(resultOf: results.expect(actual) ? actual : nil)
   }
 
   private func read() throws(Halt) {
-    guard let steps = reply.fields.steps, reply.kind(steps) == .array else {
+    guard reply.fields.hasSteps, reply.fields.steps.map(reply.kind) ?? .array == .array else {
       throw .malformed("with a thin specification, each reply needs the array \"steps\"")
     }
     if known.count > 100_000 { known = [:] }
     offered.removeAll(keepingCapacity: true)
-    for value in reply.children(steps) { offered.append(try step(value)) }
+    if let steps = reply.fields.steps { for value in reply.children(steps) { offered.append(try step(value)) } }
     // The order of a driver's list may be that of a hash table.
     offered.sort { $0.hash < $1.hash }
     guard let state = reply.fields.state else { return }
@@ -71,17 +77,17 @@ final class ThinJudge: Judge {
         system.packing.clearUnusedPayloads(all.baseAddress! + all.count - words)
       }
     } catch {
-      if error.isTooLarge { coverage.overflows += 1 }
-      throw error.isTooLarge && states.count > words
-        ? .outOfBounds("\(error.path.dropFirst()) is too large for its type")
-        : .malformed("state\(error.path): \(error.reason)")
+      guard error.isTooLarge else { throw .malformed("state\(error.path): \(error.reason)") }
+      var finding = Finding(.overflow, "the code's \(error.path.dropFirst()) does not fit its type: \(error.reason)")
+      finding.details = ["if the code is right, make the type larger, or end such runs earlier with a state constraint"]
+      throw .found(finding)
     }
   }
 
   private func step(_ value: Int) throws(Halt) -> Step {
     let key = fnv1a(reply.source(value))
     if let step = known[key] { return step }
-    guard let step = Step(reply.json(value)) else {
+    guard let step = Step(value, of: reply) else {
       throw .malformed(#"\#(reply.json(value).brief) is no step such as {"action": "Deliver", "args": [1]}"#)
     }
     known[key] = step
@@ -92,7 +98,9 @@ final class ThinJudge: Judge {
     return step
   }
 
-  private func check() throws(Halt) {
+  private func check(resultOf step: Step? = nil) throws(Halt) {
+    var isRight = true
+    var isStuck = false
     var (broken, isWithin): (Int?, Bool) = (nil, true)
     let failure: EvaluationError? = states.withUnsafeBufferPointer { all in
       let (state, isFirst) = (all.baseAddress! + all.count - words, all.count == words)
@@ -100,6 +108,8 @@ final class ThinJudge: Judge {
         try catchingTraps { [self] in
           broken = evaluating { predicates.indices.first { !holds($0, in: state, isFirst: isFirst) } }
           isWithin = evaluating { system.isWithinConstraint(state) }
+          isRight = step == nil || evaluating { results.agrees(state - words, state) }
+          isStuck = isWithin && offered.isEmpty && !evaluating { system.mayStop(state) }
         }
       } catch { return error }
       return nil
@@ -108,6 +118,13 @@ final class ThinJudge: Judge {
     if let failure {
       // The code has made this state, so the user needs to see the code's steps.
       var finding = Finding(.violation, "the properties cannot be evaluated in the code's state: \(failure.message)")
+      finding.trace = trace(then: nil)
+      throw .found(finding)
+    }
+    if let step, !isRight { throw results.difference(after: step, trace: trace(then: nil)) }
+    if isStuck {
+      var finding = Finding(.deadlock, "the code deadlocks: its driver lists no step")
+      finding.details = ["if the code may end in this state, say so in mayStop"]
       finding.trace = trace(then: nil)
       throw .found(finding)
     }
@@ -143,6 +160,6 @@ final class ThinJudge: Judge {
       trace.append(step, to: system.shownValue(of: Array(states[((index + 1) * words)...].prefix(words))))
     }
     if let step { trace.append(step) }
-    return Report.Trace(trace)
+    return Report.Trace(trace, notes: notes + (step == nil ? [] : [reply.notes]))
   }
 }

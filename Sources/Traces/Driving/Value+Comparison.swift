@@ -7,11 +7,16 @@ extension Value {
   /// The value's text as the key of a JSON object.
   var plainKey: String { if case .identity(_, let index) = self { "\(index)" } else { description } }
 
-  /// The parts in which plain JSON disagrees with the value. The JSON may leave parts out.
-  func differences(from json: JSON, at path: String = "") -> [DriveReport.Difference] {
+  /// The parts in which plain JSON disagrees with the value.
+  ///
+  /// - Parameter isWhole: Whether a part that the JSON leaves out has to be nil or empty. Otherwise it may be anything.
+  func differences(from json: JSON, at path: String = "", isWhole: Bool = false) -> [DriveReport.Difference] {
     func members(_ parts: [(key: String, path: String, value: Value)], of json: JSON) -> [DriveReport.Difference] {
-      json.members.flatMap { member in
-        parts.first { $0.key == member.key }.map { $0.value.differences(from: member.value, at: $0.path) }
+      let absent = isWhole ? parts.filter { part in !json.members.contains { $0.key == part.key } } : []
+      return (json.members + absent.map { JSON.Member(key: $0.key, value: .null) }).flatMap { member in
+        parts.first { $0.key == member.key }.map {
+          $0.value.differences(from: member.value, at: $0.path, isWhole: isWhole)
+        }
           ?? [
             .init(
               path: Self.path(path, member.key, 0),
@@ -23,31 +28,32 @@ extension Value {
     case (.record(let fields), .object):
       return members(
         fields.enumerated().map { (Self.path("", $1.name, $0), Self.path(path, $1.name, $0), $1.value) }, of: json)
-    case (.map(let entries), .object):
+    case (.map(let entries), .null) where isWhole, (.map(let entries), .object):
       return members(entries.map { ($0.key.plainKey, "\(path)[\($0.key)]", $0.value) }, of: json)
     case (.map(let entries), .array(let all)) where all.count == entries.count:
-      return zip(entries, all).flatMap { $0.value.differences(from: $1, at: "\(path)[\($0.key)]") }
+      return zip(entries, all).flatMap { $0.value.differences(from: $1, at: "\(path)[\($0.key)]", isWhole: isWhole) }
     case (.packet(let from, let to, let body), .object):
       return members([("from", from), ("to", to), ("body", body)].map { ($0, "\(path).\($0)", $1) }, of: json)
     case (.variant(let name, let payload), .object) where json["case"] == .string(name):
-      if case .record = payload { return payload.differences(from: json.without("case"), at: path) }
+      if case .record = payload { return payload.differences(from: json.without("case"), at: path, isWhole: isWhole) }
       return members([("value", path, payload)], of: json.without("case"))
     default:
-      return agreesAsAWhole(with: json) ? [] : [.init(path: path, specification: JSON(self).brief, code: json.brief)]
+      return agreesAsLeaf(with: json, isWhole: isWhole)
+        ? [] : [.init(path: path, specification: JSON(self).brief, code: json.brief)]
     }
   }
 
-  func agrees(with json: JSON) -> Bool { differences(from: json).isEmpty }
+  func agrees(with json: JSON, isWhole: Bool = false) -> Bool { differences(from: json, isWhole: isWhole).isEmpty }
 
-  private func agreesAsAWhole(with json: JSON) -> Bool {
+  private func agreesAsLeaf(with json: JSON, isWhole: Bool) -> Bool {
     switch (self, json) {
-    case (.sequence(let own), .array(let all)): return own.elementsEqual(all) { $0.agrees(with: $1) }
+    case (.sequence(let own), .array(let all)): return own.elementsEqual(all) { $0.agrees(with: $1, isWhole: isWhole) }
     case (.set(let own), .array(let all)):
       guard own.count == all.count else { return false }
       // An element with parts left out may fit several elements, so augmenting paths find a bipartite matching.
       var partners = [Int?](repeating: nil, count: own.count)
       func place(_ element: Int, _ tried: inout Set<Int>) -> Bool {
-        for slot in own.indices where !tried.contains(slot) && own[slot].agrees(with: all[element]) {
+        for slot in own.indices where !tried.contains(slot) && own[slot].agrees(with: all[element], isWhole: isWhole) {
           tried.insert(slot)
           guard partners[slot].map({ place($0, &tried) }) ?? true else { continue }
           partners[slot] = element
@@ -64,13 +70,17 @@ extension Value {
       let ways = all.reduce(Set([links.map { _ in 0 }])) { ways, message in
         Set(
           ways.flatMap { way in
-            links.indices.filter { links[$0].dropFirst(way[$0]).first?.agrees(with: message) == true }.map { link in
-              way.indices.map { way[$0] + ($0 == link ? 1 : 0) }
-            }
+            links.indices.filter { links[$0].dropFirst(way[$0]).first?.agrees(with: message, isWhole: isWhole) == true }
+              .map { link in
+                way.indices.map { way[$0] + ($0 == link ? 1 : 0) }
+              }
           })
       }
       return ways.contains(links.map(\.count))
-    case (_, .number(let number)): return JSON(self).number == number
+    case (.name(let name), .object):
+      return self != .absent && json["case"] == .string(name) && json.without("case").members.allSatisfy(\.value.isNull)
+    case (_, .number(let number)): return Int(exactly: number).map(JSON.integer) == JSON(self)
+    case (_, .null) where isWhole && JSON(self) == .array([]): return true
     default: return JSON(self) == json
     }
   }

@@ -12,7 +12,7 @@ struct DriveCommand: AsyncParsableCommand, StateLimited, TimeLimited {
     commandName: "drive", abstract: "Test real code with the steps of a specification, and shrink what differs.",
     discussion: """
       The driver is a small program around your code that answers each line of JSON with one (distcheck help drivers); --stub \
-      prints one to begin with. Exit code 0: the code agrees; 12: it differs, or the driver fails; 20: the work was cut short; \
+      prints one to begin with. Exit code 0: the code agrees; 12: it differs, or the driver fails; 20: the work was cut short, or something was not checked; \
       65: nothing was compared.
       """)
 
@@ -39,6 +39,19 @@ struct DriveCommand: AsyncParsableCommand, StateLimited, TimeLimited {
 
   @Option(help: "The most steps of a walk.")
   var depth: Int = DriveOptions().depth
+
+  @Option(
+    name: .customLong("weight"), parsing: .singleValue,
+    help: ArgumentHelp(
+      "The weight of an action in walks, as in Timeout=0.01. Each walk draws the others, from 1 down. Repeatable.",
+      valueName: "action=weight"),
+    transform: { text in
+      guard let sign = text.lastIndex(of: "="), let weight = Double(text[sign...].dropFirst()), 0...1e9 ~= weight else {
+        throw ValidationError("write ACTION=WEIGHT, with a weight from 0 to 1e9")
+      }
+      return (String(text[..<sign]), weight)
+    })
+  var weights: [(String, Double)] = []
 
   @OptionGroup var maxStates: MaxStatesOption<Self>
   static let maxStatesHelp: String = "Make no tour of a model with more states than this. (default: 2,000,000)"
@@ -84,8 +97,8 @@ struct DriveCommand: AsyncParsableCommand, StateLimited, TimeLimited {
       throw ValidationError(
         "--log: the mapping has the constants and the hidden actions; leave out --model and --hidden")
     }
-    if replay != nil, walks != nil || seed.given != nil || drivers > 1 || save != nil {
-      throw ValidationError("--replay: runs only that file; leave out --walks, --seed, --drivers and --save")
+    if replay != nil, walks != nil || seed.given != nil || drivers > 1 || save != nil || !weights.isEmpty {
+      throw ValidationError("--replay: runs only that file; leave out --walks, --weight, --seed, --drivers and --save")
     }
     let inputs = (command + [choice.path, mapping, replay]).compactMap {
       $0.map { URL(filePath: $0).resolvingSymlinksInPath().path }
@@ -133,6 +146,7 @@ struct DriveCommand: AsyncParsableCommand, StateLimited, TimeLimited {
       depth, maxStates.count ?? options.maxStates, timeout.limit?.milliseconds
     )
     (options.hidden, options.hiddenSteps) = (hidden, hiddenSteps)
+    options.weights = Dictionary(weights) { _, last in last }
     if let replay {
       try requireFile(replay)
       do throws(LogError) {

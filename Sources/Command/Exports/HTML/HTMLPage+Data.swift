@@ -28,6 +28,7 @@ extension HTMLPage {
       if let owner = diagram.owners[index] { members.append(.init(key: "owner", value: .integer(owner))) }
       if let fault = step.fault { members.append(.init(key: "fault", value: .string(fault.visible()))) }
       if step.state.isNull { members.append(.init(key: "fails", value: true)) }
+      if !step.notes.isEmpty { members.append(.init(key: "notes", value: .array(step.notes.map(JSON.string)))) }
       if !step.fairness.isEmpty {
         members.append(.init(key: "fair", value: .array(step.fairness.map { .string($0.visible()) })))
       }

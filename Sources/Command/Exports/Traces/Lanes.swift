@@ -43,7 +43,8 @@ private struct Lanes {
     var lines = header.map(\.text)
     for (index, step, isRun) in trace.foldedSteps {
       let sent = departures[index] ?? []
-      let notes = index == 0 ? constantParts : changes(of: step, showsSent: sent.count < step.interaction.sent.count)
+      let notes =
+        index == 0 ? constantParts : step.notes + changes(of: step, showsSent: sent.count < step.interaction.sent.count)
       var rows = (arrivals[index] ?? []).flatMap(draw)
       rows += draw(step, number: index + 1, owner: isRun ? nil : diagram.owners[index], notes: notes)
       lines += (rows + sent.filter { $0.receivedAt == nil }.flatMap(draw)).map(\.text)

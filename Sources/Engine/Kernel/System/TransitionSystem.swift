@@ -23,6 +23,7 @@ public struct TransitionSystem {
   package var prefixes: UniquePrefixes = UniquePrefixes([])
   /// Computed values that traces show beside the state.
   public var views: [StateView] = []
+  package var results: [ActionResult] = []
   /// The state constraint: states outside are checked but neither counted nor explored further.
   public var isWithinConstraint: (UnsafeRawPointer) -> Bool
   /// Whether it is legitimate for the system to stop in this state. Elsewhere, no enabled action is a deadlock.

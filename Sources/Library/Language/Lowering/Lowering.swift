@@ -157,7 +157,7 @@ extension TransitionSystem {
     states = normalization.initialStates
     var propertyTables: [PropertyTable] = []
     let views = declared.compactMap(\.view)
-    for property in declared where property.view == nil && property.abstractView == nil && property.quantity == nil {
+    for property in declared where property.hasTable {
       propertyTables.append(
         try normalization.adapted(try property.lowered(actionTables, layout, initialStates: states), to: actionTables))
     }
@@ -174,6 +174,7 @@ extension TransitionSystem {
       isWithinConstraint: isWithinConstraint, mayStop: programs.mayStop, interchangeable: kinds)
     self.assumptions = assumed.map(\.name)
     self.views = views.map(prefixes.applied)
+    results = declared.compactMap(\.result)
     self.prefixes = prefixes
     lemmas = declared.filter(\.isLemma).map(\.name)
     remarks = programs.remarks

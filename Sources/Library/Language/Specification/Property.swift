@@ -14,6 +14,7 @@ public struct Property<State: BitwiseCopyable> {
     case refinement(RefinementClaim)
     /// Nothing is claimed: a value that traces show.
     case view((UnsafeRawPointer) -> Value, Any.Type)
+    case result(ActionResult)
     /// The claim that some states behave alike, which a search relies on.
     case representative((UnsafeMutableRawPointer) -> Void)
     case quantity(QuantityTable)
@@ -51,6 +52,15 @@ public struct Property<State: BitwiseCopyable> {
     self.init(name, SourceLocation(file: file, line: line), claim: .representative(state))
   }
 
+  @usableFromInline @inline(never)
+  init(
+    _ action: String, _ file: String, _ line: Int, parameters: [Any.Type],
+    returning value: @escaping (UnsafeRawPointer, UnsafeRawPointer, [UnsafeRawPointer]) -> Value
+  ) {
+    let result = ActionResult(action: action, parameters: parameters, value: value)
+    self.init(action, SourceLocation(file: file, line: line), claim: .result(result))
+  }
+
   init(_ quantity: QuantityTable) { self.init(quantity.question.name, quantity.location, claim: .quantity(quantity)) }
 
   private init(_ name: String, _ location: SourceLocation, claim: Claim) {
@@ -60,6 +70,11 @@ public struct Property<State: BitwiseCopyable> {
   }
 
   var quantity: QuantityTable? { if case .quantity(let quantity) = claim { quantity } else { nil } }
+
+  var result: ActionResult? { if case .result(let result) = claim { result } else { nil } }
+
+  /// Whether it becomes a `PropertyTable`.
+  var hasTable: Bool { view == nil && abstractView == nil && quantity == nil && result == nil }
 
   /// The quantity with another question.
   func changing(_ change: (inout Question) -> Void) -> Property {
@@ -96,7 +111,7 @@ public struct Property<State: BitwiseCopyable> {
       (predicate, refinement) = (lowered.predicate(from: initialStates, layout), lowered)
     case .noQuantity:
       throw .formula(name, location, reason: "it is no number, so it has no bound and no least or greatest value")
-    case .view, .representative, .quantity: preconditionFailure("\(name) claims nothing")
+    case .view, .result, .representative, .quantity: preconditionFailure("\(name) claims nothing")
     }
     return PropertyTable(
       name: name, location: location, predicate: predicate, isStrengthening: isStrengthening, refinement: refinement)

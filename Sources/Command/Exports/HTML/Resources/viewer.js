@@ -181,6 +181,7 @@ class Viewer {
     if (step > 0) for (const [path, , remark] of steps[step].changes) remarks.set(path, remark);
     const notes = (steps[step].fair ?? []).map(text => make("p", { className: "fair", textContent: "✓ " + text }));
     const note = text => notes.unshift(make("p", { className: "fair", textContent: text }));
+    if (steps[step].notes) note(steps[step].notes.join("; "));
     if (steps[step].fault) note("fault: " + steps[step].fault);
     if (steps[step].fails) note("the specification fails in this step");
     if (loop !== null && step === steps.length - 1) {

@@ -1,0 +1,57 @@
+import DistCheckKernel
+
+/// What the steps of an action return, given the states before and after them. `distcheck drive` compares it with the
+/// `result` of a reply, and a search ignores it.
+/// ```swift
+/// Returns("Get", for: Key.self) { s, next, key in s.value[key] }
+/// ```
+@inlinable @inline(__always)
+public func Returns<State: BitwiseCopyable, Result: BitwiseCopyable>(
+  _ action: String, file: String = #fileID, line: Int = #line,
+  result: @escaping (borrowing State, borrowing State) -> Result
+) -> Property<State> {
+  Property(action, file, line, parameters: []) { s, next, _ in
+    Value(describing: result(s.load(as: State.self), next.load(as: State.self)))
+  }
+}
+
+/// The same with the first argument of the step.
+@inlinable @inline(__always)
+public func Returns<State: BitwiseCopyable, A: BitwiseCopyable, Result: BitwiseCopyable>(
+  _ action: String, for a: A.Type, file: String = #fileID, line: Int = #line,
+  result: @escaping (borrowing State, borrowing State, A) -> Result
+) -> Property<State> {
+  Property(action, file, line, parameters: [a]) { s, next, arguments in
+    Value(describing: result(s.load(as: State.self), next.load(as: State.self), arguments[0].load(as: A.self)))
+  }
+}
+
+/// The same with two arguments.
+@inlinable @inline(__always)
+public func Returns<State: BitwiseCopyable, A: BitwiseCopyable, B: BitwiseCopyable, Result: BitwiseCopyable>(
+  _ action: String, for a: A.Type, _ b: B.Type, file: String = #fileID, line: Int = #line,
+  result: @escaping (borrowing State, borrowing State, A, B) -> Result
+) -> Property<State> {
+  Property(action, file, line, parameters: [a, b]) { s, next, arguments in
+    Value(
+      describing: result(
+        s.load(as: State.self), next.load(as: State.self), arguments[0].load(as: A.self), arguments[1].load(as: B.self))
+    )
+  }
+}
+
+/// The same with three arguments.
+@inlinable @inline(__always)
+public func Returns<
+  State: BitwiseCopyable, A: BitwiseCopyable, B: BitwiseCopyable, C: BitwiseCopyable, Result: BitwiseCopyable
+>(
+  _ action: String, for a: A.Type, _ b: B.Type, _ c: C.Type, file: String = #fileID, line: Int = #line,
+  result: @escaping (borrowing State, borrowing State, A, B, C) -> Result
+) -> Property<State> {
+  Property(action, file, line, parameters: [a, b, c]) { s, next, arguments in
+    Value(
+      describing: result(
+        s.load(as: State.self), next.load(as: State.self), arguments[0].load(as: A.self), arguments[1].load(as: B.self),
+        arguments[2].load(as: C.self)))
+  }
+}

@@ -1,0 +1,79 @@
+import DistCheckJSON
+
+/// Which leaves of the state the replies have had. Structs and maps are no leaves, and everything else is one.
+/// The fields of a collection's elements, and of a payload, are further leaves.
+final class LeafCoverage {
+  private let decoder: PlainDecoder
+  private let isLeaf: Bool
+  /// As in the decoder, but only those that have leaves.
+  private let parts: [LeafCoverage?]
+  let count: Int
+  @exclusivity(unchecked) private var isSeen: Bool = false
+  @exclusivity(unchecked) private(set) var seen: Int = 0
+
+  /// - Parameter isContent: Whether the container of this value already counts as its leaf.
+  init(_ whole: PlainDecoder, isContent: Bool = false) {
+    decoder = sequence(first: whole) { $0.parts[0] }.first { $0.form != .hidden }!
+    let isBranch = decoder.form == .record || decoder.form == .map
+    isLeaf = !isBranch && !isContent
+    parts = decoder.parts.map { $0.map { LeafCoverage($0, isContent: !isBranch) }.flatMap { $0.count > 0 ? $0 : nil } }
+    count = parts.reduce(isLeaf ? 1 : 0) { $0 + ($1?.count ?? 0) }
+  }
+
+  func note(_ value: Int, of reply: Reply) {
+    guard seen < count else { return }
+    if isLeaf, !isSeen { isSeen = reply.saysSomething(value) }
+    switch decoder.form {
+    case .record, .map:
+      let isArray = reply.kind(value) == .array
+      for (position, child) in reply.children(value).enumerated() {
+        guard let index = isArray ? position : decoder.index(of: child, reply), index < parts.count else { continue }
+        parts[index]?.note(isArray ? child : child + 1, of: reply)
+      }
+      for key in decoder.impliedKeys(in: value, of: reply) { parts[key]?.noteAbsence() }
+    case .list, .subset: for element in reply.children(value) { parts[0]?.note(element, of: reply) }
+    case .enumeration where decoder.isOptional:
+      for part in parts where reply.kind(value) != .null { part?.note(value, of: reply) }
+    case .enumeration:
+      guard let tag = reply.member("case", of: value).flatMap({ decoder.index(of: $0, reply) }), let part = parts[tag],
+        let payload = part.decoder.form == .record ? value : reply.member("value", of: value)
+      else { break }
+      part.note(payload, of: reply)
+    default: break
+    }
+    recount()
+  }
+
+  private func noteAbsence() {
+    if isLeaf { isSeen = true } else { for part in parts { part?.noteAbsence() } }
+    recount()
+  }
+
+  func formUnion(_ other: LeafCoverage) {
+    isSeen = isSeen || other.isSeen
+    for case (let own?, let theirs?) in zip(parts, other.parts) { own.formUnion(theirs) }
+    recount()
+  }
+
+  private func recount() { seen = parts.reduce(isSeen ? 1 : 0) { $0 + ($1?.seen ?? 0) } }
+
+  /// The fields with a leaf that was seen.
+  var seenFields: [String] { zip(decoder.names, parts).filter { $1?.seen ?? 0 > 0 }.map(\.0) }
+
+  /// The paths of the largest parts without a leaf that was seen: `.node[*].vote`.
+  var unseen: [String] {
+    let all: [[String]] = parts.map { part in
+      part.map { $0.seen == 0 && (decoder.form != .enumeration || !decoder.isOptional) ? [""] : $0.unseen } ?? []
+    }
+    switch decoder.form {
+    case .map:
+      let common = all.first?.filter { path in all.allSatisfy { $0.contains(path) } } ?? []
+      return common.map { "[*]" + $0 }
+        + zip(decoder.names, all).flatMap { key, paths in paths.filter { !common.contains($0) }.map { "[\(key)]" + $0 }
+        }
+    case .list, .subset: return all[0].map { "[*]" + $0 }
+    default:
+      return zip(decoder.names, all).flatMap { name, paths in paths.map { decoder.isOptional ? $0 : ".\(name)\($0)" } }
+    }
+  }
+}

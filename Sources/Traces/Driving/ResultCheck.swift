@@ -1,0 +1,86 @@
+import DistCheckKernel
+import DistCheckMessages
+import DistCheckReporting
+import DistCheckRuntime
+
+/// Compares the `result` of a reply with what the specification `Returns`.
+final class ResultCheck {
+  private var declared: [UInt64: (result: ActionResult, decoders: [PlainDecoder])] = [:]
+  private let reply: Reply
+  private let coverage: Coverage
+  private let request: Reply = Reply()
+  private var arguments: [UnsafeMutableRawPointer] = []
+  private var evaluate: ActionResult.Evaluation?
+  private var reported: JSON = .null
+  /// The differences in the last step that did not agree.
+  private var differences: [DriveReport.Difference] = []
+
+  init(_ system: TransitionSystem, _ reply: Reply, _ coverage: Coverage) throws(Halt) {
+    self.reply = reply
+    self.coverage = coverage
+    for result in system.results {
+      let decoders = result.parameters.compactMap(system.describeParameter).map { PlainDecoder($0.layout) }
+      guard decoders.count == result.parameters.count else {
+        throw Self.mistake(result, "a parameter has no finite type")
+      }
+      guard system.isThin || system.actions.contains(where: { $0.name == result.action }) else {
+        throw Self.mistake(result, "the actions are \(system.actionNames.joined(separator: ", "))")
+      }
+      guard declared.updateValue((result, decoders), forKey: fnv1a(result.action.utf8)) == nil else {
+        throw Self.mistake(result, "it is declared twice")
+      }
+    }
+  }
+
+  deinit { for argument in arguments { argument.deallocate() } }
+
+  private static func mistake(_ result: ActionResult, _ reason: String) -> Halt {
+    .failed(.init(code: Status.notASpecification.rawValue, message: "Returns(\"\(result.action)\"): \(reason)"))
+  }
+
+  /// Prepares `agrees` for the step that the code has taken.
+  ///
+  /// - Returns: Whether there is something to compare.
+  func expect(_ step: Step) throws(Halt) -> Bool {
+    guard let (result, decoders) = declared[step.actionHash] else {
+      if reply.fields.result != nil {
+        coverage.unchecked =
+          coverage.unchecked ?? "\(step.action) has a result, and the specification has no Returns for it"
+      }
+      return false
+    }
+    guard step.arguments.count >= decoders.count else {
+      throw Self.mistake(result, "\(step.title) has too few arguments")
+    }
+    for argument in arguments { argument.deallocate() }
+    arguments = decoders.map { .allocate(byteCount: $0.size, alignment: 16) }
+    try step.request.withUnsafeBufferPointer { line throws(Halt) in
+      try request.read(UnsafeRawBufferPointer(line))
+      for (index, value) in zip(decoders.indices, request.children(request.member("args", of: 0)!)) {
+        arguments[index].initializeMemory(as: UInt8.self, repeating: 0, count: decoders[index].size)
+        do throws(PlainDecoder.Failure) {
+          try decoders[index].decode(value, of: request, to: arguments[index], isNew: true)
+        } catch { throw Self.mistake(result, "in \(step.title), \(error.reason)") }
+      }
+    }
+    evaluate = result.value
+    reported = reply.fields.result.map(reply.json) ?? .null
+    coverage.results += 1
+    return true
+  }
+
+  /// Runs code of the specification, which may trap.
+  func agrees(_ before: UnsafeRawPointer, _ after: UnsafeRawPointer) -> Bool {
+    let expected = evaluate!(before, after, arguments.map { UnsafeRawPointer($0) })
+    let found = expected.differences(from: reported, at: "result", isWhole: true)
+    if !found.isEmpty { differences = found }
+    return found.isEmpty
+  }
+
+  func difference(after step: Step, trace: Report.Trace?) -> Halt {
+    var finding = Finding(.difference, "the code differs in the result of \(step.title)")
+    finding.differences = Array(differences.prefix(20))
+    finding.trace = trace
+    return .found(finding)
+  }
+}

@@ -1,0 +1,40 @@
+import DistCheckRuntime
+import DistCheckSystem
+
+/// The weights of steps in one walk (Groce et al., Swarm Testing, 2012).
+///
+/// A deep bug needs a system that makes progress between its disturbances, and nobody knows the right mixture. So each
+/// walk draws its own. Faults are rare in most walks. Time-outs and requests disturb too, but nothing marks them.
+/// They need no cause, so the actions that can begin a run stand for them, and are rare in half of the walks.
+struct SwarmWeights {
+  private let salt: UInt64
+  private let given: [String: Double]
+  /// Over how many powers of ten the weights of the actions are spread.
+  private let spread: Double
+  private let sparesFaults: Bool
+  private let rareActions: Set<UInt64>
+  /// For how many steps the walk holds back a third of the steps, as a slow link does; nil if it does not.
+  private let period: Int?
+  private var known: [(key: UInt64, weight: Double)] = []
+
+  init(_ random: inout RandomSource, given: [String: Double], firstSteps: [Step]) {
+    self.given = given
+    salt = random.next()
+    spread = [0.5, 1, 2, 3][random.below(4)]
+    sparesFaults = random.below(4) > 0
+    rareActions = random.below(2) == 0 ? Set(firstSteps.map(\.actionHash)) : []
+    period = random.below(2) == 0 ? 8 + random.below(40) : nil
+  }
+
+  mutating func weight(of step: Step, at position: Int) -> Double {
+    let key = step.actionHash &+ (step.isFault ? 1 : 0)
+    let index = known.firstIndex { $0.key == key } ?? known.count
+    if index == known.count {
+      let share = Double(hash(salt ^ key) >> 11) * 0x1p-53
+      let isRare = step.isFault && sparesFaults || rareActions.contains(step.actionHash)
+      known.append((key, given[step.action] ?? pow(10, isRare ? -0.5 - spread / 2 - 2 * share : -spread * share)))
+    }
+    let isHeld = period.map { hash(mix(salt, UInt64(position / $0)) ^ step.hash) % 3 == 0 } ?? false
+    return known[index].weight / (isHeld ? 32 : 1)
+  }
+}
