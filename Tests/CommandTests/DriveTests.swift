@@ -70,13 +70,36 @@ import Testing
   @Test(arguments: [
     ("sys.exit(3)", "died"), ("time.sleep(600)", "hangs"), ("sys.stdout.write('x' * 20_000_000)", "malformed"),
     ("print('hello')", "malformed"), ("reply = {'stat': s}", "malformed"), ("reply = {'error': 'full'}", "error"),
-    ("reply = {'refused': True}", "refused"), ("reply['action'] = 'Expire'", "forbidden"),
+    ("reply = {'error': ''}", "error"), ("reply = {'refused': True}", "refused"),
+    ("reply['action'] = 'Expire'", "forbidden"),
   ]) func aBadDriverIsOneFinding(line: String, kind: String) async throws {
     let (code, report) = try await drive(
       "if action == 'Ask': print('last words', file=sys.stderr, flush=True); \(line)")
     #expect(
       code == 12 && report["finding"]["kind"].string == kind
         && report["finding"]["standardError"].array.last == "last words", "\(report)")
+  }
+
+  @Test func anExitStatusIsBlamedOnOneRun() async throws {
+    let race =
+      "if action == 'Grant': import atexit; atexit.register(lambda: (print('RACE', file=sys.stderr), os._exit(66)))"
+    let (code, report) = try await drive(race, "--walks 0 --seed 1 --save saved")
+    #expect(code == 12 && report["finding"]["standardError"].array == ["RACE"], "\(report)")
+    #expect(try await drive(race, "--replay saved").code == 12)
+    #expect(try await drive("", "--replay saved").code == 0)
+  }
+
+  @Test func aListedStepIsAskedAndSavedWithAllItsDigits() async throws {
+    let large = "reply['steps'] = [{'action': 'Get', 'args': [2**64 - 3]}]; reply['error'] = 'hit' * (c == 2**64 - 3)"
+    for options in ["--save saved", "--replay saved"] {
+      #expect(try await drive(large, options).report["finding"]["kind"] == "error")
+    }
+  }
+
+  @Test func weights() async throws {
+    let report = try await drive("", "--max-states 1 --walks 5 --weight Release=0").report
+    #expect(report["actions"].array.first { $0["name"] == "Release" }?["taken"].integer ?? 99 < 5, "\(report)")
+    for weight in ["Relese=1", "Release=-1"] { #expect(try await drive("", "--weight \(weight)").code == 64) }
   }
 
   @Test func silenceIsNoAgreement() async throws { #expect(try await drive("reply = {}").code == 65) }
@@ -176,8 +199,9 @@ import Testing
       #expect(try await workspace.run("verify", "net.swift", "log").code == code)
     }
     for (more, code) in [
-      ("{}", 0), ("{'refuses': True}", 12), ("{'state': {'sent': {}, 'net': [{}] * len(net)} if net else {}}", 65),
-      ("{'steps': [{'action': 'Tick', 'args': [0]}], 'refused': False, 'state': {'sent': [3 * bool(action), 0]}}", 20),
+      ("{}", 0), ("{'refuses': True}", 12),
+      ("{'partial': True, 'state': {'sent': {}, 'net': [{}] * len(net)} if net else {}}", 65),
+      ("{'steps': [{'action': 'Tick', 'args': [0]}], 'refused': False, 'state': {'sent': [3 * bool(action), 0]}}", 12),
     ] {
       let outcome = try await workspace.run(
         "drive", "net.swift", "--walks", "30", "--seed", "1", "--", "python3", "net.py", more)

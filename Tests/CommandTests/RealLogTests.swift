@@ -163,8 +163,8 @@ import Testing
 
   @Test(
     arguments: [
-      (["Take a t=1"], ["Open b t=2"], 0, "the times order nothing, since the mapping has no skew"),
-      (["Take a receives=x"], ["Open b"], 0, "no line sends 1 of the messages that are received"),
+      (["Take a t=1"], ["Open b t=2"], 20, "the times order nothing, since the mapping has no skew"),
+      (["Take a receives=x"], ["Open b"], 20, "no line sends 1 of the messages that are received"),
       (["Take a sends=x"], ["Open b"], 0, "no line receives 1 of the messages that are sent: x at a:1"),
       (
         [#"Give a clock={"a":2}"#, #"Take a clock={"a":1}"#], [#"Open b clock={"b":1}"#], 0,
@@ -185,7 +185,7 @@ import Testing
         "a is 1 in another line too"
       ),
       (
-        [#"Take a clock={"a":1,"z":1}"#], [#"Open b clock={"b":1}"#], 0,
+        [#"Take a clock={"a":1,"z":1}"#], [#"Open b clock={"b":1}"#], 20,
         "name no process with a line, and order nothing: z"
       ),
       (
@@ -268,7 +268,13 @@ import Testing
     arguments: [
       ("event=Take node=a\nevent=Take node=b body: {\"a\":1}", 12),
       ("event=Take node=a\npath=\"C:\\\" event=Take node=b x=\"y\"", 65),
-      ("event,node,t\nTake,a,1\nTake;b;2", 65),
+      ("event,node,t\nTake,a,1\nTake;b;2", 65), ("event,node,t\nTake,a,1\nTake", 65),
+      (String(repeating: #"12:00 got "{\"event\":\"Take\",\"node\":\"a\"}""#, count: 2), 12),
+      ("web | " + take + take, 65), ("[\(take)", 20), ("[\(take),\n\(take.dropLast()),\n\(take),\n\(take)]", 65),
+      (take + String(repeating: "\n File \"x\"", count: 1100) + "\n{ event: 'Take', node: 'b' }", 65),
+      (#"{"result":{"resourceSpans":[{"scopeSpans":[{"spans":[\#(takeRecord),\#(takeRecord)]}]}]}}"#, 12),
+      (jaeger(second: "Take", parent: 1), 12), (jaeger(second: "Give", parent: 1), 0),
+      (jaeger(second: "Give", parent: 7), 20),
       ("{\"event\":\"Take\",\"node\":\"a\"}\n{'event': 'Take', 'node': 'b'}", 65),
       (
         "restarted\n" + String(repeating: #"{"log":"event=Take node=a\n","stream":"stdout","time":"1"}\#n"#, count: 2),
@@ -284,6 +290,22 @@ import Testing
     #expect(outcome.code == code, "\(outcome.output)\(outcome.errors)")
   }
 
+  /// The second span stands first.
+  private static func jaeger(second: String, parent: Int) -> String {
+    let spans = [(2, second, #"[{"traceID":"t","spanID":"\#(parent)"}]"#), (1, "Take", "null")].map {
+      #"{"traceID":"t","spanID":"\#($0)","operationName":"x","processID":"p","startTime":\#($0),"references":\#($2),"tags":[{"key":"event","value":"\#($1)"}]}"#
+    }
+    return
+      #"{\#n"data":[{"spans":[\#(spans.joined(separator: ",\n"))],"processes":{"p":{"serviceName":"s","tags":[{"key":"node","value":"a"}]}}}]}"#
+  }
+
+  @Test func aLogThatOutgrowsItsMemoryIsInconclusive() async throws {
+    try write("a", (0..<100_000).map { "\($0 % 2 == 0 ? "Take" : "Give") a" })
+    let outcome = try await verify("a --strategy depth --memory 16M -D nodes=5")
+    #expect(outcome.code == 20 && outcome.output.contains("see --memory"), "\(outcome)")
+  }
+
+  private static let take = #"{"event":"Take","node":"a"}"#
   private static let takeRecord = #"{"body":{"stringValue":"{\"event\":\"Take\",\"node\":\"a\"}"}}"#
 
   @Test func spansAreOrderedByTheirParents() async throws {

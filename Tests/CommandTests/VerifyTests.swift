@@ -244,7 +244,8 @@ import Testing
   @Test func truncated() async throws {
     try write("l.ndjson", [Self.good[0], String(Self.good[1].dropLast(5))], ending: "")
     let outcome = try await verify("l.ndjson")
-    #expect(outcome.code == 0)
+    #expect(outcome.code == 20 && outcome.output.contains("--allow cut-off"))
+    #expect(try await verify("l.ndjson --allow cut-off").code == 0)
     #expect(outcome.output.contains("line 2 was left out, since the last line is cut off: "), "\(outcome.output)")
   }
 

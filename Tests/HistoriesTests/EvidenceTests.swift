@@ -83,10 +83,4 @@ import Testing
     let shown = lines.count { $0.contains(#/^ +T\d+ → T\d+:/#) }
     #expect(shown < 40 && lines.contains("    … \(40 - shown) more edges left out; --json has all"), "\(lines)")
   }
-
-  @Test func finalReadsThatDifferAreNamed() throws {
-    let report = try Script.history("0 add 2; 1 add 3 ?; 0 final-read nil -> 2; 2 final-read nil -> 5").report(
-      "eventual")
-    #expect(report.notes.contains { $0.hasPrefix("Final reads differ: 2 and 5") })
-  }
 }

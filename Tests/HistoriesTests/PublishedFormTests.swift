@@ -38,6 +38,22 @@ import Testing
     #expect(try RecordedHistory(parsing: text).answer("linearizable") == answer)
   }
 
+  @Test(arguments: [
+    #"{"Read":{"variable":A,"version":null}},{"Write":{"variable":B,"version":0}}"#, #"["r",A,0],["w",B,1]"#,
+    #"{"write":false,"variable":A,"value":0,"success":true},{"write":true,"variable":B,"value":1,"success":true}"#,
+  ]) func dbcopJSON(events: String) throws {
+    let sessions = [("1", "2"), ("2", "1")].map {
+      #"[{"events":[\#(events.replacing("A", with: $0).replacing("B", with: $1))],"committed":true}]"#
+    }
+    let text = "{\n\"params\":{},\n\"data\":[\(sessions.joined(separator: ",\n"))]}"
+    let history = try RecordedHistory(parsing: text)
+    #expect(history.answer("snapshot-isolation") == "holds" && history.answer("serializable") == "violated")
+    #expect(try RecordedHistory(parsing: "[\n\(sessions.joined(separator: ","))]").answer("serializable") == "violated")
+    for damaged in [text + text, text.replacing("committed", with: "done")] {
+      #expect(throws: LogError.self) { try RecordedHistory(parsing: damaged) }
+    }
+  }
+
   @Test func dbcop() throws {
     func words(_ numbers: UInt8...) -> [UInt8] { numbers.flatMap { [$0, 0, 0, 0, 0, 0, 0, 0] } }
     func session(reads: UInt8, writes: UInt8) -> [UInt8] {
@@ -72,7 +88,7 @@ import Testing
   }
 
   /// Go writes all fields of a reply, though only a `cas` sets `Ok`.
-  @Test(arguments: [(1, false, "holds"), (2, false, "violated"), (2, true, "holds")])
+  @Test(arguments: [(1, false, "violated"), (1, true, "holds"), (2, false, "violated"), (2, true, "holds")])
   func zeroValues(read: Int, isUnknown: Bool, answer: String) throws {
     let text = [("write", "1"), ("cas", "[1,2]"), ("read", "0")].enumerated().map {
       """

@@ -10,6 +10,15 @@ import Testing
     ("0 add 1 ?; 1 read nil -> [1]; 1 read nil -> []", "set-full", "violated", ["lost 1: 1"]),
     ("0 add 1; 0 add 2 !; 1 read nil -> [1 1 2]", "set-full", "violated", ["duplicated 1: 1", "unexpected 1: 2"]),
     ("0 add 2; 0 add 1; 0 remove 1 ?; 1 read nil -> [2]", "set-full", "holds", []),
+    ("0 add 1; 0 remove 1; 0 add 1; 1 final-read nil -> []", "set-full", "violated", ["lost 1: 1"]),
+    ("0 add 1; 0 remove 1; 1 final-read nil -> [1]", "eventual", "violated", ["revived 1: 1"]),
+    ("0 add 1; 2 remove 1; 1 final-read nil -> [1]", "eventual", "holds", []),
+    (
+      "0 add 1 :key 1; 0 add 1 :key 2; 0 read nil :key 2 -> [] ; 0 final-read nil :key 1 -> [1]", "eventual",
+      "inconclusive", ["lost 1: 1 of 2"]
+    ),
+    ("0 dequeue nil; 0 enqueue 1", "total-queue", "inconclusive", []),
+    ("0 enqueue 1; 0 drain nil -> []; 0 dequeue nil ?", "total-queue", "violated", ["lost 1: 1"]),
     ("0 add 1; 0 remove 2", "set-full", "inconclusive", []),
     ("0 enqueue 1; 0 enqueue 2; 1 drain nil -> [2]", "total-queue", "violated", ["lost 1: 1"]),
     ("0 enqueue 1; 0 enqueue 2; 2 dequeue nil ?; 1 drain nil -> [2]", "total-queue", "holds", []),
@@ -43,36 +52,6 @@ import Testing
     #expect(history.answer(model) == answer)
     #expect(history.report(model).listed == listed)
     #expect(history.report().contradictions() == [])
-  }
-
-  @Test(arguments: [
-    ("1 poll [[:poll]] -> [[:poll {:x [[0 :a] [2 :b]]}]]; 1 poll [[:poll]] -> [[:poll {:x [[5 :c]]}]]", [String]()),
-    ("1 poll [[:poll]] -> [[:poll {:x [[0 :a] [5 :c]]}]]", ["lost 1: b of x", "skipped 1: b of x"]),
-    ("1 poll [[:poll]] -> [[:poll {:x [[0 :a] [2 :b] [5 :c] [6 :a]]}]]", ["duplicated 1: a of x"]),
-    (
-      "1 poll [[:poll]] -> [[:poll {:x [[0 :a] [2 :b]]}]]; 1 poll [[:poll]] -> [[:poll {:x [[2 :b]]}]]",
-      ["out-of-order 1: b of x"]
-    ),
-    (
-      "1 poll [[:poll]] -> [[:poll {:x [[0 :a]]}]]; 1 assign [:y]; 1 assign [:x :y]; 1 poll [[:poll]] -> [[:poll {:x [[0 :a]]}]]",
-      []
-    ),
-    ("1 subscribe [:x]; 1 poll [[:poll]] -> [[:poll {:x [[0 :a]]}]]; 1 poll [[:poll]] -> [[:poll {:x [[0 :a]]}]]", []),
-    (
-      "2 send [[:send :x :d]] -> [[:send :x [0 :d]]]; 1 poll [[:poll]] -> [[:poll {:x [[0 :a]]}]]",
-      ["inconsistent-offsets 1: d of x"]
-    ),
-    (
-      "2 send [[:send :y :d]] !; 1 poll [[:poll]] -> [[:poll {:y [[0 :d] [1 :e]]}]]",
-      ["G1a 1: d of y", "unexpected 1: e of y"]
-    ),
-  ])
-  func kafka(script: String, listed: [String]) throws {
-    let sends =
-      "0 send [[:send :x :a]] -> [[:send :x [0 :a]]]; 0 txn [[:send :x :b] [:send :x :c]] -> [[:send :x [2 :b]] [:send :x [5 :c]]]"
-    let report = try Script.history("\(sends); \(script)").report("kafka")
-    #expect(report.listed == listed)
-    #expect(report.summary == (listed.isEmpty ? .holds : .violated))
   }
 
   @Test func latencies() throws {

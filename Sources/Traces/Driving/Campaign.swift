@@ -153,10 +153,10 @@ package final class Campaign {
     else { return }
     let text =
       "\(counted(plan.steps.count - session.run.steps.count, "step")) could not be taken, first step \(index + 1), \(plan.steps[index].title)"
-    // Not to list the failing step is how a thin driver refuses it.
+    // To list the failing step no longer is how a thin driver refuses it.
     let isRefused =
-      session.judge is ThinJudge && index > 0 && index == plan.steps.count - 1 && session.coverage.endings.isEmpty
-      && session.coverage.actions.contains { $0.name == plan.steps[index].action }
+      index == plan.steps.count - 1 && session.coverage.endings.isEmpty
+      && (session.judge as? ThinJudge)?.hasListed(plan.steps[index]) == true
     guard isRefused else { return report.stopReason = text }
     report.notes.append("the driver no longer lists the last step, \(plan.steps[index].title)")
   }

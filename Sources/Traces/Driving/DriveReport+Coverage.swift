@@ -39,7 +39,9 @@ extension DriveReport {
     addNotes(all, system, judge, isReplay: isReplay)
     if !hidden.isEmpty { notes.append("hidden, and never asked: \(hidden.joined(separator: ", "))") }
     stopReason = stopReason ?? all.lazy.compactMap(\.unchecked).first
-    if isMapped, !system.results.isEmpty { notes.append("the mapping reads the replies, so Returns was not used") }
+    if isMapped, !system.results.isEmpty {
+      stopReason = stopReason ?? "the mapping reads the replies, so Returns was not checked"
+    }
     guard stopReason == nil else { return }
     if steps == 0 && !isReplay {
       stopReason = "no step could be asked"

@@ -196,7 +196,7 @@ package final class DriverProcess: DriverConnection {
     let ending = end(grace: max(limit ?? .zero, .seconds(5)), isPatient: true)
     var finding: Finding
     if let ending, ending != .exited(0) {
-      finding = Finding(.died, "the driver ends with \(ending.text) when its input is closed")
+      finding = Finding(.died, "the driver ends with \(ending.text) when its input is closed, and not with 0")
     } else if lastOutput.split(separator: 10).contains(where: Self.isReply) {
       finding = Finding(malformed: "it writes a reply for which there is no request")
     } else {
@@ -210,7 +210,8 @@ package final class DriverProcess: DriverConnection {
   /// Other last words, such as the `PASS` of a test runner, claim nothing.
   private static func isReply(_ line: ArraySlice<UInt8>) -> Bool {
     let reply = Reply()
-    return line.withUnsafeBytes { (try? reply.read($0)) != nil } && reply.fields.error ?? reply.fields.state != nil
+    return line.withUnsafeBytes { (try? reply.read($0)) != nil }
+      && [reply.fields.error, reply.fields.state, reply.fields.refused, reply.fields.result].contains { $0 != nil }
   }
 
   @discardableResult package func close() -> (errors: [String], surplus: String?) {

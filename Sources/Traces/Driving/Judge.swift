@@ -97,7 +97,7 @@ final class Coverage {
   func noteFields(of reply: Reply) {
     guard let state = reply.fields.state, reply.kind(state) == .object else { return }
     leaves.note(state, of: reply)
-    for key in reply.children(state) where reply.saysSomething(key + 1) {
+    for key in reply.children(state) where reply.saysSomething(key + 1) && !leaves.isUnseen(key, of: reply) {
       note(field: fnv1a(reply.source(key)), reply.string(key))
     }
   }

@@ -44,6 +44,9 @@ final class LeafCoverage {
     recount()
   }
 
+  /// Whether a key names a field of which no leaf was seen.
+  func isUnseen(_ key: Int, of reply: Reply) -> Bool { decoder.index(of: key, reply).flatMap { parts[$0] }?.seen == 0 }
+
   private func noteAbsence() {
     if isLeaf { isSeen = true } else { for part in parts { part?.noteAbsence() } }
     recount()

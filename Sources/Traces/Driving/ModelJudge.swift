@@ -234,7 +234,9 @@ final class ModelJudge: Judge {
       }
       coverage.actions[action].refused += 1
       if mapping == nil, try !advance(stateAlone) { throw difference(after: "refusing \(step.title)", then: step) }
-      if let follower, reply.fields.lines != nil { try followLines(by: follower, asked: []) }
+      if let follower, reply.fields.lines ?? reply.fields.state ?? reply.fields.other != nil {
+        try followLines(by: follower, asked: [[]])
+      }
     } else if let follower {
       try followLines(by: follower, asked: usual[action].alternatives)
     } else {
@@ -252,7 +254,7 @@ final class ModelJudge: Judge {
   /// - Parameter named: The step that the code has taken in place of the one that was asked.
   private func followStep(_ action: Int, named: Step?) throws(Halt) {
     let taken = named ?? asked
-    let hasResult = try results.expect(taken)
+    let hasResult = try results.expect(taken, asked: asked)
     if named == nil, !hasHidden, !hasResult, try advance(usual[action]) { return }
     var bare = Observation()
     bare.alternatives = named == nil ? usual[action].alternatives : try patterns(of: taken)
@@ -285,6 +287,9 @@ final class ModelJudge: Judge {
 
   private func followLines(by follower: LogFollower, asked pattern: [[StepPattern]]) throws(Halt) {
     guard reply.fields.lines.map(reply.kind) ?? .array == .array else { throw .malformed("\"lines\" is no array") }
+    if reply.fields.lines != nil, reply.fields.state != nil {
+      coverage.unchecked = "the mapping reads only \"lines\", and not the \"state\" beside them"
+    }
     let record = LogRecord()
     for line in reply.fields.lines.map({ Array(reply.children($0)) }) ?? [0] {
       do {
@@ -294,7 +299,9 @@ final class ModelJudge: Judge {
       var read: Observation?
       do { read = try follower.read(record)?.observation } catch { throw Self.halt(error) }
       guard var observation = read ?? (line == 0 ? Observation() : nil) else { continue }
-      if line == 0, observation.alternatives.isEmpty { observation.alternatives = pattern }
+      if line == 0, observation.alternatives.isEmpty || reply.fields.refused != nil {
+        observation.alternatives = pattern
+      }
       for name in observation.fields.map(\.name) + observation.parameters.map(\.name) {
         coverage.note(field: fnv1a(name.utf8), name)
       }

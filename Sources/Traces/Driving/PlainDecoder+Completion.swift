@@ -1,6 +1,37 @@
 import DistCheckJSON
+import DistCheckSystem
 
+// What a reply says by leaving something out.
 extension PlainDecoder {
+  /// The keys that the JSON of a map lacks, where that says something.
+  func impliedKeys(in value: Int, of reply: Reply) -> [Int] {
+    guard form == .map, isImplied, reply.fields.partial == nil, reply.kind(value) != .array else { return [] }
+    let present = Set(reply.children(value).lazy.compactMap { self.index(of: $0, reply) })
+    return parts.indices.filter { !present.contains($0) }
+  }
+
+  /// The path of a key that a map of plain values lacks, although its value is no longer the initial one.
+  func lostKey(in value: Int, of reply: Reply, _ current: UnsafeRawPointer, initial: UnsafeRawPointer) -> String? {
+    guard form == .record || form == .map || form == .hidden, memcmp(current, initial, size) != 0 else { return nil }
+    if form == .hidden {
+      return parts[0]!.lostKey(in: value, of: reply, current + offsets[0], initial: initial + offsets[0])
+    }
+    let isArray = reply.kind(value) == .array
+    var present: [Int] = []
+    for child in reply.children(value) {
+      guard let index = isArray ? present.count : index(of: child, reply) else { continue }
+      present.append(index)
+      let inner = parts[index]!.lostKey(
+        in: isArray ? child : child + 1, of: reply, current + offsets[index], initial: initial + offsets[index])
+      if let inner { return (form == .map ? "[\(names[index])]" : ".\(names[index])") + inner }
+    }
+    guard form == .map, present.count < parts.count, !canBeEmpty, !isStruct else { return nil }
+    let lost = parts.indices.first {
+      !present.contains($0) && memcmp(current + offsets[$0], initial + offsets[$0], parts[$0]!.size) != 0
+    }
+    return lost.map { "[\(names[$0])]" }
+  }
+
   /// Spells out what JSON only implies: the keys that a map lacks, and an empty collection for `null`.
   ///
   /// - Parameters:
@@ -32,6 +63,8 @@ extension PlainDecoder {
       return complete(parts.firstIndex { $0 != nil }!, json, initial)
     case (.enumeration, .object):
       guard let tag = json["case"].string.flatMap(names.firstIndex) else { return json }
+      let own = parts[tag]?.form == .record ? parts[tag]!.names : ["value"]
+      let json = JSON.object(json.members.filter { !$0.value.isNull || own.contains($0.key) })
       return parts[tag]?.form == .record
         ? complete(tag, json) : json.replacing("value", by: complete(tag, json["value"]))
     default: return json

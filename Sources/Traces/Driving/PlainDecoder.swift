@@ -76,9 +76,9 @@ final class PlainDecoder {
   }
 
   /// Whether a map says something of such a value by lacking it. Drivers leave out the structs of idle processes.
-  var isImplied: Bool {
-    form == .map || form == .hidden ? parts.first??.isImplied ?? true : canBeEmpty || hasDefaults && form != .record
-  }
+  var isImplied: Bool { canBeEmpty || hasDefaults && !isStruct }
+
+  var isStruct: Bool { form == .map || form == .hidden ? parts.first??.isStruct ?? false : form == .record }
 
   private func empty(_ target: UnsafeMutableRawPointer) {
     switch layout.kind {
@@ -94,13 +94,6 @@ final class PlainDecoder {
         enumeration.inject(target, parts.firstIndex { $0 == nil }!)
       }
     }
-  }
-
-  /// The keys that the JSON of a map lacks, where that says something.
-  func impliedKeys(in value: Int, of reply: Reply) -> [Int] {
-    guard form == .map, isImplied, reply.fields.partial == nil, reply.kind(value) != .array else { return [] }
-    let present = Set(reply.children(value).lazy.compactMap { self.index(of: $0, reply) })
-    return parts.indices.filter { !present.contains($0) }
   }
 
   /// - Parameter isNew: Whether there is no earlier value, so that nothing may be left out.
@@ -161,7 +154,7 @@ final class PlainDecoder {
     }
     guard range ~= number else {
       throw Failure(
-        reason: "\(number) is not in \(range)", isTooLarge: number > range.upperBound && layout.identity == nil)
+        reason: "\(number) is not in \(range)", isTooLarge: layout.identity == nil)
     }
     return form == .integer ? number : number - range.lowerBound
   }
@@ -180,6 +173,8 @@ final class PlainDecoder {
       count += 1
     }
     for child in reply.children(value) where !isPayload || !reply.isText(child, "case") {
+      // A serializer may write the fields of the other cases as null.
+      if isPayload, reply.kind(child + 1) == .null, index(of: child, reply) == nil { continue }
       guard let index = isArray ? count : index(of: child, reply), index < parts.count else {
         throw Failure(
           reason: isArray

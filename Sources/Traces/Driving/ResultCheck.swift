@@ -41,12 +41,16 @@ final class ResultCheck {
   /// Prepares `agrees` for the step that the code has taken.
   ///
   /// - Returns: Whether there is something to compare.
-  func expect(_ step: Step) throws(Halt) -> Bool {
+  func expect(_ step: Step, asked: Step) throws(Halt) -> Bool {
     guard let (result, decoders) = declared[step.actionHash] else {
       if reply.fields.result != nil {
         coverage.unchecked =
           coverage.unchecked ?? "\(step.action) has a result, and the specification has no Returns for it"
       }
+      return false
+    }
+    if step !== asked, step.arguments.count < decoders.count {
+      coverage.unchecked = "a reply names \(step.action) without the arguments that its Returns needs"
       return false
     }
     guard step.arguments.count >= decoders.count else {
@@ -60,7 +64,10 @@ final class ResultCheck {
         arguments[index].initializeMemory(as: UInt8.self, repeating: 0, count: decoders[index].size)
         do throws(PlainDecoder.Failure) {
           try decoders[index].decode(value, of: request, to: arguments[index], isNew: true)
-        } catch { throw Self.mistake(result, "in \(step.title), \(error.reason)") }
+        } catch {
+          let reason = "in \(step.title), \(error.reason)"
+          throw step === asked ? Self.mistake(result, reason) : .malformed(reason)
+        }
       }
     }
     evaluate = result.value

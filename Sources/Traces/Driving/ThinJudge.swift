@@ -31,6 +31,7 @@ final class ThinJudge: Judge {
   var stateHash: UInt64 { states.withUnsafeBufferPointer { hash($0.baseAddress! + $0.count - words, width: words) } }
   func willAsk() {}
   func canAsk(_ step: Step) -> Bool { offered.contains { $0.hash == step.hash } }
+  func hasListed(_ step: Step) -> Bool { known.values.contains { $0.hash == step.hash } }
   func options(into steps: inout [Step]) { steps += offered }
 
   func begin(initial: Int) throws(Halt) {
@@ -49,6 +50,9 @@ final class ThinJudge: Judge {
       throw .found(Finding(.refused, "the driver refuses \(step.title), which it has listed"))
     }
     let actual = try reply.step(insteadOf: step) ?? step
+    guard actionHashes.contains(actual.actionHash) else {
+      throw .malformed("it takes \(actual.title), but has never listed that action")
+    }
     for _ in 0..<words { states.append(states[states.count - words]) }
     do { try read() } catch {
       states.removeLast(words)
@@ -58,13 +62,14 @@ final class ThinJudge: Judge {
     notes.append(reply.notes)
     coverage.actions[actionHashes.firstIndex(of: step.actionHash)!].taken += 1
     coverage.noteFields(of: reply)
-    try check(resultOf: results.expect(actual) ? actual : nil)
+    try check(resultOf: results.expect(actual, asked: step) ? actual : nil)
   }
 
   private func read() throws(Halt) {
     guard reply.fields.hasSteps, reply.fields.steps.map(reply.kind) ?? .array == .array else {
       throw .malformed("with a thin specification, each reply needs the array \"steps\"")
     }
+    if reply.fields.refuses != nil { coverage.unchecked = "the driver lists its steps, so \"refuses\" has no meaning" }
     if known.count > 100_000 { known = [:] }
     offered.removeAll(keepingCapacity: true)
     if let steps = reply.fields.steps { for value in reply.children(steps) { offered.append(try step(value)) } }
@@ -75,6 +80,12 @@ final class ThinJudge: Judge {
       try states.withUnsafeMutableBufferPointer { all throws(PlainDecoder.Failure) in
         try decoder.decode(state, of: reply, to: all.baseAddress! + all.count - words)
         system.packing.clearUnusedPayloads(all.baseAddress! + all.count - words)
+        guard reply.fields.partial == nil,
+          let key = decoder.lostKey(
+            in: state, of: reply, all.baseAddress! + all.count - words, initial: all.baseAddress!)
+        else { return }
+        coverage.unchecked =
+          "a reply lacks \(key.dropFirst()), which cannot be nil; report all keys, or say \"partial\": true"
       }
     } catch {
       guard error.isTooLarge else { throw .malformed("state\(error.path): \(error.reason)") }
@@ -109,7 +120,7 @@ final class ThinJudge: Judge {
           broken = evaluating { predicates.indices.first { !holds($0, in: state, isFirst: isFirst) } }
           isWithin = evaluating { system.isWithinConstraint(state) }
           isRight = step == nil || evaluating { results.agrees(state - words, state) }
-          isStuck = isWithin && offered.isEmpty && !evaluating { system.mayStop(state) }
+          isStuck = isWithin && offered.allSatisfy(\.isFault) && !evaluating { system.mayStop(state) }
         }
       } catch { return error }
       return nil
@@ -123,7 +134,8 @@ final class ThinJudge: Judge {
     }
     if let step, !isRight { throw results.difference(after: step, trace: trace(then: nil)) }
     if isStuck {
-      var finding = Finding(.deadlock, "the code deadlocks: its driver lists no step")
+      var finding = Finding(
+        .deadlock, "the code deadlocks: its driver lists no step\(offered.isEmpty ? "" : " but faults")")
       finding.details = ["if the code may end in this state, say so in mayStop"]
       finding.trace = trace(then: nil)
       throw .found(finding)

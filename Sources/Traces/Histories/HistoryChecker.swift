@@ -97,7 +97,7 @@ final class HistoryChecker {
     }
     if history.type == .counter || history.type == .set, model.name == "eventual" {
       if history.finalReads > 0, case let list = anomalies(isStopped) {
-        return (list.undecided[model.name] ?? list.gap).map(Verdict.unknown) ?? .holds
+        return (list.undecided[model.name] ?? list.gap ?? history.missingFinalRead).map(Verdict.unknown) ?? .holds
       }
       if (0..<history.count).contains(where: { history.span($0).isFinal }) {
         return .unknown("no final read succeeded")
@@ -111,9 +111,11 @@ final class HistoryChecker {
     if history.hasUnorderedDrains, verdict.violation != nil {
       return .unknown("a drain returned a set, which does not say in which order it dequeued; record a list")
     }
-    guard model.name == "eventual", silence == nil, verdict.isHolding, history.finalReads == 0,
+    guard model.name == "eventual", silence == nil, verdict.isHolding,
+      history.finalReads == 0 || history.missingFinalRead != nil,
       !search(for: ConsistencyModel("regular"), isStopped).isHolding
     else { return verdict }
+    if history.finalReads > 0, let reason = history.missingFinalRead { return .unknown(reason) }
     openQuestions[model] = (Self.noFinalRead, false)
     return .unknown(Self.noFinalRead)
   }
@@ -172,7 +174,7 @@ final class HistoryChecker {
 extension RecordedHistory {
   /// How many reads are marked as final, and returned something.
   var finalReads: Int {
-    guard type == .counter || type == .set, case .operations(let operations) = content else {
+    guard type != .queue, case .operations(let operations) = content else {
       return (0..<count).count { span($0).isFinal && span($0).outcome == .ok }
     }
     return operations.count { $0.call == .read && $0.span.isFinal && $0.span.outcome == .ok }

@@ -18,7 +18,7 @@ extension LogReader {
         if splitter.open != nil { try giveUpObject(record) }
         if splitter.isInArray {
           _ = splitter.abandon()
-          pendingCutOff = cutOff("the array does not end", line: lines.number)
+          pendingCutOff = cutOff("the array does not end", line: lines.number + 1)
         }
         return nil
       }

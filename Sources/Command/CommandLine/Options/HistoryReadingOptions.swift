@@ -43,7 +43,7 @@ struct HistoryReadingOptions: ParsableArguments {
   @Option(
     name: .customLong("ignore-reply"), parsing: .singleValue,
     help: ArgumentHelp(
-      "The replies to this function only acknowledge it: add, remove or delete.", valueName: "function"))
+      "The replies to this function only acknowledge it.", valueName: "function"))
   var acknowledged: [String] = []
 
   @Option(
@@ -77,8 +77,8 @@ struct HistoryReadingOptions: ParsableArguments {
     for text in fields where Self.halves(text).flatMap({ ReadingOptions.Field(rawValue: $0.left) }) == nil {
       throw ValidationError("--field \(text): write FIELD=NAME, where FIELD is one of \(Self.fieldNames)")
     }
-    for name in acknowledged where !["add", "remove", "delete"].contains(name) {
-      throw ValidationError("--ignore-reply \(name): write add, remove or delete")
+    for name in acknowledged where !ReadingOptions.functionNames.contains(name) {
+      throw ValidationError("--ignore-reply \(name): is no function, such as add or remove")
     }
     let known = ReadingOptions.functionNames
     for text in functions where Self.halves(text).map({ object != nil || known.contains($0.right) }) != true {

@@ -24,6 +24,7 @@ final class EtcdStore: ExternalObject, @unchecked Sendable {
   private enum Refusal: String, CaseIterable {
     case compacted = "has been compacted"
     case future = "future rev"
+    case oldLease = "lease already exists"
     case noLease = "lease not found"
   }
 
@@ -70,7 +71,8 @@ final class EtcdStore: ExternalObject, @unchecked Sendable {
       if put["LeaseID"].whole != 0 { keysOfLeases[put["LeaseID"].whole, default: []].insert(put["Key"].text) }
     }
     if type == "leaseGrant" { _ = leaseNumbers.number(of: request["LeaseGrant"]["LeaseID"].whole) }
-    let steps = reply.map { branches[$0["Txn"]["Failure"] == true ? 1 : 0] } ?? Array(branches.joined())
+    let hasResults = reply?["Txn"].isNull == false
+    let steps = hasResults ? branches[reply!["Txn"]["Failure"] == true ? 1 : 0] : Array(branches.joined())
     let isAnswered = type != "compact" && type != "defragment" && reply?.error == ""
     hints.append(
       (
@@ -81,7 +83,7 @@ final class EtcdStore: ExternalObject, @unchecked Sendable {
       _ = snapshotNumbers.number(of: request["Range"]["Revision"].whole)
       hasVersions = hasVersions || reply["Range"]["KVs"].array.contains { $0["Version"].whole > 0 }
       lastRevision = max(lastRevision, reply["Revision"].whole)
-      if steps.contains(where: { $0["Type"] == "put-operation" && $0["Put"]["LeaseID"].whole == 0 })
+      if hasResults && steps.contains(where: { $0["Type"] == "put-operation" && $0["Put"]["LeaseID"].whole == 0 })
         || reply["Txn"]["Results"].array.contains(where: { $0["Deleted"].whole > 0 })
       {
         claimed.insert(reply["Revision"].whole)
@@ -141,7 +143,9 @@ final class EtcdStore: ExternalObject, @unchecked Sendable {
         return isRefused(.noLease)
       }
       fits = run(steps, on: &state, reply["Txn"]["Results"].array) && fails == (reply["Txn"]["Failure"] == true)
-    case "leaseGrant": maps.set(leaseNumbers[request["LeaseGrant"]["LeaseID"].whole]!, to: 1, in: &state.leases)
+    case "leaseGrant":
+      if has(lease: request["LeaseGrant"]["LeaseID"].whole, state) { return isRefused(.oldLease) }
+      maps.set(leaseNumbers[request["LeaseGrant"]["LeaseID"].whole]!, to: 1, in: &state.leases)
     case "leaseRevoke":
       let lease = request["LeaseRevoke"]["LeaseID"].whole
       guard has(lease: lease, state) else { return isRefused(.noLease) }
@@ -246,9 +250,9 @@ final class EtcdStore: ExternalObject, @unchecked Sendable {
 extension JSON {
   fileprivate var whole: Int { integer ?? 0 }
   fileprivate var text: String { string ?? "" }
-  fileprivate var error: String { self["ClientError"].text + self["Error"].text }
+  fileprivate var error: String { self["ClientError"].text + self["Error"].text + self["error"].text }
   /// A long value is recorded as its hash.
-  fileprivate var stored: String { self["Hash"].whole == 0 ? self["Value"].text : "hash \(self["Hash"])" }
+  fileprivate var stored: String { self["Hash"].whole == 0 ? string ?? self["Value"].text : "hash \(self["Hash"])" }
 }
 
 extension RecordedHistory {
@@ -263,7 +267,7 @@ extension RecordedHistory {
     }
     reading.initial = "empty"
     remarks.append(
-      "Watches are not checked."
+      "Watches are not checked, nor the revisions in replies to compact and defragment."
     )
   }
 }

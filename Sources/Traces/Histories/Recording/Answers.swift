@@ -11,12 +11,55 @@ struct Answers {
 
   private var replies: [Function: [(index: Int, reply: Reply)]] = [:]
 
+  /// For each function, the first reply that may be an answer, but has no known form.
+  private var strangers: [Function: String] = [:]
+  /// Whether a reply has fields that its function never sets, as in Go's structs.
+  var hasZeroValues: Bool = false
+
+  static let functions: Set<Function> = [.add, .remove, .delete, .cas, .acquire, .release]
+
+  mutating func read(
+    _ whole: EventText.Value, in event: EventText, to function: Function, _ operation: Operation, at index: Int,
+    _ names: Names
+  ) {
+    let effect = Effect(operation)
+    func isArgument(_ value: EventText.Value, _ number: Int32) -> Bool {
+      number < 0 ? event.kind(value) == .null : names[number] == event.shown(value)
+    }
+    let hasElement = function == .add || function == .remove
+    let repeats = hasElement && isArgument(whole, effect.value)
+    let reply = hasElement && !repeats ? HistoryBuilder.membership(event, whole)?.answer ?? whole : whole
+    if hasElement || function == .delete, let number = Int64(event.string(reply)) {
+      add(.number(number, repeatsArgument: repeats), to: function, at: index)
+    } else if event.kind(reply) == .boolean, !repeats {
+      if hasElement || function == .delete || event.isFalse(reply) {
+        add(.truth(!event.isFalse(reply)), to: function, at: index)
+      }
+    } else if function == .cas, let (old, new) = event.pair(reply) {
+      if !isArgument(old, effect.value) || !isArgument(new, effect.other) {
+        noteStranger(reply, in: event, to: function)
+      }
+    } else if !repeats,
+      (reply..<event.next(reply)).contains(where: event.isFalse)
+        || function == .cas && !hasZeroValues && event.integer(reply) == 0
+    {
+      noteStranger(reply, in: event, to: function)
+    }
+  }
+
+  mutating func noteStranger(_ reply: EventText.Value, in event: EventText, to function: Function) {
+    strangers[function] = strangers[function] ?? "\(event.shown(reply).prefix(60)) in line \(event.line)"
+  }
+
   mutating func add(_ reply: Reply, to function: Function, at index: Int) {
     replies[function, default: []].append((index, reply))
   }
 
   /// Gives the operations their answers. Replies that may be either go into a rival.
   func apply(to history: inout RecordedHistory, _ options: ReadingOptions) {
+    for function in Function.allCases where !options.acknowledged.contains("\(function.name)") {
+      if let reply = strangers[function] { history.leaveUnchecked(reply, to: function) }
+    }
     guard case .operations(var sure) = history.content, !replies.isEmpty else { return }
     var doubtful: [(index: Int, answer: Int32)] = []
     var doubted: [String] = []
@@ -63,10 +106,16 @@ struct Answers {
         areRepetitions = areRepetitions && repeats
       }
     }
-    // Go writes a zero for a field that a function never sets.
-    if areRepetitions || numbers.allSatisfy({ $0.number == 0 }) { numbers = [] }
-    if history.type == .counter { return numbers.map { ($0, history.names.number(of: String($1))) } }
-    return truths + (numbers.allSatisfy { 0...1 ~= $0.number } ? numbers.map { ($0, Int32($1)) } : [])
+    if areRepetitions || hasZeroValues && numbers.allSatisfy({ $0.number == 0 }) { numbers = [] }
+    if history.type == .counter {
+      if truths.contains(where: { $0.answer == 0 }) { history.leaveUnchecked("false", to: function) }
+      return numbers.map { ($0, history.names.number(of: String($1))) }
+    }
+    guard let other = numbers.first(where: { !(0...1 ~= $0.number) }) else {
+      return truths + numbers.map { ($0, Int32($1)) }
+    }
+    history.leaveUnchecked("\(other.number)", to: function)
+    return truths
   }
 
   /// The only add of an element cannot have found it, and the checks are faster without such answers.
@@ -89,6 +138,13 @@ struct Answers {
         operations[index].answer = Names.none
       }
     }
+  }
+}
+
+extension RecordedHistory {
+  fileprivate mutating func leaveUnchecked(_ reply: String, to function: Function) {
+    unchecked =
+      "the reply \(reply) to \(function.name) has no known meaning; if it only acknowledges, say --ignore-reply \(function.name)"
   }
 }
 

@@ -1,6 +1,6 @@
 import DistCheckLogs
 
-/// The JSON of dbcop: one object, whose `data` has a list of transactions for each session.
+/// The JSON of dbcop: a list of transactions for each session, alone or as the `data` of an object.
 ///
 /// A read of null finds the initial state. So does a read of version 0, unless somebody writes that version.
 struct DbcopDocument {
@@ -10,9 +10,8 @@ struct DbcopDocument {
   private let data: EventText.Value
 
   init?(_ text: EventText) {
-    guard let data = text.member("data", of: 0), text.kind(data) == .array, text.member("params", of: 0) != nil else {
-      return nil
-    }
+    guard let data = text.member("params", of: 0) == nil ? 0 : text.member("data", of: 0), text.kind(data) == .array
+    else { return nil }
     self.text = text
     self.data = data
   }

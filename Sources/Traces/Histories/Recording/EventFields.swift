@@ -81,8 +81,9 @@ struct UnusedFields {
     guard eventCount <= Self.sampledEvents else { return }
     for (name, _) in event.members(0) where EventFields.standardField(event.text(name)) == nil && names.count < 10 {
       let name = event.shown(name)
-      if !(names + ["index", "error"] + options.fields.values).contains(where: { $0.lowercased() == name.lowercased() })
-      {
+      if !(names + ["index", "error", "seek-to-beginning?", "rebalance-log"] + options.fields.values).contains(where: {
+        $0.lowercased() == name.lowercased()
+      }) {
         names.append(name)
       }
     }

@@ -91,7 +91,7 @@ struct EventParser {
       }
       if let strict = records.withRefusals, case let orders = strict.orders() {
         let question =
-          "it holds only if a false ok is no refusal by the store; give such records an error, or a status of fail or info"
+          "it holds only if a false ok is no answer of the store; give such records an error or a status, or say --ignore-reply FUNCTION"
         history.rivals.append(
           .init(
             history: try read(orders.overlapping ?? orders.clients, of: strict), question: question, isEssential: false,

@@ -25,6 +25,7 @@ extension HistoryBuilder {
     history.allowsNegativeBalances = options.allowsNegativeBalances
     history.reading.keys = hasKeyField ? "field \(options.fields[.key] ?? "key")" : arePairs == true ? "pairs" : nil
     history.reading.processField = namesProcesses == true ? options.fields[.process] ?? "process" : nil
+    history.ignoresUnseen = options.ignored.contains("unseen")
     history.unchecked = unchecked
     history.divergence = history.findDivergence()
     answers.apply(to: &history, options)
@@ -58,7 +59,7 @@ extension HistoryBuilder {
     }
     if firstCompletion != nil { all.append("The file has only completions, so it does not say when operations began.") }
     if namesProcesses == false { all.append("The events name no process, so each operation has one of its own.") }
-    if !options.ignored.isEmpty {
+    if !options.ignored.isEmpty, ignoredCount > 0 {
       all.append(
         "Left out: \(counted(ignoredCount, "event")) of \(enumerated(options.ignored.sorted())), or of faults.")
     }

@@ -98,7 +98,7 @@ extension HistoryBuilder {
   }
 
   /// The parts of `[ELEMENT true]`, `[ELEMENT false]` or `[ELEMENT nil]`.
-  private static func membership(_ event: Event, _ value: Value) -> (element: Value, answer: Value)? {
+  static func membership(_ event: Event, _ value: Value) -> (element: Value, answer: Value)? {
     event.pair(value).flatMap { event.kind($1) == .boolean || event.kind($1) == .null ? ($0, $1) : nil }
   }
 
@@ -145,17 +145,21 @@ extension HistoryBuilder {
 
   static let noSet = "what this read of a set returned is no list; see --type and --keys"
 
-  /// Whether an error is what the store has answered, rather than a reason why there is no answer.
-  func isAnswer(_ error: String?, to function: Function, _ index: Int) -> Bool {
-    guard function != .txn, let meaning = error.flatMap({ ErrorMeaning(of: $0, options) }) else { return false }
-    if workload != nil { return workload == .object && service == nil && meaning.isAnswer }
-    return meaning.answers(function) && (operations[index].key != Self.openKey || arePairs != true && !hasKeyField)
+  /// What the store has answered by an error; nil if the error is only a reason why there is no answer.
+  mutating func answer(in error: String, to function: Function, _ index: Int) -> ErrorMeaning? {
+    let meaning = ErrorMeaning(of: error, options)
+    if workload != nil { return workload == .object && service == nil && meaning?.isAnswer == true ? meaning : nil }
+    guard meaning?.answers(function) == true else { return nil }
+    if operations[index].key != Self.openKey || arePairs != true && !hasKeyField { return meaning }
+    unchecked = "the operation of line \(line(of: index)) gets an error as its answer, but begins without a key"
+    return nil
   }
 
-  mutating func takeError(_ json: String, _ function: Function, _ index: Int) {
+  mutating func takeError(_ json: String, _ meaning: ErrorMeaning, _ function: Function, _ index: Int) {
     if workload != nil {
       calls[index].result = #"{"error":\#(json)}"#
-    } else if function.returnsValue {
+    } else if function.returnsValue || function == .cas && meaning == .absent {
+      if function == .cas { operations[index].call = .read }
       operations[index].result = Names.none
       absentReads.append(index)
     } else if function == .contains {
@@ -170,16 +174,10 @@ extension HistoryBuilder {
   /// The invocation says what was written. A reply may say what the operation has found.
   private mutating func take(reply: Value, _ function: Function, _ index: Int, _ event: Event) throws(LogError) {
     let call = operations[index].call
-    if function == .add || function == .remove || function == .delete {
-      let repeats = function != .delete && names[Effect(operations[index]).value] == event.string(reply)
-      if let number = event.integer(reply) {
-        answers.add(.number(number, repeatsArgument: repeats), to: function, at: index)
-      } else if event.kind(reply) == .boolean, !repeats {
-        answers.add(.truth(!event.isFalse(reply)), to: function, at: index)
-      }
+    if Answers.functions.contains(function) {
+      answers.read(reply, in: event, to: function, operations[index], at: index, names)
     } else if event.isFalse(reply) {
       switch call {
-      case .compareAndSet, .acquire, .release: answers.add(.truth(false), to: function, at: index)
       case .write(let value) where function != .transfer && names[value] == "false": break
       case .enqueue(let value) where names[value] == "false", .push(let value) where names[value] == "false": break
       default:
@@ -271,13 +269,17 @@ extension HistoryBuilder {
   /// A drain dequeues until the queue is empty. It becomes these dequeues, which share its span.
   private mutating func expandDrains() {
     guard !drains.isEmpty else { return }
-    let returned =
-      drains.values.reduce(0) { $0 + $1.count } + operations.count { $0.call == .dequeue && $0.result >= 0 }
-    let left = operations.count { $0.call != .dequeue && $0.span.outcome != .failed } - returned
+    var left: [Int32: Int] = [:]
+    for (index, operation) in operations.enumerated() where operation.span.outcome != .failed {
+      left[operation.key, default: 0] +=
+        operation.call != .dequeue ? 1 : -(drains[index]?.count ?? (operation.result >= 0 ? 1 : 0))
+    }
     operations = operations.enumerated().flatMap { index, operation in
       guard let values = drains[index], operation.span.outcome != .failed else { return [operation] }
-      // One with unknown outcome may have taken all that nobody else has.
-      if operation.span.outcome == .unknown { return Array(repeating: operation, count: max(1, left)) }
+      // The first with unknown outcome may have taken all that nobody else has.
+      if operation.span.outcome == .unknown {
+        return Array(repeating: operation, count: max(1, left.removeValue(forKey: operation.key) ?? 0))
+      }
       var empty = operation
       empty.span.isFinal = true
       return values.map {

@@ -43,6 +43,11 @@ extension HistoryBuilder {
         accesses[slot].key == number(ofKey: key, event)
       else { throw error(changed, event.line) }
       if kind == .read { accesses[slot].value = try result(event, value, accesses[slot].key) }
+      if kind != .read, let value, event.kind(value) == .integer,
+        try number(event, value, accesses[slot].key) != accesses[slot].value
+      {
+        answers.noteStranger(part, in: event, to: .txn)
+      }
     }
     guard slots.next() == nil else { throw error(changed, event.line) }
   }

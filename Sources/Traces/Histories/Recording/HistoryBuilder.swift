@@ -175,8 +175,8 @@ struct HistoryBuilder {
     guard case .busy(let index, let function) = running[Int(process)] else {
       throw notRunning(processes[process], event.line)
     }
-    let isAnswer = outcome != .ok && isAnswer(fields.error.map(event.shown), to: function, index)
-    let outcome = isAnswer ? .ok : outcome
+    let answer = fields.error.flatMap { self.answer(in: event.shown($0), to: function, index) }
+    let outcome = answer == nil ? outcome : .ok
     running[Int(process)] = outcome == .unknown ? .gone(index: index) : .idle
     let end = try tick(event, fields)
     func close(_ span: inout RecordedHistory.Span) {
@@ -185,13 +185,13 @@ struct HistoryBuilder {
     }
     if transactions.isEmpty { close(&operations[index].span) } else { close(&transactions[index].span) }
     if outcome == .ok { try requireSame(function, index, event, fields) }
-    if isAnswer {
-      takeError(event.json(fields.error!), function, index)
+    if let answer {
+      takeError(event.json(fields.error!), answer, function, index)
     } else if workload != nil {
       try endCall(function, index, event, fields)
     } else if function == .txn {
       try endTransaction(index, event, fields)
-    } else if outcome != .ok, function == .drain, let value = fields.value, arePairs != true,
+    } else if outcome != .ok, function == .drain, let value = try? keyAndValue(event, fields).value,
       event.next(value) > value + 1
     {
       unchecked = "the drain that ends in line \(event.line) has elements, but is not ok; record them as dequeues"

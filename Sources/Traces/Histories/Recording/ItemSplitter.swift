@@ -56,7 +56,13 @@ struct ItemSplitter {
           wrapper = (byte == UInt8(ascii: "[") ? UInt8(ascii: "]") : UInt8(ascii: ")"), number)
           continue
         }
-        guard byte == UInt8(ascii: "{") || byte == UInt8(ascii: "#") else {
+        // A list of lists is one document of dbcop.
+        if byte == UInt8(ascii: "["), notation == .unknown, wrapper.take() != nil {
+          notation = .json
+          carried = [byte]
+          _ = brackets.take(byte)
+        }
+        guard !carried.isEmpty || byte == UInt8(ascii: "{") || byte == UInt8(ascii: "#") else {
           let isClosing = "])}".utf8.contains(byte)
           throw error(
             isClosing ? "a closing bracket has no opening one" : "\"\(word(line, offset - 1))\" is no event", number)

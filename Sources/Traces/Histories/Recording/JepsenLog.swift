@@ -15,17 +15,19 @@ enum JepsenLog {
   static func event(_ line: UnsafeRawBufferPointer, isTable: Bool) -> [UInt8]? {
     var rest = line[...]
     var process = word(&rest)
+    var followsLogger = false
     while true {
       let type = word(&rest)
       guard !type.isEmpty else { return nil }
-      if isType(type), isTable || process.allSatisfy({ $0 &- 48 < 10 }) {
+      if isType(type), isTable || followsLogger || process.allSatisfy({ $0 &- 48 < 10 }) {
         let function = word(&rest)
         let head = [("{:process ", process), (" :type ", type), (" :f ", function)].flatMap { $0.utf8 + Array($1) }
         // The value of a fault need not be EDN, and is not needed.
-        let isFault = process.elementsEqual(":nemesis".utf8)
+        let isFault = process.suffix(7).elementsEqual("nemesis".utf8)
         return head + (isFault ? [] : " :value ".utf8 + value(in: rest)) + [UInt8(ascii: "}")]
       }
       guard !isTable, !isType(type) else { return nil }
+      followsLogger = process.elementsEqual("-".utf8) || process.elementsEqual("jepsen.util:".utf8)
       process = type
     }
   }

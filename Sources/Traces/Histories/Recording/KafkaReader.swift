@@ -11,8 +11,10 @@ enum KafkaStep: Sendable {
 
   case send(Record)
   case poll([Record])
+  /// A poll whose result the file does not have.
+  case blindPoll
   /// The consumer goes on with these keys, where it was or from their beginning.
-  case assign([Int32], rewinds: Bool)
+  case assign(Set<Int32>, rewinds: Bool)
   /// The consumer joins a group, which may move it between any two operations.
   case subscribe
   /// The group has moved the consumer in these keys during the operation.
@@ -34,8 +36,8 @@ struct KafkaReader {
     case .crash: steps.append([.assign([], rewinds: false)])
     case .assign:
       let rewinds = event.member("seek-to-beginning?", of: 0).map(event.shown) == "true"
-      steps.append([.assign(numbers(ofKeys: value, event), rewinds: rewinds)])
-    default: steps.append(try parse(event, value).map { if case .poll = $0 { .poll([]) } else { $0 } })
+      steps.append([.assign(Set(numbers(ofKeys: value, event)), rewinds: rewinds)])
+    default: steps.append(try parse(event, value).map { if case .poll = $0 { .blindPoll } else { $0 } })
     }
   }
 
@@ -88,14 +90,16 @@ struct KafkaReader {
           records.append(record)
         }
       }
-      steps.append(.poll(records))
+      steps.append(parts.count == 1 ? .blindPoll : .poll(records))
     }
     return steps
   }
 
   /// Reads `[OFFSET VALUE]`. A client that does not know the offset writes nil or -1.
   private mutating func record(_ key: Int32, _ pair: EventText.Value, _ event: EventText) -> KafkaStep.Record? {
-    guard let (first, second) = event.pair(pair), let offset = event.kind(first) == .null ? -1 : event.integer(first),
+    guard let (first, second) = event.pair(pair),
+      let offset = event.kind(first) == .null
+        ? -1 : event.integer(first) ?? (event.kind(first) == .number ? Int64(event.shown(first)) : nil),
       offset >= -1
     else { return nil }
     return KafkaStep.Record(key: key, value: values.number(of: event.nested(second)), offset: offset < 0 ? nil : offset)

@@ -16,8 +16,8 @@ struct OperationRecords {
     var outcome: String
     /// The function, if it has failed only by a false `ok`, which may be a field that this function never sets.
     var unconfirmed: String?
-    /// Whether it is a refusal or an unknown outcome, and the file does not say which.
-    var mayBeRefusal: Bool
+    /// If its `ok` may be an answer of the store: the function, that flag, and the completion that it would then have.
+    var answer: (function: Function, flag: Bool, completion: String)?
     /// The members of its two events, in JSON.
     var (invocation, completion): (String, String)
   }
@@ -91,6 +91,9 @@ struct OperationRecords {
     func field(_ field: ReadingOptions.Field) -> EventText.Value? {
       input[names[field]!] ?? record[names[field]!.filter { field != .value || $0 != "result" && $0 != "output" }]
     }
+    func member(_ name: String, _ value: EventText.Value?) -> String {
+      value.map { ",\"\(name)\":\(event.json($0))" } ?? ""
+    }
     func fail(_ reason: String) -> LogError { builder.error(reason, event.line) }
     guard let call = try time(record[Self.calls], event, builder) else {
       throw fail("the record has no time of its call")
@@ -111,7 +114,7 @@ struct OperationRecords {
     func text(_ name: String) -> String? {
       [output[[name]], record[[name]]].compactMap { $0.map(event.shown) }.first { !Self.isZero($0) }
     }
-    let error = text("error") ?? text("err")
+    let error = text("error") ?? text("err") ?? (builder.service == .etcd ? text("clienterror") : nil)
     var answer: String?
     if let error, end != .max {
       let meaning = ErrorMeaning(of: error, builder.options)
@@ -131,12 +134,18 @@ struct OperationRecords {
         }
       }
     }
-    if outcome == "ok" || answer != nil, end == .max || doubts[2...].contains(where: { text($0) != nil }) {
+    // A number of milliseconds is a setting, and no flag.
+    let isFlagged = doubts[2...].contains { text($0).map { Double($0) ?? 1 == 1 } == true }
+    if outcome == "ok" || answer != nil,
+      end == .max || isFlagged || builder.service == .etcd && reply == nil && answer == nil
+    {
       outcome = "info"
       answer = nil
     }
     var unconfirmed: String?
     var isRefused = false
+    var doubtful: (function: Function, flag: Bool, completion: String)?
+    let common = "\"f\":\(JSON.string(name))" + member("key", field(.key)) + member("final", field(.final))
     if !isWhole, outcome == "ok", let flag = output[["ok", "success"]] ?? record[["ok", "success"]] {
       let isConditional = [.cas, .acquire, .release].contains(function)
       isRefused = isConditional && event.isFalse(flag)
@@ -147,6 +156,11 @@ struct OperationRecords {
         (outcome, bareRefusal) = ("info", bareRefusal ?? event.line)
       } else if !isConditional {
         (outcome, unconfirmed) = ("fail", name)
+      }
+      if let function, !builder.options.acknowledged.contains("\(function.name)"), !isConditional || outcome == "info",
+        function.returnsValue || Answers.functions.contains(function)
+      {
+        doubtful = (function, !event.isFalse(flag), common + member("value", function.returnsValue ? nil : flag))
       }
     }
 
@@ -165,9 +179,18 @@ struct OperationRecords {
       {
         throw fail("the output has no value; if that is its field \(other), rename it or say --field value=\(other)")
       }
+      if let key = output[["key"]].map(event.shown), !Self.isZero(key), field(.key).map(event.shown) ?? key != key {
+        throw fail("the reply has another key than the request")
+      }
       let others = output.others(than: known).filter { !builder.options.ignored.contains($0) }
       unused.formUnion(others)
-      if outcome == "ok", unchecked == nil, let other = others.filter({ text(Members.plain($0)) != nil }).min() {
+      if outcome == "ok", unchecked == nil,
+        let other = others.filter({
+          text(Members.plain($0)) != nil
+            || function.map(Answers.functions.contains) == true
+              && output[[Members.plain($0)]].map(event.isFalse) == true
+        }).min()
+      {
         unchecked =
           "the field \(other) of the reply in line \(event.line) is not checked; say --ignore \(other), or use --object"
       }
@@ -175,6 +198,9 @@ struct OperationRecords {
     // Go writes the zero of each field that a request does not use.
     if function?.returnsValue == true {
       argument = nil
+      if end == .max, let result, !Self.isZero(event.shown(result)) {
+        unchecked = "the record in line \(event.line) has a result, but no time of its return"
+      }
       if outcome == "ok", result != nil, let chosen = builder.options.fields[.value],
         case let name = [Members.plain(chosen)],
         case let source = reply == nil ? record : output, source.name(name) != nil, source[name] == nil
@@ -191,22 +217,18 @@ struct OperationRecords {
         names.values.joined() + Self.calls + Self.returns + doubts + ["input", "output", "result", "ok", "success"]
       unused.formUnion(record.others(than: known) + (isWhole ? [] : input.others(than: known)))
     }
-    func member(_ name: String, _ value: EventText.Value?) -> String {
-      value.map { ",\"\(name)\":\(event.json($0))" } ?? ""
-    }
-    let common = "\"f\":\(JSON.string(name))" + member("key", field(.key)) + member("final", field(.final))
     var completion = isRefused ? #","value":false"# : member("value", result)
     if let answer = answer.map(JSON.string) {
       if !isWhole {
         completion = #","error":\#(answer)"#
-      } else if output.name(["error", "err"]) == nil {
+      } else if output.name(["error", "err", "clienterror"]) == nil {
         completion = #","value":{"error":\#(answer)}"#
       }
     }
     records.append(
       Record(
         client: record[names[.process]!].map(event.shown), line: event.line, call: call, end: end, outcome: outcome,
-        unconfirmed: unconfirmed, mayBeRefusal: isRefused && outcome == "info",
+        unconfirmed: unconfirmed, answer: doubtful,
         invocation: common + member("value", argument), completion: common + completion))
   }
 
@@ -214,11 +236,20 @@ struct OperationRecords {
     ["", "0", "false", "ok", "nil", "<nil>", "null", "none", "[]", "{}"].contains(text.lowercased())
   }
 
-  /// The same records where each bare false is a refusal; nil if there is none.
+  /// The same records where `ok` says whether a key was found, or something was changed; nil if it cannot mean that.
   var withRefusals: OperationRecords? {
-    guard records.contains(where: \.mayBeRefusal) else { return nil }
+    let all = records.compactMap(\.answer)
+    let functions = Set(all.filter { !$0.flag }.map(\.function)).intersection(
+      all.filter(\.flag).map(\.function) + [.cas, .acquire, .release])
+    guard !functions.isEmpty else { return nil }
     var copy = self
-    for index in records.indices where records[index].mayBeRefusal { copy.records[index].outcome = "ok" }
+    for (index, record) in records.enumerated() {
+      guard let (function, flag, completion) = record.answer, functions.contains(function),
+        !flag || !function.returnsValue
+      else { continue }
+      copy.records[index].outcome = "ok"
+      copy.records[index].completion = completion
+    }
     return copy
   }
 
@@ -303,6 +334,7 @@ struct OperationRecords {
     }
     builder.renamedFields = []
     builder.unchecked = unchecked
+    builder.answers.hasZeroValues = true
     if let firstAnswer {
       builder.remarks.append("The type gets errors such as \"\(firstAnswer.prefix(60))\" as replies. See --error.")
     }

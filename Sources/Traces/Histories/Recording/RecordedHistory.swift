@@ -139,6 +139,8 @@ public struct RecordedHistory: Sendable {
   /// The initial balances of a bank's accounts, by their keys; nil if only reads tell.
   var initialBalances: [Int]?
   var allowsNegativeBalances = false
+  /// Kafka only: whether a model may hold although no poll has reached the last records.
+  var ignoresUnseen: Bool = false
   /// Whether a drain returned a set, so that the order of its dequeues is made up.
   var hasUnorderedDrains = false
   /// Workloads only: each operation as the file has it.

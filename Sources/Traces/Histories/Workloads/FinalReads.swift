@@ -1,4 +1,14 @@
 extension RecordedHistory {
+  /// Names a key that was changed, and has no final read.
+  var missingFinalRead: String? {
+    guard case .operations(let operations) = content else { return nil }
+    let known = operations.filter { $0.span.outcome == .ok }
+    let read = Set(known.filter { $0.call == .read && $0.span.isFinal }.map(\.key))
+    return known.first { !Effect($0).isQuery && !read.contains($0.key) }.map {
+      "the key \(keys[$0.key]) has no final read"
+    }
+  }
+
   /// Two final reads of a register, a counter or a set that differ, with no change going on between them.
   ///
   /// A change with unknown outcome is no excuse: a read is final if such changes have had their time.

@@ -6,19 +6,29 @@ extension KafkaAnomalies {
     var isSubscribed: Bool = false
     /// The keys that it reads from their beginning, with the operation that has sought it.
     var rewound: [Int32: Int] = [:]
+    /// Its last poll, if that found nothing.
+    var emptyPoll: Int?
   }
 
   mutating func checkClients(_ isStopped: () -> Bool) {
     var clients = [Client](repeating: Client(), count: history.processes.count)
     for index in history.kafkaSteps.indices where !list.stops(isStopped) {
-      follow(index, &clients[Int(history.span(index).process)])
+      follow(index, &clients[Int(history.span(index).process)], isStopped)
     }
+    for index in clients.indices { noteSweeps(of: &clients[index]) }
     if history.kafkaSteps.joined().contains(where: { if case .subscribe = $0 { true } else { false } }) {
       list.notes.append("A group may move a subscriber, so its offsets are compared only within one operation.")
     }
   }
 
-  private mutating func follow(_ index: Int, _ client: inout Client) {
+  private mutating func noteSweeps(of client: inout Client) {
+    guard let poll = client.emptyPoll.take() else { return }
+    for (key, seek) in client.rewound where seek >= sweeps[key]?.seek ?? 0 {
+      sweeps[key] = (seek, poll, client.polled[key]?.offset ?? .max)
+    }
+  }
+
+  private mutating func follow(_ index: Int, _ client: inout Client, _ isStopped: () -> Bool) {
     let outcome = history.span(index).outcome
     if client.isSubscribed { client.polled = [:] }
     var sent: [Int32: Entry] = [:]
@@ -35,14 +45,15 @@ extension KafkaAnomalies {
           polled[key] = nil
           client.polled[key] = nil
         }
-        for record in records {
+        for record in records where !list.stops(isStopped) {
           polled[record.key] = advance(
             to: record, index, from: polled[record.key] ?? client.polled[record.key], isPoll: true)
-          if sweeps[record.key]?.seek == client.rewound[record.key] { sweeps[record.key] = nil }
         }
-        guard records.isEmpty, outcome == .ok else { break }
-        for (key, seek) in client.rewound where seek >= sweeps[key]?.seek ?? 0 { sweeps[key] = (seek, index) }
+        client.emptyPoll = records.isEmpty && outcome == .ok ? index : nil
+      case .blindPoll:
+        hasPolled = true
       case .assign(let keys, let rewinds) where outcome != .failed:
+        noteSweeps(of: &client)
         client.polled = client.polled.filter { !rewinds && keys.contains($0.key) }
         client.rewound = client.rewound.filter { keys.contains($0.key) }
         guard outcome == .ok, !keys.isEmpty else { break }
@@ -56,8 +67,9 @@ extension KafkaAnomalies {
       case .send, .assign, .subscribe: break
       }
     }
+    if outcome == .unknown, hasPolled, polled.isEmpty { blindProcesses.insert(history.span(index).process) }
     // An abort takes the consumer back to where it was. After an unknown outcome, nobody knows where it is.
-    if outcome == .unknown, hasPolled { client.polled = [:] }
+    if outcome == .unknown, hasPolled { client = Client(sent: client.sent, isSubscribed: client.isSubscribed) }
     guard outcome == .ok else { return }
     client.sent.merge(sent) { $1 }
     client.polled.merge(polled) { $1 }

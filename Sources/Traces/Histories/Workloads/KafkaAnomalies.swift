@@ -18,8 +18,10 @@ struct KafkaAnomalies {
   private(set) var logs: [[Entry]]
   /// Where each record has been seen.
   private var places: [KeyedValue: [Entry]] = [:]
-  /// For each key, the last seek after which a consumer has read the key to its end, and that consumer's last poll.
-  var sweeps: [Int32: (seek: Int, poll: Int)] = [:]
+  /// For each key, the last seek after which a consumer has read the key to its end, its last poll, and the offset that it got to.
+  var sweeps: [Int32: (seek: Int, poll: Int, offset: Int64)] = [:]
+  /// The consumers with a poll that may have delivered records which the file does not have.
+  var blindProcesses: Set<Int32> = []
   private var reported: [String: Set<KeyedValue>] = [:]
   var list: AnomalyList = AnomalyList()
 
@@ -95,7 +97,9 @@ struct KafkaAnomalies {
     var furthest: [Int32: Entry] = [:]
     for (record, index) in polls where history.span(index).outcome != .failed {
       delivered[record.name, default: []].insert(record.offset!)
-      if isCommitted[index], record.offset! > furthest[record.key]?.offset ?? -1 {
+      if isCommitted[index], !blindProcesses.contains(history.span(index).process),
+        record.offset! > furthest[record.key]?.offset ?? -1
+      {
         furthest[record.key] = (record.offset!, record.value, index)
       }
     }
@@ -105,14 +109,21 @@ struct KafkaAnomalies {
     for (record, index) in committed.filter({ $0.record.offset != nil }) + committed.filter({ $0.record.offset == nil })
     {
       let own = (onlySender(of: record) == nil ? record.offset : nil) ?? delivered[record.name]?.first
-      if let own, delivered[record.name]?.remove(own) != nil { continue }
+      if let own, delivered[record.name]?.remove(own) != nil {
+        // It was there, and may be gone.
+        if let sweep = sweeps[record.key], sweep.offset < own, history.span(sweep.seek).begin > history.span(index).end
+        {
+          unseen += 1
+        }
+        continue
+      }
       let isTorn = history.span(index).outcome != .ok
       let rest = isTorn ? "; another send of \(history.label(index)) was polled" : ""
       if let offset = offset(of: record), let last = furthest[record.key], last.offset > offset {
         add(isTorn ? "torn" : "lost", record.name, core: [index, last.operation]) {
           "no committed poll returned \($0) at offset \(offset), though \(history.label(last.operation)) got to offset \(last.offset)\(rest)"
         }
-      } else if let (seek, poll) = sweeps[record.key],
+      } else if let (seek, poll, _) = sweeps[record.key],
         history.span(seek).begin > (isTorn ? history.span(index).begin : history.span(index).end)
       {
         add(isTorn ? "torn" : "unseen", record.name, core: [index, seek, poll]) {
@@ -123,8 +134,9 @@ struct KafkaAnomalies {
       }
     }
     guard unseen > 0 else { return }
-    list.gap =
-      "no poll got as far as \(counted(unseen, "record")); at the end, seek to the beginning and poll until nothing is left"
+    let text = "last polls did not get as far as \(counted(unseen, "record"))"
+    guard !history.ignoresUnseen else { return list.notes.append("The \(text).") }
+    list.gap = "the \(text); at the end, seek to the beginning and poll until nothing is left, or say --ignore unseen"
   }
 
   /// Each polled record has to come from an earlier send that has not failed.

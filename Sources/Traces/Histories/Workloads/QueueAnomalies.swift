@@ -13,7 +13,8 @@ struct QueueAnomalies {
     /// The dequeues that found nothing, in the order in which they began.
     var empty: [Int] = []
     var lastTake: Int32 = -1
-    var unknownTakes = 0
+    /// When the dequeues with unknown outcome began.
+    var unknownTakes: [Int32] = []
     /// For each element that was not dequeued, an enqueue that succeeded.
     var left: [(element: KeyedValue, put: Int)] = []
   }
@@ -30,7 +31,7 @@ struct QueueAnomalies {
     var (elements, order) = ([KeyedValue: Element](), [KeyedValue]())
     for (index, operation) in operations.enumerated() where operation.span.outcome != .failed {
       let (effect, key) = (Effect(operation), Int(operation.key))
-      if effect.value == Names.unknown { queues[key].unknownTakes += 1 }
+      if effect.value == Names.unknown { queues[key].unknownTakes.append(operation.span.begin) }
       if effect.value == Names.none { queues[key].empty.append(index) }
       guard effect.value >= 0 else { continue }
       let element = KeyedValue(operation.key, effect.value)
@@ -47,6 +48,11 @@ struct QueueAnomalies {
       judge(element, elements[element]!)
     }
     for queue in queues where !queue.left.isEmpty { findLost(queue) }
+    if queues.allSatisfy({ $0.lastTake < 0 }), list.all.isEmpty, !order.isEmpty, list.gap == nil,
+      queues.allSatisfy(\.unknownTakes.isEmpty)
+    {
+      list.showsNothing(because: "no dequeue returned an element, and none had to")
+    }
     list.notes += latencies.note("no dequeue missed an element")
   }
 
@@ -106,8 +112,9 @@ struct QueueAnomalies {
     if missed.count < queue.left.count {
       list.notes.append("No drain began after the enqueue of \(counted(queue.left.count - missed.count, "element")).")
     }
-    let unknown = "\(counted(queue.unknownTakes, "dequeue")) with unknown outcome"
-    guard missed.count > queue.unknownTakes else {
+    let unknownTakes = queue.unknownTakes.count(where: { $0 < operations[last].span.end })
+    let unknown = "\(counted(unknownTakes, "dequeue")) with unknown outcome"
+    guard missed.count > unknownTakes else {
       if !missed.isEmpty {
         list.notes.append("\(unknown) may have taken \(counted(missed.count, "element")) that nobody returned.")
       }
@@ -115,13 +122,13 @@ struct QueueAnomalies {
     }
     for (position, (element, put)) in missed.enumerated() {
       let name = history.name(of: element)
-      list.add("lost", witness: name, count: position < queue.unknownTakes ? 0 : 1, forbiddenBy: ["total-queue"]) {
+      list.add("lost", witness: name, count: position < unknownTakes ? 0 : 1, forbiddenBy: ["total-queue"]) {
         let others = "; nobody returned \(counted(missed.count, "element")), and \(unknown) cannot have taken them all"
         return Violation(
           core: [put, last],
           summary:
             "\(history.label(last)) found the queue empty, though nobody dequeued the \(name) of \(history.label(put))"
-            + (queue.unknownTakes > 0 ? others : ""))
+            + (unknownTakes > 0 ? others : ""))
       }
     }
   }

@@ -3,6 +3,12 @@ struct SetAnomalies {
   private struct Element {
     var isAdded = false
     var isRemoved = false
+    /// The last add or remove, if it is ok and began after all the opposite ones had ended.
+    var lastWord: Int?
+    var addsEnd: Int32 = -1
+    var removesEnd: Int32 = -1
+    var lastFinalWithout: Int?
+    var lastFinalWith: Int?
     /// The first operation that ended and showed it: its add, or an observation that has it.
     var known: Int?
     var add: Int?
@@ -33,14 +39,20 @@ struct SetAnomalies {
         let number = number(operation.key, value)
         elements[number].state.isAdded = true
         if isKnown { show(number, by: index) }
+        elements[number].state.addsEnd = max(elements[number].state.addsEnd, operation.span.end)
+        elements[number].state.lastWord =
+          isKnown && operation.span.begin > elements[number].state.removesEnd ? index : nil
         elements[number].state.add = elements[number].state.add ?? index
       case .remove(let value):
         let number = number(operation.key, value)
         elements[number].state.isRemoved = true
+        elements[number].state.removesEnd = max(elements[number].state.removesEnd, operation.span.end)
+        elements[number].state.lastWord = isKnown && operation.span.begin > elements[number].state.addsEnd ? index : nil
         if operation.answer == 1 { observe(number, by: index) }
       case .contains(let value) where isKnown:
         let number = number(operation.key, value)
         if operation.result == 1 { observe(number, by: index) } else { elements[number].state.lastAbsent = index }
+        if operation.result == 0, operation.span.isFinal { elements[number].state.lastFinalWithout = index }
       case .read where isKnown: reads[operation.key, default: []].append(index)
       default: break
       }
@@ -92,16 +104,41 @@ struct SetAnomalies {
         if span(read).isFinal, elements[number].state.finalStreak == finalDistance {
           elements[number].state.finalStreak += 1
         }
+        if span(read).isFinal, elements[number].state.lastFinalWith == nil {
+          elements[number].state.lastFinalWith = read
+        }
         observe(number, by: read)
       }
     }
+  }
+
+  /// A final read that lacks what was acknowledged: the add of an element, or its removal.
+  private func finalViolation(of element: KeyedValue, _ state: Element, _ finals: [Int]) -> Violation? {
+    guard let cause = state.isRemoved ? state.lastWord : state.known else { return nil }
+    let isGone = operations[cause].call == .remove(element.value)
+    let lacking = [finals.dropLast(state.finalStreak).last, state.lastFinalWithout].compactMap { $0 }.max()
+    guard let read = isGone ? state.lastFinalWith : lacking, span(read).begin > span(cause).end else { return nil }
+    // A replica that has not seen an add may ignore the remove, as in an observed-remove set.
+    if isGone, let add = state.add,
+      span(add).end != state.addsEnd || operations[cause].answer != 1 && span(add).process != span(cause).process
+    {
+      return nil
+    }
+    let deed = isGone ? "removed" : operations[cause].call == .add(element.value) ? "added" : "read"
+    var violation = Violation(
+      core: [state.add ?? cause, cause, read],
+      summary:
+        "the final read \(history.label(read)) \(isGone ? "has" : "lacks") \(history.name(of: element)), though \(history.label(cause)) had \(deed) it before"
+    )
+    violation.anomaly = isGone ? "revived" : "lost"
+    return violation
   }
 
   private mutating func judge(_ reads: [Int32: [Int]]) {
     var latencies = Latencies(history)
     let (history, operations) = (history, operations)
     var unread = 0
-    let finals = reads.mapValues { $0.filter { span($0).isFinal } }
+    let finals = reads.mapValues { $0.filter { span($0).isFinal } }.filter { !$1.isEmpty }
     for (element, state) in elements {
       guard let known = state.known else { continue }
       var name: String { history.name(of: element) }
@@ -111,7 +148,7 @@ struct SetAnomalies {
       guard state.isAdded else {
         list.add(
           "unexpected", witness: name,
-          forbiddenBy: ["set-full", "sequential"] + (finals.values.joined().isEmpty ? [] : ["eventual"])
+          forbiddenBy: ["set-full", "sequential"] + (finals.isEmpty ? [] : ["eventual"])
         ) {
           Violation(core: [known], summary: "\(history.label(known)) returned \(name), which nobody had added")
         }
@@ -123,16 +160,15 @@ struct SetAnomalies {
             core: [known, add], summary: "\(history.label(known)) returned \(name) before anybody began to add it")
         }
       }
-      // An absence says nothing if somebody may have removed the element.
-      if state.isRemoved { continue }
-      if let final = finals[element.key]?.dropLast(state.finalStreak).last, span(final).begin > span(known).end {
-        list.add("lost", witness: name, forbiddenBy: ["set-full", "eventual"]) {
-          Violation(
-            core: [state.add ?? known, known, final],
-            summary: "the final read \(history.label(final)) lacks \(name), though \(shown) it before")
-        }
+      if let violation = finalViolation(of: element, state, finals[element.key] ?? []) {
+        list.add(
+          violation.anomaly!, witness: name,
+          forbiddenBy: (violation.anomaly == "lost" ? ["set-full"] : []) + ["eventual"]
+        ) { violation }
         continue
       }
+      // Another absence says nothing if somebody may have removed the element.
+      if state.isRemoved { continue }
       let lastLacking = (reads[element.key] ?? []).dropLast(state.streak).last
       guard let absent = [lastLacking, state.lastAbsent].compactMap({ $0 }).max(), span(absent).begin > span(known).end
       else {

@@ -72,6 +72,7 @@ struct OpenTelemetry {
   private mutating func add(_ item: LogValue, of resource: Members, isSpan: Bool, line: Int) throws(LogError) {
     // Of two fields with one name, the first one stays.
     var members = try Self.attributes(item["attributes"])
+    let count = members.count
     if item["body"].isPresent {
       let body = item["body"]
       if let object = try? body["stringValue"].parsed, object.kind == .object {
@@ -95,7 +96,8 @@ struct OpenTelemetry {
       origin.causes = ([span(item, "parentSpanId")] + (try item["links"].elementsOrNone).map { span($0, "spanId") })
         .compactMap { $0 }
     }
-    entries.append(Entry(text: Self.object(members), line: line, nanoseconds: nanoseconds, origin: origin))
+    entries.append(
+      Entry(text: Self.object(members, attributes: count), line: line, nanoseconds: nanoseconds, origin: origin))
   }
 
   /// Gives a span the fields that it would have in OTLP, beside its own.
@@ -106,6 +108,7 @@ struct OpenTelemetry {
     let (nanoseconds, overflows) = try span["startTime"].integer.multipliedReportingOverflow(by: 1_000)
     guard !overflows else { throw span["startTime"].error("it is no time in microseconds") }
     var members = try Self.attributes(span["tags"])
+    let count = members.count
     members += [
       ("name", JSON.string(try span["operationName"].string).description), ("startTimeUnixNano", "\(nanoseconds)"),
     ]
@@ -120,7 +123,8 @@ struct OpenTelemetry {
       origin.causes.append(try id(span, "parentSpanID"))
     }
     hasSpans = true
-    entries.append(Entry(text: Self.object(members), line: line, nanoseconds: nanoseconds, origin: origin))
+    entries.append(
+      Entry(text: Self.object(members, attributes: count), line: line, nanoseconds: nanoseconds, origin: origin))
   }
 
   private static func origin(of resource: Members, nanoseconds: Int) -> RecordOrigin {
@@ -137,6 +141,10 @@ struct OpenTelemetry {
       if let untimed = entries.first(where: { $0.nanoseconds == 0 }), entries.contains(where: { $0.nanoseconds > 0 }) {
         throw LogError(
           "the record has no time, and others have, so it cannot be sorted", file: file, line: untimed.line)
+      }
+      var spans: Set<String> = []
+      if let twin = entries.first(where: { $0.origin.span.map { !spans.insert($0).inserted } == true }) {
+        throw LogError("an earlier span has the same id; remove one of them", file: file, line: twin.line)
       }
       sort()
     }
@@ -185,10 +193,11 @@ struct OpenTelemetry {
     }
   }
 
-  private static func object(_ members: Members) -> String {
+  /// - Parameter attributes: How many of the members are attributes. None of these takes precedence over another.
+  private static func object(_ members: Members, attributes: Int = .max) -> String {
     var (writer, seen) = (JSONWriter(usesShortEscapes: true), Set<String>())
     writer.beginObject()
-    for (name, text) in members where seen.insert(name).inserted {
+    for (index, (name, text)) in members.enumerated() where seen.insert(name).inserted || index < attributes {
       writer.key(name)
       writer.literal(text)
     }

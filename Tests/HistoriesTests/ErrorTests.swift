@@ -1,0 +1,50 @@
+import DistCheckHistories
+import TestSupport
+import Testing
+
+/// An error is an answer, an unknown outcome, or a reason to give no verdict.
+@Suite(.timed) struct ErrorTests {
+  @Test(arguments: [
+    ("0 write 1; 0 read nil -> 1; 0 read nil :error [:key-does-not-exist \"\"] !", "violated"),
+    ("0 write 1; 0 read nil -> 1; 0 read nil :error \"table not found\" !", "holds"),
+    ("0 write 1; 0 cas [1 2] :error :precondition-failed !", "violated"),
+    ("0 write 1; 0 cas [1 2] !; 0 read nil -> 1", "holds"),
+    ("0 read nil :error :not-found !; 0 add 2; 0 read nil -> 2", "holds"),
+    ("0 write 1; 0 cas [3 2] :error :key-does-not-exist !", "violated"),
+    ("0 write 1; 0 cas [1 2] :error :precondition-failed", "violated"),
+    ("0 write 1; 0 read nil :error \"key leader not found\" !", "violated"),
+    ("0 write 1; 0 read nil -> 1; 0 read nil :error \"No keyspace\" !", "holds"),
+    ("0 write 1; 0 cas [1 2] -> 0", "inconclusive"), ("0 write 1; 0 cas [1 2] -> {:done false}", "inconclusive"),
+    ("0 add 5; 0 remove 5 -> [5 false]", "violated"), ("0 add 5; 0 remove 5 -> 0", "violated"),
+    ("0 add 5; 0 remove 5 -> 2; 0 read nil -> []", "inconclusive"),
+    ("0 add 5 -> false; 0 read nil -> 5", "inconclusive"),
+    (#"0 write "1"; 0 write "1 "; 0 read nil -> 1"#, "violated"),
+    ("0 acquire nil; 0 release nil -> false", "violated"),
+    ("0 add 5 -> 1; 0 remove 5 -> 1; 0 remove 5 -> 1", "violated"),
+    ("0 add 5 -> true; 0 add 5 -> true; 0 read nil -> [5]", "inconclusive"),
+    ("0 enqueue 1; 0 dequeue nil -> 1; 0 drain nil -> [7] ?", "inconclusive"),
+    ("0 enqueue 1; 0 enqueue 1; 0 enqueue 2; 0 drain nil -> [2 1 1]", "inconclusive"),
+  ]) func events(script: String, answer: String) throws {
+    #expect(try Script.history(script).answer("linearizable") == answer)
+  }
+
+  @Test(arguments: [
+    ("get", #""Err":"ErrNoKey""#, "violated", "violated"), ("get", #""Err":"i/o timeout""#, "holds", "holds"),
+    ("get", #""Err":"E42""#, "inconclusive", "violated"), ("get", #""Value":1,"Version":3"#, "inconclusive", "holds"),
+    ("cas", #""Ok":false"#, "inconclusive", "inconclusive"), ("cas", #""Ok":false,"Err":"""#, "violated", "violated"),
+    ("get", #""Ok":false"#, "inconclusive", "inconclusive"),
+    ("get", #""Value":7,"Timeout":5000"#, "violated", "violated"),
+    ("cas", #""Swapped":false"#, "inconclusive", "inconclusive"),
+    ("delete", #""Found":false"#, "violated", "holds"),
+  ]) func records(function: String, output: String, plain: String, withOptions: String) throws {
+    let text = [("put", "1", ""), ("get", "0", #""Value":1,"Ok":true"#), (function, "[1,2]", output)].enumerated().map {
+      #"{"ClientId":0,"Call":\#(2 * $0),"Return":\#(2 * $0 + 1),"Input":{"Op":"\#($1.0)","Value":\#($1.1)},"Output":{\#($1.2)}}"#
+    }.joined(separator: "\n")
+    var options = ReadingOptions()
+    #expect(try RecordedHistory(parsing: text).answer("linearizable") == plain)
+    options.errors = [("E4", .absent)]
+    options.ignored = ["Version"]
+    options.acknowledged = ["delete"]
+    #expect(try RecordedHistory(parsing: text, options: options).answer("linearizable") == withOptions)
+  }
+}
