@@ -147,9 +147,7 @@ struct SingleLeaderConsistency<let nodes: Int, let clients: Int>: Specification 
     EventuallyConsistent(\.history)
     Always("the leader has the whole log") { s in s.copied[s.leader] == s.log.count }
     Always("followers keep up") { s in s.followers.allSatisfy { n in s.log.count - s.copied[n] <= maxLag } }
-    Step("a node that is down copies nothing") { before, after in
-      Node.all.allSatisfy { n in before.up.contains(n) || after.copied[n] == before.copied[n] }
-    }
+    Step("a node that is down copies nothing") { s, t in s.up.complement.allSatisfy { s.copied[$0] == t.copied[$0] } }
   }
 
   func mayStop(_ s: State) -> Bool { true }
@@ -190,11 +188,13 @@ struct SingleLeaderConsistency<let nodes: Int, let clients: Int>: Specification 
     Model("sticky clients: not read your writes", SingleLeaderConsistency<3, 2>(readers: .ownFollower)).faults(.none)
       .refutes("read your writes")
     Model("clients with versions", SingleLeaderConsistency<3, 2>(readers: .followersWithVersion)).faults(.none)
+      .checking(
+        "sequentially consistent", "causal", "read your writes", "monotonic reads", "consistent prefix",
+        "eventually consistent", "the leader has the whole log", "followers keep up")
     Model(
       "clients with versions: not regular",
       SingleLeaderConsistency<3, 2>(readers: .followersWithVersion, keepsTime: true)
-    )
-    .faults(.none).refutes("regular")
+    ).faults(.none).refutes("regular")
 
     Model(
       "synchronous followers answer",

@@ -91,11 +91,12 @@ struct SequencerBroadcast<let processes: Int, let messages: Int>: Specification 
 
   static var models: Models {
     // total-order-broadcast.py, an independent search, has found the same counts.
-    Model("a sequencer", SequencerBroadcast<3, 3>()).faults(.none)
-      .expects(.holds, distinctStates: 5_320, generatedStates: 10_305, depth: 13)
+    Model("a sequencer", SequencerBroadcast<3, 3>()).faults(.none).checking(
+      "all deliver in the same order", "a message is delivered after what led to it", "everybody delivers everything",
+      "only what was sent is delivered, and only once", "two messages are independent", "a message answers another"
+    ).expects(.holds, distinctStates: 5_320, generatedStates: 10_305, depth: 13)
     Model("causal order alone", SequencerBroadcast<3, 3>(followsSequencer: false))
       .expects(.violates("all deliver in the same order"))
-    // Nobody else delivers anything new.
     Model("the sequencer crashes", SequencerBroadcast<3, 3>()).expects(.violates("everybody delivers everything"))
     // Here nobody waits for process 0.
     Model("causal order alone, with the same crash", SequencerBroadcast<3, 3>(followsSequencer: false))
