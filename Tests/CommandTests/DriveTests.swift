@@ -157,6 +157,11 @@ import Testing
       """)
     #expect(try await drive("reply = {'holder': s['holder']}", "--log map.swift --walks 2").code == 0)
     #expect(try await drive("reply = {'holder': None, 'idle': 1}", "--log map.swift --walks 2").code == 65)
+    let refusal =
+      "reply = {'holder': s['holder'], 'refuses': ['Expire']}\nif action == 'Expire' and was is None: reply = {'refused': True, MORE}\nwas = s['holder']"
+    for (more, code) in [("'why': 'free'", 0), ("'holder': 1", 12)] {
+      #expect(try await drive(refusal.replacing("MORE", with: more), "--log map.swift --walks 2").code == code)
+    }
     #expect(try await drive("reply = {'holder': 0}", "--log map.swift --walks 2").code == 12)
   }
 

@@ -111,7 +111,7 @@ private struct TableDriver: Driver {
       try run(thin: false) { ["state": ["value": TableDriver.table($0.suffix(1))], "partial": ""] }.verdict == .differs)
     #expect(try run(thin: false) { _ in ["state": ["node": Int?.none]] }.fieldsCompared == [])
     #expect(try run(thin: false) { _ in ["action": "Put"] }.verdict != .agrees)
-    #expect(try run(thin: true) { _ in ["action": "put"] }.finding?.kind == .malformed)
+    #expect(try run(thin: true) { _ in ["action": "put"] }.verdict == .inconclusive)
     #expect(try run(thin: true) { _ in ["refuses": true] }.verdict == .inconclusive)
     #expect(try run(thin: true) { _ in ["steps": [["action": "Crash", "fault": true]]] }.finding?.kind == .deadlock)
   }

@@ -43,6 +43,7 @@ import Testing
     ("0 +a0 +b1; 1 debug-topic-partitions [:x]; \(seek); 1 ?a0; 1 ?-", "unseen"),
     ("0 +a0 +b1; \(seek); 1 ?a0; 1 poll [[:poll]]", "inconclusive"), ("0 +a0; 2 ?a0; \(seek); 1 ?-", "inconclusive"),
     ("0 +a0 +b1; \(seek); 1 poll [[:poll]] ?; 1 ?b1; 1 ?-", "inconclusive"),
+    ("0 +a0 +b1; 1 ?b1; 1 poll [[:poll]] ?", "lost"), ("0 +a0 +b1; \(seek); 1 ?a0; 1 ?-; 1 subscribe [:x]", "unseen"),
     // Polls that come too early.
     ("1 ?a0; 0 +a0", "premature"), ("0 +a0 ?a0", "precommitted-read"), ("0 +a0 (; 1 ?a0; 0 +a0 )", "holds"),
     ("0 +a0 ?b1 (; 1 +b1 ?a0; 0 +a0 ?b1 )", "G1c"), ("0 +a0 ?b1 (; 1 ?a0; 2 +b1; 0 +a0 ?b1 )", "premature"),

@@ -19,6 +19,7 @@ syncobj: Any = import_module("pysyncobj.syncobj")
 create_journal = syncobj.createJournal
 
 ROLES = ["follower", "candidate", "leader"]
+FAULTS = {"Disconnect", "Restart"}
 HEARTBEAT_SECONDS = 0.0001
 ELECTION_SECONDS = 1.0
 
@@ -167,7 +168,7 @@ class Cluster:
             steps += [(action, (server.number,)) for action in actions]
         for pair in combinations(range(self.size), 2):
             steps.append(("Disconnect" if pair in self.links else "Connect", pair))
-        return [{"action": action, "args": args} for action, args in steps]
+        return [{"action": action, "args": args, "fault": action in FAULTS} for action, args in steps]
 
 
 def main() -> None:

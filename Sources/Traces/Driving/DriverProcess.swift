@@ -211,7 +211,7 @@ package final class DriverProcess: DriverConnection {
   private static func isReply(_ line: ArraySlice<UInt8>) -> Bool {
     let reply = Reply()
     return line.withUnsafeBytes { (try? reply.read($0)) != nil }
-      && [reply.fields.error, reply.fields.state, reply.fields.refused, reply.fields.result].contains { $0 != nil }
+      && [reply.fields.error, reply.fields.state, reply.fields.refused].contains { $0 != nil }
   }
 
   @discardableResult package func close() -> (errors: [String], surplus: String?) {

@@ -297,7 +297,11 @@ final class ModelJudge: Judge {
           reply.json(line).string.map { Array($0.utf8) } ?? Array(reply.source(line)), file: "reply", line: 1)
       } catch { throw .malformed(error.reason) }
       var read: Observation?
-      do { read = try follower.read(record)?.observation } catch { throw Self.halt(error) }
+      do { read = try follower.read(record)?.observation } catch {
+        // A refusal need not have the fields of a step.
+        if case .log = error, line == 0, reply.fields.refused != nil, reply.fields.state == nil { return }
+        throw Self.halt(error)
+      }
       guard var observation = read ?? (line == 0 ? Observation() : nil) else { continue }
       if line == 0, observation.alternatives.isEmpty || reply.fields.refused != nil {
         observation.alternatives = pattern

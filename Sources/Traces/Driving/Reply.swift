@@ -29,8 +29,8 @@ final class Reply {
 
   /// The note and the result, as a trace shows them.
   @exclusivity(unchecked) var notes: [String] = []
-  /// Whether the first reply had an empty `error` or `refused`, as a serializer writes them.
-  @exclusivity(unchecked) private var writesEmptyTexts: Bool?
+  /// Which of `error` and `refused` the first reply had. A serializer writes them empty in every reply.
+  @exclusivity(unchecked) private var usualKeys: (error: Bool, refused: Bool)?
 
   /// The tokens of the reply's members; nil if absent, or a serializer's zero value. `other` is the key of an unknown member.
   struct Fields {
@@ -47,37 +47,35 @@ final class Reply {
         "\(JSON.string(String(decoding: line.prefix(120), as: UTF8.self))) is no JSON object; print other text to standard error"
       )
     }
+    let usual = usualKeys ?? (member("error", of: 0) != nil, member("refused", of: 0) != nil)
+    usualKeys = usual
     for key in children(0) {
       let value: Int? = kind(key + 1) == .null || kind(key + 1) == .boolean && isText(key + 1, "false") ? nil : key + 1
       let filled = value.flatMap { isEmpty($0) ? nil : $0 }
-      /// An empty text that stands alone comes from an exception without a message.
-      func complaint() -> Int? {
-        if value != filled, writesEmptyTexts == nil { writesEmptyTexts = true }
-        return writesEmptyTexts == false && next(0) == 3 && kind(2) == .string ? value : filled
-      }
+      // An exception may have no message.
+      let text = kind(key + 1) == .string ? value : filled
       switch true {
       case isText(key, "state"): fields.state = filled
       case isText(key, "steps"):
         fields.steps = filled
         fields.hasSteps = true
-      case isText(key, "refused"): fields.refused = complaint()
-      case isText(key, "error"): fields.error = complaint()
+      case isText(key, "refused"): fields.refused = usual.refused || member("error", of: 0) != nil ? filled : text
+      case isText(key, "error"): fields.error = usual.error || next(0) > 3 ? filled : text
       case isText(key, "action"): fields.action = filled
       case isText(key, "args"): fields.args = filled
       case isText(key, "refuses"): fields.refuses = filled
       case isText(key, "lines"): fields.lines = value
       case isText(key, "result"): fields.result = kind(key + 1) == .null ? nil : key + 1
       case isText(key, "note"): fields.note = filled
-      case isText(key, "partial"): fields.partial = isText(key + 1, "true") ? value : nil
+      case isText(key, "partial"): fields.partial = isText(key + 1, "false") ? nil : filled
       default: fields.other = key
       }
     }
-    writesEmptyTexts = writesEmptyTexts ?? false
     if let note = fields.note { notes.append(String(string(note).prefix(300)).visible()) }
     if let result = fields.result { notes.append("returns \(json(result).brief)") }
   }
 
-  func isEmpty(_ value: Int) -> Bool {
+  private func isEmpty(_ value: Int) -> Bool {
     kind(value) == .array
       ? next(value) == value + 1 : source(value).isEmpty || kind(value) == .integer && isText(value, "0")
   }

@@ -9,6 +9,7 @@ final class ThinJudge: Judge {
   private let (reply, coverage): (Reply, Coverage)
   private let decoder: PlainDecoder
   private let results: ResultCheck
+  private var initialState: [UInt64] = []
   private let words: Int
   /// The states of the run, one after another.
   @exclusivity(unchecked) private var states: [UInt64] = []
@@ -36,6 +37,7 @@ final class ThinJudge: Judge {
 
   func begin(initial: Int) throws(Halt) {
     (states, taken) = (system.initialStates[initial], [])
+    initialState = states
     notes = [reply.notes]
     try read()
     for property in system.properties
@@ -50,8 +52,9 @@ final class ThinJudge: Judge {
       throw .found(Finding(.refused, "the driver refuses \(step.title), which it has listed"))
     }
     let actual = try reply.step(insteadOf: step) ?? step
-    guard actionHashes.contains(actual.actionHash) else {
-      throw .malformed("it takes \(actual.title), but has never listed that action")
+    if !system.results.isEmpty, !actionHashes.contains(actual.actionHash) {
+      coverage.unchecked =
+        "a reply names \(actual.action), which the driver has not listed, so its Returns is not known"
     }
     for _ in 0..<words { states.append(states[states.count - words]) }
     do { try read() } catch {
@@ -82,7 +85,7 @@ final class ThinJudge: Judge {
         system.packing.clearUnusedPayloads(all.baseAddress! + all.count - words)
         guard reply.fields.partial == nil,
           let key = decoder.lostKey(
-            in: state, of: reply, all.baseAddress! + all.count - words, initial: all.baseAddress!)
+            in: state, of: reply, all.baseAddress! + all.count - words, initial: initialState)
         else { return }
         coverage.unchecked =
           "a reply lacks \(key.dropFirst()), which cannot be nil; report all keys, or say \"partial\": true"

@@ -13,6 +13,7 @@ struct Answers {
 
   /// For each function, the first reply that may be an answer, but has no known form.
   private var strangers: [Function: String] = [:]
+  private var strangeOperations: [(index: Int, function: Function)] = []
   /// Whether a reply has fields that its function never sets, as in Go's structs.
   var hasZeroValues: Bool = false
 
@@ -24,11 +25,13 @@ struct Answers {
   ) {
     let effect = Effect(operation)
     func isArgument(_ value: EventText.Value, _ number: Int32) -> Bool {
-      number < 0 ? event.kind(value) == .null : names[number] == event.shown(value)
+      number < 0
+        ? event.kind(value) == .null
+        : names[number] == event.shown(value) || names[number].hasPrefix(event.json(value) + " (")
     }
     let hasElement = function == .add || function == .remove
     let repeats = hasElement && isArgument(whole, effect.value)
-    let reply = hasElement && !repeats ? HistoryBuilder.membership(event, whole)?.answer ?? whole : whole
+    let reply = hasElement && !repeats ? event.membership(whole)?.answer ?? whole : whole
     if hasElement || function == .delete, let number = Int64(event.string(reply)) {
       add(.number(number, repeatsArgument: repeats), to: function, at: index)
     } else if event.kind(reply) == .boolean, !repeats {
@@ -44,6 +47,7 @@ struct Answers {
         || function == .cas && !hasZeroValues && event.integer(reply) == 0
     {
       noteStranger(reply, in: event, to: function)
+      strangeOperations.append((index, function))
     }
   }
 
@@ -60,7 +64,11 @@ struct Answers {
     for function in Function.allCases where !options.acknowledged.contains("\(function.name)") {
       if let reply = strangers[function] { history.leaveUnchecked(reply, to: function) }
     }
-    guard case .operations(var sure) = history.content, !replies.isEmpty else { return }
+    guard case .operations(var sure) = history.content, !replies.isEmpty || !strangers.isEmpty else { return }
+    for (index, function) in strangeOperations where !options.acknowledged.contains("\(function.name)") {
+      sure[index].span.outcome = .unknown
+      sure[index].span.end = .max
+    }
     var doubtful: [(index: Int, answer: Int32)] = []
     var doubted: [String] = []
     for function in Function.allCases where !options.acknowledged.contains("\(function.name)") {
@@ -71,6 +79,10 @@ struct Answers {
         && (function == .remove || all.contains { $0.reply == .truth(false) }
           || function == .add && found.contains { $0.answer == 0 })
       if isSure {
+        if !found.isEmpty, [.add, .remove, .delete].contains(function) {
+          history.remarks.append(
+            "The replies to \(function.name) say whether it has changed something. See --ignore-reply.")
+        }
         for (index, answer) in found { sure[index].take(answer, of: history.type) }
       } else if !found.isEmpty {
         doubtful += found

@@ -11,7 +11,7 @@ package enum ErrorMeaning: String, CaseIterable, Sendable {
 
   /// Parts of usual errors, in letters alone. "Not found" within a longer text may speak of a host or a table.
   private static let phrases: [(ErrorMeaning, [String])] = [
-    (.absent, ["nokey", "nosuchkey", "redisnil", "norowsinresult"]),
+    (.absent, ["nokey", "nosuchkey", "keynotfound", "keydoesnotexist", "keynotexist", "redisnil", "norowsinresult"]),
     (.mismatch, ["preconditionfailed", "comparefailed", "conditionalcheckfailed"]),
     (
       .info,
@@ -28,12 +28,12 @@ package enum ErrorMeaning: String, CaseIterable, Sendable {
   /// Nil if neither the user nor the usual words tell.
   init?(of text: String, _ options: ReadingOptions) {
     let letters = text.lowercased().filter(\.isLetter).replacing("keyspace", with: "space")
-    let namesKey = letters.firstRange(of: "key").map { key in
-      ["notfound", "notexist"].contains { letters[key.upperBound...].contains($0) }
-    }
+    // As in `key "leader" not found`.
+    let parts = text.lowercased().split(separator: ": ").last?.split(separator: " ", maxSplits: 2) ?? []
+    let namesKey = parts.count == 3 && parts[0] == "key" && ["not found", "does not exist"].contains(parts[2])
     guard
       let meaning = options.errors.first(where: { $0.text.isEmpty || text.contains($0.text) })?.meaning
-        ?? (namesKey == true ? .absent : Self.words[letters])
+        ?? (namesKey ? .absent : Self.words[letters])
         ?? Self.phrases.first(where: { $1.contains { letters.contains($0) } })?.0
     else { return nil }
     self = meaning

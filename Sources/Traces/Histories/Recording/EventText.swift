@@ -57,6 +57,11 @@ struct EventText {
     return (first, second)
   }
 
+  /// The parts of `[ELEMENT true]`, `[ELEMENT false]` or `[ELEMENT nil]`.
+  func membership(_ value: Value) -> (element: Value, answer: Value)? {
+    pair(value).flatMap { kind($1) == .boolean || kind($1) == .null ? ($0, $1) : nil }
+  }
+
   /// The names and values of a map; nothing for another value.
   func members(_ map: Value) -> Members {
     Members(event: self, current: map + 1, end: kind(map) == .object ? next(map) : map + 1)

@@ -87,7 +87,7 @@ extension HistoryBuilder {
         throw error("the value of a cas is to be [OLD NEW]", event.line)
       }
       return .compareAndSet(expected: try number(event, expected, key), new: try number(event, new, key))
-    case .contains: return .contains(try argument(value.flatMap { Self.membership(event, $0)?.element } ?? value))
+    case .contains: return .contains(try argument(value.flatMap { event.membership($0)?.element } ?? value))
     case .dequeue, .drain: return .dequeue
     case .pop: return .pop
     case .acquire: return .acquire
@@ -97,17 +97,12 @@ extension HistoryBuilder {
     }
   }
 
-  /// The parts of `[ELEMENT true]`, `[ELEMENT false]` or `[ELEMENT nil]`.
-  static func membership(_ event: Event, _ value: Value) -> (element: Value, answer: Value)? {
-    event.pair(value).flatMap { event.kind($1) == .boolean || event.kind($1) == .null ? ($0, $1) : nil }
-  }
-
   private mutating func result(
     _ function: Function, _ index: Int, _ event: Event, _ value: Value?
   ) throws(LogError) -> Int32 {
     let key = operations[index].key
     if function == .contains {
-      let pair = value.flatMap { Self.membership(event, $0) }
+      let pair = value.flatMap { event.membership($0) }
       var call = operations[index].call
       if let pair { call = .contains(try number(event, pair.element, key)) }
       guard let answer = pair?.answer ?? value, event.kind(answer) == .boolean, call == operations[index].call else {
@@ -149,6 +144,10 @@ extension HistoryBuilder {
   mutating func answer(in error: String, to function: Function, _ index: Int) -> ErrorMeaning? {
     let meaning = ErrorMeaning(of: error, options)
     if workload != nil { return workload == .object && service == nil && meaning?.isAnswer == true ? meaning : nil }
+    if function == .txn, meaning == .absent {
+      unchecked =
+        "the transaction of line \(line(of: index)) did not find some key; record that read, or say --error TEXT=fail"
+    }
     guard meaning?.answers(function) == true else { return nil }
     if operations[index].key != Self.openKey || arePairs != true && !hasKeyField { return meaning }
     unchecked = "the operation of line \(line(of: index)) gets an error as its answer, but begins without a key"
@@ -217,7 +216,9 @@ extension HistoryBuilder {
         remarks.append("A message is there twice in \(counted(repeating.count, "read")), which a broadcast allows.")
       }
     case .counter: try settleCounter()
-    case .queue: expandDrains()
+    case .queue where !drains.isEmpty:
+      operations = operations.expanding(drains)
+      remarks.append("A drain counts as one dequeue for each element, and a final one that finds the queue empty.")
     case .kv:
       // Each key begins with the empty text.
       let empty = names.number(of: "")
@@ -264,30 +265,6 @@ extension HistoryBuilder {
         }
       }
     }
-  }
-
-  /// A drain dequeues until the queue is empty. It becomes these dequeues, which share its span.
-  private mutating func expandDrains() {
-    guard !drains.isEmpty else { return }
-    var left: [Int32: Int] = [:]
-    for (index, operation) in operations.enumerated() where operation.span.outcome != .failed {
-      left[operation.key, default: 0] +=
-        operation.call != .dequeue ? 1 : -(drains[index]?.count ?? (operation.result >= 0 ? 1 : 0))
-    }
-    operations = operations.enumerated().flatMap { index, operation in
-      guard let values = drains[index], operation.span.outcome != .failed else { return [operation] }
-      // The first with unknown outcome may have taken all that nobody else has.
-      if operation.span.outcome == .unknown {
-        return Array(repeating: operation, count: max(1, left.removeValue(forKey: operation.key) ?? 0))
-      }
-      var empty = operation
-      empty.span.isFinal = true
-      return values.map {
-        RecordedHistory.Operation(span: operation.span, key: operation.key, call: .dequeue, result: $0)
-      }
-        + [empty]
-    }
-    remarks.append("A drain counts as one dequeue for each element, and a final one that finds the queue empty.")
   }
 }
 

@@ -7,13 +7,10 @@ extension HistoryBuilder {
   mutating func number(_ event: Event, _ value: Value, _ key: Int32) throws(LogError) -> Int32 {
     let kind = event.kind(value)
     if kind == .null { return Names.none }
-    valueKinds.note(kind, for: key, line: event.line)
-    var number = names.number(of: value, in: event)
-    // The space keeps it apart from a value of another kind that is written alike.
-    while !valueKinds.claims(number, for: kind) {
-      number = names.number(of: (event.isText(value) ? "\"\(names[number])\"" : names[number]) + " ")
-    }
-    return number
+    if valueKinds.isUsual(kind, for: key, line: event.line) { return names.number(of: value, in: event) }
+    // The suffix keeps it apart from a value of the usual kind that is written alike.
+    return names.number(
+      of: (event.isText(value) ? event.json(value) : event.shown(value)) + " (\(ValueKinds.name(kind)))")
   }
 
   mutating func numbers(_ event: Event, _ list: Value, _ key: Int32) throws(LogError) -> [Int32] {
@@ -48,30 +45,19 @@ struct ValueKinds {
   private var kinds: [JSONText.Kind?] = []
   private(set) var remark: String?
 
-  private var kindsOfNames: [JSONText.Kind?] = []
-
-  private static func plain(_ kind: JSONText.Kind) -> JSONText.Kind {
-    kind == .escapedString ? .string : kind == .integer ? .number : kind
-  }
-
-  /// Whether a name stands for a value of this kind. The first value with that name decides.
-  mutating func claims(_ name: Int32, for kind: JSONText.Kind) -> Bool {
-    while kindsOfNames.count <= name { kindsOfNames.append(nil) }
-    if kindsOfNames[Int(name)] == nil { kindsOfNames[Int(name)] = Self.plain(kind) }
-    return kindsOfNames[Int(name)] == Self.plain(kind)
-  }
-
-  mutating func note(_ kind: JSONText.Kind, for key: Int32, line: Int) {
-    let kind = Self.plain(kind)
+  mutating func isUsual(_ kind: JSONText.Kind, for key: Int32, line: Int) -> Bool {
+    let kind: JSONText.Kind = kind == .escapedString ? .string : kind == .integer ? .number : kind
     let slot = Int(key - HistoryBuilder.openKey)
     while kinds.count <= slot { kinds.append(nil) }
-    guard let known = kinds[slot], known != kind else {
+    // An operation may name its value before its key.
+    guard let known = kinds[slot] ?? kinds[0], known != kind else {
       kinds[slot] = kind
-      return
+      return true
     }
     remark =
       remark
       ?? "Line \(line) has \(Self.name(kind)) after \(Self.name(known)). Values of different kinds are never equal."
+    return false
   }
 
   static func name(_ kind: JSONText.Kind) -> String {

@@ -175,7 +175,8 @@ struct HistoryBuilder {
     guard case .busy(let index, let function) = running[Int(process)] else {
       throw notRunning(processes[process], event.line)
     }
-    let answer = fields.error.flatMap { self.answer(in: event.shown($0), to: function, index) }
+    let hasResult = outcome == .ok && function.returnsValue && fields.value.map(event.kind) ?? .null != .null
+    let answer = (hasResult ? nil : fields.error).flatMap { self.answer(in: event.shown($0), to: function, index) }
     let outcome = answer == nil ? outcome : .ok
     running[Int(process)] = outcome == .unknown ? .gone(index: index) : .idle
     let end = try tick(event, fields)

@@ -19,7 +19,10 @@ enum JepsenLog {
     while true {
       let type = word(&rest)
       guard !type.isEmpty else { return nil }
-      if isType(type), isTable || followsLogger || process.allSatisfy({ $0 &- 48 < 10 }) {
+      if isType(type),
+        isTable || followsLogger && rest.first(where: { $0 > 0x20 }) == UInt8(ascii: ":")
+          || process.allSatisfy({ $0 &- 48 < 10 })
+      {
         let function = word(&rest)
         let head = [("{:process ", process), (" :type ", type), (" :f ", function)].flatMap { $0.utf8 + Array($1) }
         // The value of a fault need not be EDN, and is not needed.

@@ -62,6 +62,7 @@ struct OperationRecords {
   /// The first line with a false `ok`, and nothing else about its outcome.
   private var bareRefusal: Int?
   private var unchecked: String?
+  private var hasZeroValues: Bool = false
   private var firstAnswer: String?
   let clientField: String?
 
@@ -134,8 +135,10 @@ struct OperationRecords {
         }
       }
     }
-    // A number of milliseconds is a setting, and no flag.
-    let isFlagged = doubts[2...].contains { text($0).map { Double($0) ?? 1 == 1 } == true }
+    // A duration beside a result is a setting, and no flag.
+    let isFlagged = doubts[2...].contains {
+      text($0).map { $0 == "1" || $0.first?.isNumber != true || function?.returnsValue != true } == true
+    }
     if outcome == "ok" || answer != nil,
       end == .max || isFlagged || builder.service == .etcd && reply == nil && answer == nil
     {
@@ -182,6 +185,11 @@ struct OperationRecords {
       if let key = output[["key"]].map(event.shown), !Self.isZero(key), field(.key).map(event.shown) ?? key != key {
         throw fail("the reply has another key than the request")
       }
+      if output[["exists", "found"]].map(event.isFalse) == true, function?.returnsValue == true, outcome == "ok",
+        output[names[.value]!].map({ Self.isZero(event.shown($0)) }) == false
+      {
+        unchecked = "the reply in line \(event.line) has a value, and says that it has found none"
+      }
       let others = output.others(than: known).filter { !builder.options.ignored.contains($0) }
       unused.formUnion(others)
       if outcome == "ok", unchecked == nil,
@@ -217,6 +225,7 @@ struct OperationRecords {
         names.values.joined() + Self.calls + Self.returns + doubts + ["input", "output", "result", "ok", "success"]
       unused.formUnion(record.others(than: known) + (isWhole ? [] : input.others(than: known)))
     }
+    if reply.map(event.kind) == .object { hasZeroValues = true }
     var completion = isRefused ? #","value":false"# : member("value", result)
     if let answer = answer.map(JSON.string) {
       if !isWhole {
@@ -334,7 +343,7 @@ struct OperationRecords {
     }
     builder.renamedFields = []
     builder.unchecked = unchecked
-    builder.answers.hasZeroValues = true
+    builder.answers.hasZeroValues = hasZeroValues
     if let firstAnswer {
       builder.remarks.append("The type gets errors such as \"\(firstAnswer.prefix(60))\" as replies. See --error.")
     }

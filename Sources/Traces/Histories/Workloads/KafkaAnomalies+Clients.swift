@@ -62,14 +62,21 @@ extension KafkaAnomalies {
           client.polled[key] = (-1, Names.none, index)
           client.rewound[key] = index
         }
-      case .subscribe where outcome != .failed: client = Client(sent: client.sent, isSubscribed: true)
+      case .subscribe where outcome != .failed:
+        noteSweeps(of: &client)
+        client = Client(sent: client.sent, isSubscribed: true)
       case .rebalance(let keys): moved.formUnion(keys)
       case .send, .assign, .subscribe: break
       }
     }
-    if outcome == .unknown, hasPolled, polled.isEmpty { blindProcesses.insert(history.span(index).process) }
+    if outcome == .unknown, hasPolled, polled.isEmpty {
+      blindPolls.merge([history.span(index).process: index], uniquingKeysWith: min)
+    }
     // An abort takes the consumer back to where it was. After an unknown outcome, nobody knows where it is.
-    if outcome == .unknown, hasPolled { client = Client(sent: client.sent, isSubscribed: client.isSubscribed) }
+    if outcome == .unknown, hasPolled {
+      noteSweeps(of: &client)
+      client = Client(sent: client.sent, isSubscribed: client.isSubscribed)
+    }
     guard outcome == .ok else { return }
     client.sent.merge(sent) { $1 }
     client.polled.merge(polled) { $1 }

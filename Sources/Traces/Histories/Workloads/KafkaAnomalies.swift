@@ -20,8 +20,8 @@ struct KafkaAnomalies {
   private var places: [KeyedValue: [Entry]] = [:]
   /// For each key, the last seek after which a consumer has read the key to its end, its last poll, and the offset that it got to.
   var sweeps: [Int32: (seek: Int, poll: Int, offset: Int64)] = [:]
-  /// The consumers with a poll that may have delivered records which the file does not have.
-  var blindProcesses: Set<Int32> = []
+  /// By consumer, its first poll that may have delivered records which the file does not have.
+  var blindPolls: [Int32: Int] = [:]
   private var reported: [String: Set<KeyedValue>] = [:]
   var list: AnomalyList = AnomalyList()
 
@@ -97,7 +97,7 @@ struct KafkaAnomalies {
     var furthest: [Int32: Entry] = [:]
     for (record, index) in polls where history.span(index).outcome != .failed {
       delivered[record.name, default: []].insert(record.offset!)
-      if isCommitted[index], !blindProcesses.contains(history.span(index).process),
+      if isCommitted[index], index < blindPolls[history.span(index).process] ?? .max,
         record.offset! > furthest[record.key]?.offset ?? -1
       {
         furthest[record.key] = (record.offset!, record.value, index)

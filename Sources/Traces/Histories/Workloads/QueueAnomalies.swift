@@ -112,7 +112,9 @@ struct QueueAnomalies {
     if missed.count < queue.left.count {
       list.notes.append("No drain began after the enqueue of \(counted(queue.left.count - missed.count, "element")).")
     }
-    let unknownTakes = queue.unknownTakes.count(where: { $0 < operations[last].span.end })
+    let unknownTakes = queue.unknownTakes.count(where: {
+      $0 < operations[last].span.end || !operations[last].span.isFinal
+    })
     let unknown = "\(counted(unknownTakes, "dequeue")) with unknown outcome"
     guard missed.count > unknownTakes else {
       if !missed.isEmpty {

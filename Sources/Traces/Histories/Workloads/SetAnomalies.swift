@@ -1,7 +1,7 @@
 /// Lost, stale, duplicated and unexpected elements of a set, as Jepsen's `set-full` defines them. Linear in what was read.
 struct SetAnomalies {
   private struct Element {
-    var isAdded = false
+    var addCount: Int = 0
     var isRemoved = false
     /// The last add or remove, if it is ok and began after all the opposite ones had ended.
     var lastWord: Int?
@@ -37,7 +37,7 @@ struct SetAnomalies {
       switch operation.call {
       case .add(let value):
         let number = number(operation.key, value)
-        elements[number].state.isAdded = true
+        elements[number].state.addCount += 1
         if isKnown { show(number, by: index) }
         elements[number].state.addsEnd = max(elements[number].state.addsEnd, operation.span.end)
         elements[number].state.lastWord =
@@ -120,7 +120,7 @@ struct SetAnomalies {
     guard let read = isGone ? state.lastFinalWith : lacking, span(read).begin > span(cause).end else { return nil }
     // A replica that has not seen an add may ignore the remove, as in an observed-remove set.
     if isGone, let add = state.add,
-      span(add).end != state.addsEnd || operations[cause].answer != 1 && span(add).process != span(cause).process
+      state.addCount > 1 || operations[cause].answer != 1 && span(add).process != span(cause).process
     {
       return nil
     }
@@ -145,7 +145,7 @@ struct SetAnomalies {
       var shown: String {
         history.label(known) + (operations[known].call == .add(element.value) ? " had added" : " had read")
       }
-      guard state.isAdded else {
+      guard state.addCount > 0 else {
         list.add(
           "unexpected", witness: name,
           forbiddenBy: ["set-full", "sequential"] + (finals.isEmpty ? [] : ["eventual"])

@@ -1,0 +1,25 @@
+extension [RecordedHistory.Operation] {
+  /// A drain dequeues until the queue is empty. It becomes these dequeues, which share its span.
+  ///
+  /// - Parameter drains: The values that each drain returned, by its index.
+  func expanding(_ drains: [Int: [Int32]]) -> Self {
+    var left: [Int32: Int] = [:]
+    for (index, operation) in enumerated() where operation.span.outcome != .failed {
+      left[operation.key, default: 0] +=
+        operation.call != .dequeue ? 1 : -(drains[index]?.count ?? (operation.result >= 0 ? 1 : 0))
+    }
+    return enumerated().flatMap { index, operation in
+      guard let values = drains[index], operation.span.outcome != .failed else { return [operation] }
+      // The first with unknown outcome may have taken all that nobody else has.
+      if operation.span.outcome == .unknown {
+        return Array(repeating: operation, count: Swift.max(1, left.removeValue(forKey: operation.key) ?? 0))
+      }
+      var empty = operation
+      empty.span.isFinal = true
+      return values.map {
+        RecordedHistory.Operation(span: operation.span, key: operation.key, call: .dequeue, result: $0)
+      }
+        + [empty]
+    }
+  }
+}
