@@ -52,7 +52,7 @@ import Testing
   }
 
   @Test func aDifferenceIsShrunkSavedAndReplayed() async throws {
-    let bug = "if action == 'Release': s['holder'] = None"
+    let bug = "if action == 'Release': s['holder'] = None; reply['note'] = 'any client'"
     let (code, report) = try await drive(bug, "--save saved --html page.html --junit junit.xml")
     #expect(
       code == 12
@@ -61,6 +61,7 @@ import Testing
     for file in ["page.html", "junit.xml"] {
       #expect(try workspace.contents(of: file).contains("the code differs after Release"))
     }
+    #expect(try workspace.contents(of: "page.html").contains("<li>any client</li>"))
     #expect(try await drive(bug, "--replay saved").code == 12)
     #expect(try await drive("", "--replay saved").code == 0)
     #expect(try await drive("", "--replay saved --junit ./saved").code == 64)

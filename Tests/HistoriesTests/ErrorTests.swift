@@ -1,9 +1,28 @@
-import DistCheckHistories
 import TestSupport
 import Testing
 
+@testable import DistCheckHistories
+
 /// An error is an answer, an unknown outcome, or a reason to give no verdict.
 @Suite(.timed) struct ErrorTests {
+  @Test(arguments: [("ErrNoKey", true), ("ErrVersion", true), ("timeout", false)])
+  func anOwnTypeGetsAnError(error: String, isAnswer: Bool) throws {
+    var options = ReadingOptions()
+    options.workload = .object
+    let output = #"{"Err":"\#(error)"}"#
+    let history = try RecordedHistory(
+      parsing: #"{"Call":1,"Return":2,"Input":{},"Output":\#(output)}"#, options: options)
+    #expect(history.calls[0].result == (isAnswer ? output : nil))
+  }
+
+  @Test func anIgnoredRefusalIsNoSuccess() throws {
+    var options = ReadingOptions()
+    options.acknowledged = ["cas"]
+    #expect(
+      try Script.history("0 write 1; 0 cas [1 2] -> false; 0 read nil -> 2", options).answer("linearizable")
+        == "violated")
+  }
+
   @Test(arguments: [
     ("0 write 1; 0 read nil -> 1; 0 read nil :error [:key-does-not-exist \"\"] !", "violated"),
     ("0 write 1; 0 read nil -> 1; 0 read nil :error \"table not found\" !", "holds"),
@@ -35,7 +54,7 @@ import Testing
   @Test(arguments: [
     ("get", #""Err":"ErrNoKey""#, "violated", "violated"), ("get", #""Err":"i/o timeout""#, "holds", "holds"),
     ("get", #""Err":"E42""#, "inconclusive", "violated"), ("get", #""Value":1,"Version":3"#, "inconclusive", "holds"),
-    ("cas", #""Ok":false"#, "inconclusive", "inconclusive"), ("cas", #""Ok":false,"Err":"""#, "violated", "violated"),
+    ("cas", #""Ok":false"#, "inconclusive", "holds"), ("cas", #""Ok":false,"Err":"""#, "violated", "holds"),
     ("get", #""Ok":false"#, "inconclusive", "inconclusive"),
     ("get", #""Value":7,"Timeout":5000"#, "violated", "violated"),
     ("cas", #""Swapped":false"#, "inconclusive", "inconclusive"),
@@ -48,7 +67,7 @@ import Testing
     #expect(try RecordedHistory(parsing: text).answer("linearizable") == plain)
     options.errors = [("E4", .absent)]
     options.ignored = ["Version"]
-    options.acknowledged = ["delete"]
+    options.acknowledged = ["delete", "cas"]
     #expect(try RecordedHistory(parsing: text, options: options).answer("linearizable") == withOptions)
   }
 }

@@ -153,7 +153,7 @@ package final class Campaign {
     else { return }
     let text =
       "\(counted(plan.steps.count - session.run.steps.count, "step")) could not be taken, first step \(index + 1), \(plan.steps[index].title)"
-    // To list the failing step no longer is how a thin driver refuses it.
+    // A thin driver refuses a step by taking it off its list.
     let isRefused =
       index == plan.steps.count - 1 && session.coverage.endings.isEmpty
       && (session.judge as? ThinJudge)?.hasListed(plan.steps[index]) == true

@@ -33,7 +33,7 @@ struct TraceListing {
   func changeLines(at index: Int) -> [String] {
     index == 0
       ? Report.Line.summary(of: trace.openingLines).map { "\($0.path): \($0.text)" }
-      : trace.steps[index].changes.map { $0.text(.plain) }
+      : trace.steps[index].notes + trace.steps[index].changes.map { $0.text(.plain) }
   }
 
   /// States as a graph for Graphviz: a path, and back again where it is a lasso.

@@ -32,10 +32,10 @@ struct Answers {
     let hasElement = function == .add || function == .remove
     let repeats = hasElement && isArgument(whole, effect.value)
     let reply = hasElement && !repeats ? event.membership(whole)?.answer ?? whole : whole
-    if hasElement || function == .delete, let number = Int64(event.string(reply)) {
+    if !function.isConditional, let number = Int64(event.string(reply)) {
       add(.number(number, repeatsArgument: repeats), to: function, at: index)
     } else if event.kind(reply) == .boolean, !repeats {
-      if hasElement || function == .delete || event.isFalse(reply) {
+      if !function.isConditional || event.isFalse(reply) {
         add(.truth(!event.isFalse(reply)), to: function, at: index)
       }
     } else if function == .cas, let (old, new) = event.pair(reply) {
@@ -43,7 +43,7 @@ struct Answers {
         noteStranger(reply, in: event, to: function)
       }
     } else if !repeats,
-      (reply..<event.next(reply)).contains(where: event.isFalse)
+      (reply..<event.next(reply)).contains(where: { isEqualIgnoringCase(event.text($0), "false") })
         || function == .cas && !hasZeroValues && event.integer(reply) == 0
     {
       noteStranger(reply, in: event, to: function)
@@ -61,25 +61,31 @@ struct Answers {
 
   /// Gives the operations their answers. Replies that may be either go into a rival.
   func apply(to history: inout RecordedHistory, _ options: ReadingOptions) {
-    for function in Function.allCases where !options.acknowledged.contains("\(function.name)") {
+    let heeded = Function.allCases.filter { !options.acknowledged.contains("\($0.name)") }
+    for function in heeded {
       if let reply = strangers[function] { history.leaveUnchecked(reply, to: function) }
     }
     guard case .operations(var sure) = history.content, !replies.isEmpty || !strangers.isEmpty else { return }
-    for (index, function) in strangeOperations where !options.acknowledged.contains("\(function.name)") {
+    for (index, function) in strangeOperations where heeded.contains(function) {
       sure[index].span.outcome = .unknown
       sure[index].span.end = .max
     }
     var doubtful: [(index: Int, answer: Int32)] = []
     var doubted: [String] = []
-    for function in Function.allCases where !options.acknowledged.contains("\(function.name)") {
+    for function in Function.allCases {
       guard let all = replies[function] else { continue }
+      guard heeded.contains(function) else {
+        // A refusal that is not to be checked is still no success.
+        for (index, _) in all where function.isConditional { sure[index].span.outcome = .failed }
+        continue
+      }
       let found = answers(all, to: function, in: &history)
       let isSure =
         history.type != .counter
         && (function == .remove || all.contains { $0.reply == .truth(false) }
           || function == .add && found.contains { $0.answer == 0 })
       if isSure {
-        if !found.isEmpty, [.add, .remove, .delete].contains(function) {
+        if !found.isEmpty, !function.isConditional {
           history.remarks.append(
             "The replies to \(function.name) say whether it has changed something. See --ignore-reply.")
         }

@@ -45,7 +45,7 @@ package enum ErrorMeaning: String, CaseIterable, Sendable {
   func answers(_ function: Function) -> Bool {
     switch self {
     case .absent: function.returnsValue || [.cas, .contains, .remove, .delete].contains(function)
-    case .mismatch: [.cas, .acquire, .release].contains(function)
+    case .mismatch: function.isConditional
     case .info, .fail: false
     }
   }

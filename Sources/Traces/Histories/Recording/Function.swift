@@ -81,6 +81,9 @@ enum Function: UInt8, CaseIterable {
     }
   }
 
+  /// Whether the store may refuse it.
+  var isConditional: Bool { self == .cas || self == .acquire || self == .release }
+
   var takesArgument: Bool { !returnsValue && self != .acquire && self != .release && self != .delete }
 
   /// `get` and `put` are other words for `read` and `write`.

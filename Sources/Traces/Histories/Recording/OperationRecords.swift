@@ -150,7 +150,7 @@ struct OperationRecords {
     var doubtful: (function: Function, flag: Bool, completion: String)?
     let common = "\"f\":\(JSON.string(name))" + member("key", field(.key)) + member("final", field(.final))
     if !isWhole, outcome == "ok", let flag = output[["ok", "success"]] ?? record[["ok", "success"]] {
-      let isConditional = [.cas, .acquire, .release].contains(function)
+      let isConditional = function?.isConditional == true
       isRefused = isConditional && event.isFalse(flag)
       if !event.isFalse(flag) {
         if !isConditional { confirmed.insert(name) }
@@ -249,7 +249,7 @@ struct OperationRecords {
   var withRefusals: OperationRecords? {
     let all = records.compactMap(\.answer)
     let functions = Set(all.filter { !$0.flag }.map(\.function)).intersection(
-      all.filter(\.flag).map(\.function) + [.cas, .acquire, .release])
+      all.filter(\.flag).map(\.function) + Function.allCases.filter(\.isConditional))
     guard !functions.isEmpty else { return nil }
     var copy = self
     for (index, record) in records.enumerated() {
