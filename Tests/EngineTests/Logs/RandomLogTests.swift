@@ -23,6 +23,8 @@ import Testing
           var request = Request.Verification(log: .init(paths: paths, names: paths, configurations: []), mapping: "m")
           (request.strategy, request.triesAllOrders) = (strategy, generator.chance(0.3))
           (request.wantsTimeline, request.countsCoverage) = (generator.chance(0.2), generator.chance(0.2))
+          // Some lines receive a message that no line sends.
+          request.allowedGaps = [.missingLines]
           request.explains = strategy == .breadth && generator.chance(0.3)
           if isTight, generator.chance(0.3) { request.maxStates = Int.random(in: 1...30, using: &generator) }
           let thresholds = isTight ? Self.tight(&generator) : VerificationThresholds()

@@ -89,8 +89,10 @@ extension ConcurrentEvents {
 
   package var processCount: Int { processes.count }
   package var hasMessages: Bool { !messages.isEmpty }
-  /// The keys of clocks that name no process.
-  package var unknownClockKeys: [String] { names.filter { $0.process == nil }.map(\.text).sorted() }
+  /// The keys of clocks that count events of a process without a line.
+  package var unknownClockKeys: [String] {
+    names.filter { $0.process == nil && $0.mention != nil }.map(\.text).sorted()
+  }
   /// The processes of which no other clock knows.
   package var unmentionedProcesses: [String] {
     names.filter { $0.process != nil && $0.mention == nil }.map(\.text).sorted()
