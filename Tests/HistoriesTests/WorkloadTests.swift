@@ -19,6 +19,10 @@ import Testing
     ),
     ("0 enqueue 1; 0 dequeue nil; 0 dequeue nil ?", "total-queue", "holds", []),
     ("0 add 1 (; 1 add 1; 0 add 1 ); 0 remove 1; 1 final-read nil -> [1]", "eventual", "holds", []),
+    (
+      "0 add 1; 0 remove 1; 1 final-read nil -> []; 1 final-read nil -> [1]", "set-full", "violated",
+      ["revived 1: 1", "diverged 1: #4"]
+    ),
     ("0 dequeue nil; 0 enqueue 1", "total-queue", "inconclusive", []),
     ("0 enqueue 1; 0 drain nil -> []; 0 dequeue nil ?", "total-queue", "violated", ["lost 1: 1"]),
     ("0 add 1; 0 remove 2", "set-full", "inconclusive", []),

@@ -45,13 +45,11 @@ extension RecordedHistory {
 
 extension AnomalyList {
   mutating func addDivergence(of history: RecordedHistory) {
+    let models = history.type == .set ? ["set-full", "eventual"] : ["eventual"]
     guard let (first, second) = history.divergence,
-      !all.contains(where: { $0.forbiddenBy.contains(ConsistencyModel("eventual")) })
+      !all.contains(where: { Set(models).isSubset(of: $0.forbiddenBy.map(\.name)) })
     else { return }
-    add(
-      "diverged", witness: history.label(second),
-      forbiddenBy: history.type == .set ? ["set-full", "eventual"] : ["eventual"]
-    ) {
+    add("diverged", witness: history.label(second), forbiddenBy: models) {
       Violation(
         core: [first, second], summary: "the final reads \(history.label(first)) and \(history.label(second)) differ")
     }
