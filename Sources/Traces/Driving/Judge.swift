@@ -78,7 +78,7 @@ final class Coverage {
   let leaves: LeafCoverage
   /// How many results were compared.
   var results: Int = 0
-  /// The first thing that the driver has said, and that nothing has checked.
+  /// Something that the driver has said, and that nothing has checked.
   var unchecked: String?
   var reachedGoals: Set<Int> = []
   /// How many runs have ended for each reason.

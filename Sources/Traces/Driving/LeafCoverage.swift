@@ -66,7 +66,7 @@ final class LeafCoverage {
   /// The paths of the largest parts without a leaf that was seen: `.node[*].vote`.
   var unseen: [String] {
     let all: [[String]] = parts.map { part in
-      part.map { $0.seen == 0 && (decoder.form != .enumeration || !decoder.isOptional) ? [""] : $0.unseen } ?? []
+      part.map { $0.seen == 0 && !decoder.isOptional ? [""] : $0.unseen } ?? []
     }
     switch decoder.form {
     case .map:

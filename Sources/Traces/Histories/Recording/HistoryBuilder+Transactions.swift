@@ -43,7 +43,8 @@ extension HistoryBuilder {
         accesses[slot].key == number(ofKey: key, event)
       else { throw error(changed, event.line) }
       if kind == .read { accesses[slot].value = try result(event, value, accesses[slot].key) }
-      if kind != .read, let value, !["nil", "ok", "true"].contains(event.shown(value).lowercased()),
+      if kind != .read, let value,
+        event.kind(value) == .integer || !["nil", "ok", "true"].contains(event.shown(value).lowercased()),
         try number(event, value, accesses[slot].key) != accesses[slot].value
       {
         answers.noteStranger(part, in: event, to: .txn)

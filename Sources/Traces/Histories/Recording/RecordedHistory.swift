@@ -130,7 +130,7 @@ public struct RecordedHistory: Sendable {
   public internal(set) var reading = Reading()
   public internal(set) var workload: Workload?
 
-  /// The first thing in the file that no check looks at, and what to do about it. No model holds with it.
+  /// Something in the file that no check looks at, and what to do about it. No model holds with it.
   package internal(set) var unchecked: String?
   /// Whether the file says when operations began. If not, each is taken to begin just before it ends.
   var hasBeginnings = true

@@ -2,7 +2,7 @@
 struct SetAnomalies {
   private struct Element {
     var addCount: Int = 0
-    var isRemoved = false
+    var isRemoved: Bool { removesEnd >= 0 }
     /// The last add or remove, if it is ok and began after all the opposite ones had ended.
     var lastWord: Int?
     var addsEnd: Int32 = -1
@@ -45,7 +45,6 @@ struct SetAnomalies {
         elements[number].state.add = elements[number].state.add ?? index
       case .remove(let value):
         let number = number(operation.key, value)
-        elements[number].state.isRemoved = true
         elements[number].state.removesEnd = max(elements[number].state.removesEnd, operation.span.end)
         elements[number].state.lastWord = isKnown && operation.span.begin > elements[number].state.addsEnd ? index : nil
         if operation.answer == 1 { observe(number, by: index) }

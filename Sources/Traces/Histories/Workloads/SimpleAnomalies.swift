@@ -106,8 +106,7 @@ struct SimpleAnomalies {
 
   func wrongEchoes() -> AnomalyList {
     var list = AnomalyList()
-    for (index, call) in objects.history.calls.enumerated()
-    where call.result != nil && objects.operations[index].answer == 0 {
+    for (index, operation) in objects.operations.enumerated() where operation.answer == 0 {
       let label = objects.history.label(index)
       list.add("wrong-echo", witness: label, forbiddenBy: ["echo"]) {
         Violation(core: [index], summary: "the reply to \(label) does not repeat its request")
