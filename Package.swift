@@ -66,7 +66,7 @@ let package = Package(
     .module("Symbolic/Prover", uses: ["Formulas", "Kernel", "Simulation"]),
     .module("Symbolic/Reductions", uses: ["CEngine", "Formulas", "Kernel"]),
     // It runs in the command, and no specification links it.
-    .module("Symbolic/AnySize", uses: ["Formulas", "JSON", "Runtime"]),
+    .module("Symbolic/AnySize", uses: ["Formulas", "JSON", "Runtime", "System"]),
     .module("Symbolic/Explanations", uses: ["Formulas", "Kernel", "Runtime"]),
 
     .module("Traces/Logs", uses: ["JSON", "System"]),
@@ -190,7 +190,8 @@ let hasDebugInfo: Bool = Context.environment["DISTCHECK_DEBUG_INFO"] != nil
 
 /// The modules in which the tests spend most of their time. The optimiser takes five times as long as a debug build.
 let engine: Set<String> = [
-  "Driver", "Formulas", "Graphs", "JSON", "Kernel", "Language", "Reductions", "Runtime", "Search", "Simulation",
+  "Driver", "Formulas", "Graphs", "JSON", "Kernel", "Language", "Prover", "Reductions", "Runtime", "Search",
+  "Simulation",
   "StateSpace", "System", "Temporal",
 ]
 

@@ -1,4 +1,5 @@
 // distcheck: continued in Companions/crdt-replicas.swift
+// distcheck: continued in Companions/crdt-lemmas.swift
 import DistCheck
 
 /// Conflict-free replicated data types, state-based. Each replica can be updated at any time, without asking the
@@ -45,6 +46,7 @@ struct GCounter<let replicas: Int, let updates: Int>: StateBased, Specification 
     Lemmas { semilattice }
     eventualConsistency
     meetsSpecification("every increment counts")
+    proof
     if oneMayStop {
       EventuallyAlways("the others converge") { s in s.allPairs { i, j in i == 0 || j == 0 || s[i] == s[j] } }
     }
@@ -60,6 +62,9 @@ struct GCounter<let replicas: Int, let updates: Int>: StateBased, Specification 
     // The others converge without replica 0. But an increment is lost if its replica stops before it gossips.
     Model("G-Counter with a replica that stops", GCounter<3, 4>(oneMayStop: true)).checking("the others converge")
     Model("G-Counter with a replica left behind", GCounter<3, 4>(oneMayStop: true)).refutes("convergence")
+    Model("all sizes", GCounter<3, 4>()).onlyProved().checking(
+      "merge is associative", "merge is commutative", "merge is idempotent", "merge agrees with the order",
+      "states only grow", "strong eventual consistency")
   }
 }
 

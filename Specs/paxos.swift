@@ -146,7 +146,8 @@ struct Paxos<let acceptors: Int, let values: Int, let maxBallot: Int>: Specifica
   }
 
   var properties: Properties<State> {
-    if values > 1 { Always("agreement") { s in chosen(s).count <= 1 } }
+    Always("agreement") { s in chosen(s).count <= 1 }
+    proof
     Lemmas {
       if values > 1 {
         Always("one proposal a ballot") { s in

@@ -38,6 +38,8 @@ struct PBFT<let n: Int, let f: Int, let views: Int>: Specification {
   var hasOnlyFaultyPrimaries = false
   /// How many replicas really are faulty.
   var faultyReplicas = f
+  /// Whether sizes with n ≤ 3f are ruled out, as a proof for all sizes needs.
+  var assumesEnoughReplicas = false
 
   enum Replicas {}
   typealias Replica = ID<Replicas, n>
@@ -179,5 +181,6 @@ struct PBFT<let n: Int, let f: Int, let views: Int>: Specification {
       }
     }
     coverage
+    proof
   }
 }

@@ -2,6 +2,7 @@ import DistCheck
 
 /// The core of Raft, with the invariants that a proof of Election Safety and Log Matching needs, for any number of steps:
 /// `distcheck prove Specs/raft-proof.swift -D maxTerm=15`
+/// `distcheck prove Specs/raft-proof.swift --any-size --model "all sizes"`
 ///
 /// Ongaro, "Consensus: Bridging Theory and Practice", 2014, chapter 3 and appendix B. For all of Raft see ``Raft``.
 ///
@@ -11,7 +12,7 @@ import DistCheck
 ///
 /// Assumed: servers crash and restart, but do not lie. Left out: commitment, and that voters compare logs (section
 /// 3.6.1). Neither property needs that. Bounded: terms, and the length of logs.
-struct RaftCore<let servers: Int, let entries: Int>: Specification {
+struct RaftCore<let servers: Int, let entries: Int, let terms: Int>: Specification {
   /// Whether a server still knows after a crash for whom it voted.
   var persistsVote = true
   /// Whether a follower refuses an entry when its log has another one just before it (section 3.5).
@@ -22,7 +23,7 @@ struct RaftCore<let servers: Int, let entries: Int>: Specification {
 
   typealias Server = ID<Servers, servers>
   /// Elections begin with term 1.
-  typealias Term = Bounded<0, 15>
+  typealias Term = Bounded<0, terms>
   typealias Index = Bounded<1, entries>
   enum Role: Enumeration { case follower, candidate, leader }
 
@@ -51,10 +52,6 @@ struct RaftCore<let servers: Int, let entries: Int>: Specification {
       role[i] = .follower
       votesGranted[i] = []
     }
-  }
-
-  var assumptions: Assumptions {
-    Assume("the invariants speak of majorities of three") { servers == 3 }
   }
 
   var actions: Actions<State> {
@@ -118,11 +115,6 @@ struct RaftCore<let servers: Int, let entries: Int>: Specification {
     Server.all.contains { i in Index.all.contains { n in s.log[i][n] == term } }
   }
 
-  /// Whether a condition is true of a majority of three servers: of one among any two.
-  func amongAnyTwo(_ condition: (Server) -> Bool) -> Bool {
-    Server.all.allSatisfy { i in condition(i) || condition(i.next) }
-  }
-
   var properties: Properties<State> {
     /// There is at most one leader in a term.
     Always("election safety") { s in
@@ -161,7 +153,7 @@ struct RaftCore<let servers: Int, let entries: Int>: Specification {
       Server.all.allSatisfy { i in s.role[i] == .follower || s.currentTerm[i] > 0 }
     }
     Inductive("a leader has a majority") { s in
-      Server.all.allSatisfy { i in s.role[i] != .leader || amongAnyTwo { j in s.votesGranted[i].contains(j) } }
+      Server.all.allSatisfy { i in s.role[i] != .leader || s.votesGranted[i].isMajority }
     }
 
     // What it takes beyond that to prove log matching.
@@ -179,14 +171,14 @@ struct RaftCore<let servers: Int, let entries: Int>: Specification {
     Inductive("in a term with entries a majority has voted") { s in
       Server.all.allSatisfy { i in
         Index.all.allSatisfy { n in
-          s.log[i][n] == 0 || amongAnyTwo { j in !s.canVote(j, s.log[i][n]) }
+          s.log[i][n] == 0 || Server.Set { j in !s.canVote(j, s.log[i][n]) }.isMajority
         }
       }
     }
     Inductive("in a term with entries no candidate can win") { s in
       Server.all.allSatisfy { i in
         s.role[i] != .candidate || !hasEntries(s, s.currentTerm[i])
-          || amongAnyTwo { j in !s.votesGranted[i].contains(j) && !s.canVote(j, s.currentTerm[i]) }
+          || Server.Set { j in !s.votesGranted[i].contains(j) && !s.canVote(j, s.currentTerm[i]) }.isMajority
       }
     }
 
@@ -237,13 +229,14 @@ struct RaftCore<let servers: Int, let entries: Int>: Specification {
   func mayStop(_ s: State) -> Bool { true }
 
   static var models: Models {
-    Model("two terms", RaftCore<3, 2>(maxTerm: 2))
-    Model("a restart that forgets the vote", RaftCore<3, 2>(persistsVote: false, maxTerm: 2))
+    Model("two terms", RaftCore<3, 2, 15>(maxTerm: 2))
+    Model("a restart that forgets the vote", RaftCore<3, 2, 15>(persistsVote: false, maxTerm: 2))
       .expects(.violates("election safety"))
-    Model("entries after any log", RaftCore<3, 2>(checksPreviousEntry: false, maxTerm: 2))
+    Model("entries after any log", RaftCore<3, 2, 15>(checksPreviousEntry: false, maxTerm: 2))
       .expects(.violates("log matching"))
-    Model("the rules", RaftCore<3, 2>(maxTerm: 2, checksRules: true))
-    Scenario("a rival gives way, and the leader restarts", RaftCore<3, 2>()) {
+    Model("the rules", RaftCore<3, 2, 15>(maxTerm: 2, checksRules: true))
+    Model("all sizes", RaftCore<3, 2, 2>()).onlyProved()
+    Scenario("a rival gives way, and the leader restarts", RaftCore<3, 2, 15>()) {
       "Timeout(s0)"
       "Timeout(s1)"
       "UpdateTerm(s2, s0)"

@@ -286,7 +286,7 @@ struct Raft<let servers: Int>: Specification {
       s.becomeFollower(i)
       s.commitIndex[i] = 0
       if !persistsVote { s.votedFor[i] = nil }
-      s.restarts += 1
+      if maxMessages != nil { s.restarts += 1 }
     }
     excusingStopped(rules, handlers)
     Action("Lose", losing: \.network)
@@ -352,8 +352,8 @@ struct Raft<let servers: Int>: Specification {
   /// Of all servers together.
   var maxRestarts = 0
   /// How many messages can be on their way at once. With a single one there is no reordering, and no request is
-  /// handled twice, since its copy leaves no room for the reply.
-  var maxMessages = 1
+  /// handled twice, since its copy leaves no room for the reply. With nil there is no state constraint at all.
+  var maxMessages: Int? = 1
   var transport = Transport.unordered.losing.duplicating
   /// From which term on timeouts do not compete; by default one that is out of reach.
   var calmFrom: Term = .max

@@ -30,6 +30,39 @@ extension Paxos {
     Model("agreement in three ballots", Paxos<3, 2, 2>()).symmetric().checking("agreement")
     // Crashes can stop Paxos, but cannot make it wrong.
     Model("agreement when a majority crashes", Paxos<3, 2, 1>(maxDown: 2)).symmetric().checking("agreement")
+    // For `prove --any-size`: any number of acceptors, values and ballots.
+    Model("all sizes", Paxos<3, 2, 1>()).checking("agreement", "votes are for proposals").onlyProved()
+  }
+
+  /// Agreement at all sizes, by induction.
+  @PropertiesBuilder<State> var proof: Properties<State> {
+    Inductive("a vote is for a proposal, and is remembered") { s in
+      s.msgs.allSatisfy { message in
+        guard case .phase2b(let b, let v, let a) = message else { return true }
+        return b >= 0 && s.msgs.contains(.phase2a(bal: b, val: v)) && s.maxVBal[a] >= b
+      }
+    }
+    Inductive("a promise reports the last vote before its ballot") { s in
+      s.msgs.allSatisfy { message in
+        guard case .phase1b(let b, let last, let v, let a) = message else { return true }
+        return last < b && b <= s.maxBal[a] && (v == nil || s.msgs.contains(.phase2a(bal: last, val: v!)))
+          && !s.msgs.contains { if case .phase2b(let c, _, a) = $0 { last < c && c < b } else { false } }
+      }
+    }
+    Inductive("after a proposal, no ballot up to its own can choose another value") { s in
+      s.msgs.allSatisfy { message in
+        guard case .phase2a(let b, let v) = message else { return true }
+        return b >= 0
+          && Value.all.subtracting([v]).allSatisfy { w in
+            !s.msgs.contains(.phase2a(bal: b, val: w)) && !Ballot.all.contains { c in c < b && canChoose(s, c, w) }
+          }
+      }
+    }
+  }
+
+  /// Whether a quorum has voted for v in ballot b, or may still vote there.
+  func canChoose(_ s: State, _ b: Ballot, _ v: Value) -> Bool {
+    Acceptor.all.count { a in s.maxBal[a] <= b || s.msgs.contains(.phase2b(bal: b, val: v, acc: a)) } >= quorumSize
   }
 
   @AssumptionsBuilder var assumptions: Assumptions {

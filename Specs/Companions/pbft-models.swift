@@ -42,6 +42,34 @@ extension PBFT {
   /// There is no view after the last, so its primary can stall the replicas if it is faulty.
   func mayStop(_ s: State) -> Bool { s.faulty.contains(s.primary[.max]) || s.executed.count { $0 != nil } > f }
 
+  var assumptions: Assumptions {
+    return assumesEnoughReplicas ? [Assume("there are at least 3f + 1 replicas") { n >= 3 * f + 1 }] : []
+  }
+
+  /// Agreement at all sizes, by induction.
+  @PropertiesBuilder<State>
+  var proof: Properties<State> {
+    Inductive("at most f are faulty") { s in s.faulty.count <= f }
+    Inductive("a commit message has a certificate") { s in
+      allSlots { v, d in s.commits[v][d].isEmpty || s.prepares[v][d].union(s.faulty).count >= prepareQuorum }
+    }
+    Inductive("an execution has a certificate") { s in
+      Request.all.allSatisfy { d in
+        !s.executed.contains(d) || s.commits.contains { $0[d].union(s.faulty).count >= commitQuorum }
+      }
+    }
+    Inductive("after a proposal, no earlier view can execute the other request") { s in
+      allSlots { v, d in
+        !View.allValues.contains { w in w > v && !s.prepares[w][d.next].isEmpty }
+          || s.commits[v][d].union(s.faulty).union(s.view.keys { $0 <= v }).count < commitQuorum
+      }
+    }
+  }
+
+  func allSlots(satisfy claim: (View, Request) -> Bool) -> Bool {
+    Request.all.allSatisfy { d in View.allValues.allSatisfy { v in claim(v, d) } }
+  }
+
   /// Situations that the models have to reach, or else they would be too small.
   @PropertiesBuilder<State>
   var coverage: Properties<State> {
@@ -100,5 +128,9 @@ extension PBFT {
     Model("one of four is silent", PBFT<4, 1, 2>()).symmetric().faults(.none).checking("the client gets its answer")
     Model("two of four are silent", PBFT<4, 1, 2>(faultyReplicas: 2)).symmetric().faults(.none)
       .mayStopAnywhere().refutes("the client gets its answer")
+
+    // For `prove --any-size`: any f, any n above 3f, and any number of views.
+    Model("all sizes", PBFT<4, 1, 2>(assumesEnoughReplicas: true))
+      .checking("agreement", "a correct replica signs one request in a view").onlyProved()
   }
 }

@@ -74,6 +74,38 @@ extension Raft {
         }
       }
     }
+
+    if maxMessages == nil { proof }
+  }
+
+  /// Election safety and log matching for any number of servers, by induction.
+  @PropertiesBuilder<State> var proof: Properties<State> {
+    Inductive("a voter remembers its vote, or is in a later term") { s in
+      s.allVotes { j, i, t in s.currentTerm[j] > t || s.currentTerm[j] == t && s.votedFor[j] == i }
+    }
+    Inductive("nobody votes twice in a term") { s in
+      s.allVotes { j, i, t in Server.all.allSatisfy { k in k == i || !s.hasVoted(j, for: k, in: t) } }
+    }
+    Inductive("a term that had a leader gets no other") { s in
+      Server.all.allSatisfy { i in
+        Term.all.allSatisfy { t in
+          s.elected[t].isEmpty || s.currentTerm[i] > t || s.currentTerm[i] == t && s.role[i] != .candidate
+            || !Server.Set { j in s.hasVoted(j, for: i, in: t) || s.canVote(j, for: i, in: t) }.isMajority
+        }
+      }
+    }
+    Inductive("a leader is the only one of its term") { s in
+      Server.all.allSatisfy { i in s.role[i] != .leader || s.elected[s.currentTerm[i]] == [i] }
+    }
+    Inductive("an entry comes from the leader of its term") { s in
+      s.allEntries { n, t, _ in
+        !s.elected[t].isEmpty
+          && Server.all.allSatisfy { i in s.role[i] != .leader || s.currentTerm[i] != t || n <= s.log[i].count }
+      }
+    }
+    Inductive("all copies of an entry follow the same entry") { s in
+      s.allEntries { n, t, previous in s.allEntries { m, u, other in m != n || u != t || other == previous } }
+    }
   }
 }
 
@@ -98,6 +130,33 @@ extension Raft.Message {
 }
 
 extension Raft.State {
+  /// Whether candidate i has counted the vote of server j, or that vote is on its way.
+  func hasVoted(_ j: Raft.Server, for i: Raft.Server, in t: Raft.Term) -> Bool {
+    currentTerm[i] == t && votesGranted[i].contains(j)
+      || network.contains(Packet(from: j, to: i, .requestVoteResponse(.init(term: t, voteGranted: true))))
+  }
+
+  func canVote(_ j: Raft.Server, for i: Raft.Server, in t: Raft.Term) -> Bool {
+    currentTerm[j] < t || currentTerm[j] == t && (votedFor[j] == nil || votedFor[j] == i)
+  }
+
+  func allVotes(satisfy claim: (_ voter: Raft.Server, _ candidate: Raft.Server, Raft.Term) -> Bool) -> Bool {
+    Raft.Server.all.allSatisfy { i in votesGranted[i].allSatisfy { j in claim(j, i, currentTerm[i]) } }
+      && network.allSatisfy { m in
+        guard case .requestVoteResponse(let reply) = m.body, reply.voteGranted else { return true }
+        return claim(m.from, m.to, reply.term)
+      }
+  }
+
+  /// Goes through the entries in logs and in requests, each with the term of the entry before it.
+  func allEntries(satisfy claim: (_ index: Int, Raft.Term, _ previous: Raft.Term) -> Bool) -> Bool {
+    log.allSatisfy { log in log.indices.allSatisfy { n in claim(n, log[n], n == 1 ? 0 : log[n - 1]) } }
+      && network.allSatisfy { m in
+        guard case .appendEntriesRequest(let request) = m.body, let entry = request.entries.last else { return true }
+        return claim(request.prevLogIndex + 1, entry, request.prevLogTerm)
+      }
+  }
+
   mutating func recordCommitment(by i: Raft.Server) {
     for index in 1...commitIndex[i].value {
       if committed.contains(index: index) {

@@ -12,13 +12,14 @@ import DistCheck
 // - What only candidates or only leaders need is reset when they become followers. `matchIndex` never decreases.
 extension Raft {
   func constraint(_ s: State) -> Bool {
-    s.currentTerm.allSatisfy { $0 <= maxTerm } && s.log.allSatisfy { $0.count <= maxEntries }
+    guard let maxMessages else { return true }
+    return s.currentTerm.allSatisfy { $0 <= maxTerm } && s.log.allSatisfy { $0.count <= maxEntries }
       && s.restarts <= maxRestarts && s.network.count <= maxMessages
   }
 
   @AssumptionsBuilder var assumptions: Assumptions {
     Assume("the types have room for one step beyond the bounds") {
-      maxTerm < 5 && maxEntries < 4 && maxRestarts < 4 && maxMessages < 4
+      maxMessages == nil || maxTerm < 5 && maxEntries < 4 && maxRestarts < 4 && maxMessages! < 4
     }
   }
 
@@ -147,5 +148,9 @@ extension Raft {
     Model("one of three stops", Raft<3>(maxTerm: 3, transport: .unordered.losing, calmFrom: 1, stopping: [0]))
     Model("two of three stop", Raft<3>(maxTerm: 3, maxEntries: 0, calmFrom: 1, stopping: [0, 1]))
       .refutes("a leader stays")
+
+    // For `prove --any-size`: any number of servers, messages and restarts. Only their types bound terms and logs.
+    Model("all sizes", Raft<3>(maxTerm: 5, maxEntries: 4, maxRestarts: .max, maxMessages: nil))
+      .checking("election safety", "log matching").onlyProved()
   }
 }

@@ -103,17 +103,22 @@ private struct Generator {
     return generator.formula(free, 1 + seed % 3)
   }
 
+  private func structure(nodes: Int) -> Structure {
+    let structure = Structure(["nodes": nodes])
+    for node in 0..<nodes {
+      structure.functions[Generator.rank, default: [:]][[node]] = Generator.rank(node, of: nodes)
+      for level in 0...nodes {
+        structure.functions[Generator.knows, default: [:]][[node, level]] = Generator.knows(node, level)
+      }
+    }
+    return structure
+  }
+
   @Test func simplificationKeepsValues() {
     for seed in 0..<1500 * Scale.factor {
       let made = formula(seed: seed)
       for nodes in 1...3 {
-        let structure = Structure(["nodes": nodes])
-        for node in 0..<nodes {
-          structure.functions[Generator.rank, default: [:]][[node]] = Generator.rank(node, of: nodes)
-          for level in 0...nodes {
-            structure.functions[Generator.knows, default: [:]][[node, level]] = Generator.knows(node, level)
-          }
-        }
+        let structure = structure(nodes: nodes)
         let values = [free[0]: seed / 3 % nodes, free[1]: seed / 9 % (nodes + 1), Generator.size: nodes]
         structure.variables = values
         #expect(structure[made.term] == made.value(values), "seed \(seed), \(nodes) nodes")
@@ -121,12 +126,51 @@ private struct Generator {
     }
   }
 
+  @Test func aJoinSkipsNoSolution() {
+    var skipped = 0
+    for seed in 0..<1500 * Scale.factor {
+      let made = formula(seed: seed)
+      let structure = structure(nodes: 3)
+      var tried: Set<[Int]> = []
+      structure.forEachChoice(of: free[...], where: made.term) { tried.insert(free.map { structure[$0] }) }
+      for pair in structure.tuples(of: free.map(\.sort)) where !tried.contains(pair) {
+        skipped += 1
+        #expect(made.value([free[0]: pair[0], free[1]: pair[1], Generator.size: 3]) == 0, "seed \(seed)")
+      }
+    }
+    #expect(skipped > 500)
+  }
+
+  @Test func thresholdsAndNamedKeysKeepValues() throws {
+    let validation = QueryValidation(sizes: (1...4).map { ["nodes": $0] }) { false }
+    let limits = [.number(1), .number(2), .number(3), Generator.size, Generator.size - .number(1)]
+    var random = SplitMix64(seed: 1)
+    var axioms: Set<Axiom> = []
+    for seed in 0..<150 * Scale.factor {
+      let comparisons = [free[1], free[1] + .number(1), .number(0)].map { level in
+        let count =
+          Term.number(.random(in: 1...2, using: &random)) * .bind(.count, free[0], Generator.knows([free[0], level]))
+        let limit = limits.randomElement(using: &random)!
+        return [count.isAtMost(limit), limit.isAtMost(count), count.equals(limit)].randomElement(using: &random)!
+      }
+      let query = Query(
+        comparisons.map { .exists([free[1]], $0) },
+        .init(keepsSmallCounts: true, hasThresholds: true, enumerates: seed % 2 == 0))
+      try validation.validate(query)
+      if query.encoding.counts.isEmpty { axioms.formUnion(query.encoding.axioms.keys) }
+    }
+    #expect(axioms == [.pairs, .triples] && validation.incomplete.isEmpty)
+  }
+
   @Test func axiomsAreTrueAndTextsKeepValues() {
     let validation = QueryValidation(sizes: [["nodes": 1], ["nodes": 3]]) { false }
     var axioms: Set<Axiom> = []
     for seed in 0..<1000 * Scale.factor {
-      let query = Query(
-        [formula(seed: seed).term], splitsCounts: seed % 4 > 0, extras: seed % 7 == 0 ? [.quorums, .smallCounts] : [])
+      let style = Encoding.Style(
+        splitsCounts: seed % 4 > 0, keepsSmallCounts: seed % 5 > 2, hasThresholds: seed % 2 == 0,
+        enumerates: seed % 11 < 3,
+        extras: seed % 7 == 0 ? [.quorums, .smallCounts] : [])
+      let query = Query([formula(seed: seed).term], style)
       #expect(throws: Never.self, "seed \(seed)") { try validation.validate(query) }
       axioms.formUnion(query.encoding.axioms.keys)
     }

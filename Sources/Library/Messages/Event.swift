@@ -60,6 +60,7 @@ public enum Event: ReflectedCodable, Sendable {
     public var isNightly: Bool
     /// Whether it is a scenario, which needs no search.
     package var isScenario: Bool?
+    package var isOnlyProved: Bool?
     /// False for a model that another specification lists.
     package var isResizable: Bool?
     package var traits: ModelTraits?

@@ -93,8 +93,12 @@ public struct Request: ReflectedCodable, Sendable {
     /// Set if the lemmas are meant for all sizes: those that are known to fail at some size.
     package var rejectedLemmas: [String]?
     package var hasRing: Bool = false
+    /// Whether such lemmas are wanted without a proof.
+    package var onlySuggests: Bool = false
     /// Whether only a short search and samples of the behaviour are wanted, for a proof for all sizes.
     package var onlySamples: Bool = false
+    /// The limit on that search.
+    package var searchSeconds: Int = 2
     public var timeoutMilliseconds: Int?
 
     public init(code: String) { self.code = code }

@@ -1,5 +1,3 @@
-import DistCheckFormulas
-
 /// Finds the claims that are inductive together at all sizes. The induction drops each claim that a step can break
 /// (Houdini), and examines only the claims on which a property rests.
 package final class GenericInduction {
@@ -30,50 +28,55 @@ package final class GenericInduction {
 
   fileprivate struct Argument {
     var premises: Set<Term>
-    var axioms: [Axiom] = []
-    var script: String = ""
-    var refutedQuery: Query?
+    var axioms: [Axiom]
+    var query: Query
   }
 
-  /// One way to put a query. With quantifiers, a new start helps more often than more time.
-  private struct Attempt {
-    enum SizeRange { case small, large }
+  /// The steps of one action that break one claim.
+  private struct Obligation {
+    var gap: Gap
+    var step: Term
+    var premises: [Term]
+    /// The premises that are properties.
+    var properties: Set<Term> = []
+    /// The conjuncts of the guard, and those which only say that some code does not trap.
+    var guards: Set<Term> = []
+    var safeties: Set<Term> = []
 
-    var effort: Int
-    var splitsCounts: Bool = true
-    var extras: Set<Encoding.Extra> = []
-    /// The sizes at which a counterexample is sought if the attempt fails.
-    var searches: SizeRange?
-    var hesitates: Bool = false
-    var needsPatience: Bool = false
+    func premises(for attempt: Attempt) -> [Term] {
+      premises.filter {
+        attempt.premises == .all || $0 == gap.claim.before || attempt.premises == .lemmas && !properties.contains($0)
+      }
+    }
 
-    var hasAllAxioms: Bool { extras.count == Encoding.Extra.allCases.count }
-
-    static let all: [Attempt] = [
-      Attempt(effort: 300), Attempt(effort: 300, splitsCounts: false, extras: [.quorums], searches: .small),
-      Attempt(effort: 1000, extras: [.smallCounts]),
-      Attempt(effort: 1000, extras: [.quorums, .smallCounts], searches: .large, hesitates: true),
-      Attempt(effort: 3000, splitsCounts: false, extras: [.quorums, .smallCounts]),
-      Attempt(effort: 3000, extras: [.quorums], needsPatience: true), Attempt(effort: 10_000, needsPatience: true),
-      Attempt(effort: 10_000, splitsCounts: false, extras: [.quorums], needsPatience: true),
-    ]
+    func query(for attempt: Attempt) -> Query {
+      let dropped = attempt.premises == .own ? safeties.union(guards) : attempt.premises == .lemmas ? safeties : []
+      let formulas = (premises(for: attempt) + [step]).map {
+        Term.all($0.conjuncts.filter { $0.height == 0 || !dropped.contains($0) })
+      }
+      return Query(formulas, attempt.style)
+    }
   }
 
   private let system: GenericSystem
-  private let solver: Z3
+  private let solvers: Solvers
   private let isStopped: () -> Bool
   package let validation: QueryValidation
   /// The argument that excludes each claim-breaking step, by the step's formula.
   private var arguments: [Term: Argument] = [:]
+  /// The premises with which the quick attempts have failed, by the step's formula.
+  private var failures: [Term: Set<Term>] = [:]
   private var hasHesitated: Bool = false
   /// The claim and the action that `run` has examined last.
   package private(set) var pending: Gap?
-  package private(set) var questions: Int = 0
+  package var questions: Int { solvers.questions }
 
   /// Nil without Z3.
   package init?(_ system: GenericSystem, isStopped: @escaping () -> Bool) throws {
-    guard let solver = Z3(isStopped: isStopped) else { return nil }
-    (self.system, self.solver, self.isStopped) = (system, solver, isStopped)
+    guard let solvers = Solvers(isStopped: isStopped) else { return nil }
+    self.system = system
+    self.solvers = solvers
+    self.isStopped = isStopped
     validation = QueryValidation(sizes: system.smallSizes, isStopped: isStopped)
     for (text, (condition, place)) in system.obligations.sorted(by: { $0.key < $1.key })
     where try isPossible([system.premise, !condition], 5000) {
@@ -95,19 +98,20 @@ package final class GenericInduction {
       while position < needed.count {
         let claim = claims[needed[position]]
         progress(claim)
-        for (transition, after) in zip(system.transitions, claim.after)
-        where after != claim.before || transition.name == nil {
-          let premises = transition.name == nil ? [] : claims.compactMap(\.before)
-          let step = system.premise & (transition.name == nil ? .yes : system.constraint) & transition.isTaken & !after
-          var gap = Gap(claim: claim, action: transition.name)
+        for obligation in try tryQuickly(
+          obligations(of: claim, given: claims), or: implication(of: claim, given: claims))
+        {
+          var gap = obligation.gap
           pending = gap
           guard
             let argument = try exclude(
-              step, premises, &gap, isPatient: { claim.kind != .inferred && !allWritten && hasTime() })
+              obligation, &gap, isPatient: { claim.kind != .inferred && !allWritten && hasTime() })
           else {
             claims.remove(at: needed[position])
             gaps.append(gap)
-            if gap.sizes == nil { open.append(Encoding().script(premises + [step]) + "(set-info :status unknown)") }
+            if gap.sizes == nil {
+              open.append(Encoding().script(obligation.premises + [obligation.step]) + "(set-info :status unknown)")
+            }
             continue attempts
           }
           used.append(argument)
@@ -121,7 +125,7 @@ package final class GenericInduction {
         proved: needed.sorted().map { claims[$0] }, gaps: gaps,
         axioms: Axiom.allCases.filter(used.flatMap(\.axioms).contains).map(\.rawValue),
         transcript: "(set-logic ALL)\n"
-          + (used.filter { !$0.script.isEmpty }.map { $0.script + "(set-info :status unsat)" } + open).map {
+          + (used.map { $0.query.script + "(set-info :status unsat)" } + open).map {
             "(push 1)\n\($0)\n(check-sat)\n(pop 1)\n"
           }.joined(), arguments: used)
     }
@@ -129,10 +133,7 @@ package final class GenericInduction {
 
   /// Evaluates the queries on which a proof rests in small structures.
   package func validate(_ result: Result) throws {
-    for argument in result.arguments {
-      guard let query = argument.refutedQuery, !isStopped() else { continue }
-      try validation.validate(query, core: argument.premises.union(query.formulas.suffix(1)))
-    }
+    for argument in result.arguments where !isStopped() { try validation.validate(argument.query) }
   }
 
   /// Whether the assumptions rule out sizes that the types allow.
@@ -150,12 +151,13 @@ package final class GenericInduction {
     if try !isPossible([system.premise, !exists], 500) { return true }
     // Z3 could choose a map that is not initial although another map is. With maps, only single sizes can decide.
     if exists.first(where: { $0.symbol != nil }) == nil,
-      try ask(Query([system.premise, !exists]).script, effort: 500) == "sat"
+      try solvers.ask(Query([system.premise, !exists]).script, effort: 500) == .possible
     {
       return false
     }
     let isLacking = try system.ladder.contains {
-      try Structure($0).cost(of: exists) < 50_000 && ask(Encoding(at: $0).script([exists]), effort: 200) == "unsat"
+      try Structure($0).cost(of: exists) < 50_000
+        && solvers.ask(Encoding(at: $0).script([exists]), effort: 200).core != nil
     }
     return isLacking ? false : nil
   }
@@ -181,10 +183,8 @@ package final class GenericInduction {
   /// but true at each size, so that no counterexample ever removes the lemma.
   package func holdsInitially(_ lemma: Claim) throws -> Bool {
     var gap = Gap(claim: lemma)
-    return try zip(system.transitions, lemma.after).allSatisfy { transition, after in
-      try transition.name != nil
-        || exclude(system.premise & transition.isTaken & !after, [], &gap, isPatient: { false }) != nil
-    }
+    let initial = obligations(of: lemma, given: []).filter { $0.gap.action == nil }
+    return try tryQuickly(initial).allSatisfy { try exclude($0, &gap, isPatient: { false }) != nil }
   }
 
   /// The actions that are never enabled, and the actions that may trap. An action that the code takes must not be
@@ -196,13 +196,16 @@ package final class GenericInduction {
     guard try isPossible(premises, 100), try !validations.contains(where: { try proved.contains(where: $0.refutes) })
     else { throw Disagreement(subject: "what was proved") }
     var (idle, failing): ([String], [String]) = ([], [])
-    for transition in system.transitions {
-      let given = transition.name == nil ? [system.premise] : premises + [system.constraint]
-      if try isPossible(given + [transition.mayFail], 500) {
+    func given(_ transition: Transition) -> [Term] {
+      transition.name == nil ? [system.premise] : premises + [system.constraint]
+    }
+    let mayFail = try arePossible(system.transitions.map { given($0) + [$0.mayFail] }, 300)
+    let mayRun = try arePossible(system.transitions.map { given($0) + [$0.isTaken] }, 50)
+    for (transition, mayFail) in zip(system.transitions, mayFail) {
+      if mayFail {
         failing.append((transition.name ?? "the initial states") + (transition.line.map { " (line \($0))" } ?? ""))
       }
-      guard let name = transition.name,
-        try !isPossible(given + [.any(system.transitions.filter { $0.name == name }.map(\.isTaken))], 100)
+      guard let name = transition.name, !zip(system.transitions, mayRun).contains(where: { $0.name == name && $1 })
       else { continue }
       if validations.contains(where: { $0.taken.contains(name) }) {
         throw Disagreement(subject: "whether \(name) can be enabled")
@@ -214,73 +217,93 @@ package final class GenericInduction {
 
   // MARK: Queries
 
-  private static let unlimited: String = "(set-option :timeout 4294967295)(set-option :rlimit 0)"
-
-  /// - Parameter effort: The budget, roughly in milliseconds. Z3 counts its own steps, so that a busy machine finds the
-  ///   same proof as an idle machine. The clock only ends the work that Z3 does not count.
-  private func ask(_ script: String, effort: Int, seed: Int = 0) throws -> Substring {
-    guard !isStopped() else { return "unknown" }
-    questions += 1
-    // Relevancy varies with the seed: some proofs need instances for "irrelevant" terms, which slow other proofs.
-    let errors = solver.evaluate(
-      "(reset)\(Self.unlimited)(set-option :unsat_core true)(set-option :smt.random_seed \(seed))(set-option :smt.relevancy \(seed & 2))\n"
-        + script)
-    guard errors.isEmpty else {
-      if isStopped() { return "unknown" } else { throw Disagreement(subject: "Z3 says \(errors[...].before("\n"))") }
-    }
-    return solver.evaluate("(set-option :timeout \(4 * effort))(set-option :rlimit \(1500 * effort))(check-sat)")
-      .dropLast()
-  }
-
   /// False only where Z3 has refuted the formulas.
-  private func isPossible(_ formulas: [Term], _ effort: Int) throws -> Bool {
-    guard !formulas.contains(.no), case let query = Query(formulas) else { return false }
-    guard try ask(query.script, effort: effort) == "unsat" else { return true }
-    try validation.validate(query)
-    return false
+  private func isPossible(_ formulas: [Term], _ effort: Int) throws -> Bool { try arePossible([formulas], effort)[0] }
+
+  private func arePossible(_ lists: [[Term]], _ effort: Int) throws -> [Bool] {
+    let asked = lists.indices.filter { !lists[$0].contains(.no) }
+    let queries = asked.map { Query(lists[$0]) }
+    var result = lists.map { _ in false }
+    for (index, (query, answer)) in zip(asked, zip(queries, try solvers.ask(queries.map(\.script), effort: effort))) {
+      if let core = answer.core { try validation.validate(query.reduced(to: core)) } else { result[index] = true }
+    }
+    return result
   }
 
-  private func words(_ command: String) -> [Substring] {
-    solver.evaluate(Self.unlimited + command).split { "() \n".contains($0) }
+  private func obligations(of claim: Claim, given claims: [Claim]) -> [Obligation] {
+    zip(system.transitions, claim.after).filter { $1 != claim.before || $0.name == nil }.map { transition, after in
+      Obligation(
+        gap: Gap(claim: claim, action: transition.name),
+        step: system.premise & (transition.name == nil ? .yes : system.constraint) & transition.isTaken & !after,
+        premises: transition.name == nil ? [] : claims.compactMap(\.before),
+        properties: Set(claims.filter { $0.kind == .property }.compactMap(\.before)),
+        guards: Set(transition.isTaken.conjuncts),
+        safeties: Set((claims.map(\.isExact) + [transition.succeeds]).flatMap(\.conjuncts)))
+    }.filter { $0.step != .no }
   }
 
-  /// Returns an argument that no step satisfies a formula, or else nil with the findings in `gap`.
-  private func exclude(_ step: Term, _ premises: [Term], _ gap: inout Gap, isPatient: () -> Bool) throws -> Argument? {
-    if step == .no { return Argument(premises: []) }
-    if let known = arguments[step], known.premises.isSubset(of: premises) { return known }
+  /// The states in which the lemmas are true and a property is false. Without any, the property needs no induction.
+  ///
+  /// Lemmas always need an induction, so no two claims can follow from each other.
+  private func implication(of claim: Claim, given claims: [Claim]) -> Obligation? {
+    let lemmas = claims.filter { $0.kind == .written }.compactMap(\.before)
+    guard claim.kind == .property, let formula = claim.before, !lemmas.isEmpty, !lemmas.contains(formula) else {
+      return nil
+    }
+    return Obligation(gap: Gap(claim: claim), step: system.premise & !formula, premises: lemmas)
+  }
+
+  private func argument(for obligation: Obligation) -> Argument? {
+    if let known = arguments[obligation.step], known.premises.isSubset(of: obligation.premises) { known } else { nil }
+  }
+
+  /// Asks about some obligations at once, and keeps the arguments that are found.
+  @discardableResult
+  private func make(_ attempt: Attempt, seed: Int, for obligations: [Obligation]) throws -> [Solvers.Answer] {
+    guard !isStopped() else { return [] }
+    let queries = obligations.map { $0.query(for: attempt) }
+    let answers = try solvers.ask(queries.map(\.script), effort: attempt.effort, options: attempt.options(seed: seed))
+    for case ((let obligation, let query), let core?) in zip(zip(obligations, queries), answers.map(\.core)) {
+      let used = obligation.premises(for: attempt).enumerated().filter { core.contains("f\($0.offset)") }.map(\.element)
+      arguments[obligation.step] = Argument(
+        premises: Set(used), axioms: Axiom.allCases.filter { core.contains("\($0)") }, query: query.reduced(to: core))
+    }
+    return answers
+  }
+
+  /// - Returns: The alternative if that has an argument, or else the obligations.
+  private func tryQuickly(_ obligations: [Obligation], or alternative: Obligation? = nil) throws -> [Obligation] {
+    let alternatives = alternative.map { [$0] } ?? []
+    var isImplied: Bool { alternative.flatMap(argument) != nil }
+    var open = obligations.filter { argument(for: $0) == nil && failures[$0.step] != Set($0.premises) }
+    for (seed, attempt) in Attempt.quick.enumerated() where !open.isEmpty && !isImplied {
+      try make(attempt, seed: seed, for: open + (attempt.premises == .own ? [] : alternatives))
+      open.removeAll { argument(for: $0) != nil }
+    }
+    if isImplied, obligations.contains(where: { argument(for: $0) == nil }) { return alternatives }
+    for obligation in open { failures[obligation.step] = Set(obligation.premises) }
+    return obligations
+  }
+
+  /// Returns an argument that there is no such step, or else nil with the findings in `gap`.
+  private func exclude(_ obligation: Obligation, _ gap: inout Gap, isPatient: () -> Bool) throws -> Argument? {
+    if let known = argument(for: obligation) { return known }
+    let whole = Term.all(obligation.premises + [obligation.step])
+    gap.sizes = try smallest(whole, among: system.ladder.prefix(4))
     var allowing = 0
-    for (seed, attempt) in Attempt.all.enumerated() where !isStopped() && (!attempt.needsPatience || isPatient()) {
-      func query(_ premises: [Term]) -> Query {
-        Query(premises + [step], splitsCounts: attempt.splitsCounts, extras: attempt.extras)
+    for (seed, attempt) in zip(Attempt.quick.count..., Attempt.slow)
+    where gap.sizes == nil && !isStopped() && (!attempt.needsPatience || isPatient()) {
+      let isAllowed = try make(attempt, seed: seed, for: [obligation]) == [.possible]
+      if let found = argument(for: obligation) { return found }
+      if attempt.searches {
+        if !hasHesitated, isPatient() {
+          hasHesitated = true
+          throw Hesitation()
+        }
+        gap.sizes = try smallest(whole, among: system.ladder.dropFirst(4) + (isAllowed ? sizesOfModel() : []))
       }
-      let whole = query(premises)
-      let answer = try ask(whole.script, effort: attempt.effort, seed: seed)
-      if answer == "unsat" {
-        // A stopped solver gives no core. A missing core must not count as an empty core.
-        guard case let core = words("(get-unsat-core)"), !core.isEmpty, !core.contains("error") else { continue }
-        let used = premises.indices.filter { core.contains("f\($0)") }.map { premises[$0] }
-        let axioms = Axiom.allCases.filter { core.contains("\($0)") }
-        // The axioms may rest on counts in premises outside the core, so Z3 has to refute the short query too.
-        let short = query(used)
-        let needed =
-          try axioms.isEmpty || ask(short.script, effort: attempt.effort, seed: seed) == "unsat" ? short : whole
-        arguments[step] = Argument(
-          premises: Set(needed.formulas.dropLast()), axioms: axioms, script: needed.script,
-          refutedQuery: axioms.isEmpty ? whole : needed)
-        return arguments[step]
-      }
-      if attempt.hesitates, !hasHesitated, isPatient() {
-        hasHesitated = true
-        throw Hesitation()
-      }
-      if let range = attempt.searches {
-        var candidates = range == .small ? system.ladder.prefix(4) : system.ladder.dropFirst(4)
-        if range == .large, answer == "sat" { candidates += sizesOfModel() }
-        gap.sizes = try smallest(.all(premises + [step]), among: candidates)
-        if gap.sizes != nil { return nil }
-      }
-      if answer == "sat", attempt.hasAllAxioms { allowing += 1 }
-      gap.isBeyondAxioms = allowing == Attempt.all.count(where: \.hasAllAxioms)
+      if isAllowed, attempt.hasAllAxioms { allowing += 1 }
+      gap.isBeyondAxioms = allowing == Attempt.slow.count(where: \.hasAllAxioms)
       if gap.isBeyondAxioms { break }
     }
     return nil
@@ -289,7 +312,7 @@ package final class GenericInduction {
   /// The sizes in the solver's latest model, if the specification can have them.
   private func sizesOfModel() -> [Sizes] {
     let found = system.openSizes.map {
-      ($0, words("(eval \(Encoding.name(ofSize: $0)))").first.flatMap { Int($0) } ?? 1)
+      ($0, solvers.value(of: Encoding.name(ofSize: $0)) ?? 1)
     }
     return found.allSatisfy { $1 <= 64 } ? [system.start.merging(found) { $1 }].filter(system.allows) : []
   }
@@ -298,8 +321,8 @@ package final class GenericInduction {
   private func smallest(_ formula: Term, among candidates: ArraySlice<Sizes>) throws -> Sizes? {
     func isPossible(_ sizes: Sizes) throws -> Bool {
       let structure = Structure(sizes)
-      return try structure.cost(of: formula) + structure.extent(of: system.shape) < 50_000
-        && ask(Encoding(at: sizes).script([formula]), effort: 2000) == "sat"
+      return try !isStopped() && structure.cost(of: formula) + structure.extent(of: system.shape) < 50_000
+        && solvers.ask(Encoding(at: sizes).script([formula]), effort: 2000) == .possible
     }
     guard let found = try candidates.first(where: isPossible) else { return nil }
     return try system.openSizes.reduce(found) {

@@ -6,14 +6,12 @@ extension Proof {
   func strengthenOrRefute() {
     if options.looksForInvariants, !goals.isEmpty { search(maxStates: 200_000, seconds: 3) }
     if options.looksForInvariants, !goals.isEmpty {
-      options.progress("sampling reachable states")
-      reached.explore(atMost: 30_000)
-      reached.walk(steps: 50_000)
+      sample()
       for index in undecided {
         if let path = reached.violation(of: system.properties[index]) { refute(index, by: path) }
       }
       let start = ContinuousClock.now
-      inferLemmas(until: start + options.patience * 2 / 3)
+      inferLemmas(for: goals, until: start + options.patience * 2 / 3)
       askForReachability(until: start + options.patience)
       if !goals.isEmpty, !isStopped() {
         result.notes.append(
@@ -24,6 +22,12 @@ extension Proof {
       }
     }
     search(maxStates: 1_000_000, seconds: 5)
+  }
+
+  func sample() {
+    options.progress("sampling reachable states")
+    reached.explore(atMost: 30_000)
+    reached.walk(steps: 50_000)
   }
 
   /// Properties that are neither proved nor known to be violated.
@@ -46,9 +50,9 @@ extension Proof {
   }
 
   /// All steps from the states in which the invariants are true.
-  private func relation(until deadline: ContinuousClock.Instant) -> TransitionRelation? {
+  private func relation(until deadline: ContinuousClock.Instant, where conditions: [Term] = []) -> TransitionRelation? {
     let step = induction.isTaken(induction.transitions)
-    let axioms = terms.all(invariants + [formulas.state.isOrdered, translation.constraint, step])
+    let axioms = terms.all(invariants + conditions + [formulas.state.isOrdered, translation.constraint, step])
     let isStopped = { [isStopped] in isStopped() || ContinuousClock.now > deadline }
     guard !isStopped(), let solver = IncrementalSolver(terms, axioms: axioms, isStopped: isStopped) else { return nil }
     return TransitionRelation(
@@ -74,19 +78,29 @@ extension Proof {
 
   // MARK: Lemmas
 
-  private func inferLemmas(until deadline: ContinuousClock.Instant) {
+  func inferLemmas(for goals: [Induction.Claim], until deadline: ContinuousClock.Instant) {
     var wanted = goals
     guard !wanted.isEmpty else { return }
     let source = SourceText(source: options.source, sizes: options.sizes, specification: options.specification)
     let samples = Samples(reached.states.map { Array(formulas.values(of: $0)[formulas.state.variables]) }, terms)
-    while !wanted.isEmpty, let relation = relation(until: deadline) {
-      let inference = Inference(
-        relation, Phrases(system.layout, source, terms, options.generality), samples, goals: wanted)
-      let outcome = inference.run(from: options.knownLemmas)
+    let phrases = Phrases(system.layout, source, terms, options.generality)
+    // Z3 is slow on full networks, and few messages are enough for most counterexamples.
+    var limits = [2, 4].map { phrases.haveMessages(atMost: $0, in: formulas.state.bytes) }.filter {
+      $0 != terms.isTrue
+    }[...]
+    var known = options.knownLemmas
+    while !wanted.isEmpty, let relation = relation(until: deadline, where: Array(limits.prefix(1))) {
+      let outcome = Inference(relation, phrases, samples, goals: wanted).run(from: known)
       result.questions += relation.solver.queryCount
       switch outcome {
       case .found(let lemmas):
-        if confirm(lemmas.map { ($0.value, $0.next) }, for: wanted) { result.found = lemmas.map(\.text) }
+        known = lemmas.map(\.text)
+        if options.generality?.onlySuggests == true, limits.count <= 1 || !Set(known).isSubset(of: options.knownLemmas)
+        {
+          return result.found = known
+        }
+        if limits.popFirst() != nil { continue }
+        if confirm(lemmas.map { ($0.value, $0.next) }, for: wanted) { result.found = known }
         return
       // The others may do without it.
       case .stuck(let goal): wanted.removeAll { $0.number == goal }

@@ -37,7 +37,7 @@ final class Proof {
     translation = TranslatedSystem(system, program, isStopped: isStopped)
     options.progress("comparing the formulas with the compiled code")
     do {
-      let parts = try translation.validate(isStopped: isStopped)
+      let parts = try options.generality?.onlySuggests == true ? [] : translation.validate(isStopped: isStopped)
       if !parts.isEmpty {
         result.notes.append(
           "Z3 found no state in time for some branches of \(parts.joined(separator: ", ")); "
@@ -66,6 +66,14 @@ final class Proof {
   }
 
   func run() throws(Prover.Stop) -> Prover.Result {
+    if options.generality?.onlySuggests == true {
+      sample()
+      let claims = system.properties.indices.filter {
+        system.properties[$0].isInductionClaim && reached.violation(of: system.properties[$0]) == nil
+      }
+      inferLemmas(for: claims.compactMap { try? claim($0) }, until: .now + options.patience * 2 / 3)
+      return result
+    }
     try proveByInduction()
     if !isStopped() { strengthenOrRefute() }
     try checkMemory()

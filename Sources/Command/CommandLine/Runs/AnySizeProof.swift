@@ -10,6 +10,7 @@ final class AnySizeProof {
   private let command: ProveCommand
   private var chosen: CompiledModel
   private let (start, deadline): (ContinuousClock.Instant, ContinuousClock.Instant)
+  private var input: GenericSystem.Input?
   private var system: GenericSystem!
   private var summary: AnySizeReport = AnySizeReport()
   private var validations: [Validation] = []
@@ -47,14 +48,21 @@ final class AnySizeProof {
     defer { ProgressLine.clear() }
     var report: ProofReport
     do {
+      let runner = chosen.runner
+      async let emitted = Self.sil(of: runner.file, runner)
       var (first, violated) = try await sample(chosen)
       do {
-        let sil = try await sil(of: chosen.runner.file)
+        let sil = try await emitted
         system = try translate(sil, first)
         if try await pinConstants(first) {
           (first, violated) = try await sample(chosen)
           system = try translate(sil, first)
         }
+        // The compiler works on the other sizes while this thread compares.
+        let compilation = Task { [small = system.ladder.prefix(2).map { configuration(at: $0, .unoptimized) }] in
+          for configure in small { _ = try await configure() }
+        }
+        defer { compilation.cancel() }
         try take(first, violated)
         report = try await decide()
         for name in system.givenNumbers.sorted() {
@@ -62,7 +70,10 @@ final class AnySizeProof {
         }
       } catch let refusal as Refusal {
         guard let violated else {
-          throw CommandError(.inconclusive, "\(place(of: refusal)): no proof for all sizes: \(refusal.reason)")
+          let others = input.map { GenericSystem.obstacles(in: $0, isStopped: isStopped) } ?? []
+          let lines = chosen.runner.file.describe([refusal] + others)
+          lines.dropLast().forEach(Terminal.complain)
+          throw CommandError(.inconclusive, lines.last!)
         }
         report = violated
       }
@@ -78,10 +89,11 @@ final class AnySizeProof {
   }
 
   private func translate(_ sil: String, _ sample: Sample) throws -> GenericSystem {
-    try GenericSystem(
+    input = try GenericSystem.Input(
       sil: sil, name: chosen.model.specification, sizeNames: sizeNames,
       model: (chosen.model.name, chosen.model.sizes.members.compactMap(\.value.integer)),
-      defined: chosen.values.map(\.name), sample, isStopped: isStopped)
+      defined: chosen.values.map(\.name), sample)
+    return try GenericSystem(input!, isStopped: isStopped)
   }
 
   /// Passes the constants that equal their defaults as `-D` does, or programs for other sizes would use the defaults.
@@ -116,16 +128,20 @@ final class AnySizeProof {
     }
     (summary.openSizes, summary.conditions, summary.leftOut) = (system.openSizes, system.conditions, system.leftOut)
     (summary.fixed, summary.derived) = (system.fixedConstants + system.fixedTypes, system.derivedConstants)
+    if chosen.model.expectation != "holds" { try await searchLonger() }
     for sizes in system.ladder.prefix(2) where violation == nil { try await sample(at: sizes) }
-    var (sizes, tried, isUnanswered): (Sizes, Set<Sizes>, Bool) = (system.start, [], false)
+    var sizes = system.start
+    var hasNewLemmas = false
+    var tried: Set<Sizes> = []
     while violation == nil, !isStopped() {
       let result: GenericInduction.Result
       // Half of the time is kept for the prover for one size, until that prover has run.
       do {
         result = try prove(induction, until: tried.isEmpty ? start + (deadline - start) / 2 : deadline)
       } catch is GenericInduction.Hesitation {
-        (summary.obstacles, isUnanswered) = ([text(induction.pending!)], true)
+        summary.obstacles = [text(induction.pending!)]
         // Z3 is slowest on false claims, which a search at the next sizes often refutes at once.
+        try await searchLonger()
         for more in 1...2 where violation == nil {
           try await sample(at: system.start.merging([system.openSizes[0]: more], uniquingKeysWith: +))
         }
@@ -136,7 +152,6 @@ final class AnySizeProof {
       }
       let gaps = result.gaps[...end]
       summary.obstacles = gaps.prefix(3).enumerated().map { ($0 == 0 ? "" : "without that: ") + text($1) }
-      isUnanswered = gaps[0].sizes == nil
       // The first lemma with a gap is blamed, since later gaps may be due to the loss of that lemma.
       let gap = gaps.first { $0.claim.kind == .inferred } ?? gaps[0]
       if let failing = gap.sizes, !tried.isEmpty || failing.contains(where: { $1 > sizes[$0]! }) {
@@ -153,7 +168,9 @@ final class AnySizeProof {
       if try rejectFalseLemmas(induction) {
         sizes.merge(gap.sizes ?? [:], uniquingKeysWith: max)
       } else if !tried.isEmpty {
-        if let next = ([gap] + gaps).compactMap(\.sizes).first(where: { !tried.contains($0) }) {
+        if system.hasCapacities, hasNewLemmas, gap.sizes?.allSatisfy({ $1 <= sizes[$0]! }) == true {
+          // These lemmas were inferred with few messages under way. The same size now gets more.
+        } else if let next = ([gap] + gaps).compactMap(\.sizes).first(where: { !tried.contains($0) }) {
           sizes = next
         } else {
           guard gap.claim.kind == .inferred else { break }
@@ -161,7 +178,14 @@ final class AnySizeProof {
         }
       }
       tried.insert(sizes)
-      repeat { try await infer(at: sizes) } while try rejectFalseLemmas(induction)
+      let known = lemmas.map(\.name)
+      defer { hasNewLemmas = lemmas.contains { !known.contains($0.name) } }
+      for round in 1... {
+        try await infer(at: sizes)
+        guard try rejectFalseLemmas(induction) else { break }
+        // A very small size has no end of lemmas that are true only there.
+        if round == 3 { sizes.merge(system.start, uniquingKeysWith: max) }
+      }
     }
     // A run may need more nodes than a single step does.
     for sizes in system.ladder where violation == nil { try await sample(at: sizes) }
@@ -169,9 +193,6 @@ final class AnySizeProof {
     if let last = rejected.last {
       summary.obstacles.append(
         "\(counted(rejected.count, "inferred lemma")) could not be kept for all sizes, last \(last)")
-    }
-    if system.hasCapacities, !isUnanswered {
-      summary.obstacles.append("lemmas about messages are not inferred; write them with Inductive")
     }
     if isStopped() { summary.obstacles.append(Interrupts.count > 0 ? "interrupted" : "the time is up; see --timeout") }
     return fixedReport ?? report(goals, .unanswered, induction)
@@ -191,8 +212,8 @@ final class AnySizeProof {
 
   // MARK: Single sizes
 
-  private func sil(of file: SpecificationFile) async throws -> String {
-    let result = try await chosen.runner.builds.examine(
+  private static func sil(of file: SpecificationFile, _ runner: ModelRunner) async throws -> String {
+    let result = try await runner.builds.examine(
       file, ["-emit-silgen", "-Xllvm", "-sil-print-debuginfo", "-o", "-"])
     guard result.isSuccess else {
       throw CommandError(
@@ -202,12 +223,16 @@ final class AnySizeProof {
   }
 
   private func model(at sizes: Sizes, _ kind: Build.Kind) async -> CompiledModel? {
+    await inTime(configuration(at: sizes, kind))
+  }
+
+  private func configuration(at sizes: Sizes, _ kind: Build.Kind) -> @Sendable () async throws -> CompiledModel {
     // More nodes send more messages.
     let growth = system.openSizes.contains { sizes[$0]! > system.start[$0]! } && system.hasCapacities ? 4 : 1
     let values = sizeNames.map {
       (name: $0, value: "\(system.openSizes.contains($0) ? sizes[$0]! : min(65_535, system.start[$0]! * growth))")
     }
-    return await inTime { [chosen] in
+    return { [chosen] in
       try await chosen.runner.with(kind).configure(
         chosen.model, chosen.values.filter { sizes[$0.name] == nil } + values, kind, .quiet)
     }
@@ -240,20 +265,31 @@ final class AnySizeProof {
     return (lines, report)
   }
 
-  private func sample(_ model: CompiledModel) async throws -> (Sample, violated: ProofReport?) {
+  private func sample(_ model: CompiledModel, searchSeconds: Int = 2) async throws -> (Sample, violated: ProofReport?) {
     var request = Request.Proving(code: "")
     request.onlySamples = true
+    request.searchSeconds = searchSeconds
     let (lines, report) = try await ask(model, request)
     guard let json = lines.first else { throw CommandError.noReport }
     return (Sample(json, sizeNames: sizeNames, holds: lines.last?.boolean), report)
   }
 
   /// A specification need not run at every size: its types have limits, and its constants can fail.
-  private func sample(at sizes: Sizes, _ kind: Build.Kind = .unoptimized) async throws {
+  private func sample(at sizes: Sizes, _ kind: Build.Kind = .unoptimized, searchSeconds: Int = 2) async throws {
     guard !isStopped(), sampled[kind, default: []].insert(openPart(of: sizes)).inserted else { return }
     show("trying \(label(sizes))")
-    guard let model = await model(at: sizes, kind), let (sample, violated) = try? await sample(model) else { return }
+    guard let model = await model(at: sizes, kind),
+      let (sample, violated) = try? await sample(model, searchSeconds: searchSeconds)
+    else { return }
     try take(sample, violated)
+  }
+
+  /// Searches the model itself, with the optimised build.
+  private func searchLonger() async throws {
+    guard violation == nil, chosen.model.isOnlyProved != true, !exhausted.contains(openPart(of: system.start)) else {
+      return
+    }
+    try await sample(at: system.start, .optimized, searchSeconds: max(2, Int((deadline - .now) / .seconds(8))))
   }
 
   private func take(_ sample: Sample, _ violated: ProofReport?) throws {
@@ -278,16 +314,30 @@ final class AnySizeProof {
     (request.infers, request.knownLemmas, request.rejectedLemmas, request.hasRing) = (
       !command.skipsInference, lemmas.map(\.name), rejected, system.hasRing
     )
-    guard let report = try? await ask(model, request).report else { return }
+    if system.hasCapacities, request.infers {
+      var quick = request
+      quick.onlySuggests = true
+      if let report = try? await ask(model, quick).report, await add(report.found) { return }
+    }
+    guard !isStopped(), let report = try? await ask(model, request).report else { return }
     if report.properties.contains(where: { $0.isViolated == true && !$0.isStrengthening }) {
       return violation = (sizes, report)
     }
     if fixedReport == nil || fixedReport?.isProved == false && report.isProved { fixedReport = report }
-    let (new, file) = (report.found.filter { !request.knownLemmas.contains($0) }, chosen.runner.file)
-    guard !new.isEmpty else { return }
+    await add(report.found)
+  }
+
+  /// - Returns: Whether some of the lemmas are new.
+  @discardableResult
+  private func add(_ texts: [String]) async -> Bool {
+    let new = texts.filter { !lemmas.map(\.name).contains($0) }
+    let file = chosen.runner.file
+    guard !new.isEmpty else { return false }
     lemmas +=
-      (try? await system.claims(of: new, sil: sil(of: file.with(source: file.source + system.source(of: new))))) ?? []
+      (try? await system.claims(
+        of: new, sil: Self.sil(of: file.with(source: file.source + system.source(of: new)), chosen.runner))) ?? []
     rejected += new.filter { !lemmas.map(\.name).contains($0) }
+    return true
   }
 
   private func reject(_ texts: [String]) {
@@ -305,16 +355,6 @@ final class AnySizeProof {
   }
 
   // MARK: Reports
-
-  private func place(of refusal: Refusal) -> String {
-    let sources = chosen.runner.file.sources
-    for file in sources {
-      guard let found = refusal.quote.flatMap(file.source.firstRange) else { continue }
-      return "\(file.path):\(file.source[..<found.lowerBound].count(where: \.isNewline) + 1)"
-    }
-    guard let (file, line) = refusal.place else { return chosen.runner.file.path }
-    return "\(sources.first { $0.url.path == file }?.path ?? file):\(line)"
-  }
 
   private func smallestViolation() async throws -> ProofReport {
     var known: Sizes

@@ -109,6 +109,7 @@ struct Program {
         isNightly: model.isNightly, failure: failure)
       if failure == nil { ignoringTraps { description.traits = model.traits(specification: entry.name) } }
       description.isScenario = model.script != nil
+      description.isOnlyProved = model.isOnlyProved
       description.isResizable = entry.owns(model)
       channel.send(.model(description))
     }

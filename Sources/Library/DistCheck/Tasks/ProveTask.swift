@@ -19,7 +19,10 @@ struct ProveTask: ModelTask {
     let isStopped = channel.beginSearch(timeoutMilliseconds: request.timeoutMilliseconds)
     let start = ContinuousClock.now
     func seconds() -> Double { (.now - start) / .seconds(1) }
-    if request.onlySamples { return SampleTask(target: target, system: try chosen(whole), notes: notes).run(isStopped) }
+    if request.onlySamples {
+      return SampleTask(target: target, system: try chosen(whole), notes: notes, searchSeconds: request.searchSeconds)
+        .run(isStopped)
+    }
     guard let program = programCode(at: request.code) else {
       throw .internalError("prove: the compiled specification cannot read its own file")
     }
@@ -80,6 +83,10 @@ struct ProveTask: ModelTask {
   private func chosen(_ system: TransitionSystem) throws(Event.Failure) -> TransitionSystem {
     guard let name = request.property else { return system }
     var chosen = system
+    for (index, property) in system.properties.enumerated()
+    where request.onlySamples && property.kind == .always && system.lemmas.contains(property.name) {
+      chosen.properties[index].isStrengthening = true
+    }
     chosen.properties.removeAll { $0.name != name && !$0.isStrengthening }
     // A lemma that is asked about has to be proved for its own sake.
     if let index = chosen.properties.firstIndex(where: { $0.name == name }) {
@@ -108,6 +115,7 @@ struct ProveTask: ModelTask {
     result.looksForInvariants = request.infers
     result.knownLemmas = request.knownLemmas
     result.generality = request.rejectedLemmas.map { Generality(rejected: $0, hasRing: request.hasRing) }
+    result.generality?.onlySuggests = request.onlySuggests
     if let milliseconds = request.timeoutMilliseconds { result.patience = .milliseconds(milliseconds) }
     result.source = String(decoding: WholeFile.read(specification) ?? [], as: UTF8.self)
     for case (let name, .integer(let value)) in system.constants { result.sizes[name] = value }

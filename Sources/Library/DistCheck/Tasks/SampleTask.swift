@@ -11,6 +11,7 @@ struct SampleTask: ModelTask {
   let target: Target
   let system: TransitionSystem
   let notes: [String]
+  let searchSeconds: Int
 
   private var claims: [PropertyTable] {
     system.properties.filter { [.always, .step].contains($0.kind) && $0.refinement == nil }
@@ -23,7 +24,9 @@ struct SampleTask: ModelTask {
     graph.walk(steps: 2000)
     let (reached, code) = (graph.states, NativeCode(system))
     var (random, entries, steps) = (RandomSource(seed: 0, walk: 0), [JSON](), 0)
-    while entries.count < min(60, 4 * reached.count), steps < 3000, !isStopped() {
+    while entries.count < min(60, 4 * reached.count), steps < 3000, entries.count < 8 || .now - start < .seconds(3),
+      !isStopped()
+    {
       let isReached = entries.count % 2 == 0
       entries.append(
         entry(
@@ -85,7 +88,8 @@ struct SampleTask: ModelTask {
   private func search(since start: ContinuousClock.Instant) {
     var searched = system
     (searched.properties, searched.mayStop) = (claims.filter { !$0.isStrengthening }, { _ in true })
-    let result = Checker.search(searched, Bounds(maxStates: 100_000, timeout: .seconds(2)), threads: nil)
+    let bounds = Bounds(maxStates: searchSeconds > 2 ? 10_000_000 : 100_000, timeout: .seconds(searchSeconds))
+    let result = Checker.search(searched, bounds, threads: nil)
     if result.verdict != .specificationError { channel.send(.line(JSON.boolean(result.verdict == .holds).description)) }
     var found = result.properties.first { $0.verdict == .violated }.map { (name: $0.name, trace: $0.trace) }
     // With many nodes, a search does not get deep enough for two quorums.

@@ -16,6 +16,7 @@ public struct Model {
   public private(set) var isSymmetric = false
   /// Whether it takes too long for every day, and is checked only on request.
   public private(set) var isNightly = false
+  package private(set) var isOnlyProved: Bool = false
   /// Fairness that is assumed instead of what the actions say; the last one that names an action counts.
   package private(set) var fairness: [(actions: [String], fairness: Fairness)] = []
   /// How often faults may happen.
@@ -97,6 +98,9 @@ public struct Model {
 
   /// Marks a model that takes too long for every day. It is checked only with `--nightly`, or if it is named.
   public func nightly() -> Model { with { $0.isNightly = true } }
+
+  /// The model for `prove`, without the bounds that a search needs. Not even `--nightly` searches it.
+  public func onlyProved() -> Model { nightly().with { $0.isOnlyProved = true } }
 
   /// Assumes another fairness than the actions declare.
   ///

@@ -47,6 +47,7 @@ public enum RunEvent {
     public var expectation: String
     public var isSymmetric: Bool
     public var isNightly: Bool
+    package var isOnlyProved: Bool = false
 
     public init(model: String, constants: [JSON.Member], expectation: String, isSymmetric: Bool, isNightly: Bool) {
       self.model = model

@@ -105,7 +105,9 @@ public final class TextRecorder: Recorder {
     for model in models {
       let constants = model.constants.map(\.setting)
       let values = constants.isEmpty ? "" : "  " + constants.joined(separator: " ")
-      let remarks = (model.isSymmetric ? ", under symmetry" : "") + (model.isNightly ? ", nightly" : "")
+      let remarks =
+        (model.isSymmetric ? ", under symmetry" : "")
+        + (model.isOnlyProved ? ", only for prove" : model.isNightly ? ", nightly" : "")
       say(["\(model.model): \(model.expectation)\(remarks)\(values)"], indent: 2)
     }
   }

@@ -33,13 +33,12 @@ extension Encoding {
         axioms[.few, default: []].append(axiom)
       }
     }
-    guard extras.contains(.smallCounts) else { return }
-    for count in counts {
+    for count in counts where extras.contains(.smallCounts) {
       let (element, body) = count.pattern.opened
       bound(.few, count, [element], body.indicator) { $0 }
       bound(.few, count, [element], (!body).indicator) { count.element.size! - $0 }
     }
-    for one in sums {
+    for one in sums where extras.contains(.smallCounts) || style.enumerates {
       for other in sums where other.name != one.name || !one.variables.isEmpty { compare(one, other) }
     }
   }
@@ -59,7 +58,8 @@ extension Encoding {
     return body.parts[0].choose(counted(body.parts[1]), else: counted(body.parts[2]))
   }
 
-  func lift(_ term: Term, _ binder: Term.Binder) -> String {
+  /// Replaces the free parts of a binder by parameters.
+  func abstracted(_ term: Term) -> (pattern: Term, parameters: [Term], arguments: [Term]) {
     var (arguments, parameters): ([Term], [Term]) = ([], [])
     let pattern = term.rewritten(simplifies: false) { part in
       if part.free.isDisjoint(with: term.free) { return part }
@@ -70,6 +70,11 @@ extension Encoding {
       parameters.append(.make(.variable("p\(parameters.count)"), [], part.sort.bounds == nil ? part.sort : .integer))
       return parameters.last
     }
+    return (pattern, parameters, arguments)
+  }
+
+  func lift(_ term: Term, _ binder: Term.Binder) -> String {
+    let (pattern, parameters, arguments) = abstracted(term)
     if let known = lifted[pattern] { return call(known.name, arguments.map(text)) }
     let (element, body) = pattern.opened
     let new = Lifted(name: "\(binder)\(lifted.count)", variables: parameters, pattern: pattern)

@@ -11,9 +11,25 @@ final class Encoding {
     var parameters: [Sort] { variables.map(\.sort) }
   }
 
+  /// The choices among encodings of the same meaning. None is best for all queries.
+  struct Style {
+    /// Whether to state exactly how a step changes a count, but not which sets then intersect.
+    var splitsCounts: Bool = true
+    /// Whether a count that is compared with 2 or 3 stays a count.
+    var keepsSmallCounts: Bool = false
+    /// Whether a key such as `n + 1` under a quantifier becomes a variable of its own.
+    var namesKeys: Bool = true
+    /// Whether the comparison of a count with a threshold becomes a relation.
+    var hasThresholds: Bool = false
+    /// Whether quantifiers are also instantiated for the constants of the query.
+    var enumerates: Bool = false
+    var extras: Set<Extra> = []
+  }
+
   private let finite: Structure?
-  private let splitsCounts: Bool
+  let style: Style
   private var lines: [String] = []
+  private var named: [(name: String, formula: String)] = []
   /// The term that each unknown function stands for, by name. The solver is not told these meanings.
   private(set) var meanings: [String: (variables: [Term], term: Term)] = [:]
   /// The sorts of each bound variable, by name. The solver is only told `Int` for a range.
@@ -24,28 +40,36 @@ final class Encoding {
   private var texts: [Term: String] = [:]
   var lifted: [Term: Lifted] = [:]
   var counts: [Lifted] = []
+  var thresholds: [Threshold] = []
+  private var markedSorts: [Sort] = []
   var sums: [Lifted] = []
   /// The sorts over whose subsets a formula quantifies.
   var quantifiedSets: Set<Sort> = []
   var axioms: [Axiom: [String]] = [:]
 
-  /// - Parameter splitsCounts: Whether to state exactly how a step changes a count, but not which sets then intersect.
-  init(at sizes: Sizes? = nil, splitsCounts: Bool = true) {
-    (finite, self.splitsCounts) = (sizes.map(Structure.init), splitsCounts)
+  init(at sizes: Sizes? = nil, _ style: Style = Style()) {
+    finite = sizes.map(Structure.init)
+    self.style = style
   }
 
   /// The commands that assert some formulas. In an unsatisfiable core, formula 3 is `f3`, and the axioms of a kind have its name.
-  func script(_ formulas: [Term], extras: Set<Extra> = []) -> String {
+  func script(_ formulas: [Term]) -> String {
     for variable in Set(formulas.flatMap(\.free)).sorted(by: { $0.number < $1.number }) {
       declare(text(variable), [], meaning: variable)
     }
-    var named = formulas.enumerated().map { index, formula in
+    named = formulas.enumerated().map { index, formula in
       binders.append([])
-      return ("f\(index)", text(formula))
+      let plain = style.keepsSmallCounts ? formula : formula.namingElements
+      return ("f\(index)", text(style.enumerates ? plain.marked : plain))
     }
-    relateCounts(extras)
+    relateThresholds(in: formulas)
+    relateCounts(style.extras)
     named += Axiom.allCases.compactMap { kind in axioms[kind].map { ("\(kind)", call("and true", $0)) } }
-    return (lines + named.map { "(assert (! \($1) :named \($0)))" }).joined(separator: "\n") + "\n"
+    return script { _ in true }
+  }
+
+  func script(keeping isKept: (String) -> Bool) -> String {
+    (lines + named.filter { isKept($0.name) }.map { "(assert (! \($1) :named \($0)))" }).joined(separator: "\n") + "\n"
   }
 
   static func name(ofSize name: String) -> String { "size_" + plain(name) }
@@ -113,7 +137,8 @@ final class Encoding {
     let signature = "\(list(variables.map(text), variables.map(\.sort))) \(text(sort))"
     let name = given ?? "d\(lines.count)"
     guard let finite else {
-      lines.append("(define-fun \(name) \(signature) \(body))")
+      // Z3 4.8 splits a macro into the cases of all its `ite`, which can take minutes. It does not look into a quantifier.
+      lines.append("(define-fun \(name) \(signature) \(sort == .boolean ? "(exists ((unused Bool)) \(body))" : body))")
       return name
     }
     // The function becomes a table, since Z3 4.8 can take minutes to read nested macros, whatever its time limit.
@@ -156,32 +181,23 @@ final class Encoding {
     case .not: return applied("not")
     case .and: return applied("and")
     case .choose: return applied("ite")
-    case .equal: return applied("=")
-    case .atMost: return applied("<=")
+    case .equal, .atMost:
+      return (style.hasThresholds ? thresholdText(term) : nil) ?? applied(term.operation == .equal ? "=" : "<=")
     case .add: return applied("+")
     case .subtract: return applied("-")
     case .multiply: return applied("*")
     case .divide: return applied("div")
+    case .mark(let sort):
+      if !markedSorts.contains(sort) { markedSorts.append(sort) }
+      return unknown("mark\(markedSorts.firstIndex(of: sort)!)", [sort])
     case .first: return unknown("first" + text(term.sort))
     case .member: return unknown("member" + text(term.parts[1].sort), term.parts.map(\.sort))
     case .next, .previous, .between: return applied(ring(term.operation, term.parts[0].sort))
     case .bind(.exists): return existential(term)
     case .bind(let binder):
-      let splits = binder == .sum || binder == .count && splitsCounts
+      let splits = binder == .sum || binder == .count && style.splitsCounts
       return (splits ? split(term, binder).map(text) : nil) ?? lift(term, binder)
     }
-  }
-
-  /// Joins nested quantifiers, since Z3 finds no trigger for a variable that only an inner quantifier looks up.
-  private func existential(_ term: Term, within outer: [Term] = [], and tests: [Term] = []) -> String {
-    let (variable, body) = term.opened
-    if case .set(let element) = variable.sort { quantifiedSets.insert(element) }
-    let (variables, tests) = (outer + [variable], tests + [variable.sort.contains(variable)])
-    let lookups = body.conjuncts.filter { $0.first { $0.symbol != nil && $0.free.contains(variable) } != nil }
-    if lookups.count == 1, lookups[0].operation == .bind(.exists) {
-      return existential(lookups[0], within: variables, and: tests + body.conjuncts.filter { $0 != lookups[0] })
-    }
-    return "(exists \(list(variables.map(text), variables.map(\.sort))) \(text(Term.all(tests + [body]))))"
   }
 
   // MARK: Given sizes

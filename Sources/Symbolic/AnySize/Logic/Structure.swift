@@ -12,6 +12,8 @@ final class Structure {
   var fuel: Int = .max
   /// All keys of each table, by the table's variables.
   var knownKeys: [[Term]: [[Int]]] = [:]
+  /// For the messages of each network, a term that is 0 for all that the network does not have.
+  var knownRows: [[Term]: (variables: [Term], isThere: Term, copies: Term, either: Term)] = [:]
 
   init(_ sizes: Sizes) { self.sizes = sizes }
 
@@ -50,6 +52,7 @@ final class Structure {
     case .atMost: return self[parts[0]] <= self[parts[1]] ? 1 : 0
     case .add, .subtract, .multiply, .divide: return Int(clamping: term.operation.apply(self[parts[0]], self[parts[1]]))
     case .first: return 0
+    case .mark: return 1
     case .next, .previous:
       let count = values(of: term.sort).count
       return (self[parts[0]] + (term.operation == .next ? 1 : count - 1)) % count
@@ -58,8 +61,10 @@ final class Structure {
       guard case .set(let element) = parts[1].sort else { preconditionFailure("only sets have members") }
       return self[parts[1]] >> (self[parts[0]] - values(of: element).lowerBound) & 1
     case .bind(let binder):
-      let all = values(of: parts[0].sort)
-      guard spend(all.count) else { return 0 }
+      let range = values(of: parts[0].sort)
+      guard spend(range.count) else { return 0 }
+      let all =
+        term.height > 2 && draw == nil ? candidates(for: parts[0], in: parts[1], open: [parts[0]]) : Array(range)
       func body(at value: Int) -> Int {
         variables[parts[0]] = value
         return self[parts[1]]
@@ -69,9 +74,9 @@ final class Structure {
       case .sum: Int(clamping: all.reduce(Int128(0)) { $0 + Int128(body(at: $1)) })
       case .exists: all.contains(where: satisfies) ? 1 : 0
       case .count: all.count(where: satisfies)
-      case .least: all.first(where: satisfies) ?? all.lowerBound
-      case .greatest: all.last(where: satisfies) ?? all.lowerBound
-      case .set: all.filter(satisfies).reduce(0) { $0 | 1 << ($1 - all.lowerBound) }
+      case .least: all.first(where: satisfies) ?? range.lowerBound
+      case .greatest: all.last(where: satisfies) ?? range.lowerBound
+      case .set: all.filter(satisfies).reduce(0) { $0 | 1 << ($1 - range.lowerBound) }
       }
     }
   }

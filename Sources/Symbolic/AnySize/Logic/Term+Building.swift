@@ -19,27 +19,46 @@ extension Term {
     if self == .no { return other }
     if one == .yes || one == .no { return one == .yes ? self | other : !self & other }
     if other == .yes || other == .no { return other == .yes ? !self | one : self & one }
+    // Early returns give this form. Within the test, a solver would have to consider the first conjunct both ways.
+    if operation == .and, other.operation == .and, parts[0] == other.parts[0] {
+      return parts[0] & parts[1].choose(one, else: other.parts[1])
+    }
     return .make(.choose, [self, one, other], one.sort == other.sort ? one.sort : .integer)
   }
+
+  static func lesser(_ one: Term, _ other: Term) -> Term { one.isAtMost(other).choose(one, else: other) }
+  static func greater(_ one: Term, _ other: Term) -> Term { one.isAtMost(other).choose(other, else: one) }
 
   /// The number 1 where the formula is true, and 0 elsewhere.
   var indicator: Term { choose(.number(1), else: .number(0)) }
 
   /// Bounds of a number that depend only on the sizes; nil if none are known.
   var interval: (lower: Term, upper: Term)? {
+    var known: [Term: (lower: Term, upper: Term)] = [:]
+    func visit(_ term: Term) -> (lower: Term, upper: Term)? {
+      if known[term] == nil { known[term] = term.interval(by: visit) }
+      return known[term]
+    }
+    return visit(self)
+  }
+
+  private func interval(by interval: (Term) -> (lower: Term, upper: Term)?) -> (lower: Term, upper: Term)? {
     if let bounds = sort.bounds { return bounds }
     switch operation {
     case .literal, .size: return (self, self)
     case .bind(.least), .bind(.greatest): return parts[0].sort.bounds
     case .bind(.count): return parts[0].sort.size.map { (.number(0), $0) }
     case .add, .subtract, .choose:
-      guard let one = parts[parts.count - 2].interval, let other = parts[parts.count - 1].interval else { return nil }
+      guard let one = interval(parts[parts.count - 2]), let other = interval(parts[parts.count - 1]) else { return nil }
       if operation == .add { return (one.lower + other.lower, one.upper + other.upper) }
       if operation == .subtract { return (one.lower - other.upper, one.upper - other.lower) }
-      return (
-        one.lower.isAtMost(other.lower).choose(one.lower, else: other.lower),
-        one.upper.isAtMost(other.upper).choose(other.upper, else: one.upper)
-      )
+      return (.lesser(one.lower, other.lower), .greater(one.upper, other.upper))
+    case .multiply, .divide:
+      guard let one = interval(parts[0]), let other = interval(parts[1]) else { return nil }
+      let corners = [one.lower, one.upper].flatMap { left in
+        [other.lower, other.upper].map { Term.arithmetic(operation, left, $0) }
+      }
+      return (corners.reduce(corners[0], Term.lesser), corners.reduce(corners[0], Term.greater))
     default: return nil
     }
   }
@@ -66,8 +85,7 @@ extension Term {
   func isAtMost(_ other: Term) -> Term {
     if self == other { return .yes }
     if let literal, let limit = other.literal { return .truth(literal <= limit) }
-    if let literal, literal <= 3, other.operation == .bind(.count) { return other.hasElements(literal) }
-    if let limit = other.literal, limit < 3, operation == .bind(.count) { return !hasElements(limit + 1) }
+    if let plain = isAtMost(other, namingUpTo: 1) { return plain }
     if other.literal != nil, isChoiceOfLiteral {
       return parts[0].choose(parts[1].isAtMost(other), else: parts[2].isAtMost(other))
     }
@@ -75,6 +93,22 @@ extension Term {
       return other.parts[0].choose(isAtMost(other.parts[1]), else: isAtMost(other.parts[2]))
     }
     return .make(.atMost, [self, other], .boolean)
+  }
+
+  /// The comparison of a count with a small literal, as a formula that names that many elements.
+  private func isAtMost(_ other: Term, namingUpTo most: Int) -> Term? {
+    if let literal, literal <= most, other.operation == .bind(.count) { return other.hasElements(literal) }
+    if let limit = other.literal, limit < most, operation == .bind(.count) { return !hasElements(limit + 1) }
+    return nil
+  }
+
+  /// The formula with "there are two" and "there are three" as quantifiers. They are faster than counts, but the
+  /// pigeonhole principle does not apply to them.
+  var namingElements: Term {
+    func plain(_ term: Term) -> Term? {
+      term.operation == .atMost ? term.parts[0].isAtMost(term.parts[1], namingUpTo: 3) : nil
+    }
+    return rewritten { $0.hasCounts ? plain($0)?.namingElements : $0 }
   }
 
   /// A formula without arithmetic which says that this count is at least `count`.
@@ -97,12 +131,21 @@ extension Term {
     if operation == .add, left.literal == 0 { return right }
     if operation == .multiply, left.literal == 1 || right.literal == 1 { return left.literal == 1 ? right : left }
     if operation == .add, left.operation == .subtract, left.parts[1] == right { return left.parts[0] }
+    if operation == .subtract, left.operation == .add, left.parts[1] == right { return left.parts[0] }
     return make(operation, [left, right], .integer)
   }
 
+  /// The variable whose values are written out. Cases come first, so that each keeps only the variables of its payload.
+  private static func splitting(_ variables: [Term], in body: Term) -> Term? {
+    let few = variables.filter { $0.sort.literals != nil && body.free.contains($0) }
+    // The numbers in a message would multiply, and so would the pairs of counts.
+    let most = variables.count == 1 && !body.hasCounts ? 8 : 3
+    return few.first { if case .range = $0.sort { false } else { true } }
+      ?? (few.reduce(1) { min(99, $0 * $1.sort.literals!.count) } <= most ? few.first : nil)
+  }
+
   static func exists(_ variables: [Term], _ body: Term) -> Term {
-    // Cases are split outermost, so that each keeps only the variables of its own payload.
-    if let split = variables.first(where: { $0.sort.literals != nil && body.free.contains($0) }) {
+    if let split = splitting(variables, in: body) {
       return any(split.sort.literals!.map { exists(variables, body.substituting([split], by: [$0])) })
     }
     return variables.reversed().reduce(body) { bind(.exists, $1, $0) }
@@ -138,13 +181,21 @@ extension Term {
 
   /// The sum of a term over those values of some variables that pass a test.
   static func sum(_ variables: [Term], where test: Term, of term: Term) -> Term {
-    variables.reversed().reduce(test.choose(term, else: number(0))) { bind(.sum, $1, $0) }
+    let whole = test.choose(term, else: number(0))
+    // Z3 knows little of sums, so a short one is written out in any case.
+    let isShort = variables.reduce(1) { min(99, $0 * ($1.sort.literals?.count ?? 1)) } <= 64
+    guard let split = splitting(variables, in: whole) ?? variables.first(where: { isShort && $0.sort.literals != nil })
+    else {
+      return variables.reversed().reduce(whole) { bind(.sum, $1, $0) }
+    }
+    return split.sort.literals!.map {
+      sum(variables.filter { $0 != split }, where: yes, of: whole.substituting([split], by: [$0]))
+    }.reduce(number(0), +)
   }
 
   private static func sum(_ variable: Term, where test: Term, of term: Term) -> Term {
     let (zero, whole) = (number(0), test.choose(term, else: number(0)))
     if whole == zero { return zero }
-    if let all = variable.sort.literals { return all.map { whole.substituting([variable], by: [$0]) }.reduce(zero, +) }
     if term.operation == .choose, term.parts[2] == zero {
       return sum(variable, where: test & term.parts[0], of: term.parts[1])
     }

@@ -58,6 +58,8 @@ final class Term: Hashable, Sendable {
     /// Rounds down. The divisor is a positive literal.
     case divide
     case first, next, previous, between, member
+    /// True of everything. It offers a term to the solver, for the quantifiers over a sort.
+    case mark(Sort)
     /// A binder, whose parts are a variable and a formula.
     case bind(Binder)
   }
@@ -78,12 +80,14 @@ final class Term: Hashable, Sendable {
   private let inner: Set<Term>
   /// The depth to which binders are nested in the term.
   let height: Int
+  let hasCounts: Bool
 
   private static let all: Mutex<[Key: Term]> = Mutex([:])
   private static let names: Atomic<Int> = Atomic(0)
 
   private init(_ key: Key, number: Int) {
     (operation, parts, sort, self.number) = (key.operation, key.parts, key.sort, number)
+    hasCounts = key.operation == .bind(.count) || key.parts.contains(where: \.hasCounts)
     if case .bind = key.operation {
       (inner, height) = (key.parts[1].free.subtracting([key.parts[0]]), key.parts[1].height + 1)
     } else {

@@ -14,6 +14,8 @@ struct Declarations {
     "Packet", "ValueSet", "Transport", "CrashPoint", "ConsistencyModel", "SessionGuarantee",
     "Equatable", "CaseIterable", "RawRepresentable", "Finite", "Specification", "Variables",
   ]
+  /// Library types whose names a specification may give to its own types, if it does without the library's.
+  static let hideable: Set<String> = ["Log", "Ghost", "Range", "ClosedRange"]
   private static let keywords: [Substring] = [
     "struct", "enum", "class", "actor", "protocol", "extension", "typealias", "case", "var", "let", "func",
   ]
@@ -22,6 +24,8 @@ struct Declarations {
 
   subscript(name: String) -> Declaration? { byName[name] }
   func isTaken(_ name: String) -> Bool { byName[name] != nil || Self.reserved.contains(name) }
+  /// The name of a library type; empty for a type of the specification.
+  func libraryName(of type: SwiftType) -> String { byName[type.name] == nil ? type.name : "" }
 
   /// Reads the declarations, and removes their lines from `lines`.
   init(_ lines: inout ArraySlice<Substring>) throws {

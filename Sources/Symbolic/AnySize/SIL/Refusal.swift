@@ -6,9 +6,23 @@ package struct Refusal: Error {
   package var place: Place?
   /// Some text of the line, for a declaration to which SIL gives no place.
   package var quote: String?
+  /// The stored property or the case whose type is not covered.
+  package var member: (owner: String, name: String)?
+  /// Whether going on could take very long, as in a recursion.
+  var endsSurvey: Bool
 
-  init(_ reason: String, at place: Place? = nil, quoting quote: String? = nil) {
-    (self.reason, self.place, self.quote) = (reason, place, quote)
+  init(_ reason: String, at place: Place? = nil, quoting quote: String? = nil, endsSurvey: Bool = false) {
+    self.reason = reason
+    self.place = place
+    self.quote = quote
+    self.endsSurvey = endsSurvey
+  }
+
+  package static let roles: Refusal = Refusal(
+    "roles and calls are not covered; write actions and a Network, or prove one size at a time")
+
+  static func concernsRoles(_ type: Substring) -> Bool {
+    ["Role", "Process", "Procedure", "Serv", "Call", "Method"].contains(where: type.hasPrefix)
   }
 
   static func unknown(_ text: some StringProtocol) -> Refusal {

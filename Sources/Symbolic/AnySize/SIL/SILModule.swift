@@ -27,12 +27,15 @@ final class SILModule {
         guard let type = words.first?.dropLast(), let name = words.dropFirst().first else {
           throw Refusal.unknown(line)
         }
-        conformances[type.pieces(".").map { $0.before("<").unquoted }.joined(separator: ".") + " " + name] = block
+        conformances[
+          type.pieces(".").map { $0.before("<").unquoted }.joined(separator: ".") + " " + name, default: []] += block
       case "//":
         // A local type is not among the declarations. Only the comments above its members reveal a clash of names.
         let words = line.before(", loc ").split(separator: " ")
         for (name, number) in zip(words, words.dropFirst())
-        where number.hasPrefix("#") && declarations.isTaken(name.unquoted) {
+        where number.hasPrefix("#")
+          && (declarations.isTaken(name.unquoted) || Declarations.hideable.contains(name.unquoted))
+        {
           throw Refusal.ambiguous(name, quoting: " \(name)")
         }
       default: break
@@ -81,6 +84,31 @@ final class SILModule {
         ["Swift.Int", "Swift.UInt8", "Swift.String"].contains($0.result)
       }
   }
+
+  /// The function that a call through a protocol reaches; nil unless the text of the call determines it.
+  ///
+  /// - Parameter signature: The requirement with its type. It has no argument labels.
+  func witness(signature: Substring, of type: SwiftType) -> Closure? {
+    let name = signature.before(".")
+    // The tables of the libraries are not in the SIL, so a namesake of their protocols would not show as a second match.
+    guard declarations[type.name] != nil || !Self.wordsOfLibraryProtocols.contains(where: name.includes) else {
+      return nil
+    }
+    // Whether a name has its module differs from place to place.
+    func plain(_ text: Substring) -> Substring { text.replacing("DistCheckLanguage.", with: "") }
+    let start = plain("  method #\(signature.before(" : ")): \(signature.after(" : ")) : @")
+    let matches = conformances["\(type.name) \(name)", default: []].filter {
+      $0.hasPrefix(start.before(":")) && plain($0).hasPrefix(start)
+    }
+    guard matches.count == 1 else { return nil }
+    return Closure(callee: callee(matches.first!.after(" : @").before("\t")), types: type.arguments, knowsSelf: true)
+  }
+
+  private static let wordsOfLibraryProtocols: [String] = [
+    "Comparable", "Hashable", "Strideable", "Numeric", "Arithmetic", "Integer", "Sequence", "Collection", "Expressi",
+    "Iterator", "Convertible", "SetAlgebra", "Choosable", "Layout", "Traversable", "NetworkMessage", "Volatile",
+    "codable", "Representable", "_",
+  ]
 
   /// - Parameter requirement: The name with its protocol: `Specification.actions`.
   func witness(_ requirement: Substring, of type: SwiftType) throws -> Closure {

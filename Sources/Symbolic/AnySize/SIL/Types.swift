@@ -16,14 +16,32 @@ final class Types {
   private(set) var conditions: [String: Term] = [:]
   /// The conditions of other types, which must be proved and not assumed: their code may not run at every size.
   private(set) var obligations: [String: (condition: Term, place: Place?)] = [:]
+  var survey: Survey?
   var isReadingState: Bool = true
   /// The size parameters that formulas can depend on.
   private(set) var usedSizes: Set<String> = []
   /// Types whose size is a literal.
   private(set) var fixed: Set<String> = []
   private(set) var hasCapacities: Bool = false
+  private var shapes: [SwiftType: Shape] = [:]
+  private var parsed: [[String: SwiftType]: [Substring: SwiftType]] = [:]
 
   init(_ module: SILModule) { self.module = module }
+
+  /// Nil if the code is refused, or has types that put new conditions on the sizes. Those are forgotten then.
+  func ifHarmless<Value>(_ body: () throws -> Value) -> Value? {
+    let before = (conditions: conditions, obligations: obligations, usedSizes: usedSizes)
+    if survey == nil, let value = try? body(), conditions.count == before.conditions.count,
+      obligations.count == before.obligations.count
+    {
+      return value
+    }
+    conditions = before.conditions
+    obligations = before.obligations
+    usedSizes = before.usedSizes
+    shapes = [:]
+    return nil
+  }
 
   private func environment(of type: SwiftType) -> [String: SwiftType] {
     let path = type.name.split(separator: ".")
@@ -33,6 +51,13 @@ final class Types {
 
   /// Parses a type. A text that is not understood becomes a type without a shape.
   func type(_ text: Substring, _ environment: [String: SwiftType]) -> SwiftType {
+    if let known = parsed[environment]?[text] { return known }
+    let type = parse(text, environment)
+    parsed[environment, default: [:]][text] = type
+    return type
+  }
+
+  private func parse(_ text: Substring, _ environment: [String: SwiftType]) -> SwiftType {
     guard text.pieces(" ").count == 1 else { return SwiftType(name: String(text)) }
     if text.hasSuffix("?") { return SwiftType(name: "Optional", arguments: [type(text.dropLast(), environment)]) }
     if text.hasPrefix("("), let elements = text.group("(")?.inside.pieces() {
@@ -47,7 +72,7 @@ final class Types {
         piece.before("<").unquoted, piece.group("<")?.inside.pieces().map { type($0, environment) } ?? []
       )
       let found = SwiftType(name: outer.name.isEmpty ? name : "\(outer.name).\(name)", arguments: outer.arguments + own)
-      if outer.name.isEmpty, let known = environment[name] {
+      if outer.name.isEmpty, own.isEmpty, let known = environment[name] {
         // SIL writes a generic parameter like the type that it hides.
         return declarations.isTaken(name) && declarations[name]?.aliased == nil && known != found
           ? SwiftType(name: "?\(name)") : known
@@ -59,7 +84,7 @@ final class Types {
         return SwiftType(name: "Table", arguments: [outer, SwiftType(name: "0")] + own)
       default: break
       }
-      guard let aliased = declarations[found.name]?.aliased else { return found }
+      guard let aliased = declarations[found.name]?.aliased, aliased.before("<") != found.name else { return found }
       return type(aliased, self.environment(of: found))
     }
   }
@@ -71,11 +96,12 @@ final class Types {
       return [("from", type.arguments.first), ("to", type.arguments.first), ("body", type.arguments.last)]
     }
     if type.name.hasPrefix("?") { throw Refusal.ambiguous(type.name.dropFirst()) }
+    if declarations[type.name] == nil, Refusal.concernsRoles(type.name[...]) { throw Refusal.roles }
     guard let declaration = declarations[type.name], ["struct", "enum"].contains(declaration.kind),
       module.implementations(of: "LayoutDescribing", by: type).isEmpty
     else {
       throw Refusal(
-        "the type \(type.name) is not covered; use Bool, Int, Bounded, ID, Subset, Map, Network, and structs, enums and optionals of them, declared outside of functions"
+        "the type \(type.name) is not covered; use Bool, Int, Bounded, ID, Subset, Map, Log, Network, and structs, enums and optionals of them, declared outside of functions"
       )
     }
     return declaration.members.map { ($0, $1.isEmpty ? nil : self.type($1, environment(of: type))) }
@@ -99,7 +125,12 @@ final class Types {
   }
 
   func shape(of type: SwiftType, depth: Int = 0) throws -> Shape {
-    guard depth < 30 else { throw Refusal("the type \(type.name) is recursive; use a Map") }
+    if shapes[type] == nil { shapes[type] = try newShape(of: type, depth: depth) }
+    return shapes[type]!
+  }
+
+  private func newShape(of type: SwiftType, depth: Int) throws -> Shape {
+    guard depth < 30 else { throw Refusal("the type \(type.name) is recursive; use a Map", endsSurvey: true) }
     let (arguments, names) = (type.arguments, type.arguments.map { $0.name.trimmingPrefix("#") })
     func inner(_ type: SwiftType) throws -> Shape { try shape(of: type, depth: depth + 1) }
     func demand(_ text: String, _ condition: Term) {
@@ -110,7 +141,7 @@ final class Types {
         obligations[text] = (condition, place)
       }
     }
-    switch (type.name, arguments.count) {
+    switch (declarations.libraryName(of: type), arguments.count) {
     case ("Bool", 0): return .scalar(.boolean)
     case ("Int", 0): return .scalar(.integer)
     case ("Transport", 0): return .transport
@@ -135,13 +166,26 @@ final class Types {
       }
       return .map(key, try inner(arguments[2]))
     case ("Table", 3): return .map(try finite(arguments[0]), try inner(arguments[2]))
+    case ("Ghost", 1): return try inner(arguments[0])
+    case ("Log", 2) where names[0] != "0":
+      let capacity = try number(arguments[0])
+      demand("\(names[0]) ≥ 1", Term.number(1).isAtMost(capacity))
+      if capacity.literal != nil { fixed.insert("Log<\(names[0]), _>") }
+      return .log(capacity: capacity, try inner(arguments[1]))
     case ("ValueSet", 2), ("Network", 2):
       hasCapacities = true
       return type.name == "Network" ? .network(try inner(arguments[1])) : .set(try inner(arguments[1]))
     case ("Optional", 1) where names[0] == "Optional":
       throw Refusal("an optional of an optional is not covered; use an enum")
     default:
-      let members = try members(of: type).map { (name: $0, shape: try $1.map(inner)) }
+      let members = try members(of: type).map { name, member -> (name: String, shape: Shape?) in
+        do { return (name, try member.map(inner)) } catch var refusal as Refusal where declarations[type.name] != nil {
+          refusal.member = refusal.member ?? (type.name, name)
+          guard let survey, !refusal.endsSurvey else { throw refusal }
+          survey.add(refusal)
+          return (name, .record([]))
+        }
+      }
       return type.name == "Optional" || declarations[type.name]?.kind == "enum"
         ? .choice(members) : .record(members.map { ($0, $1 ?? .record([])) })
     }
@@ -168,9 +212,10 @@ final class Types {
   /// The shape of a type whose `==` compares all parts.
   func equatable(_ type: SwiftType) throws -> Shape {
     let shape = try shape(of: type)
-    switch type.name {
+    switch declarations.libraryName(of: type) {
     case "Bool", "Int", "ID", "Bounded", "Subset", "ValueSet", "Transport": break
-    case "Optional", "Map", "Table": _ = try equatable(type.arguments.last!)
+    case "Optional", "Map", "Table", "Log": _ = try equatable(type.arguments.last!)
+    case "Ghost": throw Refusal("== of a struct with a ghost is not covered; compare the other fields")
     default:
       guard type.name == "()" || module.derives("Equatable", for: type) || module.comparesRawValues(type) else {
         throw Refusal("\(type.name) has its own == or rawValue; let the compiler derive them")

@@ -91,7 +91,7 @@ final class Frame {
       machine.place = place
       return (Edge.merge(edges.filter { $0.target == header }), edges.filter { $0.target != header })
     }
-    let exits = try loop.run(over: sequence!)
+    let exits = try machine.recovering(with: []) { try loop.run(over: sequence!) }
     return exits + [try test(nil).only(if: !.any(exits.map(\.condition)))]
   }
 
@@ -99,7 +99,7 @@ final class Frame {
     guard let last = block.instructions.last else { throw Refusal.unknown("empty block") }
     for instruction in block.instructions.dropLast() {
       machine.place = instruction.place ?? machine.place
-      let result = try execute(instruction)
+      let result = try machine.recovering(with: .opaque) { try execute(instruction) }
       for (index, register) in instruction.results.enumerated() {
         registers[register] = instruction.name == "destructure_tuple" ? result["\(index)"] : result
       }
@@ -111,9 +111,20 @@ final class Frame {
     }
     switch (last.name, values.count, last.targets.count) {
     case ("return", 1, 0): return [edge(nil, .yes, values)]
+    case ("yield", 1, 2):
+      // An accessor that does nothing after its `yield` is a function that returns an address.
+      guard
+        function.blocks[last.targets[0]].instructions.allSatisfy({
+          Self.withoutEffect.contains($0.name) || $0.name == "tuple" || $0.name == "return"
+        })
+      else {
+        throw Refusal(
+          "a change in place through didSet or another accessor is not covered; read the value, and assign the new one")
+      }
+      return [edge(nil, .yes, values)]
     case ("br", _, 1): return [edge(0, .yes, values)]
     case ("cond_br", 1, 2):
-      let condition = try machine.modelListing?.condition(values[0]) ?? values[0].term
+      let condition = try machine.condition(values[0])
       return [edge(0, condition), edge(1, !condition)]
     // Since `throw` is refused, nothing comes to the second target.
     case ("try_apply", 1..., 2): return [edge(0, .yes, [try apply(last, values)])]
@@ -145,7 +156,7 @@ final class Frame {
 
   private static let withoutEffect: Set<String> = [
     "debug_value", "end_access", "end_borrow", "destroy_value", "destroy_addr", "extend_lifetime", "ignored_use",
-    "mark_function_escape",
+    "mark_function_escape", "end_apply",
   ]
   private static let copies: Set<String> = [
     "begin_access", "begin_borrow", "copy_value", "move_value", "mark_uninitialized", "project_box", "convert_function",
@@ -180,8 +191,13 @@ final class Frame {
     case ("function_ref", 0): return .closure(Closure(callee: machine.module.callee(text.after("@").before(" "))))
     case ("witness_method", 0):
       let module = machine.module.declarations[text.after("#").before(".").unquoted] == nil ? "Swift" : Callee.ownModule
-      return .closure(Closure(callee: Callee(name: module + "." + text.after("#").before(" : ").filter { $0 != "\"" })))
-    case ("apply", 1...), ("partial_apply", 1...): return try apply(instruction, values)
+      let name = module + "." + text.after("#").before(" : ").filter { $0 != "\"" }
+      let witness =
+        Primitives.table[name] != nil
+        ? nil
+        : machine.module.witness(signature: text.after("#").before(" : $"), of: type(text.dropFirst().before(", #")))
+      return .closure(witness ?? Closure(callee: Callee(name: name)))
+    case ("apply", 1...), ("partial_apply", 1...), ("begin_apply", 1...): return try apply(instruction, values)
     case ("keypath", 0):
       let steps = text.group("(")?.inside.pieces(";").dropFirst() ?? []
       guard !steps.isEmpty, steps.allSatisfy({ $0.hasPrefix("stored_property ") }),
@@ -232,9 +248,6 @@ final class Frame {
       machine.globals[text.after("@")] = machine.allocate()
     case ("global_addr", _): return machine.globals[text.after("@").before(" ")] ?? .opaque
     case ("builtin", 2) where text.hasPrefix("\"once\""): return try machine.call(values[1], [.opaque])
-    case ("begin_apply", _):
-      throw Refusal(
-        "a change in place through didSet or another accessor is not covered; read the value, and assign the new one")
     default: throw Refusal.unknown(instruction.name)
     }
     return values.last ?? .nothing
@@ -246,7 +259,8 @@ final class Frame {
     let given = values.dropFirst(isPartial ? 1 : 1 + convention.leading)
     guard isPartial || given.count == convention.parameters.count else { throw Refusal.unknown(instruction.text) }
     let arguments = try zip(given, convention.parameters.suffix(given.count)).map { $1 ? try machine.load($0) : $0 }
-    closure.types += instruction.substitutions.map(type)
+    closure.types += instruction.substitutions.dropFirst(closure.knowsSelf ? 1 : 0).map(type)
+    closure.knowsSelf = false
     if isPartial {
       for case .address(let cell, _) in arguments { machine.captured.insert(cell) }
       closure.captured = arguments + closure.captured
@@ -256,7 +270,11 @@ final class Frame {
     if Self.iterators.contains(closure.callee.name), isGenerator(instruction.operands.last!), let next = next.take() {
       result = next(try machine.load(arguments[0]))
     } else {
-      result = try machine.call(.closure(closure), arguments)
+      result = try machine.recovering(
+        with: closure.callee.result == "Swift.Bool" ? .scalar(.variable(.boolean)) : .opaque
+      ) {
+        try machine.call(.closure(closure), arguments)
+      }
     }
     let results = zip(Self.spread(result, convention.results.count), convention.results)
     for (value, address) in zip(results.filter(\.1), values.dropFirst()) { try machine.store(value.0, at: address) }

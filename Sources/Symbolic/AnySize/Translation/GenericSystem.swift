@@ -41,25 +41,53 @@ package final class GenericSystem {
   private var fittingConstants: Set<String> = []
   package let start: Sizes
 
-  /// - Parameters:
-  ///   - model: The model's name and sizes in the source, whatever `-D` says.
-  ///   - defined: The constants that `-D` gives.
-  ///   - sample: A sample of the model, which gives the constants and the checked properties.
-  package init(
-    sil: String, name: String, sizeNames: [String], model: (name: String, sizes: [Int]), defined: [String],
-    _ sample: Sample, isStopped: @escaping () -> Bool
-  ) throws {
-    (machine, type, start) = (
-      Machine(try SILModule(sil), isStopped: isStopped),
-      SwiftType(name: name, arguments: sizeNames.map(SwiftType.size)), sample.sizes
-    )
+  /// What a translation reads.
+  package struct Input {
+    let module: SILModule
+    let type: SwiftType
+    let model: (name: String, sizes: [Int])
+    let defined: [String]
+    let sample: Sample
+
+    /// - Parameters:
+    ///   - model: The model's name and sizes in the source, whatever `-D` says.
+    ///   - defined: The constants that `-D` gives.
+    ///   - sample: A sample of the model, which gives the constants and the checked properties.
+    package init(
+      sil: String, name: String, sizeNames: [String], model: (name: String, sizes: [Int]), defined: [String],
+      _ sample: Sample
+    ) throws {
+      module = try SILModule(sil)
+      type = SwiftType(name: name, arguments: sizeNames.map(SwiftType.size))
+      self.model = model
+      self.defined = defined
+      self.sample = sample
+    }
+  }
+
+  /// The obstacles that a survey finds in ten seconds. One line can occur several times.
+  package static func obstacles(in input: Input, isStopped: @escaping () -> Bool) -> [Refusal] {
+    let survey = Survey()
+    let end = ContinuousClock.now + .seconds(10)
+    _ = try? GenericSystem(input, survey) { isStopped() || .now > end }
+    return survey.obstacles
+  }
+
+  package convenience init(_ input: Input, isStopped: @escaping () -> Bool) throws {
+    try self.init(input, nil, isStopped: isStopped)
+  }
+
+  private init(_ input: Input, _ survey: Survey?, isStopped: @escaping () -> Bool) throws {
+    machine = Machine(input.module, isStopped: isStopped)
+    type = input.type
+    start = input.sample.sizes
+    machine.types.survey = survey
     do {
-      // If the state is not covered, the code that makes it gives the refusal its line.
-      let stateShape = Result { try machine.types.shape(of: machine.types.type("Self.State", ["Self": type])) }
+      shape = try machine.types.shape(of: machine.types.type("Self.State", ["Self": type]))
       machine.types.isReadingState = false
-      lazy var listing = ModelListing(machine.module, type, model: model, isStopped: isStopped)
-      try readConstants(sample.json["constants"]) { name, value in
-        if defined.contains(name) { return true }
+      lazy var listing = ModelListing(machine.module, type, model: input.model, isStopped: isStopped)
+      try readConstants(input.sample.json["constants"]) { name, value in
+        if input.defined.contains(name) { return true }
         guard let hasDefault = listing.hasDefault(name, value) else {
           throw Refusal(
             "it is not known whether the model gives \(name) a value; list it first, as Model(\"name\", \(type.name)<…>()), or use -D",
@@ -68,9 +96,9 @@ package final class GenericSystem {
         if !hasDefault { pinnedConstants.append(name) }
         return !hasDefault
       }
-      try readAssumptions()
-      try readTransitions(stateShape)
-      try readClaims(sample.json["properties"])
+      try machine.recovering(with: (), isDeclaration: true, readAssumptions)
+      try machine.recovering(with: (), isDeclaration: true, readTransitions)
+      try readClaims(input.sample.json["properties"])
     } catch var refusal as Refusal {
       refusal.place = refusal.place ?? machine.place
       throw refusal
@@ -145,8 +173,12 @@ package final class GenericSystem {
   }
 
   private func declarations(_ name: String) throws -> [(LibraryCall, Element)] {
-    try member(name, [specification]).elements.map {
-      if case .declared(let call) = $0.value { (call, $0) } else { throw Symbolic.unusable }
+    try member(name, [specification]).elements.compactMap {
+      if case .declared(let call) = $0.value {
+        (call, $0)
+      } else {
+        try machine.recovering(with: nil) { throw Symbolic.unusable }
+      }
     }
   }
 
@@ -170,6 +202,9 @@ package final class GenericSystem {
     for case (let name, let own?) in try machine.types.members(of: type) {
       var symbols: [Symbol] = []
       let structure = Structure(start)
+      // A constant without a shape is an obstacle only where it is used.
+      let survey = machine.types.survey.take()
+      defer { machine.types.survey = survey }
       guard values.members.contains(where: { $0.key == name }), let shape = try? machine.types.shape(of: own),
         let given = try? shape.unknown(name, symbols: &symbols)
       else {
@@ -186,7 +221,7 @@ package final class GenericSystem {
               "the model gives \(name) a value that fits only its own size; compute the default from the sizes",
               quoting: "var \(name)")
           }
-          if term.sort != .boolean, values[name].string == nil { givenNumbers.insert(name) }
+          if term.sort != .boolean, values[name].string == nil, values[name] != .null { givenNumbers.insert(name) }
           let fits = term.sort.contains(.number(structure[term]))
           if fits != .yes { fittingConstants.insert("\(name) within its type") }
           assumed = assumed & fits
@@ -209,21 +244,22 @@ package final class GenericSystem {
       guard element.unknowns.isEmpty else {
         throw Refusal("an assumption in a loop is not covered; use allSatisfy within it")
       }
-      assumptions.append(assumption.title)
       // The list can depend on the sizes, and a size that lacks an assumption need not satisfy it.
       let holds = try machine.pure { try machine.call(assumption["holds"]!).term }.result
+      if holds != .yes { assumptions.append(assumption.title) }
       assumed = assumed & (!element.condition | holds)
     }
   }
 
-  private func readTransitions(_ stateShape: Result<Shape, any Error>) throws {
-    let (initial, failure) = try machine.isolated { try member("initial", [specification]).elements }
+  private func readTransitions() throws {
+    let (initial, failure) = try machine.isolated {
+      try machine.recovering(with: []) { try member("initial", [specification]).elements }
+    }
     transitions = initial.map {
       Transition(
         unknowns: $0.unknowns, isTaken: $0.condition & !failure.certain, mayFail: failure.possible, next: $0.value)
     }
     var symbols: [Symbol] = []
-    shape = try stateShape.get()
     let unknown = try shape.unknown("s", symbols: &symbols)
     var transports: [Symbol: Term] = [:]
     func noteTransports(in next: Symbolic) throws {
@@ -239,11 +275,13 @@ package final class GenericSystem {
     }
     for transition in transitions { try noteTransports(in: transition.next) }
     state = unknown.mapped { $0.symbol.flatMap { transports[$0] } ?? $0 }
-    constraint = try machine.pure { try member("constraint", [state, specification]).term }.result
+    constraint = try machine.pure { try machine.condition(member("constraint", [state, specification])) }.result
     for (action, element) in try declarations("actions") {
       machine.place = action.place
-      transitions.append(try Transition(action, element, from: state))
-      try noteTransports(in: transitions.last!.next)
+      try machine.recovering(with: (), isDeclaration: true) {
+        transitions.append(try Transition(action, element, from: state))
+        try noteTransports(in: transitions.last!.next)
+      }
     }
   }
 
@@ -278,17 +316,24 @@ package final class GenericSystem {
       // A property that only other sizes have is proved, too.
       let isWanted =
         checked[property.title] != .null || !element.unknowns.isEmpty || !Structure(start).holds(element.condition)
-      if isWanted, property.isClaim, property["holds"] != nil {
-        claims.append(
-          try claim(
-            property, element, name,
-            property.baseName == "Inductive" && checked[property.title] != false ? .written : .property))
-        claims[claims.count - 1].isDeclared = element.condition
-      } else {
+      guard isWanted, property.isClaim, property["holds"] != nil else {
         leftOut.append(name)
+        continue
       }
+      let isInductive = property.baseName == "Inductive"
+      let isLemma =
+        isInductive
+        ? checked[property.title] != false
+        : checked[property.title] == true && element.unknowns.isEmpty && Structure(start).holds(element.condition)
+      // The `Lemmas` of a search only offer their help, so they are no obstacle.
+      let isOptional = isLemma && !isInductive
+      func read() throws -> Claim { try claim(property, element, name, isLemma ? .written : .property) }
+      var found =
+        try isOptional ? machine.types.ifHarmless(read) : machine.recovering(with: nil, isDeclaration: true, read)
+      found?.isDeclared = element.condition
+      if let found { claims.append(found) } else { leftOut.append(name) }
     }
-    for name in checked.members.map(\.key) where !claims.contains(where: { $0.name == name }) {
+    for name in checked.members.map(\.key) where checked[name] != true && !claims.contains(where: { $0.name == name }) {
       // A computed name cannot be found in the source, so the refusal points to the first claim with such a name.
       machine.place =
         properties.lazy.map(\.0).first { $0.isClaim && $0.title.contains(Symbolic.unknownText) }?.place ?? machine.place

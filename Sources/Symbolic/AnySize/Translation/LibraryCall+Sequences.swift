@@ -9,13 +9,20 @@ extension LibraryCall {
     if try array.elements.allSatisfy(\.unknowns.isEmpty) { try array.elements } else { throw refusal }
   }
 
+  /// By default, that of the first generic argument.
+  func libraryName(of type: SwiftType? = nil) -> String {
+    machine.module.declarations.libraryName(of: type ?? types[0])
+  }
+
   /// The sequence that a loop goes through. Other types are refused, since only the user's code makes them sequences.
   func sequence(_ value: Symbolic, of type: SwiftType? = nil) throws -> Symbolic {
-    switch (type ?? types[0]).name {
+    switch libraryName(of: type) {
     case "Subset", "AllValues", "Array": value
     // A `ValueSet` and a `Network` order their elements by bytes, which formulas do not know.
     case "ValueSet": .unordered(try value.table, .one)
     case "Network": try SymbolicNetwork(value).sequence
+    case "Log": .entries(try SymbolicLog(value))
+    case "Range", "ClosedRange": try SymbolicRange(value, libraryName(of: type)).set()
     default: throw refusal
     }
   }
@@ -28,6 +35,7 @@ extension LibraryCall {
   func set(of sequence: Symbolic) throws -> Table {
     switch sequence {
     case .table(let set), .unordered(let set, _): set
+    case .opaque, .undefined, .record: throw Symbolic.unusable
     default: throw refusal
     }
   }
@@ -76,12 +84,14 @@ extension LibraryCall {
     return table
   }
 
-  /// The elements of a set, or the keys of a map's values, for which the closure in the first argument gives `wanted`.
+  /// The elements of a set, or the keys of a map's or a log's values, for which the closure in the first argument gives `wanted`.
   func select(_ collection: Symbolic, _ wanted: Bool = true, stops: Bool = false) throws -> Table {
-    let (table, isMap) = (try members(collection), baseName.hasPrefix("Map."))
+    let log = callee.name.hasPrefix("Swift.") && libraryName() == "Log" ? try SymbolicLog(collection) : nil
+    let table = try log?.indices ?? members(collection)
+    let isMap = baseName.hasPrefix("Map.")
     return try tabulate(table.key, stops: stops) { key in
       try machine.branch(if: isMap ? .yes : table.contains(key), else: .scalar(.no)) {
-        .scalar(try machine.call(self[0], [isMap ? table[key] : key]).term.equals(.truth(wanted)))
+        .scalar(try machine.call(self[0], [isMap ? table[key] : log?.entries[key] ?? key]).term.equals(.truth(wanted)))
       }
     }
   }

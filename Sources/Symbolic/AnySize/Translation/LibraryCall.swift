@@ -15,6 +15,9 @@ struct LibraryCall {
   var isClaim: Bool { ["Always", "Inductive", "Step"].contains(baseName) }
 
   func result() throws -> Symbolic {
+    for name in machine.hiddenTypes where baseName.hasPrefix(name + ".") || callee.result == "Swift." + name {
+      throw Refusal.ambiguous(name)
+    }
     if let meaning = Primitives.table[callee.name] ?? Primitives.table[callee.name[...].before("(") + "(…)"] {
       return try meaning(self)
     }
@@ -32,9 +35,7 @@ struct LibraryCall {
   func ignoreClosures() { if callee.text.after("->").includes("->") { machine.escaped = machine.captured } }
 
   var refusal: Refusal {
-    if callee.name.hasSuffix("..<") || callee.name.hasSuffix("...") {
-      return Refusal("a range is not covered: compare with its ends, or write for x in T.allValues where x < end")
-    }
+    if Refusal.concernsRoles(baseName.before(".")) { return .roles }
     if callee.labels == ["_builtinIntegerLiteral"] {
       return Refusal("\(baseName.before(".")) is not covered: use Bounded or Int")
     }
@@ -54,10 +55,11 @@ struct LibraryCall {
       case ("Transport", _): "use an unordered or growing network, the same at all sizes"
       case ("Network", _), ("ValueSet", _):
         "capacities and the order of elements are unknown; use contains, allSatisfy, count, or receiving:"
-      case ("Log", _), ("Queue", _), ("Bag", _), ("Array", _), ("Sequence", _), ("Collection", _):
-        "use a Subset or a Map, with contains, allSatisfy, count or a for loop"
+      case ("Sequence", _) where types.first?.name == "Log": "go through the indices of the log"
+      case ("Queue", _), ("Bag", _), ("Array", _), ("Sequence", _), ("Collection", _):
+        "use a Subset, a Map or a Log, with contains, allSatisfy, count or a for loop"
       case ("Action", "rate"): "a proof ignores rates; leave them out, behind a constant"
-      case ("Action", _), ("Role", _), ("Processes", _), ("On", _):
+      case ("Action", _), ("On", _):
         "write an Action with one of for:, each:, receiving: and losing:"
       case ("DefaultStringInterpolation", _), ("String", _): "use strings only as names"
       default: "use the operations that \"distcheck help allsizes\" lists"

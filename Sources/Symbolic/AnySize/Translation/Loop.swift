@@ -34,6 +34,9 @@ final class Loop {
     if case .opaque = sequence, let listing = machine.modelListing {
       return try listing.repeating(on: machine) { try unroll([Element(.opaque)]) }
     }
+    if case .entries(let log) = sequence {
+      return try Loop(machine) { [round] in try round(log.entries[$0]) }.run(over: .table(log.indices))
+    }
     if case .allMaps(let shape) = sequence { return try summarize(unknowns.choose(shape)) }
     let set = if case .unordered(let set, _) = sequence { set } else { try sequence.table }
     let element = try unknowns.choose(set.key)
@@ -46,6 +49,10 @@ final class Loop {
   }
 
   private func at(_ element: Term, _ term: Term) -> Term { term.substituting(unknowns.variables, by: [element]) }
+  /// The keys of a map can reach beyond the sort of a range.
+  private func hasRound(_ key: Term) -> Term {
+    (key.sort == single!.sort ? .yes : single!.sort.contains(key)) & at(key, isMember)
+  }
   private func some(_ test: Term) -> Term { .exists(unknowns.variables, isMember & test) }
   private func isCarried(_ term: Term) -> Bool { term.first { $0.symbol.flatMap { carried[$0] } != nil } != nil }
 
@@ -111,7 +118,9 @@ final class Loop {
   private func findOwnKeys(_ before: Symbolic, _ after: Symbolic) {
     _ = before.zipped(with: after) { old, new, keys in
       if let single, let symbol = old?.symbol, carried[symbol] != nil {
-        ownKeys[symbol] = keys.firstIndex { $0.sort == single.sort && new?.separating($0, from: single) == old }
+        ownKeys[symbol] = keys.firstIndex {
+          ($0.sort == single.sort || $0.sort.bounds != nil) && new?.separating($0, from: single) == old
+        }
       }
       return .yes
     }
@@ -138,7 +147,7 @@ final class Loop {
       guard let old, let symbol = old.symbol, carried[symbol] != nil else { return old ?? new! }
       let result =
         try ownKeys[symbol].map {
-          at(keys[$0], isMember).choose(resolved(at(keys[$0], new!), at: keys[$0]), else: initialValue(old))
+          hasRound(keys[$0]).choose(resolved(at(keys[$0], new!), at: keys[$0]), else: initialValue(old))
         }
         ?? accumulated(old, resolved(new ?? old, at: single))
       guard !isCarried(result) else { throw Self.refusal }

@@ -22,6 +22,7 @@ final class Machine {
   }
   /// The variables that closures have captured, and those of them that a closure may change without being followed.
   var (captured, escaped): (Set<Int>, Set<Int>) = ([], [])
+  lazy var hiddenTypes: Set<String> = Declarations.hideable.filter { module.declarations[$0] != nil }
   var hasRing: Bool = false
   /// The source location at which each transport is first given to a network.
   var placesOfTransports: [Term: Place] = [:]
@@ -31,7 +32,7 @@ final class Machine {
   var modelListing: ModelListing?
   private var failure: Failure = Failure()
   private var (cells, depth): (Int, Int) = (0, 0)
-  private let isStopped: () -> Bool
+  let isStopped: () -> Bool
 
   init(_ module: SILModule, isStopped: @escaping () -> Bool) {
     (self.module, types, self.isStopped) = (module, Types(module), isStopped)
@@ -136,7 +137,7 @@ final class Machine {
     depth += 1
     defer { depth -= 1 }
     guard depth < 100 else {
-      throw Refusal("calls are nested more than 100 deep; use a for loop in place of a recursion")
+      throw Refusal("calls are nested more than 100 deep; use a for loop in place of a recursion", endsSurvey: true)
     }
     let results = (0..<convention.leading).map { _ in allocate() }
     let passed = zip(arguments, convention.parameters).map { $1 ? allocate($0) : $0 }

@@ -42,9 +42,6 @@ final class ModelListing {
     return answers.count == 1 ? answers.first! : nil
   }
 
-  /// A condition that is not known can be true or false.
-  func condition(_ value: Symbolic) -> Term { (try? value.term) ?? .variable(.boolean) }
-
   /// Runs a loop over an unknown sequence. A variable that a round changes is opaque from then on.
   func repeating(on machine: Machine, _ round: () throws -> [Frame.Edge]) rethrows -> [Frame.Edge] {
     var changed: Set<Int> = []

@@ -10,6 +10,8 @@ struct Primitives {
     all.addSets()
     all.addSequences()
     all.addMaps()
+    all.addLogs()
+    all.addRanges()
     all.addNetworks()
     all.addDeclarations()
     return all.meanings
@@ -18,13 +20,13 @@ struct Primitives {
   private var meanings: [String: Meaning] = [:]
 
   /// - Parameter names: Names separated by spaces, by default in `DistCheckLanguage`. `(…)` stands for any labels.
-  private mutating func add(_ names: String, _ meaning: @escaping Meaning) {
+  mutating func add(_ names: String, _ meaning: @escaping Meaning) {
     for name in names.split(separator: " ") {
       meanings[(name.hasPrefix("Swift.") ? "" : "DistCheckLanguage.") + name] = meaning
     }
   }
 
-  private mutating func term(_ names: String, _ meaning: @escaping @Sendable (LibraryCall) throws -> Term) {
+  mutating func term(_ names: String, _ meaning: @escaping @Sendable (LibraryCall) throws -> Term) {
     add(names) { .scalar(try meaning($0)) }
   }
 
@@ -97,6 +99,23 @@ struct Primitives {
     meanings["swift_getAtKeyPath"] = {
       guard case .keyPath(let path, _) = $0[1] else { throw Refusal("this key path is not covered; write a closure") }
       return $0[0][path]
+    }
+    // A proof erases no ghost, so a ghost is its value.
+    add(
+      "Ghost.init(wrappedValue:) Ghost.wrappedValue Ghost.wrappedValue.modify Ghost.projectedValue Ghost.projectedValue.modify"
+    ) { $0[0] }
+    add("Ghost.wrappedValue.setter Ghost.projectedValue.setter") { call in try call.update { _ in call[0] } }
+    add("Ghost.update(_:)") { call in
+      try call.update { [machine = call.machine] value in
+        let (result, failure) = try machine.pure {
+          let address = machine.allocate(value)
+          _ = try machine.call(call[0], [address])
+          return try machine.load(address)
+        }
+        // A search that erases the ghost does not run the closure, and takes the step.
+        machine.fail(if: .no, possibly: failure.possible)
+        return result
+      }
     }
     add("Swift.swap(_:_:)") { call in
       let (one, other) = (try call.machine.load(call[0]), try call.machine.load(call[1]))
@@ -212,7 +231,9 @@ struct Primitives {
     add("ValueSet.init()") { try LibraryCall.set($0.machine.types.shape(of: $0.types[1])) { _ in .no } }
     add("Subset.init(_:) Subset.init(arrayLiteral:)") { call in
       let shape = try call.machine.types.finite(call.types[0])
-      if call.types.count == 2, let set = try? call.members(call[0], of: call.types[1]) { return .table(set) }
+      if call.types.count == 2, let set = try? call.members(call[0], of: call.types[1]) {
+        return try LibraryCall.set(shape, set.contains)
+      }
       let elements =
         call.types.count == 1 && call.callee.labels == ["_"] ? [Element(call[0])] : try call.listed(call[0])
       return try LibraryCall.set(shape) { key in
@@ -262,9 +283,7 @@ struct Primitives {
     add("Subset.makeIterator()") { $0[0] }
     add("ValueSet.makeIterator()") { .unordered(try $0[0].table, .one) }
     add("Network.makeIterator()") { try SymbolicNetwork($0[0]).sequence }
-    add("Swift.Collection.makeIterator()") {
-      if ["Array", "AllValues"].contains($0.types[0].name) { $0[0] } else { throw $0.refusal }
-    }
+    add("Swift.Collection.makeIterator()") { try $0.sequence($0[0]) }
     add("Swift.Sequence.forEach(_:)") { call in
       try call.forEach { _ = try call.machine.call(call[0], [$0]) }
       return .nothing
@@ -278,10 +297,20 @@ struct Primitives {
       }
       return try machine.load(result)
     }
-    add("Swift.Sequence.map(_:) Swift.Collection.map(_:)") { try $0.image(dropsNil: false) }
+    add("Swift.Sequence.map(_:) Swift.Collection.map(_:)") { call in
+      guard case .array = call[1] else { return try call.image(dropsNil: false) }
+      return .array(
+        try call.listed(call[1]).map { element in
+          let value = try call.machine.branch(if: element.condition, else: .undefined) {
+            try call.machine.call(call[0], [element.value])
+          }
+          return Element(value, if: element.condition)
+        })
+    }
     add("Swift.Sequence.compactMap(_:)") { try $0.image(dropsNil: true) }
     // An array in the order of its set can stand for that set.
     add("Swift.Sequence.filter(_:) Swift._ArrayProtocol.filter(_:)") { call in
+      if case .entries = try call.sequence(call[1]) { throw call.refusal }
       guard case .unordered(_, let copies) = try call.sequence(call[1]) else { return .table(try call.select(call[1])) }
       return .unordered(try call.select(call[1]), copies)
     }
@@ -292,7 +321,8 @@ struct Primitives {
       add("Swift.\(name)") { call in
         guard case .table = try call.sequence(call.arguments.last!) else {
           throw Refusal(
-            "the order of this sequence is not known, as with a network, a ValueSet or map; use min() or max()")
+            "the order of this sequence is not known, as with a network, a ValueSet or map; use min() or max(), or the indices of a log"
+          )
         }
         return try call.extreme(
           binder, of: call["where"] == nil ? call.members(call[0]) : call.select(call[1], stops: true))
@@ -307,6 +337,10 @@ struct Primitives {
     term("Swift.Sequence.count(where:)") { try $0.select($0[1]).count($0.sequence($0[1]).copies) }
     term("Map.count(where:)") { try $0.select($0[1]).count() }
     term("Swift.Sequence.contains(_:)") { call in
+      if case .entries(let log) = try call.sequence(call[1]) {
+        let entry = try call.machine.types.equatable(call.types[0].arguments[1])
+        return try log.entries.key.some { try log.has($0.term) & entry.equal(log.entries[$0], call[0]) }
+      }
       guard case .array = call[1] else {
         let set = try call.members(call[1])
         _ = try call.machine.types.equatable(call.types[0].arguments.last!)
@@ -356,6 +390,12 @@ struct Primitives {
       term("Transport.\(name)") {
         if let number = try $0[0].term.literal { .number(number | bit) } else { throw $0.refusal }
       }
+    }
+    term("Transport.loses Transport.duplicates") { call in
+      guard let number = try call[0].term.literal else { throw call.refusal }
+      return .truth(
+        call.baseName == "Transport.loses"
+          ? number & 1 != 0 : number & 2 != 0 && !Shape.transports[number].hasPrefix("growing"))
     }
     add("Packet.init(from:to:_:)") { .record(["from": $0[0], "to": $0[1], "body": $0[2]]) }
     add("Network.init(_:)") { call in

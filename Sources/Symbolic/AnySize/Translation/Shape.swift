@@ -8,6 +8,8 @@ indirect enum Shape {
   /// See ``SymbolicNetwork``.
   case network(Shape)
   case transport
+  /// See ``SymbolicLog``.
+  case log(capacity: Term, Shape)
 
   /// The names of the transports, in the order of the library's numbers.
   static let transports: [String] = ["growing", "unordered", "fifo"].flatMap { order in
@@ -23,6 +25,11 @@ indirect enum Shape {
       [("#", .scalar(.tag(count: cases.count)))] + cases.compactMap { name, shape in shape.map { (name, $0) } }
     case .network(let message):
       [("messages", .set(message)), ("copies", .map(message, .scalar(.integer))), ("transport", .transport)]
+    case .log(let capacity, let entry):
+      [
+        ("count", .scalar(.range(.number(0), capacity))),
+        ("entries", .map(.scalar(.range(.number(1), capacity)), entry)),
+      ]
     default: []
     }
   }
@@ -50,6 +57,14 @@ indirect enum Shape {
     case .record, .choice:
       let parts = try fields.map { try $1.generic() }
       return (parts.flatMap(\.variables), .record(Dictionary(zip(fields.map(\.name), parts.map(\.value))) { $1 }))
+    case .log(let capacity, let entry) where capacity.literal ?? .max <= 8:
+      let count = Term.variable(.tag(count: capacity.literal! + 1))
+      let parts = try (0..<capacity.literal!).map { _ in try entry.generic() }
+      var log = try SymbolicLog(emptyOf: self)
+      for part in parts { try log.append(part.value) }
+      log.count = count
+      return ([count] + parts.flatMap(\.variables), log.value)
+    case .log: throw Refusal("a Log in a message or a set needs a literal capacity of 8 at most")
     default:
       throw Refusal(
         "a key, an element or a message has an Int, a Map or a set of compound values in it; use Bounded, or several messages"
@@ -63,11 +78,22 @@ indirect enum Shape {
     if case .set(let element) = self, let variable = element.sort.map(Term.variable) {
       return [.bind(.set, variable, try value.table.at([variable]).term)]
     }
+    if case .log(let capacity, let entry) = self, let last = capacity.literal {
+      let log = try SymbolicLog(value)
+      let blank = try entry.generic().variables.map(\.sort.first)
+      return try [log.count]
+        + (1...last).map(Term.number).flatMap { zip(try entry.terms(of: log[$0]), blank).map(log.has($0).choose) }
+    }
     return try fields.flatMap { name, shape in
       guard let tag = tag(of: name) else { return try shape.terms(of: value[name]) }
       let (blank, isCase) = (try shape.generic().variables.map(\.sort.first), try value["#"].term.equals(.number(tag)))
       return value[name].isUndefined ? blank : zip(try shape.terms(of: value[name]), blank).map(isCase.choose)
     }
+  }
+
+  /// A formula which says that the variables of a generic value are blank where they mean nothing.
+  func isCleared(_ value: Symbolic, _ variables: [Term]) throws -> Term {
+    .all(zip(variables, try terms(of: value)).map { $0.equals($1) })
   }
 
   /// A value that is made of new functions, as a state is.
@@ -100,6 +126,10 @@ indirect enum Shape {
     case .scalar, .transport: return try one.term.equals(other.term)
     case .set(let element): return try Shape.map(element, .scalar(.boolean)).equal(one, other)
     case .map(let key, let value): return try !key.some { try !value.equal(one.table[$0], other.table[$0]) }
+    case .log(_, let entry):
+      let log = try SymbolicLog(one)
+      return try log.count.equals(SymbolicLog(other).count)
+        & log.agrees(with: SymbolicLog(other), upTo: log.count, entry)
     default:
       return .all(
         try fields.map { name, shape in

@@ -7,6 +7,8 @@ indirect enum Symbolic {
   case array([Element])
   /// A sequence whose order is not known.
   case unordered(Table, Copies)
+  /// A log as a sequence.
+  case entries(SymbolicLog)
   case closure(Closure)
   case address(cell: Int, path: [String])
   case type(SwiftType)
@@ -48,7 +50,7 @@ indirect enum Symbolic {
   /// The multiplicity of the elements of a set or a sequence.
   var copies: Copies {
     switch self {
-    case .table: .one
+    case .table, .entries: .one
     case .unordered(_, let copies): copies
     default: .unknown
     }
@@ -84,7 +86,8 @@ indirect enum Symbolic {
           uniqueKeysWithValues: try Set(one.keys).union(two.keys).sorted().map {
             ($0, try self[$0].zipped(with: other[$0], under: keys, combine))
           }))
-    case (.table(let one), .table(let two)):
+    // The arrays that come from two ranges have one type, but can have different sorts.
+    case (.table(let one), .table(let two)) where one.variables.map(\.sort) == two.variables.map(\.sort):
       let fresh = one.variables.map { Term.variable($0.sort) }
       let body = try (isUndefined ? self : one.at(fresh)).zipped(
         with: other.isUndefined ? other : two.at(fresh), under: keys + fresh, combine)
@@ -124,12 +127,16 @@ struct Closure {
   var callee: Callee
   var types: [SwiftType] = []
   var captured: [Symbolic] = []
+  /// Whether `types` has the arguments of a conforming type, which stand for the first substitution of the call.
+  var knowsSelf: Bool = false
 }
 
 /// The open choices of a formula: the parameters of an action, or the variables of the loops that list initial states.
 struct Unknowns {
   var variables: [Term] = []
   var functions: [Symbol] = []
+  /// True for exactly one of the choices that stand for the same values.
+  var isCleared: Term = .yes
 
   var isEmpty: Bool { variables.isEmpty && functions.isEmpty }
 
@@ -138,6 +145,7 @@ struct Unknowns {
     if case .map = shape { return try shape.unknown("chosen", symbols: &functions) }
     let (fresh, value) = try shape.generic()
     variables += fresh
+    isCleared = try isCleared & shape.isCleared(value, fresh)
     return value
   }
 }
@@ -153,6 +161,8 @@ final class Element {
   func only(if other: Term, for more: Unknowns = Unknowns()) -> Element {
     Element(
       value, if: other & condition,
-      for: Unknowns(variables: more.variables + unknowns.variables, functions: more.functions + unknowns.functions))
+      for: Unknowns(
+        variables: more.variables + unknowns.variables, functions: more.functions + unknowns.functions,
+        isCleared: more.isCleared & unknowns.isCleared))
   }
 }

@@ -48,7 +48,7 @@ extension Table {
 
   /// The multiplicity of an element that is made of variables. Payloads of other cases must not count it twice.
   func rounds(of element: Symbolic, _ variables: [Term], _ copies: Copies) throws -> Term? {
-    let isCleared = Term.all(zip(variables, try key.terms(of: element)).map { $0.equals($1) })
+    let isCleared = try key.isCleared(element, variables)
     return switch copies {
     case .one: isCleared.indicator
     case .counted(let numbers): isCleared.choose(try numbers[element].term, else: .number(0))

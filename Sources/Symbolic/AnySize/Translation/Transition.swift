@@ -5,6 +5,8 @@ struct Transition {
   var unknowns: Unknowns
   var isTaken: Term
   var mayFail: Term = .no
+  /// The part of `isTaken` which says that the code does not trap.
+  var succeeds: Term = .yes
   var next: Symbolic
   var line: Int?
 }
@@ -51,8 +53,22 @@ extension Transition {
       _ = try machine.assuming(isEnabled) { try machine.call(effect, [address] + arguments) }
       next = try machine.load(address)
     }.failure
-    isTaken = isTaken & !failure.certain
+    succeeds = !failure.certain
+    isTaken = isTaken & succeeds
     mayFail = mayFail | isOffered & failure.possible
+    narrow()
+  }
+
+  /// Fixes the case of a message where the guard accepts only one, which drops the other cases from the formulas.
+  private mutating func narrow() {
+    for tag in unknowns.variables {
+      guard case .tag = tag.sort else { continue }
+      let accepted = tag.sort.literals?.filter { isTaken.substituting([tag], by: [$0]) != .no } ?? []
+      guard accepted.count == 1 else { continue }
+      isTaken = tag.equals(accepted[0]) & isTaken.substituting([tag], by: accepted)
+      succeeds = succeeds.substituting([tag], by: accepted)
+      next = next.mapped { $0.substituting([tag], by: accepted) }
+    }
   }
 
   /// The parameter of an `each:`.
@@ -61,8 +77,14 @@ extension Transition {
       isTaken = try isTaken & elements.isPresent
       return elements["some"]
     }
+    if action.libraryName(of: type) == "Log", case let log = try SymbolicLog(elements) {
+      let index = try unknowns.choose(log.entries.key).term
+      isTaken = isTaken & log.has(index)
+      return log[index]
+    }
     guard ["Subset", "ValueSet", "Network"].contains(type.name) else {
-      throw Refusal("each: over a \(type.name) is not covered; use a Subset, a ValueSet, a Network or an optional")
+      throw Refusal(
+        "each: over a \(type.name) is not covered; use a Subset, a ValueSet, a Log, a Network or an optional")
     }
     let set = try action.members(elements, of: type)
     let element = try unknowns.choose(set.key)
@@ -75,8 +97,14 @@ extension Transition {
     let (machine, hasPacket) = (action.machine, action.callee.text.includes("DistCheckLanguage.Packet<"))
     let payload = try action.types.dropFirst(hasPacket ? 4 : 3).map { try unknowns.choose(machine.types.shape(of: $0)) }
     var message = payload.isEmpty ? action[2] : try machine.pure { try machine.call(action[2], payload) }.result
+    var given: Set<Term> = []
+    _ = Symbolic.tuple(payload).mapped { given.insert($0).memberAfterInsert }
     _ = try message.mapped {
-      if payload.isEmpty || $0.parts.isEmpty || $0.operation == .member { $0 } else { throw action.refusal }
+      if payload.isEmpty || $0.parts.isEmpty || $0.operation == .member || given.contains($0) {
+        $0
+      } else {
+        throw action.refusal
+      }
     }
     if hasPacket, case let node = try machine.types.shape(of: action.types[2]) {
       message = .record(["from": try unknowns.choose(node), "to": try unknowns.choose(node), "body": message])

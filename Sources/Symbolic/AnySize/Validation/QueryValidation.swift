@@ -2,12 +2,19 @@
 struct Query {
   let formulas: [Term]
   let encoding: Encoding
-  let script: String
+  private(set) var script: String
 
-  init(_ formulas: [Term], splitsCounts: Bool = true, extras: Set<Encoding.Extra> = []) {
+  init(_ formulas: [Term], _ style: Encoding.Style = Encoding.Style()) {
     self.formulas = formulas
-    encoding = Encoding(splitsCounts: splitsCounts)
-    script = encoding.script(formulas, extras: extras)
+    encoding = Encoding(style)
+    script = encoding.script(formulas)
+  }
+
+  /// The query without the named assertions that are not in an unsatisfiable core.
+  func reduced(to core: [Substring]) -> Query {
+    var reduced = self
+    reduced.script = encoding.script { core.contains($0[...]) }
+    return reduced
   }
 }
 
@@ -28,6 +35,7 @@ package final class QueryValidation {
   private let isStopped: () -> Bool
   /// The formulas whose binders were compared one by one.
   private var dissected: Set<Term> = []
+  private var tooLarge: [Sizes: Set<Term>] = [:]
   private var seed: Int = 0
 
   /// The limit for one check, and the work after which a query gets no further structure, in values of bound variables.
@@ -40,10 +48,9 @@ package final class QueryValidation {
     self.isStopped = isStopped
   }
 
-  /// - Parameter core: The formulas that the answer needs; by default all.
-  func validate(_ query: Query, core: Set<Term>? = nil) throws {
+  func validate(_ query: Query) throws {
     let interpreter = try ScriptInterpreter(query.script, query.encoding)
-    let checks = try checks(of: query, core: core ?? Set(query.formulas), interpreter)
+    let checks = try checks(of: query, interpreter)
     for sizes in sizes {
       var work = 0
       for _ in 0..<Self.mostStructures where work < Self.enoughWork {
@@ -54,7 +61,7 @@ package final class QueryValidation {
     }
   }
 
-  private func checks(of query: Query, core: Set<Term>, _ interpreter: ScriptInterpreter) throws -> [Check] {
+  private func checks(of query: Query, _ interpreter: ScriptInterpreter) throws -> [Check] {
     var checks: [Check] = []
     for (name, text) in interpreter.assertions {
       guard let index = name.flatMap({ Int($0.dropFirst()) }) else {
@@ -63,7 +70,6 @@ package final class QueryValidation {
         continue
       }
       let formula = query.formulas[index]
-      guard core.contains(formula) else { continue }
       checks.append(Check(subject: "a formula", term: formula, value: try interpreter.compile(text)))
       // A whole formula is nearly always false in a random structure, whatever its parts are.
       for binder in dissected.insert(formula).inserted ? query.encoding.binders[index] : [] {
@@ -88,7 +94,7 @@ package final class QueryValidation {
       structure.variables[constant] = world.value(of: constant.sort)
     }
     var work = 0
-    for check in checks where !isStopped() {
+    for check in checks where !isStopped() && tooLarge[structure.sizes]?.contains(check.term) != true {
       structure.fuel = incomplete.contains(structure.sizes) ? Self.enoughWork : Self.fuel
       work += structure.fuel
       for (term, variable) in check.variables {
@@ -98,6 +104,7 @@ package final class QueryValidation {
       let agrees = structure[check.term] == check.value()
       work -= structure.fuel
       if structure.fuel < 0 {
+        if check.term != .yes { tooLarge[structure.sizes, default: []].insert(check.term) }
         incomplete.insert(structure.sizes)
       } else if !agrees {
         let sizes = structure.sizes.map { "\($0)=\($1)" }.sorted().joined(separator: ", ")

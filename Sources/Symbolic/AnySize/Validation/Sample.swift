@@ -29,27 +29,38 @@ package final class Validation {
   private let (system, sample, structure): (GenericSystem, Sample, Structure)
   /// The actions that the code takes from a reached state.
   private(set) var taken: Set<String> = []
+  private let extent: Int
+  private var reached: [[Symbol: [[Int]: Int]]] = []
   private var isRefuted: [Term: Bool] = [:]
 
   /// Nil if the sizes are too large for a comparison.
   package init?(_ system: GenericSystem, _ sample: Sample, isStopped: () -> Bool) throws {
     (self.system, self.sample, structure) = (system, sample, Structure(sample.sizes))
     guard system.allows(sample.sizes) else { throw Disagreement(subject: "the assumptions") }
-    let extent = structure.extent(of: system.shape)
+    extent = Int(min(100_000, structure.extent(of: system.shape, isSparse: true)))
     guard extent < 100_000 else { return nil }
-    let work = system.transitions.map { transition in
-      slots(of: transition).reduce(extent + structure.cost(of: transition.isTaken)) { $0 * Double($1.values.count) }
-    }.reduce(system.claims.compactMap(\.before).map(structure.cost).reduce(0, +), +)
-    guard work < 20_000_000 else { return nil }
     let initial = sample.json["initial"].array
-    try compare(
-      nil, from: nil, to: initial.map { .object(["state": $0]) },
-      areAll: sample.json["initialCount"].integer == initial.count)
-    let start = ContinuousClock.now
-    for (index, entry) in sample.json["states"].array.enumerated() where index < 4 || .now - start < .seconds(2) {
-      if isStopped() { return nil }
-      try compare(entry)
+    let isDone = try withFuel {
+      try compare(
+        nil, from: nil, to: initial.map { .object(["state": $0]) },
+        areAll: sample.json["initialCount"].integer == initial.count)
     }
+    guard isDone else { return nil }
+    let start = ContinuousClock.now
+    for (index, entry) in sample.json["states"].array.enumerated() {
+      // Each action that the sample takes is compared at least once.
+      let isNew =
+        entry["isReached"] == true && entry["steps"].array.contains { !taken.contains($0["action"].string ?? "") }
+      guard index < 4 || isNew || .now - start < .seconds(2) else { continue }
+      guard !isStopped(), try withFuel({ try compare(entry) }) else { return nil }
+    }
+  }
+
+  /// - Returns: Whether the fuel was enough. Otherwise the values mean nothing, and so does a disagreement.
+  private func withFuel(_ body: () throws -> Void) throws -> Bool {
+    structure.fuel = 3_000_000
+    do { try body() } catch is Disagreement where structure.fuel < 0 {}
+    return structure.fuel >= 0
   }
 
   private func load(_ state: JSON) throws {
@@ -61,9 +72,14 @@ package final class Validation {
   package func refutes(_ claim: GenericSystem.Claim) throws -> Bool {
     guard let formula = claim.before else { return false }
     if let known = isRefuted[formula] { return known }
-    isRefuted[formula] = try sample.json["reached"].array.contains { state in
+    for state in sample.json["reached"].array.dropFirst(reached.count) {
       try load(state)
-      return !structure.holds(formula)
+      reached.append(structure.functions)
+    }
+    isRefuted[formula] = try reached.contains { state in
+      structure.functions = state
+      var holds = true
+      return try withFuel { holds = structure.holds(formula) } && !holds
     }
     return isRefuted[formula]!
   }
@@ -98,8 +114,8 @@ package final class Validation {
     try state.map(load)
     for (index, transition) in system.transitions.enumerated()
     where transition.name == name && (name == nil || structure.holds(system.constraint)) {
-      try forEachChoice(slots(of: transition)[...]) {
-        guard structure.holds(transition.isTaken) else { return }
+      try forEachChoice(of: transition) {
+        guard structure.holds(transition.isTaken), structure.spend(extent) else { return }
         let next = try structure.numbers(of: transition.next, system.shape)
         guard let holds = real[next] else {
           if areAll, !structure.holds(transition.mayFail) { throw disagreement } else { return }
@@ -113,25 +129,18 @@ package final class Validation {
     guard missing.isEmpty else { throw disagreement }
   }
 
-  private typealias Slot = (values: Range<Int>, set: (Int) -> Void)
-
-  private func slots(of transition: Transition) -> [Slot] {
-    let structure = structure
-    return transition.unknowns.variables.map { variable in
-      (structure.values(of: variable.sort), { structure.variables[variable] = $0 })
-    }
-      + transition.unknowns.functions.flatMap { symbol in
-        structure.tuples(of: symbol.arguments).map { keys in
-          (structure.values(of: symbol.sort), { structure.functions[symbol, default: [:]][keys] = $0 })
-        }
+  private func forEachChoice(of transition: Transition, _ body: () throws -> Void) throws {
+    let unknowns = transition.unknowns
+    func fill(_ slots: ArraySlice<(Symbol, [Int])>) throws {
+      guard let (symbol, keys) = slots.first else {
+        return try structure.forEachChoice(
+          of: unknowns.variables[...], where: unknowns.isCleared & transition.isTaken, body)
       }
-  }
-
-  private func forEachChoice(_ slots: ArraySlice<Slot>, _ body: () throws -> Void) rethrows {
-    guard let slot = slots.first else { return try body() }
-    for value in slot.values {
-      slot.set(value)
-      try forEachChoice(slots.dropFirst(), body)
+      for value in structure.values(of: symbol.sort) where structure.spend(1) {
+        structure.functions[symbol, default: [:]][keys] = value
+        try fill(slots.dropFirst())
+      }
     }
+    try fill(unknowns.functions.flatMap { symbol in structure.tuples(of: symbol.arguments).map { (symbol, $0) } }[...])
   }
 }

@@ -41,7 +41,8 @@ final class ScriptInterpreter {
     if items.isEmpty, let variable = scope[head] { return { variable.value } }
     if let number = head == "true" ? 1 : head == "false" ? 0 : Int(head) { return { number } }
     switch (head, items.count) {
-    case ("!", 4): return try compile(items[1], scope)
+    case ("!", 4...): return try compile(items[1], scope)
+    case ("exists", 3) where items[1].items.map(\.items.first?.word) == ["unused"]: return try compile(items[2], scope)
     case ("exists", 3), ("forall", 3):
       return try quantifier(isUniversal: head == "forall", items[1].items, items[2], scope)
     case ("let", 3):
@@ -148,7 +149,8 @@ final class ScriptInterpreter {
         guard world.structure.spend(1) else { break }
         let values = ranges.map { range in
           defer { number /= range.count }
-          return isSampled ? world.value(in: range) : range.lowerBound + number % range.count
+          // The value below a range comes last, since it is seldom a witness.
+          return isSampled ? world.value(in: range) : range.lowerBound + (number + 1) % range.count
         }
         if (body(values) == 0) == isUniversal { return isUniversal ? 0 : 1 }
       }

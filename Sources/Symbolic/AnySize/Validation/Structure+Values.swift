@@ -38,6 +38,9 @@ extension Structure {
       return [number]
     case .set(let element):
       return [try json.array.reduce(0) { try $0 | 1 << (key($1, element)[0] - blank(element)[0]) }]
+    case .log(let capacity, let entry):
+      return try [json.array.count]
+        + (0..<self[capacity]).flatMap { try $0 < json.array.count ? key(json.array[$0], entry) : blank(entry) }
     default:
       let parts = try parts(of: json, shape)
       return try shape.fields.flatMap { name, shape in try parts[name].map { try key($0, shape) } ?? blank(shape) }
@@ -53,6 +56,10 @@ extension Structure {
       try cases.indices.flatMap { tag in
         product(try [[[tag]]] + shape.fields.dropFirst().map { try shape.tag(of: $0) == tag ? keys($1) : [blank($1)] })
       }
+    case .log(let capacity, let entry):
+      try (0...self[capacity]).flatMap { count in
+        product(try [[[count]]] + (0..<self[capacity]).map { try $0 < count ? keys(entry) : [blank(entry)] })
+      }
     default: tuples(of: [shape.sort!])
     }
   }
@@ -63,13 +70,18 @@ extension Structure {
   }
 
   /// About how many numbers a value has, or how many values a key can take.
-  func extent(of shape: Shape, asKey: Bool = false) -> Double {
-    let parts = shape.fields.map { extent(of: $1, asKey: asKey) }
+  ///
+  /// - Parameter isSparse: Whether a network takes room only for the messages that it has.
+  func extent(of shape: Shape, asKey: Bool = false, isSparse: Bool = false) -> Double {
+    let parts = shape.fields.map { extent(of: $1, asKey: asKey, isSparse: isSparse) }
     return switch shape {
+    case .network where isSparse: 10
+    case .log(let capacity, let entry) where asKey:
+      (0..<self[capacity]).reduce(1) { all, _ in 1 + all * extent(of: entry, asKey: true) }
     case .record where asKey: parts.reduce(1, *)
     case .scalar where asKey, .set where asKey: Double(values(of: shape.sort!).count)
     case .set(let key): extent(of: key, asKey: true)
-    case .map(let key, let value): extent(of: key, asKey: true) * extent(of: value)
+    case .map(let key, let value): extent(of: key, asKey: true) * extent(of: value, isSparse: isSparse)
     default: max(1, parts.reduce(0, +))
     }
   }
@@ -88,6 +100,11 @@ extension Structure {
       guard let copies = try unknown["copies"].table.body.term.first(where: { $0.symbol?.sort == .integer })?.symbol
       else { throw Self.unreadable(json) }
       for member in json.array { functions[copies, default: [:]][outer + (try key(member, message)), default: 0] += 1 }
+    case .log(_, let entry):
+      try assign(.integer(json.array.count), to: unknown["count"], .scalar(.integer), under: outer)
+      for (index, member) in zip(1..., json.array) {
+        try assign(member, to: unknown["entries"].table.body, entry, under: outer + [index])
+      }
     case .map(_, let value):
       for (key, member) in zip(try keys(of: unknown.table), json.members) {
         try assign(member.value, to: unknown.table.body, value, under: outer + key)
@@ -100,13 +117,41 @@ extension Structure {
     }
   }
 
+  /// The messages of a network, each with its number of copies.
+  private func rows(of network: Symbolic) throws -> [Int] {
+    let messages = try network["messages"].table
+    let name = try messages.variables + [messages.body.term, network["copies"].table.body.term]
+    if knownRows[name] == nil {
+      let (fields, message) = try messages.key.generic()
+      let isThere = try messages.at(fields).term
+      let copies =
+        try (try? SymbolicNetwork(network).isGrowing) == true ? .number(0) : network["copies"].table.at(fields).term
+      knownRows[name] = (
+        fields, isThere, copies,
+        try messages.key.isCleared(message, fields).choose(isThere.indicator + copies, else: .number(0))
+      )
+    }
+    let row = knownRows[name]!
+    var all: [Int] = []
+    forEachChoice(of: row.variables[...], where: row.either) {
+      if holds(row.either) { all += (row.variables + [row.isThere, row.copies]).map { self[$0] } }
+    }
+    return [all.count] + all
+  }
+
   /// A list that is equal for equal values.
   func numbers(of value: Symbolic, _ shape: Shape) throws -> [Int] {
     switch shape {
     case .scalar, .transport: return [self[try value.term]]
     case .set(let element): return try numbers(of: value, .map(element, .scalar(.boolean)))
-    case .network(let message) where (try? SymbolicNetwork(value).isGrowing) == true:
-      return try numbers(of: value["messages"], .set(message))
+    case .network: return try [self[value["transport"].term]] + rows(of: value)
+    case .log(_, let entry):
+      let log = try SymbolicLog(value)
+      return try [self[log.count]]
+        + (0..<max(0, self[log.count])).flatMap { index in
+          variables[log.entries.variables[0]] = index + 1
+          return try numbers(of: log.entries.body, entry)
+        }
     case .map(_, let content):
       let table = try value.table
       return try keys(of: table).flatMap { key in

@@ -49,9 +49,11 @@ func combinations(_ counts: [Int]) -> [[Int]] {
 
 extension Terms {
   /// Whether more than half of some truth values are true.
-  func isMajority(_ truths: [Term]) -> Term {
+  func isMajority(_ truths: [Term]) -> Term { areTrue(atLeast: truths.count / 2 + 1, of: truths) }
+
+  func areTrue(atLeast wanted: Int, of truths: [Term]) -> Term {
     // By number: whether at least so many of the truths so far are true.
-    var atLeast = [isTrue] + Array(repeating: isFalse, count: truths.count / 2 + 1)
+    var atLeast = [isTrue] + Array(repeating: isFalse, count: wanted)
     for truth in truths {
       for count in atLeast.indices.dropFirst().reversed() {
         atLeast[count] = or(atLeast[count], and(atLeast[count - 1], truth))

@@ -4,7 +4,7 @@ import DistCheckKernel
 /// The atoms without quantifiers: what can be asked of one phrase, and how two can be compared.
 extension Phrases {
   func basicAtoms() -> [Atom] {
-    var atoms = all.flatMap(tests) + all.flatMap(thresholds)
+    var atoms = all.flatMap(tests) + all.flatMap(thresholds) + relations.flatMap { $1.atoms(in: $0, terms) }
     let scalars = (all + all.compactMap(length)).filter(\.isScalar)
     for (index, first) in scalars.enumerated() {
       // A phrase with holes is also compared with itself.
@@ -134,7 +134,7 @@ extension Phrases {
   private func listTests(_ phrase: Phrase, _ list: Layout.List) -> [Atom] {
     let count = { [terms] (bytes: [Term]) in terms.number(of: Array(bytes[list.countOffset...].prefix(2))) }
     let isEmpty = test(phrase, { _ in ".isEmpty" }) { [terms] in terms.equal(count($1), terms.constant(0, 16)) }
-    guard case .ordinal = list.element.kind, let sort = sort(of: list.element) else { return [isEmpty] }
+    guard list.isOrdered, case .ordinal = list.element.kind, let sort = sort(of: list.element) else { return [isEmpty] }
     let (hole, values) = (phrase.holes.count, sorts[sort].values)
     let contains = test(phrase, element: sort, { ".contains(\($0[hole]))" }) { [terms] holes, bytes in
       terms.any(

@@ -42,6 +42,8 @@ struct Phrases {
   let terms: Terms
   private(set) var sorts: [Sort] = []
   private(set) var all: [Phrase] = []
+  /// The lists without order, such as networks, with each kind of their elements.
+  private(set) var relations: [(list: Phrase, kind: MessageKind)] = []
   let source: SourceText
   let generality: Generality?
 
@@ -52,6 +54,18 @@ struct Phrases {
 
   /// The number of the sort of a type, if it is one.
   func sort(of layout: Layout) -> Int? { sorts.firstIndex { $0.layout.typeName == layout.typeName } }
+
+  /// A formula which says that no network of a state has more than some messages.
+  func haveMessages(atMost limit: Int, in state: [Term]) -> Term {
+    terms.all(
+      relations.flatMap { phrase, _ -> [Term] in
+        guard case .list(let list) = phrase.layout.kind, list.capacity > limit else { return [] }
+        return combinations(phrase.holes.map { sorts[$0].values.count }).map { holes in
+          let count = terms.number(of: Array(phrase.value(holes, state).bytes[list.countOffset...].prefix(2)))
+          return terms.less(count, terms.constant(UInt64(limit + 1), 16))
+        }
+      })
+  }
 
   /// Whether lemmas must not rely on the number of values that a type has here.
   func isOpen(_ layout: Layout) -> Bool { generality != nil && !source.text.contains(layout.typeName) }
@@ -82,6 +96,7 @@ struct Phrases {
     switch layout.kind {
     case .record(let fields) where layout.typeName.hasPrefix("Links<") && fields.map(\.name) == ["cut"]:
       if let domain = fields[0].layout.domain, let sort = addSort(domain) { add(connections(of: phrase, sort)) }
+    case .record where layout.feature == .service: break
     case .record(let fields):
       let owner = layout.feature == .processes ? phrase.part(".process", layout, at: 0) : phrase
       for (index, field) in fields.enumerated() where !source.privateNames.contains(field.name[...]) {
@@ -92,7 +107,8 @@ struct Phrases {
         // The elements of a tuple need not have names.
         add(owner.part(".\(field.name.isEmpty ? "\(index)" : field.name)", field.layout, at: field.offset))
       }
-    case .hidden(_, let value) where layout.feature == .ghost: add(phrase.part("", value.layout, at: value.offset))
+    case .hidden(_, let value) where layout.feature == .ghost || layout.typeName.hasPrefix("Network<"):
+      add(phrase.part("", value.layout, at: value.offset))
     case .map(_, let element):
       guard let domain = layout.domain else { return }
       if let cases = Self.cases(of: domain.layout) {
@@ -106,11 +122,15 @@ struct Phrases {
     case .subset:
       all.append(phrase)
       if let domain = layout.domain, Self.cases(of: domain.layout) == nil { _ = addSort(domain) }
-    case .ordinal(let values):
+    case .ordinal:
       all.append(phrase)
-      guard Self.cases(of: layout) == nil, layout.identity != nil || values.count <= 8 else { return }
-      addSort(layout, values.indices.map { ordinal in (0..<layout.size).map { UInt8(ordinal >> (8 * $0) & 0xFF) } })
-    case .integer, .list: all.append(phrase)
+      _ = addSort(ofOrdinals: layout)
+    case .list(let list):
+      all.append(phrase)
+      guard !list.isOrdered, !phrase.isOptional else { return }
+      let kinds = MessageKind.all(of: list.element, hiding: source.privateNames, terms) { addSort(ofOrdinals: $0) }
+      relations += kinds.map { (phrase, $0) }
+    case .integer: all.append(phrase)
     case .packet, .hidden: break
     }
   }
@@ -156,6 +176,14 @@ struct Phrases {
   }
 
   // MARK: Sorts
+
+  private mutating func addSort(ofOrdinals layout: Layout) -> Int? {
+    guard case .ordinal(let values) = layout.kind, Self.cases(of: layout) == nil else { return nil }
+    if layout.identity != nil || values.count <= 8 {
+      addSort(layout, values.indices.map { ordinal in (0..<layout.size).map { UInt8(ordinal >> (8 * $0) & 0xFF) } })
+    }
+    return sort(of: layout)
+  }
 
   private mutating func addSort(_ domain: Layout.Domain) -> Int? {
     // `all` is a `Subset`.

@@ -38,7 +38,7 @@ extension CheckCommand {
     let leftOut = tallies.reduce(0) { $0 + $1.leftOut }
     recorders.record(.ended(passed: passed, failed: failed, leftOut: leftOut))
     if statuses.isEmpty && shard.value == nil && leftOut > 0 && textOptions.countsModels && Membership.isFirst {
-      Terminal.complain("nothing was checked: all models are nightly ones, which --nightly adds")
+      Terminal.complain("nothing was checked: all models are nightly ones, which --nightly adds, or only for prove")
       statuses.append(.inconclusive)
     }
     if Membership.isFirst { statuses += exports.write(collector.run) }
@@ -65,7 +65,7 @@ extension CheckCommand {
     if !models.names.isEmpty || !constants.settings.isEmpty {
       return try runner.choose(from: all, named: models.names, setsConstants: !constants.settings.isEmpty)
     }
-    return nightly ? all : all.filter { !$0.isNightly }
+    return all.filter { nightly ? $0.isOnlyProved != true : !$0.isNightly }
   }
 
   var solver: QuantitySolver {

@@ -27,7 +27,7 @@ struct FileCheck {
     let settings = prepared.settings
     let chosen = try options.choose(from: all, runner)
     if options.models.names.isEmpty && settings.isEmpty && prepared.share.contains(0) {
-      tally.leftOut += all.count - chosen.count
+      tally.leftOut += max(0, all.count { $0.isOnlyProved != true } - chosen.count)
     }
     try validateCheckpoint(chosen, settings)
     if options.whyNot != nil || options.explainGuards { return try await explain(chosen) }
@@ -85,9 +85,11 @@ struct FileCheck {
 
   private func list(_ models: [ModelRunner.Model]) async throws {
     let listings = models.map {
-      RunEvent.Listing(
+      var listing = RunEvent.Listing(
         model: $0.name, constants: $0.allConstants, expectation: $0.expectation, isSymmetric: $0.isSymmetric,
         isNightly: $0.isNightly)
+      listing.isOnlyProved = $0.isOnlyProved == true
+      return listing
     }
     tally.record(.listed(listings, of: file.path))
     guard let failure = models.lazy.compactMap(\.failure).first else { return }

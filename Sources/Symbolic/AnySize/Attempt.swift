@@ -1,0 +1,51 @@
+/// One way to put a query. With quantifiers, a new start helps more often than more time.
+struct Attempt {
+  /// Most steps need no premise but the claim itself, and not the quantifiers of their guard.
+  enum Premises { case own, lemmas, all }
+
+  var effort: Int
+  var style: Encoding.Style = Encoding.Style()
+  var premises: Premises = .all
+  /// Whether Z3 also takes instances from its models. Without that, it gives up much sooner.
+  var usesModels: Bool = true
+  /// Whether a counterexample is sought at large sizes if the attempt fails.
+  var searches: Bool = false
+  var needsPatience: Bool = false
+
+  var hasAllAxioms: Bool { style.extras.isSuperset(of: [.quorums, .smallCounts]) }
+
+  /// Relevancy varies with the seed: a few proofs need instances for "irrelevant" terms, which slow all others. The
+  /// older solver for arithmetic is faster where numbers are mostly compared.
+  func options(seed: Int) -> String {
+    [
+      "random_seed \(seed)", "relevancy \(seed % 4 == 3 && !style.hasThresholds ? 0 : 2)", "mbqi \(usesModels)",
+      "arith.solver \(style.hasThresholds ? 2 : 6)",
+    ].map { "(set-option :smt.\($0))" }.joined()
+  }
+
+  /// The attempts that are made for many steps at once.
+  static let quick: [Attempt] = [
+    Attempt(effort: 100, style: .init(hasThresholds: true), premises: .own, usesModels: false),
+    Attempt(effort: 500, style: .init(hasThresholds: true), premises: .lemmas, usesModels: false),
+    Attempt(effort: 2000, style: .init(hasThresholds: true, enumerates: true), premises: .lemmas),
+    Attempt(effort: 300),
+    Attempt(effort: 300, style: .init(keepsSmallCounts: true, hasThresholds: true), usesModels: false),
+    Attempt(effort: 1000, style: .init(namesKeys: false, hasThresholds: true, enumerates: true)),
+  ]
+
+  /// The attempts for a step that no small size allows.
+  static let slow: [Attempt] = [
+    Attempt(effort: 300, style: .init(splitsCounts: false, namesKeys: false, extras: [.quorums])),
+    Attempt(effort: 1000, style: .init(extras: [.smallCounts])),
+    Attempt(effort: 1000, style: .init(splitsCounts: false, keepsSmallCounts: true)),
+    Attempt(effort: 1000, style: .init(namesKeys: false, extras: [.quorums, .smallCounts]), searches: true),
+    Attempt(effort: 3000, style: .init(splitsCounts: false, extras: [.quorums, .smallCounts])),
+    Attempt(effort: 1000, style: .init(keepsSmallCounts: true, extras: [.quorums, .smallCounts])),
+    Attempt(effort: 3000, style: .init(extras: [.quorums]), needsPatience: true),
+    Attempt(
+      effort: 10_000, style: .init(hasThresholds: true, enumerates: true), premises: .lemmas, needsPatience: true),
+    Attempt(effort: 10_000, needsPatience: true),
+    Attempt(
+      effort: 10_000, style: .init(splitsCounts: false, namesKeys: false, extras: [.quorums]), needsPatience: true),
+  ]
+}

@@ -1,0 +1,113 @@
+// A solver instantiates a quantifier for the terms that match its triggers. So its form decides whether a proof is found.
+extension Encoding {
+  /// Joins nested quantifiers, since Z3 finds no trigger for a variable that only an inner quantifier looks up.
+  func existential(_ term: Term, within outer: [Term] = [], and tests: [Term] = []) -> String {
+    let (variable, body) = term.opened
+    if case .set(let element) = variable.sort { quantifiedSets.insert(element) }
+    return existential(outer + [variable], body, and: tests + [variable.sort.contains(variable)])
+  }
+
+  private func existential(_ variables: [Term], _ body: Term, and tests: [Term]) -> String {
+    let lookups = body.conjuncts.filter { $0.first { $0.symbol != nil && $0.free.contains(variables.last!) } != nil }
+    if lookups.count == 1, lookups[0].height > 0, case let others = tests + body.conjuncts.filter({ $0 != lookups[0] })
+    {
+      if lookups[0].operation == .bind(.exists) { return existential(lookups[0], within: variables, and: others) }
+      // Each alternative gets a trigger of its own.
+      if case let denied = (!lookups[0]).conjuncts, denied.count > 1 {
+        return call("or", denied.map { existential(variables, !$0, and: others) })
+      }
+    }
+    let (keys, formula) = namingKeys(in: .all(tests + [body]), of: variables)
+    let all = variables + keys
+    let triggers = style.enumerates ? triggers(for: all, in: formula) : []
+    return
+      "(exists \(list(all.map(text), all.map(\.sort))) \(triggers.isEmpty ? text(formula) : call("!", [text(formula)] + triggers)))"
+  }
+
+  /// Replaces `f(n + 1)` by `f(m)`, where `m` is a new variable that is ordered right after `n`.
+  ///
+  /// Otherwise each instance of the formula would give the solver a new term to instantiate it with. A conditional key
+  /// gets a variable too if the formula has no other trigger.
+  private func namingKeys(in body: Term, of variables: [Term]) -> (keys: [Term], formula: Term) {
+    func isComputed(_ term: Term) -> Bool {
+      term.symbol == nil
+        && term.first { [.add, .subtract].contains($0.operation) && $0.parts.contains(where: variables.contains) }
+          != nil
+    }
+    func isRead(_ term: Term) -> Bool { term.symbol != nil && !term.free.isDisjoint(with: variables) }
+    let hasTrigger = body.first { isRead($0) && $0.isPlain } != nil
+    func isNamed(_ key: Term) -> Bool {
+      (isComputed(key) || !hasTrigger && !key.isPlain) && key.free.isSubset(of: body.free) && key.interval != nil
+    }
+    guard style.namesKeys,
+      let key = body.first(where: { isRead($0) && $0.parts.contains(where: isNamed) })?.parts.first(where: isNamed),
+      let (lower, upper) = key.interval
+    else { return ([], body) }
+    let name = Term.variable(.range(lower, upper))
+    let rest = namingKeys(in: body.replacing(key, by: name), of: variables)
+    // Z3 would substitute an equation back.
+    return ([name] + rest.keys, name.isAtMost(key) & !name.isAtMost(key - .number(1)) & rest.formula)
+  }
+
+  /// Triggers that take some variables from a read of the state, and try all marked terms for a few others.
+  private func triggers(for variables: [Term], in body: Term) -> [String] {
+    var reads: [Term] = []
+    _ = body.first { term in
+      if term.symbol != nil, term.isPlain, term.free.isSubset(of: body.free), !term.free.isDisjoint(with: variables) {
+        reads.append(term)
+      }
+      return false
+    }
+    // An instance with a count gives new elements of intersections, which must not trigger the next instance.
+    if body.hasCounts, variables.count <= 3 {
+      reads.removeAll { !$0.free.isSuperset(of: variables) || variables.count == 1 }
+    }
+    return (reads.map { [$0] } + [[]]).compactMap { read in
+      let rest = variables.filter { read.first?.free.contains($0) != true }
+      guard read.count + rest.count <= 3 else { return nil }
+      return ":pattern (\((read + rest.map { $0.mark(as: $0.sort) }).map(text).joined(separator: " ")))"
+    }
+  }
+}
+
+extension Term {
+  /// Whether the term can stand in a trigger.
+  fileprivate var isPlain: Bool { parts.isEmpty || symbol != nil && parts.allSatisfy(\.isPlain) }
+
+  fileprivate func mark(as sort: Sort) -> Term { .make(.mark(sort), [self], .boolean) }
+
+  /// The marks of some free variables, and of the keys with these variables at which the formula reads the state.
+  private func marks(of variables: Set<Term>) -> Term {
+    var marks: [Term] = []
+    _ = first { term in
+      for (key, sort) in term.isVariable ? [(term, term.sort)] : Array(zip(term.parts, term.symbol?.arguments ?? []))
+      where key.isPlain && key.free.isSubset(of: free) && !key.free.isDisjoint(with: variables) {
+        if !marks.contains(key.mark(as: sort)) { marks.append(key.mark(as: sort)) }
+      }
+      return false
+    }
+    return .all(marks)
+  }
+
+  /// The formula with marks on its constants, and on the witnesses that no universal variable multiplies.
+  var marked: Term {
+    var known: [Bool: [Term: Term]] = [:]
+    func visit(_ term: Term, isPositive: Bool) -> Term {
+      if let result = term.height == 0 ? term : known[isPositive]?[term] { return result }
+      var result = term
+      switch term.operation {
+      case .not: result = !visit(term.parts[0], isPositive: !isPositive)
+      case .and: result = term.with(term.parts.map { visit($0, isPositive: isPositive) })
+      case .choose:
+        result = term.with([term.parts[0]] + term.parts.dropFirst().map { visit($0, isPositive: isPositive) })
+      case .bind(.exists) where isPositive:
+        let (variable, body) = term.opened
+        result = .closing(.exists, variable, visit(body, isPositive: true) & body.marks(of: [variable]))
+      default: break
+      }
+      known[isPositive, default: [:]][term] = result
+      return result
+    }
+    return visit(self, isPositive: true) & marks(of: free)
+  }
+}

@@ -1,0 +1,77 @@
+import DistCheckFormulas
+import DistCheckRuntime
+import DistCheckSystem
+import Synchronization
+
+/// A copy of Z3 for each core.
+final class Solvers {
+  enum Answer: Equatable {
+    /// With the names of the assertions that contradict each other.
+    case impossible(core: [Substring])
+    case possible, unknown
+
+    var core: [Substring]? { if case .impossible(let core) = self { core } else { nil } }
+  }
+
+  private var solvers: [Z3]
+  private let pool: WorkerPool = WorkerPool(count: min(16, DistCheckSystem.Machine.processors))
+  private let isStopped: () -> Bool
+  private(set) var questions: Int = 0
+  /// Z3 sets an option for the whole process, and then copies the limits to the context that has set it.
+  private static let lock: Mutex<Void> = Mutex(())
+  private static let unlimited: String = "(set-option :timeout 4294967295)(set-option :rlimit 0)"
+  static let defaults: String = Attempt(effort: 0).options(seed: 0)
+
+  /// Nil without Z3.
+  init?(isStopped: @escaping () -> Bool) {
+    guard let first = Z3(isStopped: isStopped) else { return nil }
+    solvers = [first]
+    self.isStopped = isStopped
+  }
+
+  /// - Parameter effort: The budget of each script, roughly in milliseconds. Z3 counts its own steps, so that a busy
+  ///   machine finds the same proof as an idle machine. The clock only ends the work that Z3 does not count.
+  func ask(_ scripts: [String], effort: Int, options: String = defaults) throws -> [Answer] {
+    guard scripts.count > 1 else { return try scripts.map { try ask($0, effort: effort, options: options) } }
+    while solvers.count < min(pool.count, scripts.count), let more = Z3(isStopped: isStopped) { solvers.append(more) }
+    questions += scripts.count
+    // Each solver has a fixed share, since its earlier queries influence its search.
+    let shares = pool.map { worker in
+      scripts.indices.filter { $0 % solvers.count == worker }.map { index in
+        Result { try answer(scripts[index], by: solvers[worker], effort: effort, options: options) }
+      }
+    }
+    return try scripts.indices.map { try shares[$0 % solvers.count][$0 / solvers.count].get() }
+  }
+
+  func ask(_ script: String, effort: Int, options: String = defaults) throws -> Answer {
+    questions += 1
+    return try answer(script, by: solvers[0], effort: effort, options: options)
+  }
+
+  /// The value of a constant, after a single script was found possible.
+  func value(of name: String) -> Int? { words("(eval \(name))", of: solvers[0]).first.flatMap { Int($0) } }
+
+  private func set(_ options: String, of solver: Z3) { _ = Self.lock.withLock { _ in solver.evaluate(options) } }
+
+  private func words(_ command: String, of solver: Z3) -> [Substring] {
+    set(Self.unlimited, of: solver)
+    return solver.evaluate(command).split { "() \n".contains($0) }
+  }
+
+  private func answer(_ script: String, by solver: Z3, effort: Int, options: String) throws -> Answer {
+    guard !isStopped() else { return .unknown }
+    var errors = solver.evaluate("(reset)")
+    set("\(Self.unlimited)(set-option :unsat_core true)\(options)", of: solver)
+    errors += solver.evaluate(script)
+    guard errors.isEmpty else {
+      if isStopped() { return .unknown } else { throw Disagreement(subject: "Z3 says \(errors[...].before("\n"))") }
+    }
+    set("(set-option :timeout \(4 * effort))(set-option :rlimit \(1500 * effort))", of: solver)
+    let answer = solver.evaluate("(check-sat)")
+    guard answer == "unsat\n" else { return answer == "sat\n" ? .possible : .unknown }
+    // A stopped solver gives no core. A missing core must not count as an empty core.
+    let core = words("(get-unsat-core)", of: solver)
+    return core.isEmpty || core.contains("error") ? .unknown : .impossible(core: core)
+  }
+}
