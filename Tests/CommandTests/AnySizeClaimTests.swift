@@ -39,7 +39,7 @@ import Testing
 
   @Test(arguments: [
     ("third round", ""), ("twice", ""), ("closure", #"Model("closure", byClosure())"#),
-    ("round 9", #"[2].map { Model("round 9", Claims<2>(quorum: $0)) }"#),
+    ("round 9", #"(2...2).map { Model("round 9", Claims<2>(quorum: $0)) }"#),
   ])
   func aConstantOfUnknownOriginIsRefused(model: String, line: String) async throws {
     let outcome = try await prove("--model '\(model)'", adding: line)

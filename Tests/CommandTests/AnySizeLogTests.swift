@@ -62,6 +62,7 @@ import Testing
           Always("ghost") { s in s.written == Subset { s.primary.indices.contains($0.value) } }
           Always("no gaps") { s in s.written.allSatisfy { $0 == 1 || s.written.contains($0.previous) } }
           Always("sequence") { s in s.primary.contains(true) == !s.primary.allSatisfy { !$0 } }
+          Always("shortest") { s in Bool.Map { $0 ? s.primary.count : s.backup.count }.min == s.backup.count }
           Always("protocol") { s in Top(size: Index(s.backup.count)).doubled.size == s.backup.count }
           Always("nested counts") { s in
             var k = 0

@@ -2,7 +2,7 @@
 
     python3 Tests/Oracles/proof-questions.py FILE
 
-Needs `pip install cvc5`. The two solvers have no code in common. What either of them does not answer in time is passed over.
+Needs `pip install cvc5`. The two solvers have no code in common. What either of them does not answer in time is listed.
 """
 
 import sys
@@ -16,6 +16,8 @@ def answers(path):
     """For each question what Z3 has answered, and what cvc5 does."""
     solver = cvc5.Solver(cvc5.TermManager())
     solver.setOption("incremental", "true")
+    # Without this, cvc5 gives up on a quantifier once its triggers match nothing new.
+    solver.setOption("enum-inst", "true")
     solver.setOption("tlimit-per", str(1000 * SECONDS))
     parser = cvc5.InputParser(solver)
     parser.setFileInput(cvc5.InputLanguage.SMT_LIB_2_6, path)
@@ -36,6 +38,7 @@ def main():
     count = {"sat": 0, "unsat": 0}
     for number, (expected, answer) in enumerate(answers(sys.argv[1]), 1):
         if expected not in count or answer not in count:
+            print(f"question {number}: Z3 says {expected}, cvc5 says {answer}", file=sys.stderr)
             continue
         if expected != answer:
             raise SystemExit(f"question {number}: Z3 says {expected}, cvc5 says {answer}")

@@ -35,6 +35,7 @@ struct Attempt {
 
   /// The attempts for a step that no small size allows.
   static let slow: [Attempt] = [
+    Attempt(effort: 300, style: .init(extras: [.smallCounts]), premises: .own),
     Attempt(effort: 300, style: .init(splitsCounts: false, namesKeys: false, extras: [.quorums])),
     Attempt(effort: 1000, style: .init(extras: [.smallCounts])),
     Attempt(effort: 1000, style: .init(splitsCounts: false, keepsSmallCounts: true)),

@@ -45,6 +45,8 @@ struct LibraryCall {
     }
     let advice: String =
       switch (baseName.before("."), baseName.after(".")) {
+      case ("Sequence", _) where types.first?.name == "Log": "use the log's indices, or isPrefix(of:)"
+      case (_, "reversed"): "use last(where:)"
       case ("ID", "init"):
         "it can see the order of identities; use the literal 0, or choose the identities by a for loop in initial"
       case ("ID", _), (_, "ordinal"), (_, "first"), (_, "last"), ("Sequence", "min"), ("Sequence", "max"),
@@ -55,7 +57,6 @@ struct LibraryCall {
       case ("Transport", _): "use an unordered or growing network, the same at all sizes"
       case ("Network", _), ("ValueSet", _):
         "capacities and the order of elements are unknown; use contains, allSatisfy, count, or receiving:"
-      case ("Sequence", _) where types.first?.name == "Log": "go through the indices of the log"
       case ("Queue", _), ("Bag", _), ("Array", _), ("Sequence", _), ("Collection", _):
         "use a Subset, a Map or a Log, with contains, allSatisfy, count or a for loop"
       case ("Action", "rate"): "a proof ignores rates; leave them out, behind a constant"

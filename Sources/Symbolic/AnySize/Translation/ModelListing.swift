@@ -74,6 +74,8 @@ final class ModelListing {
         similar.append(call[1])
       }
     }
+    // A loop over an unknown sequence may do anything, but one over a long range could be refused.
+    if call.baseName.hasPrefix("Comparable...") { return .opaque }
     do { return try call.result() } catch is Refusal {
       for argument in call.arguments { try? call.machine.store(.opaque, at: argument) }
       for case .closure in call.arguments {

@@ -371,8 +371,14 @@ struct Primitives {
     for (name, binder) in [("min", Term.Binder.least), ("max", .greatest)] {
       add("Map.\(name)") { call in
         try call.requireNumber(call.types[2])
+        guard
+          let (lower, upper) = try call.machine.types.shape(of: call.types[2]).sort?.bounds
+            ?? call[0].table.body.term.interval
+        else {
+          throw Refusal("\(name) of numbers without a known limit is not covered; use Bounded, or allSatisfy")
+        }
         return try call.extreme(
-          binder, of: LibraryCall.set(call.machine.types.shape(of: call.types[2])) { try has(call, $0) }.table)["some"]
+          binder, of: LibraryCall.set(.scalar(.range(lower, upper))) { try has(call, $0) }.table)["some"]
       }
       add("Swift.Sequence.\(name)()") { call in
         let set = try call.members(call[0])
