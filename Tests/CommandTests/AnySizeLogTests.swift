@@ -36,6 +36,7 @@ import Testing
         case 13: var t = s, ran = false; t.$written.update { _ in ran = true }; return n > 3 && !ran
         case 14: for i in 0...9223372036854775807 { if i > n { return false } }
         case 15: log = Log(); for i in s.primary.indices { log.append(s.primary[i]) }
+        case 16: var k = log.count; for _ in 0..<6 { for _ in 0..<3 { k = k * 2 / 2 } }; return (0...k).contains { $0 > 3 }
         default: break
         }
         return false
@@ -63,6 +64,7 @@ import Testing
           Always("no gaps") { s in s.written.allSatisfy { $0 == 1 || s.written.contains($0.previous) } }
           Always("sequence") { s in s.primary.contains(true) == !s.primary.allSatisfy { !$0 } }
           Always("shortest") { s in Bool.Map { $0 ? s.primary.count : s.backup.count }.min == s.backup.count }
+          Always("ends") { s in (0...s.backup.count).contains { $0 == s.backup.count } && !(0..<n).contains(n) }
           Always("protocol") { s in Top(size: Index(s.backup.count)).doubled.size == s.backup.count }
           Always("nested counts") { s in
             var k = 0
@@ -101,7 +103,7 @@ import Testing
     #expect(outcome.code == 12 && outcome.output.contains("it breaks at n=4"), "\(outcome)")
   }
 
-  @Test(arguments: zip(10...15, [26, 5, 7, 29, 30, 31])) func whatIsNotUnderstoodIsRefused(variant: Int, line: Int)
+  @Test(arguments: zip(10...16, [26, 5, 7, 29, 30, 31, 32])) func whatIsNotUnderstoodIsRefused(variant: Int, line: Int)
     async throws
   {
     let outcome = try await prove(variant: variant)

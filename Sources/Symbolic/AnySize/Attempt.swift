@@ -33,8 +33,15 @@ struct Attempt {
     Attempt(effort: 1000, style: .init(namesKeys: false, hasThresholds: true, enumerates: true)),
   ]
 
+  private static func restart(_ premises: Premises, weight: Int) -> Attempt {
+    Attempt(
+      effort: premises == .own ? 500 : 1500, style: .init(hasThresholds: true, enumerates: true, weight: weight),
+      premises: premises, needsPatience: true)
+  }
+
   /// The attempts for a step that no small size allows.
   static let slow: [Attempt] = [
+    restart(.own, weight: 4), restart(.lemmas, weight: 4), restart(.lemmas, weight: 1), restart(.lemmas, weight: 2),
     Attempt(effort: 300, style: .init(extras: [.smallCounts]), premises: .own),
     Attempt(effort: 300, style: .init(splitsCounts: false, namesKeys: false, extras: [.quorums])),
     Attempt(effort: 1000, style: .init(extras: [.smallCounts])),

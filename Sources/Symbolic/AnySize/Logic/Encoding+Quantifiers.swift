@@ -21,7 +21,7 @@ extension Encoding {
     let all = variables + keys
     let triggers = style.enumerates ? triggers(for: all, in: formula) : []
     return
-      "(exists \(list(all.map(text), all.map(\.sort))) \(triggers.isEmpty ? text(formula) : call("!", [text(formula)] + triggers)))"
+      "(exists \(list(all.map(text), all.map(\.sort))) \(triggers.isEmpty ? text(formula) : annotated(text(formula), triggers)))"
   }
 
   /// Replaces `f(n + 1)` by `f(m)`, where `m` is a new variable that is ordered right after `n`.

@@ -23,6 +23,8 @@ final class Encoding {
     var hasThresholds: Bool = false
     /// Whether quantifiers are also instantiated for the constants of the query.
     var enumerates: Bool = false
+    /// With a greater weight, Z3 delays the instances for terms that other instances have made.
+    var weight: Int = 1
     var extras: Set<Extra> = []
   }
 
@@ -93,7 +95,11 @@ final class Encoding {
   func forAll(_ names: [String], _ sorts: [Sort], _ body: String, triggers: [String] = []) -> String {
     let triggers = triggers.filter { $0.hasPrefix("(") }.joined(separator: " ")
     return names.isEmpty
-      ? body : "(forall \(list(names, sorts)) \(triggers.isEmpty ? body : "(! \(body) :pattern (\(triggers)))"))"
+      ? body : "(forall \(list(names, sorts)) \(triggers.isEmpty ? body : annotated(body, [":pattern (\(triggers))"])))"
+  }
+
+  func annotated(_ body: String, _ triggers: [String]) -> String {
+    call("!", [body] + triggers + (style.weight > 1 ? [":weight \(style.weight)"] : []))
   }
 
   private func text(_ value: Int, _ sort: Sort = .integer) -> String {

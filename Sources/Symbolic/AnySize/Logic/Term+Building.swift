@@ -36,11 +36,16 @@ extension Term {
   var interval: (lower: Term, upper: Term)? {
     var known: [Term: (lower: Term, upper: Term)] = [:]
     func visit(_ term: Term) -> (lower: Term, upper: Term)? {
-      if known[term] == nil { known[term] = term.interval(by: visit) }
+      if known[term] == nil {
+        known[term] = term.interval(by: visit).flatMap { $0.lower.atoms + $0.upper.atoms < 2000 ? $0 : nil }
+      }
       return known[term]
     }
     return visit(self)
   }
+
+  /// The size of the term as a tree. The bounds of nested products would grow exponentially.
+  private var atoms: Int { parts.reduce(1) { $0 + $1.atoms } }
 
   private func interval(by interval: (Term) -> (lower: Term, upper: Term)?) -> (lower: Term, upper: Term)? {
     if let bounds = sort.bounds { return bounds }

@@ -46,7 +46,7 @@ struct LibraryCall {
     let advice: String =
       switch (baseName.before("."), baseName.after(".")) {
       case ("Sequence", _) where types.first?.name == "Log": "use the log's indices, or isPrefix(of:)"
-      case (_, "reversed"): "use last(where:)"
+      case (_, "reversed"): "use last(where:), or go upwards and let the last round win"
       case ("ID", "init"):
         "it can see the order of identities; use the literal 0, or choose the identities by a for loop in initial"
       case ("ID", _), (_, "ordinal"), (_, "first"), (_, "last"), ("Sequence", "min"), ("Sequence", "max"),

@@ -20,7 +20,7 @@ final class Loop {
 
   private static var refusal: Refusal {
     Refusal(
-      "this loop is not known to ignore the order of its rounds; let each round write only at its own key or add to a set, use min() or max(), or choose the element as a parameter of the action; to copy entries, assign the log and truncate it"
+      "this loop is not known to ignore the order of its rounds; let each round write only at its own key or add to a set, use min() or max(), or choose the element as a parameter of the action; to copy a log, assign it and truncate it"
     )
   }
 

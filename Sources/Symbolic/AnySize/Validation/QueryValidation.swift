@@ -35,7 +35,8 @@ package final class QueryValidation {
   private let isStopped: () -> Bool
   /// The formulas whose binders were compared one by one.
   private var dissected: Set<Term> = []
-  private var tooLarge: [Sizes: Set<Term>] = [:]
+  /// The large formulas that were tried once. Most queries of a proof have the same premises.
+  private var costly: [Sizes: Set<Term>] = [:]
   private var seed: Int = 0
 
   /// The limit for one check, and the work after which a query gets no further structure, in values of bound variables.
@@ -94,17 +95,19 @@ package final class QueryValidation {
       structure.variables[constant] = world.value(of: constant.sort)
     }
     var work = 0
-    for check in checks where !isStopped() && tooLarge[structure.sizes]?.contains(check.term) != true {
+    for check in checks where !isStopped() && costly[structure.sizes]?.contains(check.term) != true {
       structure.fuel = incomplete.contains(structure.sizes) ? Self.enoughWork : Self.fuel
-      work += structure.fuel
+      let fuel = structure.fuel
       for (term, variable) in check.variables {
         variable.value = world.value(of: term.sort)
         structure.variables[term] = variable.value
       }
       let agrees = structure[check.term] == check.value()
-      work -= structure.fuel
+      work += fuel - structure.fuel
+      if check.term != .yes, structure.fuel < fuel - Self.enoughWork {
+        costly[structure.sizes, default: []].insert(check.term)
+      }
       if structure.fuel < 0 {
-        if check.term != .yes { tooLarge[structure.sizes, default: []].insert(check.term) }
         incomplete.insert(structure.sizes)
       } else if !agrees {
         let sizes = structure.sizes.map { "\($0)=\($1)" }.sorted().joined(separator: ", ")
