@@ -1,7 +1,11 @@
 /// One way to put a query. With quantifiers, a new start helps more often than more time.
 struct Attempt {
-  /// Most steps need no premise but the claim itself, and not the quantifiers of their guard.
-  enum Premises { case own, lemmas, all }
+  /// Only `all` has the quantified conditions which say that no code traps.
+  enum Premises {
+    /// The claim itself, and the guard without its quantifiers. That is enough for most steps.
+    case own
+    case lemmas, lemmasAndProperties, all
+  }
 
   var effort: Int
   var style: Encoding.Style = Encoding.Style()
@@ -41,7 +45,8 @@ struct Attempt {
 
   /// The attempts for a step that no small size allows.
   static let slow: [Attempt] = [
-    restart(.own, weight: 4), restart(.lemmas, weight: 4), restart(.lemmas, weight: 1), restart(.lemmas, weight: 2),
+    restart(.own, weight: 4), restart(.lemmasAndProperties, weight: 1), restart(.lemmas, weight: 4),
+    restart(.lemmasAndProperties, weight: 2),
     Attempt(effort: 300, style: .init(extras: [.smallCounts]), premises: .own),
     Attempt(effort: 300, style: .init(splitsCounts: false, namesKeys: false, extras: [.quorums])),
     Attempt(effort: 1000, style: .init(extras: [.smallCounts])),
@@ -51,7 +56,8 @@ struct Attempt {
     Attempt(effort: 1000, style: .init(keepsSmallCounts: true, extras: [.quorums, .smallCounts])),
     Attempt(effort: 3000, style: .init(extras: [.quorums]), needsPatience: true),
     Attempt(
-      effort: 10_000, style: .init(hasThresholds: true, enumerates: true), premises: .lemmas, needsPatience: true),
+      effort: 10_000, style: .init(hasThresholds: true, enumerates: true), premises: .lemmasAndProperties,
+      needsPatience: true),
     Attempt(effort: 10_000, needsPatience: true),
     Attempt(
       effort: 10_000, style: .init(splitsCounts: false, namesKeys: false, extras: [.quorums]), needsPatience: true),

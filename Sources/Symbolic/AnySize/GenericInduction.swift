@@ -45,12 +45,12 @@ package final class GenericInduction {
 
     func premises(for attempt: Attempt) -> [Term] {
       premises.filter {
-        attempt.premises == .all || $0 == gap.claim.before || attempt.premises == .lemmas && !properties.contains($0)
+        $0 == gap.claim.before || (attempt.premises == .lemmas ? !properties.contains($0) : attempt.premises != .own)
       }
     }
 
     func query(for attempt: Attempt) -> Query {
-      let dropped = attempt.premises == .own ? safeties.union(guards) : attempt.premises == .lemmas ? safeties : []
+      let dropped = attempt.premises == .own ? safeties.union(guards) : attempt.premises == .all ? [] : safeties
       let formulas = (premises(for: attempt) + [step]).map {
         Term.all($0.conjuncts.filter { $0.height == 0 || !dropped.contains($0) })
       }
