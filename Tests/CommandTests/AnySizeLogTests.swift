@@ -19,7 +19,7 @@ import Testing
       var variant = 0
       struct State: Variables {
         var primary = Log<n, Bool>(), backup = Log<n, Bool>(), sent = Network<8, Append>(.growing)
-        @Ghost var written = Subset<Index>()
+        @Ghost var written = Subset<Index>(); var note = Note.of(Top(size: 0)), blank = Note.of(nil)
       }
       func isWrong(_ s: State) -> Bool {
         var log = s.primary, marks = Index.Map(false), watched = Watched()
@@ -41,6 +41,7 @@ import Testing
         }
         return false
       }
+      enum Note { case of(Top?) }
       var actions: Actions<State> {
         Action("Write", for: Bool.self) { s, _ in !s.primary.isFull } then: { s, entry in
           var message = Append(after: Index(s.primary.count))

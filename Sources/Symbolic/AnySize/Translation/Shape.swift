@@ -39,6 +39,10 @@ indirect enum Shape {
     if case .choice(let cases) = self { cases.firstIndex { $0.name == field } } else { nil }
   }
 
+  var isOptional: Bool {
+    if case .choice(let cases) = self { cases.map(\.name) == ["none", "some"] && cases[1].shape != nil } else { false }
+  }
+
   /// The sort, if a value is a single term.
   var sort: Sort? { (try? generic().variables).flatMap { $0.count == 1 ? $0[0].sort : nil } }
   var size: Term? { sort == .boolean ? .number(2) : sort?.size }

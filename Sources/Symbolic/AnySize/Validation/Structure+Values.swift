@@ -8,14 +8,17 @@ extension Structure {
       guard json.members.count == shape.fields.count else { throw Self.unreadable(json) }
       return Dictionary(zip(shape.fields.map(\.name), json.members.map(\.value))) { $1 }
     }
-    if cases.map(\.name) == ["none", "some"], cases[1].shape != nil {
+    if shape.isOptional {
       return json == .null ? ["#": 0] : ["#": 1, "some": json]
     }
     guard let name = json.string ?? json["case"].string, let tag = shape.tag(of: name) else {
       throw Self.unreadable(json)
     }
     let rest = Array(json.members.dropFirst())
-    if case .record(let fields)? = cases[tag].shape, fields.count == rest.count {
+    // JSON writes an optional that is present as its value.
+    let isNil = rest.map(\.key) == ["value"] && rest[0].value == .null
+    let wrapped = isNil || cases[tag].shape?.isOptional != true ? nil : cases[tag].shape?.fields.last?.shape
+    if case .record(let fields)? = wrapped ?? cases[tag].shape, fields.count == rest.count {
       return ["#": .integer(tag), name: .object(rest)]
     }
     return ["#": .integer(tag), name: json["value"]]
