@@ -14,9 +14,8 @@ import DistCheck
 /// one entry or by a whole term, limiting the size of a request, and sending the next one before the reply. So there is
 /// no `nextIndex`, and a refusal needs no reply.
 ///
-/// Assumptions: messages are lost, and reordered if `maxMessages` is above 1; a request that is sent again stands for a
-/// duplicate. An election is a single step of a majority, and no server restarts: ``Raft`` has the messages of elections,
-/// and restarts. An entry is nothing but its term. Guards bound the terms, the logs and the messages on their way.
+/// ``RaftCluster``, below, has the state, the rules for elections, clients and commitment, and the assumptions. No server
+/// restarts here: ``Raft`` has restarts, and the messages of elections.
 struct RaftBatches<let servers: Int, let capacity: Int>: Specification {
   var maxTerm = 2
   /// The length of the longest log.
@@ -31,102 +30,47 @@ struct RaftBatches<let servers: Int, let capacity: Int>: Specification {
   var failing = Server.Set()
 
   typealias Server = ID<Servers, servers>
-  /// 0 is the term before the first election, and of the entry that is not there.
   typealias Term = Bounded<0, 8>
   typealias Index = Bounded<0, capacity>
-  typealias Entries = Log<capacity, Term>
+  typealias Base = RaftCluster<servers, capacity, 8, Log<capacity, Term>, Message>
+  typealias State = Base.State
 
-  struct Request {
-    var term: Term
-    var prevLogIndex: Index
-    var prevLogTerm: Term
-    /// Not `Entries`: the compiler crashes on a payload whose size depends on `capacity`.
-    var entries: Log<8, Term>
-    var leaderCommit: Index
-  }
+  /// Not `Log<capacity, Term>`: the compiler crashes on a payload whose size depends on `capacity`.
+  typealias Request = RaftRequest<Term, Index, Log<8, Term>>
   enum Message: BitwiseCopyable {
     case appendEntries(Request)
     case success(term: Term, matchIndex: Index)
   }
 
-  struct State: Variables {
-    var currentTerm = Server.Map<Term>(0)
-    var log = Server.Map(Entries())
-    var commitIndex = Server.Map<Index>(0)
-    var leaders = Server.Set()
-    /// Of a leader: up to where each other server's log is known to agree with its own.
-    var matchIndex = Server.Map(Server.Map<Index>(0))
-    var network = Network<2, Packet<Server, Message>>(.unordered.losing)
-
-    @Ghost var committed = Entries()
-    /// The log that the leader of each term had when it last appended to it.
-    @Ghost var written = Term.Map(Entries())
-
-    func term(_ i: Server, at index: Int) -> Term { index == 0 ? 0 : log[i][index] }
-
-    /// Of two logs, the one with the larger end is more up-to-date.
-    func end(_ i: Server) -> (term: Term, index: Int) { (log[i].last ?? 0, log[i].lastIndex) }
-
-    mutating func follow(_ i: Server, in term: Term) {
-      currentTerm[i] = term
-      leaders.remove(i)
-      matchIndex[i] = Server.Map(0)
-    }
-
-    var logs: RaftLogs<servers, capacity, 8> {
-      RaftLogs(currentTerm: currentTerm, log: log, leaders: leaders, matchIndex: matchIndex, commitIndex: commitIndex)
-    }
-  }
-
+  var base: Base { Base(maxTerm: maxTerm, maxEntries: maxEntries, failing: failing) }
   var interchangeable: Interchangeable { if failing.isEmpty { Server.self } }
 
-  /// Only the steps of survivors are fair, so a failing server can stop anywhere.
-  /// Fairness is strong, since messages are lost and compete for room in the network.
-  var fairness: Fairness { failing.isEmpty ? .none : .strong.each }
-  var survivors: Server.Set { failing.complement }
-
   var actions: Actions<State> {
-    Action("Elect", for: Server.self, Server.Set.self, fairness: fairness) { s, i, voters in
-      s.currentTerm.max < maxTerm && voters.contains(i) && voters.isMajority
-        && voters.allSatisfy { j in s.end(i) >= s.end(j) }
-    } then: { s, i, voters in
-      let term: Term = s.currentTerm.max + 1
-      for j in voters { s.follow(j, in: term) }
-      s.leaders.insert(i)
-    }
-    .fair(for: Server.self, Server.Set.self) { _, _, voters in voters.isSubset(of: survivors) }
-
-    Action("ClientRequest", for: Server.self, fairness: fairness) { s, i in
-      s.leaders.contains(i) && s.log[i].count < maxEntries
-    } then: { s, i in
-      s.log[i].append(s.currentTerm[i])
-      let (term, log) = (s.currentTerm[i], s.log[i])
-      s.$written.update { $0[term] = log }
-    }
-    .fair(for: Server.self) { _, i in survivors.contains(i) }
+    base.elect
+    base.clientRequest
 
     /// Leader i sends server j its entries after `previous`, up to `last`. Without any, that is a heartbeat.
-    Action("AppendEntries", for: Server.self, Server.self, Index.self, Index.self, fairness: fairness) {
+    Action("AppendEntries", for: Server.self, Server.self, Index.self, Index.self, fairness: base.fairness) {
       s, i, j, previous, last in
       s.leaders.contains(i) && i != j && previous <= last && last <= s.log[i].lastIndex && s.network.count < maxMessages
     } then: { s, i, j, previous, last in
       var request = Request(
-        term: s.currentTerm[i], prevLogIndex: previous, prevLogTerm: s.term(i, at: previous.value), entries: Log(),
+        term: s.currentTerm[i], prevLogIndex: previous, prevLogTerm: s.log[i].term(at: previous.value)!, entries: Log(),
         leaderCommit: s.commitIndex[i])
       for index in previous.value..<last.value { request.entries.append(s.log[i][index + 1]) }
       s.network.send(.appendEntries(request), from: i, to: j)
     }
     .fair(for: Server.self, Server.self) { _, i, j in failing.isDisjoint(with: [i, j]) }
 
-    On("HandleRequest", \.network, Message.appendEntries, fairness: fairness) { s, m, request in
+    On("HandleRequest", \.network, Message.appendEntries, fairness: base.fairness) { s, m, request in
       let i = m.to
       if request.term < s.currentTerm[i] { return }
       s.follow(i, in: request.term)
       var index = request.prevLogIndex.value
-      guard index <= s.log[i].lastIndex && s.term(i, at: index) == request.prevLogTerm else { return }
+      guard s.log[i].term(at: index) == request.prevLogTerm else { return }
       for entry in request.entries {
         index += 1
-        if s.log[i].contains(index: index) && s.log[i][index] == entry { continue }
+        if s.log[i].term(at: index) == entry { continue }
         s.log[i].truncate(after: index - 1)
         s.log[i].append(entry)
       }
@@ -136,37 +80,20 @@ struct RaftBatches<let servers: Int, let capacity: Int>: Specification {
     }
     .fair(for: Packet<Server, Message>.self) { _, m in failing.isDisjoint(with: [m.from, m.to]) }
 
-    On("HandleSuccess", \.network, Message.success, fairness: fairness) { s, m, term, matchIndex in
+    On("HandleSuccess", \.network, Message.success, fairness: base.fairness) { s, m, term, matchIndex in
       if term == s.currentTerm[m.to] { s.matchIndex[m.to][m.from] = max(s.matchIndex[m.to][m.from], matchIndex) }
     }
     .fair(for: Packet<Server, Message>.self) { _, m in failing.isDisjoint(with: [m.from, m.to]) }
 
-    /// Leader i commits the entries up to n, which a majority has.
-    Action("Commit", for: Server.self, Index.self, fairness: fairness) { s, i, n in
-      n > s.commitIndex[i] && Server.Set { j in j == i || s.matchIndex[i][j] >= n }.isMajority
-        && (s.term(i, at: n.value) == s.currentTerm[i] || !commitsOnlyOwnTerm)
-    } then: { s, i, n in
-      s.commitIndex[i] = n
-      let log = s.log[i]
-      s.$committed.update { while $0.count < n { $0.append(log[$0.count + 1]) } }
-    }
-    .fair(for: Server.self) { _, i in survivors.contains(i) }
-
+    base.commit(onlyOwnTerm: commitsOnlyOwnTerm) { s, i, n in s.commitIndex[i] = n }
     Action("Lose", losing: \.network)
   }
 
   var properties: Properties<State> {
-    if maxEntries > 1 && maxTerm > 1 {
-      /// A log is the start of the log of the leader who wrote its last entry. So two logs that have an entry of the same
-      /// term at the same index are the same up to there, even if they exist at different times.
-      Always("log matching") { s in s.log.allSatisfy { log in log.isPrefix(of: s.written[log.last ?? 0]) } }
-    }
+    base.logMatching
 
     /// A server that lacks a committed entry does not lead the latest term, and no majority would vote for it.
-    Always("leader completeness") { s in
-      s.logs.electOnlyLogs(with: s.committed)
-        && s.leaders.allSatisfy { i in s.currentTerm[i] < s.currentTerm.max || s.committed.isPrefix(of: s.log[i]) }
-    }
+    Always("leader completeness") { s in s.onlyCompleteLogsCanWin && s.latestLeaderIsComplete }
 
     /// No two servers, at whatever times, take different entries at the same index for committed.
     Always("state machine safety") { s in
@@ -188,19 +115,8 @@ struct RaftBatches<let servers: Int, let capacity: Int>: Specification {
       Server.all.allSatisfy { i in s.commitIndex[i] == maxEntries && s.log[i].last == Term(maxTerm) }
     }
 
-    Lemmas {
-      Always("acknowledged entries are there") { s in s.logs.haveWhatIsAcknowledged }
-      Step("terms never fall") { s, t in Server.all.allSatisfy { i in s.currentTerm[i] <= t.currentTerm[i] } }
-      Step("a leader keeps its entries, and what it knows of its followers") { s, t in
-        s.logs.leadersKeepAll(in: t.logs)
-      }
-    }
-
-    if !failing.isEmpty {
-      EventuallyAlways("the survivors commit the log of the last leader") { s in
-        s.logs.areCommitted(by: survivors, maxTerm, maxEntries) ?? false
-      }
-    }
+    Lemmas { base.lemmas }
+    base.progress(restarts: false)
   }
 
   static var models: Models {
@@ -226,6 +142,114 @@ struct RaftBatches<let servers: Int, let capacity: Int>: Specification {
     Model("two of three stop", RaftBatches<3, 3>(maxTerm: 1, maxEntries: 1, failing: [0, 1]))
       .fairness(.weak, of: "Lose").expects(.violates("the survivors commit the log of the last leader"))
   }
+}
+
+/// What ``RaftBatches`` and ``RaftSnapshots`` have in common, however a server stores its log.
+///
+/// Assumptions: messages are lost, and reordered if several are on their way; a request that is sent again stands for a
+/// duplicate. An election is a single step of a majority. An entry is nothing but its term. Guards bound the terms, the
+/// logs and the messages on their way.
+struct RaftCluster<let servers: Int, let capacity: Int, let terms: Int, Stored: RaftLog, Message: BitwiseCopyable>
+where Stored.Entry == Bounded<0, terms>, Stored.Whole == Log<capacity, Bounded<0, terms>> {
+  var maxTerm: Int
+  var maxEntries: Int
+  var failing: Server.Set
+
+  typealias Server = ID<Servers, servers>
+  /// 0 is the term before the first election, and of the entry that is not there.
+  typealias Term = Bounded<0, terms>
+  typealias Index = Bounded<0, capacity>
+  typealias Entries = Log<capacity, Term>
+
+  struct State: Variables {
+    var currentTerm = Server.Map<Term>(0)
+    var log = Server.Map(Stored())
+    var commitIndex = Server.Map<Index>(0)
+    var leaders = Server.Set()
+    /// Of a leader: up to where each other server's log is known to agree with its own.
+    var matchIndex = Server.Map(Server.Map<Index>(0))
+    var network = Network<2, Packet<Server, Message>>(.unordered.losing)
+
+    @Ghost var committed = Entries()
+    /// The log that the leader of each term had when it last appended to it.
+    @Ghost var written = Term.Map(Entries())
+
+    mutating func follow(_ i: Server, in term: Term) {
+      currentTerm[i] = term
+      leaders.remove(i)
+      matchIndex[i] = Server.Map(0)
+    }
+  }
+
+  /// Only the steps of survivors are fair, so a failing server can stop anywhere.
+  /// Fairness is strong, since messages are lost and compete for room in the network.
+  var fairness: Fairness { failing.isEmpty ? .none : .strong.each }
+  var survivors: Server.Set { failing.complement }
+
+  var elect: Action<State> {
+    Action("Elect", for: Server.self, Server.Set.self, fairness: fairness) { s, i, voters in
+      s.currentTerm.max < maxTerm && voters.contains(i) && voters.isMajority
+        && voters.allSatisfy { j in s.log[i].end >= s.log[j].end }
+    } then: { s, i, voters in
+      let term: Term = s.currentTerm.max + 1
+      for j in voters { s.follow(j, in: term) }
+      s.leaders.insert(i)
+    }
+    .fair(for: Server.self, Server.Set.self) { _, _, voters in voters.isSubset(of: survivors) }
+  }
+
+  var clientRequest: Action<State> {
+    Action("ClientRequest", for: Server.self, fairness: fairness) { s, i in
+      s.leaders.contains(i) && s.log[i].lastIndex < maxEntries
+    } then: { s, i in
+      s.log[i].append(s.currentTerm[i])
+      let (term, log) = (s.currentTerm[i], s.log[i].whole)
+      s.$written.update { $0[term] = log }
+    }
+    .fair(for: Server.self) { _, i in survivors.contains(i) }
+  }
+
+  /// Leader i commits the entries up to n, which a majority has.
+  @inline(__always)
+  func commit(onlyOwnTerm: Bool = true, advance: @escaping (inout State, Server, Index) -> Void) -> Action<State> {
+    Action("Commit", for: Server.self, Index.self, fairness: fairness) { s, i, n in
+      n > s.commitIndex[i] && Server.Set { j in j == i || s.matchIndex[i][j] >= n }.isMajority
+        && (s.log[i].term(at: n.value) == s.currentTerm[i] || !onlyOwnTerm)
+    } then: { s, i, n in
+      advance(&s, i, n)
+      let log = s.log[i].whole
+      s.$committed.update { while $0.count < n { $0.append(log[$0.count + 1]) } }
+    }
+    .fair(for: Server.self) { _, i in survivors.contains(i) }
+  }
+}
+
+struct RaftRequest<Term: BitwiseCopyable, Index: BitwiseCopyable, Entries: BitwiseCopyable> {
+  var term: Term
+  var prevLogIndex: Index
+  var prevLogTerm: Term
+  var entries: Entries
+  var leaderCommit: Index
+}
+
+protocol RaftLog: BitwiseCopyable {
+  associatedtype Entry
+  associatedtype Whole
+  init()
+  var lastIndex: Int { get }
+  /// Of two logs, the one with the larger end is more up-to-date.
+  var end: (term: Entry, index: Int) { get }
+  /// For the properties: all entries, even those that are no longer stored.
+  var whole: Whole { get }
+  /// The term of an entry, if the server knows it.
+  func term(at index: Int) -> Entry?
+  mutating func append(_ entry: Entry)
+}
+
+extension Log: RaftLog where Entry == Bounded<0, 8> {
+  var end: (term: Entry, index: Int) { (last ?? 0, lastIndex) }
+  var whole: Self { self }
+  func term(at index: Int) -> Entry? { index == 0 ? 0 : contains(index: index) ? self[index] : nil }
 }
 
 extension RaftBatches {
@@ -304,7 +328,7 @@ enum RaftFigures {
         for step in copy(3...3, from: 0, to: 1, 2) { step }
         "Commit(s0, 3)"
         Five.logs(of: "(e)", [1, 2, 4], [1, 2, 4], [1, 2, 4], [1], [1, 3])
-        Check("only s3 would vote for s4") { s in Five.Server.Set { j in s.end(4) >= s.end(j) } == [3, 4] }
+        Check("only s3 would vote for s4") { s in Five.Server.Set { j in s.log[4].end >= s.log[j].end } == [3, 4] }
       } else {
         if ending == .committedTooEarly { "Commit(s0, 2)" }
         for step in lead(4, by: [1, 2, 3], appending: 0) + copy(2...2, from: 4, to: 0, 1, 2, 3) { step }

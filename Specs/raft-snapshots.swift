@@ -1,4 +1,4 @@
-// distcheck: continued in Companions/raft-logs.swift
+// distcheck: with raft-batches.swift
 import DistCheck
 
 /// Raft's log compaction: a server replaces the committed part of its log by a snapshot of its state machine.
@@ -10,10 +10,11 @@ import DistCheck
 /// the consistency check still need. A leader cannot send entries that it has discarded, so it sends its snapshot
 /// instead. Unlike in figure 13, a follower ignores a snapshot that ends within what it has applied.
 ///
-/// Assumptions: the network, elections and entries are as in ``RaftBatches``, and a leader may send any of its entries at
-/// any time. A reply arrives at once, which hides nothing, since the leader can wait before it commits. A snapshot
-/// travels in one piece, and is saved in one step with the shortened log. An entry is applied as soon as it is
-/// committed. The state machine is the list of the entries that it has applied.
+/// ``RaftCluster``, in raft-batches.swift, has the state, the rules for elections, clients and commitment, and their
+/// assumptions. Also assumed: a leader may send any of its entries at any time. A reply arrives at once, which hides
+/// nothing, since the leader can wait before it commits. A snapshot travels in one piece, and is saved in one step with
+/// the shortened log. An entry is applied as soon as it is committed. The state machine is the list of the entries that
+/// it has applied.
 struct RaftSnapshots<let servers: Int>: Specification {
   var maxTerm = 2
   /// The largest index of an entry.
@@ -27,209 +28,148 @@ struct RaftSnapshots<let servers: Int>: Specification {
   var failing = Server.Set()
 
   typealias Server = ID<Servers, servers>
-  /// 0 is the term before the first election, and of the entry that is not there.
   typealias Term = Bounded<0, 3>
   typealias Index = Bounded<0, 3>
   typealias Entries = Log<3, Term>
+  typealias Base = RaftCluster<servers, 3, 3, CompactedLog, Message>
+  typealias State = Base.State
 
   struct Snapshot: Variables {
     var lastIncludedIndex: Index = 0
     var lastIncludedTerm: Term = 0
     var machine = Entries()
   }
-  struct Request {
-    var term: Term
-    var prevLogIndex: Index
-    var prevLogTerm: Term
-    /// None in a heartbeat.
-    var entry: Term?
-    var leaderCommit: Index
-  }
+  /// A request has one entry, or none if it is a heartbeat.
+  typealias Request = RaftRequest<Term, Index, Term?>
   enum Message: BitwiseCopyable {
     case appendEntries(Request)
     case installSnapshot(term: Term, Snapshot)
   }
 
-  struct State: Variables {
-    // Durable.
-    var currentTerm = Server.Map<Term>(0)
-    var snapshot = Server.Map(Snapshot())
+  struct CompactedLog: RaftLog {
+    var snapshot = Snapshot()
     /// The entries after the snapshot.
-    var log = Server.Map(Entries())
+    var entries = Entries()
+    /// The state machine. Unlike the snapshot and the entries, it is lost in a crash.
+    var machine = Entries()
 
-    // Volatile.
-    var machine = Server.Map(Entries())
-    var commitIndex = Server.Map<Index>(0)
-    var leaders = Server.Set()
-    /// Of a leader: up to where each other server's log is known to agree with its own.
-    var matchIndex = Server.Map(Server.Map<Index>(0))
+    var offset: Int { snapshot.lastIncludedIndex.value }
+    var lastIndex: Int { offset + entries.count }
+    var end: (term: Term, index: Int) { (entries.last ?? snapshot.lastIncludedTerm, lastIndex) }
 
-    var network = Network<2, Packet<Server, Message>>(.unordered.losing)
-
-    @Ghost var committed = Entries()
-    /// The log that the leader of each term had when it last appended to it.
-    @Ghost var written = Term.Map(Entries())
-
-    func offset(_ i: Server) -> Int { snapshot[i].lastIncludedIndex.value }
-
-    func lastIndex(_ i: Server) -> Int { offset(i) + log[i].count }
-
-    /// The term of an entry, if the server still knows it.
-    func term(_ i: Server, at index: Int) -> Term? {
-      if index == offset(i) { return snapshot[i].lastIncludedTerm }
-      return log[i].contains(index: index - offset(i)) ? log[i][index - offset(i)] : nil
-    }
-
-    /// Of two logs, the one with the larger end is more up-to-date.
-    func end(_ i: Server) -> (term: Term, index: Int) { (log[i].last ?? snapshot[i].lastIncludedTerm, lastIndex(i)) }
-
-    mutating func follow(_ i: Server, in term: Term) {
-      currentTerm[i] = term
-      leaders.remove(i)
-      matchIndex[i] = Server.Map(0)
-    }
-
-    mutating func commit(_ i: Server, upTo index: Index) {
-      while commitIndex[i] < index {
-        commitIndex[i] += 1
-        machine[i].append(log[i][commitIndex[i] - offset(i)])
-      }
-    }
-
-    /// Saves a snapshot. The entries after it stay only if the log has the snapshot's last entry.
-    mutating func save(_ new: Snapshot, _ i: Server) {
-      var rest = Entries()
-      let last = new.lastIncludedIndex.value
-      if term(i, at: last) == new.lastIncludedTerm {
-        for index in last..<lastIndex(i) { rest.append(log[i][index + 1 - offset(i)]) }
-      }
-      (snapshot[i], log[i]) = (new, rest)
-    }
-
-    mutating func loadSnapshot(_ i: Server) {
-      machine[i] = snapshot[i].machine
-      commitIndex[i] = snapshot[i].lastIncludedIndex
-    }
-
-    /// For the properties: the log as it would be without compaction.
-    func wholeLog(_ i: Server) -> Entries {
-      var whole = snapshot[i].machine
-      for entry in log[i] { whole.append(entry) }
+    var whole: Entries {
+      var whole = snapshot.machine
+      for entry in entries { whole.append(entry) }
       return whole
     }
 
-    var logs: RaftLogs<servers, 3, 3> {
-      RaftLogs(
-        currentTerm: currentTerm, log: Server.Map { wholeLog($0) }, leaders: leaders, matchIndex: matchIndex,
-        commitIndex: commitIndex)
+    func term(at index: Int) -> Term? {
+      if index == offset { return snapshot.lastIncludedTerm }
+      return entries.contains(index: index - offset) ? entries[index - offset] : nil
+    }
+
+    mutating func append(_ entry: Term) { entries.append(entry) }
+
+    /// Saves a snapshot. The entries after it stay only if the log has the snapshot's last entry.
+    mutating func save(_ new: Snapshot) {
+      var rest = Entries()
+      let last = new.lastIncludedIndex.value
+      if term(at: last) == new.lastIncludedTerm {
+        for index in last..<lastIndex { rest.append(entries[index + 1 - offset]) }
+      }
+      (snapshot, entries) = (new, rest)
     }
   }
 
+  var base: Base { Base(maxTerm: maxTerm, maxEntries: maxEntries, failing: failing) }
   var interchangeable: Interchangeable { if failing.isEmpty { Server.self } }
 
   func canSend(_ s: State, from i: Server, to j: Server) -> Bool {
     s.leaders.contains(i) && i != j && s.network.count < maxMessages
   }
 
-  /// Only the steps of survivors are fair, so a failing server can stop anywhere.
-  /// Fairness is strong, since messages are lost and compete for room in the network.
-  var fairness: Fairness { failing.isEmpty ? .none : .strong.each }
-  var survivors: Server.Set { failing.complement }
+  func apply(_ s: inout State, _ i: Server, upTo index: Index) {
+    while s.commitIndex[i] < index {
+      s.commitIndex[i] += 1
+      s.log[i].machine.append(s.log[i].entries[s.commitIndex[i] - s.log[i].offset])
+    }
+  }
+
+  func loadSnapshot(_ s: inout State, _ i: Server) {
+    s.log[i].machine = s.log[i].snapshot.machine
+    s.commitIndex[i] = s.log[i].snapshot.lastIncludedIndex
+  }
 
   var actions: Actions<State> {
-    Action("Elect", for: Server.self, Server.Set.self, fairness: fairness) { s, i, voters in
-      s.currentTerm.max < maxTerm && voters.contains(i) && voters.isMajority
-        && voters.allSatisfy { j in s.end(i) >= s.end(j) }
-    } then: { s, i, voters in
-      let term: Term = s.currentTerm.max + 1
-      for j in voters { s.follow(j, in: term) }
-      s.leaders.insert(i)
-    }
-    .fair(for: Server.self, Server.Set.self) { _, _, voters in voters.isSubset(of: survivors) }
-
-    Action("ClientRequest", for: Server.self, fairness: fairness) { s, i in
-      s.leaders.contains(i) && s.lastIndex(i) < maxEntries
-    } then: { s, i in
-      s.log[i].append(s.currentTerm[i])
-      let (term, log) = (s.currentTerm[i], s.wholeLog(i))
-      s.$written.update { $0[term] = log }
-    }
-    .fair(for: Server.self) { _, i in survivors.contains(i) }
+    base.elect
+    base.clientRequest
 
     /// Leader i sends server j the entry after `previous`, or a heartbeat if its log ends there.
-    Action("AppendEntries", for: Server.self, Server.self, Index.self, fairness: fairness) {
+    Action("AppendEntries", for: Server.self, Server.self, Index.self, fairness: base.fairness) {
       s, i, j, previous -> Term? in
-      canSend(s, from: i, to: j) ? s.term(i, at: previous.value) : nil
+      canSend(s, from: i, to: j) ? s.log[i].term(at: previous.value) : nil
     } then: { s, i, j, previous, previousTerm in
       let request = Request(
-        term: s.currentTerm[i], prevLogIndex: previous, prevLogTerm: previousTerm, entry: s.term(i, at: previous + 1),
-        leaderCommit: s.commitIndex[i])
+        term: s.currentTerm[i], prevLogIndex: previous, prevLogTerm: previousTerm,
+        entries: s.log[i].term(at: previous + 1), leaderCommit: s.commitIndex[i])
       s.network.send(.appendEntries(request), from: i, to: j)
     }
     .fair(for: Server.self, Server.self) { _, i, j in failing.isDisjoint(with: [i, j]) }
 
-    On("HandleRequest", \.network, Message.appendEntries, fairness: fairness) { s, m, request in
+    On("HandleRequest", \.network, Message.appendEntries, fairness: base.fairness) { s, m, request in
       let i = m.to
       if request.term < s.currentTerm[i] { return }
       s.follow(i, in: request.term)
       var index = request.prevLogIndex
-      guard s.term(i, at: index.value) == request.prevLogTerm else { return }
-      if let entry = request.entry {
-        if s.term(i, at: index + 1) != entry {
-          s.log[i].truncate(after: index - s.offset(i))
+      guard s.log[i].term(at: index.value) == request.prevLogTerm else { return }
+      if let entry = request.entries {
+        if s.log[i].term(at: index + 1) != entry {
+          s.log[i].entries.truncate(after: index - s.log[i].offset)
           s.log[i].append(entry)
         }
         index += 1
       }
-      s.commit(i, upTo: min(request.leaderCommit, index))
+      apply(&s, i, upTo: min(request.leaderCommit, index))
       if s.leaders.contains(m.from) && s.currentTerm[m.from] == request.term {
         s.matchIndex[m.from][i] = max(s.matchIndex[m.from][i], index)
       }
     }
     .fair(for: Packet<Server, Message>.self) { _, m in failing.isDisjoint(with: [m.from, m.to]) }
 
-    /// Leader i commits the entries up to n, which a majority has.
-    Action("Commit", for: Server.self, Index.self, fairness: fairness) { s, i, n in
-      n > s.commitIndex[i] && Server.Set { j in j == i || s.matchIndex[i][j] >= n }.isMajority
-        && s.term(i, at: n.value) == s.currentTerm[i]
-    } then: { s, i, n in
-      s.commit(i, upTo: n)
-      let machine = s.machine[i]
-      s.$committed.update { if $0.isPrefix(of: machine) { $0 = machine } }
-    }
-    .fair(for: Server.self) { _, i in survivors.contains(i) }
+    base.commit { s, i, n in apply(&s, i, upTo: n) }
 
     Action("TakeSnapshot", for: Server.self) { s, i in
-      s.commitIndex[i] > s.offset(i)
+      s.commitIndex[i] > s.log[i].offset
     } then: { s, i in
-      let last = s.commitIndex[i]
-      s.save(Snapshot(lastIncludedIndex: last, lastIncludedTerm: s.term(i, at: last.value)!, machine: s.machine[i]), i)
+      let (last, log) = (s.commitIndex[i], s.log[i])
+      s.log[i].save(
+        Snapshot(lastIncludedIndex: last, lastIncludedTerm: log.term(at: last.value)!, machine: log.machine))
     }
 
     if sendsSnapshots {
-      Action("InstallSnapshot", for: Server.self, Server.self, fairness: fairness) { s, i, j in
-        canSend(s, from: i, to: j) && s.offset(i) > 0
+      Action("InstallSnapshot", for: Server.self, Server.self, fairness: base.fairness) { s, i, j in
+        canSend(s, from: i, to: j) && s.log[i].offset > 0
       } then: { s, i, j in
-        s.network.send(.installSnapshot(term: s.currentTerm[i], s.snapshot[i]), from: i, to: j)
+        s.network.send(.installSnapshot(term: s.currentTerm[i], s.log[i].snapshot), from: i, to: j)
       }
       .fair(for: Server.self, Server.self) { _, i, j in failing.isDisjoint(with: [i, j]) }
     }
 
     /// There is no reply: the entries are committed already, and the leader may try the next one at any time.
-    On("HandleSnapshot", \.network, Message.installSnapshot, fairness: fairness) { s, m, term, snapshot in
+    On("HandleSnapshot", \.network, Message.installSnapshot, fairness: base.fairness) { s, m, term, snapshot in
       let i = m.to
       if term < s.currentTerm[i] { return }
       s.follow(i, in: term)
       if snapshot.lastIncludedIndex <= s.commitIndex[i] { return }
-      s.save(snapshot, i)
-      s.loadSnapshot(i)
+      s.log[i].save(snapshot)
+      loadSnapshot(&s, i)
     }
     .fair(for: Packet<Server, Message>.self) { _, m in failing.isDisjoint(with: [m.from, m.to]) }
 
     if restarts {
       Action("Restart", for: Server.self, fault: .crash) { s, i in
         s.follow(i, in: s.currentTerm[i])
-        s.loadSnapshot(i)
+        loadSnapshot(&s, i)
       }
     }
 
@@ -237,35 +177,32 @@ struct RaftSnapshots<let servers: Int>: Specification {
   }
 
   var properties: Properties<State> {
-    if maxEntries > 1 && maxTerm > 1 {
-      /// A log is the start of the log of the leader who wrote its last entry. So two logs match, at whatever times.
-      Always("log matching") { s in s.logs.log.allSatisfy { log in log.isPrefix(of: s.written[log.last ?? 0]) } }
-    }
+    base.logMatching
 
     /// A majority has all committed entries, in a log or a snapshot, and so has the leader of the latest term.
     Always("committed entries are kept") { s in
-      let complete = Server.Set { i in s.committed.isPrefix(of: s.wholeLog(i)) }
-      return complete.isMajority
-        && s.leaders.allSatisfy { s.currentTerm[$0] < s.currentTerm.max || complete.contains($0) }
+      s.wholeLogs.keys { s.committed.isPrefix(of: $0) }.isMajority && s.latestLeaderIsComplete
     }
 
     /// Each state machine has applied the committed entries up to its server's commit index, each once and in order.
     Always("state machine safety") { s in
-      Server.all.allSatisfy { i in s.machine[i].isPrefix(of: s.committed) && s.commitIndex[i] == s.machine[i].count }
+      Server.all.allSatisfy { i in
+        s.log[i].machine.isPrefix(of: s.committed) && s.commitIndex[i] == s.log[i].machine.count
+      }
     }
 
     Sometimes("all servers have compacted a full log of the last term") { s in
-      s.snapshot.allSatisfy { $0.lastIncludedIndex == maxEntries && $0.lastIncludedTerm == maxTerm }
+      s.log.allSatisfy { $0.offset == maxEntries && $0.snapshot.lastIncludedTerm == maxTerm }
     }
 
     Sometimes("all servers apply a full log without a snapshot") { s in
-      s.commitIndex.min == maxEntries && s.snapshot.allSatisfy { $0.lastIncludedIndex == 0 }
+      s.commitIndex.min == maxEntries && s.log.allSatisfy { $0.offset == 0 }
     }
 
     // A restart takes a state machine back to its snapshot, and can leave the last term without a leader.
     if !restarts {
       Step("no state machine goes back") { before, after in
-        Server.all.allSatisfy { i in before.machine[i].isPrefix(of: after.machine[i]) }
+        Server.all.allSatisfy { i in before.log[i].machine.isPrefix(of: after.log[i].machine) }
       }
     }
     // This one needs all states without symmetry, so only the smallest models have it.
@@ -284,30 +221,19 @@ struct RaftSnapshots<let servers: Int>: Specification {
     Lemmas {
       /// Otherwise a deposed leader could append an entry of its own term after entries of a later one.
       Always("no log is ahead of its server's term") { s in
-        Server.all.allSatisfy { i in s.wholeLog(i).allSatisfy { $0 <= s.currentTerm[i] } }
+        Server.all.allSatisfy { i in s.log[i].whole.allSatisfy { $0 <= s.currentTerm[i] } }
       }
-      Always("only a complete log could be elected") { s in s.logs.electOnlyLogs(with: s.committed) }
-      Always("acknowledged entries are there") { s in s.logs.haveWhatIsAcknowledged }
-      Step("terms never fall") { s, t in Server.all.allSatisfy { i in s.currentTerm[i] <= t.currentTerm[i] } }
-      Step("a leader keeps its entries, and what it knows of its followers") { s, t in
-        s.logs.leadersKeepAll(in: t.logs)
-      }
-      Step("no snapshot goes back") { s, t in Server.all.allSatisfy { i in s.offset(i) <= t.offset(i) } }
+      Always("only a complete log could be elected") { s in s.onlyCompleteLogsCanWin }
+      base.lemmas
+      Step("no snapshot goes back") { s, t in Server.all.allSatisfy { i in s.log[i].offset <= t.log[i].offset } }
       Always("a snapshot describes entries that its server has applied") { s in
-        Server.all.allSatisfy { i in
-          let snapshot = s.snapshot[i]
-          return snapshot.machine.isPrefix(of: s.machine[i]) && snapshot.lastIncludedIndex == snapshot.machine.count
-            && snapshot.lastIncludedTerm == snapshot.machine.last ?? 0
+        s.log.allSatisfy { log in
+          log.snapshot.machine.isPrefix(of: log.machine) && log.offset == log.snapshot.machine.count
+            && log.snapshot.lastIncludedTerm == log.snapshot.machine.last ?? 0
         }
       }
     }
-
-    if !failing.isEmpty {
-      EventuallyAlways("the survivors commit the log of the last leader") { s in
-        // The last leader may have restarted.
-        s.logs.areCommitted(by: survivors, maxTerm, maxEntries) ?? (restarts && s.currentTerm.max >= maxTerm)
-      }
-    }
+    base.progress(restarts: restarts)
   }
 
   static var models: Models {

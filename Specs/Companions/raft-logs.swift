@@ -1,49 +1,66 @@
 import DistCheck
 
-/// A state of ``RaftBatches`` or ``RaftSnapshots`` as their common properties see it: with whole logs, and no messages.
-struct RaftLogs<let servers: Int, let capacity: Int, let terms: Int> {
-  typealias Server = ID<Servers, servers>
-  typealias Term = Bounded<0, terms>
-  typealias Index = Bounded<0, capacity>
-
-  var currentTerm: Server.Map<Term>
-  var log: Server.Map<Log<capacity, Term>>
-  var leaders: Server.Set
-  var matchIndex: Server.Map<Server.Map<Index>>
-  var commitIndex: Server.Map<Index>
-
-  /// Leader completeness one election ahead, which saves a term: figure 8 needs only three this way.
-  func electOnlyLogs(with committed: Log<capacity, Term>) -> Bool {
-    log.allSatisfy { own in
-      committed.isPrefix(of: own) || !log.keys { ($0.last ?? 0, $0.count) <= (own.last ?? 0, own.count) }.isMajority
+// The properties that raft-batches.swift and raft-snapshots.swift have in common. They speak of whole logs.
+extension RaftCluster {
+  @PropertiesBuilder<State> var logMatching: Properties<State> {
+    if maxEntries > 1 && maxTerm > 1 {
+      /// A log is the start of the log of the leader who wrote its last entry. So two logs that have an entry of the same
+      /// term at the same index are the same up to there, even if they exist at different times.
+      Always("log matching") { s in s.wholeLogs.allSatisfy { log in log.isPrefix(of: s.written[log.last ?? 0]) } }
     }
   }
 
-  /// What commitment rests on. With three servers, a wrong count often does no harm that the other properties see.
-  var haveWhatIsAcknowledged: Bool {
-    Server.all.allSatisfy { i in
-      Server.all.allSatisfy { j in
-        matchIndex[i][j] == 0 || currentTerm[j] > currentTerm[i]
-          || currentTerm[j] == currentTerm[i] && log[j].agrees(with: log[i], upTo: matchIndex[i][j].value)
+  @PropertiesBuilder<State> var lemmas: Properties<State> {
+    /// What commitment rests on. With three servers, a wrong count often does no harm that the other properties see.
+    Always("acknowledged entries are there") { s in
+      let log = s.wholeLogs
+      return Server.all.allSatisfy { i in
+        Server.all.allSatisfy { j in
+          s.matchIndex[i][j] == 0 || s.currentTerm[j] > s.currentTerm[i]
+            || s.currentTerm[j] == s.currentTerm[i] && log[j].agrees(with: log[i], upTo: s.matchIndex[i][j].value)
+        }
+      }
+    }
+    Step("terms never fall") { s, t in Server.all.allSatisfy { i in s.currentTerm[i] <= t.currentTerm[i] } }
+    Step("a leader keeps its entries, and what it knows of its followers") { s, t in
+      s.leaders.intersection(t.leaders).allSatisfy { i in
+        s.currentTerm[i] != t.currentTerm[i]
+          || s.log[i].whole.isPrefix(of: t.log[i].whole)
+            && Server.all.allSatisfy { j in s.matchIndex[i][j] <= t.matchIndex[i][j] }
       }
     }
   }
 
-  func leadersKeepAll(in next: Self) -> Bool {
-    leaders.intersection(next.leaders).allSatisfy { i in
-      currentTerm[i] != next.currentTerm[i]
-        || log[i].isPrefix(of: next.log[i]) && Server.all.allSatisfy { j in matchIndex[i][j] <= next.matchIndex[i][j] }
+  /// The survivors get as far as the bounds allow. The bounds allow no successor to the leader of the last term, even if
+  /// it restarts. Nor can it commit a log that earlier terms have filled.
+  @PropertiesBuilder<State> func progress(restarts: Bool) -> Properties<State> {
+    if !failing.isEmpty {
+      EventuallyAlways("the survivors commit the log of the last leader") { s in
+        guard s.currentTerm.max >= maxTerm else { return false }
+        guard let i = s.leaders.first(where: { s.currentTerm[$0] >= maxTerm }) else { return restarts }
+        let log = s.wholeLogs
+        return failing.contains(i)
+          || log[i].count >= maxEntries
+            && survivors.allSatisfy { j in
+              log[j] == log[i] && (s.commitIndex[j] == log[i].count || log[i].last != s.currentTerm[i])
+            }
+      }
     }
   }
+}
 
-  /// Whether the survivors have got as far as the bounds allow; nil if the last term has no leader. The bounds allow no
-  /// successor to that leader. Nor can it commit a log that earlier terms have filled.
-  func areCommitted(by survivors: Server.Set, _ maxTerm: Int, _ maxEntries: Int) -> Bool? {
-    guard let i = leaders.first(where: { currentTerm[$0] >= maxTerm }) else { return nil }
-    return !survivors.contains(i)
-      || log[i].count >= maxEntries
-        && survivors.allSatisfy { j in
-          log[j] == log[i] && (commitIndex[j] == log[i].count || log[i].last != currentTerm[i])
-        }
+extension RaftCluster.State {
+  var wholeLogs: RaftCluster.Server.Map<RaftCluster.Entries> { .init { i in log[i].whole } }
+
+  var latestLeaderIsComplete: Bool {
+    leaders.allSatisfy { i in currentTerm[i] < currentTerm.max || committed.isPrefix(of: log[i].whole) }
+  }
+
+  /// Leader completeness one election ahead, which saves a term: figure 8 needs only three this way.
+  var onlyCompleteLogsCanWin: Bool {
+    let logs = wholeLogs
+    return logs.allSatisfy { own in
+      committed.isPrefix(of: own) || !logs.keys { ($0.last ?? 0, $0.count) <= (own.last ?? 0, own.count) }.isMajority
+    }
   }
 }
