@@ -1,10 +1,11 @@
+// distcheck: with chord.swift
 import DistCheck
 
 /// Chord with a ring that does not fall apart.
 ///
 /// Zave's correction, as specified in her "Model in Alloy of a Correct Version of the Chord Ring-Maintenance Protocol",
-/// 2016; actions and properties as there. ``Chord`` is the protocol as it was published, and explains the ring. The
-/// main differences are:
+/// 2016; actions and properties as there. ``Chord`` is the protocol as it was published. It explains the ring, and
+/// has its invariants. The main differences are:
 /// - A node takes over whole lists of successors. So its own list is always full, and in order.
 /// - It asks a new successor for its list before it uses it. So it notices if that node is dead.
 /// - The ring begins with more members than a list holds. It always keeps that many principals, which are the members
@@ -36,21 +37,7 @@ struct CorrectChord<let nodes: Int>: Specification {
     /// A closer successor that a member has heard of, and is going to ask.
     var saved = Node.Map<Node?>(nil)
 
-    func bestSucc(_ n: Node) -> Node? { succ[n].first { m in members.contains(m) } }
-
-    func reachable(from n: Node) -> Node.Set {
-      var reached = Node.Set()
-      var next = bestSucc(n)
-      while let m = next, !reached.contains(m) {
-        reached.insert(m)
-        next = bestSucc(m)
-      }
-      return reached
-    }
-
-    /// The members that reach themselves. The others are appendages: they have joined, but the ring does not know them
-    /// yet.
-    var ring: Node.Set { Node.Set { n in reachable(from: n).contains(n) } }
+    var pointers: Chord<nodes>.State { Chord.State(members: members, succ: succ, prdc: prdc) }
 
     mutating func setSuccessors(of n: Node, _ first: Node, _ second: Node) {
       succ[n] = Successors()
@@ -59,12 +46,8 @@ struct CorrectChord<let nodes: Int>: Specification {
     }
   }
 
-  /// Whether b is on the way around the circle from a to c.
-  func between(_ a: Node, _ b: Node, _ c: Node) -> Bool {
-    var n = a.next
-    while n != b && n != c { n = n.next }
-    return n != c
-  }
+  var chord: Chord<nodes> { Chord(minMembers: base) }
+  func between(_ a: Node, _ b: Node, _ c: Node) -> Bool { chord.between(a, b, c) }
 
   func principals(_ s: State) -> Node.Set {
     Node.Set { p in
@@ -73,22 +56,8 @@ struct CorrectChord<let nodes: Int>: Specification {
     }
   }
 
-  /// A ring in which all pointers are right.
-  func ideal(_ members: Node.Set) -> State {
-    var s = State(members: members)
-    for n in members {
-      var m = n.next
-      while !s.succ[n].isFull {
-        if members.contains(m) { s.succ[n].enqueue(m) }
-        m = m.next
-      }
-      s.prdc[s.succ[n][0]] = n
-    }
-    return s
-  }
-
   var initial: Initial<State> {
-    for members in Node.Set.allValues where members.contains(0) && members.count == base { ideal(members) }
+    for s in chord.initial { State(members: s.members, succ: s.succ, prdc: s.prdc) }
   }
 
   /// Node n notifies its successor that it may be its predecessor.
@@ -108,7 +77,7 @@ struct CorrectChord<let nodes: Int>: Specification {
       s.prdc[n] = m
     }
     Action("StabilizeFromSuccessor", for: Node.self, fairness: .weak.each) { s, n in
-      s.members.contains(n) && s.saved[n] == nil && (searchesCircle || s.bestSucc(n) != nil)
+      s.members.contains(n) && s.saved[n] == nil && (searchesCircle || s.pointers.bestSucc(n) != nil)
     } then: { s, n in
       let (first, second) = (s.succ[n][0], s.succ[n][1])
       if s.members.contains(first) {
@@ -150,14 +119,7 @@ struct CorrectChord<let nodes: Int>: Specification {
   }
 
   var properties: Properties<State> {
-    Always("at least one ring") { s in !s.ring.isEmpty }
-    Always("at most one ring") { s in s.ring.allSatisfy { n in s.ring.isSubset(of: s.reachable(from: n)) } }
-    Always("ordered ring") { s in
-      s.ring.allSatisfy { n in !s.ring.contains { m in between(n, m, s.bestSucc(n)!) } }
-    }
-    Always("connected appendages") { s in
-      s.members.allSatisfy { n in !s.reachable(from: n).isDisjoint(with: s.ring) }
-    }
+    chord.invariants { s in s.pointers }
     // The proof rests on this: no repair makes a list skip a principal.
     if keepsPrincipals { Always("enough principals") { s in principals(s).count >= base } }
     if keepsPrincipals && asksSuccessor {
@@ -173,13 +135,12 @@ struct CorrectChord<let nodes: Int>: Specification {
     Temporal(
       "once nobody joins or fails, the ring becomes ideal",
       eventually(always(step { before, after in before.members == after.members }))
-        ==> eventually(always { s in s.succ == ideal(s.members).succ && s.prdc == ideal(s.members).prdc }))
-    Sometimes("a member is not on the ring yet") { s in s.ring != s.members }
+        ==> eventually(always { s in s.pointers == chord.ideal(s.members) }))
+    Sometimes("a member is not on the ring yet") { s in s.pointers.ring != s.members }
     Sometimes("a first member has failed") { s in !s.members.contains(0) }
   }
 
   static var models: Models {
-    // Counted by chord.py, an independent search.
     Model("three principals stay", CorrectChord<5>())
       .expects(.holds, distinctStates: 10_986, generatedStates: 70_191, depth: 36)
     // The lists skip the members that are left.

@@ -22,7 +22,7 @@ struct Chord<let nodes: Int>: Specification {
   typealias Node = ID<Nodes, nodes>
   typealias Successors = Queue<2, Node>
 
-  struct State: BitwiseCopyable {
+  struct State: BitwiseCopyable, Equatable {
     var members: Node.Set
     /// The successors that a member knows, the next one first.
     var succ = Node.Map(Successors())
@@ -129,24 +129,32 @@ struct Chord<let nodes: Int>: Specification {
     }
   }
 
-  var properties: Properties<State> {
-    Always("at least one ring") { s in !s.ring.isEmpty }
-    Always("at most one ring") { s in s.ring.allSatisfy { n in s.ring.isSubset(of: s.reachable(from: n)) } }
-    Always("ordered ring") { s in
-      s.ring.allSatisfy { n in !s.ring.contains { m in between(n, m, s.bestSucc(n)!) } }
+  /// The invariants of the ring, for any state that has such pointers. ``CorrectChord`` checks them too.
+  @inline(__always) @PropertiesBuilder<S>
+  func invariants<S: BitwiseCopyable>(of pointers: @escaping (S) -> State) -> Properties<S> {
+    Always("at least one ring") { s in !pointers(s).ring.isEmpty }
+    Always("at most one ring") { state in
+      let s = pointers(state)
+      return s.ring.allSatisfy { n in s.ring.isSubset(of: s.reachable(from: n)) }
     }
-    Always("connected appendages") { s in
-      s.members.allSatisfy { n in !s.reachable(from: n).isDisjoint(with: s.ring) }
+    Always("ordered ring") { state in
+      let s = pointers(state)
+      return s.ring.allSatisfy { n in !s.ring.contains { m in between(n, m, s.bestSucc(n)!) } }
     }
-    Sometimes("a member is not on the ring yet") { s in s.ring != s.members }
-    // Nodes cannot join for ever, as long as only so many fail.
-    EventuallyAlways("in the end the ring is ideal") { s in
-      s.succ == ideal(s.members).succ && s.prdc == ideal(s.members).prdc
+    Always("connected appendages") { state in
+      let s = pointers(state)
+      return s.members.allSatisfy { n in !s.reachable(from: n).isDisjoint(with: s.ring) }
     }
   }
 
+  var properties: Properties<State> {
+    invariants { s in s }
+    Sometimes("a member is not on the ring yet") { s in s.ring != s.members }
+    // Nodes cannot join for ever, as long as only so many fail.
+    EventuallyAlways("in the end the ring is ideal") { s in s == ideal(s.members) }
+  }
+
   static var models: Models {
-    // Counts are given where chord.py, an independent search, has found the same.
     Model("nobody fails", Chord<4>()).faults(.none)
       .expects(.holds, distinctStates: 503, generatedStates: 3_963, depth: 11)
     Model("one member fails", Chord<4>()).faults([.crash: 1])
