@@ -1,3 +1,4 @@
+// distcheck: with simple-allocator.swift
 import DistCheck
 
 /// An allocator of resources that first decides in which order clients are to be served. Unlike ``SimpleAllocator`` it
@@ -10,8 +11,8 @@ import DistCheck
 /// nobody earlier in the schedule wants the same. Nothing has to be bounded, but there are at most four clients.
 struct SchedulingAllocator<let clients: Int, let resources: Int>: Specification {
   typealias Client = ID<Clients, clients>
-  enum Resources {}
-  typealias Resource = ID<Resources, resources>
+  typealias Simple = SimpleAllocator<clients, resources>
+  typealias Resource = Simple.Resource
   /// One of the orders in which up to four clients can be arranged.
   typealias Order = Bounded<0, 23>
 
@@ -26,7 +27,7 @@ struct SchedulingAllocator<let clients: Int, let resources: Int>: Specification 
     /// In which order clients are served.
     var sched = Queue<clients, Client>()
 
-    var available: Resource.Set { Resource.Set { r in !alloc.contains { $0.contains(r) } } }
+    var simple: Simple.State { Simple.State(unsat: unsat, alloc: alloc) }
 
     var scheduled: Client.Set { Client.Set { c in sched.contains(c) } }
 
@@ -42,7 +43,7 @@ struct SchedulingAllocator<let clients: Int, let resources: Int>: Specification 
 
     /// What there will be for a place in the schedule, once those before have got theirs and returned it.
     func prevResources(_ place: Int) -> Resource.Set {
-      let before = sched.prefix(place).reduce(available) { all, c in all.union(unsat[c]).union(alloc[c]) }
+      let before = sched.prefix(place).reduce(simple.available) { all, c in all.union(unsat[c]).union(alloc[c]) }
       return scheduled.complement.reduce(before) { all, c in all.union(alloc[c]) }
     }
 
@@ -76,7 +77,7 @@ struct SchedulingAllocator<let clients: Int, let resources: Int>: Specification 
       s.unsat[c] = wanted
     }
     Action("Allocate", for: Client.self, Resource.Set.self, fairness: .weak.each(0)) { s, c, given in
-      !given.isEmpty && given.isSubset(of: s.available.intersection(s.unsat[c])) && s.scheduled.contains(c)
+      !given.isEmpty && given.isSubset(of: s.simple.available.intersection(s.unsat[c])) && s.scheduled.contains(c)
         && (given.isDisjoint(with: s.wanted(before: s.place(of: c))) || !keepsToSchedule)
     } then: { s, c, given in
       if given == s.unsat[c] { s.drop(c) }
@@ -103,9 +104,7 @@ struct SchedulingAllocator<let clients: Int, let resources: Int>: Specification 
   }
 
   var properties: Properties<State> {
-    Always("resource mutex") { s in
-      Resource.all.allSatisfy { r in s.alloc.count { $0.contains(r) } <= 1 }
-    }
+    Simple().guarantees { s in s.simple }
     Always("the scheduled wait for something") { s in s.sched.allSatisfy { c in !s.unsat[c].isEmpty } }
     Always("nobody holds what somebody earlier wants") { s in
       s.sched.allSatisfy { c in s.alloc[c].isDisjoint(with: s.wanted(before: s.place(of: c))) }
@@ -113,30 +112,8 @@ struct SchedulingAllocator<let clients: Int, let resources: Int>: Specification 
     Always("everybody can be served in turn") { s in
       s.sched.allSatisfy { c in s.unsat[c].isSubset(of: s.prevResources(s.place(of: c))) }
     }
-    Step("a client gets what it has asked for, and keeps what it has") { before, after in
-      Client.all.allSatisfy { c in
-        let given = before.unsat[c].subtracting(after.unsat[c])
-        return given.isEmpty
-          ? after.alloc[c].isSubset(of: before.alloc[c]) : after.alloc[c] == before.alloc[c].union(given)
-      }
-    }
-    Sometimes("a request is met in part") { s in Client.all.contains { c in !s.alloc[c].isEmpty && !s.unsat[c].isEmpty }
-    }
-    for c in Client.all {
-      LeadsTo("client \(c.index) will return") { s in
-        s.unsat[c].isEmpty
-      } then: { s in
-        s.alloc[c].isEmpty
-      }
-      for r in Resource.all {
-        LeadsTo("client \(c.index) will obtain resource \(r.index)") { s in
-          s.unsat[c].contains(r)
-        } then: { s in
-          s.alloc[c].contains(r)
-        }
-      }
-      AlwaysEventually("client \(c.index) is satisfied again and again") { s in s.unsat[c].isEmpty }
-    }
+    // Merz proves this refinement. `Refines` leaves out fairness, so the guarantees above are still checked.
+    Refines("it implements the simple allocator", Simple()) { s in s.simple }
   }
 
   static var models: Models {

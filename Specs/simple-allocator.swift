@@ -58,36 +58,44 @@ struct SimpleAllocator<let clients: Int, let resources: Int>: Specification {
     }
   }
 
-  var properties: Properties<State> {
+  /// What the clients can count on, in any state that has these two variables. ``SchedulingAllocator`` checks it too.
+  @inline(__always) @PropertiesBuilder<S>
+  func guarantees<S: BitwiseCopyable>(of view: @escaping (S) -> State) -> Properties<S> {
     Always("resource mutex") { s in
-      Resource.all.allSatisfy { r in s.alloc.count { $0.contains(r) } <= 1 }
+      Resource.all.allSatisfy { r in view(s).alloc.count { $0.contains(r) } <= 1 }
     }
-    Step("a client gets what it has asked for, and keeps what it has") { before, after in
-      Client.all.allSatisfy { c in
+    Step("a client gets what it has asked for, and keeps what it has") { s, t in
+      let (before, after) = (view(s), view(t))
+      return Client.all.allSatisfy { c in
         let given = before.unsat[c].subtracting(after.unsat[c])
         return given.isEmpty
           ? after.alloc[c].isSubset(of: before.alloc[c]) : after.alloc[c] == before.alloc[c].union(given)
       }
     }
-    Step("a client asks only while it holds nothing") { before, after in
-      Client.all.allSatisfy { c in after.unsat[c].isSubset(of: before.unsat[c]) || before.alloc[c].isEmpty }
-    }
-    Sometimes("a request is met in part") { s in Client.all.contains { c in !s.alloc[c].isEmpty && !s.unsat[c].isEmpty }
+    Sometimes("a request is met in part") { s in
+      Client.all.contains { c in !view(s).alloc[c].isEmpty && !view(s).unsat[c].isEmpty }
     }
     for c in Client.all {
       LeadsTo("client \(c.index) will return") { s in
-        s.unsat[c].isEmpty
+        view(s).unsat[c].isEmpty
       } then: { s in
-        s.alloc[c].isEmpty
+        view(s).alloc[c].isEmpty
       }
       for r in Resource.all {
         LeadsTo("client \(c.index) will obtain resource \(r.index)") { s in
-          s.unsat[c].contains(r)
+          view(s).unsat[c].contains(r)
         } then: { s in
-          s.alloc[c].contains(r)
+          view(s).alloc[c].contains(r)
         }
       }
-      AlwaysEventually("client \(c.index) is satisfied again and again") { s in s.unsat[c].isEmpty }
+      AlwaysEventually("client \(c.index) is satisfied again and again") { s in view(s).unsat[c].isEmpty }
+    }
+  }
+
+  var properties: Properties<State> {
+    guarantees { s in s }
+    Step("a client asks only while it holds nothing") { before, after in
+      Client.all.allSatisfy { c in after.unsat[c].isSubset(of: before.unsat[c]) || before.alloc[c].isEmpty }
     }
   }
 
