@@ -129,7 +129,10 @@ struct PrimaryBackup<let servers: Int>: Specification {
   func mayStop(_ s: State) -> Bool { true }
 
   static var models: Models {
-    Model("three servers", PrimaryBackup<3>()).faults(.none)
+    Model("three servers", PrimaryBackup<3>()).faults(.none).checking(
+      "no split brain", "whoever answers has all writes", "clients are answered", "a new view has a higher number",
+      "the backup of an acknowledged view has what its primary has", "the backup knows an acknowledged view",
+      "the spare server takes over from two that are behind", "two servers take themselves for the primary")
     // The primary fails before it has acknowledged its view.
     Model("a server fails", PrimaryBackup<3>()).faults([.crash: 1]).expects(.violates("clients are answered"))
     Model("a server fails, nothing is lost", PrimaryBackup<3>()).faults([.crash: 1])
