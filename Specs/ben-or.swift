@@ -170,23 +170,18 @@ struct BenOr<let n: Int>: Specification {
       .checking("agreement", "validity", "one value is proposed in a round")
     Model("a majority crashes", BenOr<3>()).faults([.crash: 2]).checking("agreement").expects(.deadlocks)
 
+    let exchange = ["report", "propose", "count"].flatMap { line in ["\(line)(p0*)", "\(line)(p1*)"] }
     // With one process gone, the other two have no choice of messages. Only their coins can bring them together.
     Scenario("an unlucky round, and a lucky one", BenOr<3>()) {
       Check("the inputs differ") { s in s.process[0].x == 0 && s.process[1].x == 1 }
       "crash(p2)"
       for (first, second) in [(1, 0), (1, 1)] {
-        for line in ["report", "propose", "count"] {
-          "\(line)(p0*)"
-          "\(line)(p1*)"
-        }
+        for step in exchange { step }
         "toss(p0, drew(\(first)))"
         "toss(p1, drew(\(second)))"
         "Renumber"
       }
-      for line in ["report", "propose", "count"] {
-        "\(line)(p0*)"
-        "\(line)(p1*)"
-      }
+      for step in exchange { step }
       Check("both decide 1") { s in s.process[0].decision == 1 && s.process[1].decision == 1 }
     }
 

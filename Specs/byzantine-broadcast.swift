@@ -11,8 +11,7 @@ import DistCheck
 /// of another. Faulty processes send what they like, to whom they like; who they are is open. Nothing has to be
 /// bounded.
 struct ByzantineBroadcast<let n: Int>: Specification {
-  enum Participant {}
-  typealias Process = ID<Participant, n>
+  typealias Process = ID<Participants, n>
   /// v0 and v1: has not heard from the broadcaster, has; se: has sent echo; ac: has accepted, and sent echo.
   enum Label: Enumeration { case v0, v1, se, ac }
   enum Rule: Enumeration { case uponV1, uponNonFaulty, uponAcceptNotSentBefore, uponAcceptSentBefore }

@@ -20,8 +20,7 @@ struct ChandyMisraHaas<let processes: Int>: Specification {
   /// For how many others a process can wait at once.
   var maxRequests = processes - 1
 
-  enum Participant {}
-  typealias Process = ID<Participant, processes>
+  typealias Process = ID<Participants, processes>
 
   enum Message: Equatable {
     case request
@@ -142,8 +141,7 @@ struct CentralDeadlockDetector<let processes: Int>: Specification {
   /// Whether a process that has released another one never waits again.
   var locksInTwoPhases = false
 
-  enum Participant {}
-  typealias Process = ID<Participant, processes>
+  typealias Process = ID<Participants, processes>
   typealias Graph = Process.Map<Process?>
 
   struct State: Variables {

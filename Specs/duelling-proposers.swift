@@ -23,9 +23,7 @@ struct DuellingProposers<let proposers: Int, let acceptors: Int>: Specification 
   /// Whether it is also checked that a decision keeps the rules of Paxos, and that pre-emption and crashes do happen.
   var checksRules = false
 
-  enum Proposers {}
   typealias Proposer = ID<Proposers, proposers>
-  enum Acceptors {}
   typealias Acceptor = ID<Acceptors, acceptors>
   enum Phase: Enumeration { case idle, preparing, proposing, decided }
 

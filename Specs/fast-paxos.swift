@@ -24,7 +24,6 @@ struct FastPaxos<let acceptors: Int, let values: Int, let rounds: Int>: Specific
   /// How many acceptors may stop for ever, at any moment: those with the lowest numbers.
   var maxDown = 0
 
-  enum Acceptors {}
   typealias Acceptor = ID<Acceptors, acceptors>
   typealias Value = ID<Values, values>
   typealias Round = Bounded<1, rounds>

@@ -14,7 +14,6 @@ import DistCheck
 /// So the state keeps what has been sent in each ballot. Anybody can receive it at any later time, or never. Nobody can
 /// have voted before ballot 1, so its leader needs no phase 1. Only ballots are bounded.
 struct FlexiblePaxos<let acceptors: Int, let values: Int, let ballots: Int>: Specification {
-  enum Acceptors {}
   typealias Acceptor = ID<Acceptors, acceptors>
   typealias Value = ID<Values, values>
   typealias Ballot = Bounded<1, ballots>

@@ -17,8 +17,7 @@ struct AntiEntropy<let sites: Int>: Specification {
   /// The sites that are down for ever.
   var down = Subset<Site>()
 
-  enum Server {}
-  typealias Site = ID<Server, sites>
+  typealias Site = ID<Servers, sites>
   typealias Timestamp = Bounded<0, 2>
 
   struct State: Variables {
@@ -89,8 +88,7 @@ struct RumorMongering<let sites: Int>: Specification {
   var k = 1
   var hasAntiEntropy = true
 
-  enum Server {}
-  typealias Site = ID<Server, sites>
+  typealias Site = ID<Servers, sites>
   /// A site has not heard the rumour, spreads it, or has heard it and lost interest.
   enum Phase: Enumeration { case susceptible, infective, removed }
 

@@ -36,10 +36,8 @@ struct HotStuff<let correct: Int>: Specification {
   /// How many more replicas are down for ever, besides the f that are tolerated.
   var down = 0
 
-  enum Replicas {}
   /// The correct replicas.
   typealias Replica = ID<Replicas, correct>
-  enum Nodes {}
   typealias Node = ID<Nodes, 2>
   /// Views begin with 1. View 0 stands for the prepareQC of the root, which all nodes extend.
   typealias View = Bounded<0, 3>

@@ -17,7 +17,6 @@ import DistCheck
 struct KeyValueStore<let transactions: Int, let keys: Int, let values: Int>: Specification {
   enum TxIds {}
   typealias TxId = ID<TxIds, transactions>
-  enum Keys {}
   typealias Key = ID<Keys, keys>
   enum Vals {}
   typealias Val = ID<Vals, values>
@@ -35,7 +34,7 @@ struct KeyValueStore<let transactions: Int, let keys: Int, let values: Int>: Spe
   /// Whether transactions obey a rule of their application: none removes the last key that it sees.
   var keepsAKey = false
 
-  struct State: BitwiseCopyable {
+  struct State: Variables {
     var store = Store(nil)
     /// The transactions that are open.
     var tx = TxId.Set()
@@ -61,8 +60,6 @@ struct KeyValueStore<let transactions: Int, let keys: Int, let values: Int>: Spe
       missed[t] = []
     }
   }
-
-  var initial: Initial<State> { State() }
 
   var interchangeable: Interchangeable {
     TxId.self

@@ -31,7 +31,6 @@ struct MultiLeaderReplication<let leaders: Int>: Specification {
   /// The leaders that keep running. The others may stop for ever at any moment. With nil, progress is not checked.
   var survivors: Subset<Leader>? = nil
 
-  enum Leaders {}
   typealias Leader = ID<Leaders, leaders>
   /// The writes in the order in which they happen. Each has a value of its own, which has the same name.
   enum Write: Enumeration { case a, b, c }

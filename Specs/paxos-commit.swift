@@ -23,7 +23,6 @@ struct PaxosCommit<let resourceManagers: Int, let acceptors: Int, let ballots: I
 
   enum RMs {}
   typealias RM = ID<RMs, resourceManagers>
-  enum Acceptors {}
   typealias Acceptor = ID<Acceptors, acceptors>
   /// In the first ballot the RM proposes, in all others a leader does. The paper counts from 0.
   typealias Ballot = Bounded<1, ballots>

@@ -20,7 +20,6 @@ import DistCheck
 /// Assumed: messages can be lost, delayed, reordered and received again, but are not forged. Acceptors forget nothing.
 /// Only ballots are bounded.
 struct Synod<let acceptors: Int, let values: Int, let ballots: Int>: Specification {
-  enum Acceptors {}
   typealias Acceptor = ID<Acceptors, acceptors>
   typealias Value = Consensus<values>.Value
   typealias Ballot = Bounded<1, ballots>

@@ -30,7 +30,6 @@ struct PBFTCheckpoints<let correct: Int>: Specification {
 
   var f: Int { 1 }
   var faulty: Int { 3 * f + 1 - correct }
-  enum Replicas {}
   /// The correct replicas.
   typealias Replica = ID<Replicas, correct>
   typealias Number = Bounded<1, 6>

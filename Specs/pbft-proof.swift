@@ -11,7 +11,6 @@ import DistCheck
 ///
 /// Assumed: at most f replicas are faulty. They have sent all that they can sign. Any message can be lost or late.
 struct PBFTProof<let replicas: Int, let f: Int, let requests: Int>: Specification {
-  enum Replicas {}
   enum Requests: NamedKind { static var name: String { "m" } }
   typealias Replica = ID<Replicas, replicas>
   typealias Request = ID<Requests, requests>

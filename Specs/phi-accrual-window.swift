@@ -35,15 +35,13 @@ struct PhiAccrualWindow<let samples: Int>: Specification {
   typealias Ticks = Bounded<0, 255>
   typealias Window = Queue<samples, Ticks>
 
-  struct State {
+  struct State: Variables {
     var chance = Chance()
     var isBusy = false
     var window = Window()
     /// The silence at which the detector will suspect. Before the first heartbeat, it is a guess.
     var timeout: Ticks = 30
   }
-
-  var initial: Initial<State> { State() }
 
   var assumptions: Assumptions {
     Assume("the threshold is from 1 to 8") { (1...8).contains(threshold) }

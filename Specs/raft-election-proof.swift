@@ -11,7 +11,6 @@ import DistCheck
 ///
 /// Assumed: messages can be lost, delayed, reordered and received again. The term and the vote survive a restart.
 struct RaftElectionProof<let servers: Int, let maxTerm: Int>: Specification {
-  enum Servers {}
   typealias Server = ID<Servers, servers>
   typealias Term = Bounded<0, maxTerm>
 

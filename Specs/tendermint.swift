@@ -37,10 +37,8 @@ struct Tendermint<let correct: Int>: Specification {
   /// How many more processes are down for ever, besides the f that are tolerated.
   var down = 0
 
-  enum Participant {}
   /// The correct processes.
-  typealias Process = ID<Participant, correct>
-  enum Values {}
+  typealias Process = ID<Participants, correct>
   typealias Value = ID<Values, 2>
   /// -1 stands for none.
   typealias Round = Bounded<-1, 2>

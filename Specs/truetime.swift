@@ -19,7 +19,6 @@ struct TrueTime<let leaders: Int>: Specification {
   /// Whether the timestamp is `TT.now().latest`. Otherwise it is what the clock shows.
   var takesLatest = true
 
-  enum Leaders {}
   typealias Leader = ID<Leaders, leaders>
   typealias Time = Bounded<0, 8>
 

@@ -14,7 +14,6 @@ struct Voting<let acceptors: Int, let values: Int, let maxBallot: Int>: Specific
   /// Whether an acceptor votes only for values that a quorum shows to be safe.
   var votesSafely = true
 
-  enum Acceptors {}
   typealias Acceptor = ID<Acceptors, acceptors>
   typealias Value = Consensus<values>.Value
   /// Ballots begin with 0; -1 stands for none.
