@@ -218,7 +218,6 @@ struct AtomicCommitment<let participants: Int>: Specification {
   func mayStop(_ s: State) -> Bool { true }
 
   static var models: Models {
-    // atomic-commitment.py, an independent search, has found the same counts.
     Model("reliable broadcast", AtomicCommitment<2>())
       .expects(.holds, distinctStates: 4_284, generatedStates: 10_512, depth: 19)
     Model("reliable broadcast, three participants", AtomicCommitment<3>()).nightly()

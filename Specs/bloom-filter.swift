@@ -84,7 +84,6 @@ struct BloomFilter<let keys: Int, let cells: Int>: Specification {
     Model("bits, nothing is deleted", BloomFilter<3, 4>(maxCount: 1, deletes: false))
     // A deletion clears a bit that another key needs.
     Model("bits, keys are deleted", BloomFilter<3, 4>(maxCount: 1)).expects(.violates("no false negatives"))
-    // Counts are given where bloom-filter.py, an independent search, has found the same.
     Model("counters", BloomFilter<3, 4>()).expects(.holds, distinctStates: 8_000, generatedStates: 25_000, depth: 4)
     Model("counters that are too small", BloomFilter<3, 4>(maxCount: 2)).expects(.violates("no false negatives"))
     Model("full counters stay full", BloomFilter<3, 4>(maxCount: 2, fullStaysFull: true))

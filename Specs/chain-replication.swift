@@ -169,7 +169,6 @@ struct ChainReplication<let servers: Int, let clients: Int>: Specification {
   func mayStop(_ s: State) -> Bool { s.answered == .all || s.failed == .all }
 
   static var models: Models {
-    // chain-replication.py, an independent search, has found the same counts.
     Model("all but one fail", ChainReplication<3, 2>()).faults([.crash: 2])
       .expects(.holds, distinctStates: 4_225, generatedStates: 10_183, depth: 14)
     Model("all fail", ChainReplication<3, 2>()).faults([.crash: 3]).expects(.violates("every update is answered"))

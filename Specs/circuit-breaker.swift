@@ -140,7 +140,6 @@ struct CircuitBreaker<let callers: Int>: Specification {
   }
 
   static var models: Models {
-    // Counts are those of circuit-breaker.py, an independent search.
     Model("one trial call", CircuitBreaker<2>()).faults([.crash: 1])
       .expects(.holds, distinctStates: 199, generatedStates: 449, depth: 17)
     Model("one trial call, three callers", CircuitBreaker<3>()).faults([.crash: 1])

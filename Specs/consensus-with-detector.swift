@@ -166,7 +166,6 @@ struct ChandraTouegConsensus<let n: Int>: Specification {
   func mayStop(_ s: State) -> Bool { s.active.isEmpty }
 
   static var models: Models {
-    // consensus-with-detector.py, an independent search, has found the same counts.
     Model("a minority crashes", ChandraTouegConsensus<3>()).faults([.crash: 1, .delay: .max])
       .expects(.holds, distinctStates: 12_088, generatedStates: 34_050, depth: 24)
     Model("a majority crashes", ChandraTouegConsensus<3>()).faults([.crash: 2]).expects(.deadlocks)

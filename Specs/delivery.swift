@@ -125,7 +125,6 @@ struct MessageDelivery: Specification {
       .expects(.violates("at least once"))
     Model("repeated, nothing is remembered", MessageDelivery(window: 0)).expects(.violates("at most once"))
 
-    // Counts are those of delivery.py, an independent search.
     Model("repeated and remembered", MessageDelivery())
       .expects(.holds, distinctStates: 1_122, generatedStates: 3_863, depth: 16)
     Model("the number is written down after the effect", MessageDelivery(writesDown: .after))

@@ -123,7 +123,6 @@ struct FailureDetector<let processes: Int>: Specification {
     }
   }
 
-  // Counts are given where failure-detectors.py, an independent search, has found the same.
   static var models: Models {
     // Class P: the timeout is right from the beginning.
     Model("known bound", FailureDetector<3>(timeout: 2))

@@ -148,7 +148,6 @@ struct FastPaxos<let acceptors: Int, let values: Int, let rounds: Int>: Specific
   func mayStop(_ s: State) -> Bool { !chosen(s).isEmpty }
 
   static var models: Models {
-    // Counts are given where fast-paxos.py, an independent search, has found the same.
     Model("four acceptors", FastPaxos<4, 2, 2>())
       .expects(.holds, distinctStates: 9_936, generatedStates: 27_857, depth: 14)
     Model("five acceptors", FastPaxos<5, 2, 2>())

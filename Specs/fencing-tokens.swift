@@ -101,7 +101,6 @@ struct FencingTokens<let clients: Int, let highest: Int>: Specification {
   func mayStop(_ s: State) -> Bool { true }
 
   static var models: Models {
-    // Counts are those of Tests/Oracles/fencing-tokens.py, an independent search.
     Model("all is fenced", FencingTokens<3, 4>())
       .expects(.holds, distinctStates: 6_157, generatedStates: 15_343, depth: 13)
     Model("nothing is fenced", FencingTokens<3, 4>(fencesWrites: false, fencesReads: false))

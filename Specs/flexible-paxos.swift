@@ -116,7 +116,6 @@ struct FlexiblePaxos<let acceptors: Int, let values: Int, let ballots: Int>: Spe
   func mayStop(_ s: State) -> Bool { isChosen(s, .max) }
 
   static var models: Models {
-    // Counts are given where flexible-paxos.py, an independent search, has found the same.
     Model("half of the acceptors choose", FlexiblePaxos<4, 2, 2>())
       .expects(.holds, distinctStates: 3_664, generatedStates: 11_345, depth: 15)
     Model(

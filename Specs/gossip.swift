@@ -53,7 +53,6 @@ struct AntiEntropy<let sites: Int>: Specification {
   }
 
   static var models: Models {
-    // Counts are given where gossip.py, an independent search, has found the same.
     Model("push", AntiEntropy<3>(exchange: .push))
       .expects(.holds, distinctStates: 27, generatedStates: 187, depth: 5)
     Model("pull", AntiEntropy<3>(exchange: .pull))

@@ -118,7 +118,6 @@ struct HybridLogicalClocks<let N: Int, let STOP: Int>: Specification {
   func mayStop(_ s: State) -> Bool { true }
 
   static var models: Models {
-    // hybrid-logical-clocks.py, an independent search, has found the same counts.
     Model("hybrid clocks", HybridLogicalClocks<3, 5>())
       .expects(.holds, distinctStates: 71_088, generatedStates: 478_564, depth: 16)
     Model("naive clocks", HybridLogicalClocks<3, 5>(isNaive: true)).expects(.violates("l is close to physical time"))

@@ -121,7 +121,6 @@ struct IdempotencyKeys: Specification {
   func mayStop(_ s: State) -> Bool { true }
 
   static var models: Models {
-    // Counts are those of idempotency-keys.py, an independent search.
     Model("answers are lost", IdempotencyKeys()).faults([.loss: .max])
       .expects(.holds, distinctStates: 399, generatedStates: 657, depth: 14)
     Model("two attempts at once, the key is not reserved", IdempotencyKeys(reserves: false)).faults(.none)

@@ -194,7 +194,6 @@ struct KafkaTransactions: Specification {
   func mayStop(_ s: State) -> Bool { true }
 
   static var models: Models {
-    // Counts are those of kafka-transactions.py, an independent search.
     Model("an epoch for each transaction", KafkaTransactions())
       .expects(.holds, distinctStates: 3_543, generatedStates: 8_699, depth: 15)
     // A zombie ends the transaction of its successor.

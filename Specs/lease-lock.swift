@@ -144,7 +144,6 @@ struct LeaseLock<let machines: Int>: Specification {
   func mayStop(_ s: State) -> Bool { true }
 
   static var models: Models {
-    // Counts are those of lease-lock.py, an independent search.
     Model("a lease", LeaseLock<3>()).faults(.none)
       .expects(.holds, distinctStates: 3_380, generatedStates: 8_077, depth: 24)
     Model("a lease, a client that does not stop early", LeaseLock<3>(margin: 0)).faults(.none)

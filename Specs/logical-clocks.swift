@@ -101,7 +101,6 @@ struct LogicalClocks<let processes: Int, let limit: Int>: Specification {
   func mayStop(_ s: State) -> Bool { s.events.isFull }
 
   static var models: Models {
-    // logical-clocks.py, an independent search, has found the same counts.
     Model("what the clocks tell", LogicalClocks<3, 5>())
       .checking("if a → b, then C(a) < C(b)", "a → b exactly if V(a) < V(b)", "one process influences another")
       .expects(.holds, distinctStates: 11_464, generatedStates: 11_464, depth: 6)

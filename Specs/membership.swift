@@ -160,7 +160,6 @@ struct VirtualSynchrony<let processes: Int>: Specification {
   func mayStop(_ s: State) -> Bool { true }
 
   static var models: Models {
-    // Counted by membership.py, an independent search.
     Model("three processes", VirtualSynchrony<3>())
       .expects(.holds, distinctStates: 27_526, generatedStates: 43_519, depth: 20)
     Model("four processes", VirtualSynchrony<4>(senders: [0, 3])).faults([.crash: 2])

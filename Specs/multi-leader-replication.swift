@@ -132,7 +132,6 @@ struct MultiLeaderReplication<let leaders: Int>: Specification {
   func mayStop(_ s: State) -> Bool { s.received.allSatisfy { $0 == .all } }
 
   static var models: Models {
-    // Counts are given where multi-leader-replication.py, an independent search, has found the same.
     Model("version vectors", MultiLeaderReplication<2>())
       .expects(.holds, distinctStates: 141, generatedStates: 217, depth: 7)
     Model("version vectors, three leaders", MultiLeaderReplication<3>())

@@ -173,7 +173,6 @@ struct Maekawa<let nodes: Int>: Specification {
   }
 
   static var models: Models {
-    // Counted by mutual-exclusion-maekawa.py, an independent search.
     Model("quorums of two nodes", Maekawa<3>())
       .checking("mutual exclusion", "a member counts for one node", "one is inside while all others wait")
       .expects(.holds, distinctStates: 244_435, generatedStates: 1_060_991, depth: 50)

@@ -99,7 +99,6 @@ struct RicartAgrawala<let nodes: Int>: Specification {
   }
 
   static var models: Models {
-    // Counted by mutual-exclusion-ricart-agrawala.py, an independent search.
     Model("three nodes", RicartAgrawala<3>())
       .expects(.holds, distinctStates: 9_539, generatedStates: 32_650, depth: 43)
 

@@ -93,7 +93,6 @@ struct BoundedQueue<let clients: Int>: Specification {
   }
 
   static var models: Models {
-    // Counts are those of queueing.py, an independent search.
     Model("block", BoundedQueue<3>()).expects(.holds, distinctStates: 16, generatedStates: 31, depth: 4)
     Model("drop", BoundedQueue<3>(overflow: .drop)).expects(.violates("every request is served"))
     Model("retry, others are always faster", BoundedQueue<3>(overflow: .retry))

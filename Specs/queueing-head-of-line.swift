@@ -49,7 +49,6 @@ struct HeadOfLineBlocking: Specification {
   }
 
   static var models: Models {
-    // Counts are those of queueing.py, an independent search.
     Model("a part of the buffer for each output", HeadOfLineBlocking())
       .expects(.holds, distinctStates: 19, generatedStates: 51, depth: 5)
     Model("first in, first out", HeadOfLineBlocking(overtakes: false))

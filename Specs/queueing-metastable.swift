@@ -86,7 +86,6 @@ struct MetastableFailure: Specification {
     Model("no pause", MetastableFailure()).faults(.none).checking("in the end no answer is late")
     Model("a pause, retries keep the server overloaded", MetastableFailure()).faults([.pause: 1])
       .expects(.violates("in the end no answer is late"))
-    // Counts are those of queueing.py, an independent search.
     Model("pauses, no retries", MetastableFailure(retries: false)).faults([.pause: 5])
       .expects(.holds, distinctStates: 40, generatedStates: 70, depth: 10)
     Model("pauses, fewer requests", MetastableFailure(load: 1)).faults([.pause: 5])

@@ -81,7 +81,6 @@ struct LittlesLaw<let customers: Int>: Specification {
   func mayStop(_ s: State) -> Bool { s.now == .max && s.count == 0 }
 
   static var models: Models {
-    // Counts are those of queueing.py, an independent search.
     Model("three customers", LittlesLaw<3>())
       .expects(.holds, distinctStates: 1_885, generatedStates: 7_750, depth: 11)
     Model("those who give up are not counted", LittlesLaw<3>(countsWhoGiveUp: false)).expects(.violates("Little's law"))

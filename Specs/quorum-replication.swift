@@ -147,7 +147,6 @@ struct QuorumReplication<let nodes: Int>: Specification {
   }
 
   static var models: Models {
-    // Counts are given where quorum-replication.py, an independent search, has found the same.
     Model("R = 2, W = 2", QuorumReplication<3>()).faults([.crash: 1])
       .expects(.holds, distinctStates: 715, generatedStates: 3_900, depth: 11)
     Model("R = 3, W = 1", QuorumReplication<3>(readQuorum: 3, writeQuorum: 1)).faults([.crash: 1])

@@ -120,7 +120,6 @@ struct RaftJointConsensus<let servers: Int>: Specification {
   }
 
   static var models: Models {
-    // raft-joint-consensus.py, an independent search, has found the same counts.
     Model("from three servers to five", RaftJointConsensus<5>())
       .expects(.holds, distinctStates: 136_466, generatedStates: 2_319_889, depth: 21)
     Model("from three servers to five, three terms", RaftJointConsensus<5>(maxTerm: 3)).nightly()

@@ -148,7 +148,6 @@ struct RaftMembership<let servers: Int>: Specification {
   }
 
   static var models: Models {
-    // Counts are given where raft-membership.py, an independent search, has found the same.
     Model("three servers", RaftMembership<3>())
       .expects(.holds, distinctStates: 41_069, generatedStates: 198_643, depth: 19)
     Model("four servers", RaftMembership<4>()).symmetric()

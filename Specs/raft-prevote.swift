@@ -173,7 +173,6 @@ struct RaftPreVote<let servers: Int>: Specification {
   }
 
   static var models: Models {
-    // raft-prevote.py, an independent search, has found the same counts, and the same of the property.
     Model("three servers", RaftPreVote<3>()).expects(.holds, distinctStates: 3_896, generatedStates: 35_107, depth: 16)
     Model("four servers", RaftPreVote<4>()).symmetric()
       .expects(.holds, distinctStates: 27_191, generatedStates: 446_545, depth: 26)

@@ -83,7 +83,6 @@ struct SharedRateLimiter<let servers: Int>: Specification {
   func mayStop(_ s: State) -> Bool { true }
 
   static var models: Models {
-    // Counts are those of rate-limiter.py, an independent search.
     Model("a script", SharedRateLimiter<3>()).expects(.holds, distinctStates: 3, generatedStates: 9, depth: 3)
     Model("read, then write", SharedRateLimiter<3>(commands: .readThenWrite)).faults(.none)
       .expects(.violates("keeps the limit"))

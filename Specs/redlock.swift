@@ -189,7 +189,6 @@ struct Redlock<let servers: Int>: Specification {
   }
 
   static var models: Models {
-    // Counts are those of redlock.py, an independent search.
     Model("nothing goes wrong", Redlock<3>()).faults(.none)
       .expects(.holds, distinctStates: 6_543, generatedStates: 29_386, depth: 15)
     Model("a clock jumps", Redlock<3>()).faults([.clockJump: 1]).refutes("mutual exclusion")

@@ -97,7 +97,6 @@ struct SingleLeaderReplication<let nodes: Int>: Specification {
   func mayStop(_ s: State) -> Bool { true }
 
   static var models: Models {
-    // Counts are given where replication.py, an independent search, has found the same.
     Model("asynchronous, no crash", SingleLeaderReplication<3>(confirmations: 0)).faults(.none)
       .expects(.holds, distinctStates: 36, generatedStates: 76, depth: 9)
     Model("asynchronous, one crash", SingleLeaderReplication<3>(confirmations: 0)).faults([.crash: 1])

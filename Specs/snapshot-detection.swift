@@ -137,7 +137,6 @@ struct SnapshotDetection<let processes: Int>: Specification {
   func mayStop(_ s: State) -> Bool { s.red == .all }
 
   static var models: Models {
-    // Counts are those of snapshot-detection.py, an independent search.
     Model("two processes", SnapshotDetection<2>()).expects(.holds, distinctStates: 457, generatedStates: 955, depth: 15)
     Model("three processes", SnapshotDetection<3>())
       .expects(.holds, distinctStates: 68_102, generatedStates: 221_293, depth: 22)

@@ -96,7 +96,6 @@ struct LaiYang<let processes: Int>: Specification {
   func mayStop(_ s: State) -> Bool { s.red == .all }
 
   static var models: Models {
-    // Counts are those of snapshot-lai-yang.py, an independent search.
     Model("two processes", LaiYang<2>()).expects(.holds, distinctStates: 2_352, generatedStates: 2_389, depth: 17)
     Model("three processes", LaiYang<3>(maxSent: 1, maxEvents: 4))
       .expects(.holds, distinctStates: 94_374, generatedStates: 123_435, depth: 21)

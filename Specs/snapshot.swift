@@ -100,7 +100,6 @@ struct ChandyLamport<let processes: Int>: Specification {
   func mayStop(_ s: State) -> Bool { s.isComplete }
 
   static var models: Models {
-    // Counts are those of snapshot.py, an independent search.
     // Between two processes the bound changes nothing: no coin gets past the markers.
     Model("two processes", ChandyLamport<2>(coins: 2))
       .expects(.holds, distinctStates: 11_767, generatedStates: 14_123, depth: 22)

@@ -169,7 +169,6 @@ struct SWIM<let members: Int>: Specification {
   func mayStop(_ s: State) -> Bool { s.crashed.count >= members - 1 }
 
   static var models: Models {
-    // Counts are given where swim.py, an independent search, has found the same.
     Model("a lost probe and a crash", SWIM<3>()).faults([.loss: 1, .crash: 1])
       .expects(.holds, distinctStates: 1_327, generatedStates: 5_623, depth: 11)
     Model("two lost probes, and more patience", SWIM<3>(patience: 2)).faults([.loss: 2, .crash: 1])

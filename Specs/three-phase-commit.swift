@@ -131,7 +131,6 @@ struct ThreePhaseCommit<let sites: Int>: Specification {
   func mayStop(_ s: State) -> Bool { true }
 
   static var models: Models {
-    // three-phase-commit.py, an independent search, has found the same counts.
     Model("three sites that crash", ThreePhaseCommit<3>()).faults([.crash: .max])
       .expects(.holds, distinctStates: 326, generatedStates: 870, depth: 13)
     Model("four sites that crash", ThreePhaseCommit<4>()).faults([.crash: .max])

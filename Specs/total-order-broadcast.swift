@@ -90,7 +90,6 @@ struct SequencerBroadcast<let processes: Int, let messages: Int>: Specification 
   func mayStop(_ s: State) -> Bool { s.allSent == .all }
 
   static var models: Models {
-    // total-order-broadcast.py, an independent search, has found the same counts.
     Model("a sequencer", SequencerBroadcast<3, 3>()).faults(.none).checking(
       "all deliver in the same order", "a message is delivered after what led to it", "everybody delivers everything",
       "only what was sent is delivered, and only once", "two messages are independent", "a message answers another"

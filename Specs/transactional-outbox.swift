@@ -96,7 +96,6 @@ struct TransactionalOutbox<let orders: Int>: Specification {
   func mayStop(_ s: State) -> Bool { true }
 
   static var models: Models {
-    // Counts are those of transactional-outbox.py, an independent search.
     Model("an outbox", TransactionalOutbox<2>()).faults([.crash: 2])
       .expects(.holds, distinctStates: 149, generatedStates: 299, depth: 11)
     Model("two writes, the database first", TransactionalOutbox<2>(method: .databaseFirst)).faults([.crash: 1])

@@ -60,7 +60,6 @@ struct TrueTime<let leaders: Int>: Specification {
   func mayStop(_ s: State) -> Bool { true }
 
   static var models: Models {
-    // truetime.py, an independent search, has found the same counts.
     Model("commit wait", TrueTime<3>()).faults(.none)
       .expects(.holds, distinctStates: 82_731, generatedStates: 219_097, depth: 25)
     Model("no commit wait", TrueTime<3>(waits: false)).faults(.none).expects(.violates("external consistency"))

@@ -2,7 +2,6 @@ import DistCheck
 
 // The models of `cap.swift`.
 extension ReplicatedRegister {
-  // Counts are given where cap.py, an independent search, has found the same.
   @ModelsBuilder static var models: Models {
     // Nodes wait for node 0.
     Model("consistency, no partition", ReplicatedRegister<2>(canPartition: false))

@@ -7,7 +7,6 @@ extension Paxos {
     Model("as voting", Paxos<3, 2, 1>(isComparedWithVoting: true)).expects(.holds, distinctStates: 3_921)
     // An acceptor casts an unsafe vote, long before two values are chosen.
     Model("not as voting", Paxos<3, 2, 1>(heedsVotes: false, isComparedWithVoting: true)).refutes("voting")
-    // Counted by paxos.py, an independent search.
     Model("an acceptor crashes", Paxos<3, 2, 1>(maxDown: 1))
       .expects(.holds, distinctStates: 15_684, generatedStates: 103_615, depth: 18)
     Model("a majority crashes", Paxos<3, 2, 1>(maxDown: 2)).expects(.violates("in the end a value is chosen"))

@@ -47,7 +47,6 @@ extension Raft {
   @InterchangeableBuilder var interchangeable: Interchangeable { Server.self }
 
   @ModelsBuilder static var models: Models {
-    // Counts are given where Tests/Oracles/raft.py, an independent search, has found the same.
     Model("two terms", Raft<3>())
       .expects(.holds, distinctStates: 42_180, generatedStates: 468_991, depth: 35)
     Model("two entries", Raft<3>(maxEntries: 2))
