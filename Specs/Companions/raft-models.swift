@@ -57,6 +57,7 @@ extension Raft {
       .expects(.holds, distinctStates: 169_707, generatedStates: 1_837_783, depth: 37)
     Model("a restart, two messages at once", Raft<3>(maxRestarts: 1, maxMessages: 2, transport: .unordered))
       .nightly()
+    Model("a restart that keeps the vote", Raft<3>(maxTerm: 1, maxRestarts: 1))
     // The restarted server votes a second time in the same term.
     Model("a restart that forgets the vote", Raft<3>(maxTerm: 1, maxRestarts: 1, persistsVote: false))
       .expects(.violates("election safety"))
@@ -84,8 +85,7 @@ extension Raft {
       .fairness(.weak.each, of: "UpdateTerm", "HandleRequestVoteRequest", "HandleRequestVoteResponse")
       .expects(.violates("a leader stays")).nightly()
 
-    // Small parts of "a restart" and "timeouts stop competing", on which mutants are tried.
-    Model("a restart that keeps the vote", Raft<3>(maxTerm: 1, maxRestarts: 1)).nightly()
+    // A small part of "timeouts stop competing", on which mutants are tried.
     Model("timeouts stop competing, no entries", Raft<3>(maxTerm: 3, maxEntries: 0, calmFrom: 2)).nightly()
 
     // Two entries together with each other bound, from before the first election. Over `.unordered` nothing is lost.

@@ -78,7 +78,7 @@ import Testing
   @Test func expectedVerdictIsCompared() async throws {
     let outcome = try await Library.run(.verdicts, "-D", "stop=2")
     #expect(outcome.code == 11)
-    #expect(outcome.output.contains("    expected holds, but it deadlocks\n"))
+    #expect(outcome.output.contains(": deadlock\n"))
   }
 
   @Test func sweepInJSON() async throws {

@@ -59,6 +59,61 @@ import Testing
       }
     }
 
+    /// The library has a type of this name, too.
+    struct Cursor<let n: Int>: Variables { var current: Bounded<0, n> = 1 }
+
+    struct Post: Specification {
+      enum A {}
+      enum B {}
+      typealias Left = ID<A, 2>
+      typealias Right = ID<B, 2>
+      enum Message: NetworkMessage { case ping }
+      struct State: Variables {
+        var first = Network<2, Message>(.fifo), second = Network<2, Message>(.fifo)
+        var wire = Network<2, Packet<Left, Message>>(.fifo)
+        var left = Left.Map<Bool>(false), right = Right.Map<Bool>(false)
+        var members: Left.Set = [0, 1]
+        var cursor = Cursor<3>()
+      }
+      var initial: Initial<State> {
+        { () -> State in
+          var s = State()
+          s.wire.send(.ping, from: 0, to: 1)
+          return s
+        }()
+      }
+      var actions: Actions<State> {
+        Action("First") { s in s.first.send(.ping) }.by("alice")
+        Action("Second") { s in s.second.send(.ping) }.by("bob")
+        Action("Pass", receiving: \\.second) { s, m in true } then: { s, m in s.second.send(m) }.by("carol")
+        Action("Take", receiving: \\.second) { s, m in true } then: { s, m in }.by("dave")
+        Action("Resend", for: Left.self) { s, n in s.wire.send(.ping, from: n, to: 1) }
+        Action("Deliver", receiving: \\.wire) { s, m in true } then: { s, m in }
+        Action("Crash", for: Left.self, fault: .crash) { s, n in s.wire.removeAll { $0.to == n } }
+        Action("Leave", for: Left.self) { s, n in s.members.remove(n) }
+        Action("Flip", for: Right.self) { s, n in s.right[n] = true }.by { (n: Right) -> Right? in n }
+        Action("Advance") { s in s.cursor.current += 1 }
+      }
+      static var models: Models {
+        Scenario("passed on", Post()) { for step in ["First", "Second", "Take", "Second", "Pass", "Take"] { step } }
+        Scenario("wiped", Post()) { for step in ["Resend(0)", "Deliver", "Crash(a1)", "Leave(a0)", "Flip(0)", "Advance"] { step } }
+      }
+    }
+
+    struct Debt: Specification {
+      struct State: Variables { var phase: Bounded<0, 3> = 0, balance = 0, owed = 100, isUrgent = true }
+      var actions: Actions<State> {
+        Action("Pay", fairness: .weak) { s in s.phase < 2 } then: { s in (s.phase, s.balance) = (Bounded(s.phase + 1), 90) }
+      }
+      var properties: Properties<State> {
+        Always("paid") { s in s.phase == 0 || s.balance == s.owed }
+        LeadsTo("closed") { s in s.phase == 1 && s.isUrgent } then: { s in s.phase == 3 }
+      }
+      static var models: Models {
+        for name in ["paid", "closed"] { Model(name, Debt()).mayStopAnywhere().refutes(name) }
+      }
+    }
+
     """
 
   private static let workspace = Result {
@@ -83,6 +138,29 @@ import Testing
     #expect(output.contains("client[reader0].most = 1"))
     #expect(try await !run("reads.swift --model overtaken").contains(": \n"))
     #expect(try await run("reads.swift --model strict --full").contains("unread: 7"))
+  }
+
+  @Test(arguments: [("paid", "owed: 100", "isUrgent"), ("closed", "isUrgent: true", "owed")])
+  func aFieldIsShownWhereverThePropertyReadsIt(model: String, read: String, unread: String) async throws {
+    let output = try await run("reads.swift --model \(model)")
+    #expect(output.contains(read) && !output.contains(unread))
+  }
+
+  @Test func messagesThatLookAlikeKeepTheirOwnArrows() async throws {
+    let diagram = try await run("reads.swift --model 'passed on' --trace-format mermaid")
+    #expect(diagram.contains("p1 as bob\n  participant p2 as dave\n  participant p3 as carol\n"))
+    #expect(diagram.matches(of: /p\d->>p\d: .*/).map(\.0) == ["p1->>p2: ping", "p1->>p3: ping", "p3->>p2: ping"])
+  }
+
+  /// The first delivery is that of the initial message, and the crash destroys the second one.
+  @Test func aDiagramTellsWhatHappensToEachMessageAndProcess() async throws {
+    let diagram = try await run("reads.swift --model wiped --trace-format mermaid")
+    #expect(diagram.contains("p0 as a0\n  participant p1 as a1\n  participant p2 as b0\n"))
+    #expect(
+      !diagram.contains("->>")
+        && diagram.contains("p0-xp1: ping, sent at 2\n  Note over p1: 4. Crash(a1) (fault: crash)"))
+    let lanes = try await run("reads.swift --model wiped --lanes")
+    for text in ["members: {a0, a1}", "a0→a1", "cursor.current: 1 → 2"] { #expect(lanes.contains(text), "\(text)") }
   }
 
   @Test func anArrowStartsWhereItsOwnMessageWasSent() async throws {

@@ -46,7 +46,6 @@ import Testing
         faults.swift
           log: fails: a log of capacity 1 is full (log)
             3 distinct, 4 generated, depth 3, TIME, MEMORY
-            expected holds, but it fails
               1. Initial state
                    n: 254
                    small: 2

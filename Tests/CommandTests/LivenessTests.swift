@@ -115,7 +115,6 @@ import Testing
     let outcome = try await Library.run(.lockVariants, "--model", "overtaken")
     #expect(outcome.code == 13)
     #expect(outcome.output.contains("  overtaken: violates \"served\"\n"))
-    #expect(outcome.output.contains("    expected holds, but it violates \"served\"\n"))
   }
 
   /// The verdict says what was left out, and an expectation of that is not judged.

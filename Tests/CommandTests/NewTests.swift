@@ -34,7 +34,9 @@ import Testing
     try workspace.write("sub/voting.swift", "mine\n")
     let refused = try await workspace.run("new", "sub/mine", "--from", "paxos")
     #expect(refused.code == 64 && workspace.names(in: "sub") == ["voting.swift"])
-    for name in ["mine", "second"] { #expect(try await workspace.run("new", name, "--from", "paxos").code == 0) }
+    for (name, from) in [("mine", "paxos"), ("second", "Specs/paxos.swift")] {
+      #expect(try await workspace.run("new", name, "--from", from).code == 0)
+    }
     #expect(
       workspace.names() == [
         "compile_flags.txt", "consensus.swift", "mine.swift", "second.swift", "sub", "voting.swift",

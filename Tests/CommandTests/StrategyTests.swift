@@ -44,7 +44,7 @@ import Testing
     #expect(
       lines.prefix(6) == [
         "ways.swift", "ways: violates \"not nine\"", "11 distinct, 11 generated, depth 10, TIME, MEMORY",
-        "expected holds, but it violates \"not nine\"", "a path that was taken depth-first; there can be a shorter one",
+        "a path that was taken depth-first; there can be a shorter one",
         "a path to \"five\":",
       ])
     #expect(lines.contains("10. Walk"))

@@ -94,17 +94,6 @@ import Testing
     #expect(try await !workspace.run("long.swift", "--json").output.contains("lemma"))
   }
 
-  /// The broken model is smaller too, and that is not why it fails.
-  @Test func aDefaultCanBeTheCause() async throws {
-    let workspace = try Workspace()
-    try workspace.write(
-      "default.swift",
-      Self.counters.replacing("var overshoots = false", with: "var overshoots = true")
-        .replacing(
-          /(?s)Model\("small".*checking\("bounded"\)/, with: #"Model("mended", Counters<3>(overshoots: false))"#))
-    #expect(try await workspace.run("default.swift").output.contains(/bounded +1 model +"careless"\n/))
-  }
-
   @Test func aViolationThatWasLeftOutGetsNoTick() async throws {
     let stuck = #"Model("small", Counters<2>(top: 0)).refutes("node 0 counts")"#
     let workspace = try Workspace()
@@ -113,6 +102,7 @@ import Testing
       "stuck.swift", Self.counters.replacing(#"Model("small", Counters<2>())"#, with: stuck))
     let output = try await workspace.shell("\"$distcheck\" good.swift stuck.swift --safety --markdown stuck.md").output
     #expect(output.contains(/✓ good.swift +safety only/) && output.contains(/\? stuck.swift +safety only/))
+    #expect(output.contains("models: 7 passed, 0 failed, 1 open"))
     #expect(try workspace.contents(of: "stuck.md").contains("small | ⚠️"))
   }
 
@@ -154,7 +144,7 @@ import Testing
     #expect(output.contains(/Stairs .*\n  ✓ safe +1 model\n/) && output.contains(/Coin\n  ✓ safe +1 model\n/))
     #expect(output.contains(/◆ heads +no model +"fair"\n/))
     #expect(output.contains(/◆ off the floor +no model +"lazy" \(as a side effect\)/))
-    #expect(!output.contains("no deadlock") && output.contains("(may stop)"))
+    #expect(!output.contains("no deadlock"))
     #expect(try await workspace.run("two.swift", "--safety").output.contains(/\n  \? lazy +holds\*/))
     let merged = try await workspace.shell(
       #"for n in 1 2; do "$distcheck" two.swift --shard $n/2 --json > $n.json; done; "$distcheck" merge 1.json 2.json"#)
@@ -165,7 +155,7 @@ import Testing
     let lines = try await run(".", columns: 120).output.split(separator: "\n")
     #expect(
       lines.filter { $0.contains("good.swift") } == [
-        "✓ ./good.swift  5 properties hold*, 1 action never enabled, 4 models, 1 broken on purpose"
+        "✓ ./good.swift  3 properties hold*, 1 action never enabled, 4 models, 1 broken on purpose"
       ])
     #expect(lines[0].hasPrefix("./bad.swift: 4 models, 1 not") && lines[lines.count - 2].hasPrefix("    replay: "))
   }

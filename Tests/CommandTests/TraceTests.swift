@@ -13,7 +13,6 @@ import Testing
         values.swift
           values: violates "unfinished"
             6 distinct, 7 generated, depth 6, TIME, MEMORY
-            expected holds, but it violates "unfinished"
               1. Initial state (--full shows 1 more field)
                    step: 0
                    color: red

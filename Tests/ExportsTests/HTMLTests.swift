@@ -105,6 +105,34 @@ import Testing
     #expect(title == "\(count - 1) labels, 0 covered, 0 clipped")
   }
 
+  /// Two arrows cross in their middles, and a field has a long path. The list of two models takes room, too.
+  @Test(.needs(.browser)) func labelsStayOnTheirArrowsAndValuesInView() async throws {
+    let path = "coordinator.transactionsInFlight.lastAcknowledgedSequence.isDurablyWritten"
+    var trace = Report.Trace(JSON(parsing: Fixture.votes.replacing("\"leader\"", with: "\"\(path)\""))!)
+    let there = Interaction.Message(sender: "Server 0", receiver: "Server 1", text: "there")
+    let back = Interaction.Message(sender: "Server 1", receiver: "Server 0", text: "back")
+    for index in trace.steps.indices { trace.steps[index].interaction = Interaction() }
+    trace.steps[1].interaction.sent = [there, back]
+    trace.steps[4].interaction.received = [there, back]
+    let recorder = RunRecorder()
+    for name in ["one", "two"] {
+      recorder.record(.checked(Fixture.report(named: name, trace: trace), .init(values: [], isChosen: true)))
+    }
+    let probe = """
+      <script>
+      const page = document.querySelector(".chosen"), pane = page.querySelector(".state");
+      const counts = [...page.querySelectorAll(".label")].map(label => label.getBBox()).map(box =>
+        [...page.querySelectorAll(".message")].filter(line => Array.from({ length: 200 }, (_, k) =>
+          line.getPointAtLength(line.getTotalLength() * k / 200)).some(({ x, y }) =>
+            x > box.x && x < box.x + box.width && y > box.y + 2 && y < box.y + box.height - 2)).length);
+      document.title = `labels on ${counts} arrows, ${pane.scrollWidth - pane.clientWidth} clipped`;
+      </script>
+      """
+    let probed = HTMLPage(recorder.run).text.replacing(/'sha256-[^']*'/, with: "'unsafe-inline'") + probe
+    let title = try await document(at: "#model=1&step=3", of: probed).firstMatch(of: /<title>(.*)<\/title>/)?.1
+    #expect(title == "labels on 1,1 arrows, 0 clipped")
+  }
+
   @Test(.needs(.browser)) func opensAtTheFailure() async throws {
     #expect(try await document(at: "").contains("<output>5 of 5</output>"))
   }

@@ -85,7 +85,7 @@ import Testing
           p0->>p1: vote
           Note over p1: 3. Receive(0→1 vote)
           p0-xp1: no, sent at 2
-          Note over p0,p1: 4. Lose(0→1 no)
+          Note over p0,p1: 4. Lose(0→1 no) (fault: loss)
           Note over p0,p1: 5. Rest
           Note over p0,p1: stops here for ever
 

@@ -9,7 +9,7 @@ extension ModelRun {
     constants = report.constants
     status =
       report.expectation.isMet ? .passed : report.verdict == .inconclusive ? .inconclusive : .failed
-    isOpen = status == .passed && report.verdict == .holds && report.expectation.outcome != "holds"
+    isOpen = report.isOpen
     failsAsExpected = status == .passed && [.violated, .specificationError].contains(report.verdict)
     verdict = Self.verdict(report.headline(.plain), of: report.model)
     remarks = [report.counts()] + report.quantityLines(.plain) + report.remarks(.plain)

@@ -35,7 +35,9 @@ struct PropertyMatrix {
     ].compactMap { $0 }
   }
 
-  private var footnotes: [String] { results.limits.map { "* " + $0 } }
+  private var footnotes: [String] {
+    (results.limits + results.budgets).map { "* " + $0 } + results.assumptions + results.ignoredDeadlocks
+  }
 
   /// Two specifications may mean different things by one name.
   private func name(of property: FileResults.PropertyResult) -> String {
@@ -44,7 +46,7 @@ struct PropertyMatrix {
 
   /// With a star where the verdict of the model has a limit.
   private func sign(_ mark: FileResults.Mark, model: Int) -> String {
-    mark.rawValue + (mark == .holds && results.models[model].report?.limits.isEmpty == false ? "*" : "")
+    mark.rawValue + (mark == .holds && results.models[model].report?.isLimited == true ? "*" : "")
   }
 
   /// Columns have numbers, because names would make them too wide.

@@ -18,6 +18,6 @@ package struct ModelTraits: ReflectedCodable, Sendable {
   /// In a few words each.
   package var notes: [String] {
     (checkedCount == 0 ? [] : [counted(checkedCount, "property", "properties")])
-      + (hasOtherFairness ? ["other fairness"] : []) + (mayStop ? ["may stop"] : [])
+      + (hasOtherFairness ? ["other fairness"] : [])
   }
 }

@@ -9,7 +9,10 @@ struct Remarks {
 
   var all: [String] {
     if let scenario = report.scenario, scenario.trace == nil, report.expectation.outcome == "holds" { return [] }
-    var remarks = report.expectation.mismatches.filter { _ in report.verdict != .inconclusive }.map { style.red($0) }
+    // Holding is the usual expectation, so the headline says all about a violation.
+    var remarks = report.expectation.mismatches.filter {
+      report.verdict != .inconclusive && !$0.hasPrefix("expected holds, but it ")
+    }.map { style.red($0) }
     func note(_ text: String) { remarks.append(style.dim(text)) }
     func warn(_ text: String) { remarks.append(style.yellow(text)) }
     func enumerate(_ names: [String], after title: String) {
@@ -85,18 +88,19 @@ struct Remarks {
     let parts = [constants.isEmpty ? nil : "for \(constants)", report.faultsOfCounterexample].compactMap { $0 }
     let sizes = parts.isEmpty ? [] : [style.dim(parts.joined(separator: ", "))]
     guard report.scenario == nil else { return sizes }
-    func line(_ title: String, _ isListed: (Property) -> Bool) -> [String] {
-      let names = report.properties.filter { isListed($0) && !(mayStop && $0.kind == .deadlock) }.map {
-        $0.kind == .deadlock ? "no deadlock" : $0.name.quoted
-      }
+    func line(_ title: String, and others: [String] = [], _ isListed: (Property) -> Bool) -> [String] {
+      let listed = report.properties.filter { isListed($0) && !(mayStop && $0.kind == .deadlock) }
+      let names = listed.map { $0.kind == .deadlock ? "no deadlock" : $0.name.quoted } + others
       return names.isEmpty ? [] : ["\(title): \(names.joined(separator: ", "))"]
     }
+    let unasked = report.verdict == .holds ? report.facts.unselected.map(\.quoted) + (mayStop ? ["deadlocks"] : []) : []
     // The headline has the violation that is shown, and a remark each goal that is missed.
     let shown = report.violatedProperty?.name
     return sizes + line("holds") { $0.verdict == .holds && $0.kind != .sometimes }
       + line("reached") { $0.verdict == .holds && $0.kind == .sometimes }
       + line("also violated") { $0.verdict == .violated && $0.kind != .sometimes && $0.name != shown }
-      + line("not fully checked") { $0.verdict == .inconclusive } + line("left out") { $0.verdict == .leftOut }
+      + line("not fully checked") { $0.verdict == .inconclusive }
+      + line("left out", and: unasked) { $0.verdict == .leftOut }
   }
 
   /// Remarks on temporal properties. Properties with the same remark share a line.

@@ -29,6 +29,7 @@ extension Report: JSONRecord {
     .later("allocations", \.allocations), .key("expectation", \.expectation), .sparse("tables", \.facts.tables),
     .sparse("droppedRequests", \.facts.droppedRequests),
     .sparse("remarks", \.specificationRemarks), .sparse("sums", \.sums), .sparse("lemmas", \.facts.lemmas),
+    .sparse("unselected", \.facts.unselected),
   ]
 
   public var json: JSON {
@@ -46,6 +47,7 @@ extension Report: JSONRecord {
     var copy = self
     copy.sums = []
     copy.facts.lemmas = []
+    copy.facts.unselected = []
     copy.scenario?.trace = scenario?.trace?.withoutPresentation
     copy.actions = shownActions
     copy.quantities = quantities.map(\.published)

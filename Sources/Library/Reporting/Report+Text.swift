@@ -64,6 +64,11 @@ extension Report {
     return notes.isEmpty ? "" : " (\(notes.joined(separator: "; ")))"
   }
 
+  /// Whether the model has neither passed nor failed: it has no verdict, or an option has left out what it is to violate.
+  package var isOpen: Bool {
+    verdict == .inconclusive || verdict == .holds && expectation.isMet && expectation.outcome != "holds"
+  }
+
   /// The verdict in a few words, for a table.
   public var finding: String {
     switch verdict {

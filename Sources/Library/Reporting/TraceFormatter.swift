@@ -31,7 +31,9 @@ private struct TraceFormatter {
     let digits = "\(trace.length)".count
     let padding = String(repeating: " ", count: digits - "\(index + 1)".count)
     let indent = String(repeating: " ", count: digits + 4)
-    let note = index == 0 && !isFull ? trace.omission : step.fault.map { "fault: \($0)" }
+    let note =
+      index == 0 && !isFull
+      ? trace.omittedFieldCount.map { "--full shows \(counted($0, "more field"))" } : step.fault.map { "fault: \($0)" }
     var lines = [
       "\(padding)\(style.dim("\(index + 1).")) \(style.bold(step.title))\(note.map { style.dim(" (\($0))") } ?? "")"
     ]
@@ -110,10 +112,10 @@ extension Report.Trace {
     steps.first?.lines.filter { !presentation.irrelevant.covers($0.path) } ?? []
   }
 
-  /// Says how many of the user's fields `openingLines` leaves out.
-  package var omission: String? {
+  /// How many of the user's fields `openingLines` leaves out; nil for none.
+  package var omittedFieldCount: Int? {
     let count = presentation.irrelevant.count { !presentation.bookkeeping.contains($0) }
-    return count == 0 ? nil : "--full shows \(counted(count, "more field"))"
+    return count == 0 ? nil : count
   }
 
   /// The steps with their indices, a run of ticks as one step with the index of its last.

@@ -71,14 +71,15 @@ struct NewCommand: ParsableCommand {
 
   /// The text without its expected counts of states, which the first edit would make false.
   private static func withoutCounts(_ file: SpecificationFile) -> String {
-    file.joinedSource.replacing(/`?Companions\/[\w-]+\.swift`?(?=[ ,.])/, with: "the rest of this file").replacing(
-      /(\.expects\()\s*(\.\w+(?:\("[^"]*"\))?)(?:,\s*(?:distinctStates|generatedStates|depth): [\d_]+)+\s*/
-    ) { $0.1 + $0.2 }
-    .replacing(/(?m)^\h*\.expects\(\.holds\)\n|\.expects\(\.holds\)/, with: "")
+    file.joinedSource.replacing(/`?Companions\/[\w-]+\.swift`?(?=[ ,.])/, with: "the rest of this file")
+      .replacing("The folder Companions", with: "The rest of this file").replacing(
+        /(\.expects\()\s*(\.\w+(?:\("[^"]*"\))?)(?:,\s*(?:distinctStates|generatedStates|depth): [\d_]+)+\s*/
+      ) { $0.1 + $0.2 }
+      .replacing(/(?m)^\h*\.expects\(\.holds\)\n|\.expects\(\.holds\)/, with: "")
   }
 
   private static func catalogued(_ given: String) throws -> SpecificationFile {
-    let name = given.hasSuffix(".swift") ? String(given.dropLast(".swift".count)) : given
+    let name = String(given.trimmingPrefix("Specs/").dropLast(given.hasSuffix(".swift") ? ".swift".count : 0))
     let all = try Installation.names(in: "Specs", suffix: ".swift")
     guard all.contains(name) else {
       let alike = all.filter { $0.contains(name.lowercased()) }

@@ -23,12 +23,12 @@ final class Tally {
     self.recorders = recorders
   }
 
-  func count(_ status: Status, passes: Bool) {
+  func count(_ status: Status) {
     statuses.append(status)
-    if passes { passed += 1 } else if status != .inconclusive { failed += 1 }
+    if status == .success { passed += 1 } else if status != .inconclusive { failed += 1 }
   }
 
-  /// Has something count for the exit code that is no further model.
+  /// Counts a status for the exit code, but no model as passed or failed.
   func note(_ status: Status) { statuses.append(status) }
 
   func record(_ event: RunEvent) {
@@ -57,7 +57,7 @@ final class Tally {
       reasons.append((error.reason, model.map { [$0.name] } ?? []))
       Terminal.complain(error.message)
     }
-    count(error.status, passes: false)
+    count(error.status)
     record(notChecked(error, model, values))
   }
 

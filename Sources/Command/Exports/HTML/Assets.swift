@@ -12,7 +12,7 @@ extension HTMLPage {
 
   /// The hash of `script`, which the content security policy allows to run. When a script changes, `HTMLTests` fails and
   /// prints the new hash.
-  static let scriptHash = "sha256-BvF7ATdsxVzv+OmkawFg2kVe+vUvdKgjxv/+zx6N+cU="
+  static let scriptHash = "sha256-KkFDCiu4h+yBK/vFgdPPWeHjHaNNg5UK37s7z36catQ="
 }
 
 /// The files that `distcheck explore` serves, beside `HTMLPage.viewer`.

@@ -85,11 +85,14 @@ public struct HTMLPage {
   }
 
   private func properties(_ model: ModelRun) -> String {
-    if model.properties.isEmpty { return "" }
-    let rows = model.properties.map { property in
+    let properties = model.properties.filter { $0.kind != "deadlock" || model.result?.mayStop != true }
+    if properties.isEmpty { return "" }
+    let rows = properties.map { property in
+      let name = property.kind == "deadlock" ? "no deadlock" : escaped(property.name)
       let line = property.line.map { "\($0)" } ?? ""
-      return "<tr class=\"\(property.verdict)\"><th scope=\"row\">\(escaped(property.name))</th>"
-        + "<td>\(property.kind)</td><td>\(property.verdict)</td><td class=\"n\">\(line)</td></tr>"
+      let verdict = property.verdict == "inconclusive" ? "not fully checked" : property.verdict
+      return "<tr class=\"\(property.verdict)\"><th scope=\"row\">\(name)</th>"
+        + "<td>\(property.kind)</td><td>\(verdict)</td><td class=\"n\">\(line)</td></tr>"
     }
     return """
       <div class="wide"><table><caption>Properties</caption>

@@ -28,7 +28,8 @@ package struct MergedShards {
         events.append(event)
         statuses.append(result.status)
         if case .mutated = event { continue }
-        if result.status == .success { passed += 1 } else if result.status != .inconclusive { failed += 1 }
+        if event.isOpen { continue }
+        if result.status == .success { passed += 1 } else { failed += 1 }
       }
     }
     if sweep != nil { events.append(.endedSweep) }

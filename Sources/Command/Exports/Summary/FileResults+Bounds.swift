@@ -1,24 +1,22 @@
 import DistCheckReporting
 
 extension FileResults {
-  /// For each specification, a sentence with the constants of its models that hold.
-  var bounds: [String] {
-    let claims = properties.filter { !$0.isGoal && $0.rank != .deadlock }.map { Set($0.models(.holds)) }
-    let searches = models.indices.filter { index in
-      models[index].report.map {
-        $0.scenario == nil && $0.properties.contains { $0.verdict == .holds && $0.kind != .sometimes }
-      } ?? false
-    }
+  /// For each specification, a sentence with the constants of its models that hold, and whether it only counts some of them.
+  var bounds: [(text: String, isAbridged: Bool)] {
+    let claims = properties.filter(\.isAssertion).map { Set($0.models(.holds)) }
+    let searches = Set(properties.filter { !$0.isGoal }.flatMap { $0.models(.holds) }).sorted()
     return searches.groups { models[$0].specification }.compactMap { specification, all in
-      let holding = all.filter { models[$0].report?.verdict == .holds }
-      let owner = hasSeveralSpecifications ? specification.map { $0 + " " } ?? "" : ""
       let own = claims.filter { !$0.isDisjoint(with: all) }
-      return bounds(of: holding.isEmpty ? all : holding, own).map { "Checked \(owner)for \($0)." }
+      let holding = all.filter { models[$0].mark == .holds }
+      // If no model holds, some properties may still hold in those that violate others.
+      let partial = all.filter { model in own.isEmpty || own.contains { $0.contains(model) } }
+      let owner = hasSeveralSpecifications ? specification.map { $0 + " " } ?? "" : ""
+      return bounds(of: holding.isEmpty ? partial : holding, own).map { ("Checked \(owner)for \($0).", $1) }
     }
   }
 
   /// - Parameter claims: For each property, the models in which it holds.
-  private func bounds(of checked: [Int], _ claims: [Set<Int>]) -> String? {
+  private func bounds(of checked: [Int], _ claims: [Set<Int>]) -> (text: String, isAbridged: Bool)? {
     let constants = checked.flatMap { models[$0].constants }.groups(by: \.key)
     guard !constants.isEmpty else { return nil }
     let all = constants.map { key, members in
@@ -37,7 +35,8 @@ extension FileResults {
       claims.contains { combinations(checked.filter($0.contains)) < combinations(checked) }
         ? "with every property" : nil,
     ].compactMap { $0 }
-    return texts.joined(separator: ", ") + (gaps.isEmpty ? "" : ", but not " + gaps.joined(separator: ", nor "))
+    let restriction = gaps.isEmpty ? "" : ", but not " + gaps.joined(separator: ", nor ")
+    return (texts.joined(separator: ", ") + restriction, !isBrief)
   }
 
   /// `1–4`, or `4|7`. "Up to 7" would claim the sizes in between.

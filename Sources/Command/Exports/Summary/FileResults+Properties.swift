@@ -14,12 +14,17 @@ extension FileResults {
     var isLimited = false
     var needsFairness = false
     var vacuousCount = 0
+    /// Whether it stands for several properties, of which some are vacuous in fewer models.
+    var isUnevenlyVacuous = false
     /// The models that are there to break it. Others may break it on the way to their own property.
     var breakers: [Int] = []
 
     enum Rank: CaseIterable { case guarantee, lemma, deadlock, goal }
 
     var isGoal: Bool { rank == .goal }
+    /// Whether the specification asserts it of all its behaviours.
+    var isAssertion: Bool { rank == .guarantee || rank == .lemma }
+    var isAlwaysVacuous: Bool { vacuousCount == models(.holds).count }
 
     package var mark: Mark {
       [.fails, .holds, .failsOnPurpose].first { marks.contains($0) } ?? .unsettled
@@ -29,11 +34,11 @@ extension FileResults {
 
     fileprivate func hasResults(of other: Self) -> Bool {
       (rank, marks, isLimited, needsFairness) == (other.rank, other.marks, other.isLimited, other.needsFairness)
+        && (breakers, isAlwaysVacuous) == (other.breakers, other.isAlwaysVacuous)
     }
   }
 
-  /// In the order of their declaration, with the quantities of which something is claimed. Lemmas and goals come last.
-  package var properties: [PropertyResult] {
+  static func properties(of models: [Model]) -> [PropertyResult] {
     let claims = models.indices.flatMap { index in models[index].claims.map { (model: index, claim: $0) } }
     func key(_ model: Int, _ claim: Claim) -> [String?] {
       [claim.kind == .deadlock ? nil : models[model].specification, claim.kind?.rawValue, claim.name]
@@ -58,14 +63,25 @@ extension FileResults {
         name: first.kind == .deadlock ? "no deadlock" : first.name.visible(), specification: key[0],
         rank: first.kind == .deadlock ? .deadlock : first.kind == .sometimes ? .goal : isLemma ? .lemma : .guarantee,
         marks: models.map { _ in nil })
-      for (model, claim) in members { note(claim, model: model, in: &result) }
+      for (model, claim) in members { note(claim, of: models[model].report!, model: model, in: &result) }
       return result
     }
-    return PropertyResult.Rank.allCases.flatMap { rank in results.filter { $0.rank == rank } }
+    let all = results + unchecked(in: models, beside: results)
+    return PropertyResult.Rank.allCases.flatMap { rank in all.filter { $0.rank == rank } }
   }
 
-  private func note(_ claim: Claim, model: Int, in result: inout PropertyResult) {
-    let report = models[model].report!
+  /// The properties that no model selects, although the constants of some model declare them.
+  private static func unchecked(in models: [Model], beside checked: [PropertyResult]) -> [PropertyResult] {
+    models.groups(by: \.specification).flatMap { specification, members in
+      let known = Set(checked.filter { $0.specification == specification }.map(\.name))
+      let names = members.compactMap(\.report).filter { $0.scenario == nil }.flatMap(\.facts.unselected)
+      return names.map { $0.visible() }.withoutRepetitions.filter { !known.contains($0) }.map {
+        PropertyResult(name: $0, specification: specification, rank: .guarantee, marks: models.map { _ in nil })
+      }
+    }
+  }
+
+  private static func note(_ claim: Claim, of report: Report, model: Int, in result: inout PropertyResult) {
     switch claim.verdict {
     case .leftOut: break
     case .inconclusive: result.marks[model] = .unsettled
@@ -75,7 +91,7 @@ extension FileResults {
       if report.expectation.isMet && report.expectation.outcome == outcome { result.breakers.append(model) }
     case .holds:
       result.marks[model] = .holds
-      result.isLimited = result.isLimited || !report.limits.isEmpty
+      result.isLimited = result.isLimited || report.isLimited
       if claim.isVacuous { result.vacuousCount += 1 } else if claim.needsFairness { result.needsFairness = true }
     }
   }
@@ -96,6 +112,7 @@ extension FileResults {
       }
       let numbers = open.numbers.lowerBound...run.1.upperBound
       groups[groups.count - 1].run?.numbers = numbers
+      if last.result.vacuousCount != result.vacuousCount { groups[groups.count - 1].result.isUnevenlyVacuous = true }
       groups[groups.count - 1].result.vacuousCount = max(last.result.vacuousCount, result.vacuousCount)
       groups[groups.count - 1].result.name = "\(open.before)\(numbers.lowerBound)–\(numbers.upperBound)\(open.after)"
     }
@@ -105,7 +122,8 @@ extension FileResults {
   /// The models in which a property holds: `3 models (1 vacuously)`.
   func support(of property: PropertyResult) -> String {
     let count = property.models(.holds).count
-    let vacuous = property.vacuousCount == count ? "" : "\(property.vacuousCount) "
+    let vacuous =
+      property.isAlwaysVacuous ? "" : "\(property.isUnevenlyVacuous ? "up to " : "")\(property.vacuousCount) "
     return count == 0
       ? "no model" : counted(count, "model") + (property.vacuousCount > 0 ? " (\(vacuous)vacuously)" : "")
   }

@@ -2,18 +2,25 @@ import DistCheckKernel
 import DistCheckReporting
 
 extension Report {
-  /// The bounds on which a "holds" of this search rests, beside the sizes of its model.
-  package var limits: [String] {
+  /// The bounds on which a "holds" of this search rests, beside its sizes and its budget for faults. Each follows the word "properties".
+  var limits: [String] {
     guard scenario == nil else { return [] }
     var limits = statesOutsideConstraint > 0 ? [Self.constraintLimit] : []
-    if let faults { limits.append(faults.budget.phrase) }
-    if let view = facts.view { limits.append("if the view \(view.quoted) is right") }
-    if let start = facts.start { limits.append("from \(start.quoted) on") }
+    if let view = facts.view { limits.append("hold only if the view \(view.quoted) is right") }
+    if let start = facts.start { limits.append("were checked only from \(start.quoted) on") }
     if reductions.contains("partial-order") || !facts.deadMessages.isEmpty {
-      limits.append("if no container overflows, which a reduced search does not check")
+      limits.append("hold only if no container overflows, which a reduced search does not check")
     }
-    if !unvalidatedParts.isEmpty { limits.append("if the formulas are right that Z3 could not compare with the code") }
+    if !unvalidatedParts.isEmpty {
+      limits.append("hold only if the formulas are right that Z3 could not compare with the code")
+    }
     return limits
+  }
+
+  var isLimited: Bool { !limits.isEmpty || scenario == nil && faults != nil }
+
+  fileprivate var hasClaimThatHolds: Bool {
+    verdict == .holds || properties.contains { $0.verdict == .holds && $0.kind != .sometimes }
   }
 
   /// Whether an option has left out temporal properties or quantities.
@@ -23,16 +30,22 @@ extension Report {
         || quantities.contains { $0.verdict == .leftOut })
   }
 
-  fileprivate static let constraintLimit = "within the state constraint"
+  fileprivate static let constraintLimit = "were checked only within the state constraint"
 }
 
 extension FileResults {
+  /// One sentence with the budgets for faults, if there are any.
+  var budgets: [String] {
+    let found = collect { $0.hasClaimThatHolds && $0.scenario == nil ? $0.faults.map { [$0.budget.phrase] } ?? [] : [] }
+    guard let first = found.first else { return [] }
+    let each = found.map { $0.text.trimmingPrefix("with ") }.joined(separator: "; ")
+    let limit = found.count == 1 ? first.text : "within a budget for faults (\(each))"
+    return ["In \(names(found.flatMap(\.models))), properties were checked only \(limit)."]
+  }
+
   /// A sentence for each other limit of a verdict.
   var limits: [String] {
-    let limits = collect { report in
-      let holds = report.properties.contains { $0.verdict == .holds && $0.kind != .sometimes }
-      return holds || report.verdict == .holds ? report.limits : []
-    }
+    let limits = collect { $0.hasClaimThatHolds ? $0.limits : [] }
     let cut = collect { report in
       report.properties.filter { $0.verdict == .holds && $0.temporal?.isCut ?? false }.map(\.name)
     }
@@ -41,31 +54,45 @@ extension FileResults {
       ? ""
       : "; runs that leave it could violate \(cut.count == 1 ? cut[0].text.quoted : "\(cut.count) temporal properties")"
     return limits.map {
-      "In \(names($0.models)), properties \($0.text.hasPrefix("if ") ? "hold" : "were checked") only \($0.text)\($0.text == Report.constraintLimit ? beyond : "")."
+      "In \(names($0.models)), properties \($0.text)\($0.text == Report.constraintLimit ? beyond : "")."
     }
       + (isOfSafetyOnly ? ["Only safety was checked: temporal properties and quantities were left out."] : [])
   }
 
   var isOfSafetyOnly: Bool { models.contains { $0.report?.verdict == .holds && $0.report?.isOfSafetyOnly ?? false } }
 
-  /// Where properties hold in a model that assumes more, or looks for less. A row of that model would say so too.
-  var assumptions: [String] {
-    let holding = models.indices.filter { models[$0].report?.scenario == nil && models[$0].report?.verdict == .holds }
-    let fair = Set(properties.filter(\.needsFairness).flatMap { $0.models(.holds) }).sorted()
-    return [
-      ("Deadlocks were not looked for", holding.filter { models[$0].mayStop }),
-      ("Other fairness is assumed", fair.filter { models[$0].context.traits?.hasOtherFairness ?? false }),
-    ].filter { !$1.isEmpty }.map { "\($0) in \(names($1))." }
+  /// Whether what holds rests on more than the sizes and constants of the models.
+  var isQualified: Bool {
+    let isAssumed = !(assumptions + ignoredDeadlocks).isEmpty
+    return properties.contains { $0.mark == .holds && !$0.isGoal && (isAssumed || $0.isLimited || $0.needsFairness) }
   }
 
-  /// Actions that no model enables. Only a complete search can tell.
+  /// Where properties hold in a model that assumes more. A row of that model would say so too.
+  var assumptions: [String] {
+    let fair = Set(properties.filter(\.needsFairness).flatMap { $0.models(.holds) }).sorted()
+    return sentence("Other fairness is assumed", fair.filter { models[$0].hasOtherFairness })
+      + sentence("Symmetry is assumed", holding.filter { models[$0].report!.reductions.contains("symmetry") })
+  }
+
+  var ignoredDeadlocks: [String] { sentence("Deadlocks were not looked for", holding.filter { models[$0].mayStop }) }
+
+  private var holding: [Int] {
+    models.indices.filter { models[$0].report?.scenario == nil && models[$0].mark == .holds }
+  }
+
+  private func sentence(_ text: String, _ indices: [Int]) -> [String] {
+    indices.isEmpty ? [] : [indices == holding ? "\(text)." : "\(text) in \(names(indices))."]
+  }
+
+  /// Actions that no model enables. Only a complete search can tell, and one that was stopped might still enable them.
   var idleActions: [String] {
     let reports = models.compactMap(\.report)
     let enabled = Set(reports.flatMap(\.actions).filter { $0.coverage.enabled > 0 }.map(subject))
+    let scope = reports.contains { $0.verdict == .inconclusive } ? "the states that were explored" : "any model"
     return collect { report in
       guard report.isComplete && report.scenario == nil else { return [] }
       return report.actions.filter { !$0.isOptional && $0.fault == nil }.map(subject).filter { !enabled.contains($0) }
-    }.map { "never enabled in any model: \($0.text)" }
+    }.map { "never enabled in \(scope): \($0.text)" }
   }
 
   private func subject(_ action: Report.Action) -> String { "\(action.name) (guard at \(path):\(action.line))" }
@@ -77,8 +104,7 @@ extension FileResults {
 
   /// The behaviour that the models lack in which all holds.
   var omissions: [String] {
-    let holding = models.count { $0.report?.verdict == .holds && $0.report?.scenario == nil }
-    let lines = collect(\.omissions).map { "  \($0)\($1.count < holding ? ", in \(names($1))" : "")" }
+    let lines = collect(\.omissions).map { "  \($0)\($1.count < holding.count ? ", in \(names($1))" : "")" }
     return lines.isEmpty ? [] : ["Not modelled:"] + lines
   }
 

@@ -21,10 +21,10 @@ extension FileResults {
     let isShortened = listed.count < models.count
     let star = listed.contains { $0.verdict.hasSuffix("*") } ? ["*"] : []
     let options =
-      (isShortened || bounds.contains { $0.contains(" more constant") } ? ["--verbose shows each model."] : [])
+      (isShortened || bounds.contains(where: \.isAbridged) ? ["--verbose shows each model."] : [])
       + (leftOut > 0 ? ["--nightly adds \(counted(leftOut, "model"))."] : [])
-    var remarks = bounds.flatMap { paragraph([$0]) }
-    remarks += paragraph(star + limits + (isShortened ? assumptions : []), style.yellow)
+    var remarks = bounds.flatMap { paragraph([$0.text]) }
+    remarks += paragraph(star + limits + (isShortened ? budgets + assumptions : []) + ignoredDeadlocks, style.yellow)
     remarks += paragraph((bounds.isEmpty ? [] : ["Nothing is known beyond these bounds."]) + options)
     remarks += idleActions.flatMap { $0.visible().wrapped(to: columns) }.map(style.yellow)
     remarks += (omissions + specificationNotes + notes).flatMap { $0.visible().wrapped(to: columns) }.map(style.dim)
@@ -49,16 +49,17 @@ extension FileResults {
 
   /// For a file among several, if it has passed.
   func line(_ style: Style, pathWidth: Int, columns: Int) -> String {
-    let (all, broken) = (properties, models.count { $0.mark == .failsOnPurpose })
-    let holding = all.filter { $0.mark == .holds }
-    let star = holding.contains { $0.isLimited && !$0.isGoal } ? "*" : ""
-    let vacuous = holding.count { $0.vacuousCount == $0.models(.holds).count }
-    let open = all.count { $0.mark == .unsettled }
+    let broken = models.count { $0.mark == .failsOnPurpose }
+    let holding = properties.filter { $0.mark == .holds && $0.isAssertion }
+    let star = isQualified ? "*" : ""
+    let vacuous = holding.count(where: \.isAlwaysVacuous)
+    let open = properties.count { $0.mark == .unsettled }
+    let hasNoDeadlock = holding.isEmpty && properties.contains { $0.rank == .deadlock && $0.mark == .holds }
     let mark = models.contains { $0.mark == .unsettled } ? Mark.unsettled : .holds
     let parts: [(count: Int, text: String)] = [
       (isOfSafetyOnly ? 1 : 0, "safety only"),
       (holding.count, "\(counted(holding.count, "property holds", "properties hold"))\(star)"),
-      (vacuous, "\(vacuous) vacuously"), (open, "\(open) unchecked"),
+      (hasNoDeadlock ? 1 : 0, "no deadlock\(star)"), (vacuous, "\(vacuous) vacuously"), (open, "\(open) unchecked"),
       (idleActions.count, "\(counted(idleActions.count, "action")) never enabled"), (1, counted(models.count, "model")),
       (broken, "\(broken) broken on purpose"),
     ]

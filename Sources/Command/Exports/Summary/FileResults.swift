@@ -40,16 +40,22 @@ package struct FileResults {
 
     package var mark: Mark {
       guard let report else { return isInterrupted ? .unsettled : .notChecked }
-      guard report.verdict != .inconclusive else { return .unsettled }
-      guard report.expectation.isMet else { return .fails }
-      // It passes if the property that it is to break was left out, but that is no "holds".
-      return report.verdict != .holds ? .failsOnPurpose : report.expectation.outcome == "holds" ? .holds : .unsettled
+      if report.isOpen { return .unsettled }
+      return !report.expectation.isMet ? .fails : report.verdict == .holds ? .holds : .failsOnPurpose
     }
 
     var isAsExpected: Bool { report?.expectation.isMet ?? false }
     var specification: String? { context.traits?.specification }
     fileprivate var budget: FaultBudget { report?.faults?.budget ?? .unlimited }
     fileprivate var defaults: [JSON.Member]? { context.traits?.defaults.members }
+
+    var hasOtherFairness: Bool { context.traits?.hasOtherFairness ?? false }
+
+    /// Its constants and its budget for faults, as they can follow the word "with".
+    fileprivate var allSettings: [String] {
+      let faults = budget.phrase.trimmingPrefix("with ").trimmingPrefix("at most ")
+      return constants.map(\.setting) + [faults == "without faults" ? "no faults" : String(faults)]
+    }
 
     fileprivate func isSize(_ constant: JSON.Member) -> Bool {
       defaults?.allSatisfy { $0.key != constant.key } ?? false
@@ -59,10 +65,16 @@ package struct FileResults {
     package var notes: [String] { (context.traits?.notes ?? []).map { "(\($0))" } }
   }
 
-  package var path: String
-  package var models: [Model]
+  package let path: String
+  package let models: [Model]
+  /// In the order of their declaration, with the quantities of which something is claimed. Lemmas and goals come last.
+  package let properties: [PropertyResult]
 
-  package init(path: String, models: [Model] = []) { (self.path, self.models) = (path, models) }
+  package init(path: String, models: [Model]) {
+    self.path = path
+    self.models = models
+    properties = Self.properties(of: models)
+  }
 
   var isAsExpected: Bool { models.allSatisfy(\.isAsExpected) }
   var hasSeveralSpecifications: Bool { Set(models.compactMap(\.specification)).count > 1 }
@@ -93,20 +105,20 @@ package struct FileResults {
     return shown.map(\.setting) + (model.budget == .unlimited ? [] : ["(\(model.budget.phrase))"])
   }
 
-  /// The setting of a model that none of some others has; the name of the model if there are more, or none.
-  func difference(of model: Model, from others: [Model]) -> String {
-    let own = model.constants.filter { constant in !others.contains { $0.constants.contains(constant) } }
-    // A broken model is often smaller too, so its size need not be the cause.
-    if own.contains(where: model.isSize) { return model.name.quoted }
-    // Two switches can each be harmless, and break a property together.
-    let shared = model.constants.filter { $0.value.integer == nil && !own.contains($0) }
-    guard others.contains(where: { shared.allSatisfy($0.constants.contains) }) else { return model.name.quoted }
-    var settings = own.map(\.setting)
-    if !others.contains(where: { $0.budget == model.budget }), model.budget.phrase.hasPrefix("with ") {
-      settings.append(String(model.budget.phrase.trimmingPrefix("with ").trimmingPrefix("at most ")))
+  /// The setting that breaks a model; its name unless a model that holds shows that.
+  ///
+  /// None of the models that hold may have the setting, and one must differ in nothing else. Even a smaller number could be the cause.
+  func difference(of model: Model, from holding: [Model]) -> String {
+    let others = holding.filter { $0.specification == model.specification }
+    let own = model.allSettings.filter { setting in !others.contains { $0.allSettings.contains(setting) } }
+    let hasTwin = others.contains { other in
+      !other.hasOtherFairness && model.allSettings.filter { !other.allSettings.contains($0) } == own
     }
-    let isTelling =
-      settings.count == 1 && model.context.traits?.hasOtherFairness != true
-    return isTelling ? settings[0] : model.name.quoted
+    guard own.count == 1 && hasTwin && !model.hasOtherFairness else { return model.name.quoted }
+    // A number or a fault may only bring out the bug of a switch.
+    let switches = model.constants.filter { $0.value.integer == nil }
+    let isAlone =
+      switches.contains { $0.setting == own[0] } || others.allSatisfy { switches.allSatisfy($0.constants.contains) }
+    return isAlone ? own[0] : model.name.quoted
   }
 }

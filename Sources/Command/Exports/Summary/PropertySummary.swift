@@ -16,8 +16,7 @@ struct PropertySummary {
     self.style = style
     self.columns = columns
     func isMinor(_ property: Property) -> Bool {
-      property.rank != .guarantee && property.mark == .holds && property.breakers.isEmpty
-        && property.vacuousCount < property.models(.holds).count
+      property.rank != .guarantee && property.mark == .holds && property.breakers.isEmpty && !property.isAlwaysVacuous
     }
     let all = file.groupedProperties
     listed = all.filter { !isMinor($0) }

@@ -8,7 +8,7 @@ package final class SummaryRecorder: Recorder {
   private let pathWidth: Int?
   private let write: (String) -> Void
   private let details: TextRecorder
-  private var file: FileResults?
+  private var file: (path: String, models: [FileResults.Model])?
   /// The models that have not passed, of all files.
   private var unexpected: [RunEvent] = []
   private var needsFootnote = false
@@ -36,13 +36,13 @@ package final class SummaryRecorder: Recorder {
     case .ended(_, _, let leftOut):
       let isOnlyModel = pathWidth == nil && file?.models.count == 1 && leftOut == 0
       // The first line of a summary counts the models. The count is repeated only below longer output.
-      if pathWidth == nil && file?.isAsExpected == true && unexpected.isEmpty {
+      if pathWidth == nil && file?.models.allSatisfy(\.isAsExpected) == true && unexpected.isEmpty {
         return showFile(isOnlyModel: isOnlyModel, leftOut: leftOut)
       }
       showFile(isOnlyModel: isOnlyModel)
       if needsFootnote {
         let note =
-          "* only within a state constraint, a budget for faults or another limit; the file's own report says which"
+          "* only under fairness, a state constraint or another limit; the file's own report says which"
         for line in note.wrapped(to: options.columns) { write(style.yellow(line)) }
       }
       for event in unexpected {
@@ -59,12 +59,12 @@ package final class SummaryRecorder: Recorder {
 
   private func add(_ model: FileResults.Model, to path: String) {
     if file?.path != path { showFile() }
-    if file == nil { file = FileResults(path: path) }
+    if file == nil { file = (path, []) }
     file?.models.append(model)
   }
 
   private func showFile(isOnlyModel: Bool = false, leftOut: Int = 0) {
-    guard let file else { return }
+    guard let file = file.map(FileResults.init) else { return }
     self.file = nil
     let events = file.models.map { model in model.report.map { RunEvent.checked($0, model.context) } }
     // The error of what could not be checked is on standard error.
@@ -73,8 +73,10 @@ package final class SummaryRecorder: Recorder {
       return
     }
     if isOnlyModel, let event = events[0] { return details.record(event) }
+    // The others are counted when they are shown in full.
+    details.openCount += file.models.count { $0.isAsExpected && $0.mark == .unsettled }
     if let pathWidth, file.isAsExpected {
-      needsFootnote = needsFootnote || file.properties.contains { $0.isLimited && !$0.isGoal }
+      needsFootnote = needsFootnote || file.isQualified
       return write(file.line(style, pathWidth: pathWidth, columns: options.columns))
     }
     file.text(style, columns: options.columns, leftOut: leftOut).forEach(write)

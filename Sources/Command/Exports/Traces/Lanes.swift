@@ -75,13 +75,16 @@ private struct Lanes {
 
   /// The parts of the initial state that no change shows. A change of one entry shows all that are equal.
   private var constantParts: [String] {
-    let changed = Set(trace.steps.lazy.flatMap(\.changes).map { Value.field(of: $0.path) })
+    let changes = Dictionary(grouping: trace.steps.lazy.flatMap(\.changes)) { Value.field(of: $0.path) }
     let entries = Dictionary(grouping: trace.openingLines) { Value.field(of: $0.path) }
-    let shown = changed.filter { Set(entries[$0]?.map(\.text) ?? []).count <= 1 }
-    let hidden = trace.presentation.bookkeeping + trace.presentation.networks + shown
-    return Report.Line.summary(of: trace.openingLines.filter { !hidden.covers($0.path) }).map {
-      "\($0.path): \($0.text)"
+    let uniform = changes.filter { Set(entries[$0.key]?.map(\.text) ?? []).count <= 1 }
+    let hidden = trace.presentation.bookkeeping + uniform.filter { $1.contains { $0.before != nil } }.keys
+    // The change of a set or a network says only what comes and goes.
+    let hiddenIfEmpty = trace.presentation.networks + uniform.keys
+    let lines = trace.openingLines.filter {
+      !hidden.covers($0.path) && !(["{}", "[]"].contains($0.text) && hiddenIfEmpty.covers($0.path))
     }
+    return Report.Line.summary(of: lines).map { "\($0.path): \($0.text)" }
   }
 
   /// - Parameter showsSent: Whether some message of the step has no arrow.
@@ -108,7 +111,9 @@ private struct Lanes {
   /// A dot in the column of the process, and the text on the side that has room for it.
   private func draw(_ step: Report.Step, number: Int, owner: Int?, notes: [String]) -> [TextRow] {
     let name = columns.isEmpty ? owner.map { "\(diagram.processes[$0]): " } ?? "" : ""
-    let remark = number == 1 ? trace.omission : step.fault.map { "fault: \($0)" }
+    let remark =
+      number == 1
+      ? trace.omittedFieldCount.map { "without \(counted($0, "unused field"))" } : step.fault.map { "fault: \($0)" }
     let title = trace.brief(name + step.title + (remark.map { " (\($0))" } ?? ""))
     let notes = notes.map { $0.visible() }
     let column = columns.isEmpty ? margin - 2 : columns[owner ?? 0]

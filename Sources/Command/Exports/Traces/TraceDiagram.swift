@@ -50,8 +50,8 @@ struct TraceDiagram {
         lines.append(message(part.sender, part.receiver, part.isLost ? .lost : .received, text))
       }
       if index > 0 {
-        lines.append(
-          note((isRun ? nil : diagram.owners[index]).map { [$0] } ?? everybody, "\(index + 1). \(step.title)"))
+        let title = "\(index + 1). \(step.title)" + (step.fault.map { " (fault: \($0))" } ?? "")
+        lines.append(note((isRun ? nil : diagram.owners[index]).map { [$0] } ?? everybody, title))
       }
       for part in diagram.messages where part.sentAt == index && part.receivedAt == nil {
         lines.append(message(part.sender, part.receiver, .open, part.text))

@@ -8,8 +8,8 @@ extension Layout {
     public var count: Int
     /// Of the Swift type.
     public let type: ObjectIdentifier
-    /// The text before the number of an identity, unless another kind has the same.
-    package var prefix: String = ""
+    /// The text before the number of an identity, unless another kind has the same. Nil if it is never renamed.
+    package var prefix: String?
 
     public init(name: String, count: Int, type: Any.Type) {
       self.name = name

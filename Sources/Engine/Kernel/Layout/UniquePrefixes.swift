@@ -6,19 +6,21 @@ package struct UniquePrefixes {
   var isEmpty: Bool { prefixes.isEmpty }
 
   package init(_ kinds: [Layout.IdentityKind]) {
-    var taken = Set(kinds.map(\.prefix))
-    for kind in kinds where !kind.prefix.isEmpty && prefixes[kind.type] == nil {
-      guard kinds.contains(where: { $0.prefix == kind.prefix && $0.type != kind.type }) else { continue }
+    var taken = Set(kinds.compactMap(\.prefix))
+    for kind in kinds where prefixes[kind.type] == nil {
+      guard let short = kind.prefix, kinds.contains(where: { $0.prefix == short && $0.type != kind.type }) else {
+        continue
+      }
       var long = Self.singular(kind.name.prefix(1).lowercased() + kind.name.dropFirst())
       while long.last?.isNumber == true || !taken.insert(long).inserted { long += "_" }
-      prefixes[kind.type] = (kind.prefix, long)
+      prefixes[kind.type] = (short, long)
     }
   }
 
   private static func singular(_ noun: String) -> String {
     if ["sses", "xes", "tches", "nches"].contains(where: noun.hasSuffix) { return String(noun.dropLast(2)) }
     if ["ries", "xies", "ties", "lies"].contains(where: noun.hasSuffix) { return noun.dropLast(3) + "y" }
-    return noun.hasSuffix("s") && !noun.hasSuffix("ss") ? String(noun.dropLast()) : noun
+    return noun.count > 1 && noun.hasSuffix("s") && !noun.hasSuffix("ss") ? String(noun.dropLast()) : noun
   }
 
   /// A compound key keeps its text, since JSON and drivers know an entry by it.
@@ -52,10 +54,13 @@ package struct UniquePrefixes {
       }
       return zip(values, shapes).map { $0.named(as: $1) } + values.dropFirst(shapes.count)
     }
-    if let actor = action.actor, let kind = action.actorType.flatMap(layoutOf)?.identity,
-      let names = prefixes[kind.type]
-    {
-      renamed.actor = { names.long + actor($0, $1, $2).dropFirst(names.short.count) }
+    let kinds = action.actorType.flatMap(layoutOf)?.identityKinds ?? []
+    if let actor = action.actor, kinds.count == 1, let names = prefixes[kinds[0].type] {
+      renamed.actor = {
+        let name = actor($0, $1, $2)
+        // An optional identity may be nil.
+        return Int(name.trimmingPrefix(names.short)).map { "\(names.long)\($0)" } ?? name
+      }
     }
     return renamed
   }
@@ -73,7 +78,7 @@ extension TransitionSystem {
   package var withShortPrefixes: TransitionSystem {
     guard !prefixes.isEmpty else { return self }
     func shortened(_ layout: Layout) -> Layout {
-      layout.renaming { $0.prefix.isEmpty ? nil : .identity($0.prefix, $1) }
+      layout.renaming { kind, index in kind.prefix.map { .identity($0, index) } }
     }
     var system = self
     system.layout = shortened(layout)

@@ -197,6 +197,7 @@ extension CheckResult {
     isReduced = system.relation != nil
     facts.start = system.start
     facts.lemmas = system.lemmas
+    facts.unselected = system.unselected
     remarks = system.remarks
     omissions = system.omissions
     questions = system.quantities.map(\.question)

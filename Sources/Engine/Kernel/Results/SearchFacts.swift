@@ -13,6 +13,8 @@ package struct SearchFacts: Equatable, Sendable {
   package var droppedRequests: [String] = []
   package var ghosts: [GhostField] = []
   package var lemmas: [String] = []
+  /// The properties that the specification declares, and the model does not check.
+  package var unselected: [String] = []
   /// Whether draws were treated as choices, or rates left out.
   package var hasChance: Bool = false
   /// The view on which the verdict rests.

@@ -20,6 +20,8 @@ public struct TransitionSystem {
   package var quantities: [QuantityTable] = []
   /// The names of the properties that are declared as lemmas.
   package var lemmas: [String] = []
+  /// The properties and the quantities with claims that `Model.checking` has removed.
+  package var unselected: [String] = []
   package var prefixes: UniquePrefixes = UniquePrefixes([])
   /// Computed values that traces show beside the state.
   public var views: [StateView] = []
@@ -202,6 +204,8 @@ public struct ActionTable {
   package var isFaultyByOrdinal: Bool = false
   /// Whether an instance takes a message off its network; nil for an action that receives none.
   public var takesMessage: ((UnsafeRawPointer, Int) -> Bool)?
+  /// Where the `Network` lies in the state from which it receives.
+  @usableFromInline package var networkOffset: Int?
   /// Identifies its instances across states.
   public var identity: InstanceIdentity
   /// Why it cannot be explored; nil when it can.

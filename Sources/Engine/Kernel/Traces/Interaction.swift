@@ -22,7 +22,7 @@ public struct Interaction: Equatable, Sendable {
   public var sent: [Message] = []
   /// Those that the step takes off a network, or reads there.
   public var received: [Message] = []
-  /// Replies that nobody will read, because the step has ended their call.
+  /// Messages that nobody will read, because the step has ended their call, or is a crash.
   package var dropped: [Message] = []
 
   public init() {}
@@ -107,12 +107,13 @@ private struct Conversation {
     return process == sender ? Interaction.server : process
   }
 
-  /// The oldest copy on its way that the letter can be.
+  /// The oldest copy on its way that the letter can be; nil if that is one of the initial state.
   private func flight(of letter: InteractionFinder.Letter) -> Int? {
     let copies = underWay.indices.lazy.filter { index in
       let other = underWay[index].letter
-      return other.value == letter.value && (letter.connection == nil || other.connection == letter.connection)
+      return letter.isCopy(of: other) && (letter.connection == nil || other.connection == letter.connection)
     }
+    if letter.connection == nil && letter.copies > copies.count { return nil }
     return copies.dropFirst(letter.olderCopies).first ?? copies.last
   }
 
@@ -127,7 +128,7 @@ private struct Conversation {
     found.receiver = found.receiver ?? receiver
     if let receiver { receivers[letter.kind, default: []].insert(receiver) }
     let index = flight(of: letter)
-    origins[place.step].append(index.map { underWay[$0].sentAt.step })
+    origins[place.step].append(index.map { underWay[$0].sentAt.step } ?? (letter.copies > 0 ? 0 : nil))
     guard let index else { return found }
     var flight = letter.stays ? underWay[index] : underWay.remove(at: index)
     // The message of a service has its label only where it is sent.

@@ -12,10 +12,18 @@ package struct InteractionFinder {
     /// Whether it is still there after the step that receives it.
     var stays = false
     var connection: [Int]?
+    /// The offset of its network in the state, if that is known.
+    var network: Int?
+    /// How many copies that network had before the step.
+    var copies: Int = 0
     /// How many messages that look the same were sent earlier on its connection, and are passed over.
     var olderCopies: Int = 0
 
     var isUnaddressed: Bool { canBeReceived && message.sender == nil && message.receiver == nil }
+
+    func isCopy(of other: Letter) -> Bool {
+      value == other.value && (network == nil || other.network == nil || network == other.network)
+    }
 
     /// Says what a message of a service is, unless it has a case that does.
     mutating func label(_ name: String) {
@@ -42,7 +50,7 @@ package struct InteractionFinder {
     var dropped: [Letter] = []
   }
 
-  private typealias Part = (layout: Layout, before: Value, after: Value)
+  private typealias Part = (layout: Layout, offset: Int, before: Value, after: Value)
 
   private let system: TransitionSystem
   /// The identities of the state, by the names of their Swift types.
@@ -102,16 +110,23 @@ package struct InteractionFinder {
     var exchange = Exchange()
     guard let action = system.actions.first(where: { $0.name == step.action }) else { return exchange }
     var owners: [String] = []
-    if let after = step.state { compare((system.layout, before, after), &exchange, &owners) }
+    if let after = step.state { compare((system.layout, 0, before, after), &exchange, &owners) }
     var own = step.receivedMessage.map { letter($0, nil) } ?? message(action, step.arguments)
+    own?.network = action.networkOffset
     var others = exchange.received
-    if let index = others.firstIndex(where: { $0.value == own?.value }) {
-      others.remove(at: index)
+    if let index = others.firstIndex(where: { own?.isCopy(of: $0) ?? false }) {
+      let removed = others.remove(at: index)
+      own?.network = removed.network
+      own?.copies = removed.copies
+    } else if let own, step.takesMessage, step.state != nil, action.messageOffset == nil {
+      // The network looks unchanged, because the step has passed the message on.
+      exchange.sent.append(own)
     } else {
       own?.stays = true
     }
-    exchange.received = [own].compactMap { $0 } + (action.messageOffset == nil ? others : [])
-    exchange.dropped = action.messageOffset == nil ? [] : others
+    let destroys = action.messageOffset != nil || ![nil, .loss, .overflow, .duplication].contains(step.fault)
+    exchange.received = [own].compactMap { $0 } + (destroys ? [] : others)
+    exchange.dropped = destroys ? others : []
     exchange.addConnections(of: step)
     let named = step.actor ?? process(action, step.arguments)
     (exchange.process, exchange.isNamed) = (named ?? (owners.count == 1 ? owners[0] : nil), named != nil)
@@ -147,26 +162,36 @@ package struct InteractionFinder {
     guard part.before != part.after else { return }
     switch (part.layout.kind, part.before, part.after) {
     case (.hidden(_, let shown), _, _):
-      compare((shown.layout, part.before, part.after), &exchange, &owners)
+      // The messages of a network get the offset of the network.
+      let isList = if case .list = shown.layout.kind { true } else { false }
+      compare((shown.layout, part.offset + (isList ? 0 : shown.offset), part.before, part.after), &exchange, &owners)
     case (.record(let fields), .record(let old), .record(let new)):
       for (index, ((field, old), new)) in zip(zip(fields, old), new).enumerated() {
         let known = exchange.sent.count
-        compare((field.layout, old.value, new.value), &exchange, &owners)
+        compare((field.layout, part.offset + field.offset, old.value, new.value), &exchange, &owners)
         guard part.layout.feature == .service else { continue }
         for position in known..<exchange.sent.count { exchange.sent[position].label(index == 0 ? "request" : "reply") }
       }
     case (.map(_, let layout), .map(let old), .map(let new)):
       let isOwned = part.layout.domain.map { processes.contains($0.layout.typeName) } ?? false
       var inner: [String] = []
-      for (old, new) in zip(old, new) where old != new {
-        compare((layout, old.value, new.value), &exchange, &inner)
+      for (index, (old, new)) in zip(old, new).enumerated() where old != new {
+        compare((layout, part.offset + index * layout.stride, old.value, new.value), &exchange, &inner)
         if isOwned { inner = ["\(old.key)"] }  // what one process notes of others is its own
         owners += inner.filter { !owners.contains($0) }
       }
     case (.list(let list), _, _) where list.links != nil:
       let (old, new) = (part.before.elements, part.after.elements)
-      exchange.sent += Value.difference(new, old).map { letter($0, list.element) }
-      exchange.received += Value.difference(old, new).map { letter($0, list.element) }
+      func letters(_ values: [Value]) -> [Letter] {
+        values.map { value in
+          var letter = letter(value, list.element)
+          letter.network = part.offset
+          letter.copies = old.count { $0 == value }
+          return letter
+        }
+      }
+      exchange.sent += letters(Value.difference(new, old))
+      exchange.received += letters(Value.difference(old, new))
     default: break
     }
   }

@@ -4,7 +4,7 @@ extension Trace {
   /// The library's bookkeeping, and the fields that neither change nor decide a violated property.
   ///
   /// Compiled code does not say what it reads. So a field counts as read if another value changes the result of a predicate
-  /// in the first or in the last step. A field that differs among the initial states is a choice of this trace, and stays.
+  /// in the first or in the last step, or in any step of a lasso. A field that differs among the initial states is a choice of this trace, and stays.
   func fields(irrelevantTo names: [String], of system: TransitionSystem, _ states: [[UInt64]]) -> [String] {
     guard system.start == nil else { return [] }
     let bookkeeping = TracePresentation(self).bookkeeping
@@ -15,8 +15,10 @@ extension Trace {
       return bookkeeping
     }
     let changed = Set(steps.lazy.flatMap(\.changes).map { Value.field(of: $0.path) })
+    let isTemporal = properties.contains { $0.kind == .temporal }
+    if isTemporal && states.count > Self.longestTriedLasso { return bookkeeping }
     var unread: Set<String>?
-    for index in [states.count - 1, 0] {
+    for index in isTemporal ? Array(states.indices) : [states.count - 1, 0] where unread?.isEmpty != true {
       let trial = Counterfactuals(system, of: states[index], among: states)
       defer { trial.end() }
       let fields = Dictionary(grouping: trial.parts) { Value.field(of: $0.path) }.filter { field, parts in
@@ -35,6 +37,8 @@ extension Trace {
     }
     return bookkeeping + (unread ?? []).sorted()
   }
+
+  private static let longestTriedLasso: Int = 64
 
   /// A property as predicates of the state after a step.
   private static func tests(of property: PropertyTable, _ before: [UInt64], _ after: [UInt64])
@@ -80,13 +84,22 @@ extension Counterfactuals {
     }
   }
 
+  /// The values of the integers of a part's size. A large number is most often compared with one of these.
+  private func integers(like part: Part) -> [[UInt8]] {
+    func isInteger(_ other: Part) -> Bool {
+      if case .integer = other.layout.kind { other.layout.size == part.layout.size } else { false }
+    }
+    return isInteger(part) ? parts.filter(isInteger).map { bytes(of: $0, in: own) } : []
+  }
+
   /// Whether another value in one of the parts, or in all of them, changes a predicate. A part without values to try may do so.
   fileprivate func isAffected(_ holds: @escaping (UnsafeRawPointer) -> Bool, by parts: [Part]) -> Bool {
     let isTrueNow = isTrue([], holds)
     return parts.contains { part in
       let own = bytes(of: part, in: own)
       let smaller = (0..<part.layout.elementCount(of: own)).map { part.layout.removing($0, from: own) }
-      let values = (part.layout.samples + part.layout.additions(to: own) + smaller).filter { $0 != own }
+      let values = Set(part.layout.samples + integers(like: part) + part.layout.additions(to: own) + smaller)
+        .subtracting([own])
       if values.isEmpty { return part.layout.samples.isEmpty }
       return values.contains { value in
         isTrue([(part, value)], holds) != isTrueNow || isTrue(parts.map { ($0, value) }, holds) != isTrueNow

@@ -16,6 +16,7 @@ public struct Trace {
     package var actor: String?
     package var receivedMessage: Value?
     package var isTick = false
+    var takesMessage = false
     var receivedOffset: Int?
     var envelopesBefore: [ServiceMessage] = []
     var envelopesAfter: [ServiceMessage] = []
@@ -127,6 +128,7 @@ extension Trace.Step {
       action: action.name, arguments: action.arguments(state, ordinal), fault: action.fault(of: ordinal, in: state),
       changes: [])
     (actor, isTick) = (action.actor?(state, ordinal, arguments), action.isTick)
+    takesMessage = action.takesMessage?(state, ordinal) ?? false
     receivedOffset = action.messageOffset?(state, ordinal)
     receivedMessage = receivedOffset.flatMap { system.layout.element(at: $0, in: state) }
   }

@@ -25,10 +25,12 @@ package struct TracePresentation: Equatable, Sendable {
     switch (layout.feature, layout.kind) {
     case (.line?, _), (.service?, _): bookkeeping.append(path)
     case (_, .record(let fields)):
+      // A specification may have a `Cursor` of its own, but hardly one with the same fields.
+      let own = Self.libraryFields[String(layout.typeName.prefix { $0 != "<" })] ?? []
+      let isOfLibrary = own.isSubset(of: fields.map(\.name))
       for (index, field) in fields.enumerated() {
         let inner = Value.path(path, field.name, index)
-        let isOwn = Self.libraryFields.contains { layout.typeName.hasPrefix($0.type) && field.name == $0.name }
-        if isOwn { bookkeeping.append(inner) } else { visit(field.layout, inner) }
+        if isOfLibrary && own.contains(field.name) { bookkeeping.append(inner) } else { visit(field.layout, inner) }
       }
     case (_, .hidden(_, let shown)): visit(shown.layout, path, isRole: isRole)
     case (_, .map(let keys, let value)):
@@ -39,10 +41,9 @@ package struct TracePresentation: Equatable, Sendable {
     }
   }
 
-  private static let libraryFields: [(type: String, name: String)] = [
-    ("Store<", "previous"), ("Store<", "staleReads"), ("Cursor<", "rest"), ("Cursor<", "current"),
-    ("WatchedStore<", "changes"), ("WatchedStore<", "compacted"), ("WatchedStore<", "staleReads"),
-    ("StoreCache<", "phase"), ("StoreCache<", "incoming"), ("StoreCache<", "incomingRevision"),
+  private static let libraryFields: [String: Set<String>] = [
+    "Store": ["previous", "staleReads"], "Cursor": ["rest", "current"],
+    "WatchedStore": ["changes", "compacted", "staleReads"], "StoreCache": ["phase", "incoming", "incomingRevision"],
   ]
 
   /// The default arguments of a store's requests, and the fields of long messages that are empty, zero or false in each

@@ -146,7 +146,8 @@ struct LassoCheck {
         let names = zip(idle, reasons).filter { $0.strength == strength && $1 == nil }.map(\.0.subject)
         if names.isEmpty { return nil }
         let rest = names.count > 5 ? " and \(names.count - 4) others" : ""
-        return "\(prefix)\(names.prefix(rest.isEmpty ? 5 : 4).joined(separator: ", "))\(rest): never enabled"
+        return
+          "\(prefix)\(names.prefix(rest.isEmpty ? 5 : 4).joined(separator: ", "))\(rest): never enabled in the loop"
       }
   }
 

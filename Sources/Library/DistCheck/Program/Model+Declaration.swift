@@ -23,9 +23,12 @@ extension Model {
       + (faultBudget == .unlimited ? [] : [".faults(\(budget))"]) + (mayStop ? [".mayStopAnywhere()"] : [])
   }
 
-  func traits(specification: String) -> ModelTraits {
+  /// Without its sizes. Another specification may list the model.
+  var specificationName: String { "\(type)".prefix { $0 != "<" }.split(separator: ".").last.map(String.init) ?? "" }
+
+  var traits: ModelTraits {
     ModelTraits(
-      specification: specification,
+      specification: specificationName,
       defaults: .object(defaultConstants.map { JSON.Member(key: $0.name, value: JSON($0.value)) }),
       checkedCount: checked.count, hasOtherFairness: !fairness.isEmpty, mayStop: mayStop)
   }

@@ -85,7 +85,7 @@ struct Program {
     guard let logEntry else { return try find(subject) }
     let model = try evaluate("the specification that \(logEntry.name) names fails", logEntry.model).get()
     // With the names of its sizes, the specification is the same as the one that a check of it knows.
-    let name = "\(model.type)".prefix { $0 != "<" }.split(separator: ".").last.map(String.init) ?? ""
+    let name = model.specificationName
     let sizeNames = entries.first { $0.name == name }?.sizeNames ?? []
     let entry = SpecificationProgram.Entry(name: name, sizeNames: sizeNames, models: { [] }, type: model.type)
     return try Target(model, of: entry, subject, in: self)
@@ -107,7 +107,7 @@ struct Program {
         constants: .object(constants.map { JSON.Member(key: $0.name, value: JSON($0.value)) }),
         expectation: model.expectation.outcome.description, isSymmetric: model.isSymmetric,
         isNightly: model.isNightly, failure: failure)
-      if failure == nil { ignoringTraps { description.traits = model.traits(specification: entry.name) } }
+      if failure == nil { ignoringTraps { description.traits = model.traits } }
       description.isScenario = model.script != nil
       description.isOnlyProved = model.isOnlyProved
       description.isResizable = entry.owns(model)

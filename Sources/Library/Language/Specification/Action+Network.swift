@@ -173,6 +173,7 @@ extension ActionTable {
       identity: .bytes(parameters: 1, limit: max(8, MemoryLayout<Message>.size)) { source, k, _, bytes in
         network.of(source).pointee.writeMessage(of: k, messages, to: bytes)
       }, parameterTypes: [Message.self])
+    networkOffset = network.offset
   }
 
   /// An optional action with an instance for each message of a network.

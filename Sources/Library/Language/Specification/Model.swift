@@ -188,8 +188,13 @@ public struct Model {
     if !hasStrengthenings { system = system.withoutStrengthenings() }
     let names = system.properties.map(\.name) + system.quantities.map(\.question.name)
     for name in checked where !names.contains(name) { throw .noSuchProperty(name) }
+    let claimed = system.quantities.map(\.question).filter { !$0.claims.isEmpty }.map(\.name)
     try addClaims(to: &system)
-    if !checked.isEmpty { system.properties.removeAll { !checked.contains($0.name) && !$0.isStrengthening } }
+    if !checked.isEmpty {
+      let declared = system.properties.filter { !$0.isStrengthening }.map(\.name) + claimed
+      system.unselected = declared.filter { !(checked + claims.map(\.quantity)).contains($0) }
+      system.properties.removeAll { !checked.contains($0.name) && !$0.isStrengthening }
+    }
     if mayStop { system.mayStop = { _ in true } }
     for kind in faultBudget.limits.keys.sorted(by: { $0.name < $1.name }) where !system.faultKinds.contains(kind) {
       throw .noSuchFault(kind.name, others: system.faultKinds.map(\.name))

@@ -83,7 +83,8 @@ extension ID: CustomStringConvertible {
 }
 
 /// A kind of identities that says how traces call them. Other identities are called after the capital letters in the
-/// name of their kind. If the kind is called `Kind`, or by a single letter, they are bare numbers.
+/// name of their kind. If the kind is called `Kind`, or by a single letter, they are bare numbers, unless the
+/// specification has two such kinds.
 /// ```swift
 /// enum Requests: NamedKind { static var name: String { "request " } }
 /// typealias Request = ID<Requests, 2>  // request 0, request 1

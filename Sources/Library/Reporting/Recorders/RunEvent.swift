@@ -31,9 +31,9 @@ public enum RunEvent {
   case ended(passed: Int, failed: Int, leftOut: Int = 0)
 
   /// Whether it reports a model that has neither passed nor failed.
-  var isOpen: Bool {
+  package var isOpen: Bool {
     switch self {
-    case .checked(let report, _): Status(of: report) == .inconclusive
+    case .checked(let report, _): report.isOpen
     case .simulated(let report, _): Status(of: report) == .inconclusive
     case .notChecked(let model): model.exitCode == Status.inconclusive.rawValue
     default: false

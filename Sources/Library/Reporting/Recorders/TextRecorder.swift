@@ -26,7 +26,8 @@ public final class TextRecorder: Recorder {
   /// The file whose name was printed last.
   private var file: String?
   private var sweep: Sweep?
-  private var openCount: Int = 0
+  /// The models that have neither passed nor failed.
+  package var openCount: Int = 0
 
   private struct Sweep {
     var model: String

@@ -73,7 +73,7 @@ extension FileCheck {
 
   /// Records the report of a search, with the commands that replay or resume it.
   func show(_ report: Report, _ values: ConstantValues, isChosen: Bool, model: ModelRunner.Model? = nil) {
-    tally.count(Status(of: report), passes: report.expectation.isMet)
+    if report.isOpen { tally.note(Status(of: report)) } else { tally.count(Status(of: report)) }
     var context = RunEvent.Context(values: values, isChosen: isChosen)
     context.traits = model?.traits
     if let name = model?.traits?.specification, runner.file.mayAlwaysStop(name) { context.traits?.mayStop = true }

@@ -68,7 +68,7 @@ struct FileSimulation {
 
   private func show(_ report: SimulationReport, _ values: ConstantValues) {
     let status = Status(of: report)
-    tally.count(status, passes: status == .success)
+    tally.count(status)
     var context = RunEvent.Context(
       values: values, isChosen: !options.models.names.isEmpty || !options.constants.settings.isEmpty)
     context.replayCommand = report.counterexample.map {

@@ -35,7 +35,7 @@ struct FileVerification {
       report.goals = sum?.goals ?? []
     }
     let status = Self.status(of: report)
-    tally.count(status, passes: status == .success)
+    tally.count(status)
     tally.record(.verified(report, replayCommand: replayCommand(report)))
     guard let html = options.html else { return }
     do { try Data(TimelinePage.text(of: report).utf8).write(to: URL(filePath: html)) } catch {

@@ -48,6 +48,9 @@ function tablesOf({ paths, order }, values, longest) {
   return [...tables.values()];
 }
 
+// A long path breaks between its parts, so that the values stay in view.
+const breakable = path => path.split(/(?=[.[])/).flatMap(part => [make("wbr"), part]).slice(1);
+
 function drawTable({ columns, corner, rows }, values, remarks) {
   const cell = value => {
     const cell = make("td", { textContent: values[value] });
@@ -59,5 +62,5 @@ function drawTable({ columns, corner, rows }, values, remarks) {
     ...columns.map(name => make("th", { scope: "col", textContent: name }))))] : [];
   return make("table", { className: columns ? "grid" : "" }, ...head, make("tbody", {}, ...rows.map(row =>
     make("tr", { className: !columns && remarks.has(row.values[0]) ? "new" : "" },
-      make("th", { scope: "row", textContent: row.label }), ...row.values.map(cell)))));
+      make("th", { scope: "row" }, ...breakable(row.label)), ...row.values.map(cell)))));
 }

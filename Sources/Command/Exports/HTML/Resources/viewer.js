@@ -30,39 +30,52 @@ function widthOf(text, fontSize) {
   return Math.ceil(ruler.measureText(text).width);
 }
 
-// Places the labels of arrows so that none covers another, or a dot. A box is given by its centre and its size.
+// Whether an arrow passes through a box, which is given by its centre and its size.
+function crosses({ from, to }, { x, y, width, height }) {
+  let [first, last] = [0, 1];
+  for (const [axis, centre, size] of [[0, x, width], [1, y, height]]) {
+    const ends = [-1, 1].map(side => (centre + side * size / 2 - from[axis]) / (to[axis] - from[axis]));
+    [first, last] = [Math.max(first, Math.min(...ends)), Math.min(last, Math.max(...ends))];
+  }
+  return first < last;
+}
+
+// Places the labels of arrows so that none covers another, or a dot.
 class Labels {
   constructor(group, area) { Object.assign(this, { group, area, obstacles: [] }); }
 
-  // The arrows of the selected step come first. Another arrow gets its label only if there is room on it.
+  // The arrows of the selected step come first. Another arrow gets its label only where no third one passes.
   show(selected, others) {
     this.group.replaceChildren();
     this.taken = [...this.obstacles];
-    for (const arrow of selected) this.place(arrow, "now", [0, 1, -1, 2, -2, 3, -3]);
-    if (others.length > 60) return;
-    for (const arrow of others) {
-      if (widthOf(arrow.text, 11) <= Math.abs(arrow.to[0] - arrow.from[0]) + 60) this.place(arrow, "", [0]);
+    const rivals = arrow => [...selected, ...others].filter(other => other !== arrow);
+    for (const arrow of selected) {
+      if (!this.place(arrow, "now", [0], rivals(arrow))) this.place(arrow, "now", [0, 1, -1, 2, -2, 3, -3], []);
     }
+    if (others.length > 60) return;
+    for (const arrow of others) this.place(arrow, "", [0], rivals(arrow));
   }
 
-  place({ from, to, text }, kind, shifts) {
+  place({ from, to, text }, kind, shifts, rivals) {
     const { left, right, bottom } = this.area, lines = [];
     for (const word of short(text, 400).split(" ")) {
       const fits = lines.length > 0 && widthOf(`${lines.at(-1)} ${word}`, 11) < right - left - 4;
       lines.push(fits ? `${lines.pop()} ${word}` : word);
     }
     const width = Math.max(...lines.map(line => widthOf(line, 11))) + 4, height = 14 * lines.length + 2;
-    const boxes = shifts.flatMap(shift => [0.5, 0.65, 0.35, 0.8, 0.2].map(part => ({ width, height,
+    const boxes = shifts.flatMap(shift => [0.5, 0.6, 0.4, 0.7, 0.3, 0.8, 0.2].map(part => ({ width, height,
       x: Math.max(left + width / 2, Math.min(right - width / 2, from[0] + (to[0] - from[0]) * part)),
       y: Math.max(height / 2, Math.min(bottom - height / 2, from[1] + (to[1] - from[1]) * part + shift * height)) })));
-    const box = boxes.find(({ x, y }) => this.taken.every(other =>
-      2 * Math.abs(x - other.x) >= width + other.width || 2 * Math.abs(y - other.y) >= height + other.height));
-    if (!box) return;
+    const isFree = ({ x, y }) => this.taken.every(other =>
+      2 * Math.abs(x - other.x) >= width + other.width || 2 * Math.abs(y - other.y) >= height + other.height);
+    const box = boxes.find(box => isFree(box) && !rivals.some(rival => crosses(rival, { ...box, height: height - 6 })));
+    if (!box) return false;
     this.taken.push(box);
     // An arrow that showed between two words would look like a minus sign.
     draw(this.group, "rect", { x: box.x - width / 2, y: box.y - height / 2 + 2, width, height: height - 4, rx: 3 });
     const label = draw(this.group, "text", { class: `label ${kind}`, "text-anchor": "middle" });
     lines.forEach((line, k) => draw(label, "tspan", { x: box.x, y: box.y - height / 2 + 14 * k + 12 }, line));
+    return true;
   }
 }
 
@@ -110,7 +123,8 @@ class Viewer {
     lanes.append(...processes.map(name =>
       make("span", {}, ...name.split(/(?=[A-Z])/).flatMap(word => [word, make("wbr")]))));
     this.rows = steps.map((step, index) => {
-      const title = make("span", {}, make("small", { textContent: step.n }), short(step.title, 2000));
+      const title = make("span", {}, make("small", { textContent: step.n }), short(step.title, 2000),
+        step.fault ? ` (fault: ${step.fault})` : "");
       title.style.width = titles + "px";
       const owner = step.owner === undefined ? "" : `, ${processes[step.owner]}`;
       const kind = "row" + (step.fault ? " fault" : "") + (step.fails ? " fails" : "");
@@ -174,8 +188,7 @@ class Viewer {
     this.label.textContent = `${steps[step].n} of ${steps.at(-1).n}`;
     const isNow = arrow => arrow.sent === step || arrow.received === step;
     for (const arrow of this.arrows) arrow.line.classList.toggle("now", isNow(arrow));
-    const ended = this.arrows.filter(arrow => arrow.received !== null);
-    this.labels.show(ended.filter(isNow), ended.filter(arrow => !isNow(arrow)));
+    this.labels.show(this.arrows.filter(isNow), this.arrows.filter(arrow => !isNow(arrow)));
     const values = [], remarks = new Map();
     for (let k = 0; k <= step; k++) for (const [path, text] of steps[k].changes) values[path] = text;
     if (step > 0) for (const [path, , remark] of steps[step].changes) remarks.set(path, remark);
