@@ -152,7 +152,9 @@ extension Report {
   /// The fairness assumptions that would exclude the counterexample.
   public func exclusions(_ style: Style) -> [String] {
     guard fault == nil, let property = violatedProperty, let temporal = property.temporal else { return [] }
-    if temporal.excludedBy.isEmpty { return [style.dim("not excluded by fairness of any single action")] }
+    if temporal.excludedBy.isEmpty {
+      return [style.dim("more fairness for a single action would not exclude this behaviour")]
+    }
     if temporal.excludedBy.count == 1 { return ["this behaviour is excluded by \(temporal.excludedBy[0])"] }
     return ["this behaviour is excluded by any of"] + temporal.excludedBy.map { "  \($0)" }
   }

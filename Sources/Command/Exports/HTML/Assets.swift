@@ -12,7 +12,7 @@ extension HTMLPage {
 
   /// The hash of `script`, which the content security policy allows to run. When a script changes, `HTMLTests` fails and
   /// prints the new hash.
-  static let scriptHash = "sha256-KkFDCiu4h+yBK/vFgdPPWeHjHaNNg5UK37s7z36catQ="
+  static let scriptHash = "sha256-1h8k9f+v24RsYfPpwYyuQRteOflpP2vknSRCWObRgaM="
 }
 
 /// The files that `distcheck explore` serves, beside `HTMLPage.viewer`.

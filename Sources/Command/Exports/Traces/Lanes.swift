@@ -113,7 +113,7 @@ private struct Lanes {
     let name = columns.isEmpty ? owner.map { "\(diagram.processes[$0]): " } ?? "" : ""
     let remark =
       number == 1
-      ? trace.omittedFieldCount.map { "without \(counted($0, "unused field"))" } : step.fault.map { "fault: \($0)" }
+      ? trace.omittedFieldCount.map { "\(counted($0, "field")) omitted" } : step.fault.map { "fault: \($0)" }
     let title = trace.brief(name + step.title + (remark.map { " (\($0))" } ?? ""))
     let notes = notes.map { $0.visible() }
     let column = columns.isEmpty ? margin - 2 : columns[owner ?? 0]

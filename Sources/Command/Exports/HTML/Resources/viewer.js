@@ -49,11 +49,13 @@ class Labels {
     this.group.replaceChildren();
     this.taken = [...this.obstacles];
     const rivals = arrow => [...selected, ...others].filter(other => other !== arrow);
+    // A label would hide an arrow that ends early, since that is nearly level.
+    const shifts = arrow => arrow.received === null ? [-0.7, 0.7] : [0];
     for (const arrow of selected) {
-      if (!this.place(arrow, "now", [0], rivals(arrow))) this.place(arrow, "now", [0, 1, -1, 2, -2, 3, -3], []);
+      if (!this.place(arrow, "now", shifts(arrow), rivals(arrow))) this.place(arrow, "now", [0, 1, -1, 2, -2, 3, -3], []);
     }
     if (others.length > 60) return;
-    for (const arrow of others) this.place(arrow, "", [0], rivals(arrow));
+    for (const arrow of others) this.place(arrow, "", shifts(arrow), rivals(arrow));
   }
 
   place({ from, to, text }, kind, shifts, rivals) {
