@@ -4,14 +4,13 @@ extension FileResults {
   /// For each specification, a sentence with the constants of its models that hold, and whether it only counts some of them.
   var bounds: [(text: String, isAbridged: Bool)] {
     let claims = properties.filter(\.isAssertion).map { Set($0.models(.holds)) }
-    let searches = Set(properties.filter { !$0.isGoal }.flatMap { $0.models(.holds) }).sorted()
+    let searches = Set(holding + claims.joined()).sorted()
     return searches.groups { models[$0].specification }.compactMap { specification, all in
       let own = claims.filter { !$0.isDisjoint(with: all) }
-      let holding = all.filter { models[$0].mark == .holds }
       // If no model holds, some properties may still hold in those that violate others.
-      let partial = all.filter { model in own.isEmpty || own.contains { $0.contains(model) } }
+      let checked = all.contains(where: holding.contains) ? all.filter(holding.contains) : all
       let owner = hasSeveralSpecifications ? specification.map { $0 + " " } ?? "" : ""
-      return bounds(of: holding.isEmpty ? partial : holding, own).map { ("Checked \(owner)for \($0).", $1) }
+      return bounds(of: checked, own).map { ("Checked \(owner)for \($0).", $1) }
     }
   }
 

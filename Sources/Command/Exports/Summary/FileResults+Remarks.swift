@@ -2,7 +2,8 @@ import DistCheckKernel
 import DistCheckReporting
 
 extension Report {
-  /// The bounds on which a "holds" of this search rests, beside its sizes and its budget for faults. Each follows the word "properties".
+  /// The bounds on which a "holds" of this search rests, beside its sizes and its budget for faults.
+  /// Each follows the word "properties".
   var limits: [String] {
     guard scenario == nil else { return [] }
     var limits = statesOutsideConstraint > 0 ? [Self.constraintLimit] : []
@@ -76,7 +77,8 @@ extension FileResults {
 
   var ignoredDeadlocks: [String] { sentence("Deadlocks were not looked for", holding.filter { models[$0].mayStop }) }
 
-  private var holding: [Int] {
+  /// The searches in which everything holds.
+  var holding: [Int] {
     models.indices.filter { models[$0].report?.scenario == nil && models[$0].mark == .holds }
   }
 
