@@ -80,12 +80,14 @@ import Testing
   }
 
   private func summary(_ options: String = "") async throws -> String {
-    try await Self.workspace.get().shell("\"$distcheck\" claims.swift \(options)", environment: ["COLUMNS": "400"]).output
+    try await Self.workspace.get().shell("\"$distcheck\" claims.swift \(options)", environment: ["COLUMNS": "400"])
+      .output
   }
 
   @Test func aCauseNeedsAModelThatHoldsAndDiffersInNothingElse() async throws {
     let output = try await summary()
-    #expect(output.contains(/quorums meet +2 models +"both one"\n/) && output.contains(/durable +2 models +"no sync"\n/))
+    #expect(
+      output.contains(/quorums meet +2 models +"both one"\n/) && output.contains(/durable +2 models +"no sync"\n/))
     #expect(output.contains(/climbs, if fair +1 model +"lazy"; "unfair"\n/))
     #expect(output.contains(/rule 1 +3 models +skips=true\n  ✓ rule 2 +3 models\n/))
   }
