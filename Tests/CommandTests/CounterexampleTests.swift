@@ -87,6 +87,7 @@ import Testing
         Action("Second") { s in s.second.send(.ping) }.by("bob")
         Action("Pass", receiving: \\.second) { s, m in true } then: { s, m in s.second.send(m) }.by("carol")
         Action("Take", receiving: \\.second) { s, m in true } then: { s, m in }.by("dave")
+        Action("Drain", fault: .delay) { s in s.second.removeAll { _ in true } }.by("dave")
         Action("Resend", for: Left.self) { s, n in s.wire.send(.ping, from: n, to: 1) }
         Action("Deliver", receiving: \\.wire) { s, m in true } then: { s, m in }
         Action("Crash", for: Left.self, fault: .crash) { s, n in s.wire.removeAll { $0.to == n } }
@@ -96,6 +97,7 @@ import Testing
       }
       static var models: Models {
         Scenario("passed on", Post()) { for step in ["First", "Second", "Take", "Second", "Pass", "Take"] { step } }
+        Scenario("drained", Post()) { for step in ["Second", "Second", "Drain"] { step } }
         Scenario("wiped", Post()) { for step in ["Resend(0)", "Deliver", "Crash(a1)", "Leave(a0)", "Flip(0)", "Advance"] { step } }
       }
     }
@@ -150,6 +152,8 @@ import Testing
     let diagram = try await run("reads.swift --model 'passed on' --trace-format mermaid")
     #expect(diagram.contains("p1 as bob\n  participant p2 as dave\n  participant p3 as carol\n"))
     #expect(diagram.matches(of: /p\d->>p\d: .*/).map(\.0) == ["p1->>p2: ping", "p1->>p3: ping", "p3->>p2: ping"])
+    let drained = try await run("reads.swift --model drained --trace-format mermaid")
+    #expect(drained.contains("p0->>p1: ping, sent at 2\n  p0->>p1: ping\n  Note over p1: 4. Drain"))
   }
 
   /// The first delivery is that of the initial message, and the crash destroys the second one.

@@ -14,7 +14,7 @@ package struct InteractionFinder {
     var connection: [Int]?
     /// The offset of its network in the state, if that is known.
     var network: Int?
-    /// How many copies that network had before the step.
+    /// How many copies that network has until this one is removed.
     var copies: Int = 0
     /// How many messages that look the same were sent earlier on its connection, and are passed over.
     var olderCopies: Int = 0
@@ -118,13 +118,13 @@ package struct InteractionFinder {
       let removed = others.remove(at: index)
       own?.network = removed.network
       own?.copies = removed.copies
-    } else if let own, step.takesMessage, step.state != nil, action.messageOffset == nil {
-      // The network looks unchanged, because the step has passed the message on.
+    } else if let own, own.message.sender == nil, step.takesMessage, step.state != nil, action.messageOffset == nil {
+      // The network looks unchanged, because the step has passed the message on. A packet keeps its sender.
       exchange.sent.append(own)
     } else {
       own?.stays = true
     }
-    let destroys = action.messageOffset != nil || ![nil, .loss, .overflow, .duplication].contains(step.fault)
+    let destroys = action.messageOffset != nil || step.fault == .crash
     exchange.received = [own].compactMap { $0 } + (destroys ? [] : others)
     exchange.dropped = destroys ? others : []
     exchange.addConnections(of: step)
@@ -183,10 +183,10 @@ package struct InteractionFinder {
     case (.list(let list), _, _) where list.links != nil:
       let (old, new) = (part.before.elements, part.after.elements)
       func letters(_ values: [Value]) -> [Letter] {
-        values.map { value in
+        values.enumerated().map { index, value in
           var letter = letter(value, list.element)
           letter.network = part.offset
-          letter.copies = old.count { $0 == value }
+          letter.copies = old.count { $0 == value } - values[..<index].count { $0 == value }
           return letter
         }
       }
