@@ -65,7 +65,8 @@ struct SimpleAllocator<let clients: Int, let resources: Int>: Specification {
       Resource.all.allSatisfy { r in view(s).alloc.count { $0.contains(r) } <= 1 }
     }
     Step("a client gets what it has asked for, and keeps what it has") { s, t in
-      let (before, after) = (view(s), view(t))
+      let before = view(s)
+      let after = view(t)
       return Client.all.allSatisfy { c in
         let given = before.unsat[c].subtracting(after.unsat[c])
         return given.isEmpty

@@ -105,7 +105,7 @@ import Testing
     struct Debt: Specification {
       struct State: Variables { var phase: Bounded<0, 3> = 0, balance = 0, owed = 100, isUrgent = true }
       var actions: Actions<State> {
-        Action("Pay", fairness: .weak) { s in s.phase < 2 } then: { s in (s.phase, s.balance) = (Bounded(s.phase + 1), 90) }
+        Action("Pay", fairness: .weak) { s in s.phase < 2 } then: { s in s.phase += 1; s.balance = 90 }
       }
       var properties: Properties<State> {
         Always("paid") { s in s.phase == 0 || s.balance == s.owed }
