@@ -37,6 +37,7 @@ struct HotStuff<let correct: Int>: Specification {
   var down = 0
 
   /// The correct replicas.
+  enum Replicas {}
   typealias Replica = ID<Replicas, correct>
   typealias Node = ID<Nodes, 2>
   /// Views begin with 1. View 0 stands for the prepareQC of the root, which all nodes extend.

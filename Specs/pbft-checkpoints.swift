@@ -31,6 +31,7 @@ struct PBFTCheckpoints<let correct: Int>: Specification {
   var f: Int { 1 }
   var faulty: Int { 3 * f + 1 - correct }
   /// The correct replicas.
+  enum Replicas {}
   typealias Replica = ID<Replicas, correct>
   typealias Number = Bounded<1, 6>
   /// The first primary proposes a for each free number, and the second proposes b. No client has sent `forged`.

@@ -36,6 +36,7 @@ struct PBFTMessages: Specification {
   var isAnotherDown = false
 
   var f: Int { 1 }
+  enum Replicas {}
   typealias Replica = ID<Replicas, 4>
   typealias View = Bounded<0, 2>
   typealias Number = Bounded<1, 2>

@@ -12,6 +12,7 @@ import DistCheck
 /// Assumed: at most f replicas are faulty. They have sent all that they can sign. Any message can be lost or late.
 struct PBFTProof<let replicas: Int, let f: Int, let requests: Int>: Specification {
   enum Requests: NamedKind { static var name: String { "m" } }
+  enum Replicas {}
   typealias Replica = ID<Replicas, replicas>
   typealias Request = ID<Requests, requests>
 
