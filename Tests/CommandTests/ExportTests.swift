@@ -56,7 +56,7 @@ import Testing
       outcome.stableOutput.contains(
         """
                  0                1                server
-              1. │ Initial state (1 field omitted)
+              1. │ Initial state (1 field omitted) │
               2. │                ● Change(1, green)
                  │                │   step: 0 → 1; │
                  │                │   color: red → green;

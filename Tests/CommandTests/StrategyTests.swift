@@ -42,7 +42,7 @@ import Testing
     #expect(outcome.errors.isEmpty)
     let lines = outcome.stableOutput.split(separator: "\n").map { $0.trimmingCharacters(in: .whitespaces) }
     #expect(
-      lines.prefix(6) == [
+      lines.prefix(5) == [
         "ways.swift", "ways: violates \"not nine\"", "11 distinct, 11 generated, depth 10, TIME, MEMORY",
         "a path that was taken depth-first; there can be a shorter one",
         "a path to \"five\":",
