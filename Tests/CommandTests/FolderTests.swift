@@ -50,7 +50,7 @@ import Testing
     #expect(
       outcome.errors.hasSuffix(
         "distcheck: bad.swift: does not compile\ndistcheck: missing.swift: no such file or folder\n"))
-    #expect(outcome.output.contains(/✓ good.swift +\d propert/))
+    #expect(outcome.output.contains(/✓ good.swift +no deadlock, 1 model/))
     #expect(outcome.output.hasSuffix("models: 1 passed, 2 failed\n"))
   }
 
