@@ -137,7 +137,7 @@ import Testing
             never enabled: Grant (guard at lock.swift:21)
             never enabled: Release (guard at lock.swift:26)
             within the state constraint, which cut off 2 transitions
-        models: 4 passed, 0 failed
+        models: 2 passed, 0 failed, 2 open
 
         """)
     let report = try #require(try await Library.run(.lock, "--safety", "--model", "fair", "--json").report)
