@@ -74,6 +74,12 @@ import Testing
     #expect(try text([["log", "[abc]", "abc"]], columns: 4) == ["log: [abc]"])
   }
 
+  @Test func aLongPathBreaksBetweenItsParts() {
+    let path = ["controller.seen.entries[s0].value:"]
+    #expect(path.flowed(to: 20, separator: "") == ["controller.seen", ".entries[s0].value:"])
+    #expect(["unbreakable"].flowed(to: 6, separator: "") == ["unbrea", "kable"])
+  }
+
   @Test func changes() throws {
     let trace = Fixture.trace
     #expect(trace.text(.plain, columns: 40).contains("     network: + 0→1 vote, + 0→1 no"))

@@ -75,17 +75,17 @@ extension [String] {
 }
 
 extension String {
+  /// A path or a call breaks between its parts, if it has any.
   fileprivate func broken(at columns: Int) -> [String] {
-    var lines: [String] = [""]
-    var used = 0
+    var lines: [String] = []
+    var line = ""
     for character in self {
-      if used > 0 && used + character.width > columns {
-        lines.append("")
-        used = 0
-      }
-      lines[lines.count - 1].append(character)
-      used += character.width
+      line.append(character)
+      guard line.width > columns && line.count > 1 else { continue }
+      let start = line.dropFirst(4).lastIndex(where: ".[(".contains) ?? line.index(before: line.endIndex)
+      lines.append(String(line[..<start]))
+      line = String(line[start...])
     }
-    return lines
+    return lines + [line]
   }
 }
