@@ -11,13 +11,15 @@ package struct UniquePrefixes {
       guard let short = kind.prefix, kinds.contains(where: { $0.prefix == short && $0.type != kind.type }) else {
         continue
       }
-      var long = Self.singular(kind.name.prefix(1).lowercased() + kind.name.dropFirst())
+      var long = Self.longPrefix(of: kind)
       while long.last?.isNumber == true || !taken.insert(long).inserted { long += "_" }
       prefixes[kind.type] = (short, long)
     }
   }
 
-  private static func singular(_ noun: String) -> String {
+  /// The name of the kind in the singular.
+  package static func longPrefix(of kind: Layout.IdentityKind) -> String {
+    let noun = kind.name.prefix(1).lowercased() + kind.name.dropFirst()
     if ["sses", "xes", "tches", "nches"].contains(where: noun.hasSuffix) { return String(noun.dropLast(2)) }
     if ["ries", "xies", "ties", "lies"].contains(where: noun.hasSuffix) { return noun.dropLast(3) + "y" }
     return noun.count > 1 && noun.hasSuffix("s") && !noun.hasSuffix("ss") ? String(noun.dropLast()) : noun

@@ -29,7 +29,12 @@ package struct Constant {
       }
       (specification + offset).storeInteger(value, size: layout.size)
     case .ordinal(let values):
-      guard let ordinal = values.firstIndex(where: { $0.description == text || $0.goesBy(text) }) else {
+      // An identity can be written without its kind, or as a trace shows it beside a kind that looks alike.
+      let prefixes: [String] = layout.identity.map { ["", UniquePrefixes.longPrefix(of: $0)] } ?? []
+      let ordinal = values.indices.first { index in
+        values[index].description == text || prefixes.contains { "\($0)\(index)" == text }
+      }
+      guard let ordinal else {
         throw ConstantError(name, "\"\(text)\" is not one of \(Self.list(values))")
       }
       (specification + offset).storeInteger(ordinal, size: layout.size)
@@ -45,13 +50,6 @@ package struct Constant {
   private static func list(_ values: [Value]) -> String {
     values.count > 12
       ? "\(values.first!) to \(values.last!)" : values.map(\.description).joined(separator: ", ")
-  }
-}
-
-extension Value {
-  /// Whether it is the identity with this number, which can be written without its kind.
-  fileprivate func goesBy(_ number: String) -> Bool {
-    if case .identity(_, let index) = self { "\(index)" == number } else { false }
   }
 }
 
