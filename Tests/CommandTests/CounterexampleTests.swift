@@ -10,6 +10,7 @@ import Testing
     struct Reads: Specification {
       var isStrict = false
       var spare = 3
+      var home: Replica = 0
       typealias Reader = ID<Readers, 1>
       typealias Replica = ID<Replicas, 2>
       struct Locals: Variables { var answers = 0, most = 1 }
@@ -90,6 +91,7 @@ import Testing
         Action("Drain", fault: .delay) { s in s.second.removeAll { _ in true } }.by("dave")
         Action("Resend", for: Left.self) { s, n in s.wire.send(.ping, from: n, to: 1) }
         Action("Deliver", receiving: \\.wire) { s, m in true } then: { s, m in }
+        Action("Defer", receiving: \\.wire) { s, m in true } then: { s, m in s.wire.send(m) }
         Action("Crash", for: Left.self, fault: .crash) { s, n in s.wire.removeAll { $0.to == n } }
         Action("Leave", for: Left.self) { s, n in s.members.remove(n) }
         Action("Flip", for: Right.self) { s, n in s.right[n] = true }.by { (n: Right) -> Right? in n }
@@ -98,6 +100,7 @@ import Testing
       static var models: Models {
         Scenario("passed on", Post()) { for step in ["First", "Second", "Take", "Second", "Pass", "Take"] { step } }
         Scenario("drained", Post()) { for step in ["Second", "Second", "Drain"] { step } }
+        Scenario("put back", Post()) { for step in ["Deliver", "Resend(0)", "Defer", "Deliver"] { step } }
         Scenario("wiped", Post()) { for step in ["Resend(0)", "Deliver", "Crash(a1)", "Leave(a0)", "Flip(0)", "Advance"] { step } }
       }
     }
@@ -142,6 +145,21 @@ import Testing
     #expect(try await run("reads.swift --model strict --full").contains("unread: 7"))
   }
 
+  @Test func anAssertionIsCalledOneWhereAThreadStandsAtIt() async throws {
+    let steps = try await run("reads.swift --model strict")
+    #expect(steps.contains(#"client[reader0].at: assertion "few answers" → read 2"#))
+    #expect(steps.contains(#"client[reader0].at: read 2: waiting → assertion "few answers 2""#))
+    #expect(try await run("reads.swift --model strict --full").contains(#".at: assertion "few answers 2""#))
+    #expect(try await !run("reads.swift --model strict --json").contains("assertion \\"))
+  }
+
+  @Test func aConstantTakesTheNameThatTracesShow() async throws {
+    for name in ["1", "r1", "replica1"] {
+      #expect(try await run("reads.swift --model strict -D home=\(name)").contains("isStrict=true home=1"))
+    }
+    #expect(try await run("reads.swift --model strict -D home=reader1").contains("is not one of r0, r1"))
+  }
+
   @Test(arguments: [("paid", "owed: 100", "isUrgent"), ("closed", "isUrgent: true", "owed")])
   func aFieldIsShownWhereverThePropertyReadsIt(model: String, read: String, unread: String) async throws {
     let output = try await run("reads.swift --model \(model)")
@@ -154,6 +172,12 @@ import Testing
     #expect(diagram.matches(of: /p\d->>p\d: .*/).map(\.0) == ["p1->>p2: ping", "p1->>p3: ping", "p3->>p2: ping"])
     let drained = try await run("reads.swift --model drained --trace-format mermaid")
     #expect(drained.contains("p0->>p1: ping, sent at 2\n  p0->>p1: ping\n  Note over p1: 4. Drain"))
+  }
+
+  @Test func aPacketThatIsPutBackKeepsItsArrow() async throws {
+    let diagram = try await run("reads.swift --model 'put back' --trace-format mermaid")
+    #expect(diagram.contains("p0->>p1: ping\n  Note over p1: 4. Defer"))
+    #expect(diagram.contains("p0->>p1: ping, sent at 3\n  Note over p1: 5. Deliver"))
   }
 
   /// The first delivery is that of the initial message, and the crash destroys the second one.

@@ -120,7 +120,7 @@ private struct SARIFWriter {
     let omitted = max(0, trace.steps.count - limits.steps)
     let gap = limits.steps / 2..<limits.steps / 2 + omitted
     let steps = trace.steps.indices.filter { !gap.contains($0) }.map { index -> JSON in
-      let step = trace.steps[index]
+      let step = trace.presentation.namingAssertions(in: trace.steps[index])
       let line = model.actions.first { $0.name == step.action }?.line
       let isLoop = index == trace.loop && index < trace.steps.count - 1
       let parts =

@@ -185,6 +185,7 @@ extension TracePresentation: JSONRecord {
   package static let keys: [JSONKey<Self>] = [
     .key("irrelevant", \.irrelevant), .key("bookkeeping", \.bookkeeping), .key("networks", \.networks),
     .key("roles", \.roles), .key("origins", \.origins), .key("defaults", \.defaults),
+    .key("assertions", \.assertions),
   ]
 }
 

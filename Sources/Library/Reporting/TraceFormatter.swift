@@ -38,7 +38,8 @@ private struct TraceFormatter {
       "\(padding)\(style.dim("\(index + 1).")) \(style.bold(step.title))\(note.map { style.dim(" (\($0))") } ?? "")"
     ]
     lines += step.notes.map { indent + style.dim($0) }
-    lines += effects(of: step, isWhole: isFull || index == 0, width: columns - indent.count).map { indent + $0 }
+    let shown = trace.presentation.namingAssertions(in: step)
+    lines += effects(of: shown, isWhole: isFull || index == 0, width: columns - indent.count).map { indent + $0 }
     for fairness in step.fairness { lines.append(indent + style.green("✓ ") + style.dim(fairness)) }
     guard index == trace.loop else { return lines }
     return lines + [style.bold(index == trace.length - 1 ? "stops here for ever" : "then, again and again:")]
@@ -124,6 +125,22 @@ extension Report.Trace {
   func replayLine(_ command: String) -> String {
     // The most bytes that Linux passes to a program in one argument.
     "replay: \(token.utf8.count <= 131_071 ? command : "the token is too long for a command line; --json has it")"
+  }
+}
+
+extension TracePresentation {
+  /// The step with `assertion "a secret stays"` as the place of a thread. The bare name would read as a fact.
+  package func namingAssertions(in step: Report.Step) -> Report.Step {
+    func named(_ text: String, at path: String) -> String {
+      assertions.contains(text) && bookkeeping.covers(path) ? "assertion \"\(text)\"" : text
+    }
+    var shown = step
+    for (index, change) in step.changes.enumerated() {
+      shown.changes[index].before = change.before.map { named($0, at: change.path) }
+      shown.changes[index].after = change.after.map { named($0, at: change.path) }
+    }
+    for (index, line) in step.lines.enumerated() { shown.lines[index].text = named(line.text, at: line.path) }
+    return shown
   }
 }
 

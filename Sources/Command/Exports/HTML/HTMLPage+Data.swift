@@ -20,7 +20,7 @@ extension HTMLPage {
     var parts = StateParts()
     let steps = shown.map { index -> JSON in
       let step = trace.steps[index]
-      let changes = step.state.isNull ? [] : parts.update(to: step)
+      let changes = step.state.isNull ? [] : parts.update(to: trace.presentation.namingAssertions(in: step))
       var members: [JSON.Member] = [
         .init(key: "n", value: .integer(index + 1)), .init(key: "title", value: .string(step.title.visible())),
         .init(key: "changes", value: .array(changes)),

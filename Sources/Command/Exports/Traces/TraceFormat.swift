@@ -31,9 +31,9 @@ struct TraceListing {
 
   /// One line for each change of a step. For the first step, the initial state.
   func changeLines(at index: Int) -> [String] {
-    index == 0
-      ? Report.Line.summary(of: trace.openingLines).map { "\($0.path): \($0.text)" }
-      : trace.steps[index].notes + trace.steps[index].changes.map { $0.text(.plain) }
+    if index == 0 { return Report.Line.summary(of: trace.openingLines).map { "\($0.path): \($0.text)" } }
+    let step = trace.presentation.namingAssertions(in: trace.steps[index])
+    return step.notes + step.changes.map { $0.text(.plain) }
   }
 
   /// States as a graph for Graphviz: a path, and back again where it is a lasso.

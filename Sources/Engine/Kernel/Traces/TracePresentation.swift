@@ -4,6 +4,8 @@ package struct TracePresentation: Equatable, Sendable {
   package var irrelevant: [String] = []
   /// The fields that the library keeps for itself, such as program counters.
   package var bookkeeping: [String] = []
+  /// The values of program counters that stand for an `Assert`.
+  package var assertions: [String] = []
   package var networks: [String] = []
   /// Pairs of a process and a role that it has.
   package var roles: [[String]] = []
@@ -17,7 +19,9 @@ package struct TracePresentation: Equatable, Sendable {
   /// Without the parts about messages.
   package init(_ trace: Trace) {
     irrelevant = trace.irrelevantFields
-    if let system = trace.system { visit(system.layout, "") }
+    guard let system = trace.system else { return }
+    assertions = system.assertionLines
+    visit(system.layout, "")
   }
 
   private mutating func visit(_ layout: Layout, _ path: String, isRole: Bool = false) {
