@@ -22,7 +22,7 @@ public struct Interaction: Equatable, Sendable {
   public var sent: [Message] = []
   /// Those that the step takes off a network, or reads there.
   public var received: [Message] = []
-  /// Messages that nobody will read, because the step has ended their call, or is a crash.
+  /// Messages that nobody will read, because the step has ended their call, withdraws them, or is a crash or a partition.
   package var dropped: [Message] = []
 
   public init() {}
@@ -131,6 +131,7 @@ private struct Conversation {
     origins[place.step].append(index.map { underWay[$0].sentAt.step } ?? (letter.copies > 0 ? 0 : nil))
     guard let index else { return found }
     var flight = letter.stays ? underWay[index] : underWay.remove(at: index)
+    if letter.isPutBack { underWay.append(underWay.remove(at: index)) }
     // The message of a service has its label only where it is sent.
     if let receiver { receivers[flight.letter.kind, default: []].insert(receiver) }
     (found.sender, found.text) = (message(flight).sender, message(flight).text)

@@ -11,6 +11,8 @@ package struct InteractionFinder {
     var canBeReceived = true
     /// Whether it is still there after the step that receives it.
     var stays = false
+    /// Whether the step has sent it again, so that it stands behind all other messages.
+    var isPutBack: Bool = false
     var connection: [Int]?
     /// The offset of its network in the state, if that is known.
     var network: Int?
@@ -114,22 +116,37 @@ package struct InteractionFinder {
     var own = step.receivedMessage.map { letter($0, nil) } ?? message(action, step.arguments)
     own?.network = action.networkOffset
     var others = exchange.received
+    // The network can look unchanged, because the step has sent the message again.
+    let isTaken = step.takesMessage && step.state != nil && action.messageOffset == nil
     if let index = others.firstIndex(where: { own?.isCopy(of: $0) ?? false }) {
       let removed = others.remove(at: index)
       own?.network = removed.network
       own?.copies = removed.copies
-    } else if let own, own.message.sender == nil, step.takesMessage, step.state != nil, action.messageOffset == nil {
-      // The network looks unchanged, because the step has passed the message on. A packet keeps its sender.
+    } else if let own, own.message.sender == nil, isTaken {
       exchange.sent.append(own)
     } else {
+      // A packet keeps its sender.
       own?.stays = true
+      own?.isPutBack = isTaken
     }
-    let destroys = action.messageOffset != nil || step.fault == .crash
-    exchange.received = [own].compactMap { $0 } + (destroys ? [] : others)
-    exchange.dropped = destroys ? others : []
-    exchange.addConnections(of: step)
     let named = step.actor ?? process(action, step.arguments)
     (exchange.process, exchange.isNamed) = (named ?? (owners.count == 1 ? owners[0] : nil), named != nil)
+    let involved = owners + step.arguments.flatMap { processes(in: $0) }
+    func isDropped(_ letter: Letter) -> Bool {
+      if step.fault == .crash || step.fault == .partition { return true }
+      // The step has ended the call that the message belongs to.
+      if action.messageOffset != nil && step.envelopesBefore.contains(where: { $0.value == letter.value }) {
+        return true
+      }
+      // Its sender withdraws it. A loss counts as a receipt by nobody.
+      guard let named, let receiver = letter.message.receiver, ![.loss, .overflow].contains(step.fault) else {
+        return false
+      }
+      return letter.message.sender == named && receiver != named && !involved.contains(receiver)
+    }
+    exchange.received = [own].compactMap { $0 } + others.filter { !isDropped($0) }
+    exchange.dropped = others.filter(isDropped)
+    exchange.addConnections(of: step)
     return exchange
   }
 
