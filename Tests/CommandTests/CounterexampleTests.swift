@@ -93,6 +93,9 @@ import Testing
         Action("Deliver", receiving: \\.wire) { s, m in true } then: { s, m in }
         Action("Defer", receiving: \\.wire) { s, m in true } then: { s, m in s.wire.send(m) }
         Action("Crash", for: Left.self, fault: .crash) { s, n in s.wire.removeAll { $0.to == n } }
+        Action("Cut", fault: .partition) { s in s.wire.removeAll { _ in true } }
+        Action("Cancel", for: Left.self) { s, n in s.wire.removeAll { $0.from == n } }
+        Action("Fetch", for: Left.self, Left.self) { s, a, b in s.wire.removeAll { $0.from == a && $0.to == b } }
         Action("Leave", for: Left.self) { s, n in s.members.remove(n) }
         Action("Flip", for: Right.self) { s, n in s.right[n] = true }.by { (n: Right) -> Right? in n }
         Action("Advance") { s in s.cursor.current += 1 }
@@ -100,8 +103,38 @@ import Testing
       static var models: Models {
         Scenario("passed on", Post()) { for step in ["First", "Second", "Take", "Second", "Pass", "Take"] { step } }
         Scenario("drained", Post()) { for step in ["Second", "Second", "Drain"] { step } }
-        Scenario("put back", Post()) { for step in ["Deliver", "Resend(0)", "Defer", "Deliver"] { step } }
+        Scenario("put back", Post()) {
+          for step in ["Deliver", "Resend(0)", "Resend(0)", "Defer", "Deliver", "Deliver"] { step }
+        }
+        for last in ["Cut", "Cancel(a0)", "Fetch(a0, a1)"] {
+          Scenario(last, Post()) { for step in ["Deliver", "Resend(0)", last] { step } }
+        }
         Scenario("wiped", Post()) { for step in ["Resend(0)", "Deliver", "Crash(a1)", "Leave(a0)", "Flip(0)", "Advance"] { step } }
+      }
+    }
+
+    struct Inbox: Specification {
+      typealias Node = ID<Nodes, 2>
+      struct State: Variables {
+        var wire = Network<2, Packet<Node, Bool>>(.unordered)
+        var node = Node.Processes<NoLocals>()
+        var judge = Single.Processes<NoLocals>()
+      }
+      var actions: Actions<State> {
+        Role(\\.node) {
+          Line("post") { s, me in if me.id == 0 { for _ in 0..<2 { s.wire.send(true, from: 0, to: 1) } } }
+          Receive("ready", from: \\.wire) { s, me, m in true } then: { s, me, m in s.wire.removeAll { _ in true } }
+        }
+        Role(\\.judge) {
+          Line("look") { s, me in }
+          Assert("ready") { s, me in true }
+          Assert("done") { s, me in true }
+        }
+      }
+      static var models: Models {
+        Scenario("inbox", Inbox()) {
+          for step in ["post(n0)", "post(n1)", "node.ready", "look", "judge.ready", "done"] { step }
+        }
       }
     }
 
@@ -150,6 +183,9 @@ import Testing
     #expect(steps.contains(#"client[reader0].at: assertion "few answers" → read 2"#))
     #expect(steps.contains(#"client[reader0].at: read 2: waiting → assertion "few answers 2""#))
     #expect(try await run("reads.swift --model strict --full").contains(#".at: assertion "few answers 2""#))
+    let namesakes = try await run("reads.swift --model inbox")
+    #expect(namesakes.contains("node[n0].at: post → ready") && !namesakes.contains(#"assertion "done""#))
+    #expect(namesakes.contains(#"judge.at: look → assertion "ready""#))
     #expect(try await !run("reads.swift --model strict --json").contains("assertion \\"))
   }
 
@@ -176,8 +212,15 @@ import Testing
 
   @Test func aPacketThatIsPutBackKeepsItsArrow() async throws {
     let diagram = try await run("reads.swift --model 'put back' --trace-format mermaid")
-    #expect(diagram.contains("p0->>p1: ping\n  Note over p1: 4. Defer"))
-    #expect(diagram.contains("p0->>p1: ping, sent at 3\n  Note over p1: 5. Deliver"))
+    #expect(diagram.contains("p0->>p1: ping, sent at 3\n  Note over p1: 5. Defer"))
+    #expect(diagram.contains("p0->>p1: ping, sent at 4\n  Note over p1: 6. Deliver"))
+    #expect(diagram.contains("p0->>p1: ping, sent at 3\n  Note over p1: 7. Deliver"))
+  }
+
+  @Test(arguments: [("Cut", "p0-xp1"), ("Cancel(a0)", "p0-xp1"), ("Fetch(a0, a1)", "p0->>p1"), ("inbox", "p0->>p1")])
+  func aRemovedPacketArrivesOnlyIfItsReceiverTakesIt(model: String, arrow: String) async throws {
+    let diagram = try await run("reads.swift --model '\(model)' --trace-format mermaid")
+    #expect(Set(diagram.matches(of: /p0-\S+p1/).map(\.0)) == [arrow[...]])
   }
 
   /// The first delivery is that of the initial message, and the crash destroys the second one.

@@ -132,8 +132,9 @@ extension TracePresentation {
   /// The step with `assertion "a secret stays"` as the place of a thread. The bare name would read as a fact.
   package func namingAssertions(in step: Report.Step) -> Report.Step {
     func named(_ text: String, at path: String) -> String {
-      assertions.contains(text) && bookkeeping.covers(path) ? "assertion \"\(text)\"" : text
+      assertions.contains([Value.field(of: path), text]) ? "assertion \"\(text)\"" : text
     }
+    if assertions.isEmpty { return step }
     var shown = step
     for (index, change) in step.changes.enumerated() {
       shown.changes[index].before = change.before.map { named($0, at: change.path) }

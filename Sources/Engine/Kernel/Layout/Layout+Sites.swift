@@ -6,8 +6,8 @@ extension Layout {
     case counter(ObjectIdentifier)
     case processes
     case perRequest
-    /// A program counter, with the values that each name in the program stands for, as bits.
-    case line([String: UInt64])
+    /// A program counter, with the values that each name in the program stands for, as bits, and the lines that assert.
+    case line([String: UInt64], assertions: [String])
     case service
     /// The body of a method's message, shown with a name.
     case named(String)

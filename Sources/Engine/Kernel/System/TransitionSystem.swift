@@ -20,8 +20,6 @@ public struct TransitionSystem {
   package var quantities: [QuantityTable] = []
   /// The names of the properties that are declared as lemmas.
   package var lemmas: [String] = []
-  /// The values of program counters that stand for an `Assert`.
-  package var assertionLines: [String] = []
   /// The properties and the quantities with claims that `Model.checking` has removed.
   package var unselected: [String] = []
   package var prefixes: UniquePrefixes = UniquePrefixes([])

@@ -4,8 +4,8 @@ package struct TracePresentation: Equatable, Sendable {
   package var irrelevant: [String] = []
   /// The fields that the library keeps for itself, such as program counters.
   package var bookkeeping: [String] = []
-  /// The values of program counters that stand for an `Assert`.
-  package var assertions: [String] = []
+  /// Pairs of a program counter and a line of it that is an `Assert`.
+  package var assertions: [[String]] = []
   package var networks: [String] = []
   /// Pairs of a process and a role that it has.
   package var roles: [[String]] = []
@@ -19,15 +19,16 @@ package struct TracePresentation: Equatable, Sendable {
   /// Without the parts about messages.
   package init(_ trace: Trace) {
     irrelevant = trace.irrelevantFields
-    guard let system = trace.system else { return }
-    assertions = system.assertionLines
-    visit(system.layout, "")
+    if let system = trace.system { visit(system.layout, "") }
   }
 
   private mutating func visit(_ layout: Layout, _ path: String, isRole: Bool = false) {
     let isRole = isRole || layout.feature == .processes
     switch (layout.feature, layout.kind) {
-    case (.line?, _), (.service?, _): bookkeeping.append(path)
+    case (.line(_, let lines)?, _):
+      bookkeeping.append(path)
+      assertions += lines.map { [path, $0] }
+    case (.service?, _): bookkeeping.append(path)
     case (_, .record(let fields)):
       // A specification may have a `Cursor` of its own, but hardly one with the same fields.
       let own = Self.libraryFields[String(layout.typeName.prefix { $0 != "<" })] ?? []

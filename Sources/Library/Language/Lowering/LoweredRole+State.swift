@@ -20,7 +20,9 @@ extension LoweredRole {
         let all = thread.graph.lines.indices.filter { $0 == line || thread.graph.lines[$0].names.contains(exact) }
         names[exact] = all.reduce(0) { $0 | 1 << UInt64(thread.counter($1)) }
       }
-      counter.feature = .line(names)
+      // An assertion that is called "done" cannot be told from the end of its thread.
+      let assertions = thread.graph.steps.filter { $0.step.assertion != nil }.map(\.name)
+      counter.feature = .line(names, assertions: assertions.filter { name in titles.count { $0 == .name(name) } == 1 })
       // A program counter must not hide a local of the same name.
       var name = thread.name ?? "at"
       while locals.contains(where: { $0.name == name }) { name += "'" }

@@ -177,7 +177,6 @@ extension TransitionSystem {
     results = declared.compactMap(\.result)
     self.prefixes = prefixes
     lemmas = declared.filter(\.isLemma).map(\.name)
-    assertionLines = programs.roles.flatMap(\.steps).filter { $0.step.assertion != nil }.map(\.name)
     remarks = programs.remarks
     omissions = Omissions(of: programs).all
     lateRequests = LateRequests(programs)

@@ -25,7 +25,7 @@ extension Phrases {
   // MARK: One phrase
 
   private func tests(of phrase: Phrase) -> [Atom] {
-    if case .line(let names)? = phrase.layout.feature { return lineTests(phrase, names) }
+    if case .line(let names, _)? = phrase.layout.feature { return lineTests(phrase, names) }
     if phrase.isCounter { return [equality(phrase, ".init()", 0)] }
     switch phrase.layout.kind {
     case .ordinal(let values): return constants(phrase, values)
