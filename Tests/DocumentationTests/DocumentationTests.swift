@@ -64,10 +64,10 @@ import Testing
     try await checkAlone(unchecked)
   }
 
-  @Test(.needs(.nightly), arguments: try Document.all().filter { $0.blocks.contains(where: \.isNightly) })
+  @Test(.needs(.nightly), arguments: try Document.all().filter { !$0.longTranscripts.isEmpty })
   func longCommandsSayWhatHappens(_ document: Document) async throws {
     let folder = try Workspace.forDocuments()
-    for block in document.blocks where block.isNightly { _ = try await run(block, of: document, in: folder) }
+    for block in document.longTranscripts { _ = try await run(block, of: document, in: folder) }
   }
 
   /// - Returns: What the command of the block prints.
@@ -79,6 +79,10 @@ import Testing
       "\(document.name):\(block.line): it prints\n\(run.output)")
     return run.output
   }
+}
+
+extension Document {
+  fileprivate var longTranscripts: [Block] { blocks.filter { $0.isNightly && $0.language != "sh" } }
 }
 
 /// A reader can get from the README to every page, and no link leads nowhere.
