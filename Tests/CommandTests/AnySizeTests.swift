@@ -178,7 +178,7 @@ import Testing
       }
       """#)
     let outcome = try await workspace.run("prove", "token.swift", "--any-size", "--no-inference")
-    #expect(outcome.code == 0 && outcome.errors.isEmpty && !outcome.output.contains("could not exclude"), "\(outcome)")
+    #expect(outcome.code == 0 && outcome.errors.isEmpty && !outcome.output.contains("overflow or fail"), "\(outcome)")
     #expect(outcome.output.contains("step keeps this model's value"))
     let broken = try await workspace.run("prove", "token.swift", "--any-size", "-D", "step=2")
     #expect(broken.code == 12 && broken.output.contains("it breaks at nodes=4, last=2"), "\(broken)")

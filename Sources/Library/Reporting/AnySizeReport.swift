@@ -38,7 +38,6 @@ package struct AnySizeReport: Sendable {
     }
     let lists: [(String, [String])] = [
       ("open", conditions), ("fixed", fixed), ("computed from the sizes", derived),
-      ("not part of this proof", leftOut.map { "\"\($0)\"" }),
     ]
     return lists.filter { !$1.isEmpty }.map { "\($0): \($1.joined(separator: ", "))" }
       + (axioms.isEmpty ? ["axioms: none"] : axioms.map { "axiom: \($0)" }) + [

@@ -64,6 +64,8 @@ public struct ProofReport: Sendable {
   public var questions: Int
   public var seconds: Double
   package var anySize: AnySizeReport?
+  /// The properties of the specification about which this report says nothing.
+  package var leftOut: [String] = []
 
   public init(
     specification: String, model: String, properties: [Property], idleActions: [String], steps: Int, questions: Int,
@@ -82,6 +84,18 @@ public struct ProofReport: Sendable {
   public var isProved: Bool {
     anySize?.isProved != false && properties.allSatisfy { $0.verdict == .proved || $0.isStrengthening }
   }
+
+  /// Whether something is proved only for the runs in which no step overflows or fails. A proof that was stopped may
+  /// not have looked for such steps.
+  package var excludesFailingSteps: Bool {
+    properties.contains { $0.verdict == .proved } && (!failures.isEmpty || stopReason != nil)
+  }
+
+  /// Sets `leftOut` to those of some properties that have no verdict in this report.
+  package mutating func listPropertiesLeftOut(among declared: [String]) {
+    let covered = Set(properties.map(\.name))
+    leftOut = declared.filter { !covered.contains($0) }.withoutRepetitions
+  }
 }
 
 // MARK: Text
@@ -92,6 +106,7 @@ extension ProofReport {
     let quoted = { (properties: [Property]) in names(properties.map(\.name)) }
     let open = properties.filter { $0.verdict != .proved && !$0.isStrengthening }
     let proved = properties.filter { $0.verdict == .proved }
+    let exception = excludesFailingSteps ? ", excluding steps that overflow or fail" : ""
     let headline: String
     let violated = open.filter { $0.isViolated == true }
     if let stopReason, violated.isEmpty, open.contains(where: { $0.verdict == .open }) {
@@ -102,20 +117,21 @@ extension ProofReport {
       let claim = "proves \(quoted(proved.filter { !$0.isStrengthening }))"
       headline =
         anySize.isProved
-        ? style.green("\(claim) \(anySize.extent), and any number of steps")
-        : style.yellow("inconclusive for all sizes; \(claim) for this size only")
+        ? style.green("\(claim) \(anySize.extent), and any number of steps\(exception)")
+        : style.yellow("inconclusive for all sizes; \(claim) for this size only\(exception)")
     } else {
       headline =
         open.isEmpty
-        ? style.green("proves \(quoted(proved.filter { !$0.isStrengthening })) for any number of steps")
+        ? style.green("proves \(quoted(proved.filter { !$0.isStrengthening })) for any number of steps\(exception)")
         : style.red("cannot prove \(quoted(open))" + (violated.isEmpty ? "" : "; a run violates \(quoted(violated))"))
     }
     var lines = [style.heading(specification), "  \(style.bold(model)): \(headline)"]
-    if properties.isEmpty { return lines }
+    let omissions = leftOut.isEmpty ? [] : ["not part of this proof: \(names(leftOut))"]
+    if properties.isEmpty { return lines + omissions.map { "    \($0)" } }
     let supports = proved.filter(\.isStrengthening)
     if open.isEmpty && !supports.isEmpty { lines.append("    with the help of \(quoted(supports))") }
     if !open.isEmpty && !proved.isEmpty {
-      lines.append("    proved\(anySize == nil ? "" : " for this size"): \(quoted(proved))")
+      lines.append("    proved\(anySize == nil ? "" : " for this size"): \(quoted(proved))\(exception)")
     }
     lines.append(
       "    \(counted(steps, anySize?.isProved == true ? "action" : "step")), \(counted(questions, "question")) to Z3, \(formatted(seconds: seconds))"
@@ -126,8 +142,8 @@ extension ProofReport {
     if let stopReason, !properties.contains(where: { $0.verdict == .open }) {
       lines.append("    " + style.yellow("\(stopReason) before the last question"))
     }
-    lines += ((anySize?.lines ?? []) + lemmas + notes).map { "    \($0)" }
-    lines += failures.map { "    " + style.yellow("could not exclude that this fails: \($0)") }
+    lines += (omissions + (anySize?.lines ?? []) + lemmas + notes).map { "    \($0)" }
+    lines += failures.map { "    " + style.yellow("may overflow or fail: \($0)") }
     for action in idleActions {
       lines.append("    " + style.yellow("never enabled in a state in which these are true: \(action)"))
     }
@@ -191,6 +207,7 @@ extension ProofReport: JSONRecord {
     .key("found", \.found), .key("foundAt", \.foundAt), .later("notes", \.notes), .key("failures", \.failures),
     .key("neverEnabled", \.idleActions), .key("steps", \.steps), .key("questions", \.questions),
     .key("seconds", \.seconds), .sparse("anySize", \.anySize),
+    .later("excludesFailingSteps", \.excludesFailingSteps), .later("leftOut", \.leftOut),
   ]
 
   public var json: JSON { Self.keys.json(of: self) }

@@ -32,6 +32,13 @@ package final class GenericInduction {
     var query: Query
   }
 
+  /// An answer "unsat" to one of several queries.
+  private struct Refutation {
+    var index: Int
+    var core: [Substring]
+    var reduced: Query
+  }
+
   /// The steps of one action that break one claim.
   private struct Obligation {
     var gap: Gap
@@ -60,6 +67,7 @@ package final class GenericInduction {
 
   private let system: GenericSystem
   private let solvers: Solvers
+  private let confirmation: CoreConfirmation
   private let isStopped: () -> Bool
   package let validation: QueryValidation
   /// The argument that excludes each claim-breaking step, by the step's formula.
@@ -69,11 +77,14 @@ package final class GenericInduction {
   private var hasHesitated: Bool = false
   /// The claim and the action that `run` has examined last.
   package private(set) var pending: Gap?
-  package var questions: Int { solvers.questions }
+  package var questions: Int { solvers.questions + confirmation.questions }
 
   /// Nil without Z3.
   package init?(_ system: GenericSystem, isStopped: @escaping () -> Bool) throws {
-    guard let solvers = Solvers(isStopped: isStopped) else { return nil }
+    guard let solvers = Solvers(isStopped: isStopped), let confirmation = CoreConfirmation(isStopped: isStopped) else {
+      return nil
+    }
+    self.confirmation = confirmation
     self.system = system
     self.solvers = solvers
     self.isStopped = isStopped
@@ -223,11 +234,25 @@ package final class GenericInduction {
   private func arePossible(_ lists: [[Term]], _ effort: Int) throws -> [Bool] {
     let asked = lists.indices.filter { !lists[$0].contains(.no) }
     let queries = asked.map { Query(lists[$0]) }
-    var result = lists.map { _ in false }
-    for (index, (query, answer)) in zip(asked, zip(queries, try solvers.ask(queries.map(\.script), effort: effort))) {
-      if let core = answer.core { try validation.validate(query.reduced(to: core)) } else { result[index] = true }
+    let answers = try solvers.ask(queries.map(\.script), effort: effort)
+
+    var result = lists.map { !$0.contains(.no) }
+    for refutation in try confirmedRefutations(of: queries, answers, effort: effort, options: Solvers.defaults) {
+      try validation.validate(refutation.reduced)
+      result[asked[refutation.index]] = false
     }
     return result
+  }
+
+  /// The queries that Z3 has refuted, and then refuted again after their reduction to the unsat core.
+  private func confirmedRefutations(of queries: [Query], _ answers: [Solvers.Answer], effort: Int, options: String)
+    throws -> [Refutation]
+  {
+    let refutations = answers.enumerated().compactMap { index, answer in
+      answer.core.map { Refutation(index: index, core: $0, reduced: queries[index].reduced(to: $0)) }
+    }
+    let isConfirmed = try confirmation.confirm(refutations.map(\.reduced), effort: effort, options: options)
+    return zip(refutations, isConfirmed).filter(\.1).map(\.0)
   }
 
   private func obligations(of claim: Claim, given claims: [Claim]) -> [Obligation] {
@@ -262,11 +287,15 @@ package final class GenericInduction {
   private func make(_ attempt: Attempt, seed: Int, for obligations: [Obligation]) throws -> [Solvers.Answer] {
     guard !isStopped() else { return [] }
     let queries = obligations.map { $0.query(for: attempt) }
-    let answers = try solvers.ask(queries.map(\.script), effort: attempt.effort, options: attempt.options(seed: seed))
-    for case ((let obligation, let query), let core?) in zip(zip(obligations, queries), answers.map(\.core)) {
+    let options = attempt.options(seed: seed)
+    let answers = try solvers.ask(queries.map(\.script), effort: attempt.effort, options: options)
+
+    for refutation in try confirmedRefutations(of: queries, answers, effort: attempt.effort, options: options) {
+      let obligation = obligations[refutation.index]
+      let core = refutation.core
       let used = obligation.premises(for: attempt).enumerated().filter { core.contains("f\($0.offset)") }.map(\.element)
       arguments[obligation.step] = Argument(
-        premises: Set(used), axioms: Axiom.allCases.filter { core.contains("\($0)") }, query: query.reduced(to: core))
+        premises: Set(used), axioms: Axiom.allCases.filter { core.contains("\($0)") }, query: refutation.reduced)
     }
     return answers
   }
@@ -310,9 +339,9 @@ package final class GenericInduction {
   }
 
   /// The sizes in the solver's latest model, if the specification can have them.
-  private func sizesOfModel() -> [Sizes] {
-    let found = system.openSizes.map {
-      ($0, solvers.value(of: Encoding.name(ofSize: $0)) ?? 1)
+  private func sizesOfModel() throws -> [Sizes] {
+    let found = try system.openSizes.map {
+      ($0, try solvers.value(of: Encoding.name(ofSize: $0)) ?? 1)
     }
     return found.allSatisfy { $1 <= 64 } ? [system.start.merging(found) { $1 }].filter(system.allows) : []
   }

@@ -50,28 +50,32 @@ final class Solvers {
   }
 
   /// The value of a constant, after a single script was found possible.
-  func value(of name: String) -> Int? { words("(eval \(name))", of: solvers[0]).first.flatMap { Int($0) } }
+  func value(of name: String) throws -> Int? { try words("(eval \(name))", of: solvers[0]).first.flatMap { Int($0) } }
 
-  private func set(_ options: String, of solver: Z3) { _ = Self.lock.withLock { _ in solver.evaluate(options) } }
+  /// - Returns: False if the solver was interrupted.
+  private func set(_ options: String, of solver: Z3) throws -> Bool {
+    try Self.lock.withLock { _ in try solver.setOptions(options) }
+  }
 
-  private func words(_ command: String, of solver: Z3) -> [Substring] {
-    set(Self.unlimited, of: solver)
+  private func words(_ command: String, of solver: Z3) throws -> [Substring] {
+    guard try set(Self.unlimited, of: solver) else { return [] }
     return solver.evaluate(command).split { "() \n".contains($0) }
   }
 
   private func answer(_ script: String, by solver: Z3, effort: Int, options: String) throws -> Answer {
     guard !isStopped() else { return .unknown }
     var errors = solver.evaluate("(reset)")
-    set("\(Self.unlimited)(set-option :unsat_core true)\(options)", of: solver)
+    guard try set("\(Self.unlimited)(set-option :unsat_core true)\(options)", of: solver) else { return .unknown }
     errors += solver.evaluate(script)
     guard errors.isEmpty else {
       if isStopped() { return .unknown } else { throw Disagreement(subject: "Z3 says \(errors[...].before("\n"))") }
     }
-    set("(set-option :timeout \(4 * effort))(set-option :rlimit \(1500 * effort))", of: solver)
+    let limits = "(set-option :timeout \(4 * effort))(set-option :rlimit \(1500 * effort))"
+    guard try set(limits, of: solver) else { return .unknown }
     let answer = solver.evaluate("(check-sat)")
     guard answer == "unsat\n" else { return answer == "sat\n" ? .possible : .unknown }
     // A stopped solver gives no core. A missing core must not count as an empty core.
-    let core = words("(get-unsat-core)", of: solver)
+    let core = try words("(get-unsat-core)", of: solver)
     return core.isEmpty || core.contains("error") ? .unknown : .impossible(core: core)
   }
 }

@@ -55,6 +55,11 @@ extension Proof {
     let axioms = terms.all(invariants + conditions + [formulas.state.isOrdered, translation.constraint, step])
     let isStopped = { [isStopped] in isStopped() || ContinuousClock.now > deadline }
     guard !isStopped(), let solver = IncrementalSolver(terms, axioms: axioms, isStopped: isStopped) else { return nil }
+    if let error = solver.error {
+      let note = "no invariants can be inferred: \(error.message)"
+      if !isStopped(), !result.notes.contains(note) { result.notes.append(note) }
+      return nil
+    }
     return TransitionRelation(
       terms: terms, state: formulas.state, next: next, solver: solver, isStopped: isStopped, progress: options.progress)
   }

@@ -13,6 +13,11 @@ final class Proof {
   let next: StateVariables
   let induction: Induction
   private let solving: Solving
+  private let ghostSteps: GhostSteps
+  /// True in every state in which a ghost field can make a step fail.
+  private let ghostMayOverflow: Term
+  /// What the erasure knew before the first search; nil without ghost fields.
+  private let initialKnowledge: [UInt64]?
   /// The properties of all states or steps that have formulas. The number of a claim is that of its property.
   private(set) var claims: [Induction.Claim] = []
   /// By property.
@@ -33,8 +38,14 @@ final class Proof {
     guard let solver = Z3(isStopped: isStopped) else { throw .noSolver }
     guard system.properties.contains(where: \.isInductionClaim) else { throw .nothingToProve }
     (self.options, self.isStopped) = (options, isStopped)
+    initialKnowledge = system.erasure?.ghosts.isEmpty == false ? system.knowledge : nil
+    if initialKnowledge != nil, let misuse = system.erasure?.learnFromWalks(of: system, checksLiveness: false) {
+      let line = misuse.action.map { system.actions[$0].location.line }
+      throw .untranslatable(part: misuse.place, reason: misuse.fault.message, line: line)
+    }
+
     options.progress("translating")
-    translation = TranslatedSystem(system, program, isStopped: isStopped)
+    var translation = TranslatedSystem(system, program, isStopped: isStopped)
     options.progress("comparing the formulas with the compiled code")
     do {
       let parts = try options.generality?.onlySuggests == true ? [] : translation.validate(isStopped: isStopped)
@@ -50,6 +61,13 @@ final class Proof {
       case .stopped: throw .stopped
       }
     }
+
+    ghostSteps = GhostSteps(translation.formulas)
+    do { ghostMayOverflow = try translation.addSteps(of: ghostSteps) } catch {
+      throw isStopped() ? .stopped : .untranslatable(error)
+    }
+    self.translation = translation
+
     let terms = translation.terms
     let next = translation.formulas.newState(named: "next")
     self.next = next
@@ -104,6 +122,7 @@ final class Proof {
       let reason = "more than 1,000,000 states are within \(options.bound) steps of the start; use a smaller --bound"
       throw .untranslatable(part: "the base of the induction", reason: reason, line: nil)
     }
+    try refuseGhostOverflowInBase()
     var assumed: [Induction.Claim] = []
     for (index, property) in system.properties.enumerated() where property.isInductionClaim {
       if let path = reached.violation(of: property) {
@@ -134,6 +153,20 @@ final class Proof {
       if proof.shownSteps == nil { given += proof.kept.map(\.value) }
     }
     invariants = claims.filter { outcomes[$0.number]!.isProved }.map(\.value)
+  }
+
+  /// The base of a k-induction is explored with whole states, so it would miss the steps in which a ghost overflows.
+  private func refuseGhostOverflowInBase() throws(Prover.Stop) {
+    guard options.bound > 1, ghostMayOverflow != terms.isFalse else { return }
+
+    let condition = terms.and(translation.constraint, ghostMayOverflow)
+    var evaluation = Evaluation(of: [condition], terms)
+    for state in reached.states {
+      evaluation.run(formulas.values(of: state))
+      guard evaluation[condition] == 1 else { continue }
+      let reason = "a ghost field may overflow in the first steps of a run; use a smaller --bound, or a larger type"
+      throw .untranslatable(part: "the base of the induction", reason: reason, line: nil)
+    }
   }
 
   /// Where the invariants are assumed over several states in a row: those before.
@@ -177,7 +210,7 @@ final class Proof {
       var action = system.actions[instance.action]
       // `??` would wrap the closure in code that has no translation.
       if let unnumbered = action.unnumbered { action.expand = unnumbered }
-      let isAllowed = try formulas.holds(written, from: before, to: formulas.step(action, instance.ordinal).successor)
+      let isAllowed = try formulas.holds(written, from: before, to: ghostSteps.step(action, instance.ordinal).successor)
       let isTaken = terms.and(instance.step.isEnabled, next.isMeant(by: instance.step.successor))
       isKept = terms.and(isKept, terms.any([terms.not(isTaken), isAllowed]))
     }
@@ -211,6 +244,8 @@ final class Proof {
   @discardableResult
   func search(for index: Int, maxStates: Int, seconds: Int) -> Bool {
     options.progress("searching for a run that violates \"\(system.properties[index].name)\"")
+    // A ghost that an earlier search had to store could overflow, and end this search before it finds the violation.
+    if let initialKnowledge { system.knowledge = initialKnowledge }
     var single = system
     single.properties = [system.properties[index]]
     single.mayStop = { _ in true }
@@ -234,13 +269,19 @@ final class Proof {
   func refute(_ index: Int, by found: Path, replayed: Trace? = nil) {
     // The runs of walks and of IC3 have needless steps.
     let path = replayed == nil ? found.shortened(violating: index, of: system) ?? found : found
-    guard let trace = replayed ?? (try? Trace(path, of: system)), let states = try? path.states(in: system) else {
+    func replay(in system: TransitionSystem) -> [[UInt64]]? { unlessFailing { try? path.states(in: system) } }
+
+    // A search can take steps in which a ghost overflows. Only the system of its trace can repeat them.
+    let wholeStates = replay(in: system)
+    guard let trace = replayed ?? unlessFailing({ [system] in try? Trace(path, of: system) }),
+      let states = wholeStates ?? trace.system.flatMap(replay)
+    else {
       outcomes[index] = .untranslatable(
         reason: "a run violates it, but not when it is repeated; let actions depend on the state alone",
         line: system.properties[index].location.line)
       return
     }
-    findings[index] = Prover.Finding(isViolated: true, counterexample: trace)
+    findings[index] = Prover.Finding(isViolated: true, counterexample: trace, overflowsGhost: wholeStates == nil)
     outcomes[index] =
       path.choices.last.map {
         .fails(state: states[states.count - 2], action: $0.action, ordinal: $0.ordinal)

@@ -49,6 +49,8 @@ public struct Prover {
     /// Nil where it is not known.
     package var isViolated: Bool?
     package var counterexample: Trace?
+    /// Whether a ghost field overflows in the counterexample, whose states therefore lack the ghosts.
+    package var overflowsGhost: Bool = false
   }
 
   public struct Result {

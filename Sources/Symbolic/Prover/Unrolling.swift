@@ -16,10 +16,11 @@ struct Unrolling {
     for number in 0..<length {
       let after = states.last ?? formulas.state
       let state = formulas.newState(named: "before\(number)")
+      let ghostSteps = GhostSteps(formulas)
       var step = terms.isFalse
       for instance in translation.instances {
         do {
-          let one = try formulas.step(formulas.system.actions[instance.action], instance.ordinal, from: state.bytes)
+          let one = try ghostSteps.step(formulas.system.actions[instance.action], instance.ordinal, from: state.bytes)
           step = terms.or(step, terms.and(one.isEnabled, after.isMeant(by: one.successor)))
         } catch { throw translation.gap(.action(instance.action), error) }
       }

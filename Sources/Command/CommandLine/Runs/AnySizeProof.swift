@@ -81,7 +81,12 @@ final class AnySizeProof {
     } catch let error as Disagreement {
       throw CommandError(
         .internalError, "the formulas are not what the compiled code does, so nothing is proved: \(error.subject)")
+    } catch let error as SolverError {
+      throw CommandError(.internalError, "nothing is proved: \(error.message)")
     }
+
+    // Without a translation, only the compiled specification knows its properties.
+    report.listPropertiesLeftOut(among: system.map { $0.leftOut + $0.claims.map(\.name) } ?? report.leftOut)
     summary.searched = exhausted.map(label).sorted()
     summary.compared = compared.map(label).sorted()
     (report.anySize, report.seconds) = (summary, (.now - start) / .seconds(1))

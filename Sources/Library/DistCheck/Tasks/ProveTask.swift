@@ -20,8 +20,11 @@ struct ProveTask: ModelTask {
     let start = ContinuousClock.now
     func seconds() -> Double { (.now - start) / .seconds(1) }
     if request.onlySamples {
-      return SampleTask(target: target, system: try chosen(whole), notes: notes, searchSeconds: request.searchSeconds)
-        .run(isStopped)
+      return SampleTask(
+        target: target, system: try chosen(whole), notes: notes, declared: declaredNames(whole),
+        searchSeconds: request.searchSeconds
+      )
+      .run(isStopped)
     }
     guard let program = programCode(at: request.code) else {
       throw .internalError("prove: the compiled specification cannot read its own file")
@@ -47,6 +50,7 @@ struct ProveTask: ModelTask {
         specification: specification, model: model.name, properties: [], idleActions: [], steps: 0, questions: 0,
         seconds: seconds())
       report.assumptions = system.assumptions
+      report.listPropertiesLeftOut(among: declaredNames(whole))
       return channel.send(.proved(report))
     }
     let result: Prover.Result
@@ -66,6 +70,7 @@ struct ProveTask: ModelTask {
       specification: specification, model: model.name,
       properties: zip(result.properties, result.findings).map { property($0, $1, system) },
       idleActions: result.idleActions, steps: result.steps, questions: result.questions, seconds: seconds())
+    report.listPropertiesLeftOut(among: declaredNames(whole))
     report.found = result.found
     report.notes = result.notes + notes
     report.assumptions = system.assumptions
@@ -77,6 +82,11 @@ struct ProveTask: ModelTask {
   private var notes: [String] {
     model.faultBudget == .unlimited
       ? [] : ["a proof lets faults happen any number of times; a search of this model runs \(model.faultBudget.phrase)"]
+  }
+
+  /// The names of all properties of the specification, including those that the model does not check.
+  private func declaredNames(_ system: TransitionSystem) -> [String] {
+    system.properties.map(\.name) + system.unselected
   }
 
   /// The system with the one property that is asked about, and those that support it.
@@ -154,13 +164,21 @@ struct ProveTask: ModelTask {
       property.reason = "it has no translation: \(reason)\(line.map { " (line \($0))" } ?? "")"
     case .fails(let state, let action, let ordinal):
       property.verdict = .notInductive
-      property.step = system.trace(from: state, action: action, ordinal: ordinal).map { trace in
+      // With whole states, the compiled code traps in a step that overflows a ghost.
+      let step = unlessFailing { system.trace(from: state, action: action, ordinal: ordinal) }
+      if step == nil, system.erasure?.ghosts.isEmpty == false {
+        property.reason =
+          "\(system.actions[action].name) can make it false in a step that overflows a ghost field; "
+          + "give the ghost a larger type, or add an invariant that rules out the overflow"
+      }
+      property.step = step.map { trace in
         property.image = system.properties.first { $0.name == result.name }?.refinement?
           .image(of: trace.lastState, after: state).map { Report.Image($0) }
         var trace = Report.Trace(trace)
         trace.steps[0].title = "Any state in which all of them are true"
         return trace
       }
+      if finding.overflowsGhost { property.step = nil }
     case .open(let shownSteps):
       property.verdict = .open
       property.shownSteps = shownSteps

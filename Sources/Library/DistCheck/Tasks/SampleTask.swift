@@ -11,6 +11,8 @@ struct SampleTask: ModelTask {
   let target: Target
   let system: TransitionSystem
   let notes: [String]
+  /// The names of all properties of the specification.
+  let declared: [String]
   let searchSeconds: Int
 
   private var claims: [PropertyTable] {
@@ -101,10 +103,10 @@ struct SampleTask: ModelTask {
     var property = ProofReport.Property(
       name: found.name, isStrengthening: false, verdict: trace.path.choices.isEmpty ? .falseInitially : .notInductive)
     (property.isViolated, property.counterexample) = (true, Report.Trace(trace))
-    channel.send(
-      .proved(
-        ProofReport(
-          specification: specification, model: model.name, properties: [property], idleActions: [],
-          steps: trace.path.choices.count, questions: 0, seconds: (.now - start) / .seconds(1))))
+    var report = ProofReport(
+      specification: specification, model: model.name, properties: [property], idleActions: [],
+      steps: trace.path.choices.count, questions: 0, seconds: (.now - start) / .seconds(1))
+    report.listPropertiesLeftOut(among: declared)
+    channel.send(.proved(report))
   }
 }

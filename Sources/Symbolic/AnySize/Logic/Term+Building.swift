@@ -57,7 +57,10 @@ extension Term {
       guard let one = interval(parts[parts.count - 2]), let other = interval(parts[parts.count - 1]) else { return nil }
       if operation == .add { return (one.lower + other.lower, one.upper + other.upper) }
       if operation == .subtract { return (one.lower - other.upper, one.upper - other.lower) }
-      return (.lesser(one.lower, other.lower), .greater(one.upper, other.upper))
+      return (
+        Term.lesser(one.lower, other.lower).shortened(isUpperBound: false),
+        Term.greater(one.upper, other.upper).shortened(isUpperBound: true)
+      )
     case .multiply, .divide:
       guard let one = interval(parts[0]), let other = interval(parts[1]) else { return nil }
       let corners = [one.lower, one.upper].flatMap { left in
@@ -66,6 +69,35 @@ extension Term {
       return (corners.reduce(corners[0], Term.lesser), corners.reduce(corners[0], Term.greater))
     default: return nil
     }
+  }
+
+  /// A bound that is at least as wide as this one, and shorter if this one is long.
+  ///
+  /// Each branch in the code doubles the length of a bound, but most alternatives differ only by a literal, as `n` and
+  /// `n + 1` do. Only the widest of those is kept.
+  private func shortened(isUpperBound: Bool) -> Term {
+    guard atoms > 50 else { return self }
+
+    var widest: [(base: Term, offset: Int)] = []
+    func collect(_ term: Term, plus offset: Int) {
+      func small(_ part: Term) -> Int? { part.literal.flatMap { $0.magnitude < 1 << 20 ? $0 : nil } }
+
+      if term.operation == .choose {
+        for alternative in term.parts.dropFirst() { collect(alternative, plus: offset) }
+      } else if term.operation == .add || term.operation == .subtract, let amount = small(term.parts[1]) {
+        collect(term.parts[0], plus: term.operation == .add ? offset + amount : offset - amount)
+      } else if let value = small(term), value != 0 {
+        collect(.number(0), plus: offset + value)
+      } else if let index = widest.firstIndex(where: { $0.base == term }) {
+        widest[index].offset = isUpperBound ? max(widest[index].offset, offset) : min(widest[index].offset, offset)
+      } else {
+        widest.append((term, offset))
+      }
+    }
+    collect(self, plus: 0)
+
+    let bounds = widest.map { $0.base + .number($0.offset) }
+    return bounds.dropFirst().reduce(bounds[0], isUpperBound ? Term.greater : Term.lesser)
   }
 
   /// Multiplies the term by a factor. The term's tests stay outermost, where `sum` finds them.

@@ -275,6 +275,9 @@ package final class GenericSystem {
     }
     for transition in transitions { try noteTransports(in: transition.next) }
     state = unknown.mapped { $0.symbol.flatMap { transports[$0] } ?? $0 }
+    if machine.types.survey == nil {
+      machine.ghosts = try GhostFields(in: state, of: machine.types.type("Self.State", ["Self": type]), machine)
+    }
     constraint = try machine.pure { try machine.condition(member("constraint", [state, specification])) }.result
     for (action, element) in try declarations("actions") {
       machine.place = action.place

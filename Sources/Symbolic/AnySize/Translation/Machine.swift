@@ -30,6 +30,8 @@ final class Machine {
   var isListingProperties: Bool = false
   /// The listing that is running `models`, if any.
   var modelListing: ModelListing?
+  /// The ghost fields of the state; nil if it has none.
+  var ghosts: GhostFields?
   private var failure: Failure = Failure()
   private var (cells, depth): (Int, Int) = (0, 0)
   let isStopped: () -> Bool

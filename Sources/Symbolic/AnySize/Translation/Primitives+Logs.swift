@@ -8,7 +8,7 @@ extension Primitives {
     term("Log.isFull") { try $0.log.capacity.isAtMost($0.log.count) }
     term("Log.contains(index:)") { try $0.log.has($0[0].term) }
     add("Log.last") { try .optional($0.log[$0.log.count], if: $0.log.has($0.log.count)) }
-    add("Log.indices") { try .range(.number(1), $0.log.count + .number(1)) }
+    add("Log.indices") { try .range(.number(1), $0.log.count + .number(1), limit: $0.log.capacity + .number(1)) }
     add("Log.makeIterator()") { .entries(try $0.log) }
     add("Log.subscript") { call in
       call.machine.fail(if: try !call.log.has(call[0].term))
@@ -62,11 +62,15 @@ extension Primitives {
 struct SymbolicRange {
   private let first: Term
   private let last: Term
+  /// A number that is at least `last`, and whose bounds may be tighter: the capacity, for the indices of a log.
+  private let limit: Term
 
   init(_ value: Symbolic, _ type: String) throws {
     guard type == "Range" || type == "ClosedRange" else { throw Symbolic.unusable }
     first = try value["lowerBound"].term
-    last = try value["upperBound"].term - .number(type == "Range" ? 1 : 0)
+    let excess = Term.number(type == "Range" ? 1 : 0)
+    last = try value["upperBound"].term - excess
+    limit = try value["limit"].term - excess
   }
 
   var count: Term { last - first + .number(1) }
@@ -74,7 +78,7 @@ struct SymbolicRange {
 
   /// The range as a subset of a sort that depends only on the sizes.
   func set() throws -> Symbolic {
-    guard let lower = first.interval?.lower, let upper = last.interval?.upper,
+    guard let lower = first.interval?.lower, let upper = limit.interval?.upper,
       (upper - lower).first(where: { $0.literal?.magnitude ?? 0 > 1 << 40 }) == nil, upper.literal != .max
     else {
       throw Refusal("an end of this range has no known limit; compute it from Bounded numbers, counts and sizes")
@@ -84,8 +88,9 @@ struct SymbolicRange {
 }
 
 extension Symbolic {
-  fileprivate static func range(_ lower: Term, _ upper: Term) -> Symbolic {
-    .record(["lowerBound": .scalar(lower), "upperBound": .scalar(upper)])
+  /// - Parameter limit: A number that `upper` does not exceed. Every range has one, so that two ranges can be merged.
+  fileprivate static func range(_ lower: Term, _ upper: Term, limit: Term? = nil) -> Symbolic {
+    .record(["lowerBound": .scalar(lower), "upperBound": .scalar(upper), "limit": .scalar(limit ?? upper)])
   }
 }
 

@@ -100,13 +100,16 @@ struct Primitives {
       guard case .keyPath(let path, _) = $0[1] else { throw Refusal("this key path is not covered; write a closure") }
       return $0[0][path]
     }
-    // A proof erases no ghost, so a ghost is its value.
-    add(
-      "Ghost.init(wrappedValue:) Ghost.wrappedValue Ghost.wrappedValue.modify Ghost.projectedValue Ghost.projectedValue.modify"
-    ) { $0[0] }
+    // A ghost is its value. `GhostFields` deals with the steps in which that value overflows.
+    add("Ghost.init(wrappedValue:) Ghost.wrappedValue Ghost.projectedValue Ghost.projectedValue.modify") { $0[0] }
+    add("Ghost.wrappedValue.modify") { call in
+      call.machine.ghosts?.noteChangeInPlace(of: call.types[0])
+      return call[0]
+    }
     add("Ghost.wrappedValue.setter Ghost.projectedValue.setter") { call in try call.update { _ in call[0] } }
     add("Ghost.update(_:)") { call in
-      try call.update { [machine = call.machine] value in
+      call.machine.ghosts?.noteUpdate(of: call.types[0])
+      return try call.update { [machine = call.machine] value in
         let (result, failure) = try machine.pure {
           let address = machine.allocate(value)
           _ = try machine.call(call[0], [address])

@@ -5,7 +5,7 @@ struct Transition {
   var unknowns: Unknowns
   var isTaken: Term
   var mayFail: Term = .no
-  /// The part of `isTaken` which says that the code does not trap.
+  /// The part of `isTaken` which says that the code does not trap. A trap that depends on a ghost does not count.
   var succeeds: Term = .yes
   var next: Symbolic
   var line: Int?
@@ -43,6 +43,7 @@ extension Transition {
       }
     }
     let isOffered = isTaken
+    machine.ghosts?.beginAction()
     let failure = try machine.pure {
       let result = try machine.call(action["when"] ?? .defaulted, [state] + arguments)
       let isEnabled = try (try? result.term) ?? result.isPresent
@@ -54,6 +55,12 @@ extension Transition {
       next = try machine.load(address)
     }.failure
     succeeds = !failure.certain
+    if let ghosts = machine.ghosts {
+      try ghosts.refuseInfluence(onGuard: isTaken, orState: next, at: action.place)
+      let excluded = ghosts.independentPart(of: failure.certain)
+      succeeds = !excluded
+      if excluded != failure.possible { next = try ghosts.saturated(next) }
+    }
     isTaken = isTaken & succeeds
     mayFail = mayFail | isOffered & failure.possible
     narrow()

@@ -88,6 +88,24 @@ package struct TranslatedSystem {
     return Gap(name: name(of: part), reason: error.reason, line: line)
   }
 
+  /// Adds to each instance the steps that only a ghost field would prevent. The compiled code does not take them with
+  /// whole states, so call this after the comparison with that code.
+  ///
+  /// - Returns: A condition on the state that is true wherever such a step begins.
+  package mutating func addSteps(of ghosts: GhostSteps) throws(Gap) -> Term {
+    var mayOverflow = terms.isFalse
+    for (index, instance) in instances.enumerated() {
+      do {
+        let action = system.actions[instance.action]
+        guard let step = try ghosts.extending(instance.step, action, instance.ordinal, from: formulas.state.bytes)
+        else { continue }
+        instances[index].step = step
+        mayOverflow = terms.or(mayOverflow, terms.any(step.failures.map(\.condition)))
+      } catch { throw gap(.action(instance.action), error) }
+    }
+    return mayOverflow
+  }
+
   // MARK: Parts
 
   private mutating func translate(action index: Int, atMost limit: Int, mostInstances: Int) throws(Untranslatable)

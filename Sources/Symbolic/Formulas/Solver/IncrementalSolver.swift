@@ -7,6 +7,8 @@ package final class IncrementalSolver {
   /// Terms that have a name in the solver.
   private var named: Set<Term> = []
   package private(set) var queryCount = 0
+  /// Set once Z3 has rejected an option or an assertion. All further answers are unknown then.
+  package private(set) var error: SolverError?
 
   /// - Parameter axioms: True in all queries.
   package init?(_ terms: Terms, axioms: Term, isStopped: @escaping () -> Bool) {
@@ -14,13 +16,26 @@ package final class IncrementalSolver {
     self.solver = solver
     text = SMTText(terms)
     // A context of the C interface refuses the standard option `:produce-unsat-cores`.
-    _ = solver.evaluate("(set-option :unsat_core true)\n(set-logic QF_BV)\n\(text.claim(axioms))")
+    do {
+      guard try solver.setOptions("(set-option :unsat_core true)") else { return nil }
+    } catch {
+      self.error = error
+    }
+    tell("(set-logic QF_BV)\n\(text.claim(axioms))")
   }
 
   /// Something that is true in all queries from here on.
-  package func assume(_ term: Term) { _ = solver.evaluate(text.claim(term)) }
+  package func assume(_ term: Term) { tell(text.claim(term)) }
+
+  /// Sends commands that have no answer.
+  private func tell(_ commands: String) {
+    let output = solver.evaluate(commands)
+    guard output.contains("error"), error == nil else { return }
+    error = SolverError("rejected an assertion: \(output.prefix { $0 != "\n" })")
+  }
 
   package func check(_ assumptions: [Term]) -> SolverAnswer {
+    guard error == nil else { return .unknown }
     queryCount += 1
     var commands = ""
     for term in assumptions where named.insert(term).inserted {

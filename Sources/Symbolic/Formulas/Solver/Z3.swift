@@ -40,6 +40,20 @@ package final class Z3 {
   /// The output of Z3 for some commands; empty once it has crashed, or has ignored an interrupt.
   package func evaluate(_ commands: String) -> String { thread.answer(to: commands, isStopped: isStopped) }
 
+  /// Runs some `set-option` commands.
+  ///
+  /// - Returns: False if Z3 was interrupted, so that the options may not be in effect.
+  /// - Throws: If Z3 does not know an option or its value. Without its limits, a query might never end.
+  package func setOptions(_ commands: String) throws(SolverError) -> Bool {
+    let output = evaluate(commands)
+    guard !output.isEmpty else { return true }
+
+    // Z3 goes on with a list of all options that it knows.
+    let complaint = output.prefix { $0 != "\n" }
+    if isStopped() || complaint.contains("canceled") || complaint.contains("resource limit") { return false }
+    throw SolverError("rejected an option: \(complaint)")
+  }
+
   /// - Parameter commands: End with one check.
   func answer(to commands: String, _ text: SMTText) -> SolverAnswer {
     switch evaluate(commands) {

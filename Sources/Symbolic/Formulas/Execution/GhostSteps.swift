@@ -1,0 +1,88 @@
+import DistCheckKernel
+
+/// Extends the steps of a specification by those that fail only because of a ghost field.
+///
+/// A search erases a ghost that no property reads, and then takes steps in which that ghost would overflow or trap. A
+/// proof has to cover those steps too. So a step that can fail is translated again, from a state in which a free variable
+/// for each ghost says whether the ghost is erased. The solver may erase only the ghosts that keep the step from being
+/// taken. An erased ghost keeps its old value, so a lemma about that ghost is usually not inductive.
+package struct GhostSteps {
+  private struct Ghost {
+    /// The bytes of each copy of the field. The last byte is the mark, which is not 0 in an erased ghost.
+    var sites: [Range<Int>]
+    var mark: UInt64
+    var isErased: Term
+  }
+
+  private let formulas: SystemFormulas
+  private let ghosts: [Ghost]
+  private var terms: Terms { formulas.terms }
+
+  /// Makes new variables. One value serves all alternatives for a step, but each further step of a run needs its own.
+  package init(_ formulas: SystemFormulas) {
+    self.formulas = formulas
+    let sites = formulas.system.layout.sites { $0 == .ghost }
+    ghosts = sites.map(\.field).withoutRepetitions.enumerated().map { index, field in
+      Ghost(
+        sites: sites.filter { $0.field == field }.map { $0.offset..<$0.offset + $0.layout.size },
+        mark: UInt64(index + 1), isErased: formulas.terms.variable("\(field) is erased", width: 1, 0...1))
+    }
+  }
+
+  /// An instance of an action, which no ghost can disable.
+  package func step(_ action: ActionTable, _ ordinal: Int, from state: [Term]? = nil) throws(Untranslatable)
+    -> SystemFormulas.Step
+  {
+    let exact = try formulas.step(action, ordinal, from: state)
+    return try extending(exact, action, ordinal, from: state ?? formulas.state.bytes) ?? exact
+  }
+
+  /// - Parameter exact: The step with all ghosts stored.
+  /// - Returns: Nil if no ghost can make that step fail.
+  func extending(_ exact: SystemFormulas.Step, _ action: ActionTable, _ ordinal: Int, from state: [Term])
+    throws(Untranslatable) -> SystemFormulas.Step?
+  {
+    guard !ghosts.isEmpty, !exact.failures.isEmpty else { return nil }
+    let erased = try formulas.step(action, ordinal, from: erasing(ghosts, in: state))
+    let inputs = Set(terms.parts(of: [erased.isEnabled]))
+    let suspects = ghosts.filter { inputs.contains($0.isErased) }
+    guard !suspects.isEmpty else { return nil }
+
+    // A ghost is erased only if the step fails while it is stored. So an overflow of one ghost spoils no other ghost.
+    var conditions = [erased.isEnabled, terms.not(exact.isEnabled)]
+    conditions += ghosts.filter { !inputs.contains($0.isErased) }.map { terms.not($0.isErased) }
+    for ghost in suspects where suspects.count > 1 {
+      let others = suspects.filter { $0.isErased != ghost.isErased }
+      let stored = try formulas.step(action, ordinal, from: erasing(others, in: state))
+      conditions.append(terms.not(terms.and(ghost.isErased, stored.isEnabled)))
+    }
+    let overflows = terms.all(conditions)
+
+    var successor = erased.successor
+    for ghost in suspects {
+      for offset in ghost.sites.joined() {
+        successor[offset] = terms.choose(ghost.isErased, state[offset], successor[offset])
+      }
+    }
+
+    var step = exact
+    step.isEnabled = terms.or(exact.isEnabled, overflows)
+    step.successor = zip(exact.successor, successor).map { terms.choose(exact.isEnabled, $0, $1) }
+    step.strays += erased.strays
+    return step
+  }
+
+  /// The state in which each of some ghosts is erased if its variable says so, as a search would erase it.
+  private func erasing(_ chosen: [Ghost], in state: [Term]) -> [Term] {
+    var bytes = state
+    for ghost in chosen {
+      for site in ghost.sites {
+        for offset in site {
+          let blank = terms.constant(offset == site.last ? ghost.mark : 0, 8)
+          bytes[offset] = terms.choose(ghost.isErased, blank, state[offset])
+        }
+      }
+    }
+    return bytes
+  }
+}
