@@ -14,10 +14,13 @@ import Testing
     var options = TextRecorder.Options()
     options.columns = columns
     var output = ""
-    let summary = SummaryRecorder(paths: try #require(merged.wholeFiles), style: .plain, options: options) {
+    let summary = SummaryRecorder(
+      paths: try #require(merged.wholeFiles), style: .plain, options: options, ledger: merged.ledger
+    ) {
       output += $0 + "\n"
     }
     let collector = RunRecorder()
+    collector.ledger = merged.ledger
     merged.events.forEach(summary.record)
     merged.events.forEach(collector.record)
     return (output, merged.status.exitCode, collector.run)
@@ -25,7 +28,7 @@ import Testing
 
   @Test func whatWasLeftOutIsNotSaidToHold() throws {
     let output = try replay("safety", columns: 200).output
-    #expect(output.contains(/\n  \? node 0–1 counts +was left out\n/))
+    #expect(output.contains(/\n  \? node 0–1 counts +was skipped: --safety checks only safety properties\n/))
     #expect(output.contains(/\n  ✓ small +holds\*/) && output.contains("Only safety was checked: "))
     let stopped = try replay("stopped")
     #expect(stopped.code == 20 && stopped.output.contains(/\n  \? no deadlock +was not fully checked in any model\n/))

@@ -17,8 +17,9 @@ extension Run {
     var rows = models.map { $0.status == .passed ? "" : fitting(Self.row($0)) }
     for index in models.indices where models[index].status == .passed { rows[index] = fitting(Self.row(models[index])) }
     let details = failures.flatMap { model in model.findings.map { fitting(Self.details($0, model)) } }
+    let skipped = gaps.map { fitting("\n\("\($0.file): \($0.sentence)".markdown)\n") }
     let properties = PropertyMatrix.all(of: self).map { fitting($0.markdown) }
-    return properties.joined() + head + (rows + details).joined()
+    return properties.joined() + head + (rows + skipped + details).joined()
       + (leftOut > 0 ? "\n\(leftOut) more left out, for want of room.\n" : "")
   }
 
@@ -35,7 +36,7 @@ extension Run {
   }
 
   private static func details(_ finding: Finding, _ model: ModelRun) -> String {
-    let location = finding.line.map { "\(model.specification):\($0)" } ?? model.specification
+    let location = finding.line.map { "\(finding.source(in: model)):\($0)" } ?? model.specification
     let subject = (model.label ?? model.specification).markdown
     let heading = "\n### \(subject): \(finding.message.markdown)\n\n\(location.markdown)\n"
     guard let trace = finding.trace else { return heading }

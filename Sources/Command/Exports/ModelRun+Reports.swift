@@ -17,13 +17,15 @@ extension ModelRun {
     (seconds, quantities) = (report.seconds + (report.markov?.seconds ?? 0), report.quantities)
     states = report.distinctStates
     properties = report.properties.map {
-      Property(name: $0.name, kind: $0.kind.rawValue, verdict: $0.verdict.rawValue, line: $0.line)
+      let verdict = report.isUnreachedAssertion($0) ? "never-evaluated" : $0.verdict.rawValue
+      return Property(name: $0.name, kind: $0.kind.rawValue, verdict: verdict, line: $0.line, file: $0.file)
     }
     actions = report.shownActions.map { action in
       Action(
         name: action.name, line: action.line, fault: action.fault, enabled: action.coverage.enabled,
         taken: action.coverage.taken, newStates: report.spilledBytes > 0 ? nil : action.coverage.newStates,
-        isIdle: report.isComplete && action.coverage.enabled == 0 && !action.isOptional && action.fault == nil)
+        isIdle: report.isComplete && action.coverage.enabled == 0 && !action.isOptional && action.fault == nil,
+        file: action.file)
     }
     let shown = report.violatedProperty?.name
     exhibits = report.properties.compactMap { property -> Exhibit? in
@@ -58,7 +60,7 @@ extension ModelRun {
       for property in report.properties where property.verdict == .violated {
         // An expected violation is not a finding.
         if report.expectation.outcome == Self.violation(property.kind, property.name) { continue }
-        addViolation(property.kind, property.name, line: property.line, property.trace)
+        addViolation(property.kind, property.name, line: property.line, file: property.file, property.trace)
       }
     }
     for quantity in quantities where quantity.verdict == .violated {
@@ -104,12 +106,12 @@ extension ModelRun {
     quantities = report.quantities
     seconds = report.seconds
     properties = report.properties.map {
-      Property(name: $0.name, kind: $0.kind.rawValue, verdict: $0.verdict.rawValue, line: $0.line)
+      Property(name: $0.name, kind: $0.kind.rawValue, verdict: $0.verdict.rawValue, line: $0.line, file: $0.file)
     }
     actions = report.actions.map {
       Action(
         name: $0.name, line: $0.line, fault: nil, enabled: $0.enabled, taken: $0.taken, newStates: nil,
-        isIdle: $0.enabled == 0 && !$0.isOptional && report.verdict == .inconclusive)
+        isIdle: $0.enabled == 0 && !$0.isOptional && report.verdict == .inconclusive, file: $0.file)
     }
     for property in report.properties {
       guard let trace = property.trace, property.verdict == .violated else { continue }
@@ -119,7 +121,9 @@ extension ModelRun {
           title: violation, specification: specification, model: report.model, trace: trace,
           remarks: (report.shortening().map { [$0] } ?? []) + trace.reasons, replayCommand: replayCommand,
           outcome: Exhibit.outcome(violating: property.name, property.kind.rawValue)))
-      if status != .passed { addViolation(property.kind, property.name, line: property.line, trace) }
+      if status != .passed {
+        addViolation(property.kind, property.name, line: property.line, file: property.file, trace)
+      }
     }
     add(report.fault, replayCommand)
     addMismatches(report.expectation.mismatches)
@@ -195,12 +199,15 @@ extension ModelRun {
   /// Adds a finding such as `violates "consistent" because phase[rm1] = aborted`. A property without a line of its own
   /// gets that of the last step's action.
   private mutating func addViolation(
-    _ kind: CheckResult.Property.Kind, _ name: String, line: Int?, _ trace: Report.Trace?
+    _ kind: CheckResult.Property.Kind, _ name: String, line: Int?, file: String?, _ trace: Report.Trace?
   ) {
     var message = Self.violation(kind, name)
     if let reason = trace?.reasons.first, reason.hasPrefix("because ") { message += " \(reason)" }
     let action = actions.first { $0.name == trace?.steps.last?.action }
-    findings.append(Finding(rule: kind.rawValue, message: message, line: line ?? action?.line, trace: trace))
+    findings.append(
+      Finding(
+        rule: kind.rawValue, message: message, line: line ?? action?.line, trace: trace,
+        file: line == nil ? action?.file : file))
   }
 
   /// The evaluation error, if there was one.
@@ -211,12 +218,13 @@ extension ModelRun {
       exhibits.insert(
         Exhibit(
           title: "fails", specification: specification, model: model ?? "", trace: trace,
-          remarks: [(fault.line.map { "\(specification):\($0): " } ?? "") + message], replayCommand: replayCommand,
+          remarks: [(fault.line.map { "\(fault.file ?? specification):\($0): " } ?? "") + message],
+          replayCommand: replayCommand,
           outcome: ".fails"),
         at: 0)
     }
     if status == .passed { return }
-    findings.append(Finding(rule: "fault", message: message, line: fault.line, trace: fault.trace))
+    findings.append(Finding(rule: "fault", message: message, line: fault.line, trace: fault.trace, file: fault.file))
   }
 
   /// Findings other than violated properties and evaluation errors.

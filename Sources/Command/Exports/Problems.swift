@@ -10,7 +10,7 @@ extension Run {
   /// `Specs/raft.swift:120: error: two terms: violates "one leader"`.
   public var problems: [String] {
     findings.map { model, finding in
-      "\(model.specification):\(finding.line ?? 1): \(finding.level): \(finding.text(in: model))".visible()
+      "\(finding.source(in: model)):\(finding.line ?? 1): \(finding.level): \(finding.text(in: model))".visible()
     }
   }
 
@@ -22,7 +22,7 @@ extension Run {
         "description": .string(finding.text(in: model).visible()),
         "check_name": .string("distcheck/\(finding.rule)"), "fingerprint": .string(finding.fingerprint(in: model)),
         "severity": finding.isWarning ? "minor" : "critical",
-        "location": .object(["path": .string(model.path), "lines": lines]),
+        "location": .object(["path": .string(model.path(of: finding.file)), "lines": lines]),
       ])
     }
     return "\(JSON.array(issues))\n"
@@ -33,7 +33,7 @@ extension Run {
     func escaped(_ text: String) -> String { text.replacingScalars(["%": "%25", "\r": "%0D", "\n": "%0A"]) }
     func property(_ text: String) -> String { escaped(text.visible()).replacingScalars([":": "%3A", ",": "%2C"]) }
     return findings.map { model, finding in
-      let location = "file=\(property(model.specification)),line=\(max(1, finding.line ?? 1))"
+      let location = "file=\(property(finding.source(in: model))),line=\(max(1, finding.line ?? 1))"
       let steps = finding.trace.map { "\n" + $0.steps.map { $0.title.visible() }.joined(separator: "\n") } ?? ""
       return "::\(finding.level) \(location),title=\(property(model.label ?? "distcheck"))::"
         + escaped(finding.message.visible() + steps)

@@ -26,7 +26,8 @@ struct PropertyMatrix {
 
   private func phrases(_ property: FileResults.PropertyResult) -> [String] {
     let verb =
-      property.isGoal ? "reached" : "holds\(property.isLimited ? "*" : "")\(property.needsFairness ? " if fair" : "")"
+      property.isGoal
+      ? "reached" : "holds\(property.isLimited ? "*" : "")\(property.needsFairness ? " assuming fairness" : "")"
     let causes = results.causes(of: property).joined(separator: "; ")
     return [
       results.problem(of: property),

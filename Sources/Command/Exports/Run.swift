@@ -4,6 +4,8 @@ import DistCheckReporting
 public struct Run {
   /// In the order in which they were checked.
   public var models: [ModelRun] = []
+  /// The work that was skipped or never evaluated without failing the run. A gap that fails it is among the models.
+  package var gaps: [Ledger.Gap] = []
 
   public init() {}
 
@@ -34,6 +36,8 @@ public struct ModelRun {
     public var kind: String
     public var verdict: String
     public var line: Int?
+    /// The companion file that has the line, or nil for the specification's own file.
+    package var file: String?
   }
 
   public struct Action {
@@ -47,6 +51,8 @@ public struct ModelRun {
     public var newStates: Int?
     /// Whether it should have been enabled, and never was.
     public var isIdle: Bool
+    /// The companion file that has the line, or nil for the specification's own file.
+    package var file: String?
   }
 
   /// The path of the file, as it was given.
@@ -84,7 +90,9 @@ public struct ModelRun {
   /// `Specs/raft.swift: two terms`
   public var title: String { label.map { "\(specification): \($0)" } ?? specification }
 
-  var path: String { specification.hasPrefix("./") ? String(specification.dropFirst(2)) : specification }
+  /// The path of a companion or of the specification, without a leading `./`.
+  func path(of companion: String?) -> String { String((companion ?? specification).trimmingPrefix("./")) }
+
   var constantLines: [String] { constants.map { "\($0.key) = \($0.value.string ?? $0.value.description)" } }
 }
 
@@ -97,10 +105,15 @@ public struct Finding {
   public var trace: Report.Trace?
   /// Lines that follow the trace.
   var details: [String] = []
+  /// The companion file that has the line, or nil for the specification's own file.
+  package var file: String?
 
   /// Whether the check was incomplete, but found no violation.
   public var isWarning: Bool { rule == "inconclusive" }
   var level: String { isWarning ? "warning" : "error" }
+
+  /// The file that has the line.
+  func source(in model: ModelRun) -> String { file ?? model.specification }
 
   func text(in model: ModelRun) -> String { model.label.map { "\($0): \(message)" } ?? message }
 }

@@ -6,6 +6,9 @@ public final class RunRecorder: Recorder {
   /// As `distcheck mutate --strict` does.
   package var failsUnnoticedMutants = false
 
+  /// Says at the end of the run what was skipped or never evaluated.
+  package var ledger: Ledger = Ledger()
+
   public init() {}
 
   public func record(_ event: RunEvent) {
@@ -31,8 +34,21 @@ public final class RunRecorder: Recorder {
         (run.models[index].variation, run.models[index].result) = (earlier.variation, earlier.result)
         run.models[index].result?.report = report
       }
-    case .listed, .beganSweep, .endedSweep, .verified, .outcomes, .proved, .agreement, .explained, .fallacies, .ended:
-      break
+    case .listed, .beganSweep, .endedSweep, .verified, .outcomes, .proved, .agreement, .explained, .fallacies: break
+    case .ended: addGaps()
+    }
+  }
+
+  private func addGaps() {
+    for gap in ledger.gaps {
+      if gap.reason.permitsSuccess {
+        run.gaps.append(gap)
+      } else {
+        let unchecked = RunEvent.NotChecked(
+          specification: gap.file, model: nil, constants: [], values: [], exitCode: Status.inconclusive.rawValue,
+          message: gap.message)
+        run.models.append(ModelRun(unchecked))
+      }
     }
   }
 

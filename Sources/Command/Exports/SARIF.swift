@@ -49,12 +49,16 @@ extension Run {
       "tool": .object(["driver": driver]), "columnKind": "unicodeCodePoints",
       "results": .array(all.indices.compactMap { results[$0] }),
     ])
-    if results.count < all.count || abridged > 0 {
+    var notices = gaps.map(writer.notice).filter { Self.fits($0, in: &room) }
+    if results.count < all.count || abridged > 0 || notices.count < gaps.count {
       let text =
-        "For want of room, \(all.count - results.count) findings are left out, and \(abridged) lack states or steps."
-      let notice = JSON.object(["level": "warning", "message": writer.message(text)])
-      run = run.with(
-        "invocations", .array([.object(["executionSuccessful": true, "toolExecutionNotifications": .array([notice])])]))
+        "To fit the size limit, \(all.count - results.count) findings are left out, \(abridged) lack states or steps, "
+        + "and \(gaps.count - notices.count) notes on skipped work are left out."
+      notices.append(.object(["level": "warning", "message": writer.message(text)]))
+    }
+    if !notices.isEmpty {
+      let invocation = JSON.object(["executionSuccessful": true, "toolExecutionNotifications": .array(notices)])
+      run = run.with("invocations", .array([invocation]))
     }
     let log = JSON.object([
       "$schema": "https://json.schemastore.org/sarif-2.1.0.json", "version": "2.1.0", "runs": .array([run]),
@@ -101,15 +105,20 @@ private struct SARIFWriter {
       "ruleId": .string(finding.rule), "ruleIndex": JSON(rules.firstIndex(of: finding.rule)),
       "level": .string(finding.level),
       "message": message(finding.text(in: model)),
-      "locations": .array([location(model, finding.line)]),
+      "locations": .array([location(model.path(of: finding.file), finding.line)]),
       "partialFingerprints": .object(["distcheck/v1": .string(finding.fingerprint(in: model))]),
     ])
   }
 
-  private func location(_ model: ModelRun, _ line: Int?) -> JSON {
+  /// Skipped work is not a finding, so it becomes a notification of the tool.
+  func notice(_ gap: Ledger.Gap) -> JSON {
+    .object(["level": gap.isSkipped ? "note" : "warning", "message": message("\(gap.file): \(gap.sentence)")])
+  }
+
+  private func location(_ path: String, _ line: Int?) -> JSON {
     .object([
       "physicalLocation": .object([
-        "artifactLocation": .object(["uri": .string(model.uri)]),
+        "artifactLocation": .object(["uri": .string(Self.uri(of: path))]),
         "region": .object(["startLine": .integer(max(1, line ?? 1))]),
       ])
     ])
@@ -121,14 +130,15 @@ private struct SARIFWriter {
     let gap = limits.steps / 2..<limits.steps / 2 + omitted
     let steps = trace.steps.indices.filter { !gap.contains($0) }.map { index -> JSON in
       let step = trace.presentation.namingAssertions(in: trace.steps[index])
-      let line = model.actions.first { $0.name == step.action }?.line
+      let action = model.actions.first { $0.name == step.action }
+      let place = location(model.path(of: action?.file), action?.line)
       let isLoop = index == trace.loop && index < trace.steps.count - 1
       let parts =
         (omitted > 0 && index == gap.upperBound ? ["after \(grouped(omitted)) steps that are left out"] : [])
         + [step.title] + step.changes.map { $0.text(.plain) } + (isLoop ? ["then, again and again:"] : [])
       let json = JSON.object([
         "executionOrder": .integer(index + 1),
-        "location": location(model, line).with("message", message(parts.joined(separator: "; "))),
+        "location": place.with("message", message(parts.joined(separator: "; "))),
       ])
       guard withStates else { return json }
       // The key is the whole path, because readers keep only one of two members with the same key.
@@ -136,11 +146,9 @@ private struct SARIFWriter {
     }
     return .object(["threadFlows": .array([.object(["locations": .array(steps)])])])
   }
-}
 
-extension ModelRun {
   /// The path as a URI reference: relative, or with the scheme `file`.
-  var uri: String {
+  private static func uri(of path: String) -> String {
     let allowed = Set("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-._~/".utf8)
     let encoded = path.utf8.map { (byte: UInt8) -> String in
       allowed.contains(byte) ? String(UnicodeScalar(byte)) : "%\(String(hexadecimal: byte, digits: 2))"

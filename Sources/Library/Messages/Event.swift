@@ -220,6 +220,8 @@ public enum Event: ReflectedCodable, Sendable {
     /// Whether the specification is at fault, instead of the command line. The command then adds the source location.
     public var isInSpecification: Bool
     public var line: Int?
+    /// The name of the file that has the line, if that is not the specification's own file.
+    package var file: String?
     /// The text of an evaluation error, which continues the message.
     public var fault: String?
     /// Code addresses, from which the line can be found.

@@ -6,6 +6,8 @@ package struct ModelTraits: ReflectedCodable, Sendable {
   package var defaults: JSON
   /// How many properties it names for checking; 0 if it checks all.
   package var checkedCount: Int
+  /// The names of these properties. Nil in the shards of earlier releases.
+  package var checkedNames: [String]?
   package var hasOtherFairness: Bool
   /// Whether it does not look for deadlocks.
   package var mayStop: Bool

@@ -64,7 +64,7 @@ struct Remarks {
     guard report.isComplete || report.verdict == .inconclusive else { return remarks }
     if report.isComplete && (report.verdict != .violated || !report.expectation.isMet) {
       for action in report.actions where action.coverage.enabled == 0 && !action.isOptional && action.fault == nil {
-        let subject = "\(action.name) (guard at \(report.specification):\(action.line))"
+        let subject = report.subject(of: action)
         // The action may only react to a fault that the model excludes.
         remarks.append(
           report.faults.map { style.dim("never enabled \($0.budget.phrase): \(subject)") }
@@ -83,7 +83,7 @@ struct Remarks {
 
   /// For which constants the verdict is, and the properties by their verdicts.
   func scope(_ traits: ModelTraits?) -> [String] {
-    let mayStop = traits?.mayStop ?? false
+    let mayStop = report.ignoresDeadlocks(traits)
     let constants = report.shownConstants(traits).map(\.setting).joined(separator: " ")
     let parts = [constants.isEmpty ? nil : "for \(constants)", report.faultsOfCounterexample].compactMap { $0 }
     let sizes = parts.isEmpty ? [] : [style.dim(parts.joined(separator: ", "))]
@@ -96,7 +96,8 @@ struct Remarks {
     let unasked = report.verdict == .holds ? report.facts.unselected.map(\.quoted) + (mayStop ? ["deadlocks"] : []) : []
     // The headline has the violation that is shown, and a remark each goal that is missed.
     let shown = report.violatedProperty?.name
-    return sizes + line("holds") { $0.verdict == .holds && $0.kind != .sometimes }
+    return sizes + line("holds") { $0.verdict == .holds && $0.kind != .sometimes && !report.isUnreachedAssertion($0) }
+      + line("never evaluated (no process reaches the assertion)", report.isUnreachedAssertion)
       + line("reached") { $0.verdict == .holds && $0.kind == .sometimes }
       + line("also violated") { $0.verdict == .violated && $0.kind != .sometimes && $0.name != shown }
       + line("not fully checked") { $0.verdict == .inconclusive }

@@ -29,7 +29,7 @@ extension Report: JSONRecord {
     .later("allocations", \.allocations), .key("expectation", \.expectation), .sparse("tables", \.facts.tables),
     .sparse("droppedRequests", \.facts.droppedRequests),
     .sparse("remarks", \.specificationRemarks), .sparse("sums", \.sums), .sparse("lemmas", \.facts.lemmas),
-    .sparse("unselected", \.facts.unselected),
+    .sparse("unselected", \.facts.unselected), .sparse("declared", \.declaredProperties),
   ]
 
   public var json: JSON {
@@ -48,6 +48,7 @@ extension Report: JSONRecord {
     copy.sums = []
     copy.facts.lemmas = []
     copy.facts.unselected = []
+    copy.declaredProperties = []
     copy.scenario?.trace = scenario?.trace?.withoutPresentation
     copy.actions = shownActions
     copy.quantities = quantities.map(\.published)
@@ -69,7 +70,9 @@ extension Report.Checkpoint: JSONRecord {
 
 extension Report.Remark: JSONRecord {
   package static let blank: Self = Self()
-  package static let keys: [JSONKey<Self>] = [.key("line", \.line), .key("text", \.text), .sparse("remedy", \.remedy)]
+  package static let keys: [JSONKey<Self>] = [
+    .key("line", \.line), .key("text", \.text), .sparse("remedy", \.remedy), .sparse("file", \.file),
+  ]
 }
 
 extension Report.Scenario: JSONRecord {
@@ -89,6 +92,7 @@ extension Report.Property: JSONRecord {
   package static let keys: [JSONKey<Self>] = [
     .key("name", \.name), .key("line", \.line), .key("kind", \.kind), .key("verdict", \.verdict),
     .key("temporal", \.temporal), .key("trace", \.trace), .sparse("abstract", \.image) { $0.kind == .refinement },
+    .sparse("file", \.file),
   ]
 }
 
@@ -104,7 +108,7 @@ extension Report.Action: JSONRecord {
   package static let keys: [JSONKey<Self>] = [
     .key("name", \.name), .key("line", \.line), .key("optional", \.isOptional), .key("fault", \.fault),
     .key("enabled", \.coverage.enabled), .key("taken", \.coverage.taken), .later("newStates", \.coverage.newStates),
-    .sparse("implicit", \.isImplicit) { $0.isImplicit },
+    .sparse("implicit", \.isImplicit) { $0.isImplicit }, .sparse("file", \.file),
   ]
 }
 
@@ -112,7 +116,7 @@ extension Report.Fault: JSONRecord {
   package static let blank: Self = Self()
   package static let keys: [JSONKey<Self>] = [
     .key("message", \.message), .key("place", \.place), .key("line", \.line), .key("trace", \.trace),
-    .sparse("frames", \.frames),
+    .sparse("frames", \.frames), .sparse("file", \.file),
   ]
 }
 

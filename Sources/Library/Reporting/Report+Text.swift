@@ -140,7 +140,7 @@ extension Report {
   }
 
   package var specificationNotes: [String] {
-    specificationRemarks.filter { $0.remedy == nil }.map { "\($0.text) (\(specification):\($0.line))" }
+    specificationRemarks.filter { $0.remedy == nil }.map { "\($0.text) (\($0.file ?? specification):\($0.line))" }
   }
 
   /// The behaviour that the model lacks, each with the way to get it. It limits only a verdict that all holds.

@@ -67,12 +67,16 @@ public struct Report: Equatable, Sendable {
   package var markov: MarkovSummary?
   /// Nil for a search.
   package var scenario: Scenario?
+  /// The names of the properties and quantities that the search was given. The ledger expects a verdict on each.
+  package var declaredProperties: [String] = []
 
   package struct Remark: Equatable, Sendable {
     package var line: Int = 0
     package var text: String = ""
     /// Set if the text names behaviour that the model lacks.
     package var remedy: String?
+    /// The companion file that has the line, or nil for the specification's own file.
+    package var file: String?
   }
 
   package struct Scenario: Equatable, Sendable {
@@ -92,6 +96,8 @@ public struct Report: Equatable, Sendable {
     public var trace: Trace?
     /// For a violated refinement, the step that the abstract specification does not allow.
     public var image: Image?
+    /// The companion file that has the line, or nil for the specification's own file.
+    package var file: String?
   }
 
   public struct Checkpoint: Equatable, Sendable {
@@ -108,6 +114,8 @@ public struct Report: Equatable, Sendable {
     public var coverage: ActionCoverage = ActionCoverage()
     /// Whether the library has added it. Users do not see it, but the self-check needs its position.
     package var isImplicit = false
+    /// The companion file that has the line, or nil for the specification's own file.
+    package var file: String?
   }
 
   public struct Fault: Equatable, Sendable {
@@ -118,6 +126,8 @@ public struct Report: Equatable, Sendable {
     /// Code addresses in the compiled specification, from which the line can be found.
     public var frames: [UInt64] = []
     public var trace: Trace?
+    /// The companion file that has the line, or nil for the specification's own file.
+    package var file: String?
   }
 
   public struct Allocation: Equatable, Sendable {
@@ -259,31 +269,37 @@ extension Report {
     properties = result.properties.map {
       Property(
         name: $0.name, line: $0.location?.line, kind: $0.kind, verdict: $0.verdict, temporal: $0.temporal,
-        trace: $0.trace.map { Trace($0, isAbridged: abridgesTraces) }, image: $0.image.map { Image($0) })
+        trace: $0.trace.map { Trace($0, isAbridged: abridgesTraces) }, image: $0.image.map { Image($0) },
+        file: $0.location?.companion(of: specification))
     }
     actions = result.actions.map {
       Action(
         name: $0.name, line: $0.location.line, isOptional: $0.isOptional, fault: $0.fault?.name, coverage: $0.coverage,
-        isImplicit: $0.isImplicit)
+        isImplicit: $0.isImplicit, file: $0.location.companion(of: specification))
     }
     fault = result.fault.map {
       Fault(
         message: $0.messageWithField, place: $0.place, line: $0.action.map { result.actions[$0].location.line },
         frames: $0.fault.frames,
-        trace: $0.trace.map { Trace($0, isAbridged: abridgesTraces) })
+        trace: $0.trace.map { Trace($0, isAbridged: abridgesTraces) },
+        file: $0.action.flatMap { result.actions[$0].location.companion(of: specification) })
     }
     faults = result.faults
-    specificationRemarks = result.remarks.map { Remark(line: $0.location.line, text: $0.text) }
+    specificationRemarks = result.remarks.map {
+      Remark(line: $0.location.line, text: $0.text, file: $0.location.companion(of: specification))
+    }
     if let faults, result.verdict == .holds, !result.isReduced {
       for action in actions
       where action.isOptional && action.name.hasSuffix(": timeout") && action.coverage.enabled == 0 {
         specificationRemarks.append(
-          Remark(line: action.line, text: "\(action.name) never happens \(faults.budget.phrase)"))
+          Remark(line: action.line, text: "\(action.name) never happens \(faults.budget.phrase)", file: action.file))
       }
     }
     for omission in result.omissions where omission.matters(result) {
       specificationRemarks.append(
-        Remark(line: omission.location.line, text: omission.behaviour, remedy: omission.remedy))
+        Remark(
+          line: omission.location.line, text: omission.behaviour, remedy: omission.remedy,
+          file: omission.location.companion(of: specification)))
     }
     quantities = result.scenarioSteps == nil ? result.questions.map { Quantity($0) } : []
     scenario = result.scenarioSteps.map { Scenario(steps: $0, trace: result.scenarioTrace.map { Trace($0) }) }
@@ -294,7 +310,9 @@ extension Report {
   public mutating func differ(_ difference: String) {
     verdict = .specificationError
     isComplete = false
-    properties = properties.map { Property(name: $0.name, line: $0.line, kind: $0.kind, verdict: .inconclusive) }
+    properties = properties.map {
+      Property(name: $0.name, line: $0.line, kind: $0.kind, verdict: .inconclusive, file: $0.file)
+    }
     quantities = quantities.map { Quantity($0.question) }
     fault = Fault(message: difference, place: "self-check", line: nil, frames: [], trace: nil)
     expectation.mismatches = ["expected \(expectation.outcome), but two builds of the specification differ"]

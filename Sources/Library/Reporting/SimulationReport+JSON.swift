@@ -34,7 +34,7 @@ extension SimulationReport.Property: JSONRecord {
   package static let blank: Self = Self()
   package static let keys: [JSONKey<Self>] = [
     .key("name", \.name), .key("line", \.line), .key("kind", \.kind), .key("verdict", \.verdict),
-    .key("walks", \.walks), .key("trace", \.trace),
+    .key("walks", \.walks), .key("trace", \.trace), .sparse("file", \.file),
   ]
 }
 
@@ -42,7 +42,7 @@ extension SimulationReport.Action: JSONRecord {
   package static let blank: Self = Self()
   package static let keys: [JSONKey<Self>] = [
     .key("name", \.name), .key("line", \.line), .key("optional", \.isOptional), .key("enabled", \.enabled),
-    .key("taken", \.taken),
+    .key("taken", \.taken), .sparse("file", \.file),
   ]
 }
 

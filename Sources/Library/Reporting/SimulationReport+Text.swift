@@ -61,7 +61,8 @@ extension SimulationReport {
           : style.yellow("these walks have not checked temporal properties: \(names)"))
     }
     for action in actions where action.enabled == 0 && !action.isOptional {
-      remarks.append(style.yellow("enabled on no walk: \(action.name) (guard at \(specification):\(action.line))"))
+      let location = "\(action.file ?? specification):\(action.line)"
+      remarks.append(style.yellow("enabled on no walk: \(action.name) (guard at \(location))"))
     }
     return remarks
   }

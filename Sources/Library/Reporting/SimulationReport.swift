@@ -46,6 +46,8 @@ public struct SimulationReport: Equatable, Sendable {
     /// Walks that reached what a `sometimes` asks for.
     public var walks: Int = 0
     public var trace: Report.Trace?
+    /// The companion file that has the line, or nil for the specification's own file.
+    package var file: String?
   }
 
   public struct Action: Equatable, Sendable {
@@ -54,6 +56,8 @@ public struct SimulationReport: Equatable, Sendable {
     public var isOptional: Bool = false
     public var enabled: Int = 0
     public var taken: Int = 0
+    /// The companion file that has the line, or nil for the specification's own file.
+    package var file: String?
   }
 }
 
@@ -90,17 +94,19 @@ extension SimulationReport {
     properties = result.properties.map {
       Property(
         name: $0.name, line: $0.location?.line, kind: $0.kind, verdict: $0.verdict, walks: $0.walks,
-        trace: $0.trace.map { Report.Trace($0) })
+        trace: $0.trace.map { Report.Trace($0) }, file: $0.location?.companion(of: specification))
     }
     actions = result.actions.filter { !$0.isImplicit }.map {
       Action(
-        name: $0.name, line: $0.location.line, isOptional: $0.isOptional, enabled: $0.enabled, taken: $0.taken)
+        name: $0.name, line: $0.location.line, isOptional: $0.isOptional, enabled: $0.enabled, taken: $0.taken,
+        file: $0.location.companion(of: specification))
     }
     fault = result.fault.map {
       Report.Fault(
         message: $0.messageWithField, place: $0.place, line: $0.action.map { result.actions[$0].location.line },
         frames: $0.fault.frames,
-        trace: $0.trace.map { Report.Trace($0) })
+        trace: $0.trace.map { Report.Trace($0) },
+        file: $0.action.flatMap { result.actions[$0].location.companion(of: specification) })
     }
   }
 

@@ -36,14 +36,15 @@ struct MergeCommand: ParsableCommand {
   func run() throws {
     let merged = try read()
     let options = exports.textOptions(isFull: full.isSet, showsCoverage: coverage.isSet)
-    let collector = RunRecorder()
+    let ledger = merged.ledger
+    let collector = RunRecorder(ledger: ledger)
     collector.failsUnnoticedMutants = merged.isStrict
     let paths = verbose.isSet || coverage.isSet ? nil : merged.wholeFiles
-    let printers = Terminal.recorders(writesJSON: json.isSet, options, summarizing: paths)
+    let printers = Terminal.recorders(writesJSON: json.isSet, options, summarizing: paths, ledger: ledger)
     let recorders = [collector] + (exports.takesOutput ? [] : printers)
     for event in merged.events {
       if case .notChecked(let model) = event { Terminal.complain(model.message) }
-      recorders.record(event)
+      if case .ended = event { ledger.endOutput(recorders) } else { recorders.record(event) }
     }
     if merged.job.command == .swarm && !json.isSet && !exports.takesOutput {
       Terminal.print("each model had \(merged.count) lossy searches; the counts are those of the one that is shown")
@@ -51,7 +52,8 @@ struct MergeCommand: ParsableCommand {
     if merged.otherStatus != .success {
       Terminal.complain("a shard has not compared its verdicts with an unoptimized build; its own errors say why")
     }
-    try Status.mostSerious([merged.status] + exports.write(collector.run)).exitUnlessSuccess()
+    ledger.write(collector.run, to: exports)
+    try ledger.status.exitUnlessSuccess()
   }
 
   private func read() throws -> MergedShards {

@@ -37,6 +37,8 @@ struct MutateCommand: AsyncParsableCommand, TimeLimited, Shardable {
   @OptionGroup var compilation: CompilationOptions
 
   func run() async throws {
+    let ledger = Ledger()
+    let entry = ledger.open(.file, path, number: 0)
     let file = try SpecificationFile.file(at: path, with: compilation.companions, command: "mutate")
     let runner = try ModelRunner(file, optimization: compilation.optimization.value)
     let all = try await runner.models()
@@ -63,16 +65,18 @@ struct MutateCommand: AsyncParsableCommand, TimeLimited, Shardable {
       ProgressLine.show("mutant \(index + 1) of \(mutants.count), \(report.count("unnoticed")) unnoticed")
       report.mutants.append(mutant.reported(try await trial.outcome(of: number), in: tree.text))
     }
+    entry.close(as: Ledger.Outcome(Status(of: report, isStrict: strict)))
+
     let job = ShardedJob(
       .mutation, files: [file],
       options: [Setting(.model, models.names), Setting(.line, lines), Setting(.strict, strict)])
     if json.isSet, let shard = shard.value {
-      let recorder = ShardRecorder(shard, job) { Terminal.print($0) }
-      for event in [RunEvent.mutated(report), .ended(passed: 0, failed: 0)] { recorder.record(event) }
+      let recorder = ShardRecorder(shard, job, ledger: ledger) { Terminal.print($0) }
+      for event in [RunEvent.mutated(report), ledger.ending] { recorder.record(event) }
     } else {
       Terminal.recorders(writesJSON: json.isSet).record(.mutated(report))
     }
-    try Status(of: report, isStrict: strict).exitUnlessSuccess()
+    try ledger.status.exitUnlessSuccess()
   }
 
   /// The numbers of the mutants that `--line` asks for.

@@ -73,30 +73,47 @@ struct ProveCommand: AsyncParsableCommand, TimeLimited {
     var options = TextRecorder.Options()
     options.isFull = full.isSet
     let recorder = Terminal.recorders(writesJSON: json.isSet, options)
+
+    let ledger = Ledger()
+    let file = ledger.open(.file, choice.path)
     if isForAnySize {
+      let entry = file.open(.model, "all sizes")
       let report = try await AnySizeProof(self).run()
+      entry.close(as: Ledger.Outcome(report.status))
       recorder.record(.proved(report))
-      return try report.status.exitUnlessSuccess()
+    } else {
+      try await prove(combinations, in: file, recorder)
     }
+    try ledger.status.exitUnlessSuccess()
+  }
+
+  /// Proves the model for each combination of constants, and closes an entry in `file` for each.
+  private func prove(_ combinations: [ConstantValues], in file: Ledger.Entry, _ recorder: [any Recorder]) async throws {
+    let settings = combinations.map { $0.map { "\($0.name)=\($0.value)" } }
+    let entries = settings.map { file.open(.model, $0.joined(separator: ", ")) }
+
     var sweep = ProofSweep()
-    var statuses: [Status] = []
-    for values in combinations where Interrupts.count == 0 {
+    for (index, entry) in entries.enumerated() {
+      guard Interrupts.count == 0 else {
+        entry.close(as: .skipped(.interrupted))
+        continue
+      }
+
       var choice = choice
-      choice.constants.settings = values.map { "\($0.name)=\($0.value)" }
-      do { statuses.append(try await prove(choice, &sweep, recorder)) } catch let error as CommandError {
-        // An error with the first values most likely lies in the file or the command line.
-        guard !statuses.isEmpty || combinations.count > 1 && ![.usage, .notASpecification].contains(error.status) else {
-          throw error
-        }
-        let label = choice.constants.settings.joined(separator: ", ")
-        Terminal.complain("\(label): \(error.message)")
-        sweep.addFailure(as: label)
-        statuses.append(error.status)
+      choice.constants.settings = settings[index]
+      do {
+        entry.close(as: Ledger.Outcome(try await prove(choice, &sweep, recorder)))
+      } catch let error as CommandError {
+        // An error with the first values is most likely a mistake in the file or on the command line.
+        let isGeneral = entries.count == 1 || [.usage, .notASpecification].contains(error.status)
+        if index == 0 && isGeneral { throw error }
+
+        Terminal.complain("\(entry.name): \(error.message)")
+        sweep.addFailure(as: entry.name)
+        entry.close(as: .failed(error.status))
       }
     }
-    if statuses.count < combinations.count { statuses.append(.inconclusive) }
-    if combinations.count > 1, comparedStates == nil, !json.isSet { for line in sweep.summary { Terminal.print(line) } }
-    try Status.mostSerious(statuses).exitUnlessSuccess()
+    if entries.count > 1, comparedStates == nil, !json.isSet { for line in sweep.summary { Terminal.print(line) } }
   }
 
   private func prove(_ choice: ModelChoice, _ sweep: inout ProofSweep, _ recorder: [any Recorder]) async throws

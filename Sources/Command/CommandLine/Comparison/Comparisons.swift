@@ -17,7 +17,7 @@ final class Comparisons: @unchecked Sendable {
     fileprivate var isSearching = false
     fileprivate var task: Task<Void, Never>?
     /// The report that was shown before the outcome was known.
-    var shown: Report?
+    var shown: (report: Report, context: RunEvent.Context)?
 
     /// nil while it is not known.
     var outcome: Outcome? { lock.withLock { done } }

@@ -116,9 +116,15 @@ struct ExportOptions: ParsableArguments {
     var run = run
     // Where findings are shown beside lines, paths are relative; `resume` knows whole ones.
     let here = FileManager.default.currentDirectoryPath + "/"
-    for index in run.models.indices where run.models[index].specification.hasPrefix(here) {
-      run.models[index].specification.removeFirst(here.count)
+    func relative(_ path: String) -> String { String(path.trimmingPrefix(here)) }
+    for (index, model) in run.models.enumerated() {
+      run.models[index].specification = relative(model.specification)
+      for (number, finding) in model.findings.enumerated() {
+        run.models[index].findings[number].file = finding.file.map(relative)
+      }
     }
+    for (index, gap) in run.gaps.enumerated() { run.gaps[index].file = relative(gap.file) }
+
     var contents: [(OptionName, String?, () -> String)] = [
       (.html, html, { HTMLPage(run).text }), (.junit, junit, { run.junit }),
       (.sarif, sarif, { run.sarif(version: Product.version) }), (.markdown, markdown, { run.markdown() }),

@@ -150,9 +150,15 @@ struct ModelRunner: Sendable {
 
   /// The error for a program's failure, with the line of the specification where there is one.
   func error(_ failure: Event.Failure, _ program: URL) async -> CommandError {
-    var fault = Report.Fault(message: failure.fault ?? "", line: failure.line, frames: failure.frames)
-    fault = await symbolizer.locate(fault, in: program, of: file)
-    let location = failure.isInSpecification ? "\(file.path)\(fault.line.map { ":\($0)" } ?? ""): " : ""
+    // A line in a file of the library would not help the user.
+    let companion = failure.file.flatMap(companionPath)
+    let line = failure.file != nil && companion == nil ? nil : failure.line
+    var fault = Report.Fault(message: failure.fault ?? "", line: line, frames: failure.frames)
+    fault.file = companion
+    fault = await locate(fault, in: program)
+
+    let path = fault.file ?? file.path
+    let location = failure.isInSpecification ? "\(path)\(fault.line.map { ":\($0)" } ?? ""): " : ""
     let model = failure.model.map { "model \"\($0)\": " } ?? ""
     let reason = failure.message + fault.message
     var error = CommandError(
@@ -164,7 +170,19 @@ struct ModelRunner: Sendable {
   /// The fault with its exact line. Where several checks of an effect were merged into one there is none, and the fault keeps
   /// the line of its action.
   func locate(_ fault: Report.Fault, in program: URL) async -> Report.Fault {
-    await symbolizer.locate(fault, in: program, of: file)
+    var located = fault
+    located.line = nil
+    located = await symbolizer.locate(located, in: program, of: file)
+    guard located.line != nil else { return fault }
+
+    // The symbolizer finds only lines of the specification's own file.
+    located.file = nil
+    return located
+  }
+
+  /// The path of the file with this name among those that are compiled with the specification.
+  func companionPath(named name: String) -> String? {
+    file.sources.dropFirst().map(\.path).first { $0.split(separator: "/").last == name[...] }
   }
 
   /// The allocations of an optimised build with their lines. Without the optimiser everything allocates, so there are none.

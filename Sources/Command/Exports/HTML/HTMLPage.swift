@@ -21,7 +21,7 @@ public struct HTMLPage {
         ((overview ? ["<a href=\"#properties\"><span class=\"mark\"></span><b>Properties</b></a>"] : [])
         + models.map { entry($0) }).joined(separator: "\n"),
       "overview": overview ? "<div id=\"properties\">\n\(tables.joined(separator: "\n"))\n</div>" : "",
-      "sections": (models.map { section($0) } + [plot]).joined(separator: "\n"), "data": data,
+      "sections": (models.map { section($0) } + [gaps, plot]).joined(separator: "\n"), "data": data,
     ]
     return filled(PackageResources.report_html, values)
   }
@@ -34,6 +34,13 @@ public struct HTMLPage {
     }
     let total = "\(grouped(run.models.count)) \(run.models.count == 1 ? "model" : "models")"
     return counts.isEmpty ? total : "\(total): \(counts.joined(separator: ", "))"
+  }
+
+  /// The work that was skipped or never evaluated. The list stays visible whichever model is chosen.
+  private var gaps: String {
+    let items = run.gaps.map { "<li>\(escaped("\($0.file): \($0.sentence)"))</li>" }
+    return items.isEmpty
+      ? "" : "<aside class=\"gaps\"><h2>Not checked</h2><ul class=\"remarks\">\(items.joined())</ul></aside>"
   }
 
   private var plot: String {
@@ -84,13 +91,22 @@ public struct HTMLPage {
       """
   }
 
+  private static let verdictTexts: [String: String] = [
+    "inconclusive": "not fully checked", "left-out": "skipped", "never-evaluated": "never evaluated",
+  ]
+
+  /// A line number, with its file if that is a companion.
+  private func location(_ companion: String?, _ line: Int) -> String {
+    companion.map { "\(escaped($0)):\(line)" } ?? "\(line)"
+  }
+
   private func properties(_ model: ModelRun) -> String {
     let properties = model.properties.filter { $0.kind != "deadlock" || model.result?.mayStop != true }
     if properties.isEmpty { return "" }
     let rows = properties.map { property in
       let name = property.kind == "deadlock" ? "no deadlock" : escaped(property.name)
-      let line = property.line.map { "\($0)" } ?? ""
-      let verdict = property.verdict == "inconclusive" ? "not fully checked" : property.verdict
+      let line = property.line.map { location(property.file, $0) } ?? ""
+      let verdict = Self.verdictTexts[property.verdict] ?? property.verdict
       return "<tr class=\"\(property.verdict)\"><th scope=\"row\">\(name)</th>"
         + "<td>\(property.kind)</td><td>\(verdict)</td><td class=\"n\">\(line)</td></tr>"
     }
@@ -107,11 +123,11 @@ public struct HTMLPage {
     let rows = model.actions.map { action in
       let fault = action.fault.map { " <i>fault: \(escaped($0))</i>" } ?? ""
       let remark = action.isIdle ? " <em>never enabled</em>" : fault
-      let counts = [action.enabled, action.taken, action.newStates, action.line].map {
+      let counts = [action.enabled, action.taken, action.newStates].map {
         "<td class=\"n\">\($0.map { grouped($0) } ?? "–")</td>"
       }
       return "<tr\(action.isIdle ? " class=\"idle\"" : "")><th scope=\"row\">\(escaped(action.name))\(remark)</th>"
-        + counts.joined() + "</tr>"
+        + counts.joined() + "<td class=\"n\">\(location(action.file, action.line))</td></tr>"
     }
     return """
       <div class="wide"><table><caption>Actions</caption>

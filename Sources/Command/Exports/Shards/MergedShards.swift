@@ -8,37 +8,39 @@ package struct MergedShards {
   package let count: Int
   /// A failure that belongs to no result, but counts for the exit code.
   package let otherStatus: Status
-  private var statuses: [Status] = []
+  /// The ledger that a single run of the whole job would have had.
+  package let ledger: Ledger = Ledger()
+  private var files: [Int: Ledger.Entry] = [:]
+  /// The searches that the shards have planned, but for which no result has been read yet.
+  private var awaited: [ShardPlace: Ledger.Entry] = [:]
 
   package init(_ reader: ShardReader) throws(ShardReader.Refusal) {
     (job, count) = try reader.job()
-    otherStatus = Status.mostSerious(reader.closings.values.map(\.status))
-    var (passed, failed) = (0, 0)
+    let closings = reader.closings.sorted { $0.key.number < $1.key.number }.map(\.value)
+    otherStatus = Status.mostSerious(closings.map(\.status))
+    ledger.open(.task, "the comparisons with unoptimised builds").close(as: Ledger.Outcome(otherStatus))
+    openFiles(closings, reader.results)
+
     var sweep: (file: Int, model: String)?
     let groups = Dictionary(grouping: reader.results, by: \.place).sorted { $0.key < $1.key }
     for (place, results) in groups {
       for event in Self.merge(results.sorted { $0.shard.number < $1.shard.number }.map(\.event)) {
-        guard let result = describe(event) else { continue }
+        guard let result = Self.describe(event) else { continue }
         let current = results[0].isInSweep ? (file: place.file, model: result.model ?? "") : nil
         if current?.file != sweep?.file || current?.model != sweep?.model {
           if sweep != nil { events.append(.endedSweep) }
           if let current { events.append(.beganSweep(of: current.model, in: result.file, over: result.names)) }
           sweep = current
         }
-        events.append(event)
-        statuses.append(result.status)
-        if case .mutated = event { continue }
-        if event.isOpen { continue }
-        if result.status == .success { passed += 1 } else { failed += 1 }
+        let entered = enter(event, at: place)
+        events.append(entered)
       }
     }
     if sweep != nil { events.append(.endedSweep) }
-    let leftOut = reader.closings.values.map(\.leftOut)
-    events.append(
-      .ended(passed: passed, failed: failed, leftOut: job.command == .check ? leftOut.reduce(0, +) : leftOut.max()!))
+    events.append(ledger.ending)
   }
 
-  package var status: Status { Status.mostSerious(statuses + [otherStatus]) }
+  package var status: Status { ledger.status }
   package var isStrict: Bool { job.options.contains("--strict") }
 
   /// The files, if the job has searched all their models, and no option asks for details.
@@ -46,17 +48,66 @@ package struct MergedShards {
     let detailed = ["--model", "-D", "--witness", "--explain", "--why-large", "--fewest-faults", "--scheduler"]
     guard job.command == .check, !job.options.contains(where: { detailed.contains(String($0.prefix { $0 != " " })) })
     else { return nil }
-    return Array(Set(events.compactMap { describe($0)?.file }))
+    return Array(Set(ledger.files.map(\.name)))
   }
 
-  private func describe(_ event: RunEvent) -> (file: String, model: String?, names: [String], status: Status)? {
+  /// Opens an entry for each file of the job, and for each model that the shards have listed.
+  private mutating func openFiles(_ closings: [ShardReader.Closing], _ results: [ShardReader.Result]) {
+    let plans = Dictionary(grouping: closings.flatMap { $0.plans ?? [] }, by: \.file)
+    let paths = Dictionary(results.map { ($0.place.file, Self.describe($0.event)?.file) }) { first, _ in first }
+
+    for number in Set(job.specifications.indices).union(paths.keys).sorted() {
+      // A shard that could not compile the file has no models in its plan.
+      let plan = plans[number]?.max { $0.models.count < $1.models.count }
+      let path = plan?.path ?? paths[number].flatMap { $0 }
+      let file = ledger.open(.file, path ?? "file \(number + 1) of the job", number: number)
+      files[number] = file
+      plan?.open(in: file)
+
+      // Shards of earlier releases do not mention a file whose models they all skip.
+      if path == nil { file.close(as: .neverEvaluated(.nothingToCheck)) }
+      for model in file.models where model.number != nil {
+        awaited[ShardPlace(file: number, search: model.number)] = model
+      }
+    }
+
+    let unnamed = closings.filter { $0.plans == nil }.map(\.leftOut)
+    ledger.unnamedNightlyCount = job.command == .check ? unnamed.reduce(0, +) : unnamed.max() ?? 0
+  }
+
+  /// Closes the entry that a result belongs to, and returns the result with that entry.
+  private mutating func enter(_ event: RunEvent, at place: ShardPlace) -> RunEvent {
+    guard let file = files[place.file] else { return event }
+
     switch event {
-    case .checked(let report, let context):
-      (report.specification, report.model, context.values.map(\.name), Status(of: report))
-    case .simulated(let report, _): (report.specification, report.model, [], Status(of: report))
-    case .mutated(let report): (report.specification, nil, [], Status(of: report, isStrict: isStrict))
-    case .notChecked(let model):
-      (model.specification, model.model, model.values.map(\.name), Status(rawValue: model.exitCode)!)
+    case .checked(let report, var context):
+      context.entry = takeEntry(at: place, in: file, named: report.model, of: context.traits?.specification)
+      context.entry?.close(with: report, context.traits)
+      return .checked(report, context)
+    case .simulated(let report, _): takeEntry(at: place, in: file, named: report.model).close(with: report)
+    case .mutated(let report): file.close(as: Ledger.Outcome(Status(of: report, isStrict: isStrict)))
+    case .notChecked(let unchecked):
+      let entry = unchecked.model.map { takeEntry(at: place, in: file, named: $0) } ?? file
+      entry.close(as: .failed(Status(rawValue: unchecked.exitCode) ?? .internalError), skippingRest: .afterFailure)
+    default: break
+    }
+    return event
+  }
+
+  /// The entry of a planned search, or else a new entry. Earlier releases wrote no plans, and a lossy search can have
+  /// both a report and an error.
+  private mutating func takeEntry(
+    at place: ShardPlace, in file: Ledger.Entry, named name: String, of specification: String? = nil
+  ) -> Ledger.Entry {
+    awaited.removeValue(forKey: place) ?? file.part(.specification, specification ?? "").open(.model, name)
+  }
+
+  private static func describe(_ event: RunEvent) -> (file: String, model: String?, names: [String])? {
+    switch event {
+    case .checked(let report, let context): (report.specification, report.model, context.values.map(\.name))
+    case .simulated(let report, _): (report.specification, report.model, [])
+    case .mutated(let report): (report.specification, nil, [])
+    case .notChecked(let model): (model.specification, model.model, model.values.map(\.name))
     default: nil
     }
   }

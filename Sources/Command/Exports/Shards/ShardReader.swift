@@ -21,6 +21,8 @@ package struct ShardReader {
     var job: ShardedJob
     var leftOut: Int
     var status: Status
+    /// Nil in the shards of earlier releases.
+    var plans: [FilePlan]?
   }
 
   private(set) var results: [Result] = []
@@ -70,6 +72,9 @@ package struct ShardReader {
       let leftOut = json["leftOut"].integer, 0...1 << 32 ~= leftOut,
       let status = json["exitCode"].integer.flatMap(Status.init(rawValue:))
     else { throw unreadable }
+    let plans = try? json["plans"].decoded(as: [FilePlan].self)
+    guard plans != nil || json["plans"].isNull else { throw unreadable }
+
     let found = open.removeValue(forKey: shard)?.count ?? 0
     guard found == count else {
       throw Refusal(
@@ -77,7 +82,7 @@ package struct ShardReader {
         message: "\(source): shard \(shard) has written \(count) results, but there are \(found)")
     }
     try compare(shard, job, at: source)
-    closings[shard] = Closing(source: source, job: job, leftOut: leftOut, status: status)
+    closings[shard] = Closing(source: source, job: job, leftOut: leftOut, status: status, plans: plans)
     first = first ?? shard
   }
 

@@ -6,16 +6,18 @@ import DistCheckReporting
 package final class ShardRecorder: Recorder {
   /// Of the next result.
   package var place = ShardPlace(file: 0)
-  /// A failure that belongs to no result, but counts for the exit code.
-  package var otherStatus = Status.success
+  private let ledger: Ledger
   private let shard: Shard
   private let job: ShardedJob
   private let write: (JSON) -> Void
   private var isInSweep = false
   private var resultCount = 0
 
-  package init(_ shard: Shard, _ job: ShardedJob, write: @escaping (JSON) -> Void) {
-    (self.shard, self.job, self.write) = (shard, job, write)
+  package init(_ shard: Shard, _ job: ShardedJob, ledger: Ledger, write: @escaping (JSON) -> Void) {
+    self.shard = shard
+    self.job = job
+    self.ledger = ledger
+    self.write = write
   }
 
   package func record(_ event: RunEvent) {
@@ -27,11 +29,14 @@ package final class ShardRecorder: Recorder {
     case .mutated(let report): write(report.json, RunEvent.Context(values: [], isChosen: false))
     case .notChecked(let model): write(model.json, RunEvent.Context(values: model.values, isChosen: false))
     case .ended(_, _, let leftOut):
+      // Tasks have no result line, but count for the exit code.
+      let taskStatus = Status.mostSerious(ledger.entries.filter { $0.kind == .task }.map(\.status))
+      let plans = ledger.files.compactMap(FilePlan.init)
       write(
         .object([
           "schema": .integer(Report.schema), "kind": "shard", "shard": .object(position),
           "job": (try? JSON(encoding: job)) ?? .null, "results": .integer(resultCount), "leftOut": .integer(leftOut),
-          "exitCode": .integer(otherStatus.rawValue),
+          "exitCode": .integer(taskStatus.rawValue), "plans": (try? JSON(encoding: plans)) ?? .null,
         ]))
     case .listed, .verified, .outcomes, .proved, .agreement, .explained, .fallacies, .replayed, .revised: break
     }

@@ -18,6 +18,10 @@ extension FileResults {
     var isUnevenlyVacuous = false
     /// The models that are there to break it. Others may break it on the way to their own property.
     var breakers: [Int] = []
+    /// Why models have skipped it.
+    var skipReasons: [Ledger.Reason] = []
+    /// The models that were to check it, but never evaluated it.
+    var unevaluated: [(model: Int, reason: Ledger.Reason)] = []
 
     enum Rank: CaseIterable { case guarantee, lemma, deadlock, goal }
 
@@ -26,15 +30,20 @@ extension FileResults {
     var isAssertion: Bool { rank == .guarantee || rank == .lemma }
     var isAlwaysVacuous: Bool { vacuousCount == models(.holds).count }
 
+    /// Whether some model would have shown that it holds, but none of those has evaluated it.
+    var isNeverEvaluated: Bool { !unevaluated.isEmpty && !marks.contains(.holds) && !marks.contains(.fails) }
+
     package var mark: Mark {
-      [.fails, .holds, .failsOnPurpose].first { marks.contains($0) } ?? .unsettled
+      isNeverEvaluated ? .unsettled : [.fails, .holds, .failsOnPurpose].first { marks.contains($0) } ?? .unsettled
     }
 
     func models(_ mark: Mark) -> [Int] { marks.indices.filter { marks[$0] == mark } }
 
     fileprivate func hasResults(of other: Self) -> Bool {
       (rank, marks, isLimited, needsFairness) == (other.rank, other.marks, other.isLimited, other.needsFairness)
-        && (breakers, isAlwaysVacuous) == (other.breakers, other.isAlwaysVacuous)
+        && (breakers, isAlwaysVacuous, isNeverEvaluated) == (
+          other.breakers, other.isAlwaysVacuous, other.isNeverEvaluated
+        )
     }
   }
 
@@ -66,30 +75,39 @@ extension FileResults {
       for (model, claim) in members { note(claim, of: models[model].report!, model: model, in: &result) }
       return result
     }
-    let all = results + unchecked(in: models, beside: results)
+    let all = results + unreported(in: models, beside: results)
     return PropertyResult.Rank.allCases.flatMap { rank in all.filter { $0.rank == rank } }
   }
 
-  /// The properties that no model selects, although the constants of some model declare them.
-  private static func unchecked(in models: [Model], beside checked: [PropertyResult]) -> [PropertyResult] {
-    models.groups(by: \.specification).flatMap { specification, members in
-      let known = Set(checked.filter { $0.specification == specification }.map(\.name))
-      let names = members.compactMap(\.report).filter { $0.scenario == nil }.flatMap(\.facts.unselected)
-      return names.map { $0.visible() }.withoutRepetitions.filter { !known.contains($0) }.map {
-        PropertyResult(name: $0, specification: specification, rank: .guarantee, marks: models.map { _ in nil })
+  /// The properties that are in the ledger but in no report, such as those that no model selects.
+  private static func unreported(in models: [Model], beside reported: [PropertyResult]) -> [PropertyResult] {
+    models.indices.groups { models[$0].specification }.flatMap { specification, indices -> [PropertyResult] in
+      let known = Set(reported.filter { $0.specification == specification }.map(\.name))
+      let entries = indices.flatMap { index in models[index].unreportedProperties.map { (model: index, entry: $0) } }
+
+      return entries.groups { $0.entry.name.visible() }.filter { !known.contains($0.key) }.map { name, members in
+        var result = PropertyResult(
+          name: name, specification: specification, rank: .guarantee, marks: models.map { _ in nil })
+        for (model, entry) in members {
+          note(Claim(name: name, outcome: entry.outcome), of: models[model].report!, model: model, in: &result)
+        }
+        return result
       }
     }
   }
 
   private static func note(_ claim: Claim, of report: Report, model: Int, in result: inout PropertyResult) {
-    switch claim.verdict {
-    case .leftOut: break
-    case .inconclusive: result.marks[model] = .unsettled
+    switch claim.outcome {
+    case .skipped(let reason): result.skipReasons.append(reason)
+    case .partlyChecked, .failed: result.marks[model] = .unsettled
+    case .neverEvaluated(let reason):
+      result.marks[model] = .unsettled
+      result.unevaluated.append((model, reason))
     case .violated:
       result.marks[model] = report.expectation.isMet ? .failsOnPurpose : .fails
       let outcome = claim.kind == .deadlock ? "deadlocks" : "violates \"\(claim.name)\""
       if report.expectation.isMet && report.expectation.outcome == outcome { result.breakers.append(model) }
-    case .holds:
+    case .checked:
       result.marks[model] = .holds
       result.isLimited = result.isLimited || report.isLimited
       if claim.isVacuous { result.vacuousCount += 1 } else if claim.needsFairness { result.needsFairness = true }
@@ -119,13 +137,18 @@ extension FileResults {
     return groups.map(\.result)
   }
 
-  /// The models in which a property holds: `3 models (1 vacuously)`.
+  /// The models in which a property holds: `3 models (its condition is never true in 1)`.
   func support(of property: PropertyResult) -> String {
     let count = property.models(.holds).count
-    let vacuous =
-      property.isAlwaysVacuous ? "" : "\(property.isUnevenlyVacuous ? "up to " : "")\(property.vacuousCount) "
-    return count == 0
-      ? "no model" : counted(count, "model") + (property.vacuousCount > 0 ? " (\(vacuous)vacuously)" : "")
+    if count == 0 {
+      // A search that did not finish might still have shown that the property holds.
+      return property.marks.contains(.unsettled) ? "unknown" : "no model"
+    }
+    if property.vacuousCount == 0 { return counted(count, "model") }
+    if property.isAlwaysVacuous { return "\(counted(count, "model")) (vacuously: its condition is never true)" }
+
+    let share = "\(property.isUnevenlyVacuous ? "at most " : "")\(property.vacuousCount)"
+    return "\(counted(count, "model")) (its condition is never true in \(share))"
   }
 
   /// The settings that break a property on purpose.
@@ -144,7 +167,10 @@ extension FileResults {
   func problem(of property: PropertyResult) -> String? {
     switch property.mark {
     case .fails: "\(property.isGoal ? "never reached" : "fails") in \(names(property.models(.fails)))"
-    case .unsettled: property.marks.contains(.unsettled) ? "was not fully checked in any model" : "was left out"
+    case .unsettled where property.isNeverEvaluated:
+      "was never evaluated in \(names(property.unevaluated.map(\.model))): \(property.unevaluated[0].reason.explanation)"
+    case .unsettled where property.marks.contains(.unsettled): "was not fully checked in any model"
+    case .unsettled: "was skipped" + (property.skipReasons.first.map { ": \($0.explanation)" } ?? "")
     case .holds, .failsOnPurpose, .notChecked: nil
     }
   }
@@ -160,7 +186,7 @@ private struct Claim {
   var name: String
   /// Nil for a quantity.
   var kind: CheckResult.Property.Kind?
-  var verdict: CheckResult.Property.Verdict
+  var outcome: Ledger.Outcome
   var isVacuous = false
   var needsFairness = false
 }
@@ -172,17 +198,26 @@ extension FileResults.Model {
     let properties = report.properties.filter { property in
       (report.scenario == nil || property.verdict == .violated) && !(property.kind == .deadlock && mayStop)
     }
+    func outcome(_ kind: Ledger.Entry.Kind, _ name: String) -> Ledger.Outcome {
+      entry?.existingPart(kind, name)?.outcome ?? .neverEvaluated(.forgotten)
+    }
     return properties.map {
       Claim(
-        name: $0.name, kind: $0.kind, verdict: $0.verdict, isVacuous: $0.temporal?.isVacuous ?? false,
+        name: $0.name, kind: $0.kind, outcome: outcome($0.kind == .deadlock ? .deadlock : .property, $0.name),
+        isVacuous: $0.temporal?.isVacuous ?? false,
         needsFairness: $0.temporal.map { $0.needs?.isEmpty != true } ?? false)
     }
       + report.quantities.filter { !$0.question.claims.isEmpty }.map {
-        Claim(
-          name: $0.name, kind: nil, verdict: report.fault == nil ? $0.verdict : .inconclusive,
-          needsFairness: $0.assumesFairness)
+        Claim(name: $0.name, kind: nil, outcome: outcome(.property, $0.name), needsFairness: $0.assumesFairness)
       }
   }
 
-  var mayStop: Bool { context.traits?.mayStop ?? false }
+  fileprivate var unreportedProperties: [Ledger.Entry] {
+    guard let report, let entry, report.scenario == nil else { return [] }
+
+    let reported = Set(report.properties.map(\.name) + report.quantities.map(\.name))
+    return entry.parts.filter { $0.kind == .property && !reported.contains($0.name) }
+  }
+
+  var mayStop: Bool { report?.ignoresDeadlocks(context.traits) ?? false }
 }

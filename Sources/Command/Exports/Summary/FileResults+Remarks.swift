@@ -89,15 +89,14 @@ extension FileResults {
   /// Actions that no model enables. Only a complete search can tell, and one that was stopped might still enable them.
   var idleActions: [String] {
     let reports = models.compactMap(\.report)
-    let enabled = Set(reports.flatMap(\.actions).filter { $0.coverage.enabled > 0 }.map(subject))
+    let enabled = Set(reports.flatMap { $0.actions.filter { $0.coverage.enabled > 0 }.map($0.subject) })
     let scope = reports.contains { $0.verdict == .inconclusive } ? "the states that were explored" : "any model"
     return collect { report in
       guard report.isComplete && report.scenario == nil else { return [] }
-      return report.actions.filter { !$0.isOptional && $0.fault == nil }.map(subject).filter { !enabled.contains($0) }
+      let required = report.actions.filter { !$0.isOptional && $0.fault == nil }
+      return required.map(report.subject).filter { !enabled.contains($0) }
     }.map { "never enabled in \(scope): \($0.text)" }
   }
-
-  private func subject(_ action: Report.Action) -> String { "\(action.name) (guard at \(path):\(action.line))" }
 
   /// The remarks on the specification, each once.
   var specificationNotes: [String] {

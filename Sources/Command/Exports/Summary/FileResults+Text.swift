@@ -6,8 +6,8 @@ extension FileResults {
 
   /// The answer first: the properties, then the models, then the limits of the verdicts.
   ///
-  /// - Parameter leftOut: The number of nightly models to mention.
-  func text(_ style: Style, columns: Int, leftOut: Int) -> [String] {
+  /// - Parameter counts: Has the numbers of skipped models, unless a later line will give them.
+  func text(_ style: Style, columns: Int, counts: Ledger.Counts?) -> [String] {
     func paragraph(_ sentences: [String], _ color: (String) -> String = { $0 }) -> [String] {
       sentences.joined(separator: " ").visible().split(separator: " ").map(String.init).flowed(
         to: columns, separator: ""
@@ -22,7 +22,7 @@ extension FileResults {
     let star = listed.contains { $0.verdict.hasSuffix("*") } ? ["*"] : []
     let options =
       (isShortened || bounds.contains(where: \.isAbridged) ? ["--verbose shows each model."] : [])
-      + (leftOut > 0 ? ["--nightly adds \(counted(leftOut, "model"))."] : [])
+      + (counts.map(Self.skippedModels) ?? [])
     var remarks = bounds.flatMap { paragraph([$0.text]) }
     remarks += paragraph(star + limits + (isShortened ? budgets + assumptions : []) + ignoredDeadlocks, style.yellow)
     remarks += paragraph((bounds.isEmpty ? [] : ["Nothing is known beyond these bounds."]) + options)
@@ -33,6 +33,15 @@ extension FileResults {
       PropertySummary(self, style, columns: columns).lines, lines(for: listed, style, columns), remarks,
     ]
     return Array(parts.filter { !$0.isEmpty }.joined(separator: [""]))
+  }
+
+  private static func skippedModels(_ counts: Ledger.Counts) -> [String] {
+    var sentences: [String] = []
+    if counts.nightly > 0 { sentences.append("--nightly adds \(counted(counts.nightly, "model")).") }
+    if counts.onlyProved > 0 {
+      sentences.append("\(counted(counts.onlyProved, "model is", "models are")) only for distcheck prove.")
+    }
+    return sentences
   }
 
   /// `24 models, all as expected (6.9 million states, 9.10 s)`
@@ -53,13 +62,15 @@ extension FileResults {
     let holding = properties.filter { $0.mark == .holds && $0.isAssertion }
     let star = isQualified ? "*" : ""
     let vacuous = holding.count(where: \.isAlwaysVacuous)
-    let open = properties.count { $0.mark == .unsettled }
+    let unevaluated = properties.count(where: \.isNeverEvaluated)
+    let open = properties.count { $0.mark == .unsettled } - unevaluated
     let hasNoDeadlock = holding.isEmpty && properties.contains { $0.rank == .deadlock && $0.mark == .holds }
     let mark = models.contains { $0.mark == .unsettled } ? Mark.unsettled : .holds
     let parts: [(count: Int, text: String)] = [
       (isOfSafetyOnly ? 1 : 0, "safety only"),
       (holding.count, "\(counted(holding.count, "property holds", "properties hold"))\(star)"),
       (hasNoDeadlock ? 1 : 0, "no deadlock\(star)"), (vacuous, "\(vacuous) vacuously"), (open, "\(open) unchecked"),
+      (unevaluated, "\(unevaluated) never evaluated"),
       (idleActions.count, "\(counted(idleActions.count, "action")) never enabled"), (1, counted(models.count, "model")),
       (broken, "\(broken) broken on purpose"),
     ]

@@ -27,10 +27,22 @@ package struct FileResults {
     package var report: Report?
     package var context: RunEvent.Context
     var constants: [JSON.Member]
+    /// Has the outcomes of its properties. Nil if it could not be checked.
+    var entry: Ledger.Entry?
     private var isInterrupted = false
 
     package init(_ report: Report, _ context: RunEvent.Context) {
-      (name, self.report, self.context, constants) = (report.model, report, context, report.constants)
+      name = report.model
+      self.report = report
+      self.context = context
+      constants = report.constants
+      entry = context.entry
+
+      // A caller that keeps no ledger gets the same outcomes from an entry of its own.
+      if entry == nil {
+        entry = Ledger.Entry(.model, report.model)
+        entry?.close(with: report, context.traits)
+      }
     }
 
     package init(_ model: RunEvent.NotChecked) {
@@ -40,7 +52,8 @@ package struct FileResults {
 
     package var mark: Mark {
       guard let report else { return isInterrupted ? .unsettled : .notChecked }
-      if report.isOpen { return .unsettled }
+      // The entry also knows of properties on which the report is silent.
+      if report.isOpen || entry?.status == .inconclusive { return .unsettled }
       return !report.expectation.isMet ? .fails : report.verdict == .holds ? .holds : .failsOnPurpose
     }
 

@@ -49,14 +49,15 @@ struct PropertySummary {
   }
 
   private func name(of property: Property) -> String {
-    (property.isGoal ? "sometimes " : "") + property.name + (property.needsFairness ? ", if fair" : "")
+    (property.isGoal ? "sometimes " : "") + property.name + (property.needsFairness ? " (assuming fairness)" : "")
   }
 
   /// `6 lemmas; no deadlock; 3 goals reached`
   private var minorText: String {
     let lemmas = minor.filter { $0.rank == .lemma }
     let fair = lemmas.count(where: \.needsFairness)
-    var parts = lemmas.isEmpty ? [] : [counted(lemmas.count, "lemma") + (fair > 0 ? " (\(fair) if fair)" : "")]
+    var parts =
+      lemmas.isEmpty ? [] : [counted(lemmas.count, "lemma") + (fair > 0 ? " (\(fair) assuming fairness)" : "")]
     parts += minor.filter { $0.rank == .deadlock }.map(\.name)
     let goals = minor.filter(\.isGoal).map(\.name.quoted)
     if goals.isEmpty { return parts.joined(separator: "; ") }

@@ -8,18 +8,27 @@ package final class SummaryRecorder: Recorder {
   private let pathWidth: Int?
   private let write: (String) -> Void
   private let details: TextRecorder
+  private let ledger: Ledger
   private var file: (path: String, models: [FileResults.Model])?
   /// The models that have not passed, of all files.
   private var unexpected: [RunEvent] = []
   private var needsFootnote = false
 
-  package init(paths: [String], style: Style, options: TextRecorder.Options, write: @escaping (String) -> Void) {
-    (self.style, self.options, self.write) = (style, options, write)
+  package init(
+    paths: [String], style: Style, options: TextRecorder.Options, ledger: Ledger = Ledger(),
+    write: @escaping (String) -> Void
+  ) {
+    self.style = style
+    self.options = options
+    self.ledger = ledger
+    self.write = write
+
     pathWidth = paths.count > 1 ? paths.map { $0.visible().width }.max() : nil
     var detailed = options
     // For a person at a terminal, not for a log.
     if style.isColored && paths.count == 1 { detailed.hint = "; --model NAME says more" }
     details = TextRecorder(style: style, options: detailed, write: write)
+    details.ledger = ledger
   }
 
   package func record(_ event: RunEvent) {
@@ -33,13 +42,15 @@ package final class SummaryRecorder: Recorder {
         let index = file?.models.lastIndex(where: { $0.name == report.model && $0.constants == report.constants })
       else { return unexpected.append(event) }
       file?.models[index].report = report
-    case .ended(_, _, let leftOut):
-      let isOnlyModel = pathWidth == nil && file?.models.count == 1 && leftOut == 0
+    case .ended:
+      let counts = ledger.counts
+      let isOnlyModel = pathWidth == nil && file?.models.count == 1 && counts.nightly + counts.onlyProved == 0
       // The first line of a summary counts the models. The count is repeated only below longer output.
       if pathWidth == nil && file?.models.allSatisfy(\.isAsExpected) == true && unexpected.isEmpty {
-        return showFile(isOnlyModel: isOnlyModel, leftOut: leftOut)
+        return showFile(isOnlyModel: isOnlyModel, counts: counts)
       }
       showFile(isOnlyModel: isOnlyModel)
+      showFilesWithoutModels()
       if needsFootnote {
         let note =
           "* only under fairness, a state constraint or another limit; the file's own report says which"
@@ -57,13 +68,21 @@ package final class SummaryRecorder: Recorder {
   /// No more models of a file come. The only file waits for the end of the run, which can still withdraw a verdict.
   package func endFile() { if pathWidth != nil { showFile() } }
 
+  /// Among several files, one of which nothing was checked gets a line too. Standard error has the reason.
+  private func showFilesWithoutModels() {
+    guard pathWidth != nil else { return }
+    for gap in ledger.gaps where gap.kind == .file && !gap.isSkipped {
+      write(style.yellow("\(FileResults.Mark.unsettled.rawValue) \(gap.file.visible()): nothing was checked"))
+    }
+  }
+
   private func add(_ model: FileResults.Model, to path: String) {
     if file?.path != path { showFile() }
     if file == nil { file = (path, []) }
     file?.models.append(model)
   }
 
-  private func showFile(isOnlyModel: Bool = false, leftOut: Int = 0) {
+  private func showFile(isOnlyModel: Bool = false, counts: Ledger.Counts? = nil) {
     guard let file = file.map(FileResults.init) else { return }
     self.file = nil
     let events = file.models.map { model in model.report.map { RunEvent.checked($0, model.context) } }
@@ -73,13 +92,11 @@ package final class SummaryRecorder: Recorder {
       return
     }
     if isOnlyModel, let event = events[0] { return details.record(event) }
-    // The others are counted when they are shown in full.
-    details.openCount += file.models.count { $0.isAsExpected && $0.mark == .unsettled }
     if let pathWidth, file.isAsExpected {
       needsFootnote = needsFootnote || file.isQualified
       return write(file.line(style, pathWidth: pathWidth, columns: options.columns))
     }
-    file.text(style, columns: options.columns, leftOut: leftOut).forEach(write)
+    file.text(style, columns: options.columns, counts: counts).forEach(write)
     unexpected += zip(file.models, events).compactMap { $0.isAsExpected ? nil : $1 }
   }
 }

@@ -27,10 +27,12 @@ extension Model {
   var specificationName: String { "\(type)".prefix { $0 != "<" }.split(separator: ".").last.map(String.init) ?? "" }
 
   var traits: ModelTraits {
-    ModelTraits(
+    var traits = ModelTraits(
       specification: specificationName,
       defaults: .object(defaultConstants.map { JSON.Member(key: $0.name, value: JSON($0.value)) }),
       checkedCount: checked.count, hasOtherFairness: !fairness.isEmpty, mayStop: mayStop)
+    traits.checkedNames = checked
+    return traits
   }
 
   /// Names and values of the stored constants.

@@ -78,7 +78,10 @@ struct Target {
     ignoringTraps {
       started.earlierSteps = (try? Trace(execution.path, of: system))?.steps.dropFirst().map(\.title) ?? []
     }
-    started.properties.removeAll { $0.kind == .sometimes && !witnesses.contains($0.name) }
+
+    let goals = system.properties.filter { $0.kind == .sometimes && !witnesses.contains($0.name) }.map(\.name)
+    started.properties.removeAll { goals.contains($0.name) }
+    started.unselected += goals
     return started
   }
 
@@ -142,10 +145,9 @@ struct Target {
 
   func failure(_ error: SpecificationError) -> Event.Failure {
     func refusal(_ status: Status, at location: SourceLocation? = nil) -> Event.Failure {
-      // The line is told as one of the specification's own file.
-      let file = program.channel.request.path.split(separator: "/").last
-      let line = location.flatMap { $0.file.split(separator: "/").last == file ? $0.line : nil }
-      return .specification(status, "\(error)", line: line, model: model)
+      var failure = Event.Failure.specification(status, "\(error)", line: location?.line, model: model)
+      failure.file = location?.companion(of: program.channel.request.path)
+      return failure
     }
     switch error {
     case .fault(let fault): return .evaluation(fault, in: "the specification fails before its first step", model: model)

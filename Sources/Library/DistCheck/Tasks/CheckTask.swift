@@ -174,6 +174,7 @@ struct CheckTask: ModelTask {
     if system.lateRequests != nil && !report.expectation.isMet && expectation.withoutCounts.mismatches(result).isEmpty {
       report.expectation.mismatches.append("expected counts are those of --keep-late-requests")
     }
+    report.declaredProperties = plain.properties.map(\.name) + plain.quantities.map(\.question.name)
     report.markov = markov
     for index in report.quantities.indices where markov != nil { report.quantities[index].notes = system.rateNotes }
     report.reductionNotes = reductionNotes

@@ -30,16 +30,6 @@ public enum RunEvent {
   /// A model without a verdict is in none of these counts.
   case ended(passed: Int, failed: Int, leftOut: Int = 0)
 
-  /// Whether it reports a model that has neither passed nor failed.
-  package var isOpen: Bool {
-    switch self {
-    case .checked(let report, _): report.isOpen
-    case .simulated(let report, _): Status(of: report) == .inconclusive
-    case .notChecked(let model): model.exitCode == Status.inconclusive.rawValue
-    default: false
-    }
-  }
-
   /// A model, as its file describes it.
   public struct Listing {
     public var model: String
@@ -71,6 +61,8 @@ public enum RunEvent {
     package var replayPrefix = ""
     /// Nil in the shards of earlier releases.
     package var traits: ModelTraits?
+    /// The entry of this run in the ledger, if the command keeps one.
+    package var entry: Ledger.Entry?
 
     public init(
       values: [(name: String, value: String)], isChosen: Bool, replayCommand: String? = nil,

@@ -26,8 +26,8 @@ public final class TextRecorder: Recorder {
   /// The file whose name was printed last.
   private var file: String?
   private var sweep: Sweep?
-  /// The models that have neither passed nor failed.
-  package var openCount: Int = 0
+  /// Says at the end of the run which models are open or were skipped.
+  package var ledger: Ledger = Ledger()
 
   private struct Sweep {
     var model: String
@@ -44,7 +44,6 @@ public final class TextRecorder: Recorder {
   }
 
   public func record(_ event: RunEvent) {
-    if event.isOpen { openCount += 1 }
     switch event {
     case .listed(let models, let file): list(models, file)
     case .beganSweep(let model, let file, let names):
@@ -73,13 +72,22 @@ public final class TextRecorder: Recorder {
       head(report.specification)
       say([report.headline(style)], indent: 2)
     case .ended(let passed, let failed, let leftOut):
-      guard options.countsModels && passed + failed + openCount + leftOut > 1 else { break }
-      let nightly = leftOut > 0 ? style.dim("; \(leftOut) left out, which --nightly adds") : ""
-      let line = "models: \(passed) passed, \(failed) failed\(openCount > 0 ? ", \(openCount) open" : "")\(nightly)"
-      write(
-        options.hint.isEmpty || line.width + options.hint.width > options.columns
-          ? line : line + style.dim(options.hint))
+      for gap in ledger.gaps where gap.reason == .firstModelOnly { say([style.yellow(gap.sentence)], indent: 0) }
+      showCounts(passed: passed, failed: failed, nightly: leftOut)
     }
+  }
+
+  private func showCounts(passed: Int, failed: Int, nightly: Int) {
+    let counts = ledger.counts
+    guard options.countsModels && passed + failed + counts.open + nightly + counts.onlyProved > 1 else { return }
+
+    var line = "models: \(passed) passed, \(failed) failed"
+    if counts.open > 0 { line += ", \(counts.open) open" }
+    if nightly > 0 { line += style.dim("; \(nightly) skipped without --nightly") }
+    if counts.onlyProved > 0 { line += style.dim("; \(counts.onlyProved) only for distcheck prove") }
+
+    let hasRoomForHint = !options.hint.isEmpty && line.width + options.hint.width <= options.columns
+    write(hasRoomForHint ? line + style.dim(options.hint) : line)
   }
 
   private func head(_ file: String) {
@@ -142,7 +150,7 @@ public final class TextRecorder: Recorder {
     remarks: [String] = []
   ) {
     write(lines(of: trace), indent: 6)
-    let location = fault?.line.map { "\(file):\($0): " } ?? ""
+    let location = fault?.line.map { "\(fault?.file ?? file):\($0): " } ?? ""
     if let fault { say(["\(location)\(fault.place): \(fault.message)"], indent: 4) }
     say(trace.reasons + (trace.simplicity.map { [style.dim($0.text)] } ?? []) + remarks, indent: 4)
     if let command = context.replayCommand { write("    \(trace.replayLine(command))") }

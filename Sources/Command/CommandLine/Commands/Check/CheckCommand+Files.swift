@@ -9,9 +9,8 @@ extension CheckCommand {
   private static var filesAhead: Int { min(8, Machine.processors) }
 
   func check(
-    _ files: [(path: String, file: Result<SpecificationFile, CommandError>, share: FileShare)],
-    _ comparisons: Comparisons, _ recorders: [any Recorder]
-  ) async throws -> [Tally] {
+    _ files: [PlannedFile], _ comparisons: Comparisons, _ ledger: Ledger, _ recorders: [any Recorder]
+  ) async throws {
     let optimization = try optimization
     var ahead: [Int: Result<PreparedFile, CommandError>] = [:]
     func prepared(_ index: Int, isAhead: Bool) -> Result<PreparedFile, CommandError> {
@@ -25,26 +24,24 @@ extension CheckCommand {
       ahead[index] = result
       return result
     }
-    var tallies: [Tally] = []
+
     for index in files.indices {
-      let tally = Tally(path: files[index].path, recorders: recorders)
-      tally.place = ShardPlace(file: files[index].share.file)
-      defer { tallies.append(tally) }
+      let reporter = FileReporter(files[index].entry, in: ledger, recorders: recorders)
       if Interrupts.count > 0, case .success = files[index].file {
-        tally.noteInterruption(isSaid: tallies.contains { $0.statuses.contains(.inconclusive) })
+        reporter.noteInterruption()
       } else {
         let current = prepared(index, isAhead: false)
         for next in files.indices.dropFirst(index + 1).prefix(Self.filesAhead) { _ = prepared(next, isAhead: true) }
         do {
-          try await FileCheck(prepared: current.get(), options: self, comparisons: comparisons, tally: tally).run()
+          try await FileCheck(prepared: current.get(), options: self, comparisons: comparisons, reporter: reporter)
+            .run()
         } catch let error as CommandError {
-          tally.fail(error)
+          reporter.fail(error)
         }
-        tally.finish()
+        reporter.finish()
       }
       if case .success(let done)? = ahead.removeValue(forKey: index) { await done.stop() }
     }
-    return tallies
   }
 
   /// Options that read the compiled code, or compare two builds, need the optimised build.
@@ -75,10 +72,15 @@ extension CheckCommand {
   }
 }
 
+/// A file of the command line that this process is to check.
+struct PlannedFile {
+  let file: Result<SpecificationFile, CommandError>
+  let share: FileShare
+  let entry: Ledger.Entry
+}
+
 /// Which searches of a file a shard runs. They are numbered by model, and within a model by combination of constants.
 struct FileShare: Sendable {
-  /// Its index among all files of the command line.
-  var file: Int
   /// Nil for all of them.
   fileprivate var turns: (shard: Shard, first: Int)?
 
@@ -89,13 +91,23 @@ struct FileShare: Sendable {
 extension CheckCommand {
   /// With at least as many files as shards, a shard gets whole files, and compiles no others. Otherwise the searches of each
   /// file go to the shards in turn, beginning with another shard for each file.
-  func filesOfShard() -> [(path: String, file: Result<SpecificationFile, CommandError>, share: FileShare)] {
+  ///
+  /// Every file gets an entry in the ledger, including those of other shards.
+  func filesOfShard(openedIn ledger: Ledger) -> [PlannedFile] {
     let files = files()
     return files.enumerated().compactMap { index, file in
-      var share = FileShare(file: index)
-      guard let shard = shard.value, lossy == nil else { return (file.path, file.file, share) }
-      if files.count < shard.count { share.turns = (shard, index * shard.count / files.count) }
-      return share.turns != nil || shard.contains(index) ? (file.path, file.file, share) : nil
+      let entry = ledger.open(.file, file.path, number: index)
+      var share = FileShare()
+
+      if let shard = shard.value, lossy == nil {
+        if files.count < shard.count {
+          share.turns = (shard, index * shard.count / files.count)
+        } else if !shard.contains(index) {
+          entry.close(as: .skipped(.anotherShard))
+          return nil
+        }
+      }
+      return PlannedFile(file: file.file, share: share, entry: entry)
     }
   }
 

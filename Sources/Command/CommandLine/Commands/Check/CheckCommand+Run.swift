@@ -19,30 +19,25 @@ extension CheckCommand {
 
   /// Checks all models and shows what comes of them.
   func check() async throws -> (run: Run, status: Status) {
-    let comparisons = Comparisons()
-    let collector = RunRecorder()
-    let shards = json.isSet ? shard.value.map { ShardRecorder($0, job) { Terminal.print($0) } } : nil
-    let files = filesOfShard()
+    let ledger = Ledger()
+    let files = filesOfShard(openedIn: ledger)
+
+    let collector = RunRecorder(ledger: ledger)
+    let shards = json.isSet ? shard.value.map { ShardRecorder($0, job, ledger: ledger) { Terminal.print($0) } } : nil
     let wantsDetails = settings.with(.detailed).contains(where: \.isGiven)
+    let summarized = wantsDetails ? nil : files.map(\.entry.name)
     let printers =
       shards.map { [$0] }
-      ?? Terminal.recorders(writesJSON: json.isSet, textOptions, summarizing: wantsDetails ? nil : files.map(\.path))
+      ?? Terminal.recorders(writesJSON: json.isSet, textOptions, summarizing: summarized, ledger: ledger)
     let recorders = [collector] + (exports.takesOutput ? [] : printers)
-    let tallies = try await check(files, comparisons, recorders)
-    var statuses = tallies.flatMap(\.statuses)
-    let late = await finish(comparisons, Status.mostSerious(statuses), recorders)
-    statuses += late.statuses
-    shards?.otherStatus = Status.mostSerious(late.statuses)
-    let passed = tallies.reduce(-late.failed) { $0 + $1.passed }
-    let failed = tallies.reduce(late.failed) { $0 + $1.failed }
-    let leftOut = tallies.reduce(0) { $0 + $1.leftOut }
-    recorders.record(.ended(passed: passed, failed: failed, leftOut: leftOut))
-    if statuses.isEmpty && shard.value == nil && leftOut > 0 && textOptions.countsModels && Membership.isFirst {
-      Terminal.complain("nothing was checked: all models are nightly ones, which --nightly adds, or only for prove")
-      statuses.append(.inconclusive)
-    }
-    if Membership.isFirst { statuses += exports.write(collector.run) }
-    return (collector.run, Status.mostSerious(statuses))
+
+    let comparisons = Comparisons()
+    try await check(files, comparisons, ledger, recorders)
+    await finish(comparisons, ledger, recorders)
+
+    ledger.endOutput(recorders)
+    if Membership.isFirst { ledger.write(collector.run, to: exports) }
+    return (collector.run, ledger.status)
   }
 
   /// Whether the first states are compared with those of an unoptimised build. A resumed search does that too, since the
@@ -68,6 +63,13 @@ extension CheckCommand {
     return all.filter { nightly ? $0.isOnlyProved != true : !$0.isNightly }
   }
 
+  /// Why a model that `choose` has not returned is skipped.
+  func reasonForSkipping(_ model: ModelRunner.Model) -> Ledger.Reason {
+    if !models.names.isEmpty { return .notNamed }
+    if !constants.settings.isEmpty { return .firstModelOnly }
+    return model.isOnlyProved == true ? .onlyProved : .nightly
+  }
+
   var solver: QuantitySolver {
     quantities.solver(isChosen: !models.names.isEmpty || !constants.settings.isEmpty || json.isSet)
   }
@@ -79,34 +81,35 @@ extension CheckCommand {
     return options
   }
 
-  /// Waits for the comparisons with unoptimised builds where the exit code would be 0, and tells what they have found out.
-  private func finish(
-    _ comparisons: Comparisons, _ status: Status, _ recorders: [any Recorder]
-  ) async -> (statuses: [Status], failed: Int) {
-    if status == .success { await comparisons.finish() } else { await comparisons.stop() }
-    var statuses: [Status] = []
-    var failed = 0
-    for entry in comparisons.entries {
-      switch entry.outcome {
+  /// Enters the comparisons with unoptimised builds in the ledger. Waits for them only if the exit code would be 0.
+  private func finish(_ comparisons: Comparisons, _ ledger: Ledger, _ recorders: [any Recorder]) async {
+    let isPassing = ledger.status == .success
+    if isPassing { await comparisons.finish() } else { await comparisons.stop() }
+
+    var reported: Set<Status> = []
+    for comparison in comparisons.entries {
+      let task = ledger.open(.task, "the comparison with an unoptimised build")
+      switch comparison.outcome {
+      case .agreed: task.close(as: .checked)
       case .differs(let difference):
-        guard var report = entry.shown else { continue }
-        if report.expectation.isMet { failed += 1 }
+        // A difference that was known before the model was shown is in its report already.
+        task.close(as: .checked)
+        guard let (shown, context) = comparison.shown else { continue }
+        var report = shown
         report.differ(difference)
+        context.entry?.close(with: report, context.traits)
         recorders.record(.revised(report))
-        statuses.append(.evaluationError)
-      case .failed(let error) where status == .success && Interrupts.count == 0:
-        if !statuses.contains(error.status) {
-          Terminal.complain(error.message)
-          Terminal.complain("so verdicts were not compared with an unoptimized build; --no-self-check leaves that out")
-        }
-        statuses.append(error.status)
-      case .agreed, .failed, nil: break
+      case .failed(let error) where isPassing && Interrupts.count == 0:
+        task.close(as: .failed(error.status))
+        guard reported.insert(error.status).inserted else { continue }
+        Terminal.complain(error.message)
+        Terminal.complain("so verdicts were not compared with an unoptimized build; --no-self-check leaves that out")
+      case .failed, nil: task.close(as: .skipped(isPassing ? .interrupted : .afterFailure))
       }
     }
-    if status == .success && Interrupts.count > 0 && comparisons.entries.contains(where: { !$0.isDone }) {
+
+    if isPassing && Interrupts.count > 0 && comparisons.entries.contains(where: { !$0.isDone }) {
       Terminal.complain("interrupted before the comparison with an unoptimized build was done")
-      statuses.append(.inconclusive)
     }
-    return (statuses, failed)
   }
 }

@@ -6,9 +6,9 @@ import Foundation
 // `--continue`: one command line for every run of a search that takes several.
 extension FileCheck {
   /// Continues the checkpoint in a folder if it fits, and otherwise begins anew.
-  func continueSearch(of model: ModelRunner.Model, in folder: String) async throws {
-    let values = ConstantSetting.combinations(prepared.settings)[0]
-    try await tally.attempt(model, values) {
+  func continueSearch(_ search: PlannedRun, in folder: String) async throws {
+    let model = search.model
+    try await reporter.attempt(search) {
       let reason: String
       switch try SavedSearch.fit(in: folder, to: SavedSearch.notes(file, model, options)) {
       case .absent: reason = "there is no checkpoint"
@@ -20,14 +20,14 @@ extension FileCheck {
         resumed.options.resumeFrom = folder
         do {
           Terminal.complain("\(folder): the search continues from the checkpoint")
-          return finish(try await resumed.check(model, values), values, before: generatedStates)
+          return finish(try await resumed.check(model, search.values), search, before: generatedStates)
         } catch let error as CommandError where error.isAboutCheckpoint {
           reason = "it cannot be read after all: \(error.message)"
           try discardCheckpoint(in: folder)
         }
       }
       Terminal.complain("\(folder): the search begins anew: \(reason)")
-      finish(try await check(model, values), values, before: nil)
+      finish(try await check(model, search.values), search, before: nil)
     }
   }
 
@@ -43,10 +43,9 @@ extension FileCheck {
   /// Exit code 20 tells a script that the next run will get further. So a search that cannot is a failure.
   ///
   /// - Parameter generatedStates: Those of the checkpoint that was continued.
-  func finish(_ result: (Report, Comparisons.Entry?), _ values: ConstantValues, before generatedStates: Int?) {
+  func finish(_ result: (Report, Comparisons.Entry?), _ search: PlannedRun, before generatedStates: Int?) {
     let (report, comparison) = result
-    show(report, values, isChosen: true)
-    comparison?.shown = report
+    show(report, of: search, isChosen: true, awaiting: comparison)
     guard report.verdict == .inconclusive else { return }
     let obstacle: String? =
       switch report.stopReason {
@@ -69,6 +68,6 @@ extension FileCheck {
       }
     guard let obstacle else { return }
     Terminal.complain("the next run would get no further: \(obstacle)")
-    tally.note(.internalError)
+    reporter.entry.open(.task, "a checkpoint for the next run").close(as: .failed(.internalError))
   }
 }

@@ -4,7 +4,8 @@ import DistCheckReporting
 
 // `--distributed`: the searches of a file, as one of several ranks.
 extension FileCheck {
-  func runOnRanks(_ models: [ModelRunner.Model]) async throws {
+  func runOnRanks(_ sweeps: [[PlannedRun]]) async throws {
+    let models = sweeps.map { $0[0].model }
     var check = self
     let generatedBefore = try check.chooseCheckpoint(models)
     let (searches, requests) = try await check.plan(models)
@@ -12,7 +13,7 @@ extension FileCheck {
     let process = try await RankProcess(program, requests, runner)
     check.rankProcess = process
     do {
-      try await check.takePart(process, models, searches, generatedBefore: generatedBefore)
+      try await check.takePart(process, sweeps, searches, generatedBefore: generatedBefore)
     } catch  where searches.count == 1 {
       // The search is over. A rank that leaves before MPI has ended makes the launcher kill the others.
       try? await process.finish()
@@ -22,19 +23,20 @@ extension FileCheck {
   }
 
   private func takePart(
-    _ process: RankProcess, _ models: [ModelRunner.Model], _ searches: [ModelSearch], generatedBefore: Int?
+    _ process: RankProcess, _ sweeps: [[PlannedRun]], _ searches: [ModelSearch], generatedBefore: Int?
   ) async throws {
     if process.rank > 0 {
       for var search in searches where !process.isOver {
         search.rankProcess = process
         _ = try await search.run(Request.Check(), options.sieveUse)
       }
-    } else if options.continues, let search = searches.first?.compiled {
-      try await tally.attempt(search.model, search.values) {
-        finish(try await check(search.model, search.values), search.values, before: generatedBefore)
+      reporter.entry.skipOpenParts(.anotherRank)
+    } else if options.continues, let search = sweeps.first?.first {
+      try await reporter.attempt(search) {
+        finish(try await check(search.model, search.values), search, before: generatedBefore)
       }
     } else {
-      try await run(models)
+      try await run(sweeps)
     }
   }
 

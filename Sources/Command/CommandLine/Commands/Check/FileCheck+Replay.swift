@@ -27,7 +27,9 @@ extension FileCheck {
     for (index, model) in models.enumerated() {
       for combination in ConstantSetting.combinations(prepared.settings) {
         do {
-          if let answer = try await ask(runner.configure(model, combination, kind)) { return tally.record(answer) }
+          guard let answer = try await ask(runner.configure(model, combination, kind)) else { continue }
+          reporter.record(answer)
+          return reporter.entry.close(as: .checked)
         } catch let error as CommandError where triesConstants && Interrupts.count == 0 {
           // As everywhere, -D is about the first model unless another one proves to be meant.
           if index == 0 { firstError = firstError ?? error }

@@ -71,12 +71,24 @@ extension FileCheck {
     }
   }
 
-  /// Records the report of a search, with the commands that replay or resume it.
-  func show(_ report: Report, _ values: ConstantValues, isChosen: Bool, model: ModelRunner.Model? = nil) {
-    if report.isOpen { tally.note(Status(of: report)) } else { tally.count(Status(of: report)) }
-    var context = RunEvent.Context(values: values, isChosen: isChosen)
-    context.traits = model?.traits
-    if let name = model?.traits?.specification, runner.file.mayAlwaysStop(name) { context.traits?.mayStop = true }
+  private func traits(of model: ModelRunner.Model) -> ModelTraits? {
+    guard var traits = model.traits else { return nil }
+    if file.mayAlwaysStop(traits.specification) { traits.mayStop = true }
+    return traits
+  }
+
+  /// Closes the entry of a search, and records its report with the commands that replay or resume it.
+  ///
+  /// - Parameter comparison: The comparison with an unoptimised build, if it can still withdraw the verdict.
+  func show(_ found: Report, of search: PlannedRun, isChosen: Bool, awaiting comparison: Comparisons.Entry? = nil) {
+    var report = found
+    report.resolveCompanions(runner.companionPath)
+
+    var context = RunEvent.Context(values: search.values, isChosen: isChosen)
+    context.traits = traits(of: search.model)
+    context.entry = search.entry
+    search.entry.close(with: report, context.traits)
+
     if let folder = options.checkpoint, report.checkpoint?.isWritten ?? false, report.verdict == .inconclusive,
       !options.continues
     {
@@ -89,8 +101,10 @@ extension FileCheck {
       runner.replayCommand(options.constants.settings, options.compilation.companions, $0.token, model: report.model)
     }
     context.replayPrefix = runner.replayCommand(
-      values.map { "\($0.name)=\($0.value)" }, options.compilation.companions, "", model: report.model)
-    tally.record(.checked(report, context))
+      search.values.map { "\($0.name)=\($0.value)" }, options.compilation.companions, "", model: report.model)
+
+    reporter.record(.checked(report, context), of: search)
+    comparison?.shown = (report, context)
     if options.demandsTables { noteMissingTables(report) }
   }
 

@@ -10,7 +10,7 @@ struct FileCheck {
   let prepared: PreparedFile
   var options: CheckCommand
   let comparisons: Comparisons
-  let tally: Tally
+  let reporter: FileReporter
   /// In a distributed search, what answers in place of a process for each model.
   var rankProcess: RankProcess?
 
@@ -24,27 +24,55 @@ struct FileCheck {
     let early = try await earlyModels(&findings)
     let all = if let early { early } else { try await runner.models(limit: options.timeout.limit?.duration) }
     if options.list { return try await list(all) }
-    let settings = prepared.settings
+
     let chosen = try options.choose(from: all, runner)
-    if options.models.names.isEmpty && settings.isEmpty && prepared.share.contains(0) {
-      tally.leftOut += max(0, all.count { $0.isOnlyProved != true } - chosen.count)
-    }
-    try validateCheckpoint(chosen, settings)
+    try validateCheckpoint(chosen, prepared.settings)
     if options.whyNot != nil || options.explainGuards { return try await explain(chosen) }
     if let token = options.replay {
       return try await replay(token, chosen, early == nil ? runner.kind : .unoptimized)
     }
-    if options.distributed.isSet { return try await runOnRanks(chosen) }
-    if options.continues, let folder = options.checkpoint, let model = chosen.first {
-      return try await continueSearch(of: model, in: folder)
+
+    let sweeps = plan(chosen, among: all)
+    if options.distributed.isSet { return try await runOnRanks(sweeps) }
+    if options.continues, let folder = options.checkpoint, let search = sweeps.first?.first {
+      return try await continueSearch(search, in: folder)
     }
-    try await run(chosen, findings)
+    try await run(sweeps, findings)
   }
 
-  func run(_ models: [ModelRunner.Model], _ findings: Findings? = nil) async throws {
+  /// - Parameter sweeps: For each chosen model, its searches.
+  func run(_ sweeps: [[PlannedRun]], _ findings: Findings? = nil) async throws {
     var findings = findings
     defer { ProgressLine.end() }
-    for (index, model) in models.enumerated() { try await sweep(model, index: index, of: models.count, &findings) }
+    for searches in sweeps { try await sweep(searches, of: sweeps.count * searches.count, &findings) }
+  }
+
+  /// Enters all models of the file in the ledger, before any is searched.
+  ///
+  /// - Returns: For each chosen model, a search for each combination of constants. Without `-D` there is one.
+  private func plan(_ chosen: [ModelRunner.Model], among all: [ModelRunner.Model]) -> [[PlannedRun]] {
+    let combinations = ConstantSetting.combinations(prepared.settings)
+    var sweeps: [[PlannedRun]] = []
+
+    for model in all {
+      guard chosen.contains(where: { $0.index == model.index }) else {
+        // Only one shard accounts for the models that the whole job skips.
+        reporter.skip(model, because: prepared.share.contains(0) ? options.reasonForSkipping(model) : .anotherShard)
+        continue
+      }
+
+      let searches = zip((sweeps.count * combinations.count)..., combinations).map { number, values in
+        let search = reporter.plan(model, values, number: number)
+        if prepared.share.contains(number) {
+          for name in model.traits?.checkedNames ?? [] { search.entry.part(.property, name) }
+        } else {
+          search.entry.close(as: .skipped(.anotherShard))
+        }
+        return search
+      }
+      sweeps.append(searches)
+    }
+    return sweeps
   }
 
   /// The models as the unoptimised build lists them. Nil where that build is not tried, or leaves it to the optimised one.
@@ -91,47 +119,63 @@ struct FileCheck {
       listing.isOnlyProved = $0.isOnlyProved == true
       return listing
     }
-    tally.record(.listed(listings, of: file.path))
+    reporter.record(.listed(listings, of: file.path))
+    reporter.entry.close(as: .checked)
     guard let failure = models.lazy.compactMap(\.failure).first else { return }
-    tally.fail(await runner.error(failure, try await runner.builds.program(Build(runner.kind))))
+    reporter.fail(await runner.error(failure, try await runner.builds.program(Build(runner.kind))))
   }
 
   // MARK: Sweeps
 
-  /// One model under every combination of constants; without -D there is one, which is empty.
+  /// Checks one model under every combination of constants.
   ///
-  /// - Parameter index: Among the chosen models.
-  private func sweep(_ model: ModelRunner.Model, index: Int, of count: Int, _ findings: inout Findings?) async throws {
-    let combinations = ConstantSetting.combinations(prepared.settings)
+  /// - Parameter total: The number of searches in the file.
+  private func sweep(_ searches: [PlannedRun], of total: Int, _ findings: inout Findings?) async throws {
     let isChosen = !options.models.names.isEmpty || !prepared.settings.isEmpty
-    if combinations.count > 1 {
-      tally.record(.beganSweep(of: model.name, in: file.path, over: prepared.settings.map(\.name)))
+    if searches.count > 1 {
+      reporter.record(.beganSweep(of: searches[0].model.name, in: file.path, over: prepared.settings.map(\.name)))
     }
-    for (search, combination) in zip((index * combinations.count)..., combinations) {
-      guard prepared.share.contains(search), rankProcess?.isOver != true || Interrupts.count > 0 else { continue }
-      tally.place?.search = search
-      defer { tally.place?.search = nil }
+
+    for search in searches where search.entry.closing == nil {
       if Interrupts.count > 0 {
-        tally.noteInterruption(before: model, combination)
+        reporter.noteInterruption(before: search)
         continue
       }
-      let failed = tally.failed > 0 ? ", \(tally.failed) failed" : ""
-      ProgressLine.begin(
-        (prepared.isAlone ? "" : "\(file.path): ") + model.name,
-        count: "\(search)/\(count * combinations.count) done\(failed)")
+      if rankProcess?.isOver == true {
+        skipAfterRanksEnded(search)
+        continue
+      }
+      showProgress(of: search, total: total)
+
       if case .report(let report, let printed)? = await findings?.next() {
-        try validateNames(report, of: model)
+        try validateNames(report, of: search.model)
         Terminal.passOn(printed)
-        show(report, combination, isChosen: isChosen, model: model)
+        show(report, of: search, isChosen: isChosen)
         continue
       }
       findings = nil
-      try await tally.attempt(model, combination) {
-        let (report, comparison) = try await check(model, combination)
-        show(report, combination, isChosen: isChosen, model: model)
-        comparison?.shown = report
+      try await reporter.attempt(search) {
+        let (report, comparison) = try await check(search.model, search.values)
+        show(report, of: search, isChosen: isChosen, awaiting: comparison)
       }
     }
-    if combinations.count > 1 { tally.record(.endedSweep) }
+    if searches.count > 1 { reporter.record(.endedSweep) }
+  }
+
+  /// The ranks end early after a failure, which is in the ledger, or when another rank has received a signal.
+  private func skipAfterRanksEnded(_ search: PlannedRun) {
+    let hasFailed = reporter.entry.models.contains { model in
+      if case .failed = model.outcome { true } else { false }
+    }
+    guard hasFailed else { return reporter.noteInterruption(before: search) }
+    search.entry.close(as: .skipped(.afterFailure), skippingRest: .afterFailure)
+  }
+
+  private func showProgress(of search: PlannedRun, total: Int) {
+    // Counting takes time in a long sweep.
+    let failed = Terminal.showsProgress ? Ledger.Counts(of: [reporter.entry]).failed : 0
+    ProgressLine.begin(
+      (prepared.isAlone ? "" : "\(file.path): ") + search.model.name,
+      count: "\(search.entry.number ?? 0)/\(total) done\(failed > 0 ? ", \(failed) failed" : "")")
   }
 }

@@ -10,7 +10,7 @@ struct FileSimulation {
   var options: SimulateCommand
   var seed: Int
   var limit: TimeLimit?
-  let tally: Tally
+  let reporter: FileReporter
 
   func run() async throws {
     let values = try ConstantSetting.values(options.constants.settings, command: "simulate")
@@ -19,16 +19,34 @@ struct FileSimulation {
     if options.models.names.isEmpty && chosen.allSatisfy({ $0.isScenario == true }) {
       throw CommandError(.inconclusive, "\(runner.file.path): nothing was simulated: there are only scenarios")
     }
-    for model in chosen where model.isScenario != true || !options.models.names.isEmpty {
-      tally.place = ShardPlace(file: 0, search: model.index)
+
+    for run in plan(chosen, among: all, values) {
       if Interrupts.count > 0 {
-        tally.noteInterruption(before: model, values)
+        reporter.noteInterruption(before: run)
         continue
       }
-      try await tally.attempt(model, values) {
-        show(try await simulate(runner.configure(model, values)), values)
+      try await reporter.attempt(run) {
+        show(try await simulate(runner.configure(run.model, values)), of: run)
       }
     }
+  }
+
+  /// Enters all models of the file in the ledger, and returns those that are to be simulated.
+  private func plan(_ chosen: [ModelRunner.Model], among all: [ModelRunner.Model], _ values: ConstantValues)
+    -> [PlannedRun]
+  {
+    let hasNames = !options.models.names.isEmpty
+    var runs: [PlannedRun] = []
+    for model in all {
+      if !hasNames && model.isScenario == true {
+        reporter.skip(model, because: .notSimulated)
+      } else if chosen.contains(where: { $0.index == model.index }) {
+        runs.append(reporter.plan(model, values, number: model.index))
+      } else {
+        reporter.skip(model, because: hasNames ? .notNamed : .firstModelOnly)
+      }
+    }
+    return runs
   }
 
   private func simulate(_ compiled: CompiledModel) async throws -> SimulationReport {
@@ -66,14 +84,16 @@ struct FileSimulation {
 
   // MARK: Reporting
 
-  private func show(_ report: SimulationReport, _ values: ConstantValues) {
-    let status = Status(of: report)
-    tally.count(status)
+  private func show(_ found: SimulationReport, of run: PlannedRun) {
+    var report = found
+    report.resolveCompanions(runner.companionPath)
+    run.entry.close(with: report)
+
     var context = RunEvent.Context(
-      values: values, isChosen: !options.models.names.isEmpty || !options.constants.settings.isEmpty)
+      values: run.values, isChosen: !options.models.names.isEmpty || !options.constants.settings.isEmpty)
     context.replayCommand = report.counterexample.map {
       runner.replayCommand(options.constants.settings, options.compilation.companions, $0.token, model: report.model)
     }
-    tally.record(.simulated(report, context))
+    reporter.record(.simulated(report, context), of: run)
   }
 }

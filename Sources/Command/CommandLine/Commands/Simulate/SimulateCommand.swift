@@ -92,12 +92,14 @@ struct SimulateCommand: AsyncParsableCommand, TimeLimited, Shardable {
   }
 
   func run() async throws {
-    let collector = RunRecorder()
-    let shards = json.isSet ? shard.value.map { ShardRecorder($0, job) { Terminal.print($0) } } : nil
+    let ledger = Ledger()
+    let collector = RunRecorder(ledger: ledger)
+    let shards = json.isSet ? shard.value.map { ShardRecorder($0, job, ledger: ledger) { Terminal.print($0) } } : nil
     let textOptions = exports.textOptions(isFull: full.isSet, showsCoverage: statistics)
-    let printers = shards.map { [$0] } ?? Terminal.recorders(writesJSON: json.isSet, textOptions)
+    let printers = shards.map { [$0] } ?? Terminal.recorders(writesJSON: json.isSet, textOptions, ledger: ledger)
     let recorders = [collector] + (exports.takesOutput ? [] : printers)
-    let tally = Tally(path: path, recorders: recorders)
+
+    let reporter = FileReporter(ledger.open(.file, path, number: 0), in: ledger, recorders: recorders)
     do {
       let runner = try ModelRunner(
         SpecificationFile.file(at: path, with: compilation.companions, command: "simulate"),
@@ -110,14 +112,16 @@ struct SimulateCommand: AsyncParsableCommand, TimeLimited, Shardable {
       let simulation = FileSimulation(
         runner: runner, options: options,
         seed: shard.value?.seed(from: seed) ?? seed,
-        limit: timeout.limit ?? (walks == nil ? TimeLimit(seconds: 10, "10s") : nil), tally: tally)
+        limit: timeout.limit ?? (walks == nil ? TimeLimit(seconds: 10, "10s") : nil), reporter: reporter)
       try await simulation.run()
     } catch let error as CommandError {
-      tally.fail(error)
+      reporter.fail(error)
     }
-    tally.finish()
-    tally.record(.ended(passed: tally.passed, failed: tally.failed))
-    try Status.mostSerious(tally.statuses + exports.write(collector.run)).exitUnlessSuccess()
+    reporter.finish()
+
+    ledger.endOutput(recorders)
+    ledger.write(collector.run, to: exports)
+    try ledger.status.exitUnlessSuccess()
   }
 
   private var job: ShardedJob {

@@ -9,13 +9,14 @@ struct FileVerification {
   let runner: ModelRunner
   var options: VerifyCommand
   private var limit: TimeLimit? { options.timeout.limit }
-  let tally: Tally
+  let reporter: FileReporter
   private var file: SpecificationFile { runner.file }
 
   /// The name of a log from standard input.
   private static let standardInput = "standard input"
 
   func run() async throws {
+    let entry = reporter.entry.open(.model, "the log")
     for path in options.logs + options.configurations where path != "-" { try requireFile(path) }
     var sum = try options.coverageFile.map { path throws(CommandError) in
       try CoverageFile(path, specification: file.path)
@@ -34,9 +35,8 @@ struct FileVerification {
       report.coverage = sum?.actions ?? []
       report.goals = sum?.goals ?? []
     }
-    let status = Self.status(of: report)
-    tally.count(status)
-    tally.record(.verified(report, replayCommand: replayCommand(report)))
+    entry.close(as: Ledger.Outcome(Self.status(of: report)))
+    reporter.record(.verified(report, replayCommand: replayCommand(report)))
     guard let html = options.html else { return }
     do { try Data(TimelinePage.text(of: report).utf8).write(to: URL(filePath: html)) } catch {
       throw CommandError(.usage, "--html \(html): cannot be written")

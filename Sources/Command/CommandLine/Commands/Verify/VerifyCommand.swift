@@ -124,16 +124,19 @@ struct VerifyCommand: AsyncParsableCommand, StateLimited, TimeLimited {
     var textOptions = TextRecorder.Options()
     textOptions.isFull = full
     textOptions.countsModels = false
-    let tally = Tally(path: path, recorders: Terminal.recorders(writesJSON: json.isSet, textOptions))
+
+    let ledger = Ledger()
+    let recorders = Terminal.recorders(writesJSON: json.isSet, textOptions)
+    let reporter = FileReporter(ledger.open(.file, path), in: ledger, recorders: recorders)
     do {
       var file = try SpecificationFile.file(at: path, with: compilation.companions, command: "verify")
       if let mapping { try file.addMapping(mapping) }
       let runner = try ModelRunner(file, optimization: compilation.optimization.value)
-      try await FileVerification(runner: runner, options: self, tally: tally).run()
+      try await FileVerification(runner: runner, options: self, reporter: reporter).run()
     } catch let error as CommandError {
-      tally.fail(error)
+      reporter.fail(error)
     }
-    try Status.mostSerious(tally.statuses).exitUnlessSuccess()
+    try ledger.status.exitUnlessSuccess()
   }
 }
 

@@ -1,0 +1,52 @@
+import DistCheckDriver
+import DistCheckExports
+import DistCheckReporting
+
+extension Ledger {
+  /// Ends the output of a run, and reports on standard error the work that is missing.
+  func endOutput(_ recorders: [any Recorder]) {
+    recorders.record(ending)
+
+    // Text names the models that -D has skipped. Other formats have no place for that on standard output.
+    let printsText = recorders.contains { $0 is TextRecorder || $0 is SummaryRecorder }
+    for gap in gaps {
+      if !gap.reason.permitsSuccess {
+        Terminal.complain(gap.message)
+      } else if gap.reason == .firstModelOnly && !printsText {
+        Terminal.inform(gap.message)
+      }
+    }
+  }
+
+  /// Writes the exports as a task of its own, since a file that cannot be written fails the run.
+  func write(_ run: Run, to exports: ExportOptions) {
+    let task = open(.task, "the exports")
+    task.close(as: Outcome(Status.mostSerious(exports.write(run))))
+  }
+}
+
+extension RunRecorder {
+  convenience init(ledger: Ledger) {
+    self.init()
+    self.ledger = ledger
+  }
+}
+
+extension Terminal {
+  /// The recorders that write results on standard output.
+  ///
+  /// - Parameter paths: For searches of whole files, of which text gives a summary.
+  static func recorders(
+    writesJSON: Bool, _ options: TextRecorder.Options = .init(), summarizing paths: [String]? = nil,
+    ledger: Ledger = Ledger()
+  ) -> [any Recorder] {
+    if writesJSON { return [JSONRecorder { print($0) }] }
+    if let paths {
+      return [SummaryRecorder(paths: paths, style: outputStyle, options: options, ledger: ledger) { print($0) }]
+    }
+
+    let text = TextRecorder(style: outputStyle, options: options) { print($0) }
+    text.ledger = ledger
+    return [text]
+  }
+}

@@ -1,0 +1,42 @@
+import DistCheckReporting
+
+/// The models that a job lists for one file. A shard writes the plans of its files into its closing line, so that
+/// `distcheck merge` can open the same ledger as a single run, and notices a search that no shard has reported.
+struct FilePlan: ReflectedCodable {
+  struct Model: ReflectedCodable {
+    var specification: String
+    var name: String
+    /// The number of the search in its file. Nil for a model that the whole job skips.
+    var search: Int?
+    /// The raw value of the reason why the job skips it.
+    var skipped: String?
+  }
+
+  /// The number of the file in its job.
+  var file: Int
+  var path: String
+  var models: [Model]
+
+  /// Nil if another shard writes the plan of this file.
+  init?(_ entry: Ledger.Entry) {
+    guard let number = entry.number, entry.closing != .skipped(.anotherShard) else { return nil }
+    file = number
+    path = entry.name
+    models = entry.parts.flatMap { specification in
+      specification.models.map { model in
+        let reason = model.number == nil ? model.outcome.skipReason : nil
+        return Model(
+          specification: specification.name, name: model.name, search: model.number, skipped: reason?.rawValue)
+      }
+    }
+    if models.contains(where: { $0.skipped == Ledger.Reason.anotherShard.rawValue }) { return nil }
+  }
+
+  /// Opens the entries of the models. A model with an unknown reason stays open, so the job cannot pass.
+  func open(in entry: Ledger.Entry) {
+    for model in models {
+      let opened = entry.part(.specification, model.specification).open(.model, model.name, number: model.search)
+      if let reason = model.skipped.flatMap(Ledger.Reason.init(rawValue:)) { opened.close(as: .skipped(reason)) }
+    }
+  }
+}

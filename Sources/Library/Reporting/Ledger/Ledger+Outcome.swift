@@ -1,0 +1,108 @@
+extension Ledger {
+  /// What became of an entry.
+  package enum Outcome: Hashable, Sendable {
+    case checked
+    /// A property is violated, or a model has another result than it expects. The status is `success` for a violation
+    /// that the model expects.
+    case violated(Status)
+    /// The work was begun and found nothing wrong, but was not completed.
+    case partlyChecked(Reason)
+    /// The work was deliberately not begun.
+    case skipped(Reason)
+    /// The work was due, but nothing was evaluated.
+    case neverEvaluated(Reason)
+    /// An error prevented the work, for example a file that does not compile.
+    case failed(Status)
+
+    /// The outcome of work whose result is known only as an exit code.
+    package init(_ status: Status) {
+      switch status {
+      case .success: self = .checked
+      case .inconclusive: self = .partlyChecked(.stopped)
+      case .unnoticed, .assumption, .deadlock, .safety, .liveness: self = .violated(status)
+      case .usage, .notASpecification, .internalError, .evaluationError: self = .failed(status)
+      }
+    }
+
+    package var status: Status {
+      switch self {
+      case .checked: .success
+      case .violated(let status), .failed(let status): status
+      case .partlyChecked(let reason), .skipped(let reason), .neverEvaluated(let reason):
+        reason.permitsSuccess ? .success : .inconclusive
+      }
+    }
+
+    package var skipReason: Reason? {
+      if case .skipped(let reason) = self { reason } else { nil }
+    }
+  }
+
+  /// Why an entry was not fully checked. Shards store the raw values.
+  package enum Reason: String, CaseIterable, Sendable {
+    case nightly
+    case onlyProved
+    case notNamed
+    case firstModelOnly
+    case anotherShard
+    case anotherRank
+    case notSimulated
+
+    case safetyOnly
+    case fewestFaults
+    case startsLater
+    case notSelected
+    case scenario
+    case notReached
+
+    case endedByViolation
+    case afterFailure
+
+    case stopped
+    case interrupted
+    case nothingToCheck
+    case forgotten
+
+    /// Whether a run can still exit with code 0. This is the only place that decides it.
+    package var permitsSuccess: Bool {
+      switch self {
+      // The command line or the specification says that this work is not wanted here.
+      case .nightly, .onlyProved, .notNamed, .firstModelOnly, .anotherShard, .anotherRank, .notSimulated: true
+      case .safetyOnly, .fewestFaults, .startsLater, .notSelected, .scenario: true
+      // An assertion that no process reaches is true, although it says nothing.
+      case .notReached: true
+      // The violation or the failure has an entry of its own, which decides the exit code.
+      case .endedByViolation, .afterFailure: true
+      case .stopped, .interrupted, .nothingToCheck, .forgotten: false
+      }
+    }
+
+    /// Whether another process or a later run is expected to do the work. Its file then has something to check.
+    var leavesWorkToOthers: Bool { [.anotherShard, .anotherRank, .interrupted].contains(self) }
+
+    /// A clause that explains the reason, for one entry or for several.
+    package var explanation: String {
+      switch self {
+      case .nightly: "nightly models are checked only with --nightly"
+      case .onlyProved: "models marked .onlyProved() are for distcheck prove"
+      case .notNamed: "--model names other models"
+      case .firstModelOnly: "without --model, -D applies only to the first model"
+      case .anotherShard: "another shard does this part of the job"
+      case .anotherRank: "the first rank reports the results"
+      case .notSimulated: "simulate does not follow scenarios"
+      case .safetyOnly: "--safety checks only safety properties"
+      case .fewestFaults: "--fewest-faults does not check Sometimes properties"
+      case .startsLater: "--from does not check Sometimes properties"
+      case .notSelected: "the model's .checking(…) names other properties"
+      case .scenario: "a scenario is only a single execution"
+      case .notReached: "no process reaches the assertion"
+      case .endedByViolation: "the search ended at a violation"
+      case .afterFailure: "an earlier error ended the work"
+      case .stopped: "the search stopped early"
+      case .interrupted: "the run was interrupted"
+      case .nothingToCheck: "every model was skipped"
+      case .forgotten: "no result was recorded, which is a bug in distcheck"
+      }
+    }
+  }
+}

@@ -1,0 +1,95 @@
+import DistCheckKernel
+
+// How the report of a search or a simulation closes the entry of its model, and those of its properties.
+extension Ledger.Entry {
+  /// Closes a model with the report of its search.
+  ///
+  /// A property that the model declares, but on which the report is silent, stays open.
+  ///
+  /// - Parameter traits: Nil if the settings of the model are not known.
+  package func close(with report: Report, _ traits: ModelTraits?) {
+    let selected = traits?.checkedNames ?? []
+    for name in report.declaredProperties + selected { part(.property, name) }
+
+    for property in report.properties {
+      if property.kind == .deadlock && report.ignoresDeadlocks(traits) { continue }
+      part(property.kind == .deadlock ? .deadlock : .property, property.name).close(as: report.outcome(of: property))
+    }
+    for quantity in report.quantities {
+      part(.property, quantity.name).close(as: report.outcome(of: quantity))
+    }
+    for name in report.facts.unselected {
+      let isDroppedByStart = report.facts.start != nil && (selected.isEmpty || selected.contains(name))
+      part(.property, name).close(as: .skipped(isDroppedByStart ? .startsLater : .notSelected))
+    }
+
+    // The report of a scenario has no quantities.
+    if report.scenario != nil { skipOpenParts(.scenario) }
+    close(as: outcome(of: report))
+  }
+
+  private func outcome(of report: Report) -> Ledger.Outcome {
+    let status = Status(of: report)
+    switch report.verdict {
+    case .inconclusive: return .partlyChecked(.stopped)
+    case .violated, .specificationError: return .violated(status)
+    case .holds where report.isOpen:
+      // An option has skipped the property that the model is expected to violate.
+      let expected = parts.first { report.expectation.outcome == "violates \"\($0.name)\"" }
+      return .partlyChecked(expected?.outcome.skipReason ?? .safetyOnly)
+    case .holds: return Ledger.Outcome(status)
+    }
+  }
+
+  /// Closes a model with the report of its simulation.
+  ///
+  /// Random walks prove nothing. Here "checked" means that all the walks that were asked for were made.
+  package func close(with report: SimulationReport) {
+    let status = Status(of: report)
+    let hasFinding = report.verdict == .violated || report.verdict == .specificationError
+    let undecided: Ledger.Outcome = hasFinding ? .partlyChecked(.endedByViolation) : Ledger.Outcome(status)
+
+    for property in report.properties {
+      let entry = part(property.kind == .deadlock ? .deadlock : .property, property.name)
+      if property.verdict == .violated {
+        entry.close(as: .violated(status))
+      } else if property.kind == .temporal && !report.checksLiveness || property.kind == .possible, status == .success {
+        entry.close(as: hasFinding ? undecided : .skipped(.safetyOnly))
+      } else {
+        entry.close(as: property.verdict == .holds ? .checked : undecided)
+      }
+    }
+    close(as: hasFinding ? .violated(status) : undecided)
+  }
+}
+
+extension Report {
+  /// Whether the model may stop in every state, so that "no deadlock" says nothing about it.
+  package func ignoresDeadlocks(_ traits: ModelTraits?) -> Bool { traits?.mayStop ?? false }
+
+  fileprivate func outcome(of property: Property) -> Ledger.Outcome {
+    switch property.verdict {
+    case .holds where scenario != nil: .partlyChecked(.scenario)
+    case .holds: isUnreachedAssertion(property) ? .neverEvaluated(.notReached) : .checked
+    case .violated: .violated(Status(of: self))
+    case .inconclusive: .partlyChecked(reasonForEnding)
+    case .leftOut: .skipped(scenario != nil ? .scenario : property.kind == .sometimes ? .fewestFaults : .safetyOnly)
+    }
+  }
+
+  fileprivate func outcome(of quantity: Quantity) -> Ledger.Outcome {
+    if fault != nil { return .partlyChecked(.endedByViolation) }
+
+    return switch quantity.verdict {
+    case .holds: .checked
+    case .violated: .violated(Status(of: self))
+    case .inconclusive: .partlyChecked(reasonForEnding)
+    case .leftOut: .skipped(verdict == .holds ? .safetyOnly : reasonForEnding)
+    }
+  }
+
+  /// Why the search has left some properties undecided.
+  private var reasonForEnding: Ledger.Reason {
+    verdict == .violated || verdict == .specificationError ? .endedByViolation : .stopped
+  }
+}
