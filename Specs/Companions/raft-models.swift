@@ -148,6 +148,11 @@ extension Raft {
     Model("two of three stop", Raft<3>(maxTerm: 3, maxEntries: 0, calmFrom: 1, stopping: [0, 1]))
       .refutes("a leader stays")
 
+    // No server has to time out or to send requests. So a stale server may hear of the newer term only in a reply.
+    Model("only replies bring the newer term", Raft<3>(maxEntries: 0, claimsStaleServersLearn: true))
+      .fairness(.none, of: "Timeout", "RequestVote", "AppendEntries")
+      .checking("a stale leader or candidate learns the newer term")
+
     // For `prove --any-size`: any number of servers, messages and restarts. Only their types bound terms and logs.
     Model("all sizes", Raft<3>(maxTerm: 5, maxEntries: 4, maxRestarts: .max, maxMessages: nil))
       .checking("election safety", "log matching").onlyProved()

@@ -95,6 +95,23 @@ extension Raft {
       }
     }
 
+    if claimsStaleServersLearn {
+      // Servers are interchangeable, so one pair stands for all.
+      let sender: Server = 0
+      let receiver: Server = 1
+      let sendsRequest: Formula<State> =
+        taken("RequestVote", sender, receiver) || taken("AppendEntries", sender, receiver)
+      let hasCaughtUp: Formula<State> = now { s in s.currentTerm[sender] >= s.currentTerm[receiver] }
+
+      /// Section 5.1: a request of an older term is refused, and the reply tells its sender the newer term. Otherwise a
+      /// deposed leader whose successor has stopped could go on leading, and never commit anything.
+      Lemmas {
+        Temporal(
+          "a stale leader or candidate learns the newer term",
+          always(eventually(sendsRequest)) ==> always(eventually(hasCaughtUp)))
+      }
+    }
+
     if calmFrom < .max && maxRestarts == 0 {
       /// Liveness is not checked beyond the constraint, so it would say little if elections could go on. The first
       /// candidate of a calm term can lose, and a leader that stops costs one more election.
