@@ -5,15 +5,17 @@ import DistCheckStateSpace
 extension Checker {
   /// The prefix of a checkpoint's note about the erasure.
   private static let erasureNote = "erasure="
-  /// The words that end that note. The checkpoints of 4f62dfaa lack both, and those of c4f61c70 the second.
-  private static let marks: [String] = ["calls", "services"]
+  /// The words that end that note. The checkpoints of 4f62dfaa lack all, those of c4f61c70 the last two,
+  /// and those of aa9174d5 the last.
+  private static let marks: [String] = ["calls", "services", "handlers"]
 
   /// Whether a checkpoint is of a search that left out behaviour of programs, such as orders of requests or crashes before replies.
   func lacksSteps(_ notes: [String]) -> Bool {
     guard let note = notes.last(where: { $0.hasPrefix(Self.erasureNote) }) else { return false }
     let limitsTimeouts =
       system.faultLimits != nil && system.actions.contains { $0.fault == .delay && $0.messageOffset != nil }
-    let isCorrected = [system.released != nil || limitsTimeouts, system.uncorrected != nil]
+    let correctsHandlers = system.hasCorrectedHandlers || system.beforeHandlerCorrections != nil
+    let isCorrected = [system.released != nil || limitsTimeouts, system.uncorrected != nil, correctsHandlers]
     return zip(isCorrected, Self.marks).contains { $0 && !note.contains($1) }
   }
 

@@ -123,7 +123,8 @@ final class TracedSystem {
     var twin = action
     twin.expand = { expand.expand($0, $1, $2, $3) }
     // The budget has to see the first fault of each kind.
-    if limits.allowsAnyNumber(of: action.fault) && action.fault.map(limits.hasHappened) ?? true {
+    let isUnlimited = limits.allowsAnyNumber(of: action.fault) && limits.allowsAnyNumber(of: action.secondFault)
+    if isUnlimited && action.fault.map(limits.hasHappened) ?? true {
       (twin.fault, twin.isFaulty) = (nil, nil)
     } else if let plain = action.isFaulty, !action.isFaultyByOrdinal {
       if let isFaulty = Closure(ofInstance: plain).twin {

@@ -1,6 +1,7 @@
 /// Leaves out of a search's states the late requests that are *inert*: no server changes anything by taking one.
 ///
 /// It learns as an ``Erasure`` does. The search tests in every state that the chosen requests are inert, and fails if one is not.
+/// It also fails if that test takes too long; see ``RequestProbeLimit``.
 package protocol RequestDropping: AnyObject {
   /// The services and methods of which requests are dropped.
   var fields: [String] { get }

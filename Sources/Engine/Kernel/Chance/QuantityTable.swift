@@ -72,7 +72,10 @@ package struct RewardTable {
   package init() {}
 
   /// By action, how often it is named.
-  package func counts(of all: [ActionTable]) -> [Int] { all.map { action in actions.count { $0 == action.name } } }
+  package func counts(of all: [ActionTable]) -> [Int] {
+    // A reward that names a thread's action and the shared name still counts the step once.
+    all.map { action in action.names.map { name in actions.count { $0 == name } }.max() ?? 0 }
+  }
 }
 
 /// One quantity of a specification.

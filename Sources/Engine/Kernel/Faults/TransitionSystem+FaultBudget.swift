@@ -135,7 +135,15 @@ public final class FaultLimits: @unchecked Sendable {
     let allowance = Allowance(
       isAny: budget.limit(of: fault) > 0, own: counterOffsets[kind].map { (offset + $0, counters[$0]) },
       total: totalOffset.map { (offset + $0, counters[$0]) })
+    // The second fault needs room that is left after the first.
+    let second = action.secondFault.flatMap(kinds.firstIndex).map { other in
+      Allowance(
+        isAny: budget.limit(of: kinds[other]) > 0,
+        own: counterOffsets[other].map { (offset + $0, counters[$0] - (other == kind ? 1 : 0)) },
+        total: totalOffset.map { (offset + $0, counters[$0] - 1) })
+    }
     return { [self] state, buffer, first, limit in
+      if second?.isLeft(in: state) == false { return -1 }
       func taking(_ first: Int, _ limit: Int) -> Int {
         let before = buffer.pointee
         let next = expand(state, buffer, first, limit)
@@ -144,6 +152,7 @@ public final class FaultLimits: @unchecked Sendable {
           copyCounts(from: state, to: successor)
           guard isFaulty(state, Int(before.ordinals[k])) else { continue }
           allowance.take(in: successor)
+          second?.take(in: successor)
           if taken & ~ce_load(refusals) != 0 { _ = ce_or(refusals, taken) }
         }
         return next

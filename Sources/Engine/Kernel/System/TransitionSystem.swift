@@ -9,6 +9,10 @@ public struct TransitionSystem {
   package var omissions: [Omission] = []
   /// Set if 4f62dfaa left steps of this system out.
   package var released: ReleasedForm?
+  /// Whether aa9174d5 gave the handlers or threads of this system another meaning, although with the same actions.
+  package var hasCorrectedHandlers: Bool = false
+  /// Decides again which idle threads may take a request, after fairness has changed. Returns whether any may now.
+  package var chooseIdleThreads: ([ActionTable]) -> Bool = { _ in false }
   /// How a state's bytes are to be read.
   public var layout: Layout
   /// How states are stored.
@@ -225,6 +229,15 @@ public struct ActionTable {
   package var connection: Layout?
   /// Whether c4f61c70 lacked it. Such actions come last.
   package var isCrashBeforeReply: Bool = false
+  /// Whether aa9174d5 lacked it, too. Such actions come after the other crashes before a reply.
+  package var isAddedCrash: Bool = false
+  /// A fault that each instance injects in addition to `fault`. Both count against the fault budget.
+  package var secondFault: FaultKind?
+  /// A second name, in a handler with several threads. `put#2.save` is also `put.save`, which thus means any thread.
+  /// The first thread's `put.save` is also `put#1.save`.
+  package var alias: String?
+  /// The fairness that aa9174d5 gave it, if a model has changed its fairness through `alias`.
+  package var fairnessWithoutAlias: Fairness?
   /// Of the expiry of leases: the fairness that c4f61c70 gave all its instances.
   package var releasedFairness: Fairness?
   /// Whether it only lets time pass.
@@ -266,6 +279,9 @@ public struct ActionTable {
 }
 
 extension ActionTable {
+  /// The names by which a model, a formula or a scenario can refer to it.
+  package var names: [String] { alias.map { [name, $0] } ?? [name] }
+
   /// Whether each of its instances is a fault.
   public var isAlwaysFault: Bool { fault != nil && isFaulty == nil }
 

@@ -95,7 +95,7 @@ public struct GuidedExecution {
   package func successors(matching text: String) -> [Successor] {
     let pattern = TitlePattern(text)
     let shown = shownState
-    let actions = system.actions.map { pattern.concerns($0.name) }
+    let actions = system.actions.map { $0.names.contains(where: pattern.concerns) }
     return successors(atMost: 1_000_000).filter { choice, _, _ in
       actions[choice.action] && matches(pattern, choice, in: shown)
     }
@@ -106,9 +106,9 @@ public struct GuidedExecution {
     let action = system.actions[choice.action]
     let lists = [action.arguments(state, choice.ordinal), action.outcomes?.arguments(of: choice.ordinal, in: state)]
     return lists.compactMap { $0 }.contains { arguments in
-      let released = TransitionSystem.verbatimTitle(action.name, arguments.map(system.prefixes.shortening))
-      return [TransitionSystem.title(action.name, arguments), released].contains {
-        pattern.matches(action.name, title: $0)
+      action.names.contains { name in
+        let released = TransitionSystem.verbatimTitle(name, arguments.map(system.prefixes.shortening))
+        return [TransitionSystem.title(name, arguments), released].contains { pattern.matches(name, title: $0) }
       }
     }
   }
@@ -141,7 +141,7 @@ public struct GuidedExecution {
   /// Why no step fits the text of a step in a scenario.
   package func reasons(against text: String) -> [String] {
     let pattern = TitlePattern(text)
-    let actions = system.actions.indices.filter { pattern.concerns(system.actions[$0].name) }
+    let actions = system.actions.indices.filter { system.actions[$0].names.contains(where: pattern.concerns) }
     guard !actions.isEmpty else {
       return ["there is no such action; there are \(system.actionNames.joined(separator: ", "))"]
     }

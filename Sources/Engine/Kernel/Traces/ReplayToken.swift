@@ -117,6 +117,19 @@ extension TransitionSystem {
     return earlier
   }
 
+  /// The actions as aa9174d5 made them; nil if they are the same.
+  package var beforeHandlerCorrections: TransitionSystem? {
+    guard actions.contains(where: { $0.isAddedCrash || $0.fairnessWithoutAlias != nil }) else { return nil }
+
+    var earlier = self
+    earlier.actions.removeAll(where: \.isAddedCrash)
+    for (index, action) in earlier.actions.enumerated() {
+      earlier.actions[index].fairness = action.fairnessWithoutAlias ?? action.fairness
+      earlier.actions[index].fairnessWithoutAlias = nil
+    }
+    return earlier
+  }
+
   /// Tells apart systems in which the same choices mean something else: other constants, actions, fairness, layout or
   /// initial states.
   public var fingerprint: UInt32 {
@@ -138,6 +151,7 @@ extension TransitionSystem {
   /// Tries the fingerprint of each release.
   private func hasFingerprint(of token: ReplayToken) -> Bool {
     if token.fingerprint == fingerprint { return true }
+    if beforeHandlerCorrections?.hasFingerprint(of: token) == true { return true }
     if token.fingerprint == uncorrected?.fingerprint { return true }
     if let released {
       var earlier = self

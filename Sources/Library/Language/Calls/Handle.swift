@@ -32,7 +32,9 @@ public func Handle<State, Identity, Locals, let capacity: Int, Request, Reply>(
   let answer = Answer(name, path, fault: fault, file: file, line: line, when: isEnabled, then: effect)
   if case .step(let step) = answer.node {
     step.crashBeforeReply = endpoint(path).crashBeforeReply(
-      of: Me<Identity, Locals>.self, step.table, step.expand, file, line)
+      of: Me<Identity, Locals>.self, step.table, step.expand, leavesCopy: false, file, line)
+    step.crashBeforeReplyToCopy = endpoint(path).crashBeforeReply(
+      of: Me<Identity, Locals>.self, step.table, step.expand, leavesCopy: true, file, line)
   }
   return Statement(.handler(answer.node, SourceLocation(file: file, line: line)))
 }
@@ -59,7 +61,7 @@ public func Handle<State, Identity, Locals, let capacity: Int, Request, Reply>(
   var threads: [ProgramNode] = []
   for number in ProgramNode.threadNumbers(concurrency) {
     let table = StepTable.allocate()
-    let step = method.take(name, fault, file, line, table, thread: number, when: isEnabled) { state, me, request in
+    let step = method.take(name, fault, file, line, table, when: isEnabled) { state, me, request in
       var owed = Envelope(table.pointee.thread, caller: request.caller, port: request.port)
       owed.isLate = request.isLate
       if method.calls(state).pointee.handled.isFull {
@@ -80,6 +82,8 @@ public func Handle<State, Identity, Locals, let capacity: Int, Request, Reply>(
 }
 
 /// The step in which a handler of several steps sends its reply. The handler then goes on.
+///
+/// A process that can crash can do so between the closure's effect and the sending of the reply.
 @inlinable @inline(__always)
 public func Reply<State, Identity, Locals, let capacity: Int, Request, Result>(
   to path: WritableKeyPath<State, Method<Identity, capacity, Request, Result>>, file: String = #fileID,
@@ -102,19 +106,28 @@ public func Reply<State, Identity, Locals, let capacity: Int, Request, Result>(
         me.go(table.pointee.next, in: s, from: old, table)
       })
   }
+  let crash = ActionTable(": crash before sending", file, line, .none, .crash, .process(Identity.self)) {
+    source, buffer, first, limit in
+    InstanceLoop<State>.explore(
+      source, buffer, first, limit, count: Identity.count, isEnabled: { s, k in Process.isAt(table, k, in: s) },
+      effect: { s, old, k in
+        var me = Process(k, in: old, table)
+        _ = effect(&s.pointee, &me)
+        me.stay(at: table.pointee.line, in: s, from: old, table)
+        Process.crashAfterEffect(k, in: s, from: old, table.pointee.role.unsafelyUnwrapped)
+      })
+  }
   let step = ProgramStep("reply", file, line, table, [action])
+  step.crashBeforeSending = crash
   step.repliedMethod = method.offset
   return Statement(.step(step))
 }
 
 extension Endpoint where State: BitwiseCopyable {
   /// The step in which the target of a request takes it.
-  ///
-  /// - Parameter thread: How many threads of the same handler come before this one. They are alike, so the first idle one stands for all.
   @inlinable @inline(__always)
   func take<Identity, Locals>(
     _ name: String, _ fault: FaultKind?, _ file: String, _ line: Int, _ step: UnsafeMutablePointer<StepTable>,
-    thread: Int = 0,
     when isEnabled: @escaping (borrowing State, Me<Identity, Locals>, Request) -> Bool,
     then effect: @escaping (UnsafeMutablePointer<State>, inout Me<Identity, Locals>, Envelope<Address, Request>) -> Void
   ) -> ProgramStep {
@@ -130,9 +143,10 @@ extension Endpoint where State: BitwiseCopyable {
               return false
             }
             // The program counters of the threads lie side by side.
-            for earlier in 0..<thread
-            where Process.isAt(step, target(request.caller), in: UnsafeRawPointer(s) - (earlier &+ 1)) {
-              return false
+            var earlier = step.pointee.preferredThreads
+            while earlier > 0 {
+              if Process.isAt(step, target(request.caller), in: UnsafeRawPointer(s) - earlier) { return false }
+              earlier &-= 1
             }
             return isEnabled(s.pointee, Process(target(request.caller), in: s, step), request.body)
           },
@@ -150,34 +164,6 @@ extension Endpoint where State: BitwiseCopyable {
     }
     return ProgramStep(
       name, file, line, step, [action], answering: declaration, onCrash: crashOfTarget(Process.self, step))
-  }
-
-  /// The step of a handler, without its reply, and followed by the crash of its process.
-  @inlinable
-  func crashBeforeReply<Identity, Locals>(
-    of process: Me<Identity, Locals>.Type, _ step: UnsafeMutablePointer<StepTable>,
-    _ answer: @escaping ActionTable.Expand,
-    _ file: String, _ line: Int
-  ) -> ActionTable {
-    ActionTable(
-      ": crash before reply", file, line, .none, .crash, Receipts(requestsOf: self, takenBy: nil),
-      instanceCount: { of($0).pointee.requests.receiptCount },
-      expand: { source, buffer, first, limit in
-        var k = first > 0 ? first : 0
-        while k < limit && k < of(source).pointee.requests.receiptCount {
-          defer { k &+= 1 }
-          guard let request = request(k, in: source), !request.isLate, !of(source).pointee.requests.isDuplication(k)
-          else { continue }
-          let successor = buffer.pointee.next
-          let room = buffer.pointee.room
-          if answer(source, buffer, k, k &+ 1) >= 0 { return k }
-          if buffer.pointee.room == room { continue }
-          of(successor).pointee.replies = of(source).pointee.replies
-          Me<Identity, Locals>.crash(
-            target(request.caller), in: successor, from: source, step.pointee.role.unsafelyUnwrapped)
-        }
-        return -1
-      })
   }
 
   /// Removes the request to which the thread of a step owes a reply.

@@ -61,7 +61,7 @@ extension QuantityTable {
   func validate(in system: TransitionSystem) throws(SpecificationError) {
     func refusal(_ reason: String) -> SpecificationError { .formula(question.name, location, reason: reason) }
     for name in (reward?.actions ?? []) + (per?.actions ?? [])
-    where !system.actions.contains(where: { $0.name == name }) {
+    where !system.actions.contains(where: { $0.names.contains(name) }) {
       throw refusal("there is no action \"\(name)\"")
     }
     if system.renumber != nil, (reward?.step ?? per?.step) != nil {

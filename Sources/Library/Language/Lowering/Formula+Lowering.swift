@@ -11,7 +11,9 @@ extension Formula {
       switch atom.content {
       case .predicate(let predicate): predicates.append(predicate)
       case .action(let name, let relation, let arguments):
-        guard let action = actions.first(where: { $0.name == name }) else {
+        // Each thread of a handler has an action of this name, and all have the same parameters.
+        let named = actions.filter { $0.names.contains(name) }
+        guard let action = named.first else {
           throw refused("there is no action \"\(name)\"")
         }
         for (number, argument) in arguments.enumerated() {
@@ -24,9 +26,21 @@ extension Formula {
           }
         }
         let ordinals = arguments.map(\.ordinal)
-        predicates.append(relation == .enabled ? action.enabledAtom(ordinals) : action.takenAtom(ordinals, in: layout))
+        let each = named.map { relation == .enabled ? $0.enabledAtom(ordinals) : $0.takenAtom(ordinals, in: layout) }
+        predicates.append(each.dropFirst().reduce(each[0]) { $0.or($1) })
       }
     }
     return TemporalProperty(formula: formula, atoms: predicates, triggers: triggers)
+  }
+}
+
+extension TemporalProperty.Atom {
+  /// The disjunction of two atoms of the same kind.
+  fileprivate func or(_ other: Self) -> Self {
+    switch (self, other) {
+    case (.state(let first), .state(let second)): .state { first($0) || second($0) }
+    case (.step(let first), .step(let second)): .step { first($0, $1) || second($0, $1) }
+    default: preconditionFailure("both atoms come from one relation")
+    }
   }
 }

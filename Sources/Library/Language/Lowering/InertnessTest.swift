@@ -24,6 +24,15 @@ final class InertnessTest {
     var down: UnsafePointer<ServerTable.Server>?
   }
 
+  /// The arguments of `runProbes`, which reach it through a C function.
+  private struct Arguments {
+    let test: Unmanaged<InertnessTest>
+    let state: UnsafeRawPointer
+    let before: UnsafeMutableRawPointer
+    let after: UnsafeMutableRawPointer
+  }
+
+  private let limit: RequestProbeLimit
   private let probes: UnsafeBufferPointer<Probe>
   private let stepProperties: UnsafeBufferPointer<Closure>
   private let packing: Packing
@@ -32,6 +41,7 @@ final class InertnessTest {
   private let properties: [PropertyTable]
 
   init(_ probes: [Probe], in system: TransitionSystem) {
+    limit = RequestProbeLimit(probesPerState: probes.count)
     self.probes = .init(lasting: probes)
     packing = Packing((system.ownLayout ?? system.layout).withFreshCounters)
     size = (system.ownLayout ?? system.layout).size
@@ -45,6 +55,20 @@ final class InertnessTest {
   /// - Parameter before: A copy of the state, as is `after`.
   @usableFromInline
   func run(_ state: UnsafeRawPointer, _ before: UnsafeMutableRawPointer, _ after: UnsafeMutableRawPointer) {
+    var arguments = Arguments(test: .passUnretained(self), state: state, before: before, after: after)
+    let isInTime = limit.run(
+      { address in
+        let arguments = address!.load(as: Arguments.self)
+        arguments.test._withUnsafeGuaranteedRef { $0.runProbes(arguments.state, arguments.before, arguments.after) }
+      }, &arguments)
+
+    // After any evaluation error, the search starts again and keeps all requests. So no user sees this message.
+    if !isInTime { specificationFailure("a handler takes too long with a dropped request") }
+  }
+
+  private func runProbes(
+    _ state: UnsafeRawPointer, _ before: UnsafeMutableRawPointer, _ after: UnsafeMutableRawPointer
+  ) {
     // To take such a request is a step, of which a property can be false although nothing changes.
     for holds in stepProperties where holds.call(state, state) & 1 == 0 { ErasedRead.ofRequest(probes[0].kind) }
     for probe in probes {

@@ -41,27 +41,86 @@ extension LoweredRole {
     var table: ActionTable
     let flow: Flow
     let step: ProgramStep?
+    /// Whether it is a crash before the reply to a request of which a duplicate stays in flight.
+    let leavesCopy: Bool
+  }
+
+  /// The name of an action, with the role or the thread in front if something else has the same name.
+  private func qualified(_ own: String, by thread: Int?, _ isUnique: (String) -> Bool) -> String {
+    if isUnique(own) { return own }
+    guard let thread else { return "\(name).\(own)" }
+
+    let needsThread = !threads[thread].isHandler || names.count { $0 == own } != 1
+    return "\(needsThread ? title(ofThread: thread) : name).\(own)"
+  }
+
+  /// The second name of a step in a handler with several threads; see `ActionTable.alias`.
+  private func alias(of placed: ProgramGraph.PlacedStep, by index: Int, _ isUnique: (String) -> Bool) -> String? {
+    let thread = threads[index]
+    if thread.number > 0 { return qualified(placed.name, by: index - thread.number, isUnique) }
+    guard index + 1 < threads.count, threads[index + 1].number == 1 else { return nil }
+
+    let own = thread.name(of: placed, inThread: 1)
+    return isUnique(thread.name(of: placed, inThread: 2)) ? own : "\(name).\(own)"
+  }
+
+  /// The actions in which the process has the effect of a step, and crashes before it sends the step's reply.
+  private func crashesBeforeReply(of placed: ProgramGraph.PlacedStep, thread: Int) -> [(ActionTable, Flow)] {
+    guard declaration.crashes != .never else { return [] }
+
+    let step = placed.step
+    var flow = flow(to: table.pointee.crashes)
+    var crashes: [ActionTable] = []
+    if var crash = step.crashBeforeSending {
+      flow.sources = [thread * RoleTable.mostLines + Int(step.table.pointee.line)]
+      crash.messageOffset = { _, _ in nil }
+      crash.isAddedCrash = true
+      crashes = [crash]
+    } else if var crash = step.crashBeforeReply, var crashWithCopy = step.crashBeforeReplyToCopy {
+      // The steps of a handler with `fault:` count only as that fault, even if they leave a copy of the request.
+      let ownFault = step.actions[0].isAlwaysFault ? step.actions[0].fault : nil
+      flow.tellsProcess = false
+      crash.secondFault = ownFault
+      crash.isAddedCrash = ownFault != nil
+      crashWithCopy.secondFault = ownFault ?? .duplication
+      crashWithCopy.isAddedCrash = true
+      crashes = [crash, crashWithCopy]
+    }
+
+    return crashes.map { crash in
+      var crash = crash
+      crash.isOptional = true
+      crash.isCrash = true
+      crash.isCrashBeforeReply = true
+      return (crash, flow)
+    }
   }
 
   /// - Parameter isUnique: Whether nothing else in the system has a name.
   func actions(isUnique: (String) -> Bool) -> [RoleAction] {
     var actions: [RoleAction] = []
-    func add(_ action: ActionTable, named own: String, by thread: Int?, _ flow: Flow, _ step: ProgramStep? = nil) {
+    func add(
+      _ action: ActionTable, named own: String, by thread: Int?, _ flow: Flow, _ placed: ProgramGraph.PlacedStep? = nil
+    ) {
       var action = action
+      let suffix = action.name
+      action.name = qualified(own, by: thread, isUnique) + suffix
+      if let placed, let thread { action.alias = alias(of: placed, by: thread, isUnique).map { $0 + suffix } }
+
       var owner = thread.map { title(ofThread: $0) } ?? name
-      let handler = thread.flatMap { threads[$0].isHandler ? threads[$0] : nil }
-      let prefix = handler != nil && names.count(where: { $0 == own }) == 1 ? name : owner
-      action.name = (isUnique(own) ? own : "\(prefix).\(own)") + action.name
       // The handlers of one step share a thread, but none of them may starve.
-      if let handler, handler.end == nil { owner = "\(name)'s \(own)" }
+      if let thread, threads[thread].isHandler, threads[thread].end == nil { owner = "\(name)'s \(own)" }
       let lane = declaration.isSingle ? name : nil
       action.actor = { _, _, arguments in lane ?? "\(arguments[0])" }
       if !action.isAlwaysFault, declaration.fairness.strength != nil {
         action.fairness = (declaration.isSingle ? declaration.fairness.whole : declaration.fairness.each(0)).together(
           owner)
       }
-      actions.append(RoleAction(table: action, flow: flow, step: step))
+
+      let leavesCopy = suffix == placed?.step.crashBeforeReplyToCopy?.name
+      actions.append(RoleAction(table: action, flow: flow, step: placed?.step, leavesCopy: leavesCopy))
     }
+
     for (index, thread) in threads.enumerated() {
       for placed in thread.graph.steps {
         for (number, var action) in placed.step.actions.enumerated() {
@@ -71,20 +130,14 @@ extension LoweredRole {
           if placed.step.isOptional || thread.number > 0 && placed.line > 0 { action.isOptional = true }
           action.isFairOnlyWithoutFault = action.fault == .delay
           add(
-            action, named: thread.name(of: placed), by: index, flow(of: placed, action: number, thread: index),
-            placed.step)
+            action, named: thread.name(of: placed), by: index, flow(of: placed, action: number, thread: index), placed)
         }
-        guard var crash = placed.step.crashBeforeReply, declaration.crashes != .never,
-          !placed.step.actions[0].isAlwaysFault
-        else { continue }
-        crash.isOptional = true
-        crash.isCrash = true
-        crash.isCrashBeforeReply = true
-        var flow = flow(to: table.pointee.crashes)
-        flow.tellsProcess = false
-        add(crash, named: placed.name, by: index, flow, placed.step)
+        for (crash, flow) in crashesBeforeReply(of: placed, thread: index) {
+          add(crash, named: thread.name(of: placed), by: index, flow, placed)
+        }
       }
     }
+
     for (isThere, var action, jumps) in [
       (beginsWithDecision, declaration.start, table.pointee.starts),
       (declaration.crashes != .never, declaration.crash, table.pointee.crashes),

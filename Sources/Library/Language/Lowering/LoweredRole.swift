@@ -18,8 +18,13 @@ struct LoweredRole {
 
     /// The name of a step, which tells the threads of one handler apart.
     func name(of placed: ProgramGraph.PlacedStep) -> String {
+      number == 0 ? placed.name : name(of: placed, inThread: number + 1)
+    }
+
+    /// The name of a step in one thread of a handler, counted from 1: `put#2.save`.
+    func name(of placed: ProgramGraph.PlacedStep, inThread position: Int) -> String {
       let handler = graph.steps[0].name
-      return number == 0 ? placed.name : "\(handler)#\(number + 1)\(placed.name.dropFirst(handler.count))"
+      return "\(handler)#\(position)\(placed.name.dropFirst(handler.count))"
     }
 
     /// The names of a line in a handler that are true of this thread only: `put#1.save`.
@@ -48,6 +53,8 @@ struct LoweredRole {
   private(set) var beginsWithDecision = false
   private(set) var program: UInt8 = 0
   private(set) var lineTable: UnsafePointer<LineTable>?
+  /// Nil if no thread can race with an unnamed condition of another thread.
+  private(set) var races: RaceDetector?
 
   /// The locals that can be reset, each as the bit of its offset.
   var resettable: UInt64 { declaration.locals.reduce(0) { $0 | 1 << UInt64($1.offset) } }
@@ -66,7 +73,7 @@ struct LoweredRole {
     try numberLines()
     for (index, thread) in threads.enumerated() { try fillTables(of: thread, index) }
     try describeLocals()
-    guardConditions()
+    races = RaceDetector(of: self)
     try registerNames()
   }
 
@@ -250,10 +257,14 @@ struct LoweredRole {
     var names: [String: LineSet] = [:]
     var (unfinished, crashed) = (LineSet(), LineSet())
     for (index, thread) in threads.enumerated() {
+      // A handler's name means that it is working on a request. A handler of one step is idle in every state.
+      let alwaysIdle = thread.graph.steps.filter { $0.step.crashBeforeReply != nil }.map(\.name)
+      for name in alwaysIdle where names[name] == nil { names[name] = LineSet() }
+
       for (line, content) in thread.graph.lines.enumerated() {
         let counter = thread.counter(line)
         for name in content.names + thread.ownNames(of: line) + [thread.exactName(of: line)] {
-          names[name, default: LineSet()].insert(counter, of: index)
+          names[alwaysIdle.contains(name) ? "\(name): idle" : name, default: LineSet()].insert(counter, of: index)
         }
         // Handlers come last, so the first thread is one only if all are.
         if line != thread.graph.done && (!thread.isHandler || index == 0) { unfinished.insert(counter, of: index) }

@@ -26,6 +26,9 @@ struct LoweredService {
       || callers.contains { $0.declaration.crashes != .never }
   }
 
+  /// Whether the duplicate of a request can be served after its target has crashed.
+  var keepsCopiesAfterCrash: Bool { transports.contains(where: \.duplicates) && table.down == nil }
+
   /// Nil for one that nothing uses.
   init?(
     _ site: Layout.Site, _ roles: [LoweredRole], _ allServes: [Serve], _ prefixes: UniquePrefixes,

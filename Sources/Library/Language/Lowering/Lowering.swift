@@ -181,6 +181,11 @@ extension TransitionSystem {
     omissions = Omissions(of: programs).all
     lateRequests = LateRequests(programs)
     released = programs.released.map { .init(layout: Normalization.numbering($0.layout), actionCount: $0.actionCount) }
+    let pools = ThreadPool.all(in: programs)
+    chooseIdleThreads = { actions in pools.map { $0.chooseIdleThreads(given: actions) }.contains(true) }
+    hasCorrectedHandlers =
+      chooseIdleThreads(actionTables) || normalization.separatesCrashes || programs.roles.contains { $0.races != nil }
+      || !pools.isEmpty && propertyTables.contains(where: \.isTemporal)
     describeParameter = { type in
       (try? Layout.of(type)).map { ($0, try? (type as? any Finite.Type)?.domain()) }
     }

@@ -7,6 +7,8 @@ struct Normalization {
   private(set) var initialStates: [[UInt64]]
   private let rawActions: [ActionTable]
   let normalizer: UnsafePointer<Normalizer>?
+  /// Whether a handler's effect and an `OnCrash` can both make counters in one step.
+  private(set) var separatesCrashes: Bool = false
 
   private var hasCounters: Bool { !(normalizer?.pointee.counters.isEmpty ?? true) }
 
@@ -22,6 +24,10 @@ struct Normalization {
     layout = Self.numbering(programs.layout)
     let ghosts = try Self.ghosts(in: layout)
     let counters = try Self.counters(in: layout)
+    for role in programs.roles where !counters.isEmpty && role.runsOnCrashAfterEffect {
+      role.table.pointee.counters = UnsafeBufferPointer(lasting: Array(counters.joined()))
+      separatesCrashes = true
+    }
     let constants = programs.roles.filter { $0.program > 0 }.map {
       $0.declaration.table.pointee.header + MemoryLayout<ProcessHeader>.offset(of: \.program)!
     }
@@ -111,6 +117,7 @@ struct Normalization {
   var growingStates: ((_ initial: [UInt64], [Path.Choice]) -> [[UInt64]]?)? {
     guard hasCounters, let normalizer else { return nil }
     let (counters, actions, packing) = (normalizer.pointee.counters, rawActions.map(\.expand), Packing(layout))
+    let limit = separatesCrashes ? RoleTable.firstShiftedCounter : firstFreshCounter
     return { initial, choices in
       var states = [initial]
       var greatest = counters.map { sites in sites.map { $0.value(in: initial) }.max() ?? 0 }
@@ -126,12 +133,19 @@ struct Normalization {
             state.withUnsafeMutableBytes { $0[site.offset] = UInt8(truncatingIfNeeded: greatest[type] + 1 + rank) }
           }
           greatest[type] += fresh.count
-          if greatest[type] >= firstFreshCounter { return nil }
+          if greatest[type] >= limit { return nil }
         }
         packing.clearUnusedPayloads(&state)
         states.append(state)
       }
       return states
     }
+  }
+}
+
+extension LoweredRole {
+  fileprivate var runsOnCrashAfterEffect: Bool {
+    declaration.crashes != .never && threads.contains { !$0.graph.cleanups.isEmpty }
+      && steps.contains { $0.step.crashBeforeReply != nil || $0.step.crashBeforeSending != nil }
   }
 }

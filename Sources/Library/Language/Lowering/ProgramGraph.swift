@@ -284,7 +284,10 @@ struct ProgramGraph {
         defer { trail.removeLast() }
         let (first, second) = (try target(of: ifTrue), try target(of: ifFalse))
         let number = RoleTable.mostLines + decisions.count
-        decisions.append(Decision(number: number, condition: .passRetained(condition), ifTrue: first, ifFalse: second))
+        decisions.append(
+          Decision(
+            number: number, condition: .passRetained(condition), reads: condition.reads, ifTrue: first, ifFalse: second)
+        )
         numbers[ObjectIdentifier(point)] = number
         return number
       }

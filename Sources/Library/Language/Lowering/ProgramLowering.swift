@@ -10,6 +10,8 @@ struct ProgramLowering {
   private(set) var servers: [Int: [Int]] = [:]
   /// By action, the role that it belongs to, and what it does to that role's program counters.
   private(set) var flows: [Int: (role: Int, flow: LoweredRole.Flow)] = [:]
+  /// By action, the thread of its role that takes it.
+  private(set) var threads: [Int: Int] = [:]
   private(set) var layout: Layout
   private(set) var initialStates: [[UInt64]]
   private(set) var mayStop: (UnsafeRawPointer) -> Bool
@@ -49,7 +51,8 @@ struct ProgramLowering {
         for var action in role.actions(isUnique: { name in names.count { $0 == name } == 1 }) {
           complete(&action.table, answering: action.step?.answered)
           if action.table.isCrashBeforeReply {
-            crashes.append((role, action))
+            let service = services.first { $0.site.offset == action.step?.answered?.offset }
+            if !action.leavesCopy || service?.keepsCopiesAfterCrash == true { crashes.append((role, action)) }
             continue
           }
           let isLast = action.table.fault == .delay && action.step?.call?.policy.statesAttempts == false
@@ -72,13 +75,16 @@ struct ProgramLowering {
         layout: services.reduce(self.layout) { $1.described(in: $0, asReleased: true) }, actionCount: actions.count)
     }
     self.layout = services.reduce(self.layout) { $1.described(in: $0) }
-    for (role, action) in last + crashes { add(action, of: role) }
+    last += crashes.filter { !$0.action.table.isAddedCrash }
+    last += crashes.filter { $0.action.table.isAddedCrash }
+    for (role, action) in last { add(action, of: role) }
     actions = actions.map { [whole = self.layout] in prefixes.applied(to: $0, in: whole) { try? Layout.of($0) } }
     collectAssertions()
   }
 
   private mutating func add(_ action: LoweredRole.RoleAction, of role: LoweredRole) {
     flows[actions.count] = (role.table.pointee.number, action.flow)
+    threads[actions.count] = action.step.map { Int($0.table.pointee.thread) }
     if let service = action.step?.answered, !action.table.isCrash {
       servers[service.offset, default: []].append(actions.count)
     }
@@ -108,6 +114,7 @@ struct ProgramLowering {
       }
       let role = try LoweredRole(declaration, named: name, number: roles.count)
       try role.keepInitialLocals(of: initialStates)
+      role.races?.learn(fromInitialStates: initialStates)
       remarks += role.remarks(initialStates: initialStates)
       roles.append(role)
       layout = layout.changingFeatures { part, field in

@@ -11,6 +11,13 @@ enum ErasedRead {
   case request(kind: Int)
   /// Something looks at the requests of a service of which some are dropped.
   case service(mark: Int)
+  /// An unnamed condition reads a local that it was not known to read; see `RaceDetector`.
+  case condition(number: Int, offset: Int)
+
+  @inlinable @inline(__always)
+  static func byCondition(_ number: Int, _ offset: Int) -> Never {
+    specificationFailure("erased: condition % %", number, offset)
+  }
 
   static func ofRequest(_ kind: Int) -> Never { specificationFailure("erased: request % %", kind) }
 
@@ -41,6 +48,7 @@ enum ErasedRead {
       case "ghost": .ghost(number: first)
       case "request": .request(kind: first)
       case "service": .service(mark: first)
+      case "condition": .condition(number: first, offset: second)
       case "locals": .locals(locals, place: first)
       default: .watched(locals, lineTable: first)
       }
@@ -62,10 +70,13 @@ final class StateErasure: Erasure {
   private var watched: [UInt64]
   /// By role, and then by thread and program counter, the locals that are known to be read before they are written.
   private var live: [[UInt64]]
+  /// Whether states can carry the marks that tell a step that a search is learning.
+  private let allowsMarks: Bool
 
   /// Nil where there is nothing to erase.
   init?(of system: TransitionSystem, _ programs: ProgramLowering, _ normalizer: UnsafePointer<Normalizer>?) {
     (roles, flows, self.normalizer) = (programs.roles, programs.flows, normalizer)
+    allowsMarks = !system.failsToRefineAtOnce
     watched = roles.map { _ in 0 }
     live = roles.map { Array(repeating: 0, count: $0.threads.count * RoleTable.mostLines) }
     let sites = system.layout.sites { $0 == .ghost }
@@ -73,7 +84,7 @@ final class StateErasure: Erasure {
     ghosts = names.map { GhostField(name: $0, isStored: false) }
     ghostSites = names.map { name in sites.filter { $0.field == name } }
     guard !ghosts.isEmpty || !roles.isEmpty || system.layout.has(\.isCounter) else { return nil }
-    if system.failsToRefineAtOnce { _ = keepEverything() }
+    if !allowsMarks { _ = keepEverything() }
   }
 
   private static let liveCount = RoleTable.mostThreads * RoleTable.mostLines
@@ -89,6 +100,9 @@ final class StateErasure: Erasure {
     }
     return anywhere.reduce(.max, &) != 0
   }
+
+  /// Whether the steps of a role have to report reads: those of dead locals, or those of unnamed conditions.
+  private func isMarked(_ role: Int) -> Bool { resets(role) || allowsMarks && roles[role].races != nil }
 
   var resettableBytes: Set<Int> {
     var bytes: Set<Int> = []
@@ -111,7 +125,7 @@ final class StateErasure: Erasure {
     let states = system.initialStates.map { state in
       var state = ghosts.indices.filter { !ghosts[$0].isStored }.reduce(state) { erasing(ghost: $1, in: $0) }
       state.withUnsafeMutableBytes { bytes in
-        for role in roles.indices where resets(role) { resetLocals(of: role, in: bytes.baseAddress!) }
+        for role in roles.indices where isMarked(role) { resetLocals(of: role, in: bytes.baseAddress!) }
         normalizer?.pointee.renumber(bytes.baseAddress!)
       }
       return state
@@ -159,7 +173,7 @@ final class StateErasure: Erasure {
         }
         part.kind = .hidden(mark, behind: value)
       case .processes?:
-        guard let role = roles.firstIndex(where: { $0.name == field }), resets(role) else { return }
+        guard let role = roles.firstIndex(where: { $0.name == field }), isMarked(role) else { return }
         roles[role].describeHeader(in: &part, watched: watched[role])
       default: break
       }
@@ -186,6 +200,8 @@ final class StateErasure: Erasure {
       for role in roles.indices where Int(bitPattern: roles[role].lineTable) == lineTable {
         watched[role] |= locals
       }
+    case .condition(let number, let offset)?:
+      for role in roles { role.races?.learn(condition: number, reads: offset) }
     default: return .unrelated
     }
     return knowledge != before || keepEverything() ? .learned : .unrelated
@@ -243,13 +259,17 @@ final class StateErasure: Erasure {
   }
 
   var knowledge: [UInt64] {
-    get { ghosts.map { $0.isStored ? 1 : 0 } + watched + live.joined() }
+    get {
+      let stored: [UInt64] = ghosts.map { $0.isStored ? 1 : 0 }
+      return stored + watched + live.joined() + roles.compactMap(\.races).flatMap(\.knowledge)
+    }
     set {
       guard newValue.count == knowledge.count else { return }
       var words = newValue[...]
       for index in ghosts.indices { ghosts[index].isStored = words.removeFirst() != 0 }
       watched = watched.map { _ in words.removeFirst() }
       live = live.map { $0.map { _ in words.removeFirst() } }
+      for races in roles.compactMap(\.races) { races.knowledge = races.knowledge.map { _ in words.removeFirst() } }
     }
   }
 }

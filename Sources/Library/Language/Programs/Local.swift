@@ -57,6 +57,7 @@ struct Local<Value: BitwiseCopyable> {
   /// Of a local that is no optional.
   @inlinable @inline(__always)
   func read<Identity, Locals>(in me: Me<Identity, Locals>) -> Value {
+    if slotStride == 0 { me.noteRead(at: offset) }
     me.check(bit)
     return withMemory(of: me.storage) {
       (UnsafeRawPointer($0) + place(in: me)).assumingMemoryBound(to: Value.self).pointee

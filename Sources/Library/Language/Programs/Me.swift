@@ -18,22 +18,30 @@ public struct Me<Identity: Finite, Locals: Variables> {
   @usableFromInline var chosenExit: UInt8 = 0
   /// Nil in a step of the whole process.
   @usableFromInline var step: UnsafeMutablePointer<StepTable>?
+  /// In an unnamed condition, the locals that the condition is known to read.
+  @usableFromInline var conditionReads: UnsafePointer<ConditionReads>?
 
   @inlinable
   public subscript<Value>(dynamicMember path: KeyPath<Locals, Value>) -> Value {
     @_transparent get {
+      if conditionReads != nil && MemoryLayout<Value>.size > 0 {
+        noteRead(at: MemoryLayout<Locals>.offset(of: path) ?? ConditionReads.computed)
+      }
       let read = bits(of: path)
       check(read)
-      return read == .max ? locals[keyPath: path] : storage[keyPath: path]
+      return read == .max ? localsOfRequest[keyPath: path] : storage[keyPath: path]
     }
   }
 
   @inlinable
   public subscript<Value>(dynamicMember path: WritableKeyPath<Locals, Value>) -> Value {
     @_transparent get {
+      if conditionReads != nil && MemoryLayout<Value>.size > 0 {
+        noteRead(at: MemoryLayout<Locals>.offset(of: path) ?? ConditionReads.wrapped)
+      }
       let read = bits(of: path)
       check(read)
-      return read == .max ? locals[keyPath: path] : storage[keyPath: path]
+      return read == .max ? localsOfRequest[keyPath: path] : storage[keyPath: path]
     }
     @_transparent set {
       let written = bits(of: path)
@@ -54,10 +62,8 @@ public struct Me<Identity: Finite, Locals: Variables> {
   @inlinable
   public var locals: Locals {
     @inline(__always) get {
-      check(.max)
-      var copy = storage
-      step?.pointee.selectRequest(true, in: &copy)
-      return copy
+      noteRead(at: ConditionReads.computed)
+      return localsOfRequest
     }
     @inline(__always) set {
       let old = storage
@@ -69,6 +75,15 @@ public struct Me<Identity: Finite, Locals: Variables> {
       unset = 0
       noteWrite(.max)
     }
+  }
+
+  /// The locals, with this thread's values of those that are ``PerRequest``.
+  @inlinable @inline(__always)
+  var localsOfRequest: Locals {
+    check(.max)
+    var copy = storage
+    step?.pointee.selectRequest(true, in: &copy)
+    return copy
   }
 
   /// A computed property can be ``PerRequest``, or use one that is.
@@ -178,14 +193,18 @@ extension Me {
     while index < jump.decisions.count {
       let decision = jump.decisions.baseAddress.unsafelyUnwrapped + index
       if target == decision.pointee.number {
-        let holds = withUnsafePointer(to: self) { me in
-          decision.pointee.condition._withUnsafeGuaranteedRef { $0.holds(me) }
-        }
-        target = holds ? decision.pointee.ifTrue : decision.pointee.ifFalse
+        target = satisfies(decision) ? decision.pointee.ifTrue : decision.pointee.ifFalse
       }
       index &+= 1
     }
     return target
+  }
+
+  @inlinable @inline(__always)
+  func satisfies(_ decision: UnsafePointer<Decision>) -> Bool {
+    var me = self
+    me.conditionReads = decision.pointee.reads
+    return withUnsafePointer(to: me) { me in decision.pointee.condition._withUnsafeGuaranteedRef { $0.holds(me) } }
   }
 
   /// Ends a step: stores the locals and the thread's next line in the successor.
@@ -232,29 +251,7 @@ extension Me {
     at next: UInt8, in successor: UnsafeMutableRawPointer, from source: UnsafeRawPointer,
     _ step: UnsafeMutablePointer<StepTable>
   ) {
-    let entry = (source + (step.pointee.entries &+ id.ordinal &* Self.stride)).assumingMemoryBound(to: UInt8.self)
-    for tested in step.pointee.testedLocals {
-      guard tested.lines &>> UInt64(entry[MemoryLayout<Locals>.size &+ tested.thread]) & 1 != 0 else { continue }
-      var isWritten = tested.offset < 63 && writtenLocals &>> UInt64(tested.offset) & 1 != 0
-      if writtenLocals >> 63 != 0 {
-        withMemory(of: storage) { locals in
-          let bytes = UnsafeRawPointer(locals).assumingMemoryBound(to: UInt8.self)
-          for byte in 0..<tested.mask.count
-          where (bytes[tested.offset &+ byte] ^ entry[tested.offset &+ byte]) & tested.mask[byte] != 0 {
-            isWritten = true
-          }
-        }
-      }
-      if isWritten && step.pointee.endOfHandler != nil {
-        specificationFailure(
-          "it writes a local that another thread tests in line %; declare the local as @PerRequest, or if the threads are to share it, give that condition a name",
-          tested.sourceLine)
-      } else if isWritten {
-        specificationFailure(
-          "it writes a local that another thread tests in line %; give that condition a name, so that it is a step",
-          tested.sourceLine)
-      }
-    }
+    failIfRacing(from: source, step)
     guard let end = step.pointee.endOfHandler, next == step.pointee.firstLine else { return }
     step.pointee.forgetRequest(at: successor + (step.pointee.entries &+ id.ordinal &* Self.stride))
     var me = self

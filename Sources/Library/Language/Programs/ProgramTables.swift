@@ -35,6 +35,8 @@ struct RoleTable {
   @usableFromInline var awaited = LineSet()
   /// The effects of `OnCrash`, and those that end the calls of a crashed process.
   @usableFromInline var cleanups: UnsafeBufferPointer<Unmanaged<Cleanup>> = .init(start: nil, count: 0)
+  /// All counters of the state, if an `OnCrash` can follow a handler's effect in one step.
+  @usableFromInline var counters: UnsafeBufferPointer<Normalizer.CounterSite> = .init(start: nil, count: 0)
 
   @usableFromInline
   static func allocate(localBytes: Int, count: Int) -> UnsafeMutablePointer<RoleTable> {
@@ -113,21 +115,11 @@ struct StepTable {
   /// The locals that are `PerRequest`, and which of their values are this thread's; -1 outside such a handler.
   @usableFromInline var requestLocals: UnsafeBufferPointer<RequestLocal> = .init(start: nil, count: 0)
   @usableFromInline var slot: Int = 0
+  /// How many threads directly before this one have to be busy before it takes a request; see `ThreadPool`.
+  @usableFromInline var preferredThreads: Int = 0
 
   @usableFromInline
   static func allocate() -> UnsafeMutablePointer<StepTable> { UnsafeMutablePointer.copying([StepTable()]) }
-}
-
-/// A local that a condition without a name reads. Such a condition takes no step, so it would miss a write of another thread.
-@frozen @usableFromInline
-struct TestedLocal {
-  @usableFromInline let thread: Int
-  /// The lines to which the condition leads, as bits.
-  @usableFromInline let lines: UInt64
-  @usableFromInline let offset: Int
-  /// The significant bits of each of the local's bytes.
-  @usableFromInline let mask: UnsafeBufferPointer<UInt8>
-  @usableFromInline let sourceLine: Int
 }
 
 /// The way from the end of a step to the next line, through conditions on the locals.
@@ -150,6 +142,7 @@ struct Jump {
 struct Decision {
   @usableFromInline let number: Int
   @usableFromInline let condition: Unmanaged<Condition>
+  @usableFromInline let reads: UnsafePointer<ConditionReads>
   @usableFromInline let ifTrue: Int
   @usableFromInline let ifFalse: Int
 }
@@ -159,6 +152,7 @@ struct Decision {
 final class Condition {
   @usableFromInline let holds: (UnsafeRawPointer) -> Bool
   let line: Int
+  let reads: UnsafeMutablePointer<ConditionReads> = .copying([ConditionReads()])
 
   @usableFromInline
   init(line: Int, _ holds: @escaping (UnsafeRawPointer) -> Bool) {

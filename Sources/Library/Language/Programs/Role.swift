@@ -92,9 +92,8 @@ final class RoleDeclaration {
   let identity: any Finite.Type
   /// The locals with their names and layouts.
   let fields: [Layout.Field]
-  /// Evaluates a condition for a process with these locals. To read one of those that are `unset` fails.
-  let evaluate:
-    (Condition, UnsafeMutablePointer<StepTable>?, _ process: Int, _ locals: UnsafeRawPointer, _ unset: UInt64) -> Bool
+  /// Evaluates a condition for a process with these locals. It fails at a read that is not yet known.
+  let evaluate: (Condition, UnsafeMutablePointer<StepTable>?, _ process: Int, _ locals: UnsafeRawPointer) -> Bool
 
   @usableFromInline
   init<Kind, let size: Int, Locals>(
@@ -112,9 +111,10 @@ final class RoleDeclaration {
     (localBytes, entryStride) = (MemoryLayout<Locals>.size, MemoryLayout<ProcessEntry<Locals>>.stride)
     identity = ID<Kind, size>.self
     fields = (try? Layout.of(Locals.self))?.storedFields ?? []
-    evaluate = { condition, step, process, locals, unset in
+    evaluate = { condition, step, process, locals in
       let me = Me(
-        id: ID<Kind, size>(process), storage: locals.loadUnaligned(as: Locals.self), unset: unset, place: 0, step: step)
+        id: ID<Kind, size>(process), storage: locals.loadUnaligned(as: Locals.self), unset: 0, place: 0, step: step,
+        conditionReads: condition.reads)
       return withUnsafePointer(to: me) { condition.holds($0) }
     }
     table.pointee.entries = offset

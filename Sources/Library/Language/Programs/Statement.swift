@@ -194,8 +194,11 @@ final class ProgramStep {
   @usableFromInline var argument: Int?
   /// Of the step in which a `ForEach` chooses, the name of the loop and the offset of its cursor.
   @usableFromInline var iteration: (name: String, cursor: Int)?
-  /// Of a handler of one step.
+  /// The crashes of a one-step handler: when it takes a request, and when a duplicate of the request stays in flight.
   @usableFromInline var crashBeforeReply: ActionTable?
+  @usableFromInline var crashBeforeReplyToCopy: ActionTable?
+  /// The crash of a `Reply` after its effect.
+  @usableFromInline var crashBeforeSending: ActionTable?
   /// Of a `CallAll`: whether it waits at all, and whether it stores replies without the order of their arrival.
   @usableFromInline var awaitsReplies: Bool = true
   @usableFromInline var sortsReplies: Bool = false

@@ -109,6 +109,7 @@ public struct Model {
   /// Model("fair channel", Bit()).fairness(.strong.each, of: "Receive")
   /// ```
   /// - Parameter actions: The names of the actions; when there are none, all that are no faults: nothing has to go wrong.
+  ///   In a handler with `concurrency:`, a name without `#` means that step of each thread.
   public func fairness(_ fairness: Fairness, of actions: String...) -> Model {
     with { $0.fairness.append((actions, fairness)) }
   }
@@ -167,13 +168,17 @@ public struct Model {
       system = try system.symmetric()
     }
     for (names, fairness) in fairness {
-      for name in names where !system.actions.contains(where: { $0.name == name }) {
+      for name in names where !system.actions.contains(where: { $0.names.contains(name) }) {
         throw .noSuchAction(name)
       }
       for index in system.actions.indices
       where names.isEmpty
-        ? fairness == .none || !system.actions[index].isAlwaysFault : names.contains(system.actions[index].name)
+        ? fairness == .none || !system.actions[index].isAlwaysFault
+        : system.actions[index].names.contains(where: names.contains)
       {
+        let action = system.actions[index]
+        let isByAlias = !names.isEmpty && !names.contains(action.name)
+        system.actions[index].fairnessWithoutAlias = isByAlias ? action.fairnessWithoutAlias ?? action.fairness : nil
         if names.isEmpty && system.actions[index].releasedFairness != nil {
           system.actions[index].setFairnessOfExpiry(fairness)
           continue
@@ -185,6 +190,7 @@ public struct Model {
       }
     }
     if !fairness.isEmpty { try system.validateFairness() }
+    if system.chooseIdleThreads(system.actions) { system.hasCorrectedHandlers = true }
     if !hasStrengthenings { system = system.withoutStrengthenings() }
     let names = system.properties.map(\.name) + system.quantities.map(\.question.name)
     for name in checked where !names.contains(name) { throw .noSuchProperty(name) }

@@ -1,0 +1,81 @@
+internal import CDistCheckEngine
+import DistCheckRuntime
+import DistCheckSystem
+
+/// Limits the time that a search spends on probes, which run a handler to see whether a dropped request changes anything.
+///
+/// Probes run in every state, including states that no request reaches. A correct handler may loop forever there, or be
+/// very slow. The search must then keep the late requests instead of waiting for it.
+///
+/// All workers share one limit. Its memory is never released.
+package struct RequestProbeLimit {
+  /// Runs the probes of one state. A probe that does not end is left by a jump, so it must own no memory or lock.
+  package typealias Probes = @convention(c) (_ context: UnsafeMutableRawPointer?) -> Void
+
+  /// The processor time above which a single probe counts as slow.
+  private static let slowProbe: Duration = .milliseconds(1)
+  /// The processor time that slow probes may take in total.
+  private static let allowedNanoseconds: UInt64 = 1_000_000_000
+
+  /// Its deadline has passed, so it interrupts every probe that runs for about 0.4 seconds.
+  nonisolated(unsafe) private static let watchdog: Watchdog = Watchdog(.copying([SearchControl()]), deadline: .now)
+
+  private let watchdogIdentity: UInt64 = Self.watchdog.identity
+  private let threshold: Duration
+  private let spentNanoseconds: UnsafeMutablePointer<UInt64> = .copying([0])
+
+  package init(probesPerState: Int) { threshold = Self.slowProbe * max(1, probesPerState) }
+
+  /// Runs the probes of a state, as part of the evaluation of a property. Their evaluation errors reach the caller.
+  ///
+  /// - Returns: Whether they have ended in time. After the first `false`, no probe runs again.
+  package func run(_ probes: Probes, _ context: UnsafeMutableRawPointer) -> Bool {
+    guard ce_load(spentNanoseconds) < Self.allowedNanoseconds else { return false }
+
+    let start = ContinuousClock.now
+    var outcome = attempt(probes, context)
+    if outcome != CE_OK || ContinuousClock.now - start > threshold {
+      // The thread may only have been waiting for a processor, so a second attempt measures its processor time.
+      let before = processorTimeAfterSignals()
+      outcome = attempt(probes, context)
+      let used = processorTimeAfterSignals() - before
+      if outcome == CE_ENDLESS { _ = ce_add(spentNanoseconds, Self.allowedNanoseconds) }
+      if .nanoseconds(used) > threshold { _ = ce_add(spentNanoseconds, 2 * used) }
+    }
+
+    // The caller's evaluation continues. An error happens again here, where the search can see it and learn from it.
+    ce_enter()
+    if outcome != CE_OK && outcome != CE_ENDLESS { probes(context) }
+    return outcome != CE_ENDLESS
+  }
+
+  /// Runs the probes under the watchdog. Afterwards the thread is in no evaluation, so a late signal has no effect.
+  private func attempt(_ probes: Probes, _ context: UnsafeMutableRawPointer) -> ce_fault_kind {
+    struct Call {
+      let probes: Probes
+      let context: UnsafeMutableRawPointer
+    }
+
+    var call = Call(probes: probes, context: context)
+    var fault = ce_fault()
+    ce_leave()
+    let search = ce_work_for(watchdogIdentity)
+    defer { _ = ce_work_for(search) }
+
+    return ce_guard(
+      { address in
+        let call = address!.load(as: Call.self)
+        evaluating { call.probes(call.context) }
+      }, &call, &fault, false)
+  }
+
+  /// The processor time of this thread in nanoseconds, once any signal from the watchdog has arrived.
+  private func processorTimeAfterSignals() -> UInt64 {
+    // No thread works for this identity. The call only waits for the lock under which the watchdog sends its signals.
+    ce_free_endless(.max, .max)
+
+    var time = timespec()
+    clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time)
+    return UInt64(time.tv_sec) * 1_000_000_000 + UInt64(time.tv_nsec)
+  }
+}

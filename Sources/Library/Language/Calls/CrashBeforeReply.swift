@@ -1,0 +1,90 @@
+import DistCheckKernel
+
+// A server can crash after a handler's effect, and before the reply has left. The effect and the crash are one step of
+// the search, but they must behave as two.
+
+extension Endpoint where State: BitwiseCopyable {
+  /// The step of a one-step handler without its reply, followed by the crash of its process.
+  ///
+  /// - Parameter leavesCopy: Whether it stands for the instances in which a duplicate of the request stays in flight.
+  @inlinable
+  func crashBeforeReply<Identity, Locals>(
+    of process: Me<Identity, Locals>.Type, _ step: UnsafeMutablePointer<StepTable>,
+    _ answer: @escaping ActionTable.Expand, leavesCopy: Bool, _ file: String, _ line: Int
+  ) -> ActionTable {
+    ActionTable(
+      leavesCopy ? ": crash before reply to a copy" : ": crash before reply", file, line, .none, .crash,
+      Receipts(requestsOf: self, takenBy: nil),
+      instanceCount: { of($0).pointee.requests.receiptCount },
+      expand: { source, buffer, first, limit in
+        var k = first > 0 ? first : 0
+        while k < limit && k < of(source).pointee.requests.receiptCount {
+          defer { k &+= 1 }
+          // A late request gets no reply anyway, so an ordinary crash after its step has the same result.
+          guard let request = request(k, in: source), !request.isLate,
+            of(source).pointee.requests.isDuplication(k) == leavesCopy
+          else { continue }
+
+          let successor = buffer.pointee.next
+          let room = buffer.pointee.room
+          if answer(source, buffer, k, k &+ 1) >= 0 { return k }
+          if buffer.pointee.room == room { continue }
+
+          of(successor).pointee.replies = of(source).pointee.replies
+          Me<Identity, Locals>.crashAfterEffect(
+            target(request.caller), in: successor, from: source, step.pointee.role.unsafelyUnwrapped)
+        }
+        return -1
+      })
+  }
+}
+
+extension Me {
+  /// Crashes a process in a step that has already had an effect.
+  ///
+  /// All counters that one step makes largest are equal, but those of `OnCrash` must exceed those of the effect. So the
+  /// effect's counters move just below the range of fresh counters during the crash. Renumbering them instead would
+  /// change the old counters, which a `Step` property compares with the state before.
+  @inlinable
+  static func crashAfterEffect(
+    _ process: Int, in successor: UnsafeMutableRawPointer, from source: UnsafeRawPointer,
+    _ role: UnsafePointer<RoleTable>
+  ) {
+    let fresh = role.pointee.freshCounterCount(in: successor)
+    role.pointee.shiftCounters(from: firstFreshCounter, by: 0 &- fresh, in: successor)
+    crash(process, in: successor, from: source, role)
+    role.pointee.shiftCounters(from: firstFreshCounter &- fresh, by: fresh, in: successor)
+  }
+}
+
+extension RoleTable {
+  /// The least value to which a fresh counter can be shifted: a step makes at most 64.
+  @inlinable static var firstShiftedCounter: Int { firstFreshCounter &- 64 }
+
+  /// How many values of fresh counters the step has used so far.
+  @_alwaysEmitIntoClient @inline(never)
+  func freshCounterCount(in state: UnsafeRawPointer) -> Int {
+    var largest = firstFreshCounter &- 1
+    for site in counters {
+      let value = site.value(in: state)
+      largest = value > largest ? value : largest
+    }
+    return largest &- (firstFreshCounter &- 1)
+  }
+
+  /// Adds a distance to every counter that has at least some value.
+  @_alwaysEmitIntoClient @inline(never)
+  func shiftCounters(from least: Int, by distance: Int, in state: UnsafeMutableRawPointer) {
+    for site in counters {
+      let value = site.value(in: state)
+      // An old counter is a rank, so it can be in the way only if there are that many counters.
+      let isInTheWay = counters.count >= Self.firstShiftedCounter && value < least && value >= least &+ distance
+      if isInTheWay || value >= least && value &+ distance > 255 {
+        specificationFailure("the handler and OnCrash together make more counters than the state has room for")
+      }
+      if value >= least {
+        state.storeBytes(of: UInt8(truncatingIfNeeded: value &+ distance), toByteOffset: site.offset, as: UInt8.self)
+      }
+    }
+  }
+}

@@ -1,0 +1,112 @@
+import DistCheckKernel
+
+// An unnamed condition is decided at the end of the step before it, so it would miss a later write of another thread.
+// This file has the part of the check for such races that runs in each step. `RaceDetector` fills in its tables.
+
+/// The locals that an unnamed condition is known to read.
+@frozen @usableFromInline
+struct ConditionReads {
+  /// In place of an offset: a read-only computed property or `me.locals`, which can read any local.
+  @inlinable static var computed: Int { -2 }
+  /// In place of an offset: a property with a setter, such as a ``PerRequest`` local.
+  @inlinable static var wrapped: Int { -1 }
+
+  /// Identifies the condition in an evaluation error.
+  @usableFromInline var number: Int = 0
+  /// By offset in the locals, starting at `computed`: 1 if the read is known. Nil if no thread can race with the condition.
+  @usableFromInline var isKnown: UnsafeMutablePointer<UInt8>?
+}
+
+/// A local that an unnamed condition of another thread reads, or may read.
+@frozen @usableFromInline
+struct TestedLocal {
+  @usableFromInline let thread: Int
+  /// The lines to which the condition leads, as bits.
+  @usableFromInline let lines: UInt64
+  @usableFromInline let offset: Int
+  /// The significant bits of each of the local's bytes.
+  @usableFromInline let mask: UnsafeBufferPointer<UInt8>
+  @usableFromInline let sourceLine: Int
+  /// If set, a write is a race only if it changes one of these decisions. Otherwise every write is a race.
+  @usableFromInline let branch: UnsafePointer<TestedBranch>?
+}
+
+/// The decisions by which a thread can have come to its line.
+@frozen @usableFromInline
+struct TestedBranch {
+  @usableFromInline let jump: Jump
+  /// Any step of that thread.
+  @usableFromInline let step: UnsafeMutablePointer<StepTable>
+}
+
+extension Me {
+  /// Fails if a condition reads a local that it is not known to read. The search learns the read, and starts again.
+  @inlinable @inline(__always)
+  func noteRead(at offset: Int) {
+    guard let reads = conditionReads, place != Self.nowhere, let isKnown = reads.pointee.isKnown else { return }
+    if isKnown[offset &- ConditionReads.computed] == 0 { ErasedRead.byCondition(reads.pointee.number, offset) }
+  }
+
+  /// Fails if the step has written a local on which the line of another thread depends.
+  @inlinable @inline(__always)
+  func failIfRacing(from source: UnsafeRawPointer, _ step: UnsafeMutablePointer<StepTable>) {
+    let entry = (source + (step.pointee.entries &+ id.ordinal &* Self.stride)).assumingMemoryBound(to: UInt8.self)
+    for tested in step.pointee.testedLocals {
+      let line = entry[MemoryLayout<Locals>.size &+ tested.thread]
+      guard tested.lines &>> UInt64(line) & 1 != 0, hasWritten(tested, since: entry) else { continue }
+      if let branch = tested.branch, !changesDecision(of: branch, leadingTo: line, from: source) { continue }
+
+      if step.pointee.endOfHandler != nil {
+        specificationFailure(
+          "it writes a local that another thread tests in line %; declare the local as @PerRequest, or if the threads are to share it, give that condition a name",
+          tested.sourceLine)
+      }
+      specificationFailure(
+        "it writes a local that another thread tests in line %; give that condition a name, so that it is a step",
+        tested.sourceLine)
+    }
+  }
+
+  /// Whether the step has assigned a local. Where the step's writes are not all known, it compares the values.
+  @inlinable @inline(__always)
+  func hasWritten(_ local: TestedLocal, since old: UnsafePointer<UInt8>) -> Bool {
+    var isWritten = local.offset < 63 && writtenLocals &>> UInt64(local.offset) & 1 != 0
+    guard writtenLocals >> 63 != 0 else { return isWritten }
+
+    withMemory(of: storage) { locals in
+      let bytes = UnsafeRawPointer(locals).assumingMemoryBound(to: UInt8.self)
+      for byte in 0..<local.mask.count
+      where (bytes[local.offset &+ byte] ^ old[local.offset &+ byte]) & local.mask[byte] != 0 {
+        isWritten = true
+      }
+    }
+    return isWritten
+  }
+
+  /// Whether a branch led to a line with the locals before the step, and one of its conditions has another result now.
+  @inlinable @inline(never)
+  func changesDecision(of branch: UnsafePointer<TestedBranch>, leadingTo line: UInt8, from source: UnsafeRawPointer)
+    -> Bool
+  {
+    let before = Me(id.ordinal, in: source, branch.pointee.step)
+    var after = before
+    after.storage = storage
+    after.unset &= unset
+
+    let jump = branch.pointee.jump
+    var target = jump.target
+    var hasChanged = false
+    var index = 0
+    while index < jump.decisions.count {
+      let decision = jump.decisions.baseAddress.unsafelyUnwrapped + index
+      index &+= 1
+      guard target == decision.pointee.number else { continue }
+
+      let held = before.satisfies(decision)
+      // A later condition may rely on this one, so it is not evaluated once this one has changed.
+      if !hasChanged { hasChanged = after.satisfies(decision) != held }
+      target = held ? decision.pointee.ifTrue : decision.pointee.ifFalse
+    }
+    return hasChanged && target == Int(line)
+  }
+}
