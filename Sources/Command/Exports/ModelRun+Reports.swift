@@ -17,7 +17,7 @@ extension ModelRun {
     (seconds, quantities) = (report.seconds + (report.markov?.seconds ?? 0), report.quantities)
     states = report.distinctStates
     properties = report.properties.map {
-      let verdict = report.isUnreachedAssertion($0) ? "never-evaluated" : $0.verdict.rawValue
+      let verdict = UnreachedAssertions(in: report).contains($0) ? "never-evaluated" : $0.verdict.rawValue
       return Property(name: $0.name, kind: $0.kind.rawValue, verdict: verdict, line: $0.line, file: $0.file)
     }
     actions = report.shownActions.map { action in

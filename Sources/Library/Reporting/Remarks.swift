@@ -96,8 +96,9 @@ struct Remarks {
     let unasked = report.verdict == .holds ? report.facts.unselected.map(\.quoted) + (mayStop ? ["deadlocks"] : []) : []
     // The headline has the violation that is shown, and a remark each goal that is missed.
     let shown = report.violatedProperty?.name
-    return sizes + line("holds") { $0.verdict == .holds && $0.kind != .sometimes && !report.isUnreachedAssertion($0) }
-      + line("never evaluated (no process reaches the assertion)", report.isUnreachedAssertion)
+    let unreached = UnreachedAssertions(in: report)
+    return sizes + line("holds") { $0.verdict == .holds && $0.kind != .sometimes && !unreached.contains($0) }
+      + line("never evaluated (no process reaches the assertion)", unreached.contains)
       + line("reached") { $0.verdict == .holds && $0.kind == .sometimes }
       + line("also violated") { $0.verdict == .violated && $0.kind != .sometimes && $0.name != shown }
       + line("not fully checked") { $0.verdict == .inconclusive }

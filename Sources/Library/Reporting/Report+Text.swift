@@ -13,7 +13,7 @@ extension Report {
       case .specificationError:
         // Without a trace, nothing else says where.
         "fails\(lossy): \(fault.map(failure) ?? "")"
-      case .inconclusive: unsettled
+      case .inconclusive: InconclusiveHeadline(report: self).text
       }
     let colored =
       if expectation.isMet {
@@ -94,24 +94,12 @@ extension Report {
     }
   }
 
-  /// Why the verdict is inconclusive.
-  private var unsettled: String {
-    if stopReason == .lossy { return nothingWrong }
-    let reason =
-      switch (isComplete, stopReason) {
-      case (true, nil) where quantities.contains { $0.verdict == .inconclusive }: "a quantity is undecided"
-      case (true, nil): "not everything was checked"
-      case (true, _): "\(explain(stopReason)) after all states had been explored"
-      case (false, _): explain(stopReason)
-      }
-    let failure = diskFailure.map { " (\($0))" } ?? ""
-    let isNothing = stopReason == .constraint
-    return "inconclusive: \(reason)\(failure)\(isNothing ? "" : "; \(nothingWrong)")"
-  }
+  /// Whether the model may stop in every state, so that "no deadlock" says nothing about it.
+  package func ignoresDeadlocks(_ traits: ModelTraits?) -> Bool { traits?.mayStop ?? false }
 
-  private var nothingWrong: String {
-    guard let loss else { return "nothing wrong in what was explored" }
-    return "nothing wrong in a lossy search (expected \(significant(loss.expectedOmissions)) states omitted)"
+  /// `Up (guard at counter.swift:12)`
+  package func subject(of action: Action) -> String {
+    "\(action.name) (guard at \(action.file ?? specification):\(action.line))"
   }
 
   /// How much was explored, in one line.
@@ -169,21 +157,6 @@ extension Report {
     }
     return table(rows) + (facts.droppedRequests.isEmpty ? [] : ["steps that take dropped requests are not counted"])
       + (facts.deadMessages.isEmpty ? [] : ["receipts and losses of dead messages are not counted"])
-  }
-
-  private func explain(_ stopReason: StopReason?) -> String {
-    switch stopReason {
-    case .maxDepth where strategy != .breadthFirst:
-      "no paths of more than \(grouped(depth)) states, see --max-depth"
-    case .maxDepth: "stopped at the depth given by --max-depth"
-    case .maxStates: "stopped at the number of states given by --max-states"
-    case .timeout: "stopped by --timeout"
-    case .interrupt: "interrupted"
-    case .memory: "stopped when the memory was used up (--memory gives more, --spill uses the disk)"
-    case .disk: "stopped because the disk failed"
-    case .constraint: "nothing was checked, as no initial state is within the state constraint"
-    case .lossy, nil: "stopped"
-    }
   }
 }
 

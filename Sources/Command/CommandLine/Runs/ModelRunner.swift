@@ -151,7 +151,7 @@ struct ModelRunner: Sendable {
   /// The error for a program's failure, with the line of the specification where there is one.
   func error(_ failure: Event.Failure, _ program: URL) async -> CommandError {
     // A line in a file of the library would not help the user.
-    let companion = failure.file.flatMap(companionPath)
+    let companion = companions.path(of: failure.file)
     let line = failure.file != nil && companion == nil ? nil : failure.line
     var fault = Report.Fault(message: failure.fault ?? "", line: line, frames: failure.frames)
     fault.file = companion
@@ -180,10 +180,7 @@ struct ModelRunner: Sendable {
     return located
   }
 
-  /// The path of the file with this name among those that are compiled with the specification.
-  func companionPath(named name: String) -> String? {
-    file.sources.dropFirst().map(\.path).first { $0.split(separator: "/").last == name[...] }
-  }
+  var companions: CompanionPaths { CompanionPaths(file.sources.dropFirst().map(\.path)) }
 
   /// The allocations of an optimised build with their lines. Without the optimiser everything allocates, so there are none.
   func locate(_ allocations: [Report.Allocation], in program: URL) async -> [Report.Allocation] {

@@ -70,7 +70,7 @@ extension FileResults {
       (isOfSafetyOnly ? 1 : 0, "safety only"),
       (holding.count, "\(counted(holding.count, "property holds", "properties hold"))\(star)"),
       (hasNoDeadlock ? 1 : 0, "no deadlock\(star)"), (vacuous, "\(vacuous) vacuously"), (open, "\(open) unchecked"),
-      (unevaluated, "\(unevaluated) never evaluated"),
+      (unevaluated, "\(counted(unevaluated, "property", "properties")) never evaluated"),
       (idleActions.count, "\(counted(idleActions.count, "action")) never enabled"), (1, counted(models.count, "model")),
       (broken, "\(broken) broken on purpose"),
     ]

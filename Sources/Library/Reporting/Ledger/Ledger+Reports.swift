@@ -11,12 +11,13 @@ extension Ledger.Entry {
     let selected = traits?.checkedNames ?? []
     for name in report.declaredProperties + selected { part(.property, name) }
 
+    let outcomes = PropertyOutcomes(report: report)
     for property in report.properties {
       if property.kind == .deadlock && report.ignoresDeadlocks(traits) { continue }
-      part(property.kind == .deadlock ? .deadlock : .property, property.name).close(as: report.outcome(of: property))
+      part(property.kind == .deadlock ? .deadlock : .property, property.name).close(as: outcomes.outcome(of: property))
     }
     for quantity in report.quantities {
-      part(.property, quantity.name).close(as: report.outcome(of: quantity))
+      part(.property, quantity.name).close(as: outcomes.outcome(of: quantity))
     }
     for name in report.facts.unselected {
       let isDroppedByStart = report.facts.start != nil && (selected.isEmpty || selected.contains(name))
@@ -63,33 +64,34 @@ extension Ledger.Entry {
   }
 }
 
-extension Report {
-  /// Whether the model may stop in every state, so that "no deadlock" says nothing about it.
-  package func ignoresDeadlocks(_ traits: ModelTraits?) -> Bool { traits?.mayStop ?? false }
+/// Translates the verdicts of a search on its properties into outcomes.
+private struct PropertyOutcomes {
+  let report: Report
 
-  fileprivate func outcome(of property: Property) -> Ledger.Outcome {
+  func outcome(of property: Report.Property) -> Ledger.Outcome {
     switch property.verdict {
-    case .holds where scenario != nil: .partlyChecked(.scenario)
-    case .holds: isUnreachedAssertion(property) ? .neverEvaluated(.notReached) : .checked
-    case .violated: .violated(Status(of: self))
+    case .holds where report.scenario != nil: .partlyChecked(.scenario)
+    case .holds: UnreachedAssertions(in: report).contains(property) ? .neverEvaluated(.notReached) : .checked
+    case .violated: .violated(Status(of: report))
     case .inconclusive: .partlyChecked(reasonForEnding)
-    case .leftOut: .skipped(scenario != nil ? .scenario : property.kind == .sometimes ? .fewestFaults : .safetyOnly)
+    case .leftOut where report.scenario != nil: .skipped(.scenario)
+    case .leftOut: .skipped(property.kind == .sometimes ? .fewestFaults : .safetyOnly)
     }
   }
 
-  fileprivate func outcome(of quantity: Quantity) -> Ledger.Outcome {
-    if fault != nil { return .partlyChecked(.endedByViolation) }
+  func outcome(of quantity: Quantity) -> Ledger.Outcome {
+    if report.fault != nil { return .partlyChecked(.endedByViolation) }
 
     return switch quantity.verdict {
     case .holds: .checked
-    case .violated: .violated(Status(of: self))
+    case .violated: .violated(Status(of: report))
     case .inconclusive: .partlyChecked(reasonForEnding)
-    case .leftOut: .skipped(verdict == .holds ? .safetyOnly : reasonForEnding)
+    case .leftOut: .skipped(report.verdict == .holds ? .safetyOnly : reasonForEnding)
     }
   }
 
   /// Why the search has left some properties undecided.
   private var reasonForEnding: Ledger.Reason {
-    verdict == .violated || verdict == .specificationError ? .endedByViolation : .stopped
+    report.verdict == .violated || report.verdict == .specificationError ? .endedByViolation : .stopped
   }
 }

@@ -81,8 +81,7 @@ extension FileCheck {
   ///
   /// - Parameter comparison: The comparison with an unoptimised build, if it can still withdraw the verdict.
   func show(_ found: Report, of search: PlannedRun, isChosen: Bool, awaiting comparison: Comparisons.Entry? = nil) {
-    var report = found
-    report.resolveCompanions(runner.companionPath)
+    let report = runner.companions.resolved(found)
 
     var context = RunEvent.Context(values: search.values, isChosen: isChosen)
     context.traits = traits(of: search.model)

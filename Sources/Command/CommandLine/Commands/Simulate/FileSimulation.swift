@@ -85,8 +85,7 @@ struct FileSimulation {
   // MARK: Reporting
 
   private func show(_ found: SimulationReport, of run: PlannedRun) {
-    var report = found
-    report.resolveCompanions(runner.companionPath)
+    let report = runner.companions.resolved(found)
     run.entry.close(with: report)
 
     var context = RunEvent.Context(

@@ -1,0 +1,44 @@
+import DistCheckKernel
+
+/// The paths of the files that are compiled with a specification, as the user has named them.
+///
+/// The compiled program knows only the names of these files. The command replaces each name in a report by its path.
+package struct CompanionPaths {
+  private let paths: [String]
+
+  package init(_ paths: [String]) { self.paths = paths }
+
+  /// The path of the companion with this name. Nil for any other file, such as a file of the library.
+  package func path(of name: String?) -> String? {
+    paths.first { $0.split(separator: "/").last.map(String.init) == name }
+  }
+
+  package func resolved(_ original: Report) -> Report {
+    var report = original
+    resolve(\.file, in: &report.properties)
+    resolve(\.file, in: &report.actions)
+    resolve(\.file, in: &report.specificationRemarks)
+    report.fault?.file = path(of: original.fault?.file)
+    return report
+  }
+
+  package func resolved(_ original: SimulationReport) -> SimulationReport {
+    var report = original
+    resolve(\.file, in: &report.properties)
+    resolve(\.file, in: &report.actions)
+    report.fault?.file = path(of: original.fault?.file)
+    return report
+  }
+
+  private func resolve<Item>(_ file: WritableKeyPath<Item, String?>, in items: inout [Item]) {
+    for index in items.indices { items[index][keyPath: file] = path(of: items[index][keyPath: file]) }
+  }
+}
+
+extension SourceLocation {
+  /// The name of the file, or nil if it is the specification's own file.
+  package func companion(of specification: String) -> String? {
+    let name = file.split(separator: "/").last
+    return specification.isEmpty || name == specification.split(separator: "/").last ? nil : name.map(String.init)
+  }
+}

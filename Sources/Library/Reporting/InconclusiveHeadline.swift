@@ -1,0 +1,41 @@
+import DistCheckKernel
+
+/// The headline of a search without a verdict: why the search stopped, and what is known so far.
+struct InconclusiveHeadline {
+  let report: Report
+
+  var text: String {
+    if report.stopReason == .lossy { return nothingWrong }
+
+    let reason =
+      switch (report.isComplete, report.stopReason) {
+      case (true, nil) where report.quantities.contains { $0.verdict == .inconclusive }: "a quantity is undecided"
+      case (true, nil): "not everything was checked"
+      case (true, _): "\(stop) after all states had been explored"
+      case (false, _): stop
+      }
+    let failure = report.diskFailure.map { " (\($0))" } ?? ""
+    let wasNothingExplored = report.stopReason == .constraint
+    return "inconclusive: \(reason)\(failure)\(wasNothingExplored ? "" : "; \(nothingWrong)")"
+  }
+
+  private var nothingWrong: String {
+    guard let loss = report.loss else { return "nothing wrong in what was explored" }
+    return "nothing wrong in a lossy search (expected \(significant(loss.expectedOmissions)) states omitted)"
+  }
+
+  private var stop: String {
+    switch report.stopReason {
+    case .maxDepth where report.strategy != .breadthFirst:
+      "no paths of more than \(grouped(report.depth)) states, see --max-depth"
+    case .maxDepth: "stopped at the depth given by --max-depth"
+    case .maxStates: "stopped at the number of states given by --max-states"
+    case .timeout: "stopped by --timeout"
+    case .interrupt: "interrupted"
+    case .memory: "stopped when the memory was used up (--memory gives more, --spill uses the disk)"
+    case .disk: "stopped because the disk failed"
+    case .constraint: "nothing was checked, as no initial state is within the state constraint"
+    case .lossy, nil: "stopped"
+    }
+  }
+}
