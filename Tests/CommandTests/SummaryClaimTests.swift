@@ -88,7 +88,7 @@ import Testing
     let output = try await summary()
     #expect(
       output.contains(/quorums meet +2 models +"both one"\n/) && output.contains(/durable +2 models +"no sync"\n/))
-    #expect(output.contains(/climbs, if fair +1 model +"lazy"; "unfair"\n/))
+    #expect(output.contains(/climbs \(assuming fairness\) +1 model +"lazy"; "unfair"\n/))
     #expect(output.contains(/rule 1 +3 models +skips=true\n  ✓ rule 2 +3 models\n/))
   }
 
@@ -100,7 +100,7 @@ import Testing
 
   @Test func whatIsAssumedOrLeftOutIsNamedOnce() async throws {
     let output = try await summary("--html claims.html")
-    #expect(output.contains(/\? forgotten +was left out\n/))
+    #expect(output.contains(/\? forgotten +was skipped: the model's .checking\(…\) names other properties\n/))
     let page = try Self.workspace.get().contents(of: "claims.html").replacing("&quot;", with: "\"")
     for sentence in [
       "within a budget for faults (without faults; at most two crashes).", "Symmetry is assumed in \"high\".",

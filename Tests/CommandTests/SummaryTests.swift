@@ -58,9 +58,9 @@ import Testing
       outcome.stableOutput == """
         good.swift: 4 models, all as expected (83 states, TIME)
 
-                                      holds in  and fails, as it should, with
-          ✓ bounded                   3 models  overshoots=true
-          ✓ node 0–1 counts, if fair  2 models
+                                                 holds in  and fails, as it should, with
+          ✓ bounded                              3 models  overshoots=true
+          ✓ node 0–1 counts (assuming fairness)  2 models
           ✓ no deadlock; reached "moves"
 
           ✓ small     holds    4 states  nodes=2

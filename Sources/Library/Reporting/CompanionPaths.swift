@@ -30,6 +30,20 @@ package struct CompanionPaths {
     return report
   }
 
+  package func resolved(_ original: VerificationReport) -> VerificationReport {
+    guard var rejection = original.rejection else { return original }
+
+    func locate(_ candidates: inout [VerificationReport.Candidate]) {
+      for index in candidates.indices { candidates[index].companion = path(of: candidates[index].fileName) }
+    }
+    locate(&rejection.candidates)
+    for index in rejection.others.indices { locate(&rejection.others[index].candidates) }
+
+    var report = original
+    report.rejection = rejection
+    return report
+  }
+
   private func resolve<Item>(_ file: WritableKeyPath<Item, String?>, in items: inout [Item]) {
     for index in items.indices { items[index][keyPath: file] = path(of: items[index][keyPath: file]) }
   }

@@ -172,7 +172,7 @@ extension VerificationReport.Rejection {
 extension VerificationReport.Candidate {
   fileprivate func text(_ style: Style, in specification: String) -> String {
     let name = style.bold(cut(step))
-    let location = specification.isEmpty ? "" : line.map { style.dim(" (\(specification):\($0))") } ?? ""
+    let location = specification.isEmpty ? "" : line.map { style.dim(" (\(companion ?? specification):\($0))") } ?? ""
     return switch reason {
     case "field": "\(name): \(field ?? ""): log \(logged ?? ""), spec \(specified ?? "")"
     case "no instance": "\(name): there is no value for its parameter\(location)"

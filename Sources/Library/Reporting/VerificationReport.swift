@@ -182,6 +182,10 @@ public struct VerificationReport: Codable, Equatable, Sendable {
     public var condition: String?
     public var values: [String] = []
     package var instance: Instance?
+    /// The name of the file that declares the action.
+    package var fileName: String?
+    /// The path of that file if it is a companion. The command sets it.
+    package var companion: String?
 
     public init(
       step: String, line: Int? = nil, reason: String, field: String? = nil, logged: String? = nil,
@@ -255,6 +259,7 @@ extension VerificationReport.Rejection {
         (result.reason, result.field, result.logged, result.specified) = ("field", name, logged, specified)
       }
       result.states = candidate.states
+      result.fileName = candidate.location?.file.split(separator: "/").last.map(String.init)
       return result
     }
     isCut = rejection.isCut

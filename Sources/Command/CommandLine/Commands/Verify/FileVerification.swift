@@ -29,6 +29,7 @@ struct FileVerification {
         try await verify(try await programs.make(runner.kind, .shown), subject, log)
       }
     await explainGuards(in: &report, programs, subject, log)
+    report = runner.companions.resolved(report)
     if sum != nil {
       sum?.add(report)
       try sum?.write()
