@@ -62,6 +62,7 @@ struct GCounter<let replicas: Int, let updates: Int>: StateBased, Specification 
     // The others converge without replica 0. But an increment is lost if its replica stops before it gossips.
     Model("G-Counter with a replica that stops", GCounter<3, 4>(oneMayStop: true)).checking("the others converge")
     Model("G-Counter with a replica left behind", GCounter<3, 4>(oneMayStop: true)).refutes("convergence")
+    // For `prove --any-size`: any number of replicas and updates. "convergence" is liveness, which no proof covers.
     Model("all sizes", GCounter<3, 4>()).onlyProved().checking(
       "merge is associative", "merge is commutative", "merge is idempotent", "merge agrees with the order",
       "states only grow", "strong eventual consistency")

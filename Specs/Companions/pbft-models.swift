@@ -129,7 +129,8 @@ extension PBFT {
     Model("two of four are silent", PBFT<4, 1, 2>(faultyReplicas: 2)).symmetric().faults(.none)
       .mayStopAnywhere().refutes("the client gets its answer")
 
-    // For `prove --any-size`: any f, any n above 3f, and any number of views.
+    // For `prove --any-size`: any f, any n above 3f, and any number of views. Like every model of this file, it has one
+    // sequence number and two requests.
     Model("all sizes", PBFT<4, 1, 2>(assumesEnoughReplicas: true))
       .checking("agreement", "a correct replica signs one request in a view").onlyProved()
   }

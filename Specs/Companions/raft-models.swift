@@ -153,7 +153,9 @@ extension Raft {
       .fairness(.none, of: "Timeout", "RequestVote", "AppendEntries")
       .checking("a stale leader or candidate learns the newer term")
 
-    // For `prove --any-size`: any number of servers, messages and restarts. Only their types bound terms and logs.
+    // For `prove --any-size`: any number of servers, messages and restarts. The proof covers every run with up to
+    // 4 terms and 3 entries, but only some runs beyond that. `calmFrom` restricts timeouts once a server is in term 5,
+    // and `nextIndex` overflows when a log has 4 entries.
     Model("all sizes", Raft<3>(maxTerm: 5, maxEntries: 4, maxRestarts: .max, maxMessages: nil))
       .checking("election safety", "log matching").onlyProved()
   }

@@ -26,14 +26,14 @@ import Testing
         @Ghost var writes = 0
       }
       func mayAdmit(_ s: State) -> Bool {
-        variant == 8 ? s.count < 3 : variant == 0 || variant == 10 ? s.admitted.count < 3 : true
+        variant == 8 ? s.count < 3 : variant == 0 || variant == 10 ? s.level < 3 : true
       }
       var actions: Actions<State> {
         Action("Admit", for: Node.self) { s, n in !s.admitted.contains(n) && mayAdmit(s) } then: { s, n in
           s.admitted.insert(n)
           let total = s.admitted.count
           switch variant {
-          case 0: s.arrivals.append(n); s.writes += 1
+          case 0: s.arrivals.append(n); s.writes += 1; s.level += 1
           case 1: s.$arrivals.update { $0.append(n) }
           case 2: s.arrivals.append(n)
           case 3, 8: s.count += 1
@@ -42,7 +42,7 @@ import Testing
           case 6: if total > 3 { s.$count.update { $0 = 3 }; s.count += 1 }
           case 7: s.arrivals.append(n); s.count += 1
           case 9: s.count += 1; s.level += 1
-          default: break
+          default: s.level += 1
           }
         }
         if variant == 10 {
@@ -65,7 +65,7 @@ import Testing
         if variant == 1 || variant == 2 || variant == 7 { Inductive("recorded") { s in s.arrivals.count == s.admitted.count } }
         if variant == 3 || variant == 4 { Inductive("recorded") { s in s.count == s.admitted.count } }
         if variant == 5 { Inductive("recorded") { s in s.desks[true].tally.value == s.admitted.count } }
-        if variant == 9 { Inductive("recorded") { s in s.level == s.admitted.count } }
+        if variant == 0 || variant >= 9 { Inductive("recorded") { s in s.level == s.admitted.count } }
         if variant == 10 {
           Always("indices") { s in s.log.indices.allSatisfy { s.log[$0] > 0 } }
           Always("range") { s in (0..<s.log.count).allSatisfy { s.log[$0 + 1] > 0 } }
@@ -75,7 +75,8 @@ import Testing
       }
       static var models: Models {
         Model("two", Seats<2>()).mayStopAnywhere()
-        Model("chosen", Seats<2>()).mayStopAnywhere().checking("at most three")
+        Model("four", Seats<4>()).mayStopAnywhere()
+        Model("chosen", Seats<4>()).mayStopAnywhere().checking("at most three")
       }
     }
     """#
@@ -85,9 +86,9 @@ import Testing
   private func prove(variant: Int, _ options: String...) async throws -> Outcome {
     let workspace = try Workspace()
     try workspace.write("seats.swift", Self.source)
-    let size = options.contains("--any-size") ? [] : ["-D", "nodes=4"]
+    let model = options.contains("--any-size") || options.contains("--model") ? [] : ["--model", "four"]
     return try await workspace.run(
-      arguments: ["prove", "seats.swift", "--no-inference", "-D", "variant=\(variant)"] + size + options)
+      arguments: ["prove", "seats.swift", "--no-inference", "-D", "variant=\(variant)"] + model + options)
   }
 
   private func report(_ outcome: Outcome) throws -> JSON { try #require(JSON(parsing: outcome.output), "\(outcome)") }

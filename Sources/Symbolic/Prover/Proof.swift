@@ -256,7 +256,8 @@ final class Proof {
     }
     if let fault = checked.fault, !fault.fault.isEndless {
       let error = "\(fault.place): \(fault.fault.message)"
-      let note = "a run comes to an evaluation error, which a proof counts as no step: \(error)"
+      let exception = initialKnowledge == nil ? "" : " unless a ghost field causes it"
+      let note = "a run comes to an evaluation error, which a proof counts as no step\(exception): \(error)"
       if !result.notes.contains(note) { result.notes.append(note) }
     }
     if checked.isComplete && checked.fault == nil { findings[index] = Prover.Finding(isViolated: false) }
