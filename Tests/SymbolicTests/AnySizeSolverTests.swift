@@ -8,43 +8,52 @@ import Testing
 @Suite(.timed) struct AnySizeSolverTests {
   private typealias Term = DistCheckAnySize.Term
 
-  private let size = Term.make(.size("nodes"), [], .integer)
+  private static let size = Term.make(.size("nodes"), [], .integer)
 
   /// The first and the last formula contradict each other.
-  private var query: Query {
+  private static var query: Query {
     Query([size.isAtMost(.number(1)), size.isAtMost(.number(9)), Term.number(2).isAtMost(size)])
   }
 
-  @Test(.needs(.z3)) func aRightCoreIsConfirmed() throws {
-    let confirmation = try #require(CoreConfirmation { false })
-    #expect(try confirmation.confirm([query.reduced(to: ["f0", "f2"])], effort: 100) == [true])
+  // Z3 keeps its options, including time limits, for the whole process. Tests that set them get their own process, so
+  // that they cannot disturb other tests.
+
+  @Test(.needs(.z3)) func aCoreIsConfirmedOnlyIfItIsUnsatisfiable() async {
+    await #expect(processExitsWith: .success) { try AnySizeSolverTests.confirmCores() }
   }
 
-  @Test(.needs(.z3)) func aWrongCoreIsAnError() throws {
+  private static func confirmCores() throws {
     let confirmation = try #require(CoreConfirmation { false })
-    let error = #expect(throws: SolverError.self) {
-      try confirmation.confirm([query.reduced(to: ["f0", "f2"]), query.reduced(to: ["f1", "f2"])], effort: 100)
+    let right = query.reduced(to: ["f0", "f2"])
+    let wrong = query.reduced(to: ["f1", "f2"])
+    try #require(try confirmation.confirm([right], effort: 100) == [true])
+
+    let error = try #require(throws: SolverError.self) { try confirmation.confirm([right, wrong], effort: 100) }
+    try #require(error.message.contains("contradicted itself"))
+  }
+
+  @Test(.needs(.z3)) func aRejectedOptionIsAnError() async {
+    await #expect(processExitsWith: .success) { try AnySizeSolverTests.setWrongOptions() }
+  }
+
+  private static func setWrongOptions() throws {
+    let solvers = try #require(Solvers { false })
+    for option in ["(set-option :smt.nonsense 1)", "(set-option :smt.mbqi 7)"] {
+      let error = try #require(throws: SolverError.self) { try solvers.ask(query.script, effort: 100, options: option) }
+      try #require(error.message.contains("rejected an option: (error"))
     }
-    #expect(error?.message.contains("contradicted itself") == true)
   }
 
   @Test(.needs(.z3)) func noAnswerConfirmsNothing() throws {
     let confirmation = try #require(CoreConfirmation { true })
-    #expect(try confirmation.confirm([query.reduced(to: ["f0", "f2"])], effort: 100) == [false])
-  }
-
-  @Test(.needs(.z3), arguments: ["(set-option :smt.nonsense 1)", "(set-option :smt.mbqi 7)"])
-  func aRejectedOptionIsAnError(option: String) throws {
-    let solvers = try #require(Solvers { false })
-    let error = #expect(throws: SolverError.self) { try solvers.ask(query.script, effort: 100, options: option) }
-    #expect(error?.message.contains("rejected an option: (error") == true)
+    #expect(try confirmation.confirm([Self.query.reduced(to: ["f0", "f2"])], effort: 100) == [false])
   }
 
   /// Without shortening, the bounds of so many branches would be too long to be kept.
   @Test func theBoundsOfManyBranchesContainEveryValue() throws {
     var random = SplitMix64(seed: 1)
-    let start = Term.variable(.range(.number(0), size))
-    let other = Term.variable(.range(.number(0), size))
+    let start = Term.variable(.range(.number(0), Self.size))
+    let other = Term.variable(.range(.number(0), Self.size))
 
     for _ in 0..<20 {
       var number = start
