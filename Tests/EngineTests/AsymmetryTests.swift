@@ -100,8 +100,8 @@ import Testing
     #expect(found?.place == "initial states")
     #expect(
       found?.message
-        == "they differ under symmetry: one of them is none any more when Worker 0 and Worker 1 are exchanged; add the "
-        + "states that differ from it by an exchange, or remove Worker from `interchangeable`")
+        == "the initial states are not symmetric: swapping Worker 0 and Worker 1 in one of them gives a state that is not "
+        + "initial; add the missing initial states, or remove Worker from `interchangeable`")
   }
 
   @Test func guards() throws {
@@ -109,7 +109,7 @@ import Testing
       let found = try find(Work(works: { _, w in w.index != 1 }), thorough: thorough, seeds: 0..<8)
       // All are alike at first: then nothing tells which of them works.
       #expect(found?.place == "action Work")
-      #expect(found?.message.contains("are exchanged; make it not depend on which identity is which") ?? false)
+      #expect(found?.message.contains("; treat all identities alike") ?? false)
       #expect(found?.message.contains("remove Worker from `interchangeable`") ?? false)
       #expect(!(found?.message.contains("\n") ?? true))
     }
@@ -119,7 +119,7 @@ import Testing
     let found = try find(Work(successor: { _, w in w.next }))
     #expect(found?.place == "action Rest")
     #expect(
-      found?.message.hasPrefix("it is not symmetric: what it leads to from some state is another thing when") ?? false)
+      found?.message.contains(/^it is not symmetric: swapping Worker \d and Worker \d changes its result;/) ?? false)
     #expect(try find(Work(successor: { _, _ in 2 }))?.place == "action Rest")
   }
 
@@ -160,10 +160,10 @@ import Testing
   @Test func properties() throws {
     let found = try find(Work(claim: { $0.work[0].value < 2 }))
     #expect(found?.place == "property \"claim\"")
-    #expect(found?.message.hasPrefix("it is not symmetric: it is ") ?? false)
+    #expect(found?.message.contains("changes its value from ") ?? false)
     let step = try find(Work(stepClaim: { before, after in before.work[1] == after.work[1] }))
     #expect(step?.place == "property \"step\"")
-    #expect(step?.message.hasPrefix("it is not symmetric: it judges a step otherwise when Worker ") ?? false)
+    #expect(step?.message.contains("changes its value for a step") ?? false)
   }
 
   @Test func constraintsAndStopping() throws {

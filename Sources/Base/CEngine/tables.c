@@ -156,12 +156,15 @@ INLINE bool take_steps(ce_descent *descent, size_t first, size_t itemCount) {
   const uint8_t *answers = descent->constraintAnswers;
   const two_words *sources = (const two_words *)(descent->sources + first);
   two_words *successors = (two_words *)descent->successors;
+  const uint16_t *progress = descent->progress;
   uint32_t *steps = descent->steps;
   size_t count = descent->stepCount;
+  uint64_t changed = 0;
   if (count + itemCount > CE_DESCENT_ITEMS) return false;
   for (size_t k = 0; k < itemCount; k++) {
     const ce_step *step = (const ce_step *)(rows + (uint32_t)items[k]);
     const uint64_t source = source_of(items[k]), key = keys[index_of(items[k])] ^ step->constraintChange;
+    changed |= (uint64_t)(progress[step->action] & 1) << source;
     ce_answer answer = SELDOM(key >= CE_SHORT_CONSTRAINT_KEYS) ? CE_NO_ANSWER : answers[key];
     if (SELDOM(answer != CE_YES)) {
       if (answer == CE_NO_ANSWER) answer = ce_ask_step(descent, first + source, descent->records + index_of(items[k]), step->constraintChange);
@@ -176,10 +179,11 @@ INLINE bool take_steps(ce_descent *descent, size_t first, size_t itemCount) {
     steps[count++] = (uint32_t)(first + source) << 16 | step->action;
   }
   descent->stepCount = count;
+  descent->unchanged[first / CE_DESCENT_BATCH] &= ~changed;
   return true;
 }
 
-/// Returns false for a deadlock.
+/// Returns false for a deadlock. Begins the batch's `unchanged`, from which `take_steps` removes the sources that have steps.
 INLINE bool count_by_action(ce_descent *descent, size_t first, size_t sourceCount, bool checks) {
   const size_t stride = record_words(descent->tables);
   uint64_t moving = 0;
@@ -195,6 +199,10 @@ INLINE bool count_by_action(ce_descent *descent, size_t first, size_t sourceCoun
     ((action_sums *)descent->enabled)[t] += __builtin_convertvector(enabled, action_sums);
     ((action_sums *)descent->taken)[t] += __builtin_convertvector(taken, action_sums);
   }
+  // The first word of a record has the classes of the outcomes that leave the state constraint.
+  uint64_t leaving = 0;
+  for (size_t s = 0; s < sourceCount; s++) leaving |= (uint64_t)(descent->records[s * stride] != 0) << s;
+  descent->unchanged[first / CE_DESCENT_BATCH] = moving & ~leaving;
   for (size_t s = 0; !checks && s < sourceCount; s++) descent->leadsOutside[first + s] |= descent->records[s * stride] != 0;
   for (uint64_t rest = checks ? ~moving & UINT64_MAX >> (64 - sourceCount) : 0; rest != 0; rest &= rest - 1)
     if (!descent->mayStop(descent->context, first + (size_t)__builtin_ctzll(rest))) return false;

@@ -3,33 +3,55 @@ import DistCheckRuntime
 
 // Many specifications with quantities have no property but freedom from deadlock. One exploration is enough for them.
 extension MarkovSearch {
+  /// The features that change neither the counts nor the verdict of a search. With any other feature, the search has to run.
+  private static let neutralFeatures: Set<SearchFeature> = [
+    .faultBudget, .chance, .laterStart, .threads, .fullStorage, .compactStorage, .quantities, .minimization, .sieve,
+    .tables,
+  ]
+
   /// Whether a search of the system has the same states, and would look for nothing but states without steps.
-  package static func canReplaceSearch(of system: TransitionSystem) -> Bool {
-    system.properties.isEmpty && system.erasure == nil && system.abstractView == nil && system.relation == nil
-      && !system.isSymmetric && !system.actions.contains(where: \.isCrash)
+  package static func canReplaceSearch(of system: TransitionSystem, with plan: SearchPlan) -> Bool {
+    system.properties.isEmpty && !system.actions.contains(where: \.isCrash)
+      && neutralFeatures.isSuperset(of: plan.features) && !plan.wishes.circumstances.contains(.versionComparison)
   }
 
   /// The result that a search would have. Nil if states are left or something is wrong; then a search has to run.
   package var result: CheckResult? {
-    guard fault == nil, stopReason == nil, !graph.marks.all.contains(.outside), stopsOnlyWhereItMay else { return nil }
+    guard fault == nil, stopReason == nil, !graph.marks.all.contains(.outside), !hasStuckState else { return nil }
     var result = CheckResult(whole, graph.coverage.all.map(\.coverage))
-    (result.verdict, result.isComplete, result.properties[0].verdict) = (.holds, true, .holds)
-    (result.distinctStates, result.depth, result.stateBits) = (stateCount, graph.level.depth, whole.packing.bits)
+    result.verdict = .holds
+    result.isComplete = true
+    result.properties[0].verdict = .holds
+    result.facts.mayStopEverywhere = mayStop(in: 0..<stateCount)
+
+    result.distinctStates = stateCount
+    result.depth = graph.level.depth
+    result.stateBits = whole.packing.bits
     result.generatedStates = graph.coverage.all.reduce(whole.initialStates.count) { $0 + $1.taken }
-    (result.threads, result.peakMemory) = (threads, MachineMemory.peak)
+    result.threads = threads
+    result.peakMemory = MachineMemory.peak
     result.searchMemory = 8 * graph.states.width * stateCount
     result.faults = whole.faultLimits.map { FaultFindings(budget: $0.budget, isLimited: !$0.refusedKinds.isEmpty) }
     return result
   }
 
-  private var stopsOnlyWhereItMay: Bool {
+  /// Whether a state that may not stop has no step to another state. A search reports that as a deadlock, or in a remark.
+  private var hasStuckState: Bool { !mayStop(in: (0..<stateCount).lazy.filter(leadsOnlyToItself)) }
+
+  private func leadsOnlyToItself(_ state: Int) -> Bool {
+    let first = Int(graph.firstBranches[Int(graph.firstChoices[state])])
+    let end = Int(graph.firstBranches[Int(graph.firstChoices[state + 1])])
+    return (first..<end).allSatisfy { graph.branches[$0].target == state }
+  }
+
+  /// Whether the system may stop in all of some states. An evaluation error counts as false.
+  private func mayStop(in numbers: some Sequence<Int>) -> Bool {
     let state = UnsafeMutablePointer<UInt64>.allocate(capacity: whole.packing.stateWords)
     state.initialize(repeating: 0, count: whole.packing.stateWords)
     defer { state.deallocate() }
     let packing = whole.packing
     return unlessFailing { [self] () -> Bool? in
-      (0..<stateCount).allSatisfy { number in
-        guard graph.marks[number] == .stopped else { return true }
+      numbers.allSatisfy { number in
         packing.unpack(graph.states[number], into: state)
         return evaluating { whole.mayStop(state) }
       }

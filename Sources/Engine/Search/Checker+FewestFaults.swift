@@ -16,18 +16,23 @@ extension Checker {
   ///   from happening.
   public func checkWithFewestFaults(limit: Int, within budget: FaultBudget = .unlimited) -> CheckResult {
     let start = ContinuousClock.now
-    let (kinds, limit) = (system.faultKinds, min(limit, budget.total))
+    let kinds = system.faultKinds
+    let limit = min(limit, budget.total)
     var plain = system
     plain.properties.removeAll { $0.kind == .sometimes }
-    var (found, front): (CheckResult?, [[Int]]) = (nil, [])
+
+    var found: CheckResult?
+    var front: [[Int]] = []
     var last: CheckResult?
-    var (isKindLimited, isTotalLimited) = (false, false)
+    var isKindLimited = false
+    var isTotalLimited = false
     var occurring = Set<Int>()
     var next: [[Int]] = [kinds.map { _ in 0 }]
     search: for total in 0...limit {
       var following: [[Int]] = []
       for counts in next where !front.contains(where: { zip($0, counts).allSatisfy { $0 <= $1 } }) {
         var checker = self
+        checker.seeksFewestFaults = true
         checker.system = plain.withFaults(
           FaultBudget(limits: Dictionary(zip(kinds, counts)) { $1 }, others: 0, total: .max))
         checker.bounds.timeout = bounds.timeout.map { max(.milliseconds(1), $0 - (ContinuousClock.now - start)) }
@@ -37,11 +42,16 @@ extension Checker {
           front.append(counts)
           found = found ?? result
         case .inconclusive:
-          (last, isKindLimited, isTotalLimited) = (result, true, true)
+          last = result
+          isKindLimited = true
+          isTotalLimited = true
           break search
         case .holds:
           // The verdict is about all searches, so it has to name a state constraint that only one of them has met.
           result.statesOutsideConstraint = max(result.statesOutsideConstraint, last?.statesOutsideConstraint ?? 0)
+          if let last {
+            result.facts.mayStopEverywhere = result.facts.mayStopEverywhere && last.facts.mayStopEverywhere
+          }
           last = result
           for kind in checker.system.faultLimits?.refusedKinds ?? [] {
             guard let kindIndex = kinds.firstIndex(of: kind) else { continue }
@@ -61,6 +71,7 @@ extension Checker {
       next = following
       if next.isEmpty { break }
     }
+
     guard var result = found ?? last else { return check() }
     result.stopReason = last?.stopReason
     var covered = isKindLimited ? budget : .unlimited

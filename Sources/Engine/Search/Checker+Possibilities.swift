@@ -54,7 +54,7 @@ extension Checker {
   /// Reports an evaluation error in a state that the search has left out. A reduced search can pass by a full
   /// container, so a search without reduction looks for the trace.
   private func report(_ fault: EvaluationError, at place: String, in result: inout CheckResult) {
-    if system.relation != nil {
+    if plan.isOn(.partialOrder) {
       var checker = self
       checker.system.relation = nil
       checker.system.properties = []
@@ -64,9 +64,11 @@ extension Checker {
       result.elapsed += unreduced.elapsed
     }
     result.fault = result.fault ?? CheckResult.Fault(fault: fault, place: place)
-    (result.verdict, result.isComplete) = (.specificationError, false)
+    result.verdict = .specificationError
+    result.isComplete = false
     for index in result.properties.indices where result.properties[index].verdict != .leftOut {
-      (result.properties[index].verdict, result.properties[index].trace) = (.inconclusive, nil)
+      result.properties[index].verdict = .inconclusive
+      result.properties[index].trace = nil
     }
   }
 }

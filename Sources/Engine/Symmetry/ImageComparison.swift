@@ -26,6 +26,8 @@ struct ImageComparison {
   private let memory: ScratchMemory = ScratchMemory()
   /// The state constraint is the last.
   private let conditions: UnsafeMutableBufferPointer<Unmanaged<Condition>>
+  /// The invariants and goals, which a search also evaluates in the successors outside the state constraint.
+  private let outsideConditions: UnsafeMutableBufferPointer<Unmanaged<Condition>>
   private let mask: UnsafeMutableBufferPointer<UInt64>
   private let salts: UnsafeMutableBufferPointer<UInt64>
   private let images: UnsafeMutablePointer<Image>
@@ -43,6 +45,8 @@ struct ImageComparison {
       system.properties.flatMap(\.predicate.atoms) + [.state(system.mayStop), .state(system.isWithinConstraint)]
     conditions = memory.copy(
       of: atoms.compactMap { if case .state(let holds) = $0 { .passRetained(Condition(holds)) } else { nil } })
+    let checks = PropertyChecks(system)
+    outsideConditions = memory.copy(of: (checks.invariants + checks.goals).map { .passRetained(Condition($0.holds)) })
     mask = memory.copy(of: symmetry.mask)
     salts = memory.copy(of: (0..<symmetry.words).map { hash(UInt64($0)) })
     images = memory.allocate(capacity)
@@ -54,6 +58,7 @@ struct ImageComparison {
     permuter.deallocate()
     steps.deallocate()
     for condition in conditions { condition.release() }
+    for condition in outsideConditions { condition.release() }
     memory.deallocate()
   }
 
@@ -61,15 +66,22 @@ struct ImageComparison {
   func agrees(_ state: UnsafePointer<UInt64>, under permutations: UnsafePointer<UInt8>, count: Int) -> Bool {
     let count = findImages(of: state, under: permutations, count: count)
     if count == 0 { return true }
+
     let expected = evaluate(states)
+    var agreesOutside = true
     if expected.isExplored {
       forEachStep(of: states) { successor, label in
+        // A successor outside the constraint is never explored, so this is the only chance to compare it with its images.
+        let outside = evaluateOutside(successor)
         for index in 0..<count {
           permute(successor, into: scratch, as: images[index])
           images[index].steps &+= digest(scratch, label)
+          if outside != nil && evaluateOutside(scratch) != outside { agreesOutside = false }
         }
       }
     }
+    guard agreesOutside else { return false }
+
     return (0..<count).allSatisfy { index in
       let image = states + (index + 1) * mask.count
       guard evaluate(image) == expected else { return false }
@@ -105,6 +117,17 @@ struct ImageComparison {
     conditions.reduce((digest: 0, isExplored: true)) { earlier, condition in
       let holds = condition._withUnsafeGuaranteedRef { $0.holds(state) }
       return (mix(earlier.digest, holds ? 1 : 2), holds)
+    }
+  }
+
+  /// A hash of the invariants and goals in a state outside the constraint; nil for a state within it.
+  private func evaluateOutside(_ state: UnsafeRawPointer) -> UInt64? {
+    evaluating {
+      let constraint = conditions[conditions.count - 1]
+      if constraint._withUnsafeGuaranteedRef({ $0.holds(state) }) { return nil }
+      return outsideConditions.reduce(0 as UInt64) { digest, condition in
+        mix(digest, condition._withUnsafeGuaranteedRef { $0.holds(state) } ? 1 : 2)
+      }
     }
   }
 

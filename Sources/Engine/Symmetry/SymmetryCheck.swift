@@ -48,6 +48,8 @@ package final class SymmetryCheck {
   /// Compares a state with images of it: properties, constraint, `mayStop`, and the orbits of the successors of each
   /// action, with what the step properties say of them. A state outside the constraint is not expanded.
   ///
+  /// The search evaluates invariants and goals just outside the constraint too, so successors there are compared as well.
+  ///
   /// - Parameters:
   ///   - state: As it is before packing.
   ///   - thorough: Compare with the image under every generator of the group: exchanges of neighbours, and a rotation.
@@ -63,8 +65,25 @@ package final class SymmetryCheck {
     }
     if agrees == true { return nil }
     let words = Array(UnsafeBufferPointer(start: state, count: symmetry.words))
-    let flaw = compareOrbits(words, thorough: thorough, seed: seed)
+    var flaw = compareOrbits(words, thorough: thorough, seed: seed)
+    for successor in successorsOutsideConstraint(of: words) where flaw == nil {
+      flaw = compareOrbits(successor, thorough: thorough, seed: seed)
+    }
     return isInterrupted ? nil : flaw
+  }
+
+  /// If an action fails, this returns the successors that were found before. The search reports that error itself.
+  private func successorsOutsideConstraint(of state: [UInt64]) -> [[UInt64]] {
+    var found: [[UInt64]] = []
+    _ = attempt { [self] in
+      guard system.isWithinConstraint(state) else { return }
+      scan.forEachSuccessor(of: state) { _, successor in
+        if system.isWithinConstraint(successor) { return true }
+        found.append(system.canonical(Array(UnsafeBufferPointer(start: successor, count: state.count))))
+        return true
+      }
+    }
+    return found
   }
 
   /// Runs code of the specification. Returns nil after an evaluation error.
@@ -110,8 +129,8 @@ package final class SymmetryCheck {
       for exchange in neighbours where !initial.contains(packing.pack(image(of: state, under: exchange))) {
         return Flaw(
           place: "initial states",
-          message: "they differ under symmetry: one of them is none any more when \(describe(exchange)) are exchanged; "
-            + "add the states that differ from it by an exchange, or remove \(name(exchange)) from `interchangeable`")
+          message: "the initial states are not symmetric: swapping \(describe(exchange)) in one of them gives a state "
+            + "that is not initial; add the missing initial states, or remove \(name(exchange)) from `interchangeable`")
       }
     }
     return nil
@@ -201,17 +220,21 @@ package final class SymmetryCheck {
 
   private func observe(_ state: [UInt64]) -> Observation {
     let isWithinConstraint = attempt { self.system.isWithinConstraint(state) }
+    // Outside the constraint, only invariants and goals count.
+    let isOutside = isWithinConstraint == false
     return Observation(
       holds: system.properties.map { property in
         attempt { () -> UInt64 in
           switch property.predicate {
-          case .always(let holds), .sometimes(let holds), .possible(let holds): holds(state) ? 1 : 0
+          case .always(let holds), .sometimes(let holds): holds(state) ? 1 : 0
           case .step: 0
+          case _ where isOutside: 0
+          case .possible(let holds): holds(state) ? 1 : 0
           case .temporal(let property): property.atoms.reduce(0) { $0 << 1 | ($1.value(state) ?? false ? 1 : 0) }
           }
         }
       },
-      isWithinConstraint: isWithinConstraint, mayStop: attempt { self.system.mayStop(state) },
+      isWithinConstraint: isWithinConstraint, mayStop: isOutside ? nil : attempt { self.system.mayStop(state) },
       steps: isWithinConstraint == true ? attempt { self.steps(of: state) } : nil)
   }
 
@@ -239,18 +262,20 @@ package final class SymmetryCheck {
   }
 
   private func difference(_ before: Observation, _ after: Observation, _ exchange: Exchange) -> Flaw? {
-    func asymmetry(_ partName: String, _ difference: String) -> Flaw {
+    func asymmetry(_ partName: String, _ effect: String, subject: String = "it") -> Flaw {
       Flaw(
         place: partName,
-        message: "\(difference) when \(describe(exchange)) are exchanged; make it not depend on which identity is "
-          + "which (by index, next, previous or order), or remove \(name(exchange)) from `interchangeable`")
+        message: "\(subject) is not symmetric: swapping \(describe(exchange)) \(effect); treat all identities alike "
+          + "(without their index, next, previous or order), or remove \(name(exchange)) from `interchangeable`")
     }
+
     if let old = before.isWithinConstraint, after.isWithinConstraint == !old {
-      return asymmetry("state constraint", "it is not symmetric: it is \(old) in some state, but \(!old)")
+      return asymmetry("state constraint", "changes its value from \(old) to \(!old)")
     }
     if after.fails(unlike: before, in: system) {
-      return asymmetry("symmetry", "the specification is not symmetric: it fails in some state only")
+      return asymmetry("symmetry", "causes an evaluation error", subject: "the specification")
     }
+
     // Actions before properties: what they do wrong shows in the properties, too, where it is harder to understand.
     for (index, action) in system.actions.enumerated() {
       guard let old = before.steps?.counts[index], let new = after.steps?.counts[index],
@@ -258,26 +283,22 @@ package final class SymmetryCheck {
       else { continue }
       return asymmetry(
         "action \(action.name)",
-        old == new
-          ? "it is not symmetric: what it leads to from some state is another thing"
-          : "it is not symmetric: it is enabled for \(old) of its instances in some state, but for \(new)")
+        old == new ? "changes its result" : "changes the number of its enabled instances from \(old) to \(new)")
     }
+
     for (index, property) in system.properties.enumerated() {
       if let old = before.holds[index], old != after.holds[index] {
-        let isTemporal = if case .temporal = property.predicate { true } else { false }
-        return asymmetry(
-          "property \"\(property.name)\"",
-          !isTemporal
-            ? "it is not symmetric: it is \(old == 1) in some state, but \(old != 1)"
-            : "it is not symmetric: a predicate of it is true in some state, and false")
+        let effect =
+          property.isTemporal
+          ? "changes the value of one of its conditions" : "changes its value from \(old == 1) to \(old != 1)"
+        return asymmetry("property \"\(property.name)\"", effect)
       }
       if let old = before.steps?.verdicts[index], old != after.steps?.verdicts[index] {
-        return asymmetry(
-          "property \"\(property.name)\"", "it is not symmetric: it judges a step otherwise")
+        return asymmetry("property \"\(property.name)\"", "changes its value for a step")
       }
     }
     if let old = before.mayStop, after.mayStop == !old {
-      return asymmetry("mayStop", "it is not symmetric: it is \(old) in some state, but \(!old)")
+      return asymmetry("mayStop", "changes its value from \(old) to \(!old)")
     }
     return nil
   }

@@ -157,6 +157,21 @@ package final class TableWorker {
   /// Evaluates the properties whose answers are not remembered.
   package func checkDirectly() -> Outcome { outcome(RowFiller.evaluateDirectly(filler)) }
 
+  /// Evaluates `mayStop` in a source of the last descent. An evaluation error counts as false.
+  package func mayStop(in source: Int) -> Bool { descent.pointee.mayStop(descent.pointee.context, source) }
+
+  /// Calls the body with each source of the last `explore` that has enabled steps, none of which changes it. Crashes do not count.
+  @inline(__always)
+  package func forEachUnchangedSource(_ body: (Int) -> Void) {
+    let batchSize = Int(CE_DESCENT_BATCH)
+    for first in stride(from: 0, to: descent.pointee.sourceCount, by: batchSize) {
+      let unchanged = withUnsafeBytes(of: descent.pointee.unchanged) {
+        $0.load(fromByteOffset: first / batchSize * 8, as: UInt64.self)
+      }
+      for source in unchanged.bits { body(first + source) }
+    }
+  }
+
   /// Compares a source of the last descent, which was `done`, with the compiled code.
   package func compare(source: Int) -> TableComparison.Result { comparison.result(at: source) }
 

@@ -8,10 +8,10 @@ package struct ReductionSummary: ReflectedCodable, Sendable {
   /// False if Z3 was missing. A later command may have it, and so makes the analysis again.
   package var isFinal: Bool
 
-  package static var symmetryNote: String { "a search with symmetry keeps what is dead" }
-
   package init(leavesOutSteps: Bool, leavesOutValues: Bool, shortfalls: [String], isFinal: Bool) {
-    (self.leavesOutSteps, self.leavesOutValues) = (leavesOutSteps, leavesOutValues)
-    (self.shortfalls, self.isFinal) = (shortfalls, isFinal)
+    self.leavesOutSteps = leavesOutSteps
+    self.leavesOutValues = leavesOutValues
+    self.shortfalls = shortfalls
+    self.isFinal = isFinal
   }
 }

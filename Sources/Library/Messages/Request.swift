@@ -331,7 +331,6 @@ public struct Request: ReflectedCodable, Sendable {
     package var abridgesTraces: Bool = false
     /// Whether to look into what makes the state space large, even if the search is not stopped.
     package var analyzesSize: Bool = false
-    package var dropsLateRequests: Bool = false
     /// Where the Markov model is to be written, if there are quantities. Nil leaves them out.
     package var markovFile: String?
     /// Whether the user has named a strategy or a storage. Exploring the Markov model then never replaces the search.

@@ -11,7 +11,7 @@ extension CheckpointOptions: ReflectedCodable {}
 extension SearchThresholds: ReflectedCodable {}
 extension StorageThresholds: ReflectedCodable {}
 extension TableThresholds: ReflectedCodable {}
-extension TableThresholds.Use: Codable {}
+extension ShortcutUse: Codable {}
 
 extension Request.Check {
   /// The request with the released spellings of its options taken into `options`.

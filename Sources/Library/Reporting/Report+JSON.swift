@@ -30,6 +30,8 @@ extension Report: JSONRecord {
     .sparse("droppedRequests", \.facts.droppedRequests),
     .sparse("remarks", \.specificationRemarks), .sparse("sums", \.sums), .sparse("lemmas", \.facts.lemmas),
     .sparse("unselected", \.facts.unselected), .sparse("declared", \.declaredProperties),
+    .sparse("plan", \.facts.plan),
+    .sparse("mayStopEverywhere", \.facts.mayStopEverywhere) { $0.facts.mayStopEverywhere },
   ]
 
   public var json: JSON {
@@ -49,6 +51,8 @@ extension Report: JSONRecord {
     copy.facts.lemmas = []
     copy.facts.unselected = []
     copy.declaredProperties = []
+    copy.facts.plan = []
+    copy.facts.mayStopEverywhere = false
     copy.scenario?.trace = scenario?.trace?.withoutPresentation
     copy.actions = shownActions
     copy.quantities = quantities.map(\.published)
@@ -66,6 +70,11 @@ extension Report: JSONRecord {
 extension Report.Checkpoint: JSONRecord {
   package static let blank: Self = Self()
   package static let keys: [JSONKey<Self>] = [.key("written", \.isWritten), .key("failure", \.failure)]
+}
+
+extension PlanEntry: JSONRecord {
+  package static let blank: Self = Self(feature: "", reason: nil)
+  package static let keys: [JSONKey<Self>] = [.key("feature", \.feature), .key("reason", \.reason)]
 }
 
 extension Report.Remark: JSONRecord {

@@ -178,6 +178,8 @@ typedef struct {
 
   size_t outcomeCount, outsideCount;
   bool leadsOutside[CE_DESCENT_SOURCES];
+  // For each batch, a bit for each source that has enabled steps, none of which changes it. Crashes do not count.
+  uint64_t unchanged[CE_DESCENT_SOURCES / CE_DESCENT_BATCH];
   ce_numbers *successors;  // of the steps that stay within the constraint
   uint32_t *steps;         // for each successor: the source (16 bits) | the action (16)
   uint64_t *keys;          // the lower words of the successors, until the store makes keys of them

@@ -1,4 +1,5 @@
 import DistCheckDriver
+import DistCheckKernel
 import DistCheckMessages
 import DistCheckReporting
 import Foundation
@@ -39,13 +40,14 @@ struct ReductionAnalysis: Sendable {
     case endOfTime
   }
 
-  /// - Parameter usesSymmetry: Such a search keeps what is dead.
   func beside(
     usesSymmetry: Bool, timeout: Duration?, _ search: @escaping @Sendable () async throws -> Report?
   ) async throws -> Outcome {
+    let plan = SearchPlan(SearchWishes(demanding: usesSymmetry ? [.symmetry, .deadFields] : [.deadFields]))
     func gains(_ summary: ReductionSummary) -> Bool {
-      summary.leavesOutSteps || summary.leavesOutValues && !usesSymmetry
+      summary.leavesOutSteps || summary.leavesOutValues && plan.isOn(.deadFields)
     }
+
     var analysis: Result<ReductionSummary, CommandError>? = stored.flatMap { $0.isFinal ? .success($0) : nil }
     if case .success(let summary)? = analysis, gains(summary) { return .worthwhile(summary) }
     return try await withThrowingTaskGroup(of: Arrival.self) { group in
@@ -64,7 +66,10 @@ struct ReductionAnalysis: Sendable {
           }
         }
       }
-      var (found, isLate, isOver): (Report?, Bool, Bool) = (nil, false, false)
+
+      var found: Report?
+      var isLate = false
+      var isOver = false
       while let arrival = try await group.next() {
         switch arrival {
         case .report(nil): return .plain(nil)
@@ -77,19 +82,19 @@ struct ReductionAnalysis: Sendable {
         case .endOfTime: isOver = true
         }
         guard var report = found, analysis != nil || isOver || isLate && !report.mayGainByReduction else { continue }
-        report.reductionNotes = Self.notes(on: analysis)
+        report.reductionNotes = Self.notes(on: analysis, plan)
         return .plain(report)
       }
       return .plain(found)
     }
   }
 
-  private static func notes(on analysis: Result<ReductionSummary, CommandError>?) -> [String] {
+  private static func notes(on analysis: Result<ReductionSummary, CommandError>?, _ plan: SearchPlan) -> [String] {
     switch analysis {
     case nil: ["the search has ended before the analysis; --analyze-first waits for it"]
     case .failure(let error)?: ["nothing was left out: \(error.reason.replacing("--reduce: ", with: ""))"]
     case .success(let summary)?:
-      [summary.leavesOutValues ? ReductionSummary.symmetryNote : "the analysis has found too little to leave out"]
+      [(summary.leavesOutValues ? plan.note(on: .deadFields) : nil) ?? "the analysis has found too little to leave out"]
         + summary.shortfalls
     }
   }

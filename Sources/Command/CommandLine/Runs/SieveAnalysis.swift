@@ -4,15 +4,6 @@ import DistCheckSystem
 import Foundation
 import Synchronization
 
-/// When the sieve of a model is made.
-enum SieveUse: String, CaseIterable, Sendable {
-  /// Beside a search that takes a while.
-  case auto
-  /// Before the search, which then uses it for levels of any size.
-  case always
-  case never
-}
-
 /// Has the sieve of a model made in a process of its own, and keeps it beside the program in the cache.
 ///
 /// So the search goes on meanwhile, and takes none of the memory that the formulas need.

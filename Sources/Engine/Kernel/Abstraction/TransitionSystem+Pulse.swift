@@ -31,6 +31,14 @@ extension TransitionSystem {
   }
 }
 
+extension TransitionSystem {
+  /// Whether an enabled instance changes a state, before any counter is renumbered.
+  package func changes(_ state: [UInt64], by action: ActionTable, ordinal: Int) -> Bool {
+    let packing = Packing(layout.withFreshCounters)
+    return evaluating { packing.changes(state, action.unnumbered ?? action.expand, ordinal) }
+  }
+}
+
 extension Packing {
   fileprivate func isSame(_ one: UnsafePointer<UInt64>, _ other: UnsafePointer<UInt64>) -> Bool {
     withUnsafeTemporaryAllocation(of: UInt64.self, capacity: 2 * stateWords) { memory in

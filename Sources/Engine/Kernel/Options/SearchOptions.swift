@@ -19,6 +19,9 @@ public struct SearchOptions: Equatable, Sendable {
     case full
     /// Four or eight bytes a state, beside a table of what states have in common.
     case compact
+
+    /// A state of at most this many bits is its own key in compact storage.
+    package static let compactKeyBits: Int = 56
   }
 
   /// How states are kept so that some may be taken for others, and omitted.
@@ -83,14 +86,14 @@ public struct SearchOptions: Equatable, Sendable {
   /// How many states of a level are compared for that; where there are more, the choice is not exact.
   package var comparedStates = 20_000
 
-  /// Where a `Sieve` for the system lies, or will lie once another process has made it.
+  /// Whether the search may drop late requests that change nothing. That changes its counts, so only the command asks for it.
+  package var dropsLateRequests: Bool = false
+  package var sieve: ShortcutUse = .auto
+  /// The file that has a `Sieve` for the system, or will have one once another process has made it.
   package var sieveFile: String?
   /// Whether only violations of temporal properties matter, and nothing is said of the properties that hold.
   package var seeksLassosOnly = false
 
   package var searchThresholds = SearchThresholds()
   package var tables = TableThresholds()
-
-  /// Whether states have to be of eight bytes each, because they are written to disk.
-  package var needsCompactStorage: Bool { spillFolder != nil || checkpoint != nil }
 }

@@ -1,14 +1,6 @@
 /// When a search uses tables of transitions, and how much they hold. No result depends on these numbers. Tests make them small.
 package struct TableThresholds: Equatable, Sendable {
-  package enum Use: String, CaseIterable, Sendable {
-    /// Once a search has some thousand states, and for as long as the tables save time.
-    case auto
-    /// From the first level on, whatever that costs.
-    case always
-    case never
-  }
-
-  package var use = Use.auto
+  package var use: ShortcutUse = .auto
   /// Stored states, and states of a level, from which on `auto` tries tables.
   package var leastStates = 2048
   package var leastLevel = 192

@@ -2,7 +2,11 @@
 ///
 /// The released members stay stored in both types. If they were forwarded, a program could no longer read one while it changes another.
 package struct SearchFacts: Equatable, Sendable {
+  /// The decisions of the search's `SearchPlan`.
+  package var plan: [PlanEntry] = []
   package var statistics: SearchStatistics = SearchStatistics()
+  /// Whether `mayStop` was true in every explored state, so that the deadlock check could not have failed.
+  package var mayStopEverywhere: Bool = false
   /// Nil if the search has not tried tables of transitions.
   package var tables: TableStatistics?
   /// The fields that the search has reset where they were dead.

@@ -60,11 +60,6 @@ package struct Sieve: Sendable {
   }
 }
 
-extension TransitionSystem {
-  /// Whether a search runs the actions as they are written, on whole states, so that a sieve can be used.
-  package var admitsSieve: Bool { erasure == nil && abstractView == nil && relation == nil && !hasChance }
-}
-
 // MARK: In the cache
 
 extension Sieve {

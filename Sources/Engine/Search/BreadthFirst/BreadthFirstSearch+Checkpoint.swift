@@ -48,11 +48,12 @@ extension BreadthFirstSearch where Store: SavedStore {
   /// Takes up what a checkpoint holds. The search has not begun, and its store is empty.
   ///
   /// - Throws: `FileError` where the checkpoint is damaged.
-  func readCheckpoint(_ reader: inout CheckpointReader) throws(FileError) {
+  func readCheckpoint(_ reader: inout CheckpointReader, notes: [String]) throws(FileError) {
     let loader = CheckpointLoader(system, store, arena, spill: spiller?.spill)
     let saved = try loader.load(&reader, hasLiveness: liveness != nil)
     depth = saved.depth
     earlier = saved.counters
+    earlier.stopping = StoppingFacts(notes: notes, of: system)
     findings.properties = saved.witnesses
     liveness?.nextPeriodicCheck = saved.nextPeriodicCheck
     frontier = saved.frontier

@@ -12,7 +12,7 @@ extension BreadthFirstSearch {
       guard spiller == nil, !Store.isLossy else { return }
       let waiting = frontier.runs.reduce(0) { $0 + $1.count }
       assert(
-        rank != nil || storedStates == counters.exploredStates + waiting, "a state is neither explored nor waiting")
+        peers != nil || storedStates == counters.exploredStates + waiting, "a state is neither explored nor waiting")
       store.checkInvariants(states: storedStates, frontier: frontier.sample(16, entryWords: arena.entryWords).runs)
       forEachState(of: frontier.sample(2, entryWords: arena.entryWords), part: 0, of: 1) { packed in
         let state = Array(UnsafeBufferPointer(start: packed, count: packing.width))

@@ -11,7 +11,7 @@ extension BreadthFirstSearch {
     let (expander, workerState) = (expanders[0], workerStates[0])
     let most = min(thresholds.narrowLevel, thresholds.sources)
     guard depth > DepthLabel.exact, depth % Self.levelsAtOnce != 0, var level = frontier.onlyRun, level.count <= most,
-      keeps(depth), spiller == nil, workers[0].samples.sums == nil, system.relation == nil, next.isEmpty,
+      keeps(depth), spiller == nil, workers[0].samples.sums == nil, !plan.isOn(.partialOrder), next.isEmpty,
       !isAnyWorkerBusy, writtenRuns.isEmpty
     else { return }
     let lastDepth = min(depth | (Self.levelsAtOnce - 1), (bounds.maxDepth ?? .max) - 1)

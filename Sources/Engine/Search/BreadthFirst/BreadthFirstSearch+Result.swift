@@ -7,7 +7,7 @@ extension BreadthFirstSearch {
   /// - Parameter comparedStates: As in `SearchOptions`; nil where any shortest counterexample will do.
   func result(wantedWitnesses: Set<String>, comparedStates: Int?) -> CheckResult {
     var total = totals
-    if let rank { total.add(rank.countersOfOthers) }
+    if let peers { total.add(peers.countersOfOthers) }
     var result = CheckResult(system, total.coverage)
     control.pointee.beginPhase()
     result.elapsed = elapsed
@@ -36,16 +36,16 @@ extension BreadthFirstSearch {
       guard let tableSupervisor else { return forEachState(depth: $1, part: $2, of: pool.count, $3) }
       tableSupervisor.forEachCandidate(before: $0, depth: $1, part: $2, $3)
     }
-    if let rank {
-      rank.gatherStatistics(states: storedStates, into: &result)
-      guard rank.world.rank == 0 else {
-        rank.servePredecessors(finder, spiller)
+    if let peers {
+      peers.gatherStatistics(states: storedStates, into: &result)
+      guard peers.isLeader else {
+        peers.servePredecessors(finder, spiller)
         return result
       }
-      finder.predecessorsOnAllRanks = { [spiller, finder] in rank.predecessors(of: $0, depth: $1, finder, spiller) }
+      finder.predecessorsOnAllRanks = { [spiller, finder] in peers.predecessors(of: $0, depth: $1, finder, spiller) }
     }
-    // The other ranks look for predecessors until they are told to stop.
-    defer { rank?.world.broadcast([]) }
+    defer { peers?.endTraces() }
+
     result.isComplete = isExplored && !hasFinalFinding && frontier.isEmpty && !Store.isLossy
     result.stopReason = hasFinalFinding ? nil : stopReason ?? (Store.isLossy ? .lossy : nil)
     result.noteWhetherAnythingWasChecked()
@@ -66,7 +66,8 @@ extension BreadthFirstSearch {
     if liveness?.outcomes.values.contains(where: \.isNoExecution) ?? false {
       report.refuse(report.noExecution, at: nil, in: &result)
     }
-    if let failure = rank?.readFailure ?? spiller?.readFailure { result.noteNoTraces(failure, findings) }
+    if let failure = peers?.readFailure ?? spiller?.readFailure { result.noteNoTraces(failure, findings) }
+    total.stopping.add(to: &result, system)
     // A signal can come when nothing is left to do.
     if result.verdict == .holds { result.stopReason = nil }
     result.peakMemory = result.ranks.dropFirst().reduce(MachineMemory.peak) { $0 + $1.peakMemoryBytes }
@@ -78,7 +79,7 @@ extension BreadthFirstSearch {
     guard result.checkpoint != nil, result.diskFailure == nil,
       result.stopReason == nil || !isStopped || hasFinalFinding
     else { return nil }
-    return { [schedule = checkpointer?.schedule ?? rank?.checkpoints?.schedule, spill = spiller?.spill] in
+    return { [schedule = checkpointer?.schedule ?? peers?.checkpointSchedule, spill = spiller?.spill] in
       schedule?.remove()
       spill?.remove()
     }

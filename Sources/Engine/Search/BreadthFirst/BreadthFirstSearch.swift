@@ -15,6 +15,7 @@ import DistCheckTables
 /// and a log on disk records the path.
 final class BreadthFirstSearch<Store: StateStore> {
   let system: TransitionSystem
+  let plan: SearchPlan
   let packing: Packing
   let store: Store
   let arena: FrontierArena
@@ -46,12 +47,12 @@ final class BreadthFirstSearch<Store: StateStore> {
   let liveness: Liveness?
   /// Where to look for a sieve; nil once there is one, or if none is wanted.
   var sieveFile: (path: String, behaviour: () -> UInt64)?
-  /// Nil where no tables of transitions are wanted.
-  var tableSupervisor: TableSupervisor?
+  /// Nil unless the plan has tables. Only the initialiser sets it.
+  private(set) var tableSupervisor: TableSupervisor?
   /// Whether verdicts follow the search, so that a complete one needs a checkpoint too.
-  var isFollowedByChecks = false
+  let isFollowedByChecks: Bool
   /// Nil unless the search is distributed.
-  var rank: Rank?
+  let peers: (any SearchPeers)?
 
   /// The states to explore next, those found for the level after, and for each depth, from 1 on, the frontier entries
   /// that are kept.
@@ -74,38 +75,53 @@ final class BreadthFirstSearch<Store: StateStore> {
   /// The work of the current rendezvous, for progress reports.
   private var activity: Progress.Activity?
 
+  /// - Parameter connect: In a distributed search, connects the workers with the other ranks.
   init(
-    _ system: TransitionSystem, _ store: Store, _ arena: FrontierArena, threads: Int, bounds: Bounds,
-    options: SearchOptions, spill: Spill?, schedule: CheckpointSchedule?, report: ((Progress) -> Void)?
+    _ setup: SearchSetup, _ store: Store, _ arena: FrontierArena, spill: Spill?, schedule: CheckpointSchedule?,
+    connect: (([SearchWorker]) -> any SearchPeers)?
   ) {
-    self.system = system
-    packing = system.packing
     self.store = store
     self.arena = arena
-    self.bounds = bounds
-    thresholds = options.searchThresholds
+    system = setup.system
+    plan = setup.plan
+    packing = system.packing
+    bounds = setup.bounds
+    thresholds = setup.options.searchThresholds
+    isFollowedByChecks = setup.isFollowedByChecks
+
     spiller = Spiller(store, spill, arena, memory: bounds.memory)
     checkpointer = Checkpointer(store, spill, schedule, system)
     rebuilder = Rebuilder(store, spill: spill)
-    self.report = report
+    if plan.isOn(.sieve), let path = setup.options.sieveFile { sieveFile = (path, setup.sieveBehaviour) }
+
+    report = setup.onProgress
     start = ContinuousClock.now
     nextReport = start + .milliseconds(500)
     let control = UnsafeMutablePointer<SearchControl>.filled(with: SearchControl())
-    if let most = bounds.maxStates { control.pointee.maxStates = UInt64(most) }
+    // In a distributed search the bound is for all ranks together, and is checked between levels.
+    if let most = bounds.maxStates, connect == nil { control.pointee.maxStates = UInt64(most) }
     self.control = control
     watchdog = Watchdog(control, deadline: bounds.timeout.map { [start] in start + $0 })
-    pool = WorkerPool(count: threads)
+
+    pool = WorkerPool(count: setup.workerCount)
     pool.identity = watchdog.identity
-    workers = (0..<threads).map { number in
-      let workspace = WorkerBlock(system, store, arena, control, options, capacity: options.searchThresholds.successors)
-      return SearchWorker(number: number, workspace, checksItself: options.checksItself, sumsSteps: options.sumsSteps)
+    workers = (0..<setup.workerCount).map { number in
+      let workspace = WorkerBlock(setup, store, arena, control, capacity: setup.options.searchThresholds.successors)
+      return SearchWorker(number: number, workspace, setup)
     }
     expanders = workers.map { Expander($0, store, arena) }
     workerStates = expanders.map(\.workerState)
+    peers = connect?(workers)
+
     kept = KeptLevels([Frontier()], entryWords: arena.entryWords)
     findings = Findings(propertyCount: system.properties.count)
-    liveness = Liveness(system, options)
-    guard let liveness, liveness.isWanted else { return }
+    liveness = Liveness(setup)
+    if plan.isOn(.tables), let compact = self as? BreadthFirstSearch<CompactStore> {
+      tableSupervisor = TableSupervisor(compact, setup.options.tables)
+    }
+
+    // Only the liveness check of a single process uses hints about cycles.
+    guard let liveness, liveness.isWanted, peers == nil else { return }
     for worker in workers {
       let changes = liveness.entersCycles ? BitChanges(width: packing.width) : nil
       worker.cycleHints.pointee = CycleHints(isAcyclicSoFar: true, changes: changes)
@@ -118,6 +134,7 @@ final class BreadthFirstSearch<Store: StateStore> {
     frontier: Frontier, next: Frontier
   ) where Store == FullStore {
     system = other.system
+    plan = other.plan
     packing = other.packing
     self.store = store
     self.arena = arena
@@ -138,7 +155,7 @@ final class BreadthFirstSearch<Store: StateStore> {
     workerStates = expanders.map(\.workerState)
     liveness = other.liveness
     sieveFile = other.sieveFile
-    rank = other.rank
+    peers = other.peers
     isFollowedByChecks = other.isFollowedByChecks
     self.kept = kept
     isFrontierKept = true
@@ -177,11 +194,10 @@ final class BreadthFirstSearch<Store: StateStore> {
 
   // MARK: Levels
 
-  /// From the initial states on.
-  func run() {
+  /// Stores the initial states, and makes them the frontier.
+  func begin() {
     storeInitialStates()
     endLevel()
-    goOn()
   }
 
   func storeInitialStates() {
@@ -194,10 +210,9 @@ final class BreadthFirstSearch<Store: StateStore> {
     }
   }
 
-  /// From the level in `frontier` on.
-  func goOn() {
+  /// Continues the search of a single process from the current frontier. Returns early if the store has to be replaced.
+  func exploreLevels() {
     setGoals()
-    if let rank { return rank.goOn(self) }
     control.pointee.takenStates = UInt64(storedStates)
     // A search that was stopped at the very end of a level has only the next one left; one that was taken over there
     // may have nothing but the last blocks of its workers.
@@ -227,12 +242,11 @@ final class BreadthFirstSearch<Store: StateStore> {
     if isStopped || isFollowedByChecks { writeCheckpoint() }
   }
 
-  /// Goes on with the trees all the same, where there was no memory for uncompressed states beside them.
+  /// Cancels a migration, because there is no memory to hold uncompressed states beside the trees.
   func stayWithTrees() where Store == CompactStore {
     rebuilder?.needsMigration = false
     store.endReview()
     if wantsRoom { control.pointee.request(.memory) }
-    goOn()
   }
 
   /// Gathers the findings of a stopped search, and writes its checkpoint.
@@ -320,7 +334,7 @@ final class BreadthFirstSearch<Store: StateStore> {
         }
       }
       if control.pointee.wantsRendezvous || control.pointee.isStopped { return }
-      if let rank, rank.receive(self, expander.worker) { continue }
+      if let peers, peers.receive(expander.worker, depth: depth, pause: { pause() }) { continue }
       let number = Int(ce_add(&control.pointee.nextBlock, 1))
       guard let block = blocks[number, arena.entryWords] else { return }
       expander.takeUp(block.entries, count: block.count, depth: depth)
@@ -346,7 +360,7 @@ final class BreadthFirstSearch<Store: StateStore> {
 
   /// Ends the reduction if it has left out steps of only a few states.
   private func reviewReduction() {
-    guard system.relation != nil, counters.exploredStates > thresholds.reductionTrial else { return }
+    guard plan.isOn(.partialOrder), counters.exploredStates > thresholds.reductionTrial else { return }
     let statuses = workers.compactMap { $0.selection?.status }
     guard statuses.reduce(0, { $0 + $1.pointee.reducedStates }) * 32 < counters.exploredStates else { return }
     for status in statuses { status.pointee.isReducing = false }
@@ -388,12 +402,12 @@ final class BreadthFirstSearch<Store: StateStore> {
 
   /// Checks the temporal properties on the stored states.
   func checkLiveness(isFinal: Bool, mostVisits: Int? = nil) {
-    guard let liveness else { return }
+    guard let liveness, liveness.isWanted else { return }
     // The stores are named so that the whole check is specialised for each.
     switch self {
     case let search as BreadthFirstSearch<CompactStore>: LivenessRound.check(search, liveness, isFinal, mostVisits)
     case let search as BreadthFirstSearch<FullStore>: LivenessRound.check(search, liveness, isFinal, mostVisits)
-    default: liveness.refuse(.lossy)
+    default: preconditionFailure("the plan has temporal properties checked in a store that does not number its states")
     }
   }
 
@@ -417,9 +431,11 @@ final class BreadthFirstSearch<Store: StateStore> {
     // In the level that a witness was found in, one that comes first by content may still be found.
     goals = PropertyChecks(system).goals.filter { findings.properties[$0.index].map { $0.length > depth } ?? true }
     tables?.keep(goals: goals.map(\.index))
-    let storedStates = rank?.total?.counters.storedStates ?? storedStates
+    let storedStates = peers?.totalStoredStates ?? storedStates
+    let stopping = stoppingFacts
     for workerState in workerStates {
       workerState.pointee.goals = goals
+      workerState.pointee.stopping = stopping
       workerState.pointee.storedBefore = storedStates
     }
   }
@@ -487,12 +503,21 @@ final class BreadthFirstSearch<Store: StateStore> {
     return counters
   }
 
+  /// What all workers and ranks have learned about `mayStop`. No worker may be at work.
+  private var stoppingFacts: StoppingFacts {
+    var facts = earlier.stopping
+    if let peers { facts.add(peers.countersOfOthers.stopping) }
+    for workerState in workerStates { facts.add(workerState.pointee.stopping) }
+    return facts
+  }
+
   /// The counters without duplicates on disk, and with coverage and time. No worker is at work.
   var totals: SearchCounters {
     var totals = counters
     totals.storedStates = storedStates
     totals.elapsed = elapsed
     totals.isAcyclicSoFar = isAcyclicSoFar
+    totals.stopping = stoppingFacts
     totals.coverage = system.actions.indices.map { action in
       workerStates.reduce(into: earlier.coverage.isEmpty ? ActionCoverage() : earlier.coverage[action]) {
         $0 += $1.pointee.coverage[action]

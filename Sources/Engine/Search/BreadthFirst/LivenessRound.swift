@@ -31,8 +31,6 @@ final class LivenessRound<Store: NumberedStore> {
 
   /// Leaves the outcomes in `liveness`, and evaluation errors among the findings of the search.
   static func check(_ search: BreadthFirstSearch<Store>, _ liveness: Liveness, _ isFinal: Bool, _ mostVisits: Int?) {
-    if !liveness.isWanted { return liveness.refuse(.unwanted) }
-    if search.system.relation != nil { return liveness.refuse(.reduction) }
     if search.spiller?.spill.hasStates ?? false { return liveness.refuse(.disk) }
     let round = LivenessRound(search, liveness, isFinal: isFinal)
     round.run(mostVisits)
@@ -79,7 +77,7 @@ final class LivenessRound<Store: NumberedStore> {
   }
 
   private func run(_ mostVisits: Int?) {
-    if isFinal, let (flaw, state) = shortcuts.flaw(in: search, frontierRuns: frontierRuns) {
+    if isFinal, let (flaw, state) = flawInShortcuts {
       search.findings.note(flaw, at: .state(state, depth: depth(of: state), nil))
       return liveness.refuse(.stopped)
     }
@@ -99,6 +97,13 @@ final class LivenessRound<Store: NumberedStore> {
           part: .property(property.index), at: .state(state, depth: depth(of: state), nil), fault: fault))
     }
     if isFinal && !liveness.seeksLassosOnly { takeBackWithoutBehaviour() }
+  }
+
+  private var flawInShortcuts: (Flaw, [UInt64])? {
+    let usualInterval = search.tableSupervisor?.trial.thresholds.comparisonInterval ?? 4096
+    return shortcuts.flaw(
+      of: search.system, in: search.store, frontierRuns: frontierRuns,
+      interval: min(usualInterval, 1 + search.storedStates / 64), search.control)
   }
 
   private var sharesProperties: Bool { search.pool.count > 1 && search.storedStates >= search.thresholds.leastShared }

@@ -20,10 +20,11 @@ final class Checkpointer {
   /// - Parameter takeSnapshot: Called after the spill is synchronised, so that the elapsed time includes that wait.
   func write(_ options: CheckpointOptions, takeSnapshot: () -> SearchSnapshot) throws(FileError) {
     let spilled = try spill?.noted()
-    var writer = try CheckpointWriter(folder: options.folder)
-    try writer.put(notes: options.notes, identity: system.checkpointIdentity, spilled)
-
     let snapshot = takeSnapshot()
+    let notes = options.notes + [snapshot.counters.stopping.note]
+    var writer = try CheckpointWriter(folder: options.folder)
+    try writer.put(notes: notes, identity: system.checkpointIdentity, spilled)
+
     let (depth, counters, kept) = (snapshot.depth, snapshot.counters, snapshot.kept)
     try writer.put(depth)
     try writer.put(counters, witnesses: snapshot.witnesses)

@@ -26,7 +26,8 @@ final class DepthFirstSearch {
 
   let system: TransitionSystem
   let store: DepthStore
-  let options: SearchOptions
+  private let setup: SearchSetup
+  private var options: SearchOptions { setup.options }
   private let arena: FrontierArena
   private let pool = WorkerPool(count: 1)
   private let expander: Expander<DepthStore>
@@ -56,21 +57,19 @@ final class DepthFirstSearch {
     var depth: UInt32
   }
 
-  init(
-    _ system: TransitionSystem, _ store: DepthStore, _ arena: FrontierArena,
-    options: SearchOptions, bounds: Bounds, report: ((Progress) -> Void)?
-  ) {
-    self.system = system
+  init(_ setup: SearchSetup, _ store: DepthStore, _ arena: FrontierArena) {
+    self.setup = setup
     self.store = store
     self.arena = arena
-    self.options = options
-    self.bounds = bounds
-    self.report = report
+    system = setup.system
+    bounds = setup.bounds
+    report = setup.onProgress
     nextReport = start + .milliseconds(500)
     control = .filled(with: SearchControl())
     watchdog = Watchdog(control, deadline: bounds.timeout.map { [start] in start + $0 })
     pool.identity = watchdog.identity
-    expander = Expander(SearchWorker(number: 0, WorkerBlock(system, store, arena, control, options)), store, arena)
+    let worker = SearchWorker(number: 0, WorkerBlock(setup, store, arena, control), setup)
+    expander = Expander(worker, store, arena)
     var cursor = FrontierCursor(arena)
     if !cursor.ensureRoom(arena) { control.pointee.request(.memory) }
     emptyCursor = cursor
@@ -267,7 +266,6 @@ final class DepthFirstSearch {
     let counted = expander.workerState.pointee
     var result = CheckResult(system, system.actions.indices.map { counted.coverage[$0] })
     result.strategy = options.strategy
-    result.isReduced = false
     control.pointee.beginPhase()
     result.elapsed = elapsed
     result.unfinished = counted.unfinished
@@ -283,13 +281,11 @@ final class DepthFirstSearch {
     result.stopReason = counted.findings.endSearch(system) ? nil : control.pointee.stopReason
     result.noteWhetherAnythingWasChecked()
     if result.isComplete { for k in result.properties.indices { result.properties[k].verdict = .holds } }
-    if let liveness = Liveness(system, options) {
-      liveness.refuse(.depthFirst)
-      liveness.add(to: &result, system, control)
-    }
+    Liveness(setup)?.add(to: &result, system, control)
     let report = FindingsReport(
       system: system, findings: counted.findings, wantedWitnesses: wantedWitnesses, control: control, paths: paths(to:))
     report.add(to: &result)
+    counted.stopping.add(to: &result, system)
     result.peakMemory = MachineMemory.peak
     return result
   }

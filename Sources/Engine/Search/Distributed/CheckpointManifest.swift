@@ -31,7 +31,7 @@ struct CheckpointManifest {
 
   func write(_ options: CheckpointOptions, identity: [UInt64]) throws(FileError) {
     var writer = try CheckpointWriter(folder: options.folder, isDistributed: true)
-    try writer.put(notes: options.notes, identity: identity, nil)
+    try writer.put(notes: options.notes + [totals.counters.stopping.note], identity: identity, nil)
     try writer.put(levels)
     try writer.put(totals.counters, witnesses: totals.witnesses)
     try writer.put(totals.refusedFaults)
@@ -49,13 +49,14 @@ extension CheckpointManifest {
   /// - Throws: `FileError` if it is damaged, or of another system.
   init(folder: String, _ system: TransitionSystem) throws(FileError) {
     var reader = try CheckpointReader(folder: folder)
-    _ = try reader.readNotes()
+    let notes = try reader.readNotes()
     guard try reader.readWords() == system.checkpointIdentity else {
       throw FileError(reader.path, reason: "the checkpoint belongs to another specification, or to other constants")
     }
     guard try reader.openSpill(orIn: nil) == nil else { throw reader.damaged("it names spilled files") }
     levels = try reader.readNumber("the number of levels", atMost: 1 << 48)
-    let counters = try reader.readCounters(of: system, mostStates: 1 << 56)
+    var counters = try reader.readCounters(of: system, mostStates: 1 << 56)
+    counters.stopping = StoppingFacts(notes: notes, of: system)
     guard 1...counters.storedStates + 1 ~= levels else { throw reader.damaged("the number of levels is \(levels)") }
     totals = CheckpointTotals(
       counters: counters, witnesses: try reader.readWitnesses(of: system, depth: levels),

@@ -21,10 +21,15 @@ extension LevelSummary {
       statesOutsideConstraint: reader.number())
     counters.coverage = (0..<reader.number()).map { _ in
       var action = ActionCoverage()
-      (action.enabled, action.taken, action.newStates) = (reader.number(), reader.number(), reader.number())
+      action.enabled = reader.number()
+      action.taken = reader.number()
+      action.newStates = reader.number()
       return action
     }
-    (hasNextLevel, refusedFaults, stopReason) = (reader.flag(), reader.word(), StopReason(code: reader.word()))
+    counters.stopping = StoppingFacts(numbers: (0..<reader.number()).map { _ in reader.number() })
+    hasNextLevel = reader.flag()
+    refusedFaults = reader.word()
+    stopReason = StopReason(code: reader.word())
     isCheckpointDue = reader.flag()
     findings = Findings(&reader)
   }
@@ -36,6 +41,8 @@ extension LevelSummary {
       counters.coverage.count,
     ]
     for number in totals + counters.coverage.flatMap({ [$0.enabled, $0.taken, $0.newStates] }) { writer.put(number) }
+    let stopping = counters.stopping.numbers
+    for number in [stopping.count] + stopping { writer.put(number) }
     writer.put(hasNextLevel)
     writer.put(refusedFaults)
     writer.put(stopReason?.code ?? 0)
@@ -51,17 +58,5 @@ extension LevelSummary {
     refusedFaults |= other.refusedFaults
     stopReason = stopReason ?? other.stopReason
     isCheckpointDue = isCheckpointDue || other.isCheckpointDue
-  }
-}
-
-extension SearchCounters {
-  /// Adds all but the time.
-  mutating func add(_ other: SearchCounters) {
-    storedStates += other.storedStates
-    exploredStates += other.exploredStates
-    generatedStates += other.generatedStates
-    statesOutsideConstraint += other.statesOutsideConstraint
-    if coverage.isEmpty { coverage = other.coverage.map { _ in ActionCoverage() } }
-    for action in other.coverage.indices { coverage[action] += other.coverage[action] }
   }
 }

@@ -6,31 +6,21 @@ import DistCheckRuntime
 ///
 /// So the levels are those of one machine, and with them the counts and the findings.
 extension Rank {
-  /// From the initial states on, or from a checkpoint.
-  func run(_ search: BreadthFirstSearch<some StateStore>) {
-    search.rank = self
-    // A bound on states is for all ranks together, and is looked at between levels.
-    search.control.pointee.maxStates = .max
-    let ownership = Ownership(rank: world.rank, size: world.size)
-    for worker in search.workers {
-      let router = Router(exchange, worker: worker.number, ownership, width: search.packing.width, search.thresholds)
-      worker.courier = Courier(worker.workspace, router)
-      // Only the liveness check of one machine uses these hints.
-      worker.cycleHints.pointee = CycleHints()
+  /// Stores the initial states that this rank owns, unless the search continues from a checkpoint.
+  func begin(_ search: BreadthFirstSearch<some StateStore>) {
+    guard restoration == nil else { return }
+    search.storeInitialStates()
+
+    // Every rank has gone through all initial states, but they must be counted only once.
+    if world.rank > 0 {
+      search.earlier.generatedStates = -search.counters.generatedStates
+      search.earlier.statesOutsideConstraint = -search.counters.statesOutsideConstraint
     }
-    if restoration == nil {
-      search.storeInitialStates()
-      // Every rank has gone through all of them.
-      if world.rank > 0 {
-        search.earlier.generatedStates = -search.counters.generatedStates
-        search.earlier.statesOutsideConstraint = -search.counters.statesOutsideConstraint
-      }
-    }
-    search.goOn()
   }
 
-  /// Returns in the midst of a level where the store is to be replaced.
-  func goOn(_ search: BreadthFirstSearch<some StateStore>) {
+  /// Continues the search from the current frontier. Returns in the middle of a level if the store has to be replaced.
+  func exploreLevels(_ search: BreadthFirstSearch<some StateStore>) {
+    search.setGoals()
     repeat {
       if let restoration {
         restoreLevel(restoration, search)
@@ -51,25 +41,6 @@ extension Rank {
   private func storeBatches(_ search: BreadthFirstSearch<some StateStore>) {
     let nothing = FrontierBlocks([], workers: 1, most: 1)
     repeat { search.pool.run { search.work(search.expanders[$0], nothing) } } while search.rendezvous()
-  }
-
-  /// Gives a worker states from other ranks, or has it wait.
-  ///
-  /// - Returns: False where it is to take a block of the frontier.
-  func receive(_ search: BreadthFirstSearch<some StateStore>, _ worker: SearchWorker) -> Bool {
-    guard let courier = worker.courier else { return false }
-    var backoff = Backoff()
-    var start: ContinuousClock.Instant?
-    defer { if let start { world.noteWaiting((.now - start) / search.pool.count) } }
-    let goesOn = courier.receive(from: exchange, depth: search.depth) {
-      start = start ?? .now
-      backoff.pause()
-      if worker.number == 0 { search.pause() }
-      return !search.control.pointee.wantsRendezvous && !search.isStopped
-    }
-    // A pause can ask for a rendezvous again and again, so a worker that is done makes none.
-    if goesOn && worker.number == 0 { search.pause() }
-    return goesOn
   }
 
   // MARK: The end of a level
@@ -154,7 +125,7 @@ extension Rank {
   }
 
   private func checkLiveness(_ search: BreadthFirstSearch<some StateStore>) {
-    guard let properties = search.liveness else { return }
+    guard let properties = search.liveness, properties.isWanted else { return }
     let rounds = Rounds(world, mostWords: search.thresholds.roundWords, search.control) { bytes in
       guard search.livenessPause(bytes, reports: true) else { return nil }
       return search.byteCount + bytes > search.bounds.memory ? .memory : .stopped

@@ -3,7 +3,7 @@ import DistCheckKernel
 import DistCheckRuntime
 
 /// Leads the search of one rank through the levels, in step with the other ranks. It outlives a change of the store.
-final class Rank {
+final class Rank: SearchPeers {
   let world: Communicator
   let exchange: BatchExchange
   let behaviour: BehaviourComparison
@@ -21,17 +21,51 @@ final class Rank {
   var isAtBound = false
   private let start: (bytesSent: Int, timeWaited: Duration)
 
+  private let workerCount: Int
+
+  /// Connects the workers of a search with the other ranks.
   init(
-    _ world: Communicator, _ search: BreadthFirstSearch<some StateStore>, checkpoints: DistributedCheckpointer?,
-    restoration: CheckpointRestoration?
+    _ world: Communicator, _ workers: [SearchWorker], _ thresholds: SearchThresholds,
+    checkpoints: DistributedCheckpointer?, restoration: CheckpointRestoration?
   ) {
     self.world = world
     self.checkpoints = checkpoints
     self.restoration = restoration
-    let credits = search.thresholds.credits(workers: search.pool.count, ranks: world.size)
-    exchange = BatchExchange(world, workers: search.pool.count, credits: credits, search.control)
-    behaviour = BehaviourComparison(search.system)
+    workerCount = workers.count
     start = (world.bytesSent, world.timeWaited)
+
+    let workspace = workers[0].workspace
+    let credits = thresholds.credits(workers: workers.count, ranks: world.size)
+    exchange = BatchExchange(world, workers: workers.count, credits: credits, workspace.control)
+    behaviour = BehaviourComparison(workspace.system)
+
+    let ownership = Ownership(rank: world.rank, size: world.size)
+    for worker in workers {
+      let router = Router(exchange, worker: worker.number, ownership, width: workspace.packing.width, thresholds)
+      worker.courier = Courier(worker.workspace, router)
+    }
+  }
+
+  var totalStoredStates: Int? { total?.counters.storedStates }
+  var isLeader: Bool { world.rank == 0 }
+  var checkpointSchedule: CheckpointSchedule? { checkpoints?.schedule }
+
+  func receive(_ worker: SearchWorker, depth: Int, pause: () -> Void) -> Bool {
+    guard let courier = worker.courier else { return false }
+    let control = worker.workspace.control
+    var backoff = Backoff()
+    var start: ContinuousClock.Instant?
+    defer { if let start { world.noteWaiting((.now - start) / workerCount) } }
+
+    let continues = courier.receive(from: exchange, depth: depth) {
+      start = start ?? .now
+      backoff.pause()
+      if worker.number == 0 { pause() }
+      return !control.pointee.wantsRendezvous && !control.pointee.isStopped
+    }
+    // A pause can ask for a rendezvous again and again, so a worker that is done makes none.
+    if continues && worker.number == 0 { pause() }
+    return continues
   }
 
   /// A collective: adds up what the ranks have come to.
@@ -71,8 +105,10 @@ final class Rank {
       var statistics = SearchStatistics()
       statistics.words = statistics.words.map { _ in reader.number() }
       result.facts.statistics.add(statistics)
-      let (unfinished, failure) = (reader.optional { $0.text() }, reader.optional { FileError(&$0) })
-      (result.unfinished, result.diskFailure) = (result.unfinished ?? unfinished, result.diskFailure ?? failure)
+      let unfinished = reader.optional { $0.text() }
+      let failure = reader.optional { FileError(&$0) }
+      result.unfinished = result.unfinished ?? unfinished
+      result.diskFailure = result.diskFailure ?? failure
     }
     result.threads = result.ranks.reduce(0) { $0 + $1.threads }
   }
@@ -91,6 +127,8 @@ final class Rank {
       _ = sharePredecessors(of: targets, depth: Int(depth), finder, spiller)
     }
   }
+
+  func endTraces() { world.broadcast([]) }
 
   private func sharePredecessors(of targets: [[UInt64]], depth: Int, _ finder: PathFinder, _ spiller: Spiller?)
     -> [[UInt64]?]
@@ -120,7 +158,10 @@ extension Progress {
     let all = world.publish(status: own).filter { !$0.isEmpty }.map { $0.map { Int(truncatingIfNeeded: $0) } }
     func sum(_ index: Int) -> Int { all.reduce(0) { $0 + $1[index] } }
     var total = self
-    (total.distinctStates, total.generatedStates, total.queued, total.memory) = (sum(0), sum(1), sum(2), sum(3))
+    total.distinctStates = sum(0)
+    total.generatedStates = sum(1)
+    total.queued = sum(2)
+    total.memory = sum(3)
     total.statesOfRanks = all.map { $0[0] }
     return total
   }

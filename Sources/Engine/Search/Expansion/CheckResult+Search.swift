@@ -27,6 +27,13 @@ extension CheckResult {
     }
   }
 
+  /// The result of a specification that fails without a search, or whose search counts for nothing.
+  init(_ system: TransitionSystem, failing fault: Fault) {
+    self.init(system, system.actions.map { _ in ActionCoverage() })
+    verdict = .specificationError
+    self.fault = fault
+  }
+
   /// The search could not even begin.
   init(_ system: TransitionSystem, stoppedBy reason: StopReason, _ failure: FileError? = nil) {
     self.init(system, system.actions.map { _ in ActionCoverage() })

@@ -26,7 +26,7 @@ struct ErrorRecovery: WorkerFeature {
         switch workerState.pointee.site {
         case .none, .flushing: state.pointee.part
         case .choosing, .expanding: .action(workerState.pointee.action)
-        case .stopping: .mayStop
+        case .stopping, .surveying: .mayStop
         }
       return workspace.leaveBlock(unfinished: part)
     }
@@ -44,6 +44,10 @@ struct ErrorRecovery: WorkerFeature {
       workerState.pointee.findings.note(
         Findings.FailedEvaluation(
           part: .mayStop, at: workspace.position(ofSource: workerState.pointee.source), fault: fault))
+      workerState.pointee.source += 1
+    case .surveying:
+      // No verdict needs `mayStop` in a state that has steps, so this is no finding. But `mayStop` is not true everywhere.
+      workerState.pointee.stopping.isRestricted = true
       workerState.pointee.source += 1
     }
   }

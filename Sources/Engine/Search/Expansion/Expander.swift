@@ -68,7 +68,9 @@ final class Expander<Store: StateStore> {
           memo: block.memos + k &* store.memoWidth)
       }
     }
+    workerState.pointee.depth = depth
     worker.stepScreen?.forgetSources(count)
+    worker.stopping.beginBlock(sourceCount: count)
     for k in 0..<count {
       block.successorCounts[k] = 0
       block.isSettled[k] = false
@@ -76,7 +78,6 @@ final class Expander<Store: StateStore> {
     }
     packing.unpack(block.packedSources, into: block.sources, count: count)
     if let status = worker.selection?.status { status.pointee.isSelecting = status.pointee.isReducing }
-    workerState.pointee.depth = depth
     workerState.pointee.sourceCount = count
     workerState.pointee.action = 0
     workerState.pointee.source = 0
@@ -170,21 +171,40 @@ final class Expander<Store: StateStore> {
       flush()
       if workerState.pointee.wantsRoom { return }
     }
-    workerState.pointee.site = .stopping
-    while workerState.pointee.source < sourceCount {
-      let source = workerState.pointee.source
-      if block.successorCounts[source] == 0 && !(worker.sieve?.skipsStep(of: source) ?? false) {
-        ce_enter()
-        let mayStop = system.mayStop(block.sources + source &* words)
-        ce_leave()
-        if !mayStop { workerState.pointee.findings.note(deadlock: workspace.position(ofSource: source)) }
-      }
-      workerState.pointee.source += 1
-    }
-    workerState.pointee.site = .none
+    checkStopping(sourceCount: sourceCount)
     if let sieve = worker.sieve, sieve.countSkips() > 0 { worker.cycleHints.pointee.isAcyclicSoFar = false }
     workerState.pointee.exploredStates += sourceCount
     workerState.pointee.sourceCount = 0
+  }
+
+  /// Looks for deadlocks among the sources of the block, all of whose successors are known, and gathers the `StoppingFacts`.
+  private func checkStopping(sourceCount: Int) {
+    while workerState.pointee.source < sourceCount {
+      let source = workerState.pointee.source
+      // A step that the sieve has skipped leaves the state constraint, so it changes the state.
+      let isUnchanged = block.successorCounts[source] == 0 || worker.stopping.mayBeStall(source)
+      let isIdle = isUnchanged && !(worker.sieve?.skipsStep(of: source) ?? false)
+      if isIdle || !workerState.pointee.stopping.isRestricted { evaluateMayStop(in: source, isIdle: isIdle) }
+      workerState.pointee.source &+= 1
+    }
+    workerState.pointee.site = .none
+  }
+
+  /// - Parameter isIdle: Whether the source has no step, or none that seems to change it.
+  private func evaluateMayStop(in source: Int, isIdle: Bool) {
+    let isStuck = isIdle && block.successorCounts[source] == 0
+    workerState.pointee.site = isStuck ? .stopping : .surveying
+    ce_enter()
+    let mayStop = system.mayStop(block.sources + source &* packing.stateWords)
+    ce_leave()
+    if mayStop { return }
+
+    workerState.pointee.stopping.isRestricted = true
+    if isStuck {
+      workerState.pointee.findings.note(deadlock: workspace.position(ofSource: source))
+    } else if isIdle {
+      worker.stopping.confirmStall(source)
+    }
   }
 
   /// Puts initial states into the block, as many as fit, and says how many there were; `advance` then adds them.
@@ -327,6 +347,7 @@ final class Expander<Store: StateStore> {
     } else {
       packing.pack(block.successors, into: block.packed, count: workerState.pointee.count, omitted: omitted)
     }
+    worker.stopping.noteSuccessors(omitted: omitted)
     if workerState.pointee.depth > 0 {
       worker.cycleHints.pointee.changes?.note(block, count: workerState.pointee.count, omitted: omitted)
     }

@@ -165,7 +165,9 @@ struct FindingsReport {
     result.verdict = .specificationError
     result.isComplete = false
     for k in result.properties.indices {
-      (result.properties[k].verdict, result.properties[k].trace, result.properties[k].image) = (.inconclusive, nil, nil)
+      result.properties[k].verdict = .inconclusive
+      result.properties[k].trace = nil
+      result.properties[k].image = nil
     }
     var message = flaw.message
     if flaw.namesState, let position, case .state(let state, let depth, _) = position {

@@ -6,6 +6,7 @@ final class SearchWorker {
   let number: Int
   let workspace: WorkerBlock
   let recovery: ErrorRecovery
+  let stopping: StoppingCheck
   let samples: SampleChecks
   let stepScreen: StepScreen?
   let tabled: TabledExpansion
@@ -17,12 +18,15 @@ final class SearchWorker {
   /// Nil unless the search is distributed.
   @exclusivity(unchecked) var courier: Courier?
 
-  init(number: Int, _ workspace: WorkerBlock, checksItself: Bool = false, sumsSteps: Bool = false) {
+  init(number: Int, _ workspace: WorkerBlock, _ setup: SearchSetup) {
+    let checksItself = setup.plan.isOn(.selfCheck)
     self.number = number
     self.workspace = workspace
     recovery = ErrorRecovery(workspace: workspace)
+    stopping = StoppingCheck(workspace, writtenActions: setup.writtenActions)
     selection = workspace.system.relation.map { StepSelection($0, workspace) }
-    samples = SampleChecks(workspace, selection?.chooser, checksItself: checksItself, sumsSteps: sumsSteps)
+    samples = SampleChecks(
+      workspace, selection?.chooser, checksItself: checksItself, sumsSteps: setup.options.sumsSteps)
     stepScreen = checksItself ? nil : StepScreen(workspace)
     tabled = TabledExpansion(workspace, samples)
   }
@@ -31,6 +35,7 @@ final class SearchWorker {
   func deallocate() {
     workspace.deallocate()
     recovery.state.deallocate()
+    stopping.deallocate()
     samples.deallocate()
     stepScreen?.deallocate()
     tabled.sources.deallocate()
@@ -38,15 +43,4 @@ final class SearchWorker {
     selection?.deallocate()
     sieve?.deallocate()
   }
-}
-
-/// A part of a `SearchWorker`. Any state that it changes during `Expander.advance` has to be behind a pointer.
-protocol WorkerFeature {
-  var workspace: WorkerBlock { get }
-}
-
-extension WorkerFeature {
-  @inline(__always) var block: SuccessorBlock { workspace.block }
-  @inline(__always) var workerState: UnsafeMutablePointer<WorkerState> { workspace.workerState }
-  @inline(__always) var control: UnsafeMutablePointer<SearchControl> { workspace.control }
 }

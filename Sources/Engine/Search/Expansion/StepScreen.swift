@@ -13,7 +13,7 @@ struct StepScreen: WorkerFeature {
   /// Nil where step properties take no steps again. A reduced search must not take the steps that it leaves out.
   init?(_ workspace: WorkerBlock) {
     let system = workspace.system
-    guard system.renumbersLast, system.relation == nil, !workspace.checks.steps.isEmpty,
+    guard system.renumbersLast, !workspace.plan.isOn(.partialOrder), !workspace.checks.steps.isEmpty,
       workspace.checks.steps.allSatisfy({ system.properties[$0.index].writtenPredicate != nil })
     else { return nil }
     self.workspace = workspace

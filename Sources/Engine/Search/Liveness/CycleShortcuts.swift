@@ -11,24 +11,25 @@ struct CycleShortcuts {
 
   /// Tests the facts on the steps that the compiled code takes from a sample of the stored states.
   ///
+  /// - Parameter interval: One of this many states is in the sample.
   /// - Returns: The first fact that is false, with its packed state.
-  func flaw<Store: NumberedStore>(in search: BreadthFirstSearch<Store>, frontierRuns: [FrontierRun]) -> (
-    Flaw, [UInt64]
-  )? {
-    let compiled = NumberedExpansion(search.system, search.packing, search.store, usesTables: false)
-    let tabled = compiled.probe.partKeys.map { _ in NumberedExpansion(search.system, search.packing, search.store) }
+  func flaw<Store: NumberedStore>(
+    of system: TransitionSystem, in store: Store, frontierRuns: [FrontierRun], interval: Int,
+    _ control: UnsafeMutablePointer<SearchControl>
+  ) -> (Flaw, [UInt64])? {
+    let compiled = NumberedExpansion(system, system.packing, store, usesTables: false)
+    let tabled = compiled.probe.partKeys.map { _ in NumberedExpansion(system, system.packing, store) }
     guard isAcyclic || !oneWayBits.isEmpty || tabled != nil else { return nil }
-    let interval = min(
-      search.tableSupervisor?.trial.thresholds.comparisonInterval ?? 4096, 1 + search.storedStates / 64)
+
     // The check itself meets an evaluation error again, and reports it.
     return unlessFailing {
       var found: (Flaw, [UInt64])?
       var distance = 0
-      search.store.forEachNumber(frontierRuns: frontierRuns) { number in
+      store.forEachNumber(frontierRuns: frontierRuns) { number in
         distance = (distance == 0 ? interval : distance) - 1
         guard distance == interval - 1 else { return true }
         found = flaw(at: number, compiled, tabled).map { ($0, compiled.loadPacked(number)) }
-        return found == nil && !search.isStopped
+        return found == nil && !control.pointee.isStopped
       }
       return found
     }

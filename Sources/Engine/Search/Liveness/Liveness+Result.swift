@@ -20,8 +20,8 @@ extension Liveness {
           result.properties[property.index].trace = try? Trace(check, control: control)
         }
       } else if outcome.obstacle != nil || !result.isComplete {
-        result.properties[property.index].verdict = outcome.obstacle == .unwanted ? .leftOut : .inconclusive
-        temporal.obstacle = outcome.obstacle?.rawValue
+        result.properties[property.index].verdict = !isWanted && exclusion == nil ? .leftOut : .inconclusive
+        temporal.obstacle = exclusion ?? outcome.obstacle?.rawValue
       }
       result.properties[property.index].temporal = temporal
     }

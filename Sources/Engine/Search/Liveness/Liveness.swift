@@ -37,8 +37,10 @@ final class Liveness {
   private let periodicCheckFactor: Int
   /// The property that is being checked.
   var current: Int?
-  /// Whether to check them at all.
+  /// Whether the plan has the properties checked.
   let isWanted: Bool
+  /// Why the plan does not, although the user has asked for them.
+  let exclusion: String?
   /// Whether some check may look at cycles alone, so that it pays to know steps that lie on none.
   var entersCycles: Bool { properties.contains { $0.beginsWithEnding(isClosed: true) } }
   /// Whether to say which fairness each property needs, whatever that costs.
@@ -46,9 +48,12 @@ final class Liveness {
   /// Whether nothing is to be said of a property that is not violated.
   let seeksLassosOnly: Bool
 
-  /// nil when there are no temporal properties.
-  init?(_ system: TransitionSystem, _ options: SearchOptions = SearchOptions()) {
-    isWanted = options.checksLiveness
+  /// Returns nil if there are no temporal properties.
+  init?(_ setup: SearchSetup) {
+    let system = setup.system
+    let options = setup.options
+    isWanted = setup.plan.isOn(.temporalProperties)
+    exclusion = setup.plan.reason(against: .temporalProperties)
     explains = options.explains
     seeksLassosOnly = options.seeksLassosOnly
     nextPeriodicCheck = options.looksAtLivenessOnTheWay ? options.searchThresholds.firstPeriodicCheck : .max
@@ -75,7 +80,7 @@ final class Liveness {
 
   /// None of the properties can be checked.
   func refuse(_ obstacle: LivenessOutcome.Obstacle) {
-    for property in properties { outcomes[property.index] = LivenessOutcome(obstacle: isWanted ? obstacle : .unwanted) }
+    for property in properties { outcomes[property.index] = LivenessOutcome(obstacle: obstacle) }
   }
 
   /// Whether there are properties that would be said to hold.
@@ -96,9 +101,6 @@ struct LivenessOutcome {
   /// Why nothing is known.
   enum Obstacle: String, Error {
     case unwanted = "only safety was asked for"
-    case lossy = "a lossy search checks no temporal properties"
-    case depthFirst = "a depth-first search checks no temporal properties"
-    case reduction = "a reduced search checks no temporal properties"
     case disk = "temporal properties are checked only while all states are in memory"
     case memory = "there was not enough memory to check it"
     case symmetry =

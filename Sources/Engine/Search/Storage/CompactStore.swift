@@ -20,7 +20,7 @@ import DistCheckTables
 /// Insertion and membership take O(1) expected time; 5 to 6.7 or 10 to 13.4 bytes a state, and 16 to 24 a node.
 struct CompactStore: NumberedStore, RestorableStore {
   /// Bits of a state that is stored as it is.
-  static let directBits = 56
+  static let directBits: Int = SearchOptions.Storage.compactKeyBits
 
   let width: Int
   let bits: Int

@@ -34,13 +34,22 @@ struct CheckTask: ModelTask {
       }
       return Checker.decline(world, because: "has a scenario in place of this model")
     }
-    let (system, notes) = try reduced(request.usesSymmetry ? symmetric() : plain)
+
+    let unreduced = request.usesSymmetry ? try symmetric() : plain
+    try refuseConflicts(in: unreduced)
+    let (system, shortfalls) = try reduced(unreduced)
     let quantities = MarkovTask(target: target, system: system, request: request)
     if let schedules = request.schedules { return quantities.show(schedules) }
-    let markovFile = system.quantities.isEmpty ? nil : request.markovFile
-    let checker = try begin(system, sharesTime: markovFile != nil)
+
+    var checker = checker(of: system)
+    let plan = checker.plan
+    let markovFile = plan.isOn(.quantities) ? request.markovFile : nil
+    try begin(&checker, sharesTime: markovFile != nil)
     if let world, world.rank > 0 { return checker.follow(world) }
-    let early = try markovFile.flatMap(quantities.writeMarkovModelFirst)
+
+    let early = try markovFile.flatMap { file throws(Event.Failure) in
+      try quantities.writeMarkovModelFirst(to: file, plan)
+    }
     var result = if let known = early?.result { known } else { try search(checker) }
     analyzeSize(of: &result, checker)
     if result.holds {
@@ -48,9 +57,11 @@ struct CheckTask: ModelTask {
       let unused = UnusedBudget(budget: budget, system: system, result: result, isResumed: request.resumeFolder != nil)
       result.remarks += unused.remarks(on: model.name).map { (model.location, $0) }
     }
+
     var markov = result.fault == nil ? early?.markov : nil
     if let markovFile, markov == nil { markov = try quantities.writeMarkovModel(to: markovFile, &result) }
-    channel.send(.report(try report(on: result, of: system, markov, reductionNotes: notes)))
+    let notes = SearchFeature.reductions.compactMap(plan.note(on:)) + shortfalls
+    channel.send(.report(try report(on: result, of: plan.restricting(system), markov, reductionNotes: notes)))
   }
 
   private func symmetric() throws(Event.Failure) -> TransitionSystem {
@@ -60,19 +71,22 @@ struct CheckTask: ModelTask {
     do { return try plain.symmetric() } catch { throw target.failure(error) }
   }
 
+  private var wantsReduction: Bool { request.reductionCode != nil || request.reductionFile != nil }
+
+  /// Refuses options that do not go with the model, before any time is spent on an analysis.
+  private func refuseConflicts(in system: TransitionSystem) throws(Event.Failure) {
+    var wishes = checker(of: system).wishes
+    for reduction in SearchFeature.reductions { wishes.demand(reduction, if: wantsReduction) }
+    if let refusal = SearchPlan(wishes).refusal { throw .usage(refusal.message()) }
+  }
+
   private func reduced(_ system: TransitionSystem) throws(Event.Failure) -> (TransitionSystem, notes: [String]) {
-    guard request.reductionCode != nil || request.reductionFile != nil else { return (system, []) }
-    try system.withoutChance(for: "--reduce")
-    if request.options.checksLiveness, let property = system.properties.first(where: \.isTemporal) {
-      throw .usage("--reduce: \"\(property.name)\" speaks of whole behaviours; leave such properties out with --safety")
-    }
     guard let code = request.reductionCode else { return (system, []) }
     return try ReductionTask(target: target, code: code, timeoutMilliseconds: request.timeoutMilliseconds).reduced(
       system, request)
   }
 
-  /// - Parameter sharesTime: Whether two thirds of the time are kept for writing a Markov model and for solving it.
-  private func begin(_ system: TransitionSystem, sharesTime: Bool) throws(Event.Failure) -> Checker {
+  private func checker(of system: TransitionSystem) -> Checker {
     var options = request.options
     // A lasso that is found early ends the search, and would hide an expected violation of another kind.
     options.looksAtLivenessOnTheWay =
@@ -81,25 +95,32 @@ struct CheckTask: ModelTask {
       case .deadlocks, .fails: false
       case .violates(let name): system.properties.contains { $0.name == name && $0.isTemporal }
       }
-    for case let folder? in [options.spillFolder, options.checkpoint?.folder] where world?.rank ?? 0 == 0 {
-      do { try Folder.make(folder) } catch { throw .internalError("\(error)") }
-    }
-    channel.beginSearch(timeoutMilliseconds: request.timeoutMilliseconds)
-    let timeout = request.timeoutMilliseconds.map { Duration.milliseconds($0) / (sharesTime ? 3 : 1) }
-    let bounds = Bounds(
-      maxDepth: request.maxDepth, maxStates: request.maxStates, timeout: timeout, memory: request.memory)
+
+    let bounds = Bounds(maxDepth: request.maxDepth, maxStates: request.maxStates, memory: request.memory)
     var checker = Checker(system, bounds: bounds, options: options)
     checker.wantedWitnesses = Set(request.witnesses)
     checker.onProgress = channel.show
     checker.behaviourOfSieve = { (plain.faultLimits == nil ? plain : try? target.unlimited.system())?.behaviour ?? 0 }
     checker.leavesCheckpoint = !system.quantities.isEmpty && options.checksLiveness
     checker.world = world
-    // Expected counts and errors are those of the whole system. A checkpoint says itself what its search has dropped.
-    checker.dropsLateRequests =
-      request.dropsLateRequests && request.fewestFaults == nil && request.resumeFolder == nil
-      && request.reductionCode == nil && request.reductionFile == nil && model.expectation.outcome != .fails
-      && (model.expectation == model.expectation.withoutCounts || target.subject.isChanged)
+    checker.seeksFewestFaults = request.fewestFaults != nil
+
+    let expectsCounts = model.expectation != model.expectation.withoutCounts && !target.subject.isChanged
+    if expectsCounts || model.expectation.outcome == .fails { checker.circumstances.insert(.exactExpectation) }
+    if wantsReduction { checker.circumstances.insert(.reductionRequested) }
     return checker
+  }
+
+  /// Makes the folders of a search, and starts its clock.
+  ///
+  /// - Parameter sharesTime: Whether two thirds of the time are kept for writing a Markov model and for solving it.
+  private func begin(_ checker: inout Checker, sharesTime: Bool) throws(Event.Failure) {
+    for case let folder? in [checker.options.spillFolder, checker.options.checkpoint?.folder]
+    where world?.rank ?? 0 == 0 {
+      do { try Folder.make(folder) } catch { throw .internalError("\(error)") }
+    }
+    channel.beginSearch(timeoutMilliseconds: request.timeoutMilliseconds)
+    checker.bounds.timeout = request.timeoutMilliseconds.map { Duration.milliseconds($0) / (sharesTime ? 3 : 1) }
   }
 
   private func search(_ checker: Checker) throws(Event.Failure) -> CheckResult {

@@ -37,8 +37,10 @@ struct MarkovTask: ModelTask {
   /// Writes the Markov model before any search, if that may save the search.
   ///
   /// - Returns: Nil where no file was written. Without a result, the search is needed after all.
-  func writeMarkovModelFirst(to path: String) throws(Event.Failure) -> (markov: MarkovSummary, result: CheckResult?)? {
-    guard request.isPlain, MarkovSearch.canReplaceSearch(of: system) else { return nil }
+  func writeMarkovModelFirst(to path: String, _ plan: SearchPlan) throws(Event.Failure) -> (
+    markov: MarkovSummary, result: CheckResult?
+  )? {
+    guard request.isPlain, MarkovSearch.canReplaceSearch(of: system, with: plan) else { return nil }
     let start = ContinuousClock.now
     let search = MarkovSearch(
       system, bounds: Bounds(memory: request.memory), threads: request.options.threads, onProgress: channel.show)
@@ -98,8 +100,6 @@ extension TransitionSystem {
 extension Request.Check {
   /// Whether it has no bound, and asks for no particular kind of search.
   fileprivate var isPlain: Bool {
-    maxDepth == nil && maxStates == nil && timeoutMilliseconds == nil && options.strategy == .breadthFirst
-      && options.storage == .automatic && options.lossy == nil && !options.needsCompactStorage && resumeFolder == nil
-      && fewestFaults == nil && !options.checksItself && !options.sumsSteps && !demandsSearch
+    maxDepth == nil && maxStates == nil && timeoutMilliseconds == nil && resumeFolder == nil && !demandsSearch
   }
 }

@@ -23,7 +23,8 @@ struct ReductionTask: ModelTask {
     }
   }
 
-  /// The system with the results of the analysis, and the notes for the report.
+  /// The system with the results of the analysis, and what the analysis has given up. The search's plan decides which
+  /// of the results are used.
   func reduced(_ system: TransitionSystem, _ request: Request.Check) throws(Event.Failure) -> (
     TransitionSystem, notes: [String]
   ) {
@@ -35,27 +36,11 @@ struct ReductionTask: ModelTask {
         try analyze(keepingIn: request.reductionFile)
       }
     var result = system
-    var notes = analysis.summary.shortfalls
     if analysis.summary.leavesOutSteps || !isTried {
       result.relation = system.faultLimits == nil ? analysis.relation : analysis.relation.sharingBudget(of: system)
     }
     if analysis.summary.leavesOutValues || !isTried { result.deadValues = analysis.deadValues }
-    // Where one instance of a field is given up and another is not, the states of an orbit would get different successors.
-    if system.isSymmetric && !result.deadValues.isEmpty {
-      result.deadValues = DeadValues()
-      notes.insert(ReductionSummary.symmetryNote, at: 0)
-    }
-    // The relation holds for the values that can follow the start. The representative of an orbit can have others.
-    if system.isSymmetric && system.start != nil && result.relation != nil {
-      result.relation = nil
-      notes.insert("a search with symmetry and --from takes all steps", at: 0)
-    }
-    // To lose a dead message uses up the budget, and that can be what leads to a deadlock.
-    if system.faultLimits != nil && !result.deadValues.messages.isEmpty {
-      result.deadValues.messages = []
-      notes.insert("a search with a budget for faults keeps dead messages", at: 0)
-    }
-    return (result, notes)
+    return (result, analysis.summary.shortfalls)
   }
 
   /// - Parameter path: A file of the cache.

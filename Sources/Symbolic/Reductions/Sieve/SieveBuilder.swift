@@ -29,7 +29,8 @@ package struct SieveBuilder {
   /// - Parameter system: Without a budget for faults.
   package static func sieve(of system: TransitionSystem, _ program: ProgramCode) -> Sieve {
     var sieve = Sieve(inputWords: system.packing.width)
-    guard system.admitsSieve, 64 * sieve.inputWords < Sieve.mostWires / 2 else { return sieve }
+    let plan = SearchPlan(SearchWishes(SearchOptions(), system))
+    guard plan.isOn(.sieve), 64 * sieve.inputWords < Sieve.mostWires / 2 else { return sieve }
     var builder = SieveBuilder(system, program)
     let firstOutput = 1 + 64 * sieve.inputWords
     var outputs = [!builder.source.isCovered]

@@ -1,6 +1,7 @@
 import ArgumentParser
 import DistCheckDriver
 import DistCheckExports
+import DistCheckKernel
 import DistCheckReporting
 
 extension CheckCommand {
@@ -46,9 +47,9 @@ extension CheckCommand {
     !noSelfCheck && !selfCheck && !list && replay == nil
   }
 
-  /// Only a plain breadth-first search uses a sieve.
-  var sieveUse: SieveUse {
-    selfCheck || strategy ?? .breadthFirst != .breadthFirst ? .never : sieve ?? .auto
+  /// When to make a sieve. There is no point in making one that the options rule out.
+  var sieveUse: ShortcutUse {
+    SearchPlan(SearchWishes(searchOptions)).isOn(.sieve) ? searchOptions.sieve : .never
   }
 
   var demandsTables: Bool { tables == .always || tableRows != nil }

@@ -72,13 +72,13 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited, Shardable 
     help: ArgumentHelp(
       "When to make the circuit that tests the guards of many states at once: auto (beside a search that takes a while), always (before the search), never. The results are the same.",
       valueName: "when"))
-  var sieve: SieveUse?
+  var sieve: ShortcutUse?
 
   @Option(
     help: ArgumentHelp(
       "When to look steps up in tables, instead of computing them again: auto (as long as that saves time), always, never. The results are the same.",
       valueName: "when"))
-  var tables: TableThresholds.Use?
+  var tables: ShortcutUse?
 
   /// For tests: the tables hold so many rows, and every state is compared with the compiled code.
   @Option(help: .private) var tableRows: Int?
@@ -237,7 +237,9 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited, Shardable 
     ]
   }
 
-  /// Throws for the first pair of options that do not go together.
+  /// Throws if two options ask for different kinds of run, or for output that cannot be combined.
+  ///
+  /// Conflicts between the features of a search are up to `SearchPlan`.
   private func refuseCombinations(_ given: [Setting]) throws {
     func refuse(_ option: String?, with others: String?..., because reason: String? = nil) throws {
       guard let option, let other = others.compactMap(\.self).first else { return }
@@ -245,43 +247,41 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited, Shardable 
     }
     let search = given.with(.search).first(where: \.isGiven)?.name
     let report = exports.given.first(where: \.isGiven)?.name ?? given[.show]
-    let quantity = given[.exact, .precision, .scheduler]
-    let disk = given[.spill, .checkpoint]
-    let depthFirst = given[.strategy, if: strategy != .breadthFirst]
-    let otherStrategy = depthFirst == nil ? nil : given[.strategy]
-    let sieve = given[.sieve, if: sieve == .always]
-    let tables = given[.tables, if: tables == .always]
-    let fullStorage = given[.storage, if: storage == .full]
     let bareTrace = exports.takesOutput ? "--trace-format without --trace-to" : nil
     try refuse(given[.list], with: given[.replay], search, given[.constants], report, given[.faults, .from])
     try refuse(given[.selfCheck], with: given[.noSelfCheck])
     try refuse(bareTrace, with: given[.json], because: "both are for standard output")
-    try refuse(sieve, with: given[.selfCheck, .reduce], otherStrategy)
-    try refuse(tables, with: sieve, given[.selfCheck, .reduce], otherStrategy, fullStorage)
-    try refuse(tables, with: given[.lossy, .spill, .distributed])
     try refuse(given[.lanes], with: given[.full, .json])
-    try refuse(given[.safety], with: given[.explain], quantity)
+    try refuse(given[.safety], with: given[.explain, .exact, .precision, .scheduler])
     try refuse(given[.replay], with: search)
     try refuse(given[.whyNot], with: report, search, given[.list, .explainGuards])
     try refuse(given[.explainGuards], with: report, search, given[.list, .replay])
-    try refuse(given[.lossy], with: given[.storage], disk)
-    try refuse(fullStorage, with: disk, because: "what is written to disk is compact")
-    try refuse(given[.selfCheck], with: given[.lossy], disk, because: "it compares whole searches")
-    let ofOneSearch = given[.checkpoint, .spill, .selfCheck, .witness, .lossy]
-    try refuse(given[.fewestFaults], with: ofOneSearch, quantity, because: "it takes many searches")
-    try refuse(given[.reduce], with: disk, because: "all states have to be in memory")
-    try refuse(given[.reduce], with: given[.explain], because: "it checks no temporal properties")
-    try refuse(given[.reduce], with: given[.selfCheck], because: "that compares whole searches")
-    try refuse(given[.reduce], with: given[.fewestFaults], because: "it leaves faults out")
-    try refuse(given[.minimize], with: given[.lossy, .reduce], because: "what it compares may have been left out")
-    try refuse(depthFirst, with: given[.minimize], because: "that compares shortest counterexamples, level by level")
-    try refuse(depthFirst, with: given[.threads, if: threads.count != 1], because: "there is one stack")
-    let ofStores = given[.storage, .lossy, .spill, .checkpoint, .selfCheck]
-    try refuse(depthFirst, with: ofStores, because: "states are kept with their depth")
-    try refuse(depthFirst, with: given[.reduce], because: "which steps can wait is told level by level")
-    try refuse(given[.distributed], with: given[.shard, .lossy, .reduce, .minimize, .fewestFaults, .selfCheck])
-    try refuse(given[.distributed], with: depthFirst, quantity)
-    try refuse(given[.shard], with: given[.checkpoint], because: "that is one search")
+    try refuse(
+      given[.shard], with: given[.checkpoint, .distributed], because: "a shard is one of several independent runs")
+  }
+
+  /// Throws if the options ask for two features that a search cannot have together.
+  private func refuseConflicts(_ given: [Setting]) throws {
+    let quantityOption = given[.exact, .precision, .scheduler]
+    var wishes = SearchWishes(searchOptions)
+    wishes.demand(.distribution, if: distributed.isSet)
+    wishes.demand(.fewestFaults, if: fewestFaults != nil)
+    wishes.demand(.witnesses, if: !witness.isEmpty)
+    wishes.demand(.temporalProperties, if: explain)
+    wishes.demand(.quantities, if: quantityOption != nil)
+    for reduction in SearchFeature.reductions { wishes.demand(reduction, if: reduce) }
+
+    guard let refusal = SearchPlan(wishes).refusal else { return }
+    let message = refusal.message { feature in
+      switch feature {
+      case .depthFirst: given[.strategy, if: true]
+      case .threads: given[.threads, if: true]
+      case .temporalProperties: given[.explain]
+      case .quantities: quantityOption
+      default: nil
+      }
+    }
+    throw ValidationError(message)
   }
 
   func validate() throws {
@@ -298,6 +298,7 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited, Shardable 
     if checkpoint == "" { throw ValidationError("--checkpoint: names no folder") }
     let settings = settings
     try refuseCombinations(settings)
+    try refuseConflicts(settings)
     if analyzeFirst && !reduce { throw ValidationError("--analyze-first needs --reduce") }
     if checkpointEvery != nil && checkpoint == nil { throw ValidationError("--checkpoint-every needs --checkpoint") }
     if continues && checkpoint == nil { throw ValidationError("--continue needs --checkpoint") }
@@ -310,26 +311,37 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited, Shardable 
     }
   }
 
-  /// The search that the options ask for. The engine gets `request.options` as they are.
-  func request(_ model: ModelRunner.Model, of file: SpecificationFile) -> Request.Check {
-    var request = Request.Check()
-    request.options = SearchOptions(
+  /// The options that the engine gets, apart from the notes of a checkpoint.
+  var searchOptions: SearchOptions {
+    var options = SearchOptions(
       strategy: strategy ?? .breadthFirst, threads: threads.count, storage: storage ?? .automatic, lossy: lossy?.kind,
       spillFolder: spill)
-    request.options.tables.use = sieve == .always ? .never : tables ?? .auto
-    if let tableRows { request.options.tables = TableThresholds(rows: tableRows) }
-    if let directEvery { request.options.tables.directInterval = directEvery }
-    if lossy != nil, let shard = shard.value { request.options.hashSeed = UInt64(shard.number - 1) }
+    options.checksItself = selfCheck
+    options.checksLiveness = !safety
+    options.explains = explain
+    options.minimizes = minimize
+    options.dropsLateRequests = !keepLateRequests
+    if lossy != nil, let shard = shard.value { options.hashSeed = UInt64(shard.number - 1) }
+
+    options.sieve = sieve ?? .auto
+    options.tables.use = tables ?? .auto
+    if let tableRows { options.tables = TableThresholds(rows: tableRows) }
+    if let directEvery { options.tables.directInterval = directEvery }
+
     if let checkpoint {
-      request.options.checkpoint = CheckpointOptions(folder: checkpoint, notes: SavedSearch.notes(file, model, self))
-      if let checkpointEvery { request.options.checkpoint?.interval = checkpointEvery.duration }
+      options.checkpoint = CheckpointOptions(folder: checkpoint)
+      if let checkpointEvery { options.checkpoint?.interval = checkpointEvery.duration }
       // A search can be resumed from another folder.
-      request.options.spillFolder = spill.map(SavedSearch.absolute)
+      options.spillFolder = spill.map(SavedSearch.absolute)
     }
-    request.options.checksItself = selfCheck
-    request.options.checksLiveness = !safety
-    request.options.explains = explain
-    request.options.minimizes = minimize
+    return options
+  }
+
+  /// The search that the options ask for.
+  func request(_ model: ModelRunner.Model, of file: SpecificationFile) -> Request.Check {
+    var request = Request.Check()
+    request.options = searchOptions
+    request.options.checkpoint?.notes = SavedSearch.notes(file, model, self)
     request.maxDepth = maxDepth
     request.maxStates = maxStates.count
     request.timeoutMilliseconds = timeout.limit?.milliseconds
@@ -340,11 +352,9 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited, Shardable 
     request.witnesses = witness
     request.demandsSearch = strategy != nil || storage != nil
     request.analyzesSize = whyLarge
-    request.dropsLateRequests = !keepLateRequests
     request.abridgesTraces = !json.isSet && !full.isSet && !exports.readsTraces
     return request
   }
 }
 
-extension SieveUse: ExpressibleByArgument {}
-extension TableThresholds.Use: ExpressibleByArgument {}
+extension ShortcutUse: ExpressibleByArgument {}

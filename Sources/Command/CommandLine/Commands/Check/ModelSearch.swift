@@ -1,4 +1,5 @@
 import DistCheckDriver
+import DistCheckKernel
 import DistCheckMessages
 import DistCheckReporting
 import Foundation
@@ -11,12 +12,12 @@ struct ModelSearch: Sendable {
   /// In a distributed search. It has got its request already.
   var rankProcess: RankProcess?
 
-  private func sieveAnalysis(_ use: SieveUse) -> SieveAnalysis? {
+  private func sieveAnalysis(_ use: ShortcutUse) -> SieveAnalysis? {
     use == .never || compiled.runner.kind != .optimized ? nil : SieveAnalysis(of: compiled)
   }
 
   /// The request with the place of the sieve. With `--sieve always`, the sieve is there then.
-  func withSieve(_ request: Request.Check, _ use: SieveUse) async throws -> Request.Check {
+  func withSieve(_ request: Request.Check, _ use: ShortcutUse) async throws -> Request.Check {
     guard let analysis = sieveAnalysis(use) else { return request }
     if use == .always { try await analysis.writeUnlessCached() }
     var request = request
@@ -26,7 +27,7 @@ struct ModelSearch: Sendable {
   }
 
   /// - Returns: Nil where the program has given no report.
-  func run(_ request: Request.Check, _ use: SieveUse) async throws -> Report? {
+  func run(_ request: Request.Check, _ use: ShortcutUse) async throws -> Report? {
     let request = try await withSieve(request, use)
     let analysis = sieveAnalysis(use)
     func search() async throws -> Report? {
@@ -47,10 +48,13 @@ struct ModelSearch: Sendable {
   }
 
   /// - Parameter waits: Whether the search is reduced in any case, however long the analysis takes.
-  func reduced(_ given: Request.Check, _ use: SieveUse, waits: Bool) async throws -> Report? {
+  func reduced(_ given: Request.Check, _ use: ShortcutUse, waits: Bool) async throws -> Report? {
     let analysis = ReductionAnalysis(of: compiled)
-    var (request, use) = (given, waits ? .never : use)
-    (request.reductionFile, request.reducesOnlyForGain) = (analysis.path, !waits)
+    var use = waits ? .never : use
+    var request = given
+    request.reductionFile = analysis.path
+    request.reducesOnlyForGain = !waits
+
     if !waits {
       let start = ContinuousClock.now
       let outcome = try await analysis.beside(

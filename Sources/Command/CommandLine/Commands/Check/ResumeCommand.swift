@@ -23,7 +23,7 @@ struct ResumeCommand: AsyncParsableCommand, TimeLimited {
   @OptionGroup var memory: MemoryOption
 
   @Option(help: ArgumentHelp("When to look steps up in tables. The default is auto.", valueName: "when"))
-  var tables: TableThresholds.Use?
+  var tables: ShortcutUse?
 
   @Flag(
     help:

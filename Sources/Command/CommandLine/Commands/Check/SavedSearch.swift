@@ -43,6 +43,9 @@ struct SavedSearch {
   /// The options that notes can have, beside `-D`. The fingerprint covers the files of `--with`.
   private static let options: [Setting] = (try? CheckCommand.parse(["any"]))?.settings.with(.saved) ?? []
 
+  /// The names of the notes that the search adds for itself. They stand for no option.
+  private static let notesOfSearch: [String] = ["erasure", "stopping"]
+
   /// Whether the checkpoint in a folder is of the search that has these notes. Its files may have moved.
   ///
   /// - Throws: `CommandError` for another user's checkpoint, which is neither to be believed nor to be removed.
@@ -70,7 +73,7 @@ struct SavedSearch {
   }
 
   private static func settings(in notes: [String]) -> Set<String> {
-    let freeOptions = options.with(.free).map(\.name) + ["erasure"]
+    let freeOptions = options.with(.free).map(\.name) + notesOfSearch
     return Set(
       notes.dropFirst(2).filter { !freeOptions.contains(String($0.prefix { $0 != "=" })) }
         .map { $0.hasPrefix("--spill=") ? "--spill" : $0 })
@@ -108,7 +111,7 @@ struct SavedSearch {
         arguments += ["-D", String(note.dropFirst(2))]
       } else if flags.contains(note) || options.contains(where: { !$0.isFlag && note.hasPrefix("\($0.name)=") }) {
         arguments.append(note)
-      } else if !note.hasPrefix("erasure=") {  // that one is the search's own
+      } else if !notesOfSearch.contains(where: { note.hasPrefix("\($0)=") }) {
         return nil
       }
     }

@@ -20,7 +20,6 @@ struct DistributedLivenessCheck {
   private var isExplored: Bool { lastLevel == nil }
 
   mutating func run(_ pool: WorkerPool) {
-    guard liveness.isWanted else { return liveness.refuse(.unwanted) }
     var searched = system
     // An orbit does not show who has taken a step.
     if system.hasFairnessWithinOrbits { searched.isSymmetric = false }

@@ -16,6 +16,15 @@ final class TabledExpansion: WorkerFeature {
   /// The last claim for room that the store has refused.
   private(set) var wantedClaim: Int = 0
 
+  /// Whether `mayStop` is true without reading the state, as `{ true }` is. Asking it in every state would then slow the
+  /// search down for nothing.
+  ///
+  /// The function gets an address at which no memory is mapped, so any read of the state is an evaluation error.
+  private lazy var mayStopIgnoresState: Bool = {
+    let unmapped = UnsafeRawPointer(bitPattern: 4096)!
+    return unlessFailing { [workspace] in evaluating { workspace.system.mayStop(unmapped) } } ?? false
+  }()
+
   init(_ workspace: WorkerBlock, _ samples: SampleChecks) {
     self.workspace = workspace
     self.samples = samples
@@ -73,6 +82,7 @@ final class TabledExpansion: WorkerFeature {
     }
     inserted = insertSuccessors(keys, expander, label: label)
     ce_count_deeper_steps(descent, UInt8(label))
+    gatherStoppingFacts(keys, expander)
     compareWithCode(keys, expander)
     var deeper = 0
     for action in workspace.system.actions.indices {
@@ -91,6 +101,25 @@ final class TabledExpansion: WorkerFeature {
     workerState.pointee.exploredStates &+= count
     exploredStates &+= count
     sourceCount = 0
+  }
+
+  /// Does for a block that the tables have explored what `Expander.checkStopping` does for other blocks.
+  private func gatherStoppingFacts(_ keys: PartKeys, _ expander: Expander<some StateStore>) {
+    if !workerState.pointee.stopping.isRestricted {
+      // The first source is always asked, as a sample of the fact that `mayStop` ignores the state.
+      let mayAllStop =
+        keys.worker.mayStop(in: 0) && (mayStopIgnoresState || (1..<sourceCount).allSatisfy(keys.worker.mayStop(in:)))
+      if mayAllStop { return }
+      workerState.pointee.stopping.isRestricted = true
+    }
+
+    guard expander.worker.stopping.seeksStalls else { return }
+    keys.worker.forEachUnchangedSource { source in
+      if keys.worker.mayStop(in: source) { return }
+      expander.begin(sources + source, count: 1, depth: workerState.pointee.depth)
+      expander.worker.stopping.confirmStall(0)
+      workerState.pointee.sourceCount = 0
+    }
   }
 
   private func goesOn(after outcome: TableWorker.Outcome, _ keys: PartKeys, _ expander: Expander<some StateStore>)

@@ -5,7 +5,7 @@ import DistCheckSymmetry
 /// The block of one worker, which its expander and its features work on. It says where in the block a finding lies.
 final class WorkerBlock {
   let system: TransitionSystem
-  let options: SearchOptions
+  let plan: SearchPlan
   let packing: Packing
   let checks: PropertyChecks
   /// Under symmetry, turns a successor into the representative of its orbit.
@@ -17,19 +17,19 @@ final class WorkerBlock {
   private let memoWidth: Int
 
   init<Store: StateStore>(
-    _ system: TransitionSystem, _ store: Store, _ arena: FrontierArena, _ control: UnsafeMutablePointer<SearchControl>,
-    _ options: SearchOptions, capacity: Int = SuccessorBlock.capacity
+    _ setup: SearchSetup, _ store: Store, _ arena: FrontierArena, _ control: UnsafeMutablePointer<SearchControl>,
+    capacity: Int = SuccessorBlock.capacity
   ) {
-    self.system = system
-    self.options = options
+    system = setup.system
+    plan = setup.plan
     self.control = control
     packing = system.packing
     checks = PropertyChecks(system)
-    canonicalizer = system.symmetry.map { Canonicalizer($0, control: control) }
+    canonicalizer = setup.system.symmetry.map { Canonicalizer($0, control: control) }
     isLossy = Store.isLossy
     memoWidth = store.memoWidth
     // Successors should stay in the second-level cache. But a reduced search chooses among those in one block.
-    let capacity = system.relation != nil ? capacity : min(capacity, max(64, (1 << 14) / packing.stateWords))
+    let capacity = plan.isOn(.partialOrder) ? capacity : min(capacity, max(64, (1 << 14) / packing.stateWords))
     block = SuccessorBlock(
       stateWords: packing.stateWords, width: packing.width, memoWidth: memoWidth, capacity: capacity)
     let state = WorkerState(

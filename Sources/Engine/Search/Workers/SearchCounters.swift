@@ -10,8 +10,20 @@ struct SearchCounters {
   var elapsed = Duration.zero
   /// Whether every step led to the next level, or changed nothing.
   var isAcyclicSoFar = true
+  var stopping: StoppingFacts = StoppingFacts()
 
   /// Whether the constraint excludes so many successors that it pays to ask it before they are looked up.
   @inline(__always)
   static func excludesMany(_ excluded: Int, of generated: Int) -> Bool { excluded &* 4 > generated }
+
+  /// Adds all but the time.
+  mutating func add(_ other: SearchCounters) {
+    storedStates += other.storedStates
+    exploredStates += other.exploredStates
+    generatedStates += other.generatedStates
+    statesOutsideConstraint += other.statesOutsideConstraint
+    stopping.add(other.stopping)
+    if coverage.isEmpty { coverage = other.coverage.map { _ in ActionCoverage() } }
+    for action in other.coverage.indices { coverage[action] += other.coverage[action] }
+  }
 }

@@ -64,10 +64,6 @@ final class TableSupervisor {
   }
 
   private func beginTables() throws(TableObstacle) {
-    // The check of temporal properties has to know which permutation leads to a representative.
-    if search.system.isSymmetric && search.liveness?.isWanted ?? false {
-      throw TableObstacle("temporal properties are checked under symmetry")
-    }
     let tables = try TransitionTables.make(
       search.system, goals: search.goals.map(\.index), sample: sampleOfLevel, workers: search.pool.count,
       mostBytes: rowBytes, trial.thresholds)

@@ -21,8 +21,11 @@ extension Checker {
   /// On the other ranks: takes part in the searches of rank 0, until that calls `dismiss`.
   package func follow(_ world: Communicator) {
     SystemThread.withLargeStack {
+      var follower = self
+      follower.world = world
+      let planned = follower.following(follower.plan)
       while case let order = world.broadcast([]), let resumes = order.first {
-        _ = abstracted(knowing: Array(order.dropFirst())).search(in: world, resumes: resumes != 0, taking: nil)
+        _ = planned.abstracted(knowing: Array(order.dropFirst())).search(in: world, resumes: resumes != 0, taking: nil)
       }
     }
   }
@@ -41,8 +44,6 @@ extension Checker {
 
   private func search(in world: Communicator, resumes: Bool, taking taken: CheckpointSchedule?) -> CheckResult {
     var checker = self
-    // Without a world, a follower would use tables, and keep the successors that belong to other ranks.
-    checker.world = world
     // Ranks on one machine share its processors and its memory.
     let own = mix(mix(0, world.host), Machine.affinity)
     let peers = world.allGather([own]).count { $0 == [own] }
@@ -77,7 +78,8 @@ extension Checker {
   private func files(
     _ world: Communicator, _ spillFolder: String?, resumes: Bool, taking taken: CheckpointSchedule?
   ) throws(FileError) -> Files {
-    var (files, schedule) = (Files(), taken)
+    var files = Files()
+    var schedule = taken
     try world.together { () throws(FileError) in
       // A checkpoint has all states, so spilled ones need not outlive the process.
       if let spillFolder { files.spill = try Spill(folder: spillFolder, isNameless: true) }
@@ -104,17 +106,18 @@ extension Checker {
   }
 
   private func search(in world: Communicator, _ files: Files) -> CheckResult {
-    func run<Store: StateStore>(_ made: (store: Store, arena: FrontierArena)?, _ spill: Spill?) -> CheckResult {
+    func run<Store: StateStore>(_ made: (store: Store, arena: FrontierArena)?) -> CheckResult {
       guard world.sum(made == nil ? 1 : 0) == 0 else { return CheckResult(system, stoppedBy: .memory) }
-      return search(made, spill: spill) { search in
-        Rank(world, search, checkpoints: files.checkpoints, restoration: files.restoration).run(search)
+      let connect = { (workers: [SearchWorker]) -> any SearchPeers in
+        Rank(world, workers, options.searchThresholds, checkpoints: files.checkpoints, restoration: files.restoration)
       }
+      return search(made, spill: files.spill, connect: connect) { ($0.peers as? Rank)?.begin($0) }
     }
-    var checker = self
-    checker.options.checkpoint = nil
-    guard checker.isCompact else { return run(fullStore(), nil) }
+
+    if plan.isOn(.fullStorage) { return run(fullStore()) }
     // Trees that were asked for give way to uncompressed states only when the numbers of their nodes run out.
+    var checker = self
     if options.storage == .compact { checker.options.thresholds.firstReview = .max }
-    return run(checker.compactStore(isReviewed: files.spill == nil), files.spill)
+    return run(checker.compactStore(isReviewed: files.spill == nil))
   }
 }

@@ -4,10 +4,18 @@ import DistCheckKernel
 ///
 /// Its methods must not call the specification: the jump of an evaluation error could lose what they have changed.
 struct WorkerState {
-  enum Site { case none, choosing, expanding, flushing, stopping }
+  /// The step of the work on a block, which tells after an evaluation error what has failed.
+  enum Site {
+    case none, choosing, expanding, flushing
+    /// `mayStop` is evaluated in a state without steps.
+    case stopping
+    /// `mayStop` is evaluated in another state, for the `StoppingFacts`.
+    case surveying
+  }
 
   var cursor: FrontierCursor
   var findings: Findings
+  var stopping: StoppingFacts = StoppingFacts()
   let coverage: UnsafeMutablePointer<ActionCoverage>
   /// By action: 1, or 0 if a state in which only it is enabled is a deadlock.
   let weights: UnsafeMutablePointer<Int>

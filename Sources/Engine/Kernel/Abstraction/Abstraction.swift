@@ -1,0 +1,144 @@
+/// A way to search smaller states than those of the specification.
+///
+/// A search applies its abstractions in order. If an evaluation error shows that one of them has left out too much, the search
+/// refines that abstraction and starts again. At the end it lifts each trace back to the specification.
+package protocol Abstraction {
+  /// The system with the smaller states.
+  func applied(to system: TransitionSystem) -> TransitionSystem
+
+  /// The path of the concrete system that a path of the abstract one stands for; nil if there is none.
+  ///
+  /// - Parameter isDeadlock: Whether the path has to end in a state without steps.
+  func lift(_ path: Path, from abstract: TransitionSystem, to concrete: TransitionSystem, isDeadlock: Bool) -> Path?
+
+  /// Keeps the value whose absence has caused an evaluation error.
+  func refine(after fault: CheckResult.Fault) -> ErasureLesson
+
+  /// Keeps everything from now on, if the abstraction may have caused an unexplained error or a trace that cannot be lifted.
+  ///
+  /// - Parameter fault: The error; nil for a trace.
+  /// - Returns: Whether the search has to start again.
+  func withdraw(after fault: CheckResult.Fault?) -> Bool
+
+  /// Adds to a result what the abstraction has left out.
+  func describe(in result: inout CheckResult)
+}
+
+// An abstraction that does not learn has nothing to refine or withdraw.
+extension Abstraction {
+  package func refine(after fault: CheckResult.Fault) -> ErasureLesson { .unrelated }
+  package func withdraw(after fault: CheckResult.Fault?) -> Bool { false }
+}
+
+extension AbstractView: Abstraction {
+  package func lift(_ path: Path, from abstract: TransitionSystem, to concrete: TransitionSystem, isDeadlock: Bool)
+    -> Path?
+  {
+    execution(of: path, abstract, in: concrete)
+  }
+
+  package func describe(in result: inout CheckResult) { result.facts.view = name }
+}
+
+extension DeadValues: Abstraction {
+  package func lift(_ path: Path, from abstract: TransitionSystem, to concrete: TransitionSystem, isDeadlock: Bool)
+    -> Path?
+  {
+    messages.isEmpty ? path : execution(of: path, in: concrete, comesToRest: isDeadlock)
+  }
+
+  package func describe(in result: inout CheckResult) {
+    result.facts.deadFields = fields.map(\.name).withoutRepetitions
+    result.facts.deadMessages = messages.map(\.name).withoutRepetitions
+  }
+}
+
+/// An `Erasure` of a system, as an abstraction.
+package struct ErasedValues: Abstraction {
+  private let erasure: any Erasure
+  private let whole: TransitionSystem
+
+  /// Returns nil if the system has nothing to erase.
+  package init?(of system: TransitionSystem) {
+    guard let erasure = system.erasure else { return nil }
+    self.erasure = erasure
+    whole = system
+  }
+
+  package func applied(to system: TransitionSystem) -> TransitionSystem { erasure.erasing(system) }
+
+  /// Erasure keeps the numbers and ordinals of all steps.
+  package func lift(_ path: Path, from abstract: TransitionSystem, to concrete: TransitionSystem, isDeadlock: Bool)
+    -> Path?
+  {
+    path
+  }
+
+  package func refine(after fault: CheckResult.Fault) -> ErasureLesson {
+    erasure.learn(from: fault.fault, isOfAction: fault.action != nil)
+  }
+
+  package func withdraw(after fault: CheckResult.Fault?) -> Bool {
+    guard let fault, mayHaveCaused(fault) else { return false }
+    return erasure.keepEverything()
+  }
+
+  package func describe(in result: inout CheckResult) { result.facts.ghosts = erasure.ghosts }
+
+  /// An erased ghost has a value that no effect expects, and the value to which a local is reset can single out an identity.
+  private func mayHaveCaused(_ fault: CheckResult.Fault) -> Bool {
+    guard let trace = fault.trace, trace.steps.last?.state == nil else {
+      return whole.isSymmetric && fault.fault.frames.isEmpty
+    }
+
+    // The erasure is innocent if the whole system fails on the same path.
+    do {
+      try catchingEvaluationErrors { [whole] in _ = try? trace.token.path.states(in: whole) }
+      return true
+    } catch {
+      return false
+    }
+  }
+}
+
+/// The late requests that a `RequestDropping` has chosen, as an abstraction.
+package struct DroppedRequests: Abstraction {
+  private let dropping: any RequestDropping
+  /// The index of the invariant that `dropping` adds to test its choice.
+  private let testIndex: Int
+
+  /// Returns nil if no request is dropped.
+  package init?(of system: TransitionSystem) {
+    guard let dropping = system.lateRequests, !dropping.fields.isEmpty else { return nil }
+    self.dropping = dropping
+    testIndex = system.properties.count
+  }
+
+  package func applied(to system: TransitionSystem) -> TransitionSystem { dropping.applied(to: system) }
+
+  package func lift(_ path: Path, from abstract: TransitionSystem, to concrete: TransitionSystem, isDeadlock: Bool)
+    -> Path?
+  {
+    dropping.execution(of: path, abstract, in: concrete, isDeadlock: isDeadlock)
+  }
+
+  package func refine(after fault: CheckResult.Fault) -> ErasureLesson {
+    dropping.learn(from: fault.fault) ? .learned : .unrelated
+  }
+
+  package func withdraw(after fault: CheckResult.Fault?) -> Bool {
+    dropping.knowledge = []
+    return true
+  }
+
+  package func describe(in result: inout CheckResult) {
+    result.properties.remove(at: testIndex)
+    result.facts.droppedRequests = dropping.fields
+
+    // An action that only takes dropped requests is never seen to be enabled, which is no reason for a warning.
+    let takers = dropping.takers
+    for (index, action) in result.actions.enumerated() where action.coverage.enabled == 0 {
+      if takers.contains(action.name) { result.actions[index].isOptional = true }
+    }
+  }
+}

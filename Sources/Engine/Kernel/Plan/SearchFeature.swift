@@ -1,0 +1,90 @@
+/// Something that a search can do, or that a model can bring to it. A `SearchPlan` turns each feature on or off.
+///
+/// The order of the cases is the order in which a plan decides. A feature can only be turned off by earlier ones.
+package enum SearchFeature: Int, CaseIterable, Sendable {
+  // These come with the model, and are never turned off.
+  case faultBudget, chance, laterStart, symmetry, erasure
+
+  // How states are explored and stored.
+  case fewestFaults, distribution, depthFirst, threads, lossyStorage, spilling, checkpoints, fullStorage, compactStorage
+  case selfCheck
+
+  // What the search leaves out.
+  case partialOrder, view, deadFields, deadMessages
+
+  // What it checks beside safety, and what it shows.
+  case temporalProperties, quantities, witnesses, minimization
+
+  // Shortcuts that it takes by itself.
+  case lateRequests, sieve, tables
+
+  /// The three reductions that `--reduce` asks for.
+  package static let reductions: [SearchFeature] = [.partialOrder, .deadFields, .deadMessages]
+
+  /// The name in reports and in the manual.
+  package var title: String {
+    switch self {
+    case .faultBudget: "fault budget"
+    case .chance: "random draws"
+    case .laterStart: "start at a given state"
+    case .symmetry: "symmetry"
+    case .erasure: "omission of ghosts and unused locals"
+    case .fewestFaults: "search for the fewest faults"
+    case .distribution: "distributed search"
+    case .depthFirst: "depth-first search"
+    case .threads: "parallel search"
+    case .lossyStorage: "lossy storage"
+    case .spilling: "spilling to disk"
+    case .checkpoints: "checkpoints"
+    case .fullStorage: "uncompressed storage"
+    case .compactStorage: "compact storage"
+    case .selfCheck: "self-check"
+    case .partialOrder: "partial-order reduction"
+    case .view: "view"
+    case .deadFields: "resetting of dead fields"
+    case .deadMessages: "removal of dead messages"
+    case .temporalProperties: "temporal properties"
+    case .quantities: "quantities"
+    case .witnesses: "witnesses"
+    case .minimization: "simplest counterexample"
+    case .lateRequests: "dropping of late requests"
+    case .sieve: "guard filter"
+    case .tables: "transition cache"
+    }
+  }
+
+  /// The option of `distcheck check` that asks for the feature, if there is one.
+  package var option: String? {
+    switch self {
+    case .faultBudget: "--faults"
+    case .laterStart: "--from"
+    case .symmetry: "--symmetry"
+    case .fewestFaults: "--fewest-faults"
+    case .distribution: "--distributed"
+    case .depthFirst: "--strategy"
+    case .threads: "--threads"
+    case .lossyStorage: "--lossy"
+    case .spilling: "--spill"
+    case .checkpoints: "--checkpoint"
+    case .fullStorage: "--storage full"
+    case .compactStorage: "--storage compact"
+    case .selfCheck: "--self-check"
+    case .partialOrder, .deadFields, .deadMessages: "--reduce"
+    case .witnesses: "--witness"
+    case .minimization: "--minimize"
+    case .sieve: "--sieve always"
+    case .tables: "--tables always"
+    case .chance, .erasure, .view, .temporalProperties, .quantities, .lateRequests: nil
+    }
+  }
+}
+
+/// A fact about a run that is not a feature itself, but can turn one off.
+package enum SearchCircumstance: Sendable {
+  /// The model expects certain counts, or an evaluation error.
+  case exactExpectation
+  /// `--reduce` was given, although its analysis may not have finished yet.
+  case reductionRequested
+  /// All steps are hashed, to compare two versions of a specification.
+  case versionComparison
+}

@@ -1,0 +1,104 @@
+/// What a search does: each feature that was asked for is either on, or off for a stated reason.
+///
+/// A plan is a pure function of `SearchWishes` and `SearchRule.all`. No other code decides whether two features combine.
+/// While a search runs, timing may still choose among the features that are on. For example, it gives up a transition
+/// cache that does not pay.
+package struct SearchPlan: Sendable {
+  /// Two features that were both asked for explicitly, and cannot be used together.
+  package struct Refusal: Sendable {
+    package let cause: SearchFeature
+    package let feature: SearchFeature
+    let rule: SearchRule
+
+    /// - Parameter name: The words with which the user has asked for a feature, if they are not its usual option.
+    package func message(naming name: (SearchFeature) -> String? = { _ in nil }) -> String {
+      let names = [cause, feature].map { name($0) ?? $0.option ?? $0.title }
+      let advice = rule.advice.map { "; \($0)" } ?? ""
+      return "\(names[0]) and \(names[1]) exclude each other: \(rule.reason)\(advice)"
+    }
+  }
+
+  package let wishes: SearchWishes
+  /// The first conflict that a command has to refuse. A search that runs all the same goes without `refusal.feature`.
+  package private(set) var refusal: Refusal?
+  /// A bit for each feature that is on.
+  private var activeBits: UInt64 = 0
+  private var reasons: [SearchFeature: String] = [:]
+
+  package init(_ wishes: SearchWishes) {
+    self.wishes = wishes
+    for feature in SearchFeature.allCases where wishes.wanted.contains(feature) { decide(feature) }
+  }
+
+  package func isOn(_ feature: SearchFeature) -> Bool { activeBits & 1 << UInt64(feature.rawValue) != 0 }
+
+  /// The features that are on.
+  package var features: [SearchFeature] { SearchFeature.allCases.filter(isOn) }
+
+  /// Why a feature is off; nil if it is on, or was not asked for.
+  package func reason(against feature: SearchFeature) -> String? { reasons[feature] }
+
+  /// A sentence that says why a feature is off; nil if it is on, or was not asked for.
+  package func note(on feature: SearchFeature) -> String? {
+    PlanEntry(feature: feature.title, reason: reasons[feature]).note
+  }
+
+  /// The plan as a report shows it.
+  package var entries: [PlanEntry] {
+    SearchFeature.allCases.filter(wishes.wanted.contains).map { PlanEntry(feature: $0.title, reason: reasons[$0]) }
+  }
+
+  /// A system without the reductions that are off.
+  package func restricting(_ system: TransitionSystem) -> TransitionSystem {
+    var system = system
+    if !isOn(.partialOrder) { system.relation = nil }
+    if !isOn(.view) { system.abstractView = nil }
+    if !isOn(.deadFields) { system.deadValues.fields = [] }
+    if !isOn(.deadMessages) { system.deadValues.messages = [] }
+    return system
+  }
+
+  private mutating func decide(_ feature: SearchFeature) {
+    for rule in SearchRule.all where rule.features.contains(feature) && isInForce(rule) {
+      let causes = rule.causes.filter(isOn)
+      let explicitCause = causes.first(where: wishes.demanded.contains)
+      let hasCircumstance = rule.circumstance.map(wishes.circumstances.contains) ?? false
+
+      let applies =
+        switch rule.effect {
+        case .turnsOff, .refuses: !causes.isEmpty || hasCircumstance
+        case .refusesExplicitRequests: explicitCause != nil
+        case .limits: false
+        }
+      guard applies else { continue }
+
+      if reasons[feature] == nil { reasons[feature] = rule.reason }
+      if refusal == nil, rule.effect != .turnsOff, wishes.demanded.contains(feature), let explicitCause {
+        refusal = Refusal(cause: explicitCause, feature: feature, rule: rule)
+      }
+    }
+
+    if reasons[feature] == nil { activeBits |= 1 << UInt64(feature.rawValue) }
+  }
+
+  private func isInForce(_ rule: SearchRule) -> Bool {
+    let hasCondition = rule.condition.map(isOn) ?? true
+    let hasException = rule.exception.map(isOn) ?? false
+    return hasCondition && !hasException
+  }
+}
+
+/// The decision of a `SearchPlan` about one feature, in the words of a report.
+package struct PlanEntry: Equatable, Sendable {
+  package var feature: String
+  /// Why the feature is off; nil if it is on.
+  package var reason: String?
+
+  package init(feature: String, reason: String?) {
+    self.feature = feature
+    self.reason = reason
+  }
+
+  /// A sentence that says why the feature is off; nil if it is on.
+  package var note: String? { reason.map { "no \(feature), because \($0)" } }
+}

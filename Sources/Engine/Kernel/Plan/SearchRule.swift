@@ -1,0 +1,159 @@
+/// A reason why some features cannot be used together with others.
+///
+/// `SearchRule.all` is the only place that says which features combine. Plans, the refusals of the command, `--verbose` and
+/// Documentation/Combinations.md all come from it.
+package struct SearchRule: Sendable {
+  package enum Effect: Sendable {
+    /// The search goes without the features.
+    case turnsOff
+    /// The same, but if both sides were asked for explicitly, the command refuses to search.
+    case refuses
+    /// Only an explicit request for a cause turns the features off. Two explicit requests are refused.
+    case refusesExplicitRequests
+    /// The features stay on, but the search may have to give them up.
+    case limits
+  }
+
+  /// The features that give way.
+  package let features: [SearchFeature]
+  /// The rule applies if any of these features is on, or if its circumstance holds.
+  package private(set) var causes: [SearchFeature] = []
+  package private(set) var circumstance: SearchCircumstance?
+  /// A further feature that has to be on for the rule to apply.
+  package private(set) var condition: SearchFeature?
+  /// A feature that suspends the rule.
+  package private(set) var exception: SearchFeature?
+  package let effect: Effect
+  /// A clause that can follow "because" or a colon.
+  package let reason: String
+  /// What a user can do after a refusal, if there is more to say than to drop one of the two options.
+  package private(set) var advice: String?
+
+  private init(
+    _ features: [SearchFeature], with causes: [SearchFeature], if condition: SearchFeature? = nil,
+    unless exception: SearchFeature? = nil, _ effect: Effect, _ reason: String, advice: String? = nil
+  ) {
+    self.features = features
+    self.causes = causes
+    self.condition = condition
+    self.exception = exception
+    self.effect = effect
+    self.reason = reason
+    self.advice = advice
+  }
+
+  private init(_ features: [SearchFeature], in circumstance: SearchCircumstance, _ reason: String) {
+    self.features = features
+    self.circumstance = circumstance
+    self.effect = .turnsOff
+    self.reason = reason
+  }
+
+  package static let all: [SearchRule] = strategies + storage + reductions + checks + shortcuts
+
+  private static let strategies: [SearchRule] = [
+    SearchRule(
+      [.distribution, .lossyStorage, .spilling, .checkpoints, .selfCheck, .witnesses], with: [.fewestFaults], .refuses,
+      "finding the fewest faults takes many separate searches"),
+    SearchRule(
+      [.depthFirst], with: [.distribution], .refuses, "the ranks of a distributed search work level by level"),
+    SearchRule(
+      [.lossyStorage, .selfCheck, .minimization] + SearchFeature.reductions, with: [.distribution], .refuses,
+      "no process of a distributed search sees all states"),
+    SearchRule([.threads], with: [.depthFirst], .refuses, "a depth-first search has one thread"),
+    SearchRule(
+      [.lossyStorage, .spilling, .checkpoints, .fullStorage, .compactStorage], with: [.depthFirst], .refuses,
+      "a depth-first search has its own store, which keeps the depth of each state"),
+    SearchRule(
+      [.selfCheck, .minimization] + SearchFeature.reductions, with: [.depthFirst], .refuses,
+      "a depth-first search does not work level by level"),
+  ]
+
+  private static let storage: [SearchRule] = [
+    SearchRule(
+      [.spilling, .checkpoints, .fullStorage, .compactStorage], with: [.lossyStorage], .refuses,
+      "a lossy search keeps only hashes of states"),
+    SearchRule([.fullStorage], with: [.spilling], .refuses, "spilled states are compressed"),
+    SearchRule(
+      [.fullStorage], with: [.checkpoints], unless: .distribution, .refuses,
+      "the checkpoint of a single process holds compressed states"),
+    SearchRule([.compactStorage], with: [.fullStorage], .turnsOff, "states are stored uncompressed"),
+    SearchRule(
+      [.selfCheck], with: [.lossyStorage, .spilling, .checkpoints], .refuses,
+      "the self-check compares two complete searches in memory"),
+  ]
+
+  private static let reductions: [SearchRule] = [
+    SearchRule(SearchFeature.reductions, with: [.chance], .refuses, "random draws cannot be translated into formulas"),
+    SearchRule(SearchFeature.reductions, with: [.fewestFaults], .refuses, "a reduced search can leave faults out"),
+    SearchRule(
+      SearchFeature.reductions, with: [.spilling, .checkpoints], .refuses,
+      "a reduced search keeps all states in memory"),
+    SearchRule(SearchFeature.reductions, with: [.selfCheck], .refuses, "the self-check compares all steps"),
+    // The relation holds for the values that can follow the start. The representative of an orbit can have others.
+    SearchRule(
+      [.partialOrder], with: [.symmetry], if: .laterStart, .turnsOff,
+      "symmetry and --from can lead to states that the analysis has not covered"),
+    // If one instance of a field is reset and another is not, the states of an orbit get different successors.
+    SearchRule(
+      [.deadFields, .deadMessages], with: [.symmetry], .turnsOff, "removing dead values could break the symmetry"),
+    // Losing a dead message uses up the budget, and that can be what leads to a deadlock.
+    SearchRule(
+      [.deadMessages], with: [.faultBudget], .turnsOff, "losing a dead message can still use up the fault budget"),
+    SearchRule(
+      [.view], with: [.partialOrder], .turnsOff, "partial-order reduction analyses the steps without the view"),
+    SearchRule([.deadFields, .deadMessages], with: [.view], .turnsOff, "the view decides which states are equal"),
+  ]
+
+  private static let checks: [SearchRule] = [
+    SearchRule(
+      [.temporalProperties], with: SearchFeature.reductions, .refuses, "a reduced search checks no temporal properties",
+      advice: "add --safety to leave them out, or drop --reduce"),
+    SearchRule(
+      [.temporalProperties], with: [.depthFirst], .turnsOff, "a depth-first search checks no temporal properties"),
+    SearchRule([.temporalProperties], with: [.lossyStorage], .turnsOff, "a lossy search checks no temporal properties"),
+    SearchRule(
+      [.temporalProperties], with: [.spilling], .limits,
+      "temporal properties are checked only while all states are in memory"),
+    SearchRule([.quantities], with: [.fewestFaults], .refuses, "--fewest-faults computes no quantities"),
+    SearchRule([.quantities], with: [.distribution], .refuses, "--distributed computes no quantities"),
+    SearchRule(
+      [.minimization], with: [.lossyStorage] + SearchFeature.reductions, .refuses,
+      "the simplest counterexample may be among the paths that the search leaves out"),
+  ]
+
+  private static let shortcuts: [SearchRule] = [
+    SearchRule(
+      [.lateRequests], with: [.temporalProperties, .chance, .quantities], .turnsOff,
+      "fairness and probabilities depend on whether a late request is served"),
+    SearchRule(
+      [.lateRequests], with: [.view] + SearchFeature.reductions, .turnsOff,
+      "the other reductions expect states with all their requests"),
+    SearchRule(
+      [.lateRequests], in: .reductionRequested, "the analysis of --reduce expects states with all their requests"),
+    SearchRule([.lateRequests], with: [.fewestFaults], .turnsOff, "the fault budget changes from search to search"),
+    SearchRule(
+      [.lateRequests], in: .exactExpectation, "the model expects the counts or the evaluation error of the whole system"
+    ),
+
+    SearchRule([.sieve, .tables], with: [.depthFirst], .refuses, "a depth-first search does not work level by level"),
+    SearchRule([.sieve, .tables], with: [.selfCheck], .refuses, "the self-check runs every step"),
+    SearchRule([.sieve, .tables], in: .versionComparison, "a comparison of two versions runs every step"),
+    SearchRule([.sieve, .tables], with: [.partialOrder], .refuses, "a reduced search chooses the steps itself"),
+    SearchRule([.sieve, .tables], with: [.view], .turnsOff, "a view changes every successor"),
+    SearchRule(
+      [.sieve], with: [.erasure, .lateRequests, .chance], .turnsOff,
+      "the filter does not support roles, ghost fields or random draws"),
+    SearchRule(
+      [.tables], with: [.deadFields, .deadMessages], .turnsOff, "removing dead values changes every successor"),
+    SearchRule(
+      [.tables], with: [.lossyStorage, .fullStorage], .refuses, "the transition cache needs compact storage"),
+    SearchRule(
+      [.tables], with: [.spilling, .distribution], .refuses,
+      "the transition cache numbers values in a way that is valid only in the memory of one process"),
+    SearchRule(
+      [.tables], with: [.symmetry], if: .temporalProperties, .turnsOff,
+      "checking temporal properties under symmetry needs the permutation of each step"),
+    SearchRule([.tables], with: [.sieve], .refusesExplicitRequests, "a search uses only one of the two at a time"),
+  ]
+}

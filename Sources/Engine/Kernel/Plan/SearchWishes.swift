@@ -1,0 +1,70 @@
+/// The features that the options and the model ask for. They are the only input of a `SearchPlan`.
+package struct SearchWishes: Equatable, Sendable {
+  /// The features to use if nothing rules them out.
+  package private(set) var wanted: Set<SearchFeature> = []
+  /// The wanted features that the user or the model has asked for explicitly. Only these can lead to a refusal.
+  package private(set) var demanded: Set<SearchFeature> = []
+  package var circumstances: Set<SearchCircumstance> = []
+
+  package init(demanding features: [SearchFeature] = []) {
+    for feature in features { demand(feature) }
+  }
+
+  /// The wishes that are known before a model is compiled.
+  package init(_ options: SearchOptions) {
+    demand(.depthFirst, if: options.strategy != .breadthFirst)
+    demand(.lossyStorage, if: options.lossy != nil)
+    demand(.spilling, if: options.spillFolder != nil)
+    demand(.checkpoints, if: options.checkpoint != nil)
+    demand(.selfCheck, if: options.checksItself)
+    demand(.minimization, if: options.minimizes)
+
+    prefer(.threads, if: options.threads == nil)
+    demand(.threads, if: options.threads ?? 1 > 1)
+
+    prefer(.compactStorage)
+    demand(.compactStorage, if: options.storage == .compact)
+    demand(.fullStorage, if: options.storage == .full)
+
+    prefer(.sieve, if: options.sieve == .auto)
+    demand(.sieve, if: options.sieve == .always)
+    prefer(.tables, if: options.tables.use == .auto)
+    demand(.tables, if: options.tables.use == .always)
+
+    if options.sumsSteps { circumstances.insert(.versionComparison) }
+  }
+
+  /// The wishes of the options and of a model.
+  package init(_ options: SearchOptions, _ system: TransitionSystem) {
+    self.init(options)
+
+    demand(.faultBudget, if: system.faultLimits != nil)
+    demand(.chance, if: system.hasChance)
+    demand(.laterStart, if: system.start != nil)
+    demand(.symmetry, if: system.isSymmetric)
+    demand(.erasure, if: system.erasure != nil)
+    demand(.view, if: system.abstractView != nil)
+
+    demand(.partialOrder, if: system.relation != nil)
+    demand(.deadFields, if: !system.deadValues.fields.isEmpty)
+    demand(.deadMessages, if: !system.deadValues.messages.isEmpty)
+
+    demand(.temporalProperties, if: options.checksLiveness && system.properties.contains(where: \.isTemporal))
+    prefer(.quantities, if: options.checksLiveness && !system.quantities.isEmpty)
+    prefer(.lateRequests, if: options.dropsLateRequests && system.lateRequests != nil)
+
+    // Compression gains nothing for a state that just fits one word, but tables need the compact store.
+    let fillsOneWord = system.packing.width == 1 && system.packing.bits > SearchOptions.Storage.compactKeyBits
+    prefer(.fullStorage, if: options.storage == .automatic && fillsOneWord && options.tables.use != .always)
+  }
+
+  package mutating func prefer(_ feature: SearchFeature, if condition: Bool = true) {
+    if condition { wanted.insert(feature) }
+  }
+
+  package mutating func demand(_ feature: SearchFeature, if condition: Bool = true) {
+    guard condition else { return }
+    wanted.insert(feature)
+    demanded.insert(feature)
+  }
+}

@@ -1,0 +1,105 @@
+import DistCheckKernel
+
+/// The abstractions of a system, applied one after another with what they know at present.
+struct AbstractionStack {
+  private let abstractions: [any Abstraction]
+  /// The whole system, and then the result of each abstraction.
+  private let systems: [TransitionSystem]
+
+  init(of system: TransitionSystem) {
+    abstractions = Self.abstractions(of: system)
+    var systems = [system]
+    for abstraction in abstractions { systems.append(abstraction.applied(to: systems[systems.count - 1])) }
+    self.systems = systems
+  }
+
+  /// The erasure comes first. A `SearchPlan` allows at most one of the others.
+  static func abstractions(of system: TransitionSystem) -> [any Abstraction] {
+    let candidates: [(any Abstraction)?] = [
+      ErasedValues(of: system), system.abstractView, DroppedRequests(of: system),
+      system.deadValues.isEmpty ? nil : system.deadValues,
+    ]
+    return candidates.compactMap { $0 }
+  }
+
+  var isEmpty: Bool { abstractions.isEmpty }
+  private var whole: TransitionSystem { systems[0] }
+  /// The system after the erasure alone. Its steps are still those of the specification.
+  var erased: TransitionSystem { systems[whole.erasure == nil ? 0 : 1] }
+  /// The system after all abstractions.
+  var searched: TransitionSystem { systems[systems.count - 1] }
+
+  /// Turns the result of searching the abstract system into a result about the whole one.
+  ///
+  /// - Returns: Nil if an abstraction has left out too much. It has been refined, and the search has to start again.
+  func concreteResult(of abstract: CheckResult) -> CheckResult? {
+    var result = abstract
+    if var fault = result.fault {
+      if refine(after: &fault) { return nil }
+      fault.trace = fault.trace.flatMap { lift($0) }
+      result.fault = fault
+    }
+
+    for (index, property) in abstract.properties.enumerated() {
+      guard let trace = property.trace else { continue }
+      guard let lifted = lift(trace, isDeadlock: property.kind == .deadlock) else {
+        if withdraw(after: nil) { return nil }
+        result = CheckResult(whole, failing: noExecution)
+        break
+      }
+      result.properties[index].trace = lifted
+    }
+
+    for abstraction in abstractions { abstraction.describe(in: &result) }
+    return result
+  }
+
+  /// The trace with whole states, or with erased ones if a ghost field overflows on the way.
+  ///
+  /// - Returns: Nil if a view has made the trace up, or if it needs a dropped request.
+  func lift(_ trace: Trace, isDeadlock: Bool = false) -> Trace? {
+    var path = trace.path
+    for index in abstractions.indices.reversed() {
+      let lifted = unlessFailing { [path] in
+        abstractions[index].lift(path, from: systems[index + 1], to: systems[index], isDeadlock: isDeadlock)
+      }
+      guard let lifted else { return nil }
+      path = lifted
+    }
+
+    if let shown = trace.shown(in: whole, as: path) { return shown }
+    var partial = trace.shown(in: erased, as: path) ?? trace
+    partial.token = partial.token.forSystem(whole)
+    return partial
+  }
+
+  /// Looks for an abstraction that may have caused an evaluation error. A misuse of a ghost field gets its proper message.
+  ///
+  /// - Returns: Whether the search has to start again.
+  private func refine(after fault: inout CheckResult.Fault) -> Bool {
+    var misuse: String?
+    for abstraction in abstractions.reversed() {
+      switch abstraction.refine(after: fault) {
+      case .learned: return true
+      case .misuse(let message): misuse = message
+      case .unrelated: continue
+      }
+    }
+
+    guard let misuse else { return withdraw(after: fault) }
+    // The error is real, but its trace has to be found with all requests.
+    if withdraw(after: nil) { return true }
+    fault.fault.message = misuse
+    return false
+  }
+
+  private func withdraw(after fault: CheckResult.Fault?) -> Bool {
+    abstractions.reversed().contains { $0.withdraw(after: fault) }
+  }
+
+  private var noExecution: CheckResult.Fault {
+    let flaw = whole.abstractView?.flaw("what the search has found is no execution of the specification")
+    return CheckResult.Fault(
+      fault: EvaluationError(message: flaw?.message ?? "", frames: [], isTrap: false), place: flaw?.place ?? "")
+  }
+}

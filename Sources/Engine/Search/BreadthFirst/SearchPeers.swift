@@ -1,0 +1,36 @@
+import DistCheckKernel
+import DistCheckRuntime
+
+/// The other ranks of a distributed search, as far as the search of one rank has to know them.
+///
+/// The methods are not generic in the store, so a call through this protocol loses no specialisation.
+protocol SearchPeers: AnyObject {
+  /// The counters of all other ranks at the end of the last level.
+  var countersOfOthers: SearchCounters { get }
+  /// The stored states of all ranks at the end of the last level; nil before the first level has ended.
+  var totalStoredStates: Int? { get }
+  /// Whether this rank finds the traces and reports the result.
+  var isLeader: Bool { get }
+  /// The schedule of the common checkpoint. Only the leader has one.
+  var checkpointSchedule: CheckpointSchedule? { get }
+  /// Why some rank could not read its states back for a trace.
+  var readFailure: FileError? { get }
+
+  /// Gives a worker states from other ranks, or lets it wait for them.
+  ///
+  /// - Parameter pause: Checks the bounds and reports progress.
+  /// - Returns: False if the worker should take a block of the frontier instead.
+  func receive(_ worker: SearchWorker, depth: Int, pause: () -> Void) -> Bool
+
+  /// A collective: adds the measurements of all ranks to a result.
+  func gatherStatistics(states: Int, into result: inout CheckResult)
+
+  /// On the leader: the least predecessor of each target among the states of all ranks.
+  func predecessors(of targets: [[UInt64]], depth: Int, _ finder: PathFinder, _ spiller: Spiller?) -> [[UInt64]?]
+
+  /// On the other ranks: looks for predecessors for the leader, until the leader calls `endTraces`.
+  func servePredecessors(_ finder: PathFinder, _ spiller: Spiller?)
+
+  /// On the leader: tells the other ranks that no more predecessors are needed.
+  func endTraces()
+}

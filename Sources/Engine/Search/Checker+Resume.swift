@@ -1,0 +1,76 @@
+import DistCheckCluster
+import DistCheckKernel
+import DistCheckRuntime
+
+extension Checker {
+  /// Goes on with a search that was checkpointed, to the same counts as if it had never been interrupted.
+  ///
+  /// A checkpoint of format 1 can lack findings, so its states are rebuilt by a search from the initial states. So
+  /// are those of a search that left out steps of programs.
+  ///
+  /// - Throws: `FileError` when the checkpoint is torn, or does not belong to this system.
+  public func resume(from folder: String) throws(FileError) -> CheckResult {
+    guard CheckpointFile.isOurs(CheckpointFile.path(in: folder)) != nil else {
+      throw FileError(folder, reason: "there is no checkpoint here")
+    }
+
+    // The folder is locked before it is read, so that no other search resumes the same checkpoint.
+    let checkpoints = try CheckpointSchedule(options.checkpoint ?? CheckpointOptions(folder: folder), resumes: true)
+    defer { withExtendedLifetime(checkpoints) {} }
+    var reader = try CheckpointReader(folder: folder)
+    let notes = try reader.readNotes()
+    if world != nil && !reader.isDistributed {
+      throw FileError(
+        folder, reason: "the checkpoint was not written with --distributed; resume it without", isRefusal: true)
+    }
+
+    // The checkpoint says which late requests its search has dropped.
+    var checker = self
+    checker.choosesLateRequests = false
+
+    if reader.isOfFirstFormat {
+      try reader.removeSpillOfFirstFormat(in: options.spillFolder)
+      return checker.check(taking: checkpoints)
+    }
+    if lacksSteps(notes) {
+      _ = try reader.readWords()  // the identity of the system, which depends on the layout of that release
+      try reader.openSpill(orIn: options.spillFolder)?.remove()
+      return checker.check(taking: checkpoints)
+    }
+
+    restoreErasure(from: notes)
+    if reader.isDistributed {
+      let world = world ?? .alone()
+      checker.world = world
+      checker.options.checkpoint = options.checkpoint ?? CheckpointOptions(folder: folder)
+      return checker.runPlan { checker, isFirst in checker.lead(world, resumes: isFirst, taking: checkpoints) }
+    }
+    return try checker.runPlan { checker, isFirst throws(FileError) in
+      // Once more is kept of each state, the stored ones are of no use.
+      isFirst ? try checker.continueSearch(&reader, notes: notes, checkpoints) : checker.explore(taking: checkpoints)
+    }
+  }
+
+  private func continueSearch(_ reader: inout CheckpointReader, notes: [String], _ checkpoints: CheckpointSchedule)
+    throws(FileError) -> CheckResult
+  {
+    let identity = try reader.readWords()
+    var checker = self
+    checker.system.isRefinedOnly = identity != system.checkpointIdentity
+    guard identity == checker.system.checkpointIdentity else {
+      throw FileError(reader.path, reason: "the checkpoint belongs to another specification, or to other constants")
+    }
+
+    // The checkpoint decides how states are stored, and the plan has to know that.
+    let spill = try reader.openSpill(orIn: options.spillFolder)
+    spill?.frontierShare = options.thresholds.itemShare
+    checker.options.spillFolder = spill?.folder
+    checker.options.storage = .compact
+
+    checkpoints.options.notes = options.checkpoint?.notes ?? []
+    let schedule = options.checkpoint == nil ? nil : checkpoints
+    return try checker.search(compactStore(isReviewed: false), spill: spill, schedule: schedule) {
+      search throws(FileError) in try search.readCheckpoint(&reader, notes: notes)
+    }
+  }
+}

@@ -1,0 +1,18 @@
+import DistCheckKernel
+
+/// All that a search is built from, apart from its store and its files.
+struct SearchSetup {
+  let system: TransitionSystem
+  let plan: SearchPlan
+  /// Thresholds and other details. Whether a feature is used is up to `plan` alone.
+  let options: SearchOptions
+  let bounds: Bounds
+  let workerCount: Int
+  /// The actions of `system` before a view or another abstraction has changed their successors.
+  let writtenActions: [ActionTable]
+  /// Identifies the system for which a sieve has to be made.
+  let sieveBehaviour: () -> UInt64
+  /// Whether more verdicts follow the search, so that even a complete search has to leave a checkpoint.
+  let isFollowedByChecks: Bool
+  let onProgress: ((Progress) -> Void)?
+}

@@ -1,0 +1,89 @@
+import DistCheckKernel
+import DistCheckRuntime
+
+/// Gathers the `StoppingFacts` of one worker's states.
+///
+/// The search already evaluates `mayStop` where no step is enabled. This check also evaluates it in other states, until one
+/// of them may not stop, and in every state that no step seems to change.
+struct StoppingCheck: WorkerFeature {
+  let workspace: WorkerBlock
+  /// The actions before a view or another abstraction has changed their successors.
+  private let writtenActions: [ActionTable]
+  /// For each source of the block, whether a step other than a crash has led to another stored state.
+  private let leadsElsewhere: UnsafeMutablePointer<Bool> = .allocateLines(capacity: SuccessorBlock.sourceLimit)
+
+  init(_ workspace: WorkerBlock, writtenActions: [ActionTable]) {
+    self.workspace = workspace
+    self.writtenActions = writtenActions
+  }
+
+  func deallocate() { leadsElsewhere.deallocate() }
+
+  @inline(__always) var seeksStalls: Bool {
+    workerState.pointee.stopping.seeksStalls(atDepth: workerState.pointee.depth)
+  }
+
+  /// Forgets the last block. Once a stall is known, no source is a candidate for one.
+  func beginBlock(sourceCount: Int) { leadsElsewhere.initialize(repeating: !seeksStalls, count: sourceCount) }
+
+  /// Notes the sources that the gathered successors lead away from. This takes about one comparison for each source.
+  ///
+  /// - Parameter omitted: Marks the successors that were not packed, because they lie outside the state constraint.
+  @inline(__always)
+  func noteSuccessors(omitted: UnsafeMutablePointer<Bool>?) {
+    guard seeksStalls, workerState.pointee.sourceCount > 0 else { return }
+    let width = workspace.packing.width
+    let runs = block.runs
+    let weights = workerState.pointee.weights
+
+    for index in 0..<workerState.pointee.runCount {
+      let run = runs[index]
+      if leadsElsewhere[run.source] || weights[run.action] == 0 { continue }
+
+      let source = block.packedSources + run.source &* width
+      var successor = index == 0 ? 0 : runs[index &- 1].end
+      while successor < run.end && omitted?[successor] != true
+        && equal(block.packed + successor &* width, source, width: width)
+      {
+        successor &+= 1
+      }
+      leadsElsewhere[run.source] = successor < run.end
+    }
+  }
+
+  /// Whether all successors of a source were stored as the source itself. Only `confirmStall` can tell if it is a stall.
+  @inline(__always)
+  func mayBeStall(_ source: Int) -> Bool { !leadsElsewhere[source] }
+
+  /// Notes a source in which the system may not stop, if it is a stall.
+  @inline(never)
+  func confirmStall(_ source: Int) {
+    let words = workspace.packing.stateWords
+    let state = Array(UnsafeBufferPointer(start: block.sources + source * words, count: words))
+    guard let action = unlessFailing({ firstEnabledAction(ifNothingChanges: state) }) else { return }
+
+    let stall = StoppingFacts.Stall(depth: workerState.pointee.depth, action: action)
+    workerState.pointee.stopping.add(StoppingFacts(isRestricted: true, stall: stall))
+  }
+
+  /// Takes the steps of a state again as they are written.
+  ///
+  /// Symmetry, views and the renumbering of counters all store a changed state as an unchanged one, so the stored forms
+  /// cannot tell. As for a deadlock, a crash does not count as a way to go on.
+  private func firstEnabledAction(ifNothingChanges state: [UInt64]) -> Int? {
+    let system = workspace.system
+    let scan = SuccessorScan(system)
+    defer { scan.deallocate() }
+    var first: Int?
+
+    let changesNothing = system.actions.indices.allSatisfy { action in
+      scan.forEachSuccessor(of: state, action: action) { choice, successor in
+        guard evaluating({ system.isWithinConstraint(successor) }) else { return false }
+        if system.actions[action].isCrash { return true }
+        first = first ?? action
+        return !system.changes(state, by: writtenActions[action], ordinal: choice.ordinal)
+      }
+    }
+    return changesNothing ? first : nil
+  }
+}

@@ -1,0 +1,71 @@
+import DistCheckKernel
+
+/// What a search has learned about `mayStop`. These facts decide how much "no deadlock" says.
+struct StoppingFacts: Equatable {
+  /// A state in which the system may not stop, and whose enabled steps all change nothing.
+  ///
+  /// Such a state is not a deadlock, but the system never leaves it.
+  struct Stall: Comparable {
+    var depth: Int
+    /// The first action that is enabled in the state.
+    var action: Int
+
+    static func < (left: Stall, right: Stall) -> Bool { (left.depth, left.action) < (right.depth, right.action) }
+  }
+
+  /// Whether some explored state may not stop. If there is none, the deadlock check could not have failed.
+  var isRestricted: Bool = false
+  /// The least stall, so that the report does not depend on which worker was faster.
+  var stall: Stall?
+
+  /// Whether a stall at this depth could still become the least one.
+  @inline(__always)
+  func seeksStalls(atDepth depth: Int) -> Bool { depth <= stall?.depth ?? .max }
+
+  mutating func add(_ other: StoppingFacts) {
+    isRestricted = isRestricted || other.isRestricted
+    guard let found = other.stall else { return }
+    stall = min(found, stall ?? found)
+  }
+
+  /// Writes the facts into the result of a search whose verdict is final.
+  func add(to result: inout CheckResult, _ system: TransitionSystem) {
+    // A search can end before it explores any state, and an old checkpoint does not hold these facts.
+    let isRestricted =
+      isRestricted
+      || unlessFailing { system.initialStates.allSatisfy { state in evaluating { system.mayStop(state) } } } != true
+    result.facts.mayStopEverywhere = !isRestricted
+
+    guard let stall, result.verdict == .holds else { return }
+    let action = system.actions[stall.action]
+    let text = """
+      possible hidden deadlock: in one reachable state, "\(action.name)" is enabled but no step changes anything. \
+      If an effect returns early, move its condition into the guard: Action(…) { s in condition } then: { s in … }. \
+      If the protocol is meant to end there, say so in mayStop
+      """
+    result.remarks.append((action.location, text))
+  }
+}
+
+// MARK: Between ranks, and in checkpoints
+
+extension StoppingFacts {
+  /// The prefix of the checkpoint note that holds the facts.
+  private static let notePrefix: String = "stopping="
+
+  var numbers: [Int] { [isRestricted ? 1 : 0] + (stall.map { [$0.depth, $0.action] } ?? []) }
+
+  init(numbers: [Int]) {
+    isRestricted = numbers.first == 1
+    if numbers.count == 3 { stall = Stall(depth: numbers[1], action: numbers[2]) }
+  }
+
+  var note: String { Self.notePrefix + numbers.map { "\($0)" }.joined(separator: ",") }
+
+  /// Reads the facts from the notes of a checkpoint. Checkpoints of aa9174d5 and earlier have none.
+  init(notes: [String], of system: TransitionSystem) {
+    let note = notes.last { $0.hasPrefix(Self.notePrefix) } ?? Self.notePrefix
+    self.init(numbers: note.dropFirst(Self.notePrefix.count).split(separator: ",").compactMap { Int($0) })
+    if let action = stall?.action, !system.actions.indices.contains(action) { stall = nil }
+  }
+}

@@ -1,0 +1,13 @@
+import DistCheckKernel
+
+/// A part of a search worker. Any state that it changes while a block is expanded has to be behind a pointer, because an
+/// evaluation error leaves that code by a jump.
+protocol WorkerFeature {
+  var workspace: WorkerBlock { get }
+}
+
+extension WorkerFeature {
+  @inline(__always) var block: SuccessorBlock { workspace.block }
+  @inline(__always) var workerState: UnsafeMutablePointer<WorkerState> { workspace.workerState }
+  @inline(__always) var control: UnsafeMutablePointer<SearchControl> { workspace.control }
+}
