@@ -1,23 +1,25 @@
 import DistCheckKernel
 import DistCheckRuntime
 
-/// Makes random walks, one after another, and checks what they come by.
+/// Makes random walks, one after another, and checks the states and steps that they meet.
 ///
-/// At each state all successors are generated, as in the exhaustive search, and all are checked: step properties,
-/// invariants, constraint. Only then is one taken, at random, of those within the constraint. So what a walk could have
-/// run into with its next step is found whichever step it takes.
+/// In each state, all successors are generated as in the exhaustive search, and checked against the step properties,
+/// the invariants and the state constraint. Only then does the walk move to a random successor within the constraint.
+/// So a violation that is one step away is found whichever step the walk takes.
 ///
-/// An evaluation error leaves these functions by a jump, so the values that have to survive it are behind a pointer.
+/// An evaluation error leaves these functions by a non-local jump, so values that must survive it are stored behind a
+/// pointer.
 struct CheckingWalker {
-  /// How often a walk goes back, and how many states it remembers, however often that would be.
-  private static let maxRetreats = 64
+  /// The maximum number of times that a walk backtracks.
+  private static let maxBacktracks = 64
+  /// The maximum number of steps in a walk, including backtracking. It bounds the number of states to remember.
   private let maxSteps: Int
-  /// Steps between two looks at whether to go on.
-  private static let patience = 128
+  /// The number of steps between two checks of whether to stop.
+  private static let stopCheckInterval = 128
 
   let system: TransitionSystem
   private let options: SimulationOptions
-  /// Stored, because to compare strategies is a call into another module.
+  /// Stored, because comparing strategies is a call into another module.
   private let isSwarm: Bool
   private let packing: Packing
   private let words: Int
@@ -34,10 +36,10 @@ struct CheckingWalker {
   private let scan: SuccessorScan
   private let choices: UnsafeMutablePointer<Path.Choice>
   private let visited: WalkMemory
-  /// Nil where temporal properties are not checked.
+  /// Nil if temporal properties are not checked.
   let walked: WalkedStates?
   private let weights: UnsafeMutablePointer<Double>
-  /// By goal: the last walk that reached it.
+  /// For each goal, the last walk that reached it.
   private let reachedBy: UnsafeMutablePointer<Int>
   private let priorities: Priorities?
   private let workerState: UnsafeMutablePointer<WorkerState>
@@ -47,7 +49,7 @@ struct CheckingWalker {
     var finding: WalkFinding.Kind?
     var site = WalkSite()
     var initial = 0
-    /// States on the walk's execution now, and when it was longest.
+    /// The number of states in the walk's current execution, and the maximum of that number so far.
     var length = 0
     var longest = 0
   }
@@ -59,8 +61,12 @@ struct CheckingWalker {
     isSwarm = options.strategy == .swarm
     packing = system.packing
     words = system.layout.words
+
     let checks = PropertyChecks(system)
-    (invariants, stepProperties, goals) = (checks.invariants, checks.steps, checks.goals)
+    invariants = checks.invariants
+    stepProperties = checks.steps
+    goals = checks.goals
+
     state = memory.zeros(words)
     trail = memory.allocate(words * options.depth)
     chosen = memory.zeros(words)
@@ -74,6 +80,7 @@ struct CheckingWalker {
     reachedBy = memory.allocate(goals.count)
     reachedBy.initialize(repeating: -1, count: goals.count)
     workerState = .copying([WorkerState(statistics: WalkStatistics(system))])
+
     if case .priorities(let count) = options.strategy {
       priorities = Priorities(actionCount: system.actions.count, changePoints: count, depth: options.depth, in: memory)
     } else {
@@ -96,8 +103,8 @@ struct CheckingWalker {
 
   /// Makes one walk.
   ///
-  /// - Parameter isOver: Asked now and then; a walk that is broken off counts as none, but its steps do.
-  /// - Returns: What it ran into, if it did.
+  /// - Parameter isOver: Called periodically. An abandoned walk is not counted, but its steps are.
+  /// - Returns: The walk's finding, if it has one.
   func walk(_ number: Int, isOver: @escaping () -> Bool) -> WalkFinding? {
     workerState.pointee.finding = nil
     workerState.pointee.site = WalkSite()
@@ -108,6 +115,7 @@ struct CheckingWalker {
     } catch {
       workerState.pointee.finding = .fault(error, workerState.pointee.site)
     }
+
     guard let kind = workerState.pointee.finding else { return nil }
     end(\.found)
     let count = workerState.pointee.length - 1
@@ -121,7 +129,7 @@ struct CheckingWalker {
     workerState.pointee.statistics.end(length: workerState.pointee.longest, depth: options.depth, ending)
   }
 
-  /// - Returns: How the walk ended, or first had nowhere to go; nil when something was found, or when it was broken off.
+  /// - Returns: The reason why the walk ended, or why it first got stuck. Nil if it has a finding or was abandoned.
   private func run(_ number: Int, _ isOver: () -> Bool) -> WritableKeyPath<SimulationResult.Endings, Int>? {
     var random = RandomSource(seed: options.seed, walk: number)
     let initial = random.below(system.initialStates.count)
@@ -132,15 +140,18 @@ struct CheckingWalker {
     system.initialStates[initial].withUnsafeBufferPointer { state.update(from: $0.baseAddress!, count: words) }
     visited.clear()
     visit(on: number)
+
     prepare(&random)
     guard check(state, number, last: nil) else { return nil }
     if !isWithin(state, last: nil) { return \.constraint }
     trail.update(from: state, count: words)
-    var retreats = 0
+
+    var backtracks = 0
     var firstEnding: WritableKeyPath<SimulationResult.Endings, Int>?
     while workerState.pointee.length < options.depth && steps < maxSteps {
       steps += 1
-      if steps % Self.patience == 0 && isOver() { return nil }
+      if steps % Self.stopCheckInterval == 0 && isOver() { return nil }
+
       var selection = Selection()
       for action in 0..<system.actions.count {
         guard explore(action, number, &selection, &random) else { return nil }
@@ -150,6 +161,7 @@ struct CheckingWalker {
         visit(on: number)
         continue
       }
+
       if !selection.isEnabled {
         workerState.pointee.site = WalkSite(part: .mayStop)
         if !system.mayStop(state) {
@@ -157,22 +169,32 @@ struct CheckingWalker {
           return nil
         }
       }
-      firstEnding =
-        firstEnding ?? (selection.isWithin ? \.exhausted : selection.isEnabled ? \.constraint : \.stopped)
-      if !isSwarm || retreats == Self.maxRetreats { return firstEnding }
-      retreats += 1
-      retreat(to: random.below(workerState.pointee.length))
+
+      if firstEnding == nil {
+        if selection.isWithin {
+          firstEnding = \.exhausted
+        } else if selection.isEnabled {
+          firstEnding = \.constraint
+        } else {
+          firstEnding = \.stopped
+        }
+      }
+      if !isSwarm || backtracks == Self.maxBacktracks { return firstEnding }
+      backtracks += 1
+      backtrack(to: random.below(workerState.pointee.length))
     }
+
     return workerState.pointee.length < options.depth ? firstEnding ?? \.exhausted : \.depth
   }
 
-  /// Goes back to an earlier state of the walk; what came after it is no longer part of the walk's execution.
-  private func retreat(to position: Int) {
+  /// Returns to an earlier state of the walk, and drops the later states from its execution.
+  private func backtrack(to position: Int) {
+    assert(position >= 0 && position < workerState.pointee.length)
     workerState.pointee.length = position + 1
     state.update(from: trail + position * words, count: words)
   }
 
-  /// Draws what a walk is to go by.
+  /// Draws the weights or priorities that guide a walk.
   private func prepare(_ random: inout RandomSource) {
     switch options.strategy {
     case .uniform: break
@@ -182,7 +204,7 @@ struct CheckingWalker {
     }
   }
 
-  /// Weights are 1, 1/2, 1/4 … down to 2 to the -15, each as likely.
+  /// The weights are 1, 1/2, 1/4, … down to 2^-15, and are all equally likely.
   private static let weightCount = 16
   private static func weight(_ number: Int) -> Double { 1 / Double(1 << number) }
 
@@ -198,6 +220,7 @@ struct CheckingWalker {
   }
 
   private func take(_ choice: Path.Choice) {
+    assert(workerState.pointee.length < options.depth)
     choices[workerState.pointee.length - 1] = choice
     state.update(from: chosen, count: words)
     priorities?.take(choice.action, depth: workerState.pointee.length)
@@ -210,29 +233,32 @@ struct CheckingWalker {
 
   // MARK: One step
 
-  /// The step to take, as far as it is known: of the successors seen so far.
+  /// The step that has been selected among the successors seen so far.
   private struct Selection {
     var choice: Path.Choice?
     var isEnabled = false
-    /// Whether one was within the constraint, new or not.
+    /// Whether any successor was within the state constraint, even one that was already visited.
     var isWithin = false
-    /// Successors seen within the constraint: of all actions, or of the one at hand.
+    /// The number of candidates seen so far, either for all actions or for the current action, depending on the
+    /// strategy.
     var count = 0
-    /// Total weight of the actions that had one, and whether the one at hand was chosen among them.
+    /// The total weight of the actions that had a candidate.
     var weight = 0.0
+    /// Whether the current action was chosen among the actions that had a candidate.
     var isChosen = false
     var priority: UInt64 = 0
   }
 
-  /// Generates and checks the successors of the state under one action, and has each stand for selection.
+  /// Generates and checks the successors of the current state under one action, and offers each for selection.
   ///
-  /// - Returns: False when something was found.
+  /// - Returns: False if there is a finding.
   private func explore(
     _ action: Int, _ number: Int, _ selection: inout Selection, _ random: inout RandomSource
   ) -> Bool {
     if isSwarm { selection.count = 0 }
     var isEnabled = false
     workerState.pointee.site = WalkSite(part: .action(action))
+
     let isDone = scan.forEachSuccessor(of: state, action: action) { choice, successor in
       isEnabled = true
       for property in stepProperties {
@@ -242,6 +268,7 @@ struct CheckingWalker {
           return false
         }
       }
+
       guard check(successor, number, last: choice) else { return false }
       if isWithin(successor, last: choice) {
         selection.isWithin = true
@@ -250,6 +277,7 @@ struct CheckingWalker {
       workerState.pointee.site = WalkSite(part: .action(action))
       return true
     }
+
     if !isDone { return false }
     if isEnabled {
       selection.isEnabled = true
@@ -258,7 +286,8 @@ struct CheckingWalker {
     return true
   }
 
-  /// Whether a successor displaces the one selected so far. Sampling from a stream: none is stored but the selected one.
+  /// Decides whether a successor replaces the one selected so far. This is reservoir sampling, so only the selected
+  /// successor is stored.
   @inline(__always)
   private func consider(
     _ choice: Path.Choice, _ successor: UnsafePointer<UInt64>, _ selection: inout Selection,
@@ -324,16 +353,16 @@ struct CheckingWalker {
 /// A violation or an evaluation error that a walk has found. Its trace never changes, so threads can share it.
 struct WalkFinding: @unchecked Sendable {
   enum Kind {
-    /// In the walk's last state, or with or after a step from there.
+    /// A violation in the walk's last state, or in or after the step `last` from that state.
     case violation(property: Int, last: Path.Choice?)
     case deadlock
-    /// Among the states of this walk and of those just before it.
+    /// A lasso among the states of this walk and of the walks just before it.
     case lasso(property: Int, Trace)
     case fault(EvaluationError, WalkSite)
   }
   var walk: Int
   var kind: Kind
-  /// The states that the walk has been in.
+  /// The path that the walk has taken.
   var path: Path
 }
 

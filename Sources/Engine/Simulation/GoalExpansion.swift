@@ -3,9 +3,9 @@ import DistCheckKernel
 /// Expands single states, and notices when a state or step reaches the goal of an execution.
 final class GoalExpansion {
   enum Outcome {
-    /// By this step; nil when it is the state itself.
+    /// The goal is reached by this step, or by the state itself if the step is nil.
     case goal(Path.Choice?)
-    /// Something else is wrong here.
+    /// An evaluation error other than the goal occurred.
     case failed
     case successors
   }
@@ -14,7 +14,7 @@ final class GoalExpansion {
   private let system: TransitionSystem
   private let words: Int
   private let scan: SuccessorScan
-  /// Behind a pointer, because it has to survive the jump of an evaluation error.
+  /// Stored behind a pointer, because it has to survive the non-local jump of an evaluation error.
   private let site: UnsafeMutablePointer<WalkSite> = .allocate(capacity: 1)
   /// The successors within the constraint.
   @exclusivity(unchecked) private var choices: [Path.Choice] = []
@@ -36,6 +36,7 @@ final class GoalExpansion {
     choices.removeAll(keepingCapacity: true)
     states.removeAll(keepingCapacity: true)
     site.initialize(to: WalkSite())
+
     var outcome = Outcome.failed
     do {
       try catchingEvaluationErrors { [self] in outcome = generate(from: state) }
@@ -64,13 +65,15 @@ final class GoalExpansion {
       }
       if !isDone { return .goal(last) }
     }
+
     guard last == nil else { return .successors }
     site.pointee = WalkSite(part: .mayStop)
     if !system.mayStop(source), case .deadlock = goal { return .goal(nil) }
     return .successors
   }
 
-  /// Evaluates the property that the goal is about, which may be what fails.
+  /// Whether a step violates the goal's property. The property is also evaluated if the goal is an evaluation error in
+  /// it.
   private func reaches(_ successor: UnsafePointer<UInt64>, from source: UnsafePointer<UInt64>, by choice: Path.Choice)
     -> Bool
   {
@@ -79,6 +82,7 @@ final class GoalExpansion {
     case .violation(let index), .fault(.property(let index), _): property = index
     default: return false
     }
+
     site.pointee = WalkSite(part: .property(property), last: choice)
     let holds =
       switch system.properties[property].predicate {
@@ -87,6 +91,7 @@ final class GoalExpansion {
       case .sometimes(let holds): holds(successor) || true
       case .possible, .temporal: true
       }
+
     if case .violation = goal { return !holds }
     return false
   }

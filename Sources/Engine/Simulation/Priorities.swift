@@ -2,9 +2,9 @@ import DistCheckRuntime
 
 /// The priorities of one walk in probabilistic concurrency testing.
 ///
-/// A thread of control is an action; which of its instances goes is left to even chances. (With a priority for each
-/// instance instead, eight runs of five seconds did not find the loss of a committed entry in `Specs/raft.swift` once;
-/// with one for each action five of eight did.)
+/// Each action counts as one thread of control, and its instances are chosen uniformly. With one priority per instance,
+/// none of eight five-second runs found the loss of a committed entry in `Specs/raft.swift`. With one per action, five
+/// of eight did.
 struct Priorities {
   private let actionCount: Int
   private let priorities: UnsafeMutablePointer<UInt64>
@@ -22,7 +22,7 @@ struct Priorities {
     lowest = memory.allocate(1)
   }
 
-  /// Gives every action another priority, and draws the depths at which one is lowered.
+  /// Gives every action a new random priority, and draws the depths at which a priority is lowered.
   func begin(_ random: inout RandomSource) {
     lowest.pointee = 1 << 62
     for action in 0..<actionCount { priorities[action] = random.next() | 1 << 63 }
@@ -30,10 +30,13 @@ struct Priorities {
   }
 
   @inline(__always)
-  func priority(of action: Int) -> UInt64 { priorities[action] }
+  func priority(of action: Int) -> UInt64 {
+    assert(action >= 0 && action < actionCount)
+    return priorities[action]
+  }
 
-  /// Notes that the walk takes a step of this action from a state at this depth; at a change point the action becomes
-  /// the lowest of all.
+  /// Records that the walk takes an action at this depth. At a change point, the action gets the lowest priority of
+  /// all.
   func take(_ action: Int, depth: Int) {
     for k in 0..<changePointCount where changePoints[k] == depth {
       lowest.pointee -= 1

@@ -2,31 +2,39 @@ internal import CDistCheckEngine
 import DistCheckKernel
 import DistCheckRuntime
 
-/// Runs with random draws and random times, for one quantity and one thread.
+/// Samples one quantity on one thread, by making runs with random draws and random delays.
 final class QuantitySampler {
   private let system: TransitionSystem
   private let quantity: QuantityTable
-  private let (depth, choosesUniformly): (Int, Bool)
+  private let depth: Int
+  private let choosesUniformly: Bool
   private let isContinuous: Bool
   private let avoidableFaults: [Bool]
-  /// By action, what a step earns of the two rewards.
+  /// For each action, how much one step adds to the quantity's `reward` and to its `per` reward.
   private let counts: [(Double, Double)]
   /// The time at which a run ends.
   private let horizon: Double
   private let scan: SuccessorScan
-  private let (state, next): (UnsafeMutablePointer<UInt64>, UnsafeMutablePointer<UInt64>)
+  private let state: UnsafeMutablePointer<UInt64>
+  private let next: UnsafeMutablePointer<UInt64>
   private let weights = UnsafeMutablePointer<ce_weight>.allocate(capacity: 64)
   @exclusivity(unchecked) private var random = RandomSource(seed: 0, walk: 0)
   @exclusivity(unchecked) private var sample = Sample()
   @exclusivity(unchecked) private(set) var obstacle: Estimation.Obstacle?
 
   init(_ system: TransitionSystem, _ quantity: QuantityTable, depth: Int, choosesUniformly: Bool) {
-    (self.system, self.quantity, self.depth, self.choosesUniformly) = (system.copy(), quantity, depth, choosesUniformly)
-    (isContinuous, avoidableFaults) = (system.isInContinuousTime, system.avoidableFaults)
+    self.system = system.copy()
+    self.quantity = quantity
+    self.depth = depth
+    self.choosesUniformly = choosesUniformly
+    isContinuous = system.isInContinuousTime
+    avoidableFaults = system.avoidableFaults
+
     let each = [quantity.reward, quantity.per].map { ($0 ?? RewardTable()).counts(of: system.actions) }
     counts = zip(each[0], each[1]).map { (Double($0), Double($1)) }
     let bound = quantity.question.kind == .quantile ? nil : quantity.question.bound
     horizon = bound.flatMap { Fraction(text: $0)?.approximate } ?? .infinity
+
     scan = SuccessorScan(self.system)
     state = .allocate(capacity: 2 * system.layout.words)
     next = state + system.layout.words
@@ -42,90 +50,123 @@ final class QuantitySampler {
     do {
       try catchingEvaluationErrors { [self] in
         for number in numbers where obstacle == nil && !ce_interrupted() {
-          (random, sample) = (RandomSource(seed: seed, walk: number), Sample())
+          random = RandomSource(seed: seed, walk: number)
+          sample = Sample()
           ce_current_draws().pointee.random = random.next() | 1
           run()
           samples[number] = sample
         }
       }
     } catch { obstacle = .fault(error) }
-    (ce_current_draws().pointee.random, ce_current_draws().pointee.weights) = (0, nil)
+    ce_current_draws().pointee.random = 0
+    ce_current_draws().pointee.weights = nil
   }
 
   private func run() {
     if system.initialStates.count > 1 { choose("initial states") }
     state.update(from: system.initialStates[random.below(system.initialStates.count)], count: system.layout.words)
+
     let kind = quantity.question.kind
     let countsSteps = quantity.reward != nil && kind != .sum && kind != .longRun
-    var (time, earned, per) = (0.0, 0.0, 0.0)
+    var time = 0.0
+    var earned = 0.0
+    var per = 0.0
     if quantity.condition != nil { sample.condition = .unknown }
-    // The beginning of a long run depends on the start, and is left out. With fixed ends, all runs of a periodic chain would
-    // have the same error.
+
+    // The start of a long run depends on the initial state, so it is left out. Both ends are random, because with fixed
+    // ends all runs of a periodic chain would have the same error.
     let warmUp = kind == .longRun ? depth / 10 + random.below(depth / 5 + 1) : -1
     let end = kind == .longRun ? depth - random.below(depth / 5 + 1) : depth
-    var nextLook = kind == .longRun || quantity.goal == nil && horizon.isFinite ? -1 : 64
+    var nextTrapCheck = kind == .longRun || quantity.goal == nil && horizon.isFinite ? -1 : 64
+
     for step in 0..<end where obstacle == nil && !ce_interrupted() {
       if quantity.condition?(state) == true { sample.condition = .reached }
       if sample.outcome != .reached {
         sample.value = kind == .sum ? earned : time
         if quantity.goal?(state) == true {
-          (sample.outcome, sample.value) = (.reached, quantity.value?(state).approximate ?? sample.value)
+          sample.outcome = .reached
+          sample.value = quantity.value?(state).approximate ?? sample.value
         }
       }
       if sample.outcome == .reached && sample.condition == .reached { return }
       guard system.isWithinConstraint(state) else { return }
-      if step == nextLook {
-        if isTrapped(looking: step / 2) { return miss() }
-        nextLook *= 4
+
+      if step == nextTrapCheck {
+        if isTrapped(limit: step / 2) { return recordMiss() }
+        nextTrapCheck *= 4
       }
-      if step == warmUp { (earned, per) = (0, 0) }
+      if step == warmUp {
+        earned = 0
+        per = 0
+      }
+
       let (action, rate) = takeStep()
-      let duration = action < 0 ? .infinity : rate > 0 ? -_log(1 - random.fraction()) / rate : isContinuous ? 0 : 1
-      let (first, second) = (
-        quantity.reward?.state?(state).approximate ?? 0, quantity.per?.state?(state).approximate ?? 0
-      )
+      let duration: Double =
+        if action < 0 {
+          .infinity
+        } else if rate > 0 {
+          -_log(1 - random.fraction()) / rate
+        } else {
+          isContinuous ? 0 : 1
+        }
+      let first = quantity.reward?.state?(state).approximate ?? 0
+      let second = quantity.per?.state?(state).approximate ?? 0
       let passed = countsSteps && action >= 0 ? counts[action].0 : duration
+
       if action < 0 || time + passed > horizon {
         if kind == .longRun {
-          if second > 0 { (sample.outcome, sample.value) = (.reached, first / second) }
+          if second > 0 {
+            sample.outcome = .reached
+            sample.value = first / second
+          }
         } else if quantity.goal == nil {
           sample.outcome = .reached
           sample.value =
             quantity.value?(state).approximate ?? earned + (horizon.isFinite ? first * (horizon - time) : 0)
         } else {
-          miss()
+          recordMiss()
         }
         return
       }
+
       earned += first * duration + counts[action].0 + (quantity.reward?.step?(state, next).approximate ?? 0)
       per += second * duration + counts[action].1 + (quantity.per?.step?(state, next).approximate ?? 0)
       time += passed
       state.update(from: next, count: system.layout.words)
     }
-    if kind == .longRun && per > 0 { (sample.outcome, sample.value) = (.reached, earned / per) }
+
+    if kind == .longRun && per > 0 {
+      sample.outcome = .reached
+      sample.value = earned / per
+    }
   }
 
-  private func miss() {
+  private func recordMiss() {
     if sample.outcome == .unknown { sample.outcome = .missed }
     if sample.condition == .unknown { sample.condition = .missed }
   }
 
-  /// Whether the run can reach nothing that it still waits for, whatever it draws or chooses.
+  /// Whether the run can no longer reach its goal or its condition, whatever it draws or chooses.
   ///
-  /// - Parameter limit: How many successors may be looked at to show that.
-  private func isTrapped(looking limit: Int) -> Bool {
-    let (draws, words) = (ce_current_draws()!, system.layout.words)
+  /// - Parameter limit: The maximum number of successors to examine.
+  private func isTrapped(limit: Int) -> Bool {
+    let draws = ce_current_draws()!
+    let words = system.layout.words
     let saved = draws.pointee
-    (draws.pointee.random, draws.pointee.weights) = (0, nil)
+    draws.pointee.random = 0
+    draws.pointee.weights = nil
     defer { draws.pointee = saved }
+
     return unlessFailing { [self] in
-      var (open, left) = ([Array(UnsafeBufferPointer(start: state, count: words))], limit)
+      var open = [Array(UnsafeBufferPointer(start: state, count: words))]
+      var left = limit
       var seen = Set(open)
       while let current = open.popLast() {
         next.update(from: current, count: words)
         guard system.isWithinConstraint(next), sample.outcome == .reached || quantity.goal?(next) != true,
           sample.condition == .reached || quantity.condition?(next) != true
         else { return false }
+
         let before = left
         for action in system.actions.indices where left > 0 {
           scan.forEachSuccessor(of: next, action: action) { _, successor in
@@ -136,6 +177,7 @@ final class QuantitySampler {
             return left > 0
           }
         }
+
         // A sum without a goal waits for a state without steps.
         if left == 0 || left == before && quantity.goal == nil { return false }
       }
@@ -150,12 +192,16 @@ final class QuantitySampler {
 
   /// Writes a successor to `next`.
   ///
-  /// - Returns: Its action, or -1 where there is none; and the sum of all rates.
+  /// - Returns: The action that was taken, or -1 if none is enabled, and the sum of all rates.
   private func takeStep() -> (action: Int, rate: Double) {
-    var (chosen, rates, plain, rated) = (Path.Choice(action: -1, ordinal: 0), 0.0, 0, -1)
+    var chosen = Path.Choice(action: -1, ordinal: 0)
+    var rates = 0.0
+    var plain = 0
+    var rated = -1
+
     for action in system.actions.indices {
       let hasRate = system.actions[action].rate != nil
-      // The scan hands over its successors in batches, and each batch has its weights from the first on.
+      // The scan delivers successors in batches, and each batch writes its weights from index 0.
       var index = 0
       ce_current_draws().pointee.weights = hasRate ? weights : nil
       scan.forEachSuccessor(of: state, action: action) { choice, successor in
@@ -163,15 +209,20 @@ final class QuantitySampler {
         if hasRate {
           system.actions[action].refuseRatedDuplication(choice.ordinal, in: state)
           let rate = Double(weights[index].numerator) / Double(weights[index].denominator)
-          (index, rates, rated) = ((index + 1) % 64, rates + rate, action)
-          (ce_current_draws().pointee.weights, share) = (weights, rate / rates)
+          index = (index + 1) % 64
+          rates += rate
+          rated = action
+          ce_current_draws().pointee.weights = weights
+          share = rate / rates
         } else {
           if plain == 1 { choose("\(title(chosen)) and \(title(choice))") }
           plain += 1
           share = 1 / Double(plain)
         }
+
         if rated >= 0 && plain > 0 && obstacle == nil {
-          let (first, second) = hasRate ? (action, chosen.action) : (rated, action)
+          let first = hasRate ? action : rated
+          let second = hasRate ? chosen.action : action
           obstacle = .mixture(system.actions[first].name, system.actions[second].name)
         }
         if share == 1 || random.fraction() < share {
@@ -181,6 +232,7 @@ final class QuantitySampler {
         return true
       }
     }
+
     if plain == 1, avoidableFaults[chosen.action],
       system.actions[chosen.action].fault(of: chosen.ordinal, in: state) != nil
     {

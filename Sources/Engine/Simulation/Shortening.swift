@@ -1,16 +1,16 @@
 internal import CDistCheckEngine
 import DistCheckKernel
 
-/// Makes an execution that ends with something wrong shorter: cuts loops, leaves out steps, looks for short cuts.
+/// Shortens an execution that ends in a violation or an error: cuts loops, leaves out steps and looks for short cuts.
 ///
 /// Leaving out steps is delta debugging (Zeller, Hildebrandt, Simplifying and Isolating Failure-Inducing Input, 2002).
-/// The steps that remain are taken again by action and arguments, and those that are no longer enabled are left out, too.
-/// Short cuts are searched breadth-first, from each state of the run and from the initial state.
+/// The remaining steps are replayed by action and arguments, and those that are no longer enabled are left out too.
+/// Short cuts are found by breadth-first search, from each state of the run and from the initial state.
 ///
-/// Its budget is counted in states expanded, not in time, so that the result is always the same; the time limit is
-/// only there for specifications that are very slow. The result is not a shortest execution, but often is.
+/// The budget counts expanded states rather than time, so that the result is reproducible. The time limit only matters
+/// for very slow specifications. The result is often a shortest execution, but that is not guaranteed.
 final class Shortening {
-  /// States that may be expanded.
+  /// The maximum number of states to expand.
   private static let budget = 150_000
   private static let windowBudget = 1_000
   private static let timeLimit = Duration.seconds(2)
@@ -41,22 +41,24 @@ final class Shortening {
     var last: Path.Choice?
   }
 
-  private var isOver: Bool { work <= 0 || ContinuousClock.now > deadline || ce_interrupted() }
+  private var shouldStop: Bool { work <= 0 || ContinuousClock.now > deadline || ce_interrupted() }
 
-  /// A shorter execution to the same goal; nil when none was found.
+  /// Returns a shorter execution that reaches the same goal, or nil if none was found.
   func shortened(_ execution: Execution) -> Execution? {
     guard execution.length > 1, var run = replay(execution.path) else { return nil }
+
     cutLoops(&run)
     leaveOutSteps(&run)
     takeShortCuts(&run)
     if let shortest = shortCut(from: 0, on: run, budget: work) { run = shortest }
+
     var shorter = Execution(
       goal: execution.goal, path: Path(initial: run.initial, choices: run.steps.map(\.choice)), last: run.last)
     if case .fault(.action(let action), _) = execution.goal { shorter.locate(action, in: system) }
-    return shorter.length < execution.length && isReal(shorter) ? shorter : nil
+    return shorter.length < execution.length && isReproducible(shorter) ? shorter : nil
   }
 
-  /// Takes the execution again, up to where it reaches the goal. Nil when it does not.
+  /// Replays a path until it reaches the goal. Returns nil if it never does.
   private func replay(_ path: Path) -> Run? {
     walk(path.choices, from: path.initial) { choice, state in
       guard let next = expansion.successor(choice) else { return .ends }
@@ -71,7 +73,7 @@ final class Shortening {
     case ends
   }
 
-  /// Goes on from state to state, as each of the moves says, until the goal is reached. Nil when it is not.
+  /// Makes one move for each item until the goal is reached. Returns nil if the goal is not reached.
   private func walk<Item>(_ items: [Item], from initial: Int, _ move: (Item, [UInt64]) -> Move) -> Run? {
     var run = Run(initial: initial, states: [system.initialStates[initial]], steps: [])
     var items = items[...]
@@ -83,6 +85,7 @@ final class Shortening {
       case .failed: return nil
       case .successors: break
       }
+
       guard let item = items.popFirst() else { return nil }
       switch move(item, run.states.last!) {
       case .takes(let step, let next):
@@ -94,8 +97,8 @@ final class Shortening {
     }
   }
 
-  /// Whether it can be taken again, and ends with the same thing.
-  private func isReal(_ execution: Execution) -> Bool {
+  /// Whether the execution can be replayed, and reaches the goal with the same last step.
+  private func isReproducible(_ execution: Execution) -> Bool {
     guard let run = replay(execution.path), run.steps.count == execution.path.choices.count else { return false }
     let path = execution.path.appending(execution.last)
     return run.last == execution.last && (try? Trace(path, of: system, failing: execution.failing)) != nil
@@ -103,7 +106,7 @@ final class Shortening {
 
   // MARK: Loops
 
-  /// By packed state, its last position in a run.
+  /// Maps each packed state to its last position in the run.
   private func lastPositions(in run: Run) -> [[UInt64]: Int] {
     Dictionary(zip(run.states.map { packing.pack($0) }, run.states.indices)) { $1 }
   }
@@ -120,10 +123,10 @@ final class Shortening {
 
   private func leaveOutSteps(_ run: inout Run) {
     var size = max(1, run.steps.count / 2)
-    while !isOver && !run.steps.isEmpty {
+    while !shouldStop && !run.steps.isEmpty {
       let before = run.steps.count
       var first = 0
-      while first < run.steps.count && !isOver {
+      while first < run.steps.count && !shouldStop {
         var steps = run.steps
         steps.removeSubrange(first..<min(first + size, steps.count))
         if let shorter = follow(steps, from: run.initial), shorter.steps.count < run.steps.count {
@@ -137,10 +140,10 @@ final class Shortening {
     }
   }
 
-  /// Takes those of the steps that can be taken, until the goal is reached.
+  /// Takes the steps in order, skipping any that are not enabled, until the goal is reached.
   private func follow(_ steps: [Step], from initial: Int) -> Run? {
     walk(steps, from: initial) { step, state in
-      if isOver { return .ends }
+      if shouldStop { return .ends }
       work -= 1
       guard let (choice, next) = expansion.successor(of: state, action: step.choice.action, arguments: step.arguments)
       else { return .leavesOut }
@@ -152,7 +155,7 @@ final class Shortening {
 
   private func takeShortCuts(_ run: inout Run) {
     var position = 0
-    while position + 1 < run.states.count && work > Self.budget / 2 && !isOver {
+    while position + 1 < run.states.count && work > Self.budget / 2 && !shouldStop {
       if let shorter = shortCut(from: position, on: run, budget: Self.windowBudget) {
         run = shorter
       } else {
@@ -161,12 +164,14 @@ final class Shortening {
     }
   }
 
-  /// Searches from a state of the run for the goal, and for later states of the run, and takes what saves most.
+  /// Searches from one state of the run for the goal or for a later state of the run, and takes the short cut that
+  /// saves the most steps.
   private func shortCut(from position: Int, on run: Run, budget: Int) -> Run? {
     let later = lastPositions(in: run)
     let graph = NumberedGraph(words: packing.width, initial: [packing.pack(run.states[position])])
     var best: (saving: Int, node: Int, joins: Int)?
-    while let node = graph.takeNext(), node < budget, !isOver {
+
+    while let node = graph.takeNext(), node < budget, !shouldStop {
       work -= 1
       let depth = graph.depth(of: node)
       // Nothing that is found from here on can save more.
@@ -184,11 +189,13 @@ final class Shortening {
         }
       }
     }
+
     guard let best else { return nil }
     return join(run, position, graph.path(to: best.node).choices + run.steps[best.joins...].map(\.choice))
   }
 
-  /// The run up to a position, and then other steps; nil unless that is shorter and reaches the goal.
+  /// Replays the run up to `position`, followed by `rest`. Returns nil unless the result is shorter and reaches the
+  /// goal.
   private func join(_ run: Run, _ position: Int, _ rest: [Path.Choice]) -> Run? {
     let path = Path(initial: run.initial, choices: run.steps[..<position].map(\.choice) + rest)
     return path.choices.count < run.steps.count ? replay(path) : nil

@@ -1,20 +1,23 @@
 import DistCheckKernel
 
 extension Simulation {
-  /// Turns what a walk ran into into a trace: shortened, and replayed through the specification.
+  /// Adds a walk's finding to the result, as a trace that has been shortened and replayed through the specification.
   func add(_ finding: WalkFinding, to result: inout SimulationResult) {
     func violate(_ property: Int, _ trace: Trace) {
       result.verdict = .violated
       result.properties[property].verdict = .violated
       result.properties[property].trace = trace
     }
+
     if case .lasso(let property, let trace) = finding.kind {
       result.origin = SimulationResult.Origin(walk: finding.walk + 1, length: trace.steps.count)
       return violate(property, trace)
     }
+
     var execution = Execution(finding, of: system)
     result.origin = SimulationResult.Origin(walk: finding.walk + 1, length: execution.length)
     if options.shortens, let shorter = Shortening(system, execution.goal).shortened(execution) { execution = shorter }
+
     var trace = execution.trace(of: system)
     switch execution.goal {
     case .violation(let property):
@@ -41,21 +44,21 @@ extension Simulation {
 enum ExecutionGoal {
   case violation(Int)
   case deadlock
-  /// Something fails; nil where it is not known what.
+  /// An evaluation error. The part is nil if it is not known which part failed.
   case fault(SpecificationPart?, EvaluationError)
 }
 
-/// An execution that ends with something wrong.
+/// An execution that ends in a violation, a deadlock or an evaluation error.
 struct Execution {
   var goal: ExecutionGoal
-  /// Up to the state in which it goes wrong, or whose next step does.
+  /// The path to the state in which the problem occurs, or whose next step causes it.
   var path: Path
-  /// The step that breaks a property, or leads to a state that does or at which something fails.
+  /// The step that violates a property, or that leads to a state with a violation or an evaluation error.
   var last: Path.Choice?
   /// The instance that fails.
   var failing: Path.Choice?
 
-  /// States, a step that fails included.
+  /// The number of states. A failing step counts as one more.
   var length: Int { path.choices.count + 1 + (last == nil ? 0 : 1) + (failing == nil ? 0 : 1) }
 }
 
@@ -75,12 +78,13 @@ extension Execution {
     }
   }
 
-  /// Which instance of the action it was: each is tried by itself until one fails again.
+  /// Finds the instance of the action that failed, by running the instances one by one until one fails again.
   mutating func locate(_ action: Int, in system: TransitionSystem) {
     guard let state = (try? Trace(path, of: system))?.lastState else { return }
     let scan = SuccessorScan(system)
     defer { scan.deallocate() }
     let count = unlessFailing { system.actions[action].instanceCount(state) } ?? 0
+
     for ordinal in system.actions[action].ordinals(below: count, in: state) {
       let choice = Path.Choice(action: action, ordinal: ordinal)
       do {

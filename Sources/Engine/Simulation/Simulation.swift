@@ -3,14 +3,15 @@ import DistCheckKernel
 import DistCheckRuntime
 import DistCheckSystem
 
-/// Random walks through a transition system: finds violations in systems too large to be explored, and proves nothing.
+/// Random walks through a transition system. They find violations in systems that are too large to explore, but prove
+/// nothing.
 ///
-/// Properties, deadlock, constraint and faults are those of the exhaustive search. What is found is replayed through the
-/// specification before it is returned.
+/// Properties, deadlocks, the state constraint and faults mean the same as in the exhaustive search. A finding is
+/// replayed through the specification before it is returned.
 public struct Simulation {
   public var system: TransitionSystem
   public var options: SimulationOptions
-  /// Called about twice a second with the walks and steps made so far, and the time.
+  /// Called about twice a second with the numbers of walks and steps so far, and the elapsed time.
   public var onProgress: ((_ walks: Int, _ steps: Int, _ elapsed: Duration) -> Void)?
   /// Looks for lassos. Without it, temporal properties are not checked.
   package var lassoSearch: SearchFunction?
@@ -24,9 +25,9 @@ public struct Simulation {
     self.onProgress = onProgress
   }
 
-  /// Walks until something is found, all walks are made, or time or a signal stops it.
+  /// Walks until there is a finding, all walks are done, or a timeout or a signal stops the simulation.
   ///
-  /// The finding is that of the walk with the lowest number.
+  /// If several walks have findings, the one with the lowest number is reported.
   public func run() -> SimulationResult { SystemThread.withLargeStack(walk) }
 
   private func walk() -> SimulationResult {
@@ -34,6 +35,7 @@ public struct Simulation {
     guard !system.initialStates.isEmpty else {
       return SimulationResult(system, options, WalkStatistics(system))
     }
+
     let ledger = WalkLedger(system, walks: options.walks)
     let clock = SimulationClock(start: start, timeout: options.timeout)
     var nextReport = start + .milliseconds(500)
@@ -42,7 +44,7 @@ public struct Simulation {
         system, options, walked: WalkedStates(system, search: options.checksLiveness ? lassoSearch : nil))
       defer { walker.deallocate() }
       while let (number, walks) = ledger.claim() {
-        if make(walks, batch: number, walker, ledger, clock) { break }
+        if runBatch(walks, batch: number, walker, ledger, clock) { break }
         if thread == 0, let onProgress, ContinuousClock.now >= nextReport {
           nextReport = ContinuousClock.now + .milliseconds(500)
           let (walks, steps) = ledger.progress
@@ -50,6 +52,7 @@ public struct Simulation {
         }
       }
     }
+
     let (statistics, finding) = ledger.outcome
     var result = SimulationResult(system, options, statistics)
     result.checksLiveness = options.checksLiveness && lassoSearch != nil && system.admitsWalkedLassos
@@ -63,29 +66,34 @@ public struct Simulation {
     return result
   }
 
-  /// - Returns: Whether time or a signal broke it off.
-  private func make(
+  /// Runs a batch of walks, and adds its result to the ledger.
+  ///
+  /// - Returns: Whether the batch was cut short, for example by a timeout or a signal.
+  private func runBatch(
     _ walks: Range<Int>, batch: Int, _ walker: CheckingWalker, _ ledger: WalkLedger, _ clock: SimulationClock
   ) -> Bool {
     let isOver = { clock.isOver || ledger.isObsolete(batch) }
     var finding: WalkFinding?
     var aside: WalkFinding?
-    var isCut = false
-    for walk in walks where finding == nil && !isCut {
+    var isCutShort = false
+
+    for walk in walks where finding == nil && !isCutShort {
       if isOver() {
-        isCut = true
+        isCutShort = true
       } else {
         let found = walker.walk(walk, isOver: isOver)
         if let found, !isAwaited(found) { aside = aside ?? found } else { finding = found }
       }
     }
-    let lassos = finding == nil && !isCut ? walker.walked?.takeFindings(timeout: clock.rest) : nil
+
+    let lassos = finding == nil && !isCutShort ? walker.walked?.takeFindings(timeout: clock.remaining) : nil
     for found in lassos ?? [] where finding == nil {
       if isAwaited(found) { finding = found } else { aside = aside ?? found }
     }
-    isCut = isCut || clock.isOver
+
+    isCutShort = isCutShort || clock.isOver
     ledger.add(WalkLedger.Batch(statistics: walker.takeStatistics(), finding: finding, aside: aside), as: batch)
-    return isCut
+    return isCutShort
   }
 
   private func isAwaited(_ finding: WalkFinding) -> Bool {
@@ -98,7 +106,7 @@ public struct Simulation {
   }
 }
 
-/// When a search has to stop. Read by all threads; nothing in it changes.
+/// Decides when a simulation has to stop. It is immutable, so all threads can read it.
 private struct SimulationClock {
   let start: ContinuousClock.Instant
   let timeout: Duration?
@@ -109,5 +117,5 @@ private struct SimulationClock {
     return nil
   }
   var isOver: Bool { stop != nil }
-  var rest: Duration? { timeout.map { max(.milliseconds(1), $0 - (.now - start)) } }
+  var remaining: Duration? { timeout.map { max(.milliseconds(1), $0 - (.now - start)) } }
 }

@@ -1,14 +1,16 @@
 /// Confidence intervals.
 package enum Statistics {
-  /// One end of an interval for a probability, by the bound of Chernoff (Hoeffding 1963). It is valid for any number of runs.
+  /// One end of a confidence interval for a probability, from the Chernoff bound (Hoeffding 1963). The bound is valid
+  /// for any number of runs.
   ///
   /// - Parameters:
-  ///   - share: Of the runs that have succeeded.
+  ///   - share: The fraction of the runs that succeeded.
   ///   - end: 0 for the lower end, 1 for the upper one.
   ///   - error: The probability that either end is wrong.
   package static func limit(of share: Double, toward end: Double, _ count: Double, _ error: Double) -> Double {
     func term(_ a: Double, _ b: Double) -> Double { a == 0 ? 0 : a * _log(a / b) }
-    var (inside, outside) = (share, end)
+    var inside = share
+    var outside = end
     for _ in 0..<60 where inside != outside {
       let middle = (inside + outside) / 2
       let divergence = term(share, middle) + term(1 - share, 1 - middle)
@@ -17,12 +19,13 @@ package enum Statistics {
     return outside
   }
 
-  /// The indices of two sorted samples between which a quantile lies. They can be outside the samples.
+  /// The indices of two sorted samples between which a quantile lies. The indices can be out of range.
   package static func ranks(ofQuantile level: Double, _ count: Double, _ error: Double) -> (Int, Int) {
     let all = 0...Int(count)
     // The limits grow with the number of successes.
     func first(_ holds: (Double) -> Bool) -> Int {
-      var (low, high) = (all.lowerBound, all.upperBound + 1)
+      var low = all.lowerBound
+      var high = all.upperBound + 1
       while low < high {
         let middle = (low + high) / 2
         if holds(Double(middle) / count) { high = middle } else { low = middle + 1 }
@@ -35,7 +38,8 @@ package enum Statistics {
     )
   }
 
-  /// An interval of 99 % for a mean. The factor is that of Student's law for 30 samples, which is the least that it is for.
+  /// A 99% confidence interval for a mean. The factor comes from Student's t-distribution for 30 samples, which is the
+  /// smallest sample that this function is meant for.
   package static func interval(ofMean values: [Double], countingAtMost most: Int = .max) -> (Double, Double) {
     let count = Double(values.count)
     let mean = values.reduce(0, +) / count

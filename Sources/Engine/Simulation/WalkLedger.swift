@@ -1,18 +1,18 @@
 import DistCheckKernel
 import Synchronization
 
-/// Hands out walks to threads, and adds up what they come to as if a single thread had made them in order.
+/// Hands out walks to threads, and adds up their results as if a single thread had made the walks in order.
 ///
-/// Walks are handed out in batches. A thread's batch is added only after all earlier ones, and none after the first with
-/// a finding: so neither finding nor statistics depend on how many threads there are or how they are scheduled, unless
-/// time or a signal stops them.
+/// Walks are handed out in batches. A batch is added only after all earlier batches, and nothing is added after the
+/// first batch with a finding. So neither the finding nor the statistics depend on the number of threads or on their
+/// scheduling, unless a timeout or a signal stops the walks.
 final class WalkLedger: @unchecked Sendable {
   static let batchSize = 16
 
   struct Batch {
     var statistics: WalkStatistics
     var finding: WalkFinding?
-    /// The first finding that is not what the search is for.
+    /// The first finding other than the one that the simulation is looking for.
     var aside: WalkFinding?
   }
 
@@ -41,7 +41,7 @@ final class WalkLedger: @unchecked Sendable {
     limit = walks ?? Int.max
   }
 
-  /// The walks that a thread is to make next, and the number of the batch; nil when there are none.
+  /// Returns the next batch of walks for a thread, or nil if no walks remain.
   func claim() -> (batch: Int, walks: Range<Int>)? {
     let batch = claimed.wrappingAdd(1, ordering: .relaxed).oldValue
     let first = batch * Self.batchSize
@@ -66,7 +66,7 @@ final class WalkLedger: @unchecked Sendable {
   /// The result of all walks. It is read after the threads have ended.
   var outcome: (statistics: WalkStatistics, finding: WalkFinding?) {
     contents.withLock { contents in
-      // Left behind only where an earlier batch is missing because time was up.
+      // Batches are still waiting only if an earlier batch is missing because time ran out.
       for (_, batch) in contents.waiting.sorted(by: { $0.key < $1.key }) where contents.finding == nil {
         contents.add(batch)
       }

@@ -1,15 +1,15 @@
 import DistCheckRuntime
 
-/// The states that a walk has been in, by their hashes.
+/// The hashes of the states that a walk has visited.
 ///
-/// Two states with the same 64 bits of hash would be taken for one. That can keep a walk from a step; it cannot make a
-/// finding false, and another walk can take the step.
+/// Two states with the same 64-bit hash are treated as one. A collision can keep a walk from taking a step, which
+/// another walk can still take. It cannot cause a false finding.
 struct WalkMemory {
   private let mask: Int
   private let entries: UnsafeMutablePointer<Entry>
   private let walk: UnsafeMutablePointer<Int>
 
-  /// An entry of an earlier walk is an empty one, so that nothing has to be cleared.
+  /// An entry from an earlier walk counts as empty, so the table never has to be cleared.
   private struct Entry {
     var walk = 0
     var hash: UInt64 = 0

@@ -7,7 +7,7 @@ struct WalkStatistics {
   var walks = 0
   /// Transitions taken.
   var steps = 0
-  /// States checked: those on the walks, and all their successors.
+  /// The number of states checked: the states on the walks, and all their successors.
   var checkedStates = 0
   var statesOutsideConstraint = 0
   // Lengths, in states.
@@ -16,10 +16,10 @@ struct WalkStatistics {
   var longest = 0
   var histogram = [Int](repeating: 0, count: histogramSize)
   var endings = SimulationResult.Endings()
-  /// By action: states on walks in which at least one instance was enabled, and steps that took one.
+  /// For each action, the number of visited states in which it was enabled, and the number of steps that took it.
   var enabled: [Int]
   var taken: [Int]
-  /// By property: the walks that reached what a `sometimes` asks for.
+  /// For each `Sometimes` property, the number of walks that reached its goal. Indexed by property.
   var reached: [Int]
 
   init(_ system: TransitionSystem) {
@@ -42,15 +42,18 @@ struct WalkStatistics {
     steps += other.steps
     checkedStates += other.checkedStates
     statesOutsideConstraint += other.statesOutsideConstraint
+
     totalLength += other.totalLength
     shortest = min(shortest, other.shortest)
     longest = max(longest, other.longest)
     for k in histogram.indices { histogram[k] += other.histogram[k] }
+
     endings.depth += other.endings.depth
     endings.stopped += other.endings.stopped
     endings.constraint += other.endings.constraint
     endings.exhausted += other.endings.exhausted
     endings.found += other.endings.found
+
     for k in enabled.indices {
       enabled[k] += other.enabled[k]
       taken[k] += other.taken[k]
@@ -71,6 +74,7 @@ extension SimulationResult {
       mean: statistics.walks == 0 ? 0 : Double(statistics.totalLength) / Double(statistics.walks),
       longest: statistics.longest, histogram: statistics.histogram)
     endings = statistics.endings
+
     for (index, walks) in zip(system.properties.indices, statistics.reached) where walks > 0 {
       properties[index].verdict = .holds
       properties[index].walks = walks

@@ -1,21 +1,22 @@
 import DistCheckKernel
 import DistCheckRuntime
 
-/// The states of some walks, by their hashes, and the fair lassos that run through these states alone.
+/// Records the hashes of the states that some walks have visited, and finds fair lassos that stay within these states.
 ///
-/// A walk never returns to a state, but it sees the steps that would. Those steps close its loops, and several of them
-/// together may be needed to make a loop fair. So the check of temporal properties runs on all steps among the states.
+/// A walk never returns to a state, but it sees the steps that would do so. Those steps close loops, and a fair loop
+/// may need several of them. So temporal properties are checked on all steps between the recorded states.
 final class WalkedStates {
   private let system: TransitionSystem
   private let search: SearchFunction
   private let packed: UnsafeMutablePointer<UInt64>
-  /// With the first walk that came to each.
+  /// Maps the hash of each state to the first walk that visited the state.
   private var walks: [UInt64: Int] = [:]
 
-  /// Nil where there is nothing to look for.
+  /// Returns nil if there is no search function, or no temporal property that walks can check.
   init?(_ system: TransitionSystem, search: SearchFunction?) {
     guard let search, system.admitsWalkedLassos else { return nil }
-    (self.system, self.search) = (system, search)
+    self.system = system
+    self.search = search
     packed = .allocate(capacity: system.packing.width)
   }
 
@@ -28,22 +29,28 @@ final class WalkedStates {
     return walks[hash(packed, width: system.packing.width)]
   }
 
-  /// The violations among the states so far, which are forgotten then.
+  /// Returns the violations among the states recorded so far, and forgets these states.
   func takeFindings(timeout: Duration?) -> [WalkFinding] {
     defer { walks.removeAll(keepingCapacity: true) }
+
     let temporal = system.properties.indices.filter { system.properties[$0].isTemporal }
     var walked = system
     walked.properties = temporal.map { system.properties[$0] }
     walked.isWithinConstraint = { [self] in walk(to: $0) != nil && system.isWithinConstraint($0) }
     walked.mayStop = { _ in true }
-    // Walks have whole states.
-    (walked.isSymmetric, walked.erasure, walked.abstractView) = (false, nil, nil)
+    // Walks record complete states, so no reduction may apply.
+    walked.isSymmetric = false
+    walked.erasure = nil
+    walked.abstractView = nil
+
     let result = search(walked, Bounds(timeout: timeout), 1)
+
     func finding(_ kind: WalkFinding.Kind, _ trace: Trace) -> WalkFinding {
       let states = (try? trace.path.states(in: system)) ?? []
       return WalkFinding(
         walk: states.compactMap { walk(to: system.canonical($0)) }.max() ?? 0, kind: kind, path: trace.path)
     }
+
     if let fault = result.fault, let trace = fault.trace {
       let property = temporal.first { SpecificationPart.property($0).name(in: system) == fault.place }
       return [finding(.fault(fault.fault, WalkSite(part: property.map { .property($0) })), trace)]
@@ -55,8 +62,8 @@ final class WalkedStates {
 }
 
 extension TransitionSystem {
-  /// Whether there are temporal properties that walks can check. Where counters are renumbered, a step may seem to change
-  /// nothing, and fairness would be misjudged.
+  /// Whether the system has temporal properties that walks can check. Walks cannot check them if counters are
+  /// renumbered: a step might then seem to change nothing, and fairness would be misjudged.
   package var admitsWalkedLassos: Bool {
     properties.contains(where: \.isTemporal) && actions.allSatisfy { $0.unnumbered == nil }
   }
