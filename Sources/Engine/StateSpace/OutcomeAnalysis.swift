@@ -8,7 +8,7 @@ package struct OutcomeAnalysis {
   private let bounds: Bounds
   private let check: (TransitionSystem) -> CheckResult
 
-  /// - Parameter check: Checks a temporal property, which takes a search.
+  /// - Parameter check: Runs a search to check a temporal property.
   package init(_ system: TransitionSystem, bounds: Bounds, check: @escaping (TransitionSystem) -> CheckResult) {
     self.system = system
     self.bounds = bounds
@@ -29,6 +29,7 @@ package struct OutcomeAnalysis {
       case .fault(let fault): throw .fault(fault)
       }
     }
+
     let weights = graph.messageCounts()
     var reachable = [UInt64](repeating: 0, count: graph.count)
     var described: [Outcomes.Goal] = []
@@ -46,9 +47,10 @@ package struct OutcomeAnalysis {
           name: goal.name, depth: holds.firstIndex(of: true).map { graph.path(to: $0).choices.count + 1 },
           cost: weights.flatMap { graph.cost(until: holds, weights: $0) }))
     }
+
     let isOpen = reachable.map { $0.nonzeroBitCount > 1 }
     let decisions = decisions(reachable, graph)
-    // Goals that do not rule each other out are no choice.
+    // There is only a choice if some step rules out a goal.
     let isChoice = decisions.contains { $0.decides > 0 }
     return Outcomes(
       states: graph.count - graph.outside.count, statesOutsideConstraint: graph.outside.count,
@@ -60,7 +62,7 @@ package struct OutcomeAnalysis {
   private struct Goal {
     var name: String
     var holds: (UnsafeRawPointer) -> Bool
-    /// Whether it is one of several things that can become of a state.
+    /// Whether the goal is one of the alternative outcomes that a state can lead to.
     var isOutcome: Bool
   }
 
@@ -109,16 +111,18 @@ package struct OutcomeAnalysis {
     return decisions.filter { $0.steps > 0 }
   }
 
-  /// Looks for a fair behaviour that begins with an open choice and keeps it.
+  /// Looks for a fair behaviour that begins with an open choice and never decides it.
   private func undecided(_ isOpen: [Bool], _ graph: StateGraph) -> Trace? {
-    // Read by several threads: an immutable copy.
+    // Several threads read this set, so it is an immutable copy.
     let open = Set(isOpen.indices.filter { isOpen[$0] }.map { graph.states.state($0) })
-    let (words, packing) = (system.layout.words, system.packing)
+    let words = system.layout.words
+    let packing = system.packing
     let isDecided = { (state: UnsafeRawPointer) -> Bool in
       var state = Array(UnsafeBufferPointer(start: state.assumingMemoryBound(to: UInt64.self), count: words))
       packing.clearPadding(&state)
       return !open.contains(state)
     }
+
     var changed = system
     changed.properties = [
       PropertyTable(
@@ -131,7 +135,7 @@ package struct OutcomeAnalysis {
 }
 
 extension TemporalProperty {
-  /// Of a property that says that something comes true, what that is.
+  /// The predicate `p` if the property has the form "eventually p", and otherwise nil.
   fileprivate var goal: ((UnsafeRawPointer) -> Bool)? {
     guard formula == .eventually(.atom(0)), case .state(let holds) = atoms[0] else { return nil }
     return holds
@@ -139,7 +143,7 @@ extension TemporalProperty {
 }
 
 extension StateGraph {
-  private static let mostWork = 500_000_000
+  private static let maxWork = 500_000_000
 
   /// A step between two open states, reversed.
   private struct Predecessor: GraphEdge {
@@ -147,18 +151,18 @@ extension StateGraph {
     var step: Int
   }
 
-  /// For how many pairs of an open state and a step that is no fault there is a path that ends with the step, does not take it before,
-  /// and leaves the choice open.
+  /// Counts the pairs of an open state and an enabled step that is not a fault. `open` counts the pairs for which some
+  /// path ends with the step, does not take it earlier, and leaves the choice open.
   func postponable(_ isOpen: [Bool]) -> (pairs: Int, open: Int)? {
     let nodes = isOpen.indices.filter { isOpen[$0] }
     var numbers: [[UInt8]: Int] = [:]
-    /// By position among the open states: the steps from there, and whether and where each stays among them.
+    // For each open state, its steps. A target is the position of another open state, or nil if the state is not open.
     var steps: [[(step: Int, target: Int?)]] = []
     let positions = Dictionary(uniqueKeysWithValues: zip(nodes, nodes.indices))
     for node in nodes {
       steps.append(
         edges(from: node).map { edge in
-          // A fault can come first, but nobody waits for one.
+          // A fault may occur earlier on the path, but is never the step that is postponed.
           if system.actions[Int(edge.action)].isAlwaysFault { return (-1, positions[Int(edge.target)]) }
           let key = system.actions[Int(edge.action)].key(of: edge.choice, in: states[node])
           let number = numbers[key] ?? numbers.count
@@ -166,18 +170,22 @@ extension StateGraph {
           return (number, positions[Int(edge.target)])
         })
     }
+
     var predecessors = [[Predecessor]](repeating: [], count: nodes.count)
     for (position, list) in steps.enumerated() {
       for (step, target) in list {
         if let target { predecessors[target].append(Predecessor(targetNode: position, step: step)) }
       }
     }
+
     let size = predecessors.reduce(nodes.count) { $0 + $1.count }
-    guard size * numbers.count <= Self.mostWork else { return nil }
+    guard size * numbers.count <= Self.maxWork else { return nil }
     let backwards = CompressedRows<Int, Predecessor>(predecessors) { $0 }
-    var (pairs, open) = (0, 0)
+
+    var pairs = 0
+    var open = 0
     for step in 0..<numbers.count {
-      // From the states where the step keeps the choice open, backwards without it.
+      // Search backwards from the states in which the step keeps the choice open, without using the step.
       let keepsOpen = steps.map { $0.contains { $0.step == step && $0.target != nil } }
       let isGood = backwards.reachable(from: keepsOpen) { backwards.elements[$0].step != step }
       for position in steps.indices where steps[position].contains(where: { $0.step == step }) {

@@ -2,16 +2,16 @@ internal import CDistCheckEngine
 import DistCheckKernel
 import DistCheckRuntime
 
-/// Finds out which fields make a state space large, from a breadth-first search of its own.
+/// Finds out which fields make a state space large, using its own breadth-first search.
 ///
-/// The entries of a map count as one field. Where they are structs, each of their fields counts as one.
+/// All entries of a map count as one field. If the entries are structs, each field of the struct counts separately.
 package final class SizeSurvey {
   private struct Field {
     var name: String
     var layout: Layout
     var offsets: [Int]
     var isOfStore: Bool = false
-    /// The bytes of a state that belong to it.
+    /// Selects the bytes of a state that belong to this field.
     var mask: [UInt64] = []
   }
 
@@ -22,7 +22,7 @@ package final class SizeSurvey {
   private var levelEnds: [Int] = []
   private var fields: [Field] = []
 
-  /// - Parameter deadline: When to stop the search, and to go on with the states that it has found.
+  /// - Parameter deadline: When to stop searching, and to analyse the states found so far.
   package init(_ system: TransitionSystem, limit: Int, deadline: ContinuousClock.Instant) {
     self.system = system
     let graph = NumberedGraph(words: system.layout.words, initial: system.initialStates)
@@ -78,7 +78,7 @@ package final class SizeSurvey {
     }
   }
 
-  /// A hash of what a state has in a field, or of all else.
+  /// Hashes the bytes of a state that are inside the field, or else all the other bytes.
   private func hash(_ state: UnsafePointer<UInt64>, _ field: Field, isInside: Bool) -> UInt64 {
     var hash: UInt64 = 0x9E37_79B9_7F4A_7C15
     for word in 0..<states.words { hash = mix(hash, state[word] & (isInside ? field.mask[word] : ~field.mask[word])) }
@@ -91,7 +91,8 @@ package final class SizeSurvey {
     var found: [(field: SizeAnalysis.Field, advice: [String])] = []
     for field in fields {
       var values: Set<UInt64> = []
-      // By what they have beside the field, the first state; and some pairs of states that differ in it alone.
+      // `rests` maps the hash of all other fields to a state with that hash. `twins` collects some pairs of states that
+      // differ only in this field.
       var rests: [UInt64: Int] = [:]
       var twins: [(Int, Int)] = []
       for index in 0..<states.count {
@@ -101,19 +102,21 @@ package final class SizeSurvey {
         }
       }
       guard values.count > 1 else { continue }
+
       let summary = SizeAnalysis.Field(
         name: field.name, values: values.count,
         factor: (Double(states.count * 10) / Double(rests.count)).rounded() / 10,
         isGrowing: isGrowing(field))
       found.append((summary, advice(on: summary, field, twins)))
     }
+
     found.sort { $0.field.values > $1.field.values }
     return SizeAnalysis(
       states: states.count, fields: found.map(\.field),
       advice: LateRequestSurvey(system).advice(on: states) + found.flatMap(\.advice) + symmetryAdvice)
   }
 
-  /// Whether its greatest number or length has risen in each third of the levels, and can go on rising.
+  /// Whether the field's greatest value or length has risen in each third of the levels, and can still rise.
   private func isGrowing(_ field: Field) -> Bool {
     func magnitude(_ address: UnsafeRawPointer) -> UInt {
       switch field.layout.kind {
@@ -122,6 +125,7 @@ package final class SizeSurvey {
       default: UInt(field.layout.integer(at: address, isSigned: false))
       }
     }
+
     let most: UInt
     switch field.layout.kind {
     case .integer: most = .max
@@ -131,6 +135,7 @@ package final class SizeSurvey {
       most = UInt(values.count - 1)
     default: return false
     }
+
     guard levelEnds.count >= 6 else { return false }
     let ends = [1] + (1...3).map { levelEnds[levelEnds.count * $0 / 3 - 1] }
     let greatest = ends.map { end in
@@ -147,20 +152,20 @@ package final class SizeSurvey {
       let counter = if case .list = field.layout.kind { "" } else { ", or make it a Counter if only its order matters" }
       advice.append("\(field.name) keeps growing: bound it with a guard or a state constraint\(counter)")
     }
-    if summary.factor >= 2 && canBecomeGhost(field) && behaveAlike(twins, beside: field) {
+    if summary.factor >= 2 && canBecomeGhost(field) && behaveAlike(twins, ignoring: field) {
       advice.append("\(field.name) seems only to record history: if so, mark it with @Ghost")
     }
     return advice
   }
 
-  /// It is none yet, and no part of the library's types.
+  /// Whether the field is neither a ghost field already nor part of one of the library's types.
   private func canBecomeGhost(_ field: Field) -> Bool {
     let owned = system.layout.sites { if case .line = $0 { true } else { $0 == .ghost || $0 == .service } }
     return !field.isOfStore && !owned.map(\.field).covers(field.name)
   }
 
-  /// Whether, in a sample of the pairs, both states have the same successors but for the field.
-  private func behaveAlike(_ twins: [(Int, Int)], beside field: Field) -> Bool {
+  /// Whether, in a sample of the pairs, both states have the same successors apart from the field.
+  private func behaveAlike(_ twins: [(Int, Int)], ignoring field: Field) -> Bool {
     func successors(_ index: Int) -> Set<UInt64> {
       let steps = scan.steps(from: states.state(index))
       return Set(steps.map { mix(hash($0.target, field, isInside: false), UInt64($0.choice.action)) })

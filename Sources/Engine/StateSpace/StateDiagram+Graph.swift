@@ -3,12 +3,13 @@ import DistCheckKernel
 
 extension StateDiagram {
   /// - Parameters:
-  ///   - fields: Names of fields that states are merged by, as traces show them; a name without an index stands for all of its parts.
-  ///     All fields where it is empty.
-  ///   - limit: The most states.
+  ///   - fields: The fields by which states are merged, named as in traces. A name without an index covers all parts of
+  ///     the field. An empty array means all fields.
+  ///   - limit: The maximum number of states.
   public init(of system: TransitionSystem, by fields: [String], limit: Int) throws(Obstacle) {
     self.init()
     let graph = try Self.graph(system, limit)
+
     // A field of an optional has no line in a state in which the optional is nil.
     for field in fields {
       let isKnown = (0..<graph.count).contains {
@@ -16,6 +17,7 @@ extension StateDiagram {
       }
       if !isKnown { throw .noSuchField(field, graph.value(of: 0).lines().map(\.path)) }
     }
+
     var indices: [[String]: Int] = [:]
     var nodes: [Int] = []
     for state in 0..<graph.count {
@@ -32,6 +34,7 @@ extension StateDiagram {
       nodes.append(index)
     }
     for state in graph.initial { self.nodes[nodes[state]].isInitial = true }
+
     var counts = EdgeCounts()
     for state in 0..<graph.count {
       let isStuck = graph.edges(from: state).isEmpty && !graph.outside.contains(state)
@@ -40,16 +43,20 @@ extension StateDiagram {
         self.nodes[nodes[state]].violated.append(name)
       }
       for edge in graph.edges(from: state) {
-        let (text, target) = (system.actions[Int(edge.action)].name, Int(edge.target))
+        let text = system.actions[Int(edge.action)].name
+        let target = Int(edge.target)
         var drawn = Edge(from: nodes[state], to: nodes[target], text: text, kind: .step)
         drawn.violated = graph.violated(at: target, after: state)
         counts.add(drawn)
       }
     }
-    (states, edges) = (graph.count, counts.all)
+
+    states = graph.count
+    edges = counts.all
   }
 
-  /// One node for each action: an edge to what it enables where that was not enabled before, and to what it disables.
+  /// A diagram with one node for each action. Edges lead to the actions that it newly enables, and to those that it
+  /// disables.
   public init(ofActionsOf system: TransitionSystem, limit: Int) throws(Obstacle) {
     self.init()
     let graph = try Self.graph(system, limit)
@@ -58,11 +65,13 @@ extension StateDiagram {
       !system.actions[index].isImplicit || enabled.contains { $0.contains(index) }
     }
     let node = system.actions.indices.map { drawn.firstIndex(of: $0) ?? -1 }
+
     nodes = drawn.map { index in
       Node(
         name: system.actions[index].name, states: enabled.count { $0.contains(index) },
         isInitial: graph.initial.contains { enabled[$0].contains(index) })
     }
+
     var counts = EdgeCounts()
     for state in 0..<graph.count {
       for edge in graph.edges(from: state) where !graph.outside.contains(Int(edge.target)) {
@@ -75,7 +84,9 @@ extension StateDiagram {
         }
       }
     }
-    (states, edges) = (graph.count, counts.all)
+
+    states = graph.count
+    edges = counts.all
   }
 
   private static func graph(_ system: TransitionSystem, _ limit: Int) throws(Obstacle) -> StateGraph {
@@ -90,13 +101,13 @@ extension StateDiagram {
     }
   }
 
-  /// Whether a part such as `role[n0]` is meant by `role`.
+  /// Whether a path such as `role[n0]` is part of a field such as `role`.
   private static func belongs(_ path: String, to field: String) -> Bool {
     guard path.hasPrefix(field) else { return false }
     return path.count == field.count || "[.".contains(path.dropFirst(field.count).first!)
   }
 
-  /// In the order in which each edge first occurs.
+  /// Counts edges, and keeps them in the order of their first occurrence.
   private struct EdgeCounts {
     var all: [(edge: Edge, count: Int)] = []
     private var indices: [Edge: Int] = [:]
@@ -113,8 +124,8 @@ extension StateDiagram {
 }
 
 extension StateGraph {
-  /// The invariants that a state violates; with the state before it, the properties that the step violates. As in a
-  /// replay, a property whose code fails is violated.
+  /// The invariants that a state violates or, if `earlier` is given, the step properties that the step violates. As in
+  /// a replay, a property with an evaluation error counts as violated.
   fileprivate func violated(at node: Int, after earlier: Int? = nil) -> [String] {
     system.properties.filter { [states] property in
       switch (property.predicate, earlier) {

@@ -4,11 +4,11 @@ import DistCheckKernel
 /// All states of a small system and all transitions between them, for questions about the whole graph: what can still be
 /// reached from a state, and by which transitions.
 ///
-/// States are numbered in the order of a breadth-first search, so a smaller number never has a longer shortest path. They are kept
-/// whole, and explored by one thread; under symmetry, too, each state of an orbit is there. A state outside the state constraint is
-/// a node without edges.
+/// States are numbered in breadth-first order, so a state with a smaller number never has a longer shortest path. One
+/// thread explores the states, and stores them unpacked. Symmetry is ignored, so every state of an orbit is present. A
+/// state outside the state constraint is a node without edges.
 ///
-/// Memory: the words of each state, 12 bytes a transition, and 4 more once predecessors are asked for.
+/// Memory: the words of each state, plus 12 bytes per transition, and 4 more once predecessors are needed.
 package final class StateGraph {
   package struct Edge {
     package var target: Int32
@@ -21,7 +21,7 @@ package final class StateGraph {
   let system: TransitionSystem
   private let graph: NumberedGraph
   package let states: StateSet
-  /// By state, where its edges begin; and the end of the last.
+  /// The index of each state's first edge, followed by the end of the last state's edges.
   private(set) var starts: [Int] = []
   @exclusivity(unchecked) package private(set) var edges: [Edge] = []
   package let initial: [Int]
@@ -36,9 +36,9 @@ package final class StateGraph {
   }
 
   /// - Parameters:
-  ///   - limit: The most states.
-  ///   - memory: The most bytes.
-  ///   - isStopped: Asked now and then.
+  ///   - limit: The maximum number of states.
+  ///   - memory: The maximum number of bytes.
+  ///   - isStopped: Called periodically to ask whether to give up.
   package init(
     _ system: TransitionSystem, limit: Int = Int(Int32.max), memory: Int = .max, isStopped: () -> Bool = { false }
   ) throws(Obstacle) {
@@ -46,6 +46,7 @@ package final class StateGraph {
     graph = NumberedGraph(words: system.layout.words, initial: system.initialStates)
     states = graph.states
     initial = Array(0..<states.count)
+
     let scan = SuccessorScan(system)
     defer { scan.deallocate() }
     while let node = graph.takeNext() {
@@ -86,7 +87,7 @@ package final class StateGraph {
   /// A shortest path to a state.
   package func path(to node: Int) -> Path { graph.path(to: node) }
 
-  /// By state, whether a predicate holds in it.
+  /// For each state, whether a predicate holds in it.
   package func holding(_ predicate: (UnsafeRawPointer) -> Bool) -> [Bool] {
     (0..<count).map { node in evaluating { predicate(states[node]) } }
   }
@@ -102,7 +103,7 @@ package final class StateGraph {
     }
   }()
 
-  /// The states from which one of some can be reached, themselves included.
+  /// For each state, whether it is a goal or can reach one.
   ///
   /// Complexity: O(states + transitions).
   package func reaching(_ goals: [Bool]) -> [Bool] { predecessors.reachable(from: goals) }

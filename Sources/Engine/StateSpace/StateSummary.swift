@@ -2,13 +2,13 @@ internal import CDistCheckEngine
 import DistCheckKernel
 import DistCheckRuntime
 
-/// The reachable states and transitions of a small system as numbers that another version of it can be compared with.
+/// Hashes of the reachable states and transitions of a small system, for comparison with another version of the system.
 ///
-/// The numbers do not depend on the order in which the specification declares fields and enum cases.
+/// The hashes do not depend on the order in which the specification declares fields and enum cases.
 public struct StateSummary {
   /// Names of fields, as traces show them.
   public var fields: [String]
-  /// A hash of what each state looks like, in the order of a breadth-first search.
+  /// A hash of each state's printed form, in breadth-first order.
   public var states: [UInt64]
   /// A hash of each transition: state, action with arguments, state.
   public var transitions: [UInt64]
@@ -16,9 +16,10 @@ public struct StateSummary {
   package var initialCount: Int
 
   /// - Parameters:
-  ///   - fields: Only these are looked at; all where it is nil.
-  ///   - limit: The most states.
-  /// - Returns: nil where there are more, or the specification fails, or the search is interrupted.
+  ///   - fields: The fields to include, or nil for all fields.
+  ///   - limit: The maximum number of states.
+  /// - Returns: Nil if there are more states, if the specification has an evaluation error, or if the search is
+  ///   interrupted.
   public init?(of system: TransitionSystem, fields wanted: Set<String>?, limit: Int) {
     guard let graph = try? StateGraph(system, limit: limit, isStopped: { ce_interrupted() }) else { return nil }
     self.init(of: graph, fields: wanted)
@@ -30,12 +31,14 @@ public struct StateSummary {
     let compared = all.filter { wanted?.contains($0.name) ?? true }.sorted { $0.name < $1.name }
     fields = all.map(\.name)
     initialCount = graph.initial.count
+
     states = (0..<graph.count).map { node in
       compared.reduce(0x9E37_79B9_7F4A_7C15) { hash, field in
         let value = field.layout.value(at: UnsafeRawPointer(graph.states[node]) + field.offset)
         return mix(mix(hash, field.name), value.sorted.description)
       }
     }
+
     transitions = []
     for node in 0..<graph.count {
       for edge in graph.edges(from: node) {
@@ -47,7 +50,8 @@ public struct StateSummary {
     }
   }
 
-  /// The parts that every state has, by their paths: structs and maps are opened, but not optionals.
+  /// The parts that every state has, named by their paths. Structs and maps are split into parts, but optionals are
+  /// not.
   static func fields(of layout: Layout, named path: String, at offset: Int) -> [Layout.Field] {
     switch layout.kind {
     case .record(let parts):

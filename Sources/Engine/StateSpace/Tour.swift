@@ -1,17 +1,18 @@
-/// Runs that together take every transition of a graph, handed out one at a time.
+/// A transition tour: runs that together take every transition of a graph, handed out one at a time.
 ///
-/// A run goes to the first state that has a transition left. From there it takes such transitions, or a short path to one, for as
-/// long as it finds any. Aho, Dahbura, Lee and Uyar (1991) find the shortest tour of a strongly connected graph, but the graphs of
-/// protocols seldom are.
+/// A run goes to the first state that has an untaken transition. From there it keeps taking untaken transitions, or
+/// short paths to them, for as long as it finds any. Aho, Dahbura, Lee and Uyar (1991) find the shortest tour of a
+/// strongly connected graph, but the graphs of protocols are seldom strongly connected.
 package final class Tour {
   private let graph: StateGraph
   private let longest: Int
-  /// By edge, and by state the number of its edges that are.
+  /// For each edge, whether it still has to be taken.
   @exclusivity(unchecked) private var isLeft: [Bool]
+  /// For each state, the number of its edges that still have to be taken.
   @exclusivity(unchecked) private var leftCounts: [Int32]
-  /// By state, the last step of a shortest path to it.
+  /// For each state, the last step of a shortest path to it.
   @exclusivity(unchecked) private var parents: [(state: Int32, edge: Int32)]
-  /// By state, the number of the last search that has seen it; `Int32.max` once it leads to nothing that is left.
+  /// For each state, the number of the last search that saw it, or `Int32.max` once it leads to no untaken transition.
   @exclusivity(unchecked) private var marks: [Int32]
   @exclusivity(unchecked) private var searches: Int32 = 0
   @exclusivity(unchecked) private var queue: [(state: Int, edge: Int, from: Int)] = []
@@ -19,11 +20,14 @@ package final class Tour {
   private var first = 0
 
   /// - Parameters:
-  ///   - longest: About the most steps of a run behind its first new transition.
+  ///   - longest: The approximate maximum number of steps in a run after its first new transition.
   ///   - isWanted: Whether the transitions of an action have to be taken.
   package init(_ graph: StateGraph, longest: Int = .max, isWanted: (Int) -> Bool = { _ in true }) {
-    (self.graph, self.longest, isLeft) = (graph, longest, graph.edges.map { isWanted(Int($0.action)) })
-    (leftCounts, marks) = (Array(repeating: 0, count: graph.count), Array(repeating: 0, count: graph.count))
+    self.graph = graph
+    self.longest = longest
+    isLeft = graph.edges.map { isWanted(Int($0.action)) }
+    leftCounts = Array(repeating: 0, count: graph.count)
+    marks = Array(repeating: 0, count: graph.count)
     parents = Array(repeating: (-1, -1), count: graph.count)
     for state in 0..<graph.count {
       for edge in graph.edgeIndices(from: state) {
@@ -34,29 +38,33 @@ package final class Tour {
     }
   }
 
-  /// An initial state and the indices of edges; nil at the end of the tour.
+  /// Returns the initial state and the edge indices of the next run, or nil at the end of the tour.
   package func nextRun() -> (start: Int, edges: [Int])? {
     while first < graph.count, leftCounts[first] == 0 { first += 1 }
     guard first < graph.count else { return nil }
-    var (start, path) = (first, [Int]())
+
+    var start = first
+    var path = [Int]()
     while parents[start].edge >= 0 {
       path.append(Int(parents[start].edge))
       start = Int(parents[start].state)
     }
     path.reverse()
+
     extend(&path, from: first)
     return (start, path)
   }
 
-  /// Appends what is left near a state.
+  /// Extends a run with the untaken transitions near a state.
   package func extend(_ run: inout [Int], from start: Int) {
-    var (state, count) = (start, run.count)
+    var state = start
+    let count = run.count
     while run.count - count < longest {
       if leftCounts[state] == 0 {
         guard let next = approach(from: state, &run) else { return }
         state = next
       }
-      // A loop costs nothing now, and a whole run later.
+      // Prefer a self-loop: it costs nothing now, but would cost a whole run later.
       let edges = graph.edgeIndices(from: state)
       let edge = edges.first { isLeft[$0] && graph.target(ofEdge: $0) == state } ?? edges.first { isLeft[$0] }!
       isLeft[edge] = false
@@ -66,7 +74,8 @@ package final class Tour {
     }
   }
 
-  /// Takes back a transition to which a run has not come. Each run uses up one of the first state, so the tour still ends.
+  /// Marks a transition as untaken again, because a run did not get that far. Each run uses up one transition of the
+  /// first state, so the tour still ends.
   package func giveBack(_ edge: Int, of state: Int) {
     guard state > first, !isLeft[edge] else { return }
     isLeft[edge] = true
@@ -76,10 +85,12 @@ package final class Tour {
   /// Appends a shortest path to a state that has a transition left, if one is near.
   private func approach(from start: Int, _ run: inout [Int]) -> Int? {
     guard marks[start] != .max else { return nil }
+
     searches += 1
     queue.removeAll(keepingCapacity: true)
     queue.append((start, -1, -1))
     marks[start] = searches
+
     var head = 0
     while head < queue.count {
       guard head < 256 + min(run.count, 4096) else { return nil }
@@ -89,7 +100,9 @@ package final class Tour {
         marks[target] = searches
         queue.append((target, edge, head))
         guard leftCounts[target] > 0 else { continue }
-        var (index, count) = (queue.count - 1, run.count)
+
+        var index = queue.count - 1
+        let count = run.count
         while index > 0 {
           run.append(queue[index].edge)
           index = queue[index].from
@@ -99,6 +112,7 @@ package final class Tour {
       }
       head += 1
     }
+
     for (state, _, _) in queue { marks[state] = .max }
     return nil
   }

@@ -17,7 +17,7 @@ extension Value {
     }
   }
 
-  /// Fields without a label are known by their position, so they keep their order, ahead of the others.
+  /// Unlabelled fields are identified by position, so they keep their order and come before the others.
   private static func sorted(_ fields: [Field]) -> [Field] {
     let fields = fields.map { Field(name: $0.name, value: $0.value.sorted) }
     return fields.filter { !$0.isLabeled } + fields.filter(\.isLabeled).ordered(by: \.name)
