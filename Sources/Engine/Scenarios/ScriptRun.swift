@@ -1,16 +1,16 @@
 internal import CDistCheckEngine
 import DistCheckKernel
 
-/// Follows a script through a system. Where a step or the initial state is ambiguous it follows all executions that fit, and
-/// the script succeeds if one of them comes to its end.
+/// Follows a script through a system. If a step or the initial state is ambiguous, all matching executions are
+/// followed, and the script succeeds if one of them reaches its end.
 package final class ScriptRun {
   private struct Candidate {
     var execution: GuidedExecution
-    /// By property, the beginning of the execution that violates it.
+    /// For each violated property, the prefix of the execution that violates it.
     var violations: [Int: Path] = [:]
   }
 
-  /// The item at which every execution has ended.
+  /// The script item that no execution got past.
   package struct Obstacle {
     /// `step 3, Commit(s0), is enabled`, or the name of a check.
     package var claim: String
@@ -18,7 +18,7 @@ package final class ScriptRun {
     package var reasons: [String]
   }
 
-  private static let mostCandidates = 10_000
+  private static let maxCandidates = 10_000
 
   private let system: TransitionSystem
   private var candidates: [Candidate] = []
@@ -37,15 +37,15 @@ package final class ScriptRun {
     }
   }
 
-  /// Where the script ends; nil where it does not come to its end.
+  /// The execution at the end of the script, or nil if the script was not followed to its end.
   package var end: GuidedExecution? {
     obstacle == nil && fault == nil && stopReason == nil ? candidates.first?.execution : nil
   }
 
-  /// In how many states it can end.
+  /// The number of states in which the script can end.
   package var endCount: Int { candidates.count }
 
-  /// Why it does not come to its end, in one line.
+  /// A one-line explanation of why the script was not followed to its end.
   package var failure: String {
     if let obstacle { return (["it is false that \(obstacle.claim)"] + obstacle.reasons).joined(separator: "; ") }
     return fault.map { "\($0.place): \($0.fault.message)" } ?? "it was not followed to its end"
@@ -55,6 +55,7 @@ package final class ScriptRun {
     candidates = system.initialStates.indices.compactMap { try? GuidedExecution(of: system, initial: $0) }
       .map { Candidate(execution: $0) }
     candidates = candidates.map { judged($0, after: nil) }
+
     for (item, location) in script.items where obstacle == nil && fault == nil && stopReason == nil {
       switch item {
       case .step(let text): take(text, at: location)
@@ -65,6 +66,7 @@ package final class ScriptRun {
           candidates = kept
           continue
         }
+
         var checked = system
         checked.properties = [PropertyTable(name: name, location: location, predicate: .always(holds))]
         var trace = trace(candidates[0].execution.path)
@@ -78,10 +80,11 @@ package final class ScriptRun {
     var next: [Candidate] = []
     var indices: [[UInt64]: Int] = [:]
     for candidate in candidates {
-      if ce_interrupted() || next.count > Self.mostCandidates {
+      if ce_interrupted() || next.count > Self.maxCandidates {
         stopReason = ce_interrupted() ? .interrupt : .maxStates
         return
       }
+
       for (choice, state, _) in candidate.execution.successors(matching: text) {
         guard let state else { return fail(choice, after: candidate.execution) }
         var follower = candidate
@@ -95,6 +98,7 @@ package final class ScriptRun {
         }
       }
     }
+
     guard next.isEmpty else { return candidates = next }
     let execution = candidates[0].execution
     obstacle = Obstacle(
@@ -114,7 +118,7 @@ package final class ScriptRun {
     }
   }
 
-  /// The candidate with the properties that its last state or step violates.
+  /// Returns the candidate, updated with the properties that its last state or step violates.
   private func judged(_ candidate: Candidate, after before: [UInt64]?) -> Candidate {
     var candidate = candidate
     let state = candidate.execution.state
@@ -135,15 +139,22 @@ package final class ScriptRun {
 
   // MARK: The result
 
-  /// The outcome as that of a model. Only invariants, step properties and a deadlock at the end are checked.
+  /// The outcome, in the form of a model's result. Only invariants, step properties and a deadlock at the end are
+  /// checked.
   package var result: CheckResult {
     var result = CheckResult(system, system.actions.map { _ in ActionCoverage() })
-    (result.fault, result.stopReason) = (fault, stopReason)
+    result.fault = fault
+    result.stopReason = stopReason
     result.verdict = fault == nil ? .inconclusive : .specificationError
+
     guard let chosen = candidates.max(by: { $0.violations.count < $1.violations.count }) else { return result }
     let steps = chosen.execution.path.choices.count
-    (result.scenarioSteps, result.stateBits) = (steps, system.packing.bits)
-    (result.distinctStates, result.generatedStates, result.depth) = (steps + 1, steps + 1, steps + 1)
+    result.scenarioSteps = steps
+    result.stateBits = system.packing.bits
+    result.distinctStates = steps + 1
+    result.generatedStates = steps + 1
+    result.depth = steps + 1
+
     guard fault == nil, stopReason == nil else { return result }
     if let obstacle {
       var trace = trace(candidates[0].execution.path)
@@ -152,18 +163,25 @@ package final class ScriptRun {
       result.verdict = .violated
       return result
     }
+
     let scan = SuccessorScan(system)
     defer { scan.deallocate() }
     var violations = chosen.violations
     if violations.isEmpty, let stuck = candidates.first(where: { scan.isDeadlock($0.execution.state) }) {
       violations[system.properties.count] = stuck.execution.path
     }
+
     for (index, property) in result.properties.enumerated() {
       let isChecked = ![.sometimes, .possible, .temporal].contains(property.kind)
-      result.properties[index].verdict = violations[index] != nil ? .violated : isChecked ? .holds : .leftOut
+      if violations[index] != nil {
+        result.properties[index].verdict = .violated
+      } else {
+        result.properties[index].verdict = isChecked ? .holds : .leftOut
+      }
       result.properties[index].trace = violations[index].flatMap { trace($0) }
       result.properties[index].trace?.addReasons(against: [property.name], of: system)
     }
+
     result.scenarioTrace = trace(chosen.execution.path)
     result.verdict = violations.isEmpty ? .holds : .violated
     return result

@@ -1,10 +1,10 @@
 import DistCheckKernel
 
-// The other side of a comparison: a literal, with or without gaps, or another part of the state.
+// Compiles the other side of a comparison: a literal, which may have wildcards, or another part of the state.
 extension ConditionCompiler {
   typealias Pattern = (Scopes, Value) -> Bool
 
-  /// A test of values of a shape.
+  /// Compiles the syntax into a test for values of the given shape.
   func pattern(_ syntax: ConditionSyntax, _ shape: Shape) throws(Mistake) -> Pattern {
     let written = try literal(syntax, shape)
     let other = Result { () throws(Mistake) in try expression(syntax) }
@@ -15,6 +15,7 @@ extension ConditionCompiler {
       if let written, case .unknown = shape { return written }
       return { Self.areEqual(other.value($0), $1) }
     }
+
     if let written { return written }
     if case .counter = shape.unwrapped { throw Self.counterMistake }
     switch syntax {
@@ -24,14 +25,15 @@ extension ConditionCompiler {
     throw Mistake(reason: "\(syntax) is not \(shape.unwrapped.expectation)")
   }
 
-  /// Nil if the syntax does not have the form of a value of this shape.
+  /// Returns nil if the syntax is not a literal of this shape.
   private func literal(_ syntax: ConditionSyntax, _ shape: Shape) throws(Mistake) -> Pattern? {
-    // `Phase.busy`: the name of a type is not kept.
+    // In `Phase.busy`, the type name is ignored, because shapes do not record it.
     if case .member(.name(let type)?, let name) = syntax, type.first?.isUppercase ?? false,
       (try? expression(syntax)) == nil
     {
       return try literal(.member(nil, name), shape)
     }
+
     let text = "\(syntax)"
     switch (syntax, shape) {
     case (.name("_"), _): return { _, _ in true }
@@ -56,7 +58,7 @@ extension ConditionCompiler {
     case (_, .cases(let cases)) where cases.contains { $0.name == text }:
       return { if case .variant(text, _) = $1 { true } else { $1 == .name(text) } }
     case (.tuple(let arguments), .record), (.tuple(let arguments), .packet): return try fields(arguments, shape)
-    // `Entry(term: 1)`: the name of a type is not kept.
+    // In `Entry(term: 1)`, the type name is ignored, because shapes do not record it.
     case (.call(.name(let name), let arguments), _) where name.first?.isUppercase ?? false && !shape.fields.isEmpty:
       return try fields(arguments, shape)
     case (.packet(let from, let to, let body), .packet): return try fields([from, to, body].map { (nil, $0) }, shape)
@@ -79,7 +81,7 @@ extension ConditionCompiler {
     }
   }
 
-  /// Traces leave out the parentheses of a struct that is all that a case carries.
+  /// Matches the payload of an enum case. Traces omit the parentheses of a struct that is the whole payload.
   private func payloadPattern(_ arguments: [ConditionSyntax.Argument], _ payload: Shape) throws(Mistake) -> Pattern {
     let isSingle = arguments.count == 1 && arguments[0].label == nil
     guard case .record(let parts) = payload else {
@@ -91,7 +93,7 @@ extension ConditionCompiler {
     return { inner($0, $1.children[0]) }
   }
 
-  /// Fields with a label can be left out; those without one go by their position.
+  /// Matches fields. Labelled fields can be omitted, and unlabelled fields are matched by position.
   private func fields(_ arguments: [ConditionSyntax.Argument], _ shape: Shape) throws(Mistake) -> Pattern {
     let fields = shape.fields
     var parts: [(index: Int, matches: Pattern)] = []
@@ -108,7 +110,7 @@ extension ConditionCompiler {
     }
   }
 
-  /// Whether each pattern matches a value of its own.
+  /// Whether each pattern can be matched with a different value.
   private static func canPair(_ patterns: ArraySlice<Pattern>, _ values: [Value], _ scopes: Scopes) -> Bool {
     guard let first = patterns.first else { return true }
     return values.indices.contains { index in
@@ -122,7 +124,7 @@ extension ConditionCompiler {
     return left.count == right.count && Value.difference(left, right).isEmpty
   }
 
-  /// `network contains vote`: whether a value occurs anywhere in another one.
+  /// Compiles a condition such as `network contains vote`, which tests whether a value occurs anywhere inside another.
   func occurrence(of syntax: ConditionSyntax, in shape: Shape) throws(Mistake) -> Pattern {
     guard let occurs = occurrences(of: syntax, in: shape) else {
       _ = try pattern(syntax, shape.element ?? shape)
@@ -149,6 +151,7 @@ extension ConditionCompiler {
         ways.append { scopes, value in value.children.contains { occurs(scopes, $0) } }
       }
     }
+
     return ways.isEmpty ? nil : { scopes, value in ways.contains { $0(scopes, value) } }
   }
 }

@@ -2,7 +2,8 @@ import DistCheckKernel
 
 /// Checks the types in a condition, and turns it into a function.
 ///
-/// An expression on which Swift would trap is `nil` here: a position beyond a list, a field of `nil`, an overflow.
+/// An expression that would trap in Swift evaluates to `nil` here: an index out of range, a field of `nil`, or an
+/// overflow.
 struct ConditionCompiler {
   typealias Mistake = FieldCondition.Mistake
   /// The state, and then the parameters of the closures around an expression.
@@ -70,10 +71,12 @@ struct ConditionCompiler {
         base.value($0).children[safely: index]
       }
     }
+
     guard let element = base.shape.element else {
       let others = fields.isEmpty ? "" : "; there are \(fields.prefix(20).map(\.name).joined(separator: ", "))"
       throw Mistake(reason: "there is no field \"\(name)\"\(syntax.map { " in \($0)" } ?? "")\(others)")
     }
+
     switch (name, base.shape.unwrapped) {
     case ("count", _), ("lastIndex", .collection(_, .sequence(first: 1))):
       return chained(base, .integer) { .integer($1.count) }
@@ -129,6 +132,7 @@ struct ConditionCompiler {
       throw Mistake(
         reason: "\(syntax).\(name) is not understood; compare \(fields.isEmpty ? "it" : "its fields: \(fields)")")
     }
+
     let matches: Pattern
     if case .closure(let parameter, let body) = argument {
       let test = try ConditionCompiler(scopes: scopes + [(parameter, element)]).test(body)
@@ -137,6 +141,7 @@ struct ConditionCompiler {
       guard name == "contains" else { throw unknown("\(name)(\(argument))", of: syntax) }
       matches = try pattern(argument, element)
     }
+
     switch name {
     case "contains": return chained(base, .boolean) { scopes, all in .boolean(all.contains { matches(scopes, $0) }) }
     case "allSatisfy":
@@ -151,17 +156,19 @@ struct ConditionCompiler {
   private func binary(_ left: ConditionSyntax, _ sign: String, _ right: ConditionSyntax) throws(Mistake) -> Expression {
     switch sign {
     case "&&", "||":
-      let (first, second) = (try test(left), try test(right))
+      let first = try test(left)
+      let second = try test(right)
       return sign == "&&" ? boolean { first($0) && second($0) } : boolean { first($0) || second($0) }
     case "==", "!=":
-      // The side that is a part of the state gives the other side its type.
+      // The side that refers to the state determines the type of the other side.
       let isSwapped =
         (try? expression(left)) == nil && (try? expression(right)) != nil && !right.isConstant || left.isConstant
       let subject = try expression(isSwapped ? right : left)
       let matches = try pattern(isSwapped ? left : right, subject.shape)
       return boolean { matches($0, subject.value($0)) == (sign == "==") }
     case "??":
-      let (first, second) = (try expression(left), try expression(right))
+      let first = try expression(left)
+      let second = try expression(right)
       _ = try pattern(right, first.shape)
       return Expression(shape: second.shape) { first.value($0) == .absent ? second.value($0) : first.value($0) }
     case "contains":
@@ -170,14 +177,17 @@ struct ConditionCompiler {
       return boolean { occurs($0, subject.value($0)) }
     case "<", "<=", ">", ">=":
       let areCounters = [left, right].allSatisfy { (try? expression($0))?.shape.isCounter ?? false }
-      let (first, second) = (try number(left, isCounter: areCounters), try number(right, isCounter: areCounters))
-      let (isLess, isEqual) = (sign.hasPrefix("<"), sign.hasSuffix("="))
+      let first = try number(left, isCounter: areCounters)
+      let second = try number(right, isCounter: areCounters)
+      let isLess = sign.hasPrefix("<")
+      let isEqual = sign.hasSuffix("=")
       return boolean { scopes in
         guard let x = first(scopes), let y = second(scopes) else { return false }
         return x == y ? isEqual : (x < y) == isLess
       }
     default:
-      let (first, second) = (try number(left), try number(right))
+      let first = try number(left)
+      let second = try number(right)
       return Expression(shape: .integer) { scopes in
         guard let x = first(scopes), let y = second(scopes) else { return .absent }
         let (result, overflows) =
@@ -220,7 +230,7 @@ extension ConditionSyntax {
 }
 
 extension Value {
-  /// The values that it directly consists of.
+  /// The direct components of the value.
   var children: [Value] {
     switch self {
     case .record(let fields): fields.map(\.value)
@@ -240,7 +250,7 @@ extension Shape {
   var isOptional: Bool { if case .optional = self { true } else { false } }
   fileprivate var isCounter: Bool { if case .counter = unwrapped { true } else { false } }
 
-  /// In the order of `Value.children`.
+  /// The fields of a record or a packet, in the order of `Value.children`.
   var fields: [(name: String, shape: Shape)] {
     switch unwrapped {
     case .record(let fields): fields.enumerated().map { (Value.path("", $1.name, $0), $1.shape) }
@@ -249,7 +259,7 @@ extension Shape {
     }
   }
 
-  /// Of a collection, and of the values of a map.
+  /// The shape of a collection's elements, or of a map's values.
   var element: Shape? {
     switch unwrapped {
     case .collection(let element, _), .map(_, _, let element): element

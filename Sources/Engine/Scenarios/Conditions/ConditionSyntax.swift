@@ -1,9 +1,9 @@
-/// A condition as it was typed: an expression of Swift, in which values can also be written as traces write them.
+/// The syntax tree of a condition: a Swift expression in which values can also be written as they appear in traces.
 indirect enum ConditionSyntax: CustomStringConvertible {
   typealias Argument = (label: String?, value: ConditionSyntax)
 
   case integer(Int)
-  /// It can have several words, or have been in quotes.
+  /// A name can consist of several words, or can have been quoted.
   case name(String)
   /// `a.b`, or `.b` without a base.
   case member(ConditionSyntax?, String)
@@ -18,7 +18,7 @@ indirect enum ConditionSyntax: CustomStringConvertible {
   case not(ConditionSyntax)
   case binary(ConditionSyntax, String, ConditionSyntax)
 
-  /// Values come out as traces write them.
+  /// Values are printed as they appear in traces.
   var description: String {
     func list(_ arguments: [Argument]) -> String {
       arguments.map { ($0.label.map { "\($0): " } ?? "") + "\($0.value)" }.joined(separator: ", ")
@@ -54,19 +54,20 @@ struct ConditionParser {
   private var tokens: ArraySlice<Token> = []
   private var depth = 0
 
-  /// Longer signs stand before their beginnings.
+  /// Each operator comes before any operator that is a prefix of it.
   private static let signs = ["&&", "||", "==", "!=", "<=", ">=", "->", "??"] + "<>!+-*/%.,:?()[]{}→".map(String.init)
   private static let comparisons = ["==", "!=", "<", "<=", ">", ">=", "contains"]
-  /// The operators, from those that bind least.
+  /// The operators, from the lowest precedence to the highest.
   private static let levels = [["||"], ["&&"], comparisons, ["??"], ["+", "-"], ["*", "/", "%"]]
-  /// Reading and evaluating recurse, so the stack bounds both.
-  private static let (mostTokens, mostDepth) = (1_000, 32)
+  /// Parsing and evaluation are recursive, so these limits keep them from overflowing the stack.
+  private static let maxTokens: Int = 1_000
+  private static let maxDepth: Int = 32
 
   static func parse(_ text: String) throws(Mistake) -> ConditionSyntax {
     var parser = ConditionParser()
     var rest = text[...]
     while let token = try token(&rest) { parser.tokens.append(token) }
-    guard parser.tokens.count <= mostTokens else { throw Mistake(reason: "the condition is too long") }
+    guard parser.tokens.count <= maxTokens else { throw Mistake(reason: "the condition is too long") }
     let syntax = try parser.expression()
     guard parser.tokens.isEmpty else { throw parser.unexpected("&&, || or the end") }
     return syntax
@@ -75,15 +76,18 @@ struct ConditionParser {
   private static func token(_ rest: inout Substring) throws(Mistake) -> Token? {
     rest = rest.drop(while: \.isWhitespace)
     guard let first = rest.first else { return nil }
+
     if first == "\"" || first == "`" {
       guard let end = rest.dropFirst().firstIndex(of: first) else { throw Mistake(reason: "a \(first) is not closed") }
       defer { rest = rest[end...].dropFirst() }
       return .quoted(String(rest[..<end].dropFirst()))
     }
+
     if let sign = signs.first(where: rest.hasPrefix) {
       rest = rest.dropFirst(sign.count)
       return .sign(sign == "->" ? "→" : sign)
     }
+
     let word = rest.prefix { $0.isLetter || $0.isNumber || $0 == "_" || $0 == "$" }
     if word.isEmpty { throw Mistake(reason: first == "=" ? "compare with ==" : "\"\(first)\" is not understood") }
     rest = rest[word.endIndex...]
@@ -120,13 +124,15 @@ struct ConditionParser {
   private mutating func prefixed() throws(Mistake) -> ConditionSyntax {
     depth += 1
     defer { depth -= 1 }
-    guard depth <= Self.mostDepth else { throw Mistake(reason: "the condition is nested too deeply") }
+    guard depth <= Self.maxDepth else { throw Mistake(reason: "the condition is nested too deeply") }
+
     if take("!") { return .not(try prefixed()) }
     if take("-") {
       let operand = try prefixed()
       if case .integer(let value) = operand { return .integer(-value) }
       return .binary(.integer(0), "-", operand)
     }
+
     var syntax = try primary()
     while true {
       if tokens.first == .sign("?"), ![.sign("."), .sign("[")].contains(tokens.dropFirst().first) {
@@ -159,7 +165,8 @@ struct ConditionParser {
     if take("{") { return try braces() }
     guard case .word(var name)? = tokens.first else { return try word() }
     tokens.removeFirst()
-    // `request 1` is one name. Words of other languages are not to become a part of it.
+
+    // `request 1` is a single name. Operator words such as `and` from other languages must not become part of a name.
     while let next = tokens.first, !["contains", "and", "or"].contains(where: { next == .word($0) }) {
       if case .word(let word) = next {
         name += " \(word)"
@@ -173,7 +180,7 @@ struct ConditionParser {
     return .name(name)
   }
 
-  /// A closure, or a set as traces write it.
+  /// Parses a closure, or a set written as in traces.
   private mutating func braces() throws(Mistake) -> ConditionSyntax {
     var parameter = "$0"
     if tokens.dropFirst().first == .word("in") {
