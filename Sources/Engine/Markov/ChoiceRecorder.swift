@@ -3,20 +3,21 @@ import DistCheckKernel
 import DistCheckRuntime
 import DistCheckSymmetry
 
-/// Evaluates all that a Markov model needs of some states, for one thread. The specification may fail meanwhile.
+/// Evaluates everything that a Markov model needs to know about some states, on one thread. The specification can raise
+/// an evaluation error at any point.
 final class ChoiceRecorder {
   struct Row: BitwiseCopyable {
     var marks: MarkovFile.Marks
-    /// The end of its instances.
+    /// The end of this row's range in `instances`.
     var end: Int
   }
 
   /// An enabled instance of an action.
   struct Instance: BitwiseCopyable {
     var action: Int
-    /// Of its first outcome.
+    /// The ordinal of the instance's first outcome.
     var ordinal: Int
-    /// The end of its branches.
+    /// The end of this instance's range of branches.
     var end: Int
     var changesState: Bool
   }
@@ -33,27 +34,38 @@ final class ChoiceRecorder {
 
   let rows = Column<Row>()
   let instances = Column<Instance>()
-  /// By branch. A weight with the denominator 0 has an index into `longWeights` as its numerator.
-  let (weights, packed, targets) = (Column<ce_weight>(), Column<UInt64>(), Column<Int32>())
+  /// The weight of each branch. If the denominator is 0, the numerator is an index into `longWeights`.
+  let weights = Column<ce_weight>()
+  let packed = Column<UInt64>()
+  let targets = Column<Int32>()
   @exclusivity(unchecked) private(set) var longWeights: [[Fraction]] = []
-  /// The results of the functions of `MarkovParts`: for each state, and for each branch.
-  let (truths, amounts, stepAmounts) = (Column<Bool>(), Column<Fraction>(), Column<Fraction>())
+  /// The results of the functions in `MarkovParts`. `truths` and `amounts` are per state, and `stepAmounts` is per
+  /// branch.
+  let truths = Column<Bool>()
+  let amounts = Column<Fraction>()
+  let stepAmounts = Column<Fraction>()
   /// The part that is being evaluated: an action or a quantity, or else the state constraint.
   @exclusivity(unchecked) private(set) var place: (action: Int?, quantity: Int?) = (nil, nil)
 
   private static let capacity = 64
-  private let (state, successors): (UnsafeMutablePointer<UInt64>, UnsafeMutablePointer<UInt64>)
+  private let state: UnsafeMutablePointer<UInt64>
+  private let successors: UnsafeMutablePointer<UInt64>
   private let ordinals = UnsafeMutablePointer<UInt32>.allocate(capacity: capacity)
   private let drawn = UnsafeMutablePointer<ce_weight>.allocate(capacity: capacity)
   private let hashes = Column<UInt64>()
 
   init(_ system: TransitionSystem, _ parts: MarkovParts) {
-    (self.system, self.parts, packing) = (system.copy(), parts, system.packing)
-    (expansions, avoidableFaults) = (self.system.actions.map(\.expand), system.avoidableFaults)
+    self.system = system.copy()
+    self.parts = parts
+    packing = system.packing
+    expansions = self.system.actions.map(\.expand)
+    avoidableFaults = system.avoidableFaults
+
     canonicalizer = system.symmetry.map { Canonicalizer($0) }
     orbits = system.symmetry.map { ($0, ValuePermuter(system.layout, $0)) }
     rotations = orbits?.symmetry.rotations ?? []
     receivesAtRate = system.actions.map { $0.rate != nil && $0.takesMessage != nil }
+
     state = .allocate(capacity: (Self.capacity + 1) * packing.stateWords)
     state.initialize(repeating: 0, count: (Self.capacity + 1) * packing.stateWords)
     successors = state + packing.stateWords
@@ -87,6 +99,7 @@ final class ChoiceRecorder {
   func record(_ source: UnsafePointer<UInt64>) {
     packing.unpack(source, into: state)
     ce_enter()
+
     for (quantity, holds) in parts.predicates {
       place = (nil, quantity)
       truths.append(holds(state))
@@ -96,20 +109,31 @@ final class ChoiceRecorder {
       amounts.append(amount(state))
     }
     for rotation in rotations { compareQuantities(under: rotation) }
+
     place = (nil, nil)
-    let (first, isWithin) = (instances.count, system.isWithinConstraint(state))
+    let first = instances.count
+    let isWithin = system.isWithinConstraint(state)
     if isWithin { for action in expansions.indices { expand(action) } }
     let isIdle = (first..<instances.count).allSatisfy {
-      let (action, ordinal) = (instances[$0].action, instances[$0].ordinal)
+      let action = instances[$0].action
+      let ordinal = instances[$0].ordinal
       return avoidableFaults[action] && system.actions[action].fault(of: ordinal, in: state) != nil
     }
     ce_leave()
-    rows.append(
-      Row(marks: !isWithin ? .outside : instances.count == first ? .stopped : isIdle ? .idle : [], end: instances.count)
-    )
+
+    var marks: MarkovFile.Marks = []
+    if !isWithin {
+      marks = .outside
+    } else if instances.count == first {
+      marks = .stopped
+    } else if isIdle {
+      marks = .idle
+    }
+    rows.append(Row(marks: marks, end: instances.count))
   }
 
-  /// A goal that names an identity may be true in a single orbit, which a sample would miss. So this is done in every state.
+  /// Checks that a rotation does not change any quantity. A goal that names an identity may be true in a single orbit,
+  /// which a sample would miss, so every state is checked.
   private func compareQuantities(under rotation: Permutation) {
     orbits?.permuter.permute(state, by: rotation, into: successors)
     let differing =
@@ -123,15 +147,21 @@ final class ChoiceRecorder {
 
   @inline(__always)
   private func expand(_ action: Int) {
-    let (words, draws) = (packing.stateWords, ce_current_draws()!)
-    var (next, last) = (0, -1 as Int64)
+    let words = packing.stateWords
+    let draws = ce_current_draws()!
+    var next = 0
+    var last = -1 as Int64
     repeat {
       var buffer = SuccessorBuffer(next: successors, room: Self.capacity, stride: words &* 8, ordinals: ordinals)
-      (place, draws.pointee.weights) = ((action, nil), drawn)
+      place = (action, nil)
+      draws.pointee.weights = drawn
       next = expansions[action](state, &buffer, next, .max)
-      let (count, hasWeights) = (Self.capacity &- buffer.room, draws.pointee.weights != drawn)
+      let count = Self.capacity &- buffer.room
+      assert(buffer.room >= 0 && buffer.room <= Self.capacity)
+      let hasWeights = draws.pointee.weights != drawn
       draws.pointee.weights = nil
       if count == 0 { continue }
+
       packing.clearUnusedPayloads(successors, count: count)
       if parts.needsFairness { packing.clearPadding(successors, count: count) }
       for k in 0..<count {
@@ -145,6 +175,7 @@ final class ChoiceRecorder {
         last = weight.instance
         weights.append(weight)
         instances[instances.count &- 1].end = weights.count
+
         if parts.needsFairness && !equal(state, successor, width: words) {
           instances[instances.count &- 1].changesState = true
         }
@@ -164,12 +195,15 @@ final class ChoiceRecorder {
     return Int64(longWeights.count - 1)
   }
 
-  /// Gives each branch the number of its target; a negative one where that is new.
+  /// Sets `targets` to the number of each branch's target state, or to -1 if that state is new.
   func lookUp(in states: StateNumbers) {
-    let (count, width) = (weights.count, packing.width)
+    let count = weights.count
+    let width = packing.width
     hashes.removeAll()
     targets.removeAll()
-    let (hashes, targets) = (hashes.extend(by: count), targets.extend(by: count))
+    let hashes = hashes.extend(by: count)
+    let targets = targets.extend(by: count)
+
     for k in 0..<count { hashes[k] = hash(packed.start + k &* width, width: width) }
     for k in 0..<count {
       if k &+ 16 < count { states.prefetch(hashes[k &+ 16]) }

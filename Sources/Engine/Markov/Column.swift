@@ -1,6 +1,6 @@
 import DistCheckSystem
 
-/// An array that grows without being copied, and that survives the jump of an evaluation error.
+/// An array that grows with `realloc` to avoid copying, and survives the non-local jump of an evaluation error.
 struct Column<Element: BitwiseCopyable> {
   private struct Header {
     var elements: UnsafeMutablePointer<Element>?
@@ -49,6 +49,7 @@ struct Column<Element: BitwiseCopyable> {
     guard let memory = realloc(header.pointee.elements, capacity * MemoryLayout<Element>.stride) else {
       fatalError("the operating system has no more memory")
     }
-    (header.pointee.elements, header.pointee.capacity) = (memory.assumingMemoryBound(to: Element.self), capacity)
+    header.pointee.elements = memory.assumingMemoryBound(to: Element.self)
+    header.pointee.capacity = capacity
   }
 }

@@ -2,7 +2,7 @@ import DistCheckKernel
 import DistCheckRuntime
 import DistCheckSearch
 
-/// The states of a system with their choices, weighted branches and rewards, as `MarkovFile` has them.
+/// The states of a system with their choices, weighted branches and rewards, in the layout of a `MarkovFile`.
 final class MarkovGraph {
   struct Branch: BitwiseCopyable {
     var target: Int32
@@ -10,24 +10,28 @@ final class MarkovGraph {
   }
 
   struct Counts: BitwiseCopyable {
-    var (enabled, taken, newStates) = (0, 0, 0)
+    var enabled = 0
+    var taken = 0
+    var newStates = 0
 
     var coverage: ActionCoverage {
       var coverage = ActionCoverage()
-      (coverage.enabled, coverage.taken, coverage.newStates) = (enabled, taken, newStates)
+      coverage.enabled = enabled
+      coverage.taken = taken
+      coverage.newStates = newStates
       return coverage
     }
   }
 
-  /// The numbers of one reward, by choice.
+  /// The values of one reward, indexed by choice.
   private struct RewardColumn {
-    /// Indices into what a recorder has for each state, and for each branch.
+    /// Indices into the amounts that a recorder holds for each state and for each branch.
     var state: Int?
     var step: Int?
-    /// By action, what one of its steps earns.
+    /// For each action, the reward for one of its steps.
     var ofAction: [NumberPool.Index]
     let numbers = Column<NumberPool.Index>()
-    /// Under a condition, the rewards of steps are kept by branch, since it matters where they lead.
+    /// For a conditional quantity, step rewards are kept per branch, because the target of a step matters.
     var ofBranch: Column<NumberPool.Index>?
   }
 
@@ -35,7 +39,9 @@ final class MarkovGraph {
   let parts: MarkovParts
   let states: StateNumbers
   private(set) var starts: [Int32] = []
-  let (firstChoices, firstBranches, branches) = (Column<UInt32>(), Column<UInt32>(), Column<Branch>())
+  let firstChoices = Column<UInt32>()
+  let firstBranches = Column<UInt32>()
+  let branches = Column<Branch>()
   let marks = Column<MarkovFile.Marks>()
   private let pool = NumberPool()
   private let truths: [Column<Bool>]
@@ -44,28 +50,33 @@ final class MarkovGraph {
   private let earnsByBranch: Bool
   private let fairness: FairnessConditions?
   private let conditions = Column<Int32>()
-  /// By action.
+  /// For each action, whether it has a rate.
   private let hasRate: [Bool]
   private let isContinuous: Bool
-  /// By state, the last branch that leads to it. Branches of one choice to one state are added up.
+  /// For each state, the last branch that leads to it. Branches from one choice to the same state are merged.
   private let lastBranches = Column<UInt32>()
   private let unpacked: UnsafeMutablePointer<UInt64>
-  /// By action, what a search would count.
+  /// For each action, the coverage counts that a search would report.
   let coverage = Column<Counts>()
-  /// Of the state that is being added: its depth, and the first state that is deeper.
+  /// The depth of the state that is being added, and the number of the first deeper state.
   @exclusivity(unchecked) private(set) var level = (depth: 0, end: 0)
-  /// The weight that was asked for last.
+  /// Caches the weight that was looked up last.
   @exclusivity(unchecked) private var recent = (numerator: 1 as Int64, denominator: 1 as Int64, index: NumberPool.one)
 
   init(_ system: TransitionSystem, starts packed: [[UInt64]]) {
-    (self.system, parts, states) = (system, MarkovParts(system), StateNumbers(width: system.packing.width))
-    (hasRate, isContinuous) = (system.actions.map { $0.rate != nil }, system.isInContinuousTime)
+    self.system = system
+    parts = MarkovParts(system)
+    states = StateNumbers(width: system.packing.width)
+    hasRate = system.actions.map { $0.rate != nil }
+    isContinuous = system.isInContinuousTime
     fairness = parts.needsFairness ? FairnessConditions(system) : nil
     unpacked = .allocate(capacity: system.packing.stateWords)
     truths = parts.predicates.map { _ in Column() }
-    var (values, rewards, amounts, steps): ([(Int, Column<NumberPool.Index>)], [RewardColumn], Int, Int) = (
-      [], [], 0, 0
-    )
+
+    var values: [(Int, Column<NumberPool.Index>)] = []
+    var rewards: [RewardColumn] = []
+    var amounts: Int = 0
+    var steps: Int = 0
     func next(_ counter: inout Int) -> Int {
       counter += 1
       return counter - 1
@@ -80,8 +91,11 @@ final class MarkovGraph {
             ofBranch: quantity.condition.map { _ in Column() }))
       }
     }
-    (self.values, self.rewards) = (values, rewards)
+
+    self.values = values
+    self.rewards = rewards
     earnsByBranch = rewards.contains { $0.step != nil || $0.ofBranch != nil }
+
     for state in packed where states.number(of: state) == starts.count { starts.append(Int32(starts.count)) }
     for _ in system.actions { coverage.append(Counts()) }
     firstChoices.append(0)
@@ -101,36 +115,41 @@ final class MarkovGraph {
     unpacked.deallocate()
   }
 
-  /// How many states have their choices.
+  /// The number of states whose choices have been added.
   var exploredCount: Int { marks.count }
 
-  /// About what the solver needs for it, in bytes.
+  /// An estimate of the memory that the solver needs for this graph, in bytes.
   var solverMemory: Int { 100 * states.count + (32 + 8 * rewards.count) * firstBranches.count + 36 * branches.count }
 
-  /// Adds the rows of a recorder, which are those of the next states.
+  /// Adds the rows of a recorder, which must belong to the next unexplored states.
   ///
-  /// - Returns: Two actions, if a state enables both, and only the first has a rate. That state is not added.
+  /// - Returns: An action with a rate and an action without one, if a state enables both. That state is not added.
   func append(_ recorder: ChoiceRecorder) -> (rated: Int, plain: Int)? {
     var first = 0
     for index in 0..<recorder.rows.count {
       var row = recorder.rows[index]
-      let (instances, amounts) = (first..<row.end, recorder.amounts.start + index &* parts.amounts.count)
+      let instances = first..<row.end
+      let amounts = recorder.amounts.start + index &* parts.amounts.count
       first = row.end
       if marks.count == level.end { level = (level.depth + 1, states.count) }
+
       for instance in instances
       where instance == instances.lowerBound
         || recorder.instances[instance].action != recorder.instances[instance &- 1].action
       {
         coverage[recorder.instances[instance].action].enabled &+= 1
       }
+
       if isContinuous, let plain = instances.first(where: { !hasRate[recorder.instances[$0].action] }) {
         if let rated = instances.first(where: { hasRate[recorder.instances[$0].action] }) {
           return (recorder.instances[rated].action, recorder.instances[plain].action)
         }
         row.marks.insert(.instantaneous)
       }
+
       for k in truths.indices { truths[k].append(recorder.truths[index &* truths.count &+ k]) }
       for (amount, numbers) in values { numbers.append(pool.index(amounts[amount])) }
+
       if instances.isEmpty {
         addLoop(row.marks == .stopped ? amounts : nil)
       } else if isContinuous && row.marks.isEmpty {
@@ -145,7 +164,7 @@ final class MarkovGraph {
     return nil
   }
 
-  /// Gives up the states that were found, but not explored.
+  /// Marks the states that were found but not explored, and gives each a self-loop.
   func close() {
     while exploredCount < states.count {
       for column in truths { column.append(false) }
@@ -161,7 +180,7 @@ final class MarkovGraph {
     firstChoices.append(UInt32(truncatingIfNeeded: firstBranches.count &- 1))
   }
 
-  /// - Parameter amounts: Those of the state, if time passes in it.
+  /// - Parameter amounts: The amounts of the state, or nil if no time passes in it.
   @inline(__always)
   private func beginRewards(_ amounts: UnsafeMutablePointer<Fraction>?) {
     for k in rewards.indices {
@@ -183,9 +202,11 @@ final class MarkovGraph {
     _ instances: Range<Int>, of recorder: ChoiceRecorder, _ amounts: UnsafeMutablePointer<Fraction>?
   ) {
     beginRewards(amounts)
-    let (begin, choice) = (branches.count, firstBranches.count &- 1)
+    let begin = branches.count
+    let choice = firstBranches.count &- 1
     var branch = instances.lowerBound == 0 ? 0 : recorder.instances[instances.lowerBound &- 1].end
     let isAlone = branch &+ 1 == recorder.instances[instances.upperBound &- 1].end
+
     for index in instances {
       let instance = recorder.instances[index]
       // Probabilities sum to 1.
@@ -210,11 +231,13 @@ final class MarkovGraph {
         }
         branch &+= 1
       }
+
       for k in rewards.indices where rewards[k].ofBranch == nil {
         let numbers = rewards[k].numbers
         numbers[choice] = pool.sum(numbers[choice], pool.product(total, rewards[k].ofAction[instance.action]))
       }
     }
+
     firstBranches.append(UInt32(truncatingIfNeeded: branches.count))
     guard let fairness else { return }
     let instance = recorder.instances[instances.lowerBound]
@@ -224,7 +247,8 @@ final class MarkovGraph {
 
   @inline(__always)
   private func weight(of branch: Int, _ recorder: ChoiceRecorder) -> NumberPool.Index {
-    let (top, bottom) = (recorder.weights[branch].numerator, recorder.weights[branch].denominator)
+    let top = recorder.weights[branch].numerator
+    let bottom = recorder.weights[branch].denominator
     if top == bottom && bottom != 0 { return NumberPool.one }
     if bottom == 0 { return recorder.longWeights[Int(top)].reduce(NumberPool.one) { pool.product($0, pool.index($1)) } }
     if top != recent.numerator || bottom != recent.denominator {
@@ -249,10 +273,13 @@ final class MarkovGraph {
   private func earn(_ amounts: UnsafePointer<Fraction>, _ weight: NumberPool.Index, action: Int, branch: Int) {
     for reward in rewards {
       var amount = reward.step.map { pool.index(amounts[$0]) } ?? NumberPool.zero
-      var (column, index) = (reward.numbers, reward.numbers.count - 1)
+      var column = reward.numbers
+      var index = reward.numbers.count - 1
       if let own = reward.ofBranch {
         fill(own)
-        (column, index, amount) = (own, branch, pool.sum(amount, reward.ofAction[action]))
+        column = own
+        index = branch
+        amount = pool.sum(amount, reward.ofAction[action])
       }
       column[index] = pool.sum(column[index], pool.product(weight, amount))
     }
@@ -267,6 +294,7 @@ final class MarkovGraph {
     func write<T>(_ isThere: Bool, _ columns: inout ArraySlice<Column<T>>) throws(FileError) {
       try file.write(isThere ? columns.removeFirst().all : UnsafeBufferPointer(start: nil, count: 0))
     }
+
     try file.write(pool.numbers.all)
     try starts.withUnsafeBufferPointer(file.write)
     try file.write(marks.all)
@@ -274,11 +302,15 @@ final class MarkovGraph {
     try file.write(firstBranches.all)
     try file.write(branches.all)
     try file.write(conditions.all)
+
     let isStrong: [Bool] = fairness.map { all in all.owners.map { all.assumptions[$0].strength == .strong } } ?? []
     try isStrong.withUnsafeBufferPointer(file.write)
+
     var steps = rewards.compactMap(\.ofBranch)[...]
     steps.forEach(fill)
-    var (truths, values, rewards) = (truths[...], values.map(\.numbers)[...], rewards.map(\.numbers)[...])
+    var truths = truths[...]
+    var values = values.map(\.numbers)[...]
+    var rewards = rewards.map(\.numbers)[...]
     for quantity in system.quantities {
       for holds in [quantity.goal, quantity.condition] { try write(holds != nil, &truths) }
       try write(quantity.value != nil, &values)

@@ -1,13 +1,14 @@
 import DistCheckKernel
 import DistCheckSymmetry
 
-// From the numbers of a Markov model back to the steps of its specification.
+// Translates the state and choice numbers of a Markov model back to steps of its specification.
 extension MarkovSearch {
   func packed(_ state: Int) -> [UInt64] {
     Array(UnsafeBufferPointer(start: graph.states[state], count: graph.states.width))
   }
 
-  /// The first outcome of a choice; nil for the one choice that all steps with rates are, and for that to stay idle.
+  /// The first outcome of a choice. Returns nil for the choice that combines all steps with rates, and for the choice
+  /// to stay idle.
   private func step(_ choice: Int, of state: Int) -> Path.Choice? {
     let recorder = ChoiceRecorder(graph.system, graph.parts)
     ignoringTraps { [self] in recorder.record(graph.states[state]) }
@@ -17,9 +18,10 @@ extension MarkovSearch {
     return Path.Choice(action: recorder.instances[choice].action, ordinal: recorder.instances[choice].ordinal)
   }
 
-  /// A state on one line, and the step that is one of its choices.
+  /// One-line descriptions of a state and of one of its choices.
   package func decision(_ choice: Int, in state: Int) -> (state: String, step: String) {
-    let (system, words) = (graph.system, graph.system.packing.unpack(packed(state)))
+    let system = graph.system
+    let words = graph.system.packing.unpack(packed(state))
     let title = step(choice, of: state).map {
       system.actions[$0.action].outcomes?.title(of: $0.ordinal, in: words) ?? system.title(of: $0, in: words)
     }
@@ -27,21 +29,25 @@ extension MarkovSearch {
     return (fields.map { "\($0.name): \($0.value)" }.joined(separator: ", "), title ?? "no step")
   }
 
-  /// An execution that passes the states of a path, or under symmetry their orbits.
+  /// An execution through the states of a path or, under symmetry, through their orbits.
   package func trace(of path: MarkovPath) -> Trace? {
     let system = graph.system
-    let (scan, packer) = (SuccessorScan(system), StatePacker(system.packing, system.symmetry))
+    let scan = SuccessorScan(system)
+    let packer = StatePacker(system.packing, system.symmetry)
     defer {
       scan.deallocate()
       packer.deallocate()
     }
+
     guard let initial = system.initialStates.firstIndex(where: { packer.pack($0) == packed(path.start) }) else {
       return nil
     }
+
     let sources = [path.start] + path.steps.map(\.target)
     let wanted = zip(path.steps, sources).map { (choice: step($0.choice, of: $1), target: packed($0.target)) }
     let found = unlessFailing { () -> Path? in
-      var (found, state) = (Path(initial: initial, choices: []), system.initialStates[initial])
+      var found = Path(initial: initial, choices: [])
+      var state = system.initialStates[initial]
       for (choice, target) in wanted where choice != nil || system.isInContinuousTime {
         var match: (choice: Path.Choice, state: [UInt64])?
         scan.forEachSuccessor(of: state, action: choice?.action) { candidate, words in
@@ -58,6 +64,7 @@ extension MarkovSearch {
       return found
     }
     guard let found else { return nil }
+
     // A ghost field may overflow on the way.
     for shown in [whole, system] {
       guard var trace = unlessFailing({ try? Trace(found, of: shown) }) else { continue }
@@ -67,7 +74,8 @@ extension MarkovSearch {
     return nil
   }
 
-  /// A shortest execution to a state. States are numbered breadth-first, so the first branch to each lies on one.
+  /// A shortest execution to a state. States are numbered breadth-first, so the first branch to each state is on a
+  /// shortest path.
   func trace(to state: Int) -> Trace? {
     var origins = [(state: Int32, choice: Int32)?](repeating: nil, count: graph.states.count)
     for source in 0..<graph.exploredCount {
@@ -78,6 +86,7 @@ extension MarkovSearch {
         }
       }
     }
+
     var path = MarkovPath(start: state, steps: [])
     while path.start >= graph.starts.count, let origin = origins[path.start] {
       path.steps.append(MarkovPath.Step(choice: Int(origin.choice), target: path.start))

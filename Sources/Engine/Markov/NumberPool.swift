@@ -1,14 +1,15 @@
 import DistCheckKernel
 
-/// The weights and rewards of a Markov model, each known by its index. What would not fit a fraction is kept as a sum or a
-/// product, which the command works out.
+/// The weights and rewards of a Markov model, each identified by an index. A number that does not fit in a `Fraction`
+/// is kept as a sum or a product, which the command evaluates.
 final class NumberPool {
   typealias Index = UInt32
   typealias Number = MarkovFile.Number
-  static let (zero, one): (Index, Index) = (0, 1)
+  static let zero: Index = 0
+  static let one: Index = 1
 
   let numbers = Column<Number>()
-  /// All that was asked for, and the answers.
+  /// Every number that has been looked up. `answers` holds the index that each lookup returned.
   private let asked = StateNumbers(width: 3)
   private let answers = Column<Index>()
   private let key = UnsafeMutablePointer<UInt64>.allocate(capacity: 3)
@@ -41,7 +42,8 @@ final class NumberPool {
 
   @inline(__always)
   private func index(of number: Number) -> Index {
-    (key[0], key[1]) = (UInt64(truncatingIfNeeded: number.first), UInt64(truncatingIfNeeded: number.second))
+    key[0] = UInt64(truncatingIfNeeded: number.first)
+    key[1] = UInt64(truncatingIfNeeded: number.second)
     key[2] = number.kind.rawValue
     let place = asked.number(of: key)
     return place < answers.count ? answers[place] : add(number, at: place)
@@ -61,9 +63,11 @@ final class NumberPool {
 
   private func fraction(_ number: Number) -> Fraction? {
     if number.kind == .fraction { return Fraction(number.first, number.second) }
-    let (a, b) = (numbers[number.first], numbers[number.second])
+    let a = numbers[number.first]
+    let b = numbers[number.second]
     guard a.kind == .fraction, b.kind == .fraction else { return nil }
-    let (left, right) = (Fraction(a.first, a.second), Fraction(b.first, b.second))
+    let left = Fraction(a.first, a.second)
+    let right = Fraction(b.first, b.second)
     return number.kind == .sum ? left.sum(right) : left.product(right)
   }
 }

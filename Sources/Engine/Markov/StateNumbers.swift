@@ -1,11 +1,13 @@
 internal import CDistCheckEngine
 import DistCheckRuntime
 
-/// Gives runs of words numbers, in the order in which they are added. Many threads can look up while nobody adds.
+/// Numbers fixed-width sequences of words in the order in which they are added. Several threads can look up at once, as
+/// long as no thread adds.
 final class StateNumbers {
   let width: Int
   private let words = Column<UInt64>()
-  /// Linear probing. An entry is a number plus 1, below the lower half of the hash.
+  /// A hash table with linear probing. An entry holds the low 32 bits of the hash in its upper half, and the number
+  /// plus 1 in its lower half.
   @exclusivity(unchecked) private var slots = UnsafeMutablePointer<UInt64>.allocate(capacity: 64)
   @exclusivity(unchecked) private var slotCount = 64
   @exclusivity(unchecked) private(set) var count = 0
@@ -24,7 +26,7 @@ final class StateNumbers {
 
   @inline(__always) func prefetch(_ hash: UInt64) { ce_prefetch(slots + slot(hash: hash, of: slotCount)) }
 
-  /// - Returns: Its number; or else the complement of the slot that it would get.
+  /// - Returns: The state's number or, if the state is new, the bitwise complement of the slot that it would get.
   @inline(__always)
   func find(_ state: UnsafePointer<UInt64>, hash: UInt64) -> Int {
     var position = slot(hash: hash, of: slotCount)
