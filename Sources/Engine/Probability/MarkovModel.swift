@@ -2,30 +2,34 @@ import DistCheckGraphs
 
 /// A Markov decision process: each state has choices, and each choice has weighted branches to other states.
 ///
-/// With one choice in each state it is a Markov chain. The weights of a choice are probabilities, or in continuous time
-/// rates. Every state has a choice, if only a loop to itself.
+/// With one choice in each state, the model is a Markov chain. The weights of a choice are probabilities or, in
+/// continuous time, rates. Every state has at least one choice, which may be a self-loop.
 package struct MarkovModel: Sendable {
   package struct Branch: Sendable, BitwiseCopyable {
     package var target: Int32
-    /// Positive.
+    /// The weight is always positive.
     package var weight: NumberTable.Index
 
-    package init(to target: Int, weight: NumberTable.Index) { (self.target, self.weight) = (Int32(target), weight) }
+    package init(to target: Int, weight: NumberTable.Index) {
+      self.target = Int32(target)
+      self.weight = weight
+    }
   }
 
   package var numbers: NumberTable
-  /// By state, its first choice; and the number of all choices.
+  /// The index of each state's first choice, followed by the total number of choices.
   private(set) var firstChoices: [UInt32] = [0]
-  /// By choice, its first branch; and the number of all branches.
+  /// The index of each choice's first branch, followed by the total number of branches.
   private(set) var firstBranches: [UInt32] = [0]
   private(set) var branches: [Branch] = []
 
   package init(numbers: NumberTable = NumberTable()) { self.numbers = numbers }
 
   package init(numbers: NumberTable, firstChoices: [UInt32], firstBranches: [UInt32], branches: [Branch]) {
-    (self.numbers, self.firstChoices, self.firstBranches, self.branches) = (
-      numbers, firstChoices, firstBranches, branches
-    )
+    self.numbers = numbers
+    self.firstChoices = firstChoices
+    self.firstBranches = firstBranches
+    self.branches = branches
   }
 
   /// Makes room for a model that is about as large as another. Pages that are not used cost nothing.
@@ -36,9 +40,9 @@ package struct MarkovModel: Sendable {
   }
 
   package mutating func append(_ branch: Branch) { branches.append(branch) }
-  /// Makes a choice of the branches that were appended since the last one.
+  /// Completes a choice, which consists of the branches appended since the previous choice.
   package mutating func endChoice() { firstBranches.append(UInt32(branches.count)) }
-  /// Makes a state of the choices that were ended since the last one.
+  /// Completes a state, which consists of the choices completed since the previous state.
   package mutating func endState() { firstChoices.append(UInt32(choiceCount)) }
 
   /// Adds a state that leads only to itself.
@@ -61,11 +65,13 @@ package struct MarkovModel: Sendable {
     branchIndices(of: choice).allSatisfy { isWanted(Int(branches[$0].target)) }
   }
 
-  /// The states that a scheduler can come to from one of them and that have a choice, the nearest first.
+  /// The states with more than one choice that a scheduler can reach from `start`, nearest first.
   ///
-  /// - Parameter isFinal: Where it does not go on.
+  /// - Parameter isFinal: For each state, whether the search stops there.
   package func choosingStates(from start: Int, under scheduler: [Int32], isFinal: [Bool]) -> [Int] {
-    var (order, isSeen, next) = ([start], [Bool](repeating: false, count: stateCount), 0)
+    var order = [start]
+    var isSeen = [Bool](repeating: false, count: stateCount)
+    var next = 0
     isSeen[start] = true
     while next < order.count {
       for index in branchIndices(of: Int(scheduler[order[next]]))
@@ -78,7 +84,7 @@ package struct MarkovModel: Sendable {
     return order.filter { !isFinal[$0] && choices(of: $0).count > 1 }
   }
 
-  /// The most branches that a choice has.
+  /// The largest number of branches in any choice.
   var widestChoice: Int { (0..<choiceCount).reduce(0) { max($0, branchIndices(of: $1).count) } }
 }
 
@@ -91,25 +97,26 @@ extension MarkovModel: DirectedGraph {
   }
 }
 
-/// The reward that each choice of a model earns: in one step, or in continuous time in one unit of time.
+/// The reward that each choice of a model earns: per step or, in continuous time, per unit of time.
 package struct Rewards: Sendable {
   package var numbers = NumberTable()
-  /// By choice.
+  /// For each choice, the index of its reward in `numbers`.
   package var indices: [NumberTable.Index]
 
-  /// The same for each choice: 0, or 1 to count steps or time.
+  /// Gives every choice the same reward: 0, or 1 to count steps or time.
   package init(_ index: NumberTable.Index, in model: MarkovModel) {
     indices = Array(repeating: index, count: model.choiceCount)
   }
 
   package init(_ indices: [NumberTable.Index], among numbers: NumberTable) {
-    (self.indices, self.numbers) = (indices, numbers)
+    self.indices = indices
+    self.numbers = numbers
   }
 
-  /// 1 for what is true.
+  /// Gives the reward 1 to each true entry, and 0 to the others.
   package init(of truths: [Bool]) { indices = truths.map { $0 ? NumberTable.one : NumberTable.zero } }
 
-  /// The different values that it has.
+  /// The distinct values that occur as rewards.
   var values: [Rational] {
     var isUsed = [Bool](repeating: false, count: numbers.exact.count)
     for index in indices { isUsed[Int(index)] = true }

@@ -3,9 +3,9 @@
 package struct ProbablePaths {
   package struct Path {
     package var start: Int
-    /// Each choice is counted among those of its state.
+    /// Each choice is numbered relative to the first choice of its state.
     package var steps: [(choice: Int, target: Int)]
-    /// In continuous time, whenever the steps are taken.
+    /// In continuous time, the probability of taking these steps at any times.
     package var probability: Double
   }
 
@@ -13,19 +13,21 @@ package struct ProbablePaths {
     var state: Int
     var parent = -1
     var choice = 0
-    /// The steps that count.
+    /// The number of counted steps.
     var length = 0
     /// Minus the binary logarithm of the probability.
     var surprise = 0.0
   }
 
   package private(set) var paths: [Path] = []
-  private static let (wanted, mostNodes) = (3, 2_000_000)
+  private static let wanted: Int = 3
+  private static let maxNodes: Int = 2_000_000
 
   /// - Parameters:
-  ///   - scheduler: By state, its choice; empty for any.
-  ///   - counted: Which choices count as steps; nil where the length makes no difference.
-  ///   - end: For a state and a length: true where a path ends, false where it is of no use, and nil where it goes on.
+  ///   - scheduler: The choice for each state, or an empty array to allow any choice.
+  ///   - counted: The choices that count as steps, or nil if the length does not matter.
+  ///   - end: Given a state and a length, returns true if the path ends there, false if it is useless, and nil if it
+  ///     continues.
   package init(
     in model: MarkovModel, from starts: [Int], scheduler: [Int32], counted: Rewards?, end: (Int, Int) -> Bool?
   ) {
@@ -33,15 +35,18 @@ package struct ProbablePaths {
     var queue = Heap<Double>()
     for index in nodes.indices { queue.push(index, key: 0) }
     var visits: [Int: Int] = [:]
-    while paths.count < Self.wanted, nodes.count < Self.mostNodes, let (_, index) = queue.pop() {
+
+    while paths.count < Self.wanted, nodes.count < Self.maxNodes, let (_, index) = queue.pop() {
       let node = nodes[index]
       if let isEnd = end(node.state, node.length) {
         if isEnd { paths.append(Self.path(to: index, nodes)) }
         continue
       }
+
       let key = node.length * model.stateCount + node.state
       visits[key, default: 0] += 1
       guard visits[key] ?? 0 <= Self.wanted else { continue }
+
       for choice in model.choices(of: node.state) where scheduler.isEmpty || scheduler[node.state] == choice {
         let branches = model.branches[model.branchIndices(of: choice)]
         let total = branches.reduce(0) { $0 + model.numbers.approximate[Int($1.weight)] }

@@ -2,16 +2,16 @@ import DistCheckGraphs
 
 /// The equations of one strongly connected component, with its states numbered from 0.
 ///
-/// The value of a choice is `(constant + Σ weight · x[target]) / (exit + Σ weight)`. That is so in discrete and in
-/// continuous time, and needs no branch from a state to itself.
+/// The value of a choice is `(constant + Σ weight · x[target]) / (exit + Σ weight)`. This form holds in discrete and in
+/// continuous time, and needs no self-loops.
 struct Block<Number: Weight> {
   private(set) var firstChoices: [Int32] = [0]
   private(set) var firstEntries: [UInt32] = [0]
   private(set) var targets: [Int32] = []
   private(set) var weights: [Number] = []
-  /// By choice, the weight of the branches that leave the component.
+  /// For each choice, the total weight of its branches that leave the component.
   private(set) var exits: [Number] = []
-  /// By choice, that of the model.
+  /// For each choice, the corresponding choice of the model.
   private(set) var origins: [Int32] = []
 
   var stateCount: Int { firstChoices.count - 1 }
@@ -22,11 +22,12 @@ struct Block<Number: Weight> {
 
   /// - Parameters:
   ///   - place: The index of a state among the members, or nil.
-  ///   - numbers: By index, the weights of the model.
+  ///   - numbers: The values of the model's weights, by index.
   init(_ members: some Collection<Int32>, of model: MarkovModel, place: (Int) -> Int32?, numbers: [Number]) {
     let entries = members.reduce(0) { $0 + model.edgeIndices(from: Int($1)).count }
     targets.reserveCapacity(entries)
     weights.reserveCapacity(entries)
+
     for state in members {
       for choice in model.choices(of: Int(state)) {
         var exit = Number.zero
@@ -51,10 +52,12 @@ struct Block<Number: Weight> {
 
   func map<Other>(_ transform: (Number) -> Other) -> Block<Other> {
     var block = Block<Other>()
-    (block.firstChoices, block.firstEntries, block.targets, block.origins) = (
-      firstChoices, firstEntries, targets, origins
-    )
-    (block.weights, block.exits) = (weights.map(transform), exits.map(transform))
+    block.firstChoices = firstChoices
+    block.firstEntries = firstEntries
+    block.targets = targets
+    block.origins = origins
+    block.weights = weights.map(transform)
+    block.exits = exits.map(transform)
     return block
   }
 
@@ -73,11 +76,12 @@ struct Block<Number: Weight> {
     return equation
   }
 
-  /// The policy, changed in those states from which it leads neither to an exit nor to a goal.
+  /// Returns the policy, changed in the states from which it reaches neither an exit nor a goal.
   ///
-  /// - Parameter policy: By state, a choice.
-  func mended(_ policy: [Int], toReach goals: [Int] = []) -> [Int] {
-    var (policy, isMended) = (policy, [Bool](repeating: false, count: stateCount))
+  /// - Parameter policy: The choice for each state.
+  func repaired(_ policy: [Int], toReach goals: [Int] = []) -> [Int] {
+    var policy = policy
+    var isRepaired = [Bool](repeating: false, count: stateCount)
     let owners = (0..<stateCount).flatMap { repeatElement($0, count: choices(of: $0).count) }
     let ofEntry = exits.indices.flatMap { repeatElement(Int32($0), count: entries(of: $0).count) }
     let predecessors = CompressedRows<Int, Int32>(rowCount: stateCount, count: targets.count) {
@@ -85,16 +89,20 @@ struct Block<Number: Weight> {
     } element: {
       ofEntry[$0]
     }
-    // Choices that lead to what is mended. Those of the policy go first.
-    var (kept, others): ([Int], [Int]) = (goals.map { policy[$0] }, [])
+
+    // The choices that lead to repaired states. The policy's own choices are tried first.
+    var kept: [Int] = goals.map { policy[$0] }
+    var others: [Int] = []
     func offer(_ choice: Int) {
       if policy[owners[choice]] == choice { kept.append(choice) } else { others.append(choice) }
     }
+
     for choice in exits.indices where !exits[choice].isZero { offer(choice) }
     while let choice = kept.popLast() ?? others.popLast() {
       let state = owners[choice]
-      if isMended[state] { continue }
-      (policy[state], isMended[state]) = (choice, true)
+      if isRepaired[state] { continue }
+      policy[state] = choice
+      isRepaired[state] = true
       for predecessor in predecessors[state] { offer(Int(predecessor)) }
     }
     return policy

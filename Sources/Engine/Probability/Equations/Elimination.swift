@@ -7,7 +7,7 @@
 /// numbers of one equation are off by k roundings, every `x` is off by at most 2k (O'Cinneide 1993). `roundings` adds that up.
 struct Elimination<Number: Weight> {
   struct Equation {
-    /// In the order of their targets, without the state itself, and each target once.
+    /// Sorted by target. Each target occurs once, and the state itself does not occur.
     var entries: [(target: Int32, weight: Number)] = []
     /// The weight of leaving the chain.
     var exit = Number.zero
@@ -16,16 +16,16 @@ struct Elimination<Number: Weight> {
   }
 
   private var equations: [Equation]
-  /// It may also name states that are gone.
+  /// The predecessors of each state, which may include states that have been eliminated.
   private var predecessors: [[Int32]]
   private var predecessorCounts: [Int]
-  private var isGone: [Bool]
+  private var isEliminated: [Bool]
   private var order: [Int32] = []
   private(set) var roundings = 0
 
   /// Removes all states but one. A state with few neighbours goes first, since it makes few new entries (Markowitz 1957).
   ///
-  /// - Parameter last: The state that is left; by default whichever it is.
+  /// - Parameter last: The state to keep, or nil for any state.
   /// - Precondition: Every state leads to the last, or to an exit.
   init(_ equations: [Equation], last: Int? = nil, _ budget: inout Budget) throws(Budget.Spent) {
     self.equations = equations
@@ -34,24 +34,25 @@ struct Elimination<Number: Weight> {
       for entry in equation.entries { predecessors[Int(entry.target)].append(Int32(state)) }
     }
     predecessorCounts = predecessors.map(\.count)
-    isGone = Array(repeating: false, count: equations.count)
+    isEliminated = Array(repeating: false, count: equations.count)
+
     var queue = Heap<Int>()
     for state in equations.indices { queue.push(state, key: fill(of: state)) }
     while order.count < equations.count - 1, let (queuedFill, state) = queue.pop() {
-      guard !isGone[state], state != last, queuedFill == fill(of: state) else { continue }
+      guard !isEliminated[state], state != last, queuedFill == fill(of: state) else { continue }
       let neighbours = predecessors[state] + self.equations[state].entries.map(\.target)
       try remove(state, &budget)
-      for neighbour in neighbours where !isGone[Int(neighbour)] {
+      for neighbour in neighbours where !isEliminated[Int(neighbour)] {
         queue.push(Int(neighbour), key: fill(of: Int(neighbour)))
       }
     }
-    order.append(Int32(isGone.firstIndex(of: false)!))
+    order.append(Int32(isEliminated.firstIndex(of: false)!))
   }
 
-  /// The equation that is left. In a chain without exits, its constants are in proportion to their long-run averages.
+  /// The equation that remains. In a chain without exits, its constants are proportional to the long-run averages.
   var last: Equation { equations[Int(order.last!)] }
 
-  /// The solutions of both systems. Where there is no exit, the last state takes its place and has the value 0.
+  /// The solutions of both systems. If there is no exit, the last state serves as the exit and has the value 0.
   mutating func solutions(_ budget: inout Budget) throws(Budget.Spent) -> [(Number, Number)] {
     var values = Array(repeating: (Number.zero, Number.zero), count: equations.count)
     if !last.exit.isZero { values[Int(order.last!)] = (last.constants.0 / last.exit, last.constants.1 / last.exit) }
@@ -75,34 +76,42 @@ struct Elimination<Number: Weight> {
     let total = pivot.exit + Self.sum(pivot.entries[...])
     try budget.spend(
       200 + 100 * (pivot.entries.count + predecessors[state].count) + 2 * pivot.entries.count * total.cost)
+
     for index in pivot.entries.indices {
       pivot.entries[index].weight = pivot.entries[index].weight / total
       predecessorCounts[Int(pivot.entries[index].target)] -= 1
     }
-    (pivot.exit, pivot.constants) = (pivot.exit / total, (pivot.constants.0 / total, pivot.constants.1 / total))
-    (equations[state], isGone[state]) = (pivot, true)
+    pivot.exit = pivot.exit / total
+    pivot.constants = (pivot.constants.0 / total, pivot.constants.1 / total)
+
+    equations[state] = pivot
+    isEliminated[state] = true
     order.append(Int32(state))
-    // The levels of the sum, its exit, a division, a multiplication and an addition.
-    let ofEachEntry = Int.bitWidth - pivot.entries.count.leadingZeroBitCount + 4
-    roundings += ofEachEntry
-    for predecessor in predecessors[state] where !isGone[Int(predecessor)] {
+
+    // The roundings of each entry: one for each level of the sum, and one each for the exit, a division, a
+    // multiplication and an addition.
+    let roundingsPerEntry = Int.bitWidth - pivot.entries.count.leadingZeroBitCount + 4
+    roundings += roundingsPerEntry
+    for predecessor in predecessors[state] where !isEliminated[Int(predecessor)] {
       try substitute(pivot, for: Int32(state), in: Int(predecessor), &budget)
-      roundings += 2 * ofEachEntry
+      roundings += 2 * roundingsPerEntry
     }
     predecessors[state] = []
   }
 
-  private mutating func substitute(_ pivot: Equation, for gone: Int32, in state: Int, _ budget: inout Budget)
+  private mutating func substitute(_ pivot: Equation, for eliminated: Int32, in state: Int, _ budget: inout Budget)
     throws(Budget.Spent)
   {
     let old = equations[state].entries
-    let factor = old.first { $0.target == gone }!.weight
+    let factor = old.first { $0.target == eliminated }!.weight
     var merged: [(target: Int32, weight: Number)] = []
     merged.reserveCapacity(old.count + pivot.entries.count)
-    var (next, work) = (0, 150 + 3 * old.count + 3 * factor.cost)
+    var next = 0
+    var work = 150 + 3 * old.count + 3 * factor.cost
+
     for (target, weight) in pivot.entries where target != state {
       while next < old.count && old[next].target < target {
-        if old[next].target != gone { merged.append(old[next]) }
+        if old[next].target != eliminated { merged.append(old[next]) }
         next += 1
       }
       var sum = factor * weight
@@ -116,8 +125,10 @@ struct Elimination<Number: Weight> {
       merged.append((target, sum))
       work += sum.cost
     }
-    for entry in old[next...] where entry.target != gone { merged.append(entry) }
-    let (exit, constants) = (equations[state].exit, equations[state].constants)
+    for entry in old[next...] where entry.target != eliminated { merged.append(entry) }
+
+    let exit = equations[state].exit
+    let constants = equations[state].constants
     equations[state] = Equation(
       entries: merged, exit: exit + factor * pivot.exit,
       constants: (constants.0 + factor * pivot.constants.0, constants.1 + factor * pivot.constants.1))

@@ -1,27 +1,36 @@
-/// Anderson's acceleration of an iteration (Anderson 1965; Walker and Ni 2011). The next guess is the combination of the last
-/// results whose changes cancel best. It proves nothing, but needs far fewer sweeps where values settle slowly.
+/// Anderson acceleration (Anderson 1965; Walker and Ni 2011). The next guess is the combination of the latest results
+/// whose changes cancel best. It proves nothing, but needs far fewer sweeps if values converge slowly.
 struct Extrapolation {
   private static let memory = 6
   /// The differences between successive results, and between their changes.
-  private var (results, changes): ([[Double]], [[Double]]) = ([], [])
+  private var results: [[Double]] = []
+  private var changes: [[Double]] = []
   /// The scalar products of `changes`.
   private var products = [Double](repeating: 0, count: memory * memory)
   private var last: (result: [Double], change: [Double])?
   private var count = 0
 
-  /// - Parameter result: What the iteration has made of the guess.
+  /// - Parameter result: The result of applying the iteration to the guess.
   mutating func next(after guess: [Double], _ result: [Double]) -> [Double] {
     let change = Self.difference(result, guess)
     defer { last = (result, change) }
     guard let last else { return result }
+
     let slot = count % Self.memory
-    if slot == results.count { (results, changes) = (results + [[]], changes + [[]]) }
-    (results[slot], changes[slot]) = (Self.difference(result, last.result), Self.difference(change, last.change))
+    if slot == results.count {
+      results.append([])
+      changes.append([])
+    }
+    results[slot] = Self.difference(result, last.result)
+    changes[slot] = Self.difference(change, last.change)
     count += 1
+
     for other in changes.indices {
       let product = Self.product(changes[slot], changes[other])
-      (products[slot * Self.memory + other], products[other * Self.memory + slot]) = (product, product)
+      products[slot * Self.memory + other] = product
+      products[other * Self.memory + slot] = product
     }
+
     var next = result
     next.withUnsafeMutableBufferPointer { next in
       for (factor, difference) in zip(factors(changes.map { Self.product($0, change) }), results) where factor.isFinite
@@ -33,7 +42,8 @@ struct Extrapolation {
     return next
   }
 
-  /// Least squares, by Gauss's method on the normal equations. A slightly larger diagonal keeps them solvable.
+  /// Solves the least-squares problem by Gaussian elimination on the normal equations. A slightly enlarged diagonal
+  /// keeps them solvable.
   private func factors(_ right: [Double]) -> [Double] {
     var rows = right.indices.map { row in
       right.indices.map { products[row * Self.memory + $0] * ($0 == row ? 1 + 1e-12 : 1) } + [right[row]]

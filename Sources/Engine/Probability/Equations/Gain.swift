@@ -1,34 +1,38 @@
 /// The long-run ratio of two rewards within one end component.
 struct Gain {
   let members: ArraySlice<Int32>
-  /// By state, its index among the members of its component.
+  /// For each state, its index among the members of its component.
   let places: [Int32]
-  /// With only the choices that stay in end components.
+  /// The model, restricted to the choices that stay in end components.
   let model: MarkovModel
-  /// By choice, that which the rewards know.
+  /// For each choice, the original choice by which the rewards are indexed.
   let origins: [Int]
   let earned: Rewards
   let per: Rewards
 
-  /// - Parameter budget: For the fractions of all components together.
+  /// - Parameter budget: The budget for exact arithmetic, shared by all components.
   func solve(_ optimum: Optimum, _ effort: Effort, exact budget: inout Budget) -> Enclosure {
     let block = Block(members, of: model, place: { places[$0] }, numbers: model.numbers.approximate)
     let choices = block.origins.map { origins[Int($0)] }
     if choices.allSatisfy(earned.isZero) { return Enclosure(0) }
+
     func exact(_ budget: inout Budget) throws(Budget.Spent) -> Enclosure {
       try budget.spend((block.isChain ? 500 : 4000) * block.targets.count)
       let block = Block(members, of: model, place: { places[$0] }, numbers: model.numbers.exact)
       return Enclosure(try block.gain(optimum, of: choices.map { earned[$0] }, per: choices.map { per[$0] }, &budget))
     }
     if let found = try? exact(&budget) { return found }
+
     let widest = block.origins.map { model.branchIndices(of: Int($0)).count }.max()!
     var iteration = RelativeValueIteration(
       block: block, earned: choices.map(earned.approximate), per: choices.map(per.approximate), optimum: optimum,
       roundings: widest + NumberTable.roundings, bias: [Double](repeating: 0, count: block.stateCount))
-    // One sweep gives bounds for the case that the solver is stopped.
+    // Make one sweep first, so that there are bounds even if the solver is stopped.
     var once = Budget(2 * (block.targets.count + block.exits.count), Effort())
     try? iteration.narrow(to: 0, &once)
-    var (found, cycles): (Enclosure?, Regeneration?) = (nil, nil)
+
+    var found: Enclosure?
+    var cycles: Regeneration?
     func regeneration() -> Regeneration {
       Regeneration(
         block,
@@ -38,6 +42,7 @@ struct Gain {
         }, earned: iteration.earned, per: iteration.per, roundings: iteration.roundings + 2,
         precision: effort.precision / 4)
     }
+
     effort.takeTurns(branches: block.targets.count) { budget throws(Budget.Spent) in
       found = block.isChain ? try iteration.eliminate(&budget) : try exact(&budget)
     } iterating: { budget throws(Budget.Spent) in
@@ -58,7 +63,7 @@ private struct RelativeValueIteration {
   let earned: [Double]
   let per: [Double]
   let optimum: Optimum
-  /// By how many the numbers of a choice differ from the exact ones.
+  /// The number of roundings by which the numbers of a choice can differ from the exact ones.
   let roundings: Int
   var bias: [Double]
   var bounds: Enclosure = Enclosure(lower: 0, upper: .infinity)
@@ -67,14 +72,19 @@ private struct RelativeValueIteration {
     // A choice that takes no time has no rate.
     if per.contains(0) { throw Budget.Spent() }
     let step = min(0x1p100, 0.9 * per.indices.map { per[$0] / block.total(of: $0) }.min()!)
-    var (bias, rates) = (bias, bias)
+    var bias = self.bias
+    var rates = bias
     defer { self.bias = bias }
+
     while !bounds.isNarrow(precision) {
       try budget.spend(2 * (block.targets.count + block.exits.count))
-      var (lowest, highest) = (Double.infinity, -Double.infinity)
+      var lowest = Double.infinity
+      var highest = -Double.infinity
       for state in bias.indices {
         let (rate, error) = bestRate(of: state, bias)
-        (rates[state], lowest, highest) = (rate, min(lowest, rate - error), max(highest, rate + error))
+        rates[state] = rate
+        lowest = min(lowest, rate - error)
+        highest = max(highest, rate + error)
       }
       bounds = bounds.intersection(Enclosure(lower: lowest.nextDown, upper: highest.nextUp))
       for state in bias.indices { bias[state] += step * (rates[state] - rates[0]) }
@@ -82,12 +92,15 @@ private struct RelativeValueIteration {
   }
 
   private func bestRate(of state: Int, _ bias: [Double]) -> (rate: Double, error: Double) {
-    var (best, largest) = (optimum == .least ? Double.infinity : -.infinity, 0.0)
+    var best = optimum == .least ? Double.infinity : -.infinity
+    var largest = 0.0
     for choice in block.choices(of: state) {
-      var (sum, magnitude) = (earned[choice], earned[choice])
+      var sum = earned[choice]
+      var magnitude = earned[choice]
       for index in block.entries(of: choice) {
         let term = block.weights[index] * (bias[Int(block.targets[index])] - bias[state])
-        (sum, magnitude) = (sum + term, magnitude + abs(term))
+        sum += term
+        magnitude += abs(term)
       }
       if optimum.prefers(sum / per[choice], to: best) { best = sum / per[choice] }
       largest = max(largest, magnitude / per[choice])

@@ -4,22 +4,26 @@ struct IntervalSolution {
   private let optimum: Optimum
   private let effort: Effort
   private let components: OrderedComponents
-  /// By how many roundings a sum over the branches of a choice can be off.
+  /// The number of roundings by which a sum over the branches of a choice can be off.
   private let roundings: Int
   private let precision: Double
-  /// No value is above it.
+  /// An upper bound on all values.
   private let ceiling: Double
   private var lower: [Double]
   private var upper: [Double]
-  /// By state, the choice that seems best; -1 where the start does not lead to it.
+  /// For each state, the choice that seems best, or -1 if the state is not reachable from the start.
   private(set) var policy: [Int32]
 
-  /// - Parameter worthOne: The final state that has the value 1. The other one gives the complement of a probability.
+  /// - Parameter worthOne: The final state that has the value 1. Passing `PathProblem.zero` gives the complement of a
+  ///   probability.
   init(
     _ problem: PathProblem, _ optimum: Optimum, from starts: [Int], ceiling: Double, _ effort: Effort,
     worthOne: Int32 = PathProblem.one
   ) {
-    (self.problem, self.optimum, self.ceiling, self.effort) = (problem, optimum, ceiling, effort)
+    self.problem = problem
+    self.optimum = optimum
+    self.ceiling = ceiling
+    self.effort = effort
     components = OrderedComponents(of: problem.model, from: starts)
     roundings = problem.model.widestChoice + NumberTable.roundings + 2
     precision = effort.precision / 2 / Double(max(1, components.depth))
@@ -27,6 +31,7 @@ struct IntervalSolution {
     lower[Int(worthOne)] = 1
     upper = lower
     policy = Array(repeating: -1, count: lower.count)
+
     for component in components.indices {
       let indices = components.members.indices(ofRow: component)
       if indices.count == 1 {
@@ -39,27 +44,37 @@ struct IntervalSolution {
 
   subscript(state: Int) -> Enclosure { Enclosure(lower: lower[state], upper: upper[state]) }
 
-  /// The reward of a choice and what it gets from outside its component.
+  /// The reward of a choice, plus the weighted values of its targets outside the component.
   private func constant(of choice: Int, in component: Int, _ values: [Double]) -> Double {
     problem.rewards.approximate(choice)
       + components.inflow(of: choice, in: component, numbers: problem.model.numbers.approximate, values: values)
   }
 
-  /// A path problem has no branch from a state to itself.
+  /// Solves a component with a single state. No iteration is needed, because a path problem has no self-loops.
   @inline(__always)
   private mutating func solve(state: Int) {
     for choice in problem.model.choices(of: state) {
       let branches = problem.model.branchIndices(of: choice)
       let rounding = Rounding(count: 2 * (branches.count + NumberTable.roundings + 2))
-      var (total, low, high) = (0.0, problem.rewards.approximate(choice), problem.rewards.approximate(choice))
+      var total = 0.0
+      var low = problem.rewards.approximate(choice)
+      var high = problem.rewards.approximate(choice)
       for index in branches {
         let branch = problem.model.branches[index]
-        let (weight, target) = (problem.model.numbers.approximate[Int(branch.weight)], Int(branch.target))
-        (total, low, high) = (total + weight, low + weight * lower[target], high + weight * upper[target])
+        let weight = problem.model.numbers.approximate[Int(branch.weight)]
+        let target = Int(branch.target)
+        total += weight
+        low += weight * lower[target]
+        high += weight * upper[target]
       }
-      (low, high) = (rounding.down(low / total), min(ceiling, rounding.up(high / total)))
+
+      low = rounding.down(low / total)
+      high = min(ceiling, rounding.up(high / total))
       let isFirst = policy[state] < 0
-      if isFirst || optimum.prefers(low, to: lower[state]) { (lower[state], policy[state]) = (low, Int32(choice)) }
+      if isFirst || optimum.prefers(low, to: lower[state]) {
+        lower[state] = low
+        policy[state] = Int32(choice)
+      }
       if isFirst || optimum.prefers(high, to: upper[state]) { upper[state] = high }
     }
   }
@@ -68,18 +83,21 @@ struct IntervalSolution {
     let block = components.block(component, numbers: problem.model.numbers.approximate)
     let rounding = Rounding(count: roundings)
     let low = block.origins.map { rounding.down(constant(of: Int($0), in: component, lower)) }
-    // Upper bounds are never tiny, so only what is 0 comes out as 0.
+    // Upper bounds are never tiny, so a constant is only computed as 0 if it really is 0.
     let high = block.origins.map { constant(of: Int($0), in: component, upper) }.map { $0 == 0 ? 0 : rounding.up($0) }
+
     var found = solve(block, constants: low)
-    // Values grow with the constants, and no faster. So one solution mostly serves both bounds.
+    // Values grow at most in proportion to the constants, so one solution usually gives both bounds.
     let ratio = zip(low, high).reduce(1) { $1.1 == 0 ? $0 : max($0, ($1.1 / $1.0).nextUp) }
     if ratio <= 1 + effort.precision {
       found.upper = found.upper.map { ($0 * ratio).nextUp }
     } else {
       found.upper = high.contains(.infinity) ? found.upper.map { _ in .infinity } : solve(block, constants: high).upper
     }
+
     for (place, state) in components.members[component].enumerated() {
-      (lower[Int(state)], upper[Int(state)]) = (found.lower[place], min(ceiling, found.upper[place]))
+      lower[Int(state)] = found.lower[place]
+      upper[Int(state)] = min(ceiling, found.upper[place])
       policy[Int(state)] = block.origins[found.policy[place]]
     }
   }
@@ -88,25 +106,26 @@ struct IntervalSolution {
     var iteration = ValueIteration(block, constants: constants, optimum, roundings: roundings, precision: precision)
     var found: (lower: [Double], upper: [Double], policy: [Int])?
     effort.takeTurns(branches: block.targets.count) { budget throws(Budget.Spent) in
-      // Too little work for a beginning is not worth a policy.
+      // Charge a minimum up front, so that no policy is computed for a budget that is too small to get started.
       try budget.spend((block.isChain ? 30 : 4000) * block.targets.count)
       var policy = iteration.policy
       let values = try eliminate(block, constants, &policy, &budget)
       found = (values.map(\.lower), values.map { max($0.upper, Rounding.tiny) }, policy)
     } iterating: { budget throws(Budget.Spent) in
       let upper = try iteration.upper(&budget)
-      // Only a scheduler that is to keep a sum small is left with end components, in which it must not stay.
+      // End components only remain when a sum is minimised, and the scheduler must not stay in them.
       let mayStay = !block.isChain && optimum == .least && ceiling == .infinity
-      found = (iteration.lower, upper, mayStay ? block.mended(iteration.policy) : iteration.policy)
+      found = (iteration.lower, upper, mayStay ? block.repaired(iteration.policy) : iteration.policy)
     }
-    return found ?? (iteration.lower, iteration.lower.map { _ in .infinity }, block.mended(iteration.policy))
+    return found ?? (iteration.lower, iteration.lower.map { _ in .infinity }, block.repaired(iteration.policy))
   }
 
-  /// Choices that floating-point numbers cannot tell apart may differ by much in a stiff component, so they get fractions.
+  /// Solves a block by elimination. A block with choices uses fractions, because choices that floating point cannot
+  /// tell apart may differ greatly in a stiff component.
   private func eliminate(
     _ block: Block<Double>, _ constants: [Double], _ policy: inout [Int], _ budget: inout Budget
   ) throws(Budget.Spent) -> [Enclosure] {
-    // Every number of every equation is rounded to begin with.
+    // Every number in every equation starts out with rounding errors.
     let given = 2 * block.stateCount * roundings
     guard block.isChain else {
       let values = try block.map(Rational.init(exactly:))
@@ -114,6 +133,7 @@ struct IntervalSolution {
       let rounding = Rounding(count: given)
       return values.map(\.bounds).map { Enclosure(lower: rounding.down($0.lower), upper: rounding.up($0.upper)) }
     }
+
     let wide = block.map(WideDouble.init)
     var elimination = try Elimination(
       constants.indices.map { wide.equation(of: $0, constants: (WideDouble(constants[$0]), .zero)) }, &budget)

@@ -17,9 +17,9 @@ final class MatrixExponential {
     fileprivate var values: [Double]
     /// The bound on the change of √(−ln p).
     fileprivate var drift = 0.0
-    /// The bound on the probability that was cut off.
+    /// The bound on the probability that was lost by truncation.
     fileprivate var loss = 0.0
-    /// Of the products with columns.
+    /// The rounding error of the matrix-vector products.
     fileprivate var rounding: Rounding = Rounding(count: 0)
 
     subscript(state: Int) -> Enclosure {
@@ -42,36 +42,40 @@ final class MatrixExponential {
   private var entries: [ce_matrix_entry] = []
   private let mean: Double
   private let terms: Int
-  /// By how many roundings an entry of the first matrix can be off.
+  /// The number of roundings by which an entry of the first matrix can be off.
   private let roundings: Int
-  /// For the times `step`, twice that, and so on.
+  /// The matrices for the time `step`, twice that time, and so on.
   private var powers: [[Double]] = []
   private static let width: Int = Int(CE_MATRIX_STEP)
 
-  /// - Parameter rows: By state, its rates to other states. At least one state has some.
+  /// - Parameter rows: For each state, its rates to other states. At least one row must be non-empty.
   init(_ rows: [Row], threads: Int) {
     pool = WorkerPool(count: min(threads, rows.count / 128))
     size = (rows.count + Self.width - 1) / Self.width * Self.width
+
     let totals: [Rational] = rows.map { $0.reduce(0) { $0 + $1.rate } }
     let fastest = totals.map(\.bounds.upper).max()!
     step = 4 / fastest.binade
     mean = (fastest * step).rounded(.up)
     let rate = Rational(exactly: mean / step)
+
     for (state, row) in rows.enumerated() {
       for (target, own) in row + [(state, rate - totals[state])] {
         entries.append(ce_matrix_entry(row: Int32(state), column: Int32(target), value: own.bounds.upper * step / mean))
       }
     }
+
     terms = max(80, min(200, 200_000_000 / (entries.count * size)))
     roundings = terms * (rows.map(\.count).max()! + 10)
   }
 
-  /// The time of the last matrix; 0 before the first.
+  /// The time of the last matrix, or 0 if there is no matrix yet.
   var longest: Double { powers.isEmpty ? 0 : scalbn(step, powers.count - 1) }
 
-  /// Adds the matrix for twice that time.
+  /// Adds the matrix for twice the longest time so far, or for `step` if there is no matrix yet.
   func double() {
-    let (size, last) = (size, powers.last)
+    let size = size
+    let last = powers.last
     powers.append(
       Array(unsafeUninitializedCapacity: size * size) { buffer, count in
         let matrix = buffer.baseAddress!
@@ -105,30 +109,40 @@ final class MatrixExponential {
     ce_matrix_apply_series(size, entries, entries.count, mean * (time / step), terms, columns, stride, &scratch)
   }
 
-  /// For each state, the expected value of the state that follows after a time. The time may be off by a rounding.
+  /// For each state, the expected value of the state that the chain is in after a time. The time may be off by one
+  /// rounding.
   ///
-  /// - Parameter values: By state, from 0 to 1.
-  /// - Complexity: One product with a column for each matrix, and for each `longest` in the time.
+  /// - Parameter values: The value of each state, from 0 to 1.
+  /// - Complexity: One matrix-vector product for each matrix, and one for each multiple of `longest` in the time.
   func column(_ values: [Double], after time: Double) -> Column {
     var column = Column(values: values + repeatElement(0, count: size - values.count))
-    var (rest, next, products) = (time, column.values, 0)
+    var rest = time
+    var next = column.values
+    var products = 0
+
     for (level, matrix) in powers.enumerated().reversed() {
       let length = scalbn(step, level)
       while rest >= length {
         ce_matrix_apply(size, matrix, column.values, &next)
         swap(&column.values, &next)
-        (rest, products) = (rest - length, products + 1)
+        rest -= length
+        products += 1
       }
       // A square has the roundings of its sums, and those of the sums of its factor's rows.
       let spread = Double(level == 0 ? roundings : 2 * size + 8) * 0x1.1p-52
       column.drift += spread * ((time / length).rounded(.down) / 8).squareRoot()
     }
+
     if rest > 0 {
       var wide = [Double](repeating: 0, count: size * Self.width)
-      for state in 0..<size { (wide[state * Self.width], wide[state * Self.width + 1]) = (column.values[state], 1) }
+      for state in 0..<size {
+        wide[state * Self.width] = column.values[state]
+        wide[state * Self.width + 1] = 1
+      }
       applySeries(to: &wide, stride: Self.width, time: rest)
       for state in 0..<size { column.values[state] = wide[state * Self.width] / wide[state * Self.width + 1] }
     }
+
     column.rounding = Rounding(count: (products + 1) * (2 * size + 8) + 2 * roundings)
     let tail = (1...terms).reduce(2.0) { $0 * mean / Double($1) }
     column.loss = 4 * (time / step + 1) * (tail + Double(size) * 0x1p-499)

@@ -1,12 +1,13 @@
 import DistCheckGraphs
 
-/// The strongly connected components of a path problem that its start leads to. Each leads only to earlier ones.
+/// The strongly connected components of a path problem that are reachable from its start. Each leads only to earlier
+/// components.
 struct OrderedComponents {
   private let model: MarkovModel
   private let ofState: [Int32]
-  /// By state, its index among the members of its component.
+  /// For each state, its index among the members of its component.
   private var places: [Int32]
-  /// States that a breadth-first search finds later come first, since values flow from the goal back to the start.
+  /// The states of each component, in reverse breadth-first order, because values flow from the goal back to the start.
   let members: CompressedRows<Int32, Int32>
 
   init(of model: MarkovModel, from starts: [Int]) {
@@ -18,9 +19,9 @@ struct OrderedComponents {
     states.reserveCapacity(ofState.count)
     for state in ofState.indices.reversed() where ofState[state] >= 0 { states.append(Int32(state)) }
     members = CompressedRows(rowCount: count, count: states.count, row: { ofState[Int(states[$0])] }) { states[$0] }
-    (self.model, self.ofState, places) = (
-      model, ofState.map { Int32($0) }, Array(repeating: 0, count: model.stateCount)
-    )
+    self.model = model
+    self.ofState = ofState.map { Int32($0) }
+    places = Array(repeating: 0, count: model.stateCount)
     for component in 0..<count {
       let indices = members.indices(ofRow: component)
       for index in indices.dropFirst() { places[Int(members.elements[index])] = Int32(index - indices.lowerBound) }
@@ -42,7 +43,7 @@ struct OrderedComponents {
     return sum
   }
 
-  /// At least as many components of several states as lie on one path. The errors of iteration add up along it.
+  /// An upper bound on the number of multi-state components on any one path. Iteration errors add up along such a path.
   var depth: Int {
     let large = indices.count { members.indices(ofRow: $0).count > 1 }
     guard large > 64 else { return large }

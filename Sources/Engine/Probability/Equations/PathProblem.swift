@@ -4,21 +4,22 @@
 /// Its equations have one solution, provided that every end component in which a scheduler would like to stay is
 /// collapsed into one state (Haddad and Monmege 2014).
 struct PathProblem {
-  /// The final states, by their values. They have no choices.
-  static let (zero, one): (Int32, Int32) = (0, 1)
+  /// The final states, named after their values. They have no choices.
+  static let zero: Int32 = 0
+  static let one: Int32 = 1
   /// Stands for a state with an infinite value. Choices that lead there are left out.
   static let infinite: Int32 = -1
 
   private(set) var model: MarkovModel
   private(set) var rewards: Rewards
-  /// By state of the whole model, its state here.
+  /// For each state of the whole model, the corresponding state of this problem.
   private(set) var states: [Int32]
-  /// By choice, that of the whole model; -1 for staying in an end component.
+  /// For each choice, the corresponding choice of the whole model, or -1 for staying in an end component.
   private(set) var origins: [Int32] = []
 
   /// - Parameters:
   ///   - known: The final state that a state becomes, or `infinite`; nil for a state whose value is to be found.
-  ///   - staying: By end component, the reward for staying in it for ever, if that is allowed.
+  ///   - staying: For each end component, the reward for staying in it forever. Nil if staying is not allowed.
   @inline(__always)
   init(
     _ whole: MarkovModel, _ earned: Rewards?, known: (Int) -> Int32?, collapsing components: EndComponents,
@@ -30,10 +31,12 @@ struct PathProblem {
     rewards.indices.reserveCapacity(whole.choiceCount)
     origins.reserveCapacity(whole.choiceCount)
     if let earned { rewards.numbers = earned.numbers }
+
     states = Array(repeating: Self.infinite, count: whole.stateCount)
     let members = components.members
-    // A collapsed component stands where its first state stood.
-    var (firsts, count): ([Int32], Int32) = ([], 2)
+    // A collapsed component takes the position of its first state.
+    var firsts: [Int32] = []
+    var count: Int32 = 2
     for state in 0..<whole.stateCount {
       let component = Int(components.ofState[state])
       if let value = known(state) {
@@ -46,6 +49,7 @@ struct PathProblem {
         firsts.append(Int32(state))
       }
     }
+
     for _ in [Self.zero, Self.one] { model.endState() }
     for first in firsts {
       let component = Int(components.ofState[Int(first)])
@@ -62,7 +66,8 @@ struct PathProblem {
     }
   }
 
-  /// A choice that cannot leave is never the best.
+  /// Adds the choices of a state. A choice that cannot leave the state or its component is never the best, and is left
+  /// out.
   private mutating func addChoices(of state: Int, _ whole: MarkovModel, _ earned: Rewards?) {
     for choice in whole.choices(of: state) {
       guard whole.allTargets(of: choice, satisfy: { states[$0] != Self.infinite }),

@@ -4,13 +4,13 @@ extension Block<Rational> {
   /// The best values until the component is left.
   ///
   /// - Parameters:
-  ///   - constants: By choice.
-  ///   - policy: A guess at first, and in the end the best.
+  ///   - constants: The constant of each choice.
+  ///   - policy: An initial guess, which is replaced with the best policy.
   func values(
     _ optimum: Optimum, constants: [Rational], policy: inout [Int], _ budget: inout Budget
   ) throws(Budget.Spent) -> [Rational] {
-    // Strict improvement never leads from a policy that leaves to one that does not.
-    if !isChain && stateCount > 1 { policy = mended(policy) }
+    // Strict improvement never turns a policy that leaves the component into one that does not.
+    if !isChain && stateCount > 1 { policy = repaired(policy) }
     if stateCount == 1, exits[policy[0]].isZero { policy[0] = exits.firstIndex { !$0.isZero }! }
     while true {
       var elimination = try Elimination(policy.map { equation(of: $0, constants: (constants[$0], 0)) }, &budget)
@@ -38,10 +38,13 @@ extension Block<Rational> {
         let sums = try Elimination(equations, &budget).last.constants
         if best.map({ optimum.prefers(sums.0 / sums.1, to: $0.gain) }) ?? true { best = (sums.0 / sums.1, members) }
       }
+
       let (gain, members) = best!
       if isChain { return gain }
-      // With one recurrent class, a state's bias is what it earns beyond the gain until it comes to a state of that class.
-      policy = mended(policy, toReach: members)
+
+      // With a single recurrent class, a state's bias is what it earns beyond the gain until it reaches a fixed state
+      // of that class.
+      policy = repaired(policy, toReach: members)
       let equations = policy.map { equation(of: $0, constants: (earned[$0], per[$0])) }
       var elimination = try Elimination(equations, last: members[0], &budget)
       let bias = try elimination.solutions(&budget).map { $0.0 - gain * $0.1 }
@@ -55,14 +58,17 @@ extension Block<Rational> {
   ) throws(Budget.Spent) -> Bool {
     var isChanged = false
     for state in 0..<stateCount {
-      // By how much a choice beats the present one, for which this is 0.
-      var (best, bestAdvantage): (Int, Rational) = (policy[state], 0)
+      // The advantage of a choice is how much it beats the current choice, whose advantage is 0.
+      var best: Int = policy[state]
+      var bestAdvantage: Rational = 0
       for choice in choices(of: state) where choice != policy[state] {
         try budget.spend(2 * (entries(of: choice).count + 1) * values[state].cost)
         let sum = entries(of: choice).reduce(constants[choice]) { $0 + weights[$1] * values[Int(targets[$1])] }
         let advantage = sum - total(of: choice) * values[state]
         if optimum.prefers(advantage, to: bestAdvantage) {
-          (best, bestAdvantage, isChanged) = (choice, advantage, true)
+          best = choice
+          bestAdvantage = advantage
+          isChanged = true
         }
       }
       policy[state] = best

@@ -1,4 +1,4 @@
-/// The long-run ratio of two rewards in a chain, as that of their sums between two visits of one state.
+/// The long-run ratio of two rewards in a chain, computed as the ratio of their sums between two visits to one state.
 ///
 /// Value iteration bounds both sums. It is fast if the state is visited often, so a random walk chooses that state.
 struct Regeneration {
@@ -7,8 +7,8 @@ struct Regeneration {
   private var sums: [Enclosure] = []
 
   /// - Parameters:
-  ///   - whole: Strongly connected, with one choice in each state and no exits.
-  ///   - cut: The same with exits in the place of the branches to a state.
+  ///   - whole: A strongly connected block with one choice in each state and no exits.
+  ///   - cut: Returns the same block with the branches to one state replaced by exits.
   init(
     _ whole: Block<Double>, cut: (_ state: Int) -> Block<Double>, earned: [Double], per: [Double], roundings: Int,
     precision: Double
@@ -20,7 +20,7 @@ struct Regeneration {
     }
   }
 
-  /// Goes on where the last call has run out of work.
+  /// Computes the ratio, resuming where the previous call ran out of budget.
   mutating func ratio(_ budget: inout Budget) throws(Budget.Spent) -> Enclosure {
     for index in sums.count..<iterations.count {
       let upper = try iterations[index].upper(&budget)[state]
@@ -30,7 +30,9 @@ struct Regeneration {
   }
 
   private static func frequentState(of block: Block<Double>) -> Int {
-    var (visits, state, random) = ([Int32](repeating: 0, count: block.stateCount), 0, 1 as UInt64)
+    var visits = [Int32](repeating: 0, count: block.stateCount)
+    var state = 0
+    var random = 1 as UInt64
     for _ in 0..<min(1000 + 2 * block.stateCount, 1_000_000) {
       // Knuth's linear congruential generator.
       random = random &* 6_364_136_223_846_793_005 &+ 1_442_695_040_888_963_407

@@ -1,48 +1,56 @@
 import DistCheckSystem
 
-/// The expected value of a small chain in continuous time at a time that is very long, compared with its fastest rate.
+/// The expected value of a small continuous-time Markov chain after a time that is very long compared with its fastest
+/// rate.
 ///
-/// It doubles the time of a `MatrixExponential` until the wanted time is near, or until the runs that are not yet absorbed have
-/// forgotten their start. From then on they are absorbed at an almost constant rate, and a formula gives any later time.
+/// The time of a `MatrixExponential` is doubled until it is close to the requested time, or until the runs that are not
+/// yet absorbed no longer depend on their start. From then on they are absorbed at an almost constant rate, and a
+/// formula gives the value at any later time.
 final class StiffChain {
   /// Thirty matrices of this size take 1.5 GB.
   static let mostStates: Int = 2500
 
   private let exponential: MatrixExponential
-  /// The states that can be left come first. Absorbing ones with the same value are merged.
+  /// The transient states come first. Absorbing states with the same value are merged.
   private let rows: [MatrixExponential.Row]
   private let transientCount: Int
   private let values: [Double]
-  /// By state of the model; -1 where no start leads to it.
+  /// For each state of the model, its row, or -1 if it is not reachable from a start.
   private let numbers: [Int]
-  /// How many products with the last matrix were spent in place of another square.
+  /// The number of products with the last matrix that have been computed instead of squaring it again.
   private var repetitions = 0.0
-  /// For the last matrix, by whether the complement is asked for.
+  /// The tails for the last matrix, keyed by whether the complement is requested.
   private var tails: [Bool: Tail] = [:]
 
-  /// Bounds for the times behind that of the last matrix.
+  /// Bounds for times later than that of the last matrix.
   private struct Tail {
-    /// By start: the probability of not being absorbed yet, and the value that was absorbed.
-    var (alive, absorbed): (MatrixExponential.Column, MatrixExponential.Column)
-    /// Among the runs that are not absorbed: their value, the rate at which they are absorbed, and the value that this absorbs.
-    var (value, hazard, gain): (Enclosure, Enclosure, Enclosure)
-    /// Whether these bounds are apart only by rounding, so that a longer period cannot improve them.
+    /// For each start, the probability of not having been absorbed yet.
+    var alive: MatrixExponential.Column
+    /// For each start, the value that has been absorbed.
+    var absorbed: MatrixExponential.Column
+    /// The mean value of the runs that have not been absorbed.
+    var value: Enclosure
+    /// The rate at which those runs are absorbed.
+    var hazard: Enclosure
+    /// The rate at which their absorption adds value.
+    var gain: Enclosure
+    /// Whether the bounds differ only by rounding, so that a longer period cannot improve them.
     var isSettled: Bool
   }
 
   /// - Parameters:
-  ///   - transient: The states that the starts lead to, and that can be left.
-  ///   - given: By state, from 0 to 1.
+  ///   - transient: The non-absorbing states that are reachable from the starts.
+  ///   - given: The value of each state, from 0 to 1.
   ///   - leak: If given, each state leaks into a new one at this rate times its value, and only that one has a value.
   init(_ model: MarkovModel, transient: [Int], values given: [Double], leak: Double? = nil, threads: Int) {
-    var (numbers, values) = (
-      [Int](repeating: -1, count: model.stateCount), transient.map { leak == nil ? given[$0] : 0 }
-    )
+    var numbers = [Int](repeating: -1, count: model.stateCount)
+    var values = transient.map { leak == nil ? given[$0] : 0 }
     for (number, state) in transient.enumerated() { numbers[state] = number }
     func sink(_ value: Double) -> Int {
       if !values[transient.count...].contains(value) { values.append(value) }
       return values.lastIndex(of: value)!
     }
+
     let rows: [MatrixExponential.Row] = transient.map { state in
       let row: MatrixExponential.Row = model.edgeIndices(from: state).compactMap { index in
         let target = model.target(ofEdge: index)
@@ -51,36 +59,42 @@ final class StiffChain {
       }
       return row + (leak.map { [(sink(1), Rational(exactly: $0 * given[state]))] } ?? [])
     }
+
     self.rows = rows + repeatElement([], count: values.count - rows.count)
-    (self.numbers, self.values, transientCount, exponential) = (
-      numbers, values, rows.count, MatrixExponential(self.rows, threads: threads)
-    )
+    self.numbers = numbers
+    self.values = values
+    transientCount = rows.count
+    exponential = MatrixExponential(self.rows, threads: threads)
   }
 
   /// - Parameters:
   ///   - start: One of the transient states.
   ///   - isComplement: Whether each value counts as 1 minus itself.
   func expected(from start: Int, time: Double, isComplement: Bool, _ effort: Effort) -> Enclosure {
-    let (start, values) = (numbers[start], isComplement ? values.map { 1 - $0 } : values)
+    let start = numbers[start]
+    let values = isComplement ? values.map { 1 - $0 } : values
     var found = Enclosure(lower: 0, upper: 1)
+
     while !effort.isStopped() {
       if exponential.longest > 0 {
         if time > 2 * exponential.longest {
           let tail = tails[isComplement] ?? tail(of: values)
           tails[isComplement] = tail
           found = found.intersection(extrapolated(tail, from: start, by: time - exponential.longest))
-          // After 2⁷⁰ steps, rounding leaves little of another square.
+          // After 2⁷⁰ steps, rounding errors make further squaring useless.
           if found.isNarrow(effort.precision) || exponential.longest > 0x1p70 * exponential.step { break }
         }
-        // A square costs as much as an eighth as many products with a column as there are states.
+        // Squaring costs about as much as n/8 matrix-vector products, for n states.
         if case let count = time / exponential.longest, count <= 2 || repetitions + count <= Double(rows.count / 8) {
           repetitions += count - 1
           return found.intersection(exponential.column(values, after: time)[start])
         }
         if tails[isComplement]?.isSettled == true { break }
       }
+
       exponential.double()
-      (tails, repetitions) = ([:], 0)
+      tails = [:]
+      repetitions = 0
     }
     return found
   }
@@ -90,21 +104,26 @@ final class StiffChain {
       exponential.column(rows.indices.map(value), after: exponential.longest)
     }
     let alive = column { $0 < transientCount ? 1 : 0 }
-    let (survivals, rounding) = ((0..<transientCount).map { alive[$0] }, Rounding(count: rows.map(\.count).max()! + 8))
+    let survivals = (0..<transientCount).map { alive[$0] }
+    let rounding = Rounding(count: rows.map(\.count).max()! + 8)
     var isSettled = true
+
     // Whatever state a run was in one period ago, its mean now lies between those of all states.
     func mean(_ value: (Int) -> Double) -> Enclosure {
       let all = (0..<transientCount).map(value)
       guard let most = all.max(), most > 0 else { return Enclosure(0) }
       let later = column { $0 < transientCount ? all[$0] / most : 0 }
       let means = survivals.indices.map { later[$0] / survivals[$0] }
-      let (lowers, uppers) = (means.map(\.lower), means.map(\.upper))
+      let lowers = means.map(\.lower)
+      let uppers = means.map(\.upper)
       isSettled = isSettled && lowers.max()! <= uppers.min()! && means.allSatisfy { $0.isNarrow(1e-3) }
       return Enclosure(lower: rounding.down(lowers.min()! * most), upper: rounding.up(min(1, uppers.max()!) * most))
     }
+
     func outflow(_ state: Int, _ weight: (Int) -> Double) -> Double {
       rows[state].reduce(0) { $1.target < transientCount ? $0 : $0 + $1.rate.bounds.upper * weight($1.target) }
     }
+
     return Tail(
       alive: alive, absorbed: column { $0 < transientCount ? 0 : values[$0] }, value: mean { values[$0] },
       hazard: mean { outflow($0) { _ in 1 } }, gain: mean { outflow($0) { values[$0] } }, isSettled: isSettled)

@@ -1,21 +1,28 @@
-/// The expected value of a chain in continuous time at given times. Each time gets the cheaper of two methods.
+/// The expected value of a continuous-time Markov chain at given times. Each time is solved by uniformisation or by
+/// squaring, whichever is cheaper.
 final class TransientAnalysis {
   private let model: MarkovModel
   private let values: [Double]
   private let greatest: Double
   private let effort: Effort
   private let uniformised: Uniformisation
-  /// The states that the starts lead to and that are not absorbing, up to one more than a `StiffChain` can have.
+  /// The non-absorbing states that are reachable from the starts. The list stops at one more than a `StiffChain` can
+  /// have.
   private var transient: [Int] = []
   private var stiff: StiffChain?
   /// The work that uniformisation has taken so far.
   private var spent = 0.0
 
-  /// - Parameter values: By state, none negative.
+  /// - Parameter values: The value of each state. No value may be negative.
   init(_ model: MarkovModel, starts: [Int], values: [Double], _ effort: Effort, isAbsorbing: (Int) -> Bool) {
-    (self.model, self.values, greatest, self.effort) = (model, values, values.max()!, effort)
+    self.model = model
+    self.values = values
+    greatest = values.max()!
+    self.effort = effort
     uniformised = Uniformisation(model, isAbsorbing: isAbsorbing)
-    var (seen, open) = (Set(starts), starts[...])
+
+    var seen = Set(starts)
+    var open = starts[...]
     while transient.count <= StiffChain.mostStates, let state = open.popFirst() {
       guard !isAbsorbing(state) else { continue }
       transient.append(state)
@@ -26,7 +33,8 @@ final class TransientAnalysis {
   var isSmall: Bool { transient.count <= StiffChain.mostStates }
 
   private func prefersSquaring(for time: Double) -> Bool {
-    let (steps, count) = (uniformised.rate * time, Double(transient.count))
+    let steps = uniformised.rate * time
+    let count = Double(transient.count)
     spent += steps * Double(model.branchCount + model.stateCount)
     return isSmall && steps > effort.fewestStiffSteps && (stiff != nil || spent > count * count * count / 8)
       && transient.contains { state in model.edgeIndices(from: state).contains { model.target(ofEdge: $0) != state } }
@@ -54,7 +62,7 @@ final class TransientAnalysis {
     guard prefersSquaring(for: end) else {
       return uniformised.expected(values, from: start, time: time, accumulates: true, effort)
     }
-    // A leak that is this slow changes the chain by less than 2⁻⁴⁰, and takes up the integral.
+    // Such a slow leak changes the chain by less than 2⁻⁴⁰, and the state that it leaks into accumulates the integral.
     let leak = 0x1p-41 / end.binade
     return scaled(chain(leak: leak).expected(from: start, time: end, isComplement: false, effort), by: greatest / leak)
   }

@@ -1,4 +1,4 @@
-/// Optimistic value iteration (Hartmanns and Kaminski 2020), in the order of Gauss and Seidel and with outward rounding.
+/// Optimistic value iteration (Hartmanns and Kaminski 2020), in Gauss-Seidel order and with outward rounding.
 ///
 /// Iterating from 0 gives lower bounds. When they have settled, we guess upper bounds a little above them. A guess is
 /// proved by a sweep that raises none of its values. The equations have one solution, so a guess of lower bounds is
@@ -10,28 +10,31 @@ struct ValueIteration {
   private let optimum: Optimum
   private let rounding: Rounding
   private let precision: Double
-  /// The lower bounds count as settled when no sweep raises one by more than this share.
+  /// The lower bounds count as settled when no sweep raises any of them by more than this fraction.
   private var threshold: Double
   private var sweeps = 0
   private(set) var lower: [Double]
-  /// Nil until it is begun.
+  /// The state of the extrapolation, or nil before it starts.
   private var shortcut: Shortcut?
 
   private struct Shortcut {
     var guess: [Double]
-    /// The guess is tried when no sweep changes a value by more than this share.
+    /// The guess is tested once no sweep changes a value by more than this fraction.
     var threshold: Double
     var extrapolation = Extrapolation()
     var leastChange = Double.infinity
-    /// Rounds since the change was halved.
+    /// The number of iterations since the change was last halved.
     var stalls = 0
 
-    var isGivenUp: Bool { stalls > 60 || threshold < 1e-16 }
+    var isAbandoned: Bool { stalls > 60 || threshold < 1e-16 }
   }
 
-  /// - Parameter roundings: By how many the numbers of a choice differ from the exact ones.
+  /// - Parameter roundings: The number of roundings by which the numbers of a choice can differ from the exact ones.
   init(_ block: Block<Double>, constants: [Double], _ optimum: Optimum, roundings: Int, precision: Double) {
-    (self.block, self.constants, self.optimum, self.precision) = (block, constants, optimum, precision)
+    self.block = block
+    self.constants = constants
+    self.optimum = optimum
+    self.precision = precision
     reciprocals = block.exits.indices.map { 1 / block.total(of: $0) }
     rounding = Rounding(count: 4 * roundings)
     threshold = precision / 4
@@ -40,15 +43,17 @@ struct ValueIteration {
 
   private var sweepWork: Int { block.targets.count + 2 * block.exits.count }
 
-  /// Goes on where the last call has run out of work.
+  /// Computes upper bounds, resuming where the previous call ran out of budget.
   mutating func upper(_ budget: inout Budget) throws(Budget.Spent) -> [Double] {
     while true {
-      var (change, before) = (Double.infinity, Double.infinity)
+      var change = Double.infinity
+      var before = Double.infinity
       // The remaining growth is about the sum of a geometric series.
       while change > 0 && !(change < before && change <= threshold * (1 - change / before)) {
         if sweeps >= 16, shortcut != nil || change > 0.6 * before, let upper = try extrapolate(&budget) { return upper }
         try budget.spend(sweepWork)
-        (before, change) = (change, raiseLower())
+        before = change
+        change = raiseLower()
         sweeps += 1
       }
       if let upper = try proved(above: lower, by: precision, within: sweeps / 2 + 8, &budget) { return upper }
@@ -56,7 +61,7 @@ struct ValueIteration {
     }
   }
 
-  /// By state, the choice that is best for the lower bounds.
+  /// For each state, the choice that is best for the lower bounds.
   var policy: [Int] {
     (0..<block.stateCount).map { state in
       let choices = block.choices(of: state)
@@ -72,9 +77,11 @@ struct ValueIteration {
     }
   }
 
-  /// - Returns: The largest share by which a bound has grown.
+  /// - Returns: The largest relative growth of any bound.
   private mutating func raiseLower() -> Double {
-    var (values, change, rounding) = ([Double](), 0.0, rounding)
+    var values = [Double]()
+    var change = 0.0
+    let rounding = rounding
     swap(&values, &lower)
     sweep(&values) { old, new in
       let value = rounding.down(new)
@@ -85,14 +92,16 @@ struct ValueIteration {
     return change
   }
 
-  /// Upper bounds, with new lower bounds beside them; nil if the extrapolation does not settle.
+  /// Returns upper bounds and updates the lower bounds, or returns nil if the extrapolation does not settle.
   private mutating func extrapolate(_ budget: inout Budget) throws(Budget.Spent) -> [Double]? {
     var own = shortcut ?? Shortcut(guess: lower, threshold: precision / 256)
     shortcut = nil
     defer { shortcut = own }
-    while !own.isGivenUp {
+
+    while !own.isAbandoned {
       try budget.spend(4 * sweepWork + 10 * block.stateCount)
-      var (result, change) = (own.guess, 0.0)
+      var result = own.guess
+      var change = 0.0
       for _ in 0..<3 { sweep(&result) { _, new in new < Rounding.tiny ? 0 : new } }
       sweep(&result) { old, new in
         if new < Rounding.tiny { return 0 }
@@ -100,7 +109,13 @@ struct ValueIteration {
         return new
       }
       sweeps += 4
-      (own.leastChange, own.stalls) = change < own.leastChange / 2 ? (change, 0) : (own.leastChange, own.stalls + 1)
+
+      if change < own.leastChange / 2 {
+        own.leastChange = change
+        own.stalls = 0
+      } else {
+        own.stalls += 1
+      }
       if change <= own.threshold {
         if let upper = try proved(above: result, by: precision / 2, within: sweeps, &budget),
           let bounds = try proved(below: result, within: sweeps, &budget)
@@ -112,6 +127,7 @@ struct ValueIteration {
       }
       own.guess = own.extrapolation.next(after: own.guess, result)
     }
+
     own.extrapolation = Extrapolation()
     return nil
   }
@@ -119,7 +135,8 @@ struct ValueIteration {
   private func proved(above guess: [Double], by share: Double, within count: Int, _ budget: inout Budget)
     throws(Budget.Spent) -> [Double]?
   {
-    var (upper, rounding) = (guess.map { $0 * (1 + share) + 0x1p40 * Rounding.tiny }, rounding)
+    var upper = guess.map { $0 * (1 + share) + 0x1p40 * Rounding.tiny }
+    let rounding = rounding
     for _ in 0..<count {
       try budget.spend(sweepWork)
       var isProved = true
@@ -136,7 +153,8 @@ struct ValueIteration {
   private func proved(below guess: [Double], within count: Int, _ budget: inout Budget) throws(Budget.Spent)
     -> [Double]?
   {
-    var (bounds, rounding) = (guess.map { max(0, $0 * (1 - precision / 2) - 0x1p40 * Rounding.tiny) }, rounding)
+    var bounds = guess.map { max(0, $0 * (1 - precision / 2) - 0x1p40 * Rounding.tiny) }
+    let rounding = rounding
     for _ in 0..<count {
       try budget.spend(sweepWork)
       var isProved = true
@@ -150,15 +168,22 @@ struct ValueIteration {
     return nil
   }
 
-  /// Gives each state in turn what `update` makes of its value and of that of its best choice.
+  /// Replaces the value of each state in turn with the result of `update`, which gets the old value and that of the
+  /// best choice.
   @inline(__always)
   private func sweep(_ values: inout [Double], _ update: (_ old: Double, _ new: Double) -> Double) {
     let sign: Double = optimum == .least ? -1 : 1
-    let (firstChoices, firstEntries) = (block.firstChoices.span, block.firstEntries.span)
-    let (targets, weights) = (block.targets.span, block.weights.span)
-    let (constants, reciprocals) = (constants.span, reciprocals.span)
+    assert(values.count == block.stateCount)
+    let firstChoices = block.firstChoices.span
+    let firstEntries = block.firstEntries.span
+    let targets = block.targets.span
+    let weights = block.weights.span
+    let constants = constants.span
+    let reciprocals = reciprocals.span
+
     values.withUnsafeMutableBufferPointer { values in
-      var (choice, entry) = (0, 0)
+      var choice = 0
+      var entry = 0
       for state in values.indices {
         var best = -Double.infinity
         while choice < firstChoices[unchecked: state &+ 1] {

@@ -3,10 +3,14 @@ package struct Enclosure: Equatable, Sendable {
   package var lower: Double
   package var upper: Double
   package var exact: Rational?
-  /// Bounds on 1 minus the number, where they were computed by themselves. Near 1, `lower` and `upper` lack the digits.
+  /// Bounds on 1 minus the number, if they were computed separately. Near 1, `lower` and `upper` do not have enough
+  /// digits.
   private var rest: ClosedRange<Double>?
 
-  package init(lower: Double, upper: Double) { (self.lower, self.upper) = (lower, upper) }
+  package init(lower: Double, upper: Double) {
+    self.lower = lower
+    self.upper = upper
+  }
 
   package init(_ exact: Rational) {
     (lower, upper) = exact.bounds
@@ -17,7 +21,7 @@ package struct Enclosure: Equatable, Sendable {
 
   package var isInfinite: Bool { lower == upper && lower.isInfinite }
 
-  /// Whether its complement says more than the number does.
+  /// Whether the number is so close to 1 that its complement is more informative.
   package var isNearOne: Bool { lower > 0.9999 && exact.map { $0 < 1 } ?? (upper <= 1) }
 
   /// 1 minus the number.
@@ -27,7 +31,7 @@ package struct Enclosure: Equatable, Sendable {
       lower: rest?.lowerBound ?? max(0, (1 - upper).nextDown), upper: rest?.upperBound ?? (1 - lower).nextUp)
   }
 
-  /// A probability that is near 1, narrowed by its complement. Other probabilities stay as they are.
+  /// Narrows a probability that is near 1 by solving for its complement. Other probabilities are returned unchanged.
   package func refined<Failure>(byComplement solve: () throws(Failure) -> Enclosure) throws(Failure) -> Enclosure {
     guard exact == nil, lower > 0.9999 else { return self }
     let other = complement.intersection(try solve())
@@ -59,9 +63,10 @@ package struct Enclosure: Equatable, Sendable {
     (-self).isAtLeast(-value) || rest != nil && complement.isAtLeast(1 - value)
   }
 
-  /// Whether its width is at most this share of its value.
+  /// Whether the relative width of the interval is at most `precision`.
   package func isNarrow(_ precision: Double) -> Bool {
-    let (least, most) = (min(abs(lower), abs(upper)), max(abs(lower), abs(upper)))
+    let least = min(abs(lower), abs(upper))
+    let most = max(abs(lower), abs(upper))
     return exact != nil || isInfinite || most.isFinite && upper - lower <= precision * least
       || most <= 0x1p100 * Rounding.tiny
   }

@@ -1,11 +1,12 @@
-/// Distinct fractions, each known by its index. A model has millions of branches, but few different weights.
+/// Distinct fractions, each identified by an index. A model has millions of branches, but few different weights.
 ///
-/// The bounds on rounding assume that a number other than 0 lies between 2⁻¹⁵⁰ and 2¹⁵⁰ in magnitude, if it is a weight.
+/// The bounds on rounding errors assume that every non-zero weight is between 2⁻¹⁵⁰ and 2¹⁵⁰ in magnitude.
 package struct NumberTable: Sendable {
   package typealias Index = UInt32
-  /// Every table begins with these.
-  package static let (zero, one): (Index, Index) = (0, 1)
-  /// By how many roundings an approximation can differ from its fraction.
+  /// Every table begins with the numbers 0 and 1.
+  package static let zero: Index = 0
+  package static let one: Index = 1
+  /// The number of roundings by which an approximation can differ from its fraction.
   static let roundings = 2
 
   package private(set) var exact: [Rational] = [0, 1]
@@ -17,7 +18,7 @@ package struct NumberTable: Sendable {
 
   package subscript(index: Index) -> Rational { exact[Int(index)] }
 
-  /// Whether the bounds on rounding can rely on a weight.
+  /// Whether a weight is in the range that the bounds on rounding errors assume.
   package static func isInRange(_ weight: Rational) -> Bool {
     weight.bounds.lower >= 0x1p-150 && weight.bounds.upper <= 0x1p150
   }

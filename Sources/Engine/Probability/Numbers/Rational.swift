@@ -2,7 +2,7 @@ import BigInt
 
 /// A fraction of any size, in lowest terms.
 package struct Rational: Hashable, Sendable {
-  /// Most fractions fit two words, and need no allocation. Each fraction has one form.
+  /// Most fractions fit in two words, and need no allocation. Each fraction has exactly one representation.
   private enum Storage: Hashable {
     case small(Int, Int)
     indirect case big(BigInt, BigInt)
@@ -17,7 +17,7 @@ package struct Rational: Hashable, Sendable {
     }
   }
 
-  /// - Parameter denominator: Positive.
+  /// - Parameter denominator: A positive number.
   private init(reduced numerator: BigInt, _ denominator: BigInt) {
     let isSmall = numerator.magnitude.bitWidth < 64 && denominator.magnitude.bitWidth < 64
     storage = isSmall ? .small(Int(numerator), Int(denominator)) : .big(numerator, denominator)
@@ -46,7 +46,8 @@ package struct Rational: Hashable, Sendable {
       self = 0
       return
     }
-    let (digits, shift) = (BigInt(Int(value.significand * 0x1p52)), Int(value.exponent) - 52)
+    let digits = BigInt(Int(value.significand * 0x1p52))
+    let shift = Int(value.exponent) - 52
     self.init(big: (value < 0 ? -digits : digits) * (BigInt(1) << max(shift, 0)), BigInt(1) << max(-shift, 0))
   }
 
@@ -78,51 +79,79 @@ package struct Rational: Hashable, Sendable {
   package var bounds: (lower: Double, upper: Double) {
     if case .small(let top, let bottom) = storage, top.magnitude < 1 << 53, bottom < 1 << 53 {
       let nearest = Double(top) / Double(bottom)
-      // A fused multiplication rounds once, so it has the right sign.
+      // A fused multiply-add rounds only once, so its result has the correct sign.
       let excess = Double(-top).addingProduct(nearest, Double(bottom))
       return (excess > 0 ? nearest.nextDown : nearest, excess < 0 ? nearest.nextUp : nearest)
     }
+
     if isNegative {
       let (lower, upper) = (-self).bounds
       return (-upper, -lower)
     }
-    let (top, bottom) = (parts.numerator.magnitude, parts.denominator.magnitude)
+
+    let top = parts.numerator.magnitude
+    let bottom = parts.denominator.magnitude
     var exponent = top.bitWidth - bottom.bitWidth - 53
     if exponent < -1074 { return (0, Double.leastNormalMagnitude) }
+
     let (quotient, rest) = (top << max(-exponent, 0)).quotientAndRemainder(dividingBy: bottom << max(exponent, 0))
-    var (digits, isExact) = (UInt64(quotient), rest == 0)
-    if digits >= 1 << 53 { (digits, isExact, exponent) = (digits / 2, isExact && digits % 2 == 0, exponent + 1) }
+    var digits = UInt64(quotient)
+    var isExact = rest == 0
+    if digits >= 1 << 53 {
+      isExact = isExact && digits % 2 == 0
+      digits /= 2
+      exponent += 1
+    }
+
     func scaled(_ digits: UInt64) -> Double { Double(sign: .plus, exponent: exponent, significand: Double(digits)) }
     return (min(scaled(digits), .greatestFiniteMagnitude), scaled(isExact ? digits : digits + 1))
   }
 
-  /// Swift's own conversion is generic, and slow.
+  /// The lowest word of a number. Swift's own conversion is generic, and slow.
   private static func word(_ number: BigUInt) -> UInt { number.words.first ?? 0 }
 
   private static func gcd(_ first: UInt, _ second: UInt) -> UInt {
-    var (a, b) = (first, second)
-    while b != 0 { (a, b) = (b, a % b) }
+    var a = first
+    var b = second
+    while b != 0 {
+      a %= b
+      swap(&a, &b)
+    }
     return a
   }
 
-  /// Lehmer's algorithm, which takes many steps of Euclid's on the leading words alone (Knuth, The Art of Computer
-  /// Programming, section 4.5.2). BigInt's own takes a step for each bit.
+  /// Lehmer's algorithm, which performs many steps of Euclid's algorithm on the leading words alone (Knuth, The Art of
+  /// Computer Programming, section 4.5.2). BigInt's own algorithm takes one step for each bit.
   private static func gcd(_ first: BigInt, _ second: BigInt) -> BigInt {
-    var (a, b) = (max(first.magnitude, second.magnitude), min(first.magnitude, second.magnitude))
+    var a = max(first.magnitude, second.magnitude)
+    var b = min(first.magnitude, second.magnitude)
     while b.bitWidth > 64 {
       let shift = a.bitWidth - 62
-      var (x, y) = (Int(word(a >> shift)), Int(word(b >> shift)))
-      var (p, q, r, s) = (1, 0, 0, 1)
+      var x = Int(word(a >> shift))
+      var y = Int(word(b >> shift))
+      var p = 1
+      var q = 0
+      var r = 0
+      var s = 1
+
       while y + r != 0, y + s != 0, case let quotient = (x + p) / (y + r), quotient == (x + q) / (y + s) {
-        (p, q, r, s) = (r, s, p - quotient * r, q - quotient * s)
-        (x, y) = (y, x - quotient * y)
+        p -= quotient * r
+        q -= quotient * s
+        x -= quotient * y
+        swap(&p, &r)
+        swap(&q, &s)
+        swap(&x, &y)
       }
+
       // The two factors have different signs.
       func combination(_ ofA: Int, _ ofB: Int) -> BigUInt {
-        let (left, right) = (a.multiplied(byWord: ofA.magnitude), b.multiplied(byWord: ofB.magnitude))
+        let left = a.multiplied(byWord: ofA.magnitude)
+        let right = b.multiplied(byWord: ofB.magnitude)
         return ofB <= 0 ? left - right : right - left
       }
-      (a, b) = q == 0 ? (b, a % b) : (combination(p, q), combination(r, s))
+      let nextA = q == 0 ? b : combination(p, q)
+      b = q == 0 ? a % b : combination(r, s)
+      a = nextA
     }
     return b == 0 ? BigInt(a) : BigInt(gcd(word(b), word(a % b)))
   }
@@ -135,7 +164,7 @@ extension Rational: Weight, Comparable, ExpressibleByIntegerLiteral, CustomStrin
   package static var zero: Rational { 0 }
   package var isZero: Bool { if case .small(0, _) = storage { true } else { false } }
 
-  /// A greatest common divisor takes a round for every 30 bits, and each goes through all words.
+  /// Finding a greatest common divisor takes one iteration for every 30 bits, and each iteration visits all words.
   var cost: Int {
     guard case .big(let numerator, let denominator) = storage else { return 60 }
     let bits = numerator.magnitude.bitWidth + denominator.magnitude.bitWidth
@@ -151,14 +180,17 @@ extension Rational: Weight, Comparable, ExpressibleByIntegerLiteral, CustomStrin
     if a.isZero || b.isZero { return a.isZero ? b : a }
     if case .small(let p, let q) = a.storage, case .small(let r, let s) = b.storage {
       let common = Int(gcd(q.magnitude, s.magnitude))
-      let (left, right) = (p.multipliedReportingOverflow(by: s / common), r.multipliedReportingOverflow(by: q / common))
+      let left = p.multipliedReportingOverflow(by: s / common)
+      let right = r.multipliedReportingOverflow(by: q / common)
       let top = left.partialValue.addingReportingOverflow(right.partialValue)
       let bottom = (q / common).multipliedReportingOverflow(by: s)
       if !(left.overflow || right.overflow || top.overflow || bottom.overflow) {
         return Rational(top.partialValue, bottom.partialValue)
       }
     }
-    let (a, b) = (a.parts, b.parts)
+
+    let a = a.parts
+    let b = b.parts
     let common = gcd(a.denominator, b.denominator)
     let rest = a.denominator / common
     let sum = a.numerator * (b.denominator / common) + b.numerator * rest
@@ -170,11 +202,15 @@ extension Rational: Weight, Comparable, ExpressibleByIntegerLiteral, CustomStrin
   package static func * (a: Rational, b: Rational) -> Rational {
     if a.isZero || b.isZero { return 0 }
     if case .small(let p, let q) = a.storage, case .small(let r, let s) = b.storage {
-      let (top, bottom) = (p.multipliedReportingOverflow(by: r), q.multipliedReportingOverflow(by: s))
+      let top = p.multipliedReportingOverflow(by: r)
+      let bottom = q.multipliedReportingOverflow(by: s)
       if !top.overflow && !bottom.overflow { return Rational(top.partialValue, bottom.partialValue) }
     }
-    let (a, b) = (a.parts, b.parts)
-    let (first, second) = (gcd(a.numerator, b.denominator), gcd(b.numerator, a.denominator))
+
+    let a = a.parts
+    let b = b.parts
+    let first = gcd(a.numerator, b.denominator)
+    let second = gcd(b.numerator, a.denominator)
     return Rational(
       reduced: (a.numerator / first) * (b.numerator / second), (a.denominator / second) * (b.denominator / first))
   }
@@ -197,7 +233,8 @@ extension Rational: Weight, Comparable, ExpressibleByIntegerLiteral, CustomStrin
     if case .small(let p, let q) = a.storage, case .small(let r, let s) = b.storage {
       return p.multipliedFullWidth(by: s) < r.multipliedFullWidth(by: q)
     }
-    let (a, b) = (a.parts, b.parts)
+    let a = a.parts
+    let b = b.parts
     return a.numerator * b.denominator < b.numerator * a.denominator
   }
 }

@@ -1,17 +1,19 @@
 /// A bound on the error of a calculation that only adds, multiplies and divides numbers that are not negative.
 ///
 /// Each rounding changes such a result by a factor of at most 1 + 2⁻⁵³ (Higham, Accuracy and Stability of Numerical
-/// Algorithms, 2002). That is not so near underflow, where we claim only that the result is tiny.
+/// Algorithms, 2002). That does not hold near underflow, where we claim only that the result is tiny.
 struct Rounding {
-  /// Far enough above underflow that what underflows inside a calculation changes no larger result.
+  /// Far enough above the underflow threshold that an underflow inside a calculation cannot change a larger result.
   static let tiny = 0x1p-860
 
-  private let (below, above): (Double, Double)
+  private let below: Double
+  private let above: Double
 
   init(count: Int) {
     // Twice the first-order error covers the higher orders, and the roundings here.
     let error = Double(count + 4) * 0x1p-52
-    (below, above) = error < 1 ? (1 - error, 1 + error) : (0, .infinity)
+    below = error < 1 ? 1 - error : 0
+    above = error < 1 ? 1 + error : .infinity
   }
 
   @inline(__always) func down(_ value: Double) -> Double {

@@ -2,7 +2,7 @@
 protocol Weight {
   static var zero: Self { get }
   var isZero: Bool { get }
-  /// The work of one operation with it, where a step of value iteration along one branch is 1.
+  /// The cost of one operation on this number, in units of one value-iteration step along one branch.
   var cost: Int { get }
   static func + (a: Self, b: Self) -> Self
   static func * (a: Self, b: Self) -> Self
@@ -13,32 +13,35 @@ protocol Weight {
 ///
 /// The probability of a full queue can be 10⁻⁷⁰⁰, and a bound on relative errors is void once a `Double` has underflowed.
 struct WideDouble: Weight {
-  /// Zero, or from 2⁻²⁵⁶ to 2²⁵⁶.
+  /// Either zero, or between 2⁻²⁵⁶ and 2²⁵⁶.
   private var significand: Double
-  /// Of the base 2⁵¹².
+  /// The exponent, with base 2⁵¹².
   private var exponent: Int
 
   private init(_ significand: Double, exponent: Int) {
-    (self.significand, self.exponent) = (significand, exponent)
+    self.significand = significand
+    self.exponent = exponent
     while self.significand > 0x1p256 {
-      (self.significand, self.exponent) = (self.significand * 0x1p-512, self.exponent + 1)
+      self.significand *= 0x1p-512
+      self.exponent += 1
     }
     while self.significand < 0x1p-256 && self.significand > 0 {
-      (self.significand, self.exponent) = (self.significand * 0x1p512, self.exponent - 1)
+      self.significand *= 0x1p512
+      self.exponent -= 1
     }
   }
 
-  /// - Parameter value: Finite.
+  /// - Parameter value: A finite number.
   init(_ value: Double) { self.init(value, exponent: 0) }
 
   static var zero: WideDouble { WideDouble(0) }
   var isZero: Bool { significand == 0 }
   var cost: Int { 6 }
 
-  /// It may underflow or overflow.
+  /// The value as a `Double`, which may underflow or overflow.
   var rounded: Double { Double(sign: .plus, exponent: exponent * 512, significand: significand) }
 
-  /// An enclosure of a value from which this one differs by so many roundings.
+  /// An enclosure of the true value, given that this number differs from it by at most `roundings` roundings.
   func enclosure(roundings: Int) -> Enclosure {
     if isZero { return Enclosure(lower: 0, upper: 0) }
     let rounding = Rounding(count: roundings)

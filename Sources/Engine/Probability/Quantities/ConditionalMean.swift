@@ -1,29 +1,35 @@
-/// The mean of what runs earn until a goal, among the runs that reach a condition, before or after the goal.
+/// The mean reward that runs earn until a goal, among the runs that reach a condition before or after the goal.
 ///
-/// Each reward counts with the probability that the condition follows it. The sum of these, divided by the probability of the
-/// condition, is the mean. If schedulers can change that probability, the best one has to remember what it has earned, which is
-/// PSPACE-hard (Baier, Klein, Klüppelholz, Wunderlich 2017). The least and the greatest probability then give bounds.
+/// Each reward is weighted by the probability that the condition follows it. The mean is the sum of these terms,
+/// divided by the probability of the condition. If schedulers can change that probability, the best scheduler has to
+/// remember what it has earned, which is PSPACE-hard (Baier, Klein, Klüppelholz, Wunderlich 2017). The least and the
+/// greatest probability then give bounds.
 package struct ConditionalMean {
   package enum Earning {
-    /// By choice, what time earns; and by branch, what a step earns times its weight.
+    /// The reward for time, indexed by choice, and the reward for a step times its weight, indexed by branch.
     case sum(Rewards, steps: Rewards?)
-    /// By state, the value that counts if it is the first one of the goal.
+    /// For each state, the value that counts if it is the first goal state of a run.
     case value(Rewards)
   }
 
   private let solver: Solver
-  private let (goal, condition): ([Bool], [Bool])
+  private let goal: [Bool]
+  private let condition: [Bool]
   private let fairness: FairChoices?
-  /// By state, bounds on the probability of the condition.
-  private let (least, greatest): ([Rational], [Rational])
-  /// Whether schedulers can change that probability.
+  /// For each state, the lower and the upper bound on the probability of the condition.
+  private let least: [Rational]
+  private let greatest: [Rational]
+  /// Whether schedulers can change the probability of the condition.
   package let dependsOnScheduler: Bool
 
   package init(_ solver: Solver, until goal: [Bool], given condition: [Bool], fairness: FairChoices?) {
     var effort = solver.effort
     effort.precision /= 8
-    (self.goal, self.condition, self.fairness) = (goal, condition, fairness)
+    self.goal = goal
+    self.condition = condition
+    self.fairness = fairness
     self.solver = Solver(solver.model, starts: solver.starts, effort: effort)
+
     let all = Solver(solver.model, starts: Array(goal.indices), effort: effort)
     let most = all.probability(of: condition, .greatest).values
     let fewest =
@@ -31,6 +37,7 @@ package struct ConditionalMean {
       ? most
       : (fairness.map { all.leastProbability(of: condition, fairness: $0).solution }
         ?? all.probability(of: condition, .least)).values
+
     least = fewest.map { $0.exact ?? Rational(exactly: $0.lower) }
     greatest = most.map { $0.exact ?? Rational(exactly: $0.upper) }
     dependsOnScheduler = zip(fewest, most).contains { $0.upper < $1.lower }
@@ -45,9 +52,11 @@ package struct ConditionalMean {
     if parts.contains(where: { $0?.hasLosses == true }) { throw .conditionalLosses }
     let starts = solver.starts.filter { !greatest[$0].isZero }
     if starts.isEmpty { throw .impossibleCondition }
+
     let lower = try sums(earning, weightedBy: least, from: starts, optimum)
     let upper = least == greatest ? lower : try sums(earning, weightedBy: greatest, from: starts, optimum)
     if case .value = earning, upper.contains(where: \.isInfinite) { throw .uncertainGoal }
+
     let means = starts.enumerated().map { index, start -> Enclosure in
       if lower[index].isInfinite { return .infinite }
       let low = lower[index] / Enclosure(greatest[start])
@@ -57,12 +66,17 @@ package struct ConditionalMean {
     return optimum.best(of: means).value
   }
 
-  /// Solves two copies of the model: for runs that have not seen the condition, and for those that have. A sink follows them.
+  /// Solves two copies of the model, followed by a sink: one for runs that have not yet reached the condition, and one
+  /// for runs that have.
   private func sums(_ earning: Earning, weightedBy chances: [Rational], from starts: [Int], _ optimum: Optimum)
     throws(Solver.Refusal) -> [Enclosure]
   {
-    let (model, count) = (solver.model, goal.count)
-    var (product, rewards, conditions) = (MarkovModel(numbers: model.numbers), [Rational](), [Int32]())
+    let model = solver.model
+    let count = goal.count
+    var product = MarkovModel(numbers: model.numbers)
+    var rewards = [Rational]()
+    var conditions = [Int32]()
+
     for hasSeen in [false, true] {
       func chance(_ state: Int) -> Rational { hasSeen ? 1 : chances[state] }
       for state in 0..<count {
@@ -78,12 +92,17 @@ package struct ConditionalMean {
           }
           continue
         }
+
         for choice in model.choices(of: state) {
-          var (total, following, earned): (Rational, Rational, Rational) = (0, 0, 0)
+          var total: Rational = 0
+          var following: Rational = 0
+          var earned: Rational = 0
           for index in model.branchIndices(of: choice) {
-            let (target, weight) = (model.target(ofEdge: index), model.branches[index].weight)
+            let target = model.target(ofEdge: index)
+            let weight = model.branches[index].weight
             product.append(.init(to: hasSeen || condition[target] ? count + target : target, weight: weight))
-            (total, following) = (total + model.numbers[weight], following + model.numbers[weight] * chance(target))
+            total = total + model.numbers[weight]
+            following = following + model.numbers[weight] * chance(target)
             if case .sum(_, let steps?) = earning { earned = earned + steps[index] * chance(target) }
           }
           if case .sum(let time, _) = earning { earned = earned + time[choice] * following / total }
@@ -93,6 +112,7 @@ package struct ConditionalMean {
         }
       }
     }
+
     product.addSink()
     return try Solver(product, starts: starts.map { condition[$0] ? count + $0 : $0 }, effort: solver.effort).expected(
       Rewards(rewards + [0]), until: (0...2 * count).map { $0 == 2 * count }, optimum,

@@ -1,12 +1,13 @@
 extension Solver {
   /// The probability of reaching the goal, among the runs that reach the condition, in either order. Only schedulers
-  /// count that have a chance to reach the condition.
+  /// that can reach the condition count.
   ///
   /// A run that will never reach the condition starts again, which makes this a plain probability (Baier, Klein,
   /// Klüppelholz, Märcker 2014).
   package func probability(of goal: [Bool], given condition: [Bool], _ optimum: Optimum) throws(Refusal) -> Enclosure {
     let isPossible = attractors.canReach(condition).contains
     guard starts.contains(where: { isPossible[$0] }) else { throw .impossibleCondition }
+
     let product = Product(goal: goal, condition: condition)
     let plain = product.model(of: model, starts, canStay: { _ in false })
     let staying = EndComponents(Attractors(plain)) { _ in true }
@@ -18,11 +19,12 @@ extension Solver {
   }
 }
 
-/// Three copies of a model, for runs that have seen nothing, only the goal, and only the condition. Before them stand
-/// the two final states of a path problem, and a state that picks the start.
+/// Three copies of a model, for runs that have reached nothing, only the goal, and only the condition. They are
+/// preceded by the two final states of a path problem, and by a state that picks the start.
 private struct Product {
   static let start = 2
-  private static let (sawGoal, sawCondition) = (1, 2)
+  private static let sawGoal: Int = 1
+  private static let sawCondition: Int = 2
 
   var goal: [Bool]
   var condition: [Bool]
@@ -32,16 +34,18 @@ private struct Product {
     return seen == Self.sawGoal | Self.sawCondition ? Int(PathProblem.one) : Self.start + 1 + seen * goal.count + state
   }
 
-  /// - Parameter canStay: Whether a run can go on for ever from a state of the product, and see nothing more.
+  /// - Parameter canStay: Whether a run can continue forever from a state of the product without reaching anything new.
   func model(of model: MarkovModel, _ starts: [Int], canStay: (Int) -> Bool) -> MarkovModel {
     var product = MarkovModel(numbers: model.numbers)
     func addChoice(to target: Int) {
       product.append(MarkovModel.Branch(to: target, weight: NumberTable.one))
       product.endChoice()
     }
+
     for _ in 0..<Self.start { product.endState() }
     for start in starts { addChoice(to: index(of: start, after: 0)) }
     product.endState()
+
     for seen in [0, Self.sawGoal, Self.sawCondition] {
       for state in 0..<model.stateCount {
         for choice in model.choices(of: state) {

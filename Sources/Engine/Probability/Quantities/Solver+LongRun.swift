@@ -1,8 +1,8 @@
 extension Solver {
-  /// The long-run ratio of two rewards: what a run earns of the first for each unit of the second. Where runs differ in
-  /// that, it is the expected ratio.
+  /// The long-run ratio of two rewards: how much of the first a run earns for each unit of the second. If runs differ,
+  /// the result is the expected ratio.
   ///
-  /// - Parameter per: By default steps, or in continuous time, time.
+  /// - Parameter per: The denominator. The default is the number of steps or, in continuous time, the elapsed time.
   package func average(of rewards: Rewards, per: Rewards? = nil, _ optimum: Optimum) throws(Refusal) -> Enclosure {
     let per = per ?? Rewards(NumberTable.one, in: model)
     let attractors = attractors
@@ -11,13 +11,16 @@ extension Solver {
     let isReached = model.reachable(from: isStart)
     let isIdle = attractors.canAvoid(isReached.map { !$0 }, by: per.isZero).contains
     guard !isIdle.contains(true), !per.hasLosses else { throw .undefinedRatio }
+
     let components = EndComponents(attractors) { isReached[Int(attractors.owners[$0])] }
-    let (inside, members) = (model.restricted { components.isInside[$0] }, components.members)
+    let inside = model.restricted { components.isInside[$0] }
+    let members = components.members
     let origins = components.isInside.indices.filter { components.isInside[$0] }
     var places = [Int32](repeating: -1, count: model.stateCount)
     for component in 0..<components.count {
       for (place, state) in members[component].enumerated() { places[Int(state)] = Int32(place) }
     }
+
     return try bySign(rewards, optimum) { rewards, optimum in
       let isFree = attractors.canAvoid(isReached.map { !$0 }) { components.isInside[$0] && rewards.isZero($0) }.contains
       var budget = Budget(effort.exactWork, effort)

@@ -1,24 +1,28 @@
 extension Solver {
-  /// The least number of steps within which the goal has at least a probability.
+  /// The least number of steps within which the goal is reached with a probability of at least `level`.
   ///
-  /// - Parameter counted: The choices that count as steps; by default all.
+  /// - Parameter counted: The choices that count as steps, or nil for all choices.
   package func quantile(_ level: Rational, ofChoices counted: Rewards?, to goal: [Bool], _ optimum: Optimum)
     -> Enclosure
   {
     let likeliest = optimum.opposite
     let ever = probability(of: goal, likeliest).value
     if ever.isBelow(level) { return .infinite }
-    // A probability that is only approached is not attained after as many steps as there are states, or later. That
-    // does not hold for the worst of several schedulers: one that ends with a higher probability can be slower.
+
+    // If the level equals the limit of the probability and is not attained within as many steps as there are states, it
+    // is never attained. That does not hold for the worst of several schedulers, since one that ends with a higher
+    // probability can be slower.
     let isDecidedSoon = ever.exact == level && (model.isChain || likeliest == .greatest)
     let most = isDecidedSoon ? model.stateCount : 1 << 24
-    var (limit, found): (Int, [Enclosure]) = (counted == nil ? most : min(8, most), [])
+
+    var limit: Int = counted == nil ? most : min(8, most)
+    var found: [Enclosure] = []
     while true {
       if let counted {
         guard let more = distribution(ofChoices: counted, to: goal, upTo: limit, likeliest) else { break }
         found = more
       } else {
-        // A probability that the bounds cannot tell from the limit is not worth waiting for.
+        // Stop once the bounds can no longer distinguish the probability from its limit.
         found = distribution(ofStepsTo: goal, upTo: limit, likeliest) {
           $0.isAtLeast(level) || $0.exact == nil && $0.upper >= ever.lower && !$0.isBelow(level)
         }
@@ -31,6 +35,7 @@ extension Solver {
       }
       limit = min(2 * limit, most)
     }
+
     let first = found.firstIndex { !$0.isBelow(level) } ?? found.count
     guard let last = found.firstIndex(where: { $0.isAtLeast(level) }) else {
       return first > most && isDecidedSoon ? .infinite : Enclosure(lower: Double(first), upper: .infinity)
@@ -38,17 +43,20 @@ extension Solver {
     return first == last ? Enclosure(Rational(first)) : Enclosure(lower: Double(first), upper: Double(last))
   }
 
-  /// The least time within which the goal has at least a probability, by bisection.
+  /// The least time within which the goal is reached with a probability of at least `level`, found by bisection.
   package func quantile(_ level: Rational, ofTimeTo goal: [Bool], _ optimum: Optimum) throws(Refusal) -> Enclosure {
     var solver = self
     solver.effort.precision /= 1024
     let distribution = try solver.distribution(ofTimeTo: goal, optimum.opposite)
     func chance(_ time: Double) -> Enclosure { distribution(Rational(exactly: time)) }
+
     if chance(0).isAtLeast(level) { return Enclosure(0) }
     let ever = probability(of: goal, optimum.opposite).value
     if ever.isBelow(level) || ever.exact == level { return .infinite }
-    // Begins at the shortest mean time in a state.
-    var (lower, upper) = (0.0, 1 / model.numbers.approximate.max()!.binade)
+
+    // Start at the shortest mean time spent in a state.
+    var lower = 0.0
+    var upper = 1 / model.numbers.approximate.max()!.binade
     while case let found = chance(upper), !found.isAtLeast(level) {
       if found.isBelow(level) { lower = upper }
       if effort.isStopped() || upper > 0x1p900 || found.upper >= ever.lower && !found.isBelow(level) {
@@ -56,7 +64,8 @@ extension Solver {
       }
       upper *= 2
     }
-    // Where the middle is too near the quantile to tell, a point beside it is not.
+
+    // If the midpoint is too close to the quantile to decide, a point to one side of it is not.
     search: while upper - lower > effort.precision * lower && !effort.isStopped() {
       for share in [0.5, 0.25, 0.75] {
         let middle = lower + share * (upper - lower)

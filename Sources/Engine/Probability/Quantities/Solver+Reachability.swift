@@ -2,30 +2,41 @@ extension Solver {
   /// The probability of ever reaching the goal. Probabilities 0 and 1 are always exact.
   package func probability(of goal: [Bool], _ optimum: Optimum) -> Solution {
     let attractors = attractors
-    // By state: whether the probability is 0, whether it is 1, and the choice that makes it so.
-    let (isZero, isOne, choices): ([Bool], [Bool], [Int32])
+    // For each state: whether the probability is 0, whether it is 1, and the choice that makes it so.
+    let isZero: [Bool]
+    let isOne: [Bool]
+    let choices: [Int32]
     if optimum == .least || model.isChain {
       let avoiding = attractors.canAlwaysAvoid(goal)
       let missing = attractors.canMiss(goal, avoiding: avoiding)
-      (isZero, isOne, choices) = (avoiding.contains, missing.contains.map { !$0 }, avoiding.choices)
+      isZero = avoiding.contains
+      isOne = missing.contains.map { !$0 }
+      choices = avoiding.choices
     } else {
       let sure = attractors.canAlmostSurelyReach(goal)
-      (isZero, isOne, choices) = (attractors.canReach(goal).contains.map { !$0 }, sure.contains, sure.choices)
+      isZero = attractors.canReach(goal).contains.map { !$0 }
+      isOne = sure.contains
+      choices = sure.choices
     }
-    // Whoever wants to avoid the goal would stay in an end component, so those have probability 0 already.
+
+    // A scheduler that avoids the goal would stay in an end component, so those states already have probability 0.
     let components =
       optimum == .least || model.isChain
       ? EndComponents(noneOf: model)
       : EndComponents(attractors) { !isZero[Int(attractors.owners[$0])] && !isOne[Int(attractors.owners[$0])] }
-    let problem = PathProblem(
-      model, nil, known: { isZero[$0] ? PathProblem.zero : isOne[$0] ? PathProblem.one : nil }, collapsing: components)
+    func known(_ state: Int) -> Int32? {
+      if isZero[state] { return PathProblem.zero }
+      return isOne[state] ? PathProblem.one : nil
+    }
+    let problem = PathProblem(model, nil, known: known, collapsing: components)
     return solution(of: problem, optimum, ceiling: 1, attractors, components, elsewhere: choices)
   }
 
-  /// The least probability of ever reaching the goal under a fair scheduler. The greatest is the same as under any
-  /// scheduler, since every beginning of a run can be continued fairly.
+  /// The least probability of ever reaching the goal under a fair scheduler. Fairness does not change the greatest
+  /// probability, since every finite run can be continued fairly.
   ///
-  /// - Returns: Also the states in which a fair run can stay without a goal. The scheduler tells how to get there.
+  /// - Returns: The solution, and the states in which a fair run can stay without reaching the goal. The solution's
+  ///   scheduler leads to those states.
   package func leastProbability(of goal: [Bool], fairness: FairChoices) -> (solution: Solution, traps: [Bool]) {
     let attractors = attractors
     let traps = fairness.canStay(attractors, avoiding: goal)
@@ -34,13 +45,16 @@ extension Solver {
     let components = EndComponents(attractors) {
       isOpen[Int(attractors.owners[$0])] && !sure.contains[Int(attractors.owners[$0])]
     }
-    let problem = PathProblem(
-      model, nil, known: { sure.contains[$0] ? PathProblem.zero : isOpen[$0] ? nil : PathProblem.one },
-      collapsing: components)
+
+    func known(_ state: Int) -> Int32? {
+      if sure.contains[state] { return PathProblem.zero }
+      return isOpen[state] ? nil : PathProblem.one
+    }
+    let problem = PathProblem(model, nil, known: known, collapsing: components)
     return (solution(of: problem, .least, ceiling: 1, attractors, components, elsewhere: sure.choices), traps)
   }
 
-  /// By state, whether a scheduler never reaches the goal from there. Without a scheduler, whether none does.
+  /// For each state, whether the scheduler never reaches the goal from it. An empty array stands for all schedulers.
   package func isLost(_ goal: [Bool], under scheduler: [Int32]) -> [Bool] {
     let attractors = attractors
     return attractors.canReach(goal) { scheduler.isEmpty || scheduler[Int(attractors.owners[$0])] == $0 }.contains.map {
@@ -48,16 +62,18 @@ extension Solver {
     }
   }
 
-  /// The expected value of the first state of a goal.
+  /// The expected value of the first goal state that a run reaches.
   ///
-  /// - Parameter values: By state.
+  /// - Parameter values: The value of each state.
   package func expected(_ values: Rewards, in goal: [Bool], _ optimum: Optimum, fairness: FairChoices? = nil)
     throws(Refusal) -> Solution
   {
     let canMiss = canMiss(goal, fairness).contains
     if starts.contains(where: { canMiss[$0] }) { throw .uncertainGoal }
-    // Each goal earns its value by one more step, into a sink.
-    var (longer, rewards) = (MarkovModel(numbers: model.numbers), Rewards([], among: values.numbers))
+
+    // Each goal state earns its value with one extra step, into a sink.
+    var longer = MarkovModel(numbers: model.numbers)
+    var rewards = Rewards([], among: values.numbers)
     for state in goal.indices {
       for choice in model.choices(of: state) {
         if goal[state] { longer.append(.init(to: goal.count, weight: NumberTable.one)) }
@@ -69,6 +85,7 @@ extension Solver {
     }
     longer.addSink()
     rewards.indices.append(NumberTable.zero)
+
     return try Solver(longer, starts: starts, effort: effort).expected(
       rewards, until: goal.map { _ in false } + [true], optimum,
       fairness: fairness.map { FairChoices(conditions: $0.conditions + [-1], isStrong: $0.isStrong) })
@@ -80,7 +97,8 @@ extension Solver {
   private func canMiss(_ goal: [Bool], _ fairness: FairChoices?, or delays: [Bool]? = nil) -> Attractors.Region {
     let attractors = attractors
     guard let traps = fairness?.canStay(attractors, avoiding: goal) else { return attractors.canMiss(goal) }
-    let (ends, staying) = (zip(traps, delays ?? traps).map { $0 || $1 }, attractors.canAvoid(goal).choices)
+    let ends = zip(traps, delays ?? traps).map { $0 || $1 }
+    let staying = attractors.canAvoid(goal).choices
     return attractors.canMiss(goal, avoiding: Attractors.Region(contains: ends, choices: staying))
   }
 
@@ -92,13 +110,13 @@ extension Solver {
 
   /// The expected sum of rewards until the goal. It is infinite under a scheduler that may miss the goal.
   ///
-  /// A fair scheduler has to leave an end component that is unfair, but it may stay as long as it likes. So the greatest sum
-  /// has no bound if such a component earns something. Fairness never changes the least sum.
+  /// A fair scheduler has to leave an unfair end component, but may stay in it for any finite time. So the greatest sum
+  /// is unbounded if such a component earns a reward. Fairness never changes the least sum.
   package func expected(_ rewards: Rewards, until goal: [Bool], _ optimum: Optimum, fairness: FairChoices? = nil)
     throws(Refusal) -> Solution
   {
     let attractors = attractors
-    // Losses are solved as gains, whose infinity would get the wrong sign.
+    // Losses are solved as gains, so an infinite result would get the wrong sign.
     if rewards.hasLosses, case let canMiss = canMiss(goal, fairness).contains,
       starts.contains(where: { canMiss[$0] })
     {
@@ -106,6 +124,7 @@ extension Solver {
       guard unpaid.value.isInfinite else { throw .lossesBesideMisses }
       return unpaid
     }
+
     return try bySign(rewards, optimum) { rewards, optimum in
       let isChoosing = optimum == .least && !model.isChain
       var delays: [Bool]?
@@ -115,20 +134,24 @@ extension Solver {
       }
       let region = isChoosing ? attractors.canAlmostSurelyReach(goal) : canMiss(goal, fairness, or: delays)
       let isInfinite = isChoosing ? region.contains.map { !$0 } : region.contains
-      // Staying where nothing is to pay would look cheapest, but never reaches the goal.
+
+      // Staying in an end component without rewards would look cheapest, but never reaches the goal.
       let components =
         isChoosing || fairness != nil
         ? EndComponents(attractors) {
           rewards.isZero($0) && !goal[Int(attractors.owners[$0])] && !isInfinite[Int(attractors.owners[$0])]
         } : EndComponents(noneOf: model)
-      let problem = PathProblem(
-        model, rewards, known: { goal[$0] ? PathProblem.zero : isInfinite[$0] ? PathProblem.infinite : nil },
-        collapsing: components)
+
+      func known(_ state: Int) -> Int32? {
+        if goal[state] { return PathProblem.zero }
+        return isInfinite[state] ? PathProblem.infinite : nil
+      }
+      let problem = PathProblem(model, rewards, known: known, collapsing: components)
       return solution(of: problem, optimum, ceiling: .infinity, attractors, components, elsewhere: region.choices)
     }
   }
 
-  /// - Parameter elsewhere: The choices in states whose values the graph has told.
+  /// - Parameter elsewhere: The choices for the states whose values follow from the graph alone.
   private func solution(
     of problem: PathProblem, _ optimum: Optimum, ceiling: Double, _ attractors: Attractors, _ components: EndComponents,
     elsewhere: [Int32]
@@ -137,12 +160,15 @@ extension Solver {
     var scheduler = elsewhere.indices.map {
       elsewhere[$0] < 0 ? Int32(model.choices(of: $0).lowerBound) : elsewhere[$0]
     }
+
     var isChosen = [Bool](repeating: false, count: model.stateCount)
     for choice in solution.scheduler where choice >= 0 {
       let state = Int(attractors.owners[Int(problem.origins[Int(choice)])])
-      (scheduler[state], isChosen[state]) = (problem.origins[Int(choice)], true)
+      scheduler[state] = problem.origins[Int(choice)]
+      isChosen[state] = true
     }
-    // One state of an end component has the way out. The others have to lead to it.
+
+    // Only one state of an end component takes the exit, so the other states have to lead to that state.
     if components.count > 0 {
       let ways = attractors.canReach(isChosen) { components.isInside[$0] }.choices
       for state in ways.indices where ways[state] >= 0 { scheduler[state] = ways[state] }

@@ -1,10 +1,10 @@
 import DistCheckGraphs
 
-// Questions about a given number of steps. The best scheduler may be another for each number.
+// Questions about a given number of steps. The best scheduler can differ for each number.
 extension Solver {
-  /// For each number of steps from 0 up to a limit, the probability of reaching the goal within so many.
+  /// For each number of steps from 0 to `limit`, the probability of reaching the goal within that many steps.
   ///
-  /// - Parameter isEnough: Ends the list at a probability. The list also ends where the solver is stopped.
+  /// - Parameter isEnough: Whether the list can end at this probability. The list also ends if the solver is stopped.
   package func distribution(
     ofStepsTo goal: [Bool], upTo limit: Int, _ optimum: Optimum, isEnough: (Enclosure) -> Bool = { _ in false }
   ) -> [Enclosure] {
@@ -19,9 +19,10 @@ extension Solver {
     return found
   }
 
-  /// Hands the body the complements of that distribution.
+  /// Calls the body with each number of steps and the probability of not reaching the goal within that many steps.
   private func forEachMiss(of goal: [Bool], upTo limit: Int, _ optimum: Optimum, body: (Int, Enclosure) -> Void) {
-    var (solver, steps) = (self, 0)
+    var solver = self
+    var steps = 0
     solver.effort.exactWork = 0
     solver.iterate(Rewards(of: goal.map { !$0 }), nil, fixed: goal, optimum.opposite, ceiling: 1) { miss in
       body(steps, miss)
@@ -30,11 +31,12 @@ extension Solver {
     }
   }
 
-  /// The probability of reaching the goal within so many steps.
+  /// The probability of reaching the goal within `limit` steps.
   package func probability(of goal: [Bool], withinSteps limit: Int, _ optimum: Optimum) -> Enclosure {
-    // More time only adds to the probability, and no time gives more than all time.
+    // The probability grows with the number of steps, and never exceeds the probability of ever reaching the goal.
     let ever = limit > Self.manySteps ? probability(of: goal, optimum).value.upper : 1
-    var (found, steps) = (Enclosure(lower: 0, upper: ever), 0)
+    var found = Enclosure(lower: 0, upper: ever)
+    var steps = 0
     iterate(Rewards(of: goal), nil, fixed: goal, optimum, ceiling: 1) { value in
       found = steps == limit ? value : Enclosure(lower: value.lower, upper: ever)
       steps += 1
@@ -45,7 +47,8 @@ extension Solver {
     return found
   }
 
-  /// Whether some run comes to the goal within so many steps. The graph tells that, so no rounding blurs it.
+  /// Whether some run reaches the goal within `limit` steps. The answer comes from the graph, so rounding cannot affect
+  /// it.
   package func canReach(_ goal: [Bool], withinSteps limit: Int) -> Bool {
     if starts.contains(where: { goal[$0] }) { return limit >= 0 }
     var search = ShortestPathSearch(in: model)
@@ -53,24 +56,25 @@ extension Solver {
     return search.path(from: starts.map { Int32($0) }, to: { goal[$0] }, shorterThan: tooLong) != nil
   }
 
-  /// From here on it pays to ask whether a probability has come close to its limit.
+  /// Above this number of steps, it is worth checking whether a probability has come close to its limit.
   static let manySteps = 10_000
 
-  /// The expected value of the state after so many steps.
+  /// The expected value of the state after `count` steps.
   ///
-  /// - Parameter values: By state.
+  /// - Parameter values: The value of each state.
   package func expected(_ values: Rewards, afterSteps count: Int, _ optimum: Optimum) throws(Refusal) -> Enclosure {
     try bySign(values, optimum) { values, optimum in after(count, values, nil, optimum) }.value
   }
 
-  /// The expected sum of the rewards of so many steps.
+  /// The expected sum of the rewards of the first `count` steps.
   package func expected(_ rewards: Rewards, withinSteps count: Int, _ optimum: Optimum) throws(Refusal) -> Enclosure {
     let nothing = Rewards(of: Array(repeating: false, count: model.stateCount))
     return try bySign(rewards, optimum) { rewards, optimum in after(count, nothing, rewards, optimum) }.value
   }
 
   private func after(_ count: Int, _ values: Rewards, _ rewards: Rewards?, _ optimum: Optimum) -> Solution {
-    var (found, steps) = (Enclosure(lower: 0, upper: .infinity), 0)
+    var found = Enclosure(lower: 0, upper: .infinity)
+    var steps = 0
     iterate(values, rewards, fixed: nil, optimum, ceiling: .infinity) { value in
       if steps == count { found = value }
       steps += 1
@@ -79,15 +83,18 @@ extension Solver {
     return Solution(value: found, start: starts[0], scheduler: [])
   }
 
-  /// Hands the body the value of the starts after 0, 1, 2, … steps, until it returns false or the solver is stopped.
+  /// Calls the body with the best value of the start states after 0, 1, 2, … steps, until it returns false or the
+  /// solver is stopped.
   private func iterate(
     _ first: Rewards, _ rewards: Rewards?, fixed: [Bool]?, _ optimum: Optimum, ceiling: Double,
     body: (Enclosure) -> Bool
   ) {
     var exact: [Rational]? = effort.exactWork > 0 ? first.indices.indices.map { first[$0] } : nil
     var values = first.indices.indices.map(first.approximate)
-    var (budget, unlimited) = (Budget(effort.exactWork, effort), Budget(.max, effort))
+    var budget = Budget(effort.exactWork, effort)
+    var unlimited = Budget(.max, effort)
     let roundings = model.widestChoice + NumberTable.roundings + 2
+
     for steps in 0... {
       let rounding = Rounding(count: (steps + 1) * roundings)
       let found = starts.map { start in
@@ -95,6 +102,7 @@ extension Solver {
           ?? Enclosure(lower: rounding.down(values[start]), upper: min(ceiling, rounding.up(values[start])))
       }
       guard body(optimum.best(of: found).value) else { return }
+
       if let known = exact {
         exact = try? step(known, model.numbers.exact, fixed, optimum, &budget) { rewards?[$0] ?? 0 }
       }
@@ -124,13 +132,15 @@ extension Solver {
     return next
   }
 
-  /// The same distribution where only some choices count as steps. The model is copied for each number of steps that are left.
+  /// The distribution of the number of steps to the goal, if only some choices count as steps. The model is copied once
+  /// for each number of remaining steps.
   ///
-  /// - Returns: Nil where that would be too large.
+  /// - Returns: Nil if the copies would be too large.
   package func distribution(ofChoices counted: Rewards, to goal: [Bool], upTo limit: Int, _ optimum: Optimum)
     -> [Enclosure]?
   {
     guard limit < effort.mostBranches / model.branches.count else { return nil }
+
     let count = model.stateCount
     var copies = MarkovModel(numbers: model.numbers)
     for left in 0...limit {
@@ -147,6 +157,7 @@ extension Solver {
       }
     }
     copies.addSink()
+
     let solver = Solver(
       copies, starts: (0...limit).flatMap { left in starts.map { left * count + $0 } }, effort: effort)
     let values = solver.probability(of: repeatElement(goal, count: limit + 1).flatMap { $0 } + [false], optimum).values

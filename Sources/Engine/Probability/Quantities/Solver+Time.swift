@@ -1,12 +1,13 @@
-// Questions about a chain in continuous time, up to a given time.
+// Time-bounded questions about a continuous-time Markov chain.
 extension Solver {
   package func probability(of goal: [Bool], within time: Rational, _ optimum: Optimum) throws(Refusal) -> Enclosure {
     try distribution(ofTimeTo: goal, optimum)(time)
   }
 
-  /// The probability of reaching the goal as a function of the time. Its calls share their work.
+  /// The probability of reaching the goal as a function of time. Calls of that function share their work.
   package func distribution(ofTimeTo goal: [Bool], _ optimum: Optimum) throws(Refusal) -> (Rational) -> Enclosure {
     guard model.isChain else { throw .choicesInContinuousTime }
+
     let isPossible = attractors.canReach(goal).contains
     let isOver = goal.indices.map { goal[$0] || !isPossible[$0] }
     let analysis = TransientAnalysis(model, starts: starts, values: goal.map { $0 ? 1 : 0 }, effort) { isOver[$0] }
@@ -16,28 +17,31 @@ extension Solver {
       ).value
     }
     if analysis.isSmall { return within }
+
     var ever: Enclosure?
     return { time in
-      // A much shorter time may already give all that any time can.
+      // After a much shorter time, the probability may already be as high as it can ever get.
       var shorter = Double(Self.manySteps) / model.numbers.approximate.max()!
       while 16 * shorter < time.bounds.lower {
-        let (early, limit) = (within(Rational(exactly: shorter)), ever ?? probability(of: goal, optimum).value)
+        let early = within(Rational(exactly: shorter))
+        let limit = ever ?? probability(of: goal, optimum).value
         let found = Enclosure(lower: early.lower, upper: limit.upper).refined {
           Enclosure(lower: limit.complement.lower, upper: early.complement.upper)
         }
         if found.isNarrow(2 * effort.precision) || effort.isStopped() { return found }
-        (shorter, ever) = (16 * shorter, limit)
+        shorter *= 16
+        ever = limit
       }
       return within(time)
     }
   }
 
-  /// The expected reward of the state in which the chain is at that time.
+  /// The expected reward of the state that the chain is in at the given time.
   package func expected(_ rewards: Rewards, at time: Rational, _ optimum: Optimum) throws(Refusal) -> Enclosure {
     try transient(rewards, time, optimum, accumulates: false)
   }
 
-  /// The expected sum of rewards from the start to that time.
+  /// The expected sum of rewards from the start until the given time.
   package func expected(_ rewards: Rewards, until time: Rational, _ optimum: Optimum) throws(Refusal) -> Enclosure {
     try transient(rewards, time, optimum, accumulates: true)
   }
@@ -50,6 +54,7 @@ extension Solver {
         let value = optimum.best(of: starts.map { Enclosure(accumulates ? 0 : rewards[$0]) }).value
         return Solution(value: value, start: starts[0], scheduler: [])
       }
+
       guard model.isChain else { throw .choicesInContinuousTime }
       let values = rewards.indices.indices.map(rewards.approximate)
       if values.allSatisfy({ $0 == 0 }) { return Solution(value: Enclosure(0), start: starts[0], scheduler: []) }

@@ -4,17 +4,17 @@ import DistCheckGraphs
 ///
 /// Baier, Katoen: Principles of Model Checking, 2008.
 struct Attractors: @unchecked Sendable {
-  /// Some states, each with a choice that shows why it is among them.
+  /// A set of states, each with a choice that shows why the state is in the set.
   struct Region {
     var contains: [Bool]
-    /// -1 where any choice will do.
+    /// The choice for each state, or -1 if any choice will do.
     var choices: [Int32]
   }
 
   let model: MarkovModel
-  /// By choice, its state.
+  /// For each choice, the state that it belongs to.
   let owners: [Int32]
-  /// By state, the choices that lead to it.
+  /// For each state, the choices that lead to it.
   private let predecessors: CompressedRows<UInt32, Int32>
 
   init(_ model: MarkovModel) {
@@ -30,7 +30,8 @@ struct Attractors: @unchecked Sendable {
     }
   }
 
-  /// The states in which some scheduler has a chance to reach the goal by allowed choices, each with a choice that leads nearer.
+  /// The states from which some scheduler can reach the goal by allowed choices, each with a choice that leads closer
+  /// to the goal.
   func canReach(_ goal: [Bool], by isAllowed: (Int) -> Bool = { _ in true }) -> Region {
     var choices = [Int32](repeating: -1, count: goal.count)
     let contains = grow(goal) { choice, state in
@@ -41,7 +42,7 @@ struct Attractors: @unchecked Sendable {
     return Region(contains: contains, choices: choices)
   }
 
-  /// The states in which a scheduler can stay away from the goal for ever by allowed choices, each with such a choice.
+  /// The states in which a scheduler can stay away from the goal forever by allowed choices, each with such a choice.
   func canAvoid(_ goal: [Bool], by isAllowed: (Int) -> Bool = { _ in true }) -> Region {
     var isSafe = (0..<model.choiceCount).map(isAllowed)
     var safeCounts = (0..<model.stateCount).map { Int32(model.choices(of: $0).count { isSafe[$0] }) }
@@ -55,7 +56,8 @@ struct Attractors: @unchecked Sendable {
     return Region(contains: isLost.map { !$0 }, choices: choices)
   }
 
-  /// The same by any choices. In a chain, a run stays away from the goal only where it has no way there.
+  /// Like `canAvoid`, with all choices allowed. In a chain, a run is only sure to avoid the goal if there is no path to
+  /// it.
   func canAlwaysAvoid(_ goal: [Bool]) -> Region {
     guard model.isChain else { return canAvoid(goal) }
     return Region(contains: grow(goal) { _, _ in true }.map { !$0 }, choices: Array(repeating: -1, count: goal.count))
@@ -63,7 +65,7 @@ struct Attractors: @unchecked Sendable {
 
   /// The states in which some scheduler has a chance to miss the goal, with such a scheduler.
   ///
-  /// - Parameter known: What `canAlwaysAvoid` returns, if the caller has that.
+  /// - Parameter known: The result of `canAlwaysAvoid`, if the caller already has it.
   func canMiss(_ goal: [Bool], avoiding known: Region? = nil) -> Region {
     let avoiding = known ?? canAlwaysAvoid(goal)
     var region = canReach(avoiding.contains) { !goal[Int(owners[$0])] }
@@ -90,13 +92,14 @@ struct Attractors: @unchecked Sendable {
     return region
   }
 
-  /// Grows a set backwards.
+  /// Grows a set of states backwards along the branches.
   ///
-  /// - Parameter joins: Whether a state joins, now that this choice of it has a branch into the set.
+  /// - Parameter joins: Whether a state joins the set, given that this choice of the state has a branch into the set.
   @inline(__always)
   private func grow(_ start: [Bool], joins: (_ choice: Int, _ state: Int) -> Bool) -> [Bool] {
     var contains = start
-    var (queue, head): ([Int32], Int) = ([], 0)
+    var queue: [Int32] = []
+    var head: Int = 0
     queue.reserveCapacity(start.count)
     for state in start.indices where start[state] { queue.append(Int32(state)) }
     while head < queue.count && queue.count < start.count {

@@ -1,16 +1,22 @@
-/// Which choices a scheduler may not put off for ever.
+/// The choices that a fair scheduler must not postpone forever.
 package struct FairChoices: Sendable {
-  /// By choice, the condition that it belongs to, or -1. A condition is enabled in a state that has such a choice.
+  /// For each choice, the fairness condition that it belongs to, or -1. A condition is enabled in any state that has
+  /// one of its choices.
   package var conditions: [Int32]
-  /// By condition, whether it has to be taken if it is enabled again and again, or else only if it stays enabled.
+  /// For each condition, whether it is strong. A strong condition must be taken if it is enabled infinitely often, and
+  /// a weak one only if it stays enabled.
   package var isStrong: [Bool]
 
-  package init(conditions: [Int32], isStrong: [Bool]) { (self.conditions, self.isStrong) = (conditions, isStrong) }
+  package init(conditions: [Int32], isStrong: [Bool]) {
+    self.conditions = conditions
+    self.isStrong = isStrong
+  }
 
-  /// By state, whether a fair scheduler can stay for ever in an end component that has this state, and none of the goal.
+  /// For each state, whether a fair scheduler can stay forever in an end component that contains the state and no goal
+  /// state.
   ///
-  /// Taking all choices of a component in turn is the fairest way to stay in it. If that misses a condition, the states
-  /// that enable it have to go (de Alfaro, Formal Verification of Probabilistic Systems, 1997).
+  /// Taking all choices of a component in turn is the fairest way to stay in it. If that still misses a condition, the
+  /// states that enable the condition are removed (de Alfaro, Formal Verification of Probabilistic Systems, 1997).
   func canStay(_ attractors: Attractors, avoiding goal: [Bool]) -> [Bool] {
     let model = attractors.model
     var isOut = goal
@@ -19,19 +25,22 @@ package struct FairChoices: Sendable {
       let all = components.members
       var isSettled = true
       for members in (0..<components.count).map({ all[$0].map { Int($0) } }) {
-        var (taken, enabling): (Set<Int32>, [Int32: Set<Int>]) = ([], [:])
+        var taken: Set<Int32> = []
+        var enabling: [Int32: Set<Int>] = [:]
         for state in members {
           for choice in model.choices(of: state) where conditions[choice] >= 0 {
             enabling[conditions[choice], default: []].insert(state)
             if components.isInside[choice] { taken.insert(conditions[choice]) }
           }
         }
+
         for (condition, states) in enabling where !taken.contains(condition) {
           guard isStrong[Int(condition)] || states.count == members.count else { continue }
           for state in states { isOut[state] = true }
           isSettled = false
         }
       }
+
       if isSettled { return components.ofState.map { $0 >= 0 } }
     }
   }

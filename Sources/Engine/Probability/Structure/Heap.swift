@@ -1,4 +1,4 @@
-/// A binary heap, of numbered items, with the least key first.
+/// A binary min-heap of numbered items.
 struct Heap<Key: Comparable> {
   private var elements: [(key: Key, item: Int)] = []
 

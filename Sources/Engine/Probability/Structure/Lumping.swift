@@ -1,13 +1,14 @@
 /// The coarsest partition of states in which states of one class have the same choices, up to the classes of their
 /// targets: probabilistic bisimulation (Larsen and Skou 1991). States of one class have the same value.
 ///
-/// Exact fractions are so dear that it pays to find the classes first. Herman's ring of 11 has 2,048 states in 63 classes.
+/// Exact fractions are so expensive that it pays to find the classes first. Herman's ring of 11 has 2,048 states in 63
+/// classes.
 struct Lumping {
-  /// By state. Classes are numbered in the order of their first states.
+  /// The class of each state. Classes are numbered in the order of their first states.
   private(set) var classes: [Int32]
   private(set) var count: Int
 
-  /// - Parameter distinct: The first so many states stay classes of their own.
+  /// - Parameter distinct: The number of leading states that each keep a class of their own.
   init(_ model: MarkovModel, _ rewards: Rewards, distinct: Int, _ budget: inout Budget) throws(Budget.Spent) {
     classes = (0..<model.stateCount).map { Int32(min($0, distinct)) }
     count = min(model.stateCount, distinct + 1)
@@ -23,7 +24,8 @@ struct Lumping {
         return known[signature]!
       }
       if known.count == count { return }
-      (classes, count) = (refined, known.count)
+      classes = refined
+      count = known.count
     }
   }
 
@@ -35,7 +37,8 @@ struct Lumping {
     pairs.sort()
     var weights: [UInt32] = []
     for pair in pairs {
-      let (target, weight) = (UInt32(pair >> 32), UInt32(truncatingIfNeeded: pair))
+      let target = UInt32(pair >> 32)
+      let weight = UInt32(truncatingIfNeeded: pair)
       if weights.count >= 2 && weights[weights.count - 2] == target {
         weights[weights.count - 1] = numbers.sum(weights[weights.count - 1], weight)
       } else {
@@ -45,11 +48,12 @@ struct Lumping {
     return weights
   }
 
-  /// The model of the classes, each with the choices of its first state.
+  /// The quotient model, in which each class has the choices of its first state.
   ///
-  /// - Returns: Also, for each of its choices, the one that it was made of.
+  /// - Returns: The model, and for each of its choices the original choice that it was made from.
   func quotient(of model: MarkovModel) -> (model: MarkovModel, origins: [Int]) {
-    var (quotient, origins) = (MarkovModel(numbers: model.numbers), [Int]())
+    var quotient = MarkovModel(numbers: model.numbers)
+    var origins = [Int]()
     for state in 0..<model.stateCount where classes[state] == quotient.stateCount {
       for choice in model.choices(of: state) {
         let weights = weights(of: choice, model, &quotient.numbers)
@@ -64,7 +68,7 @@ struct Lumping {
     return (quotient, origins)
   }
 
-  /// By state, the choice that does what is chosen for its class; -1 where that is -1.
+  /// For each state, the choice that matches the one chosen for its class, or -1 if the class has none.
   func choices(like chosen: [Int32], in model: MarkovModel, _ rewards: Rewards) -> [Int32] {
     var numbers = model.numbers
     return (0..<model.stateCount).map { state in
