@@ -1,11 +1,11 @@
 import DistCheckReporting
 import Foundation
 
-/// Something that ends the command, or the work on one file: one line for standard error, and an exit code.
+/// An error that ends the command, or the work on one file. It has one line for standard error, and an exit code.
 package struct CommandError: Error {
   package var status: Status
   package var message: String
-  /// The message less the name of the model that it is about, the same for every model that has the same reason.
+  /// The message without the model's name, so that it is the same for all models that fail for the same reason.
   package var reason: String
   /// Whether a checkpoint could not be resumed.
   package var isAboutCheckpoint = false
@@ -30,7 +30,7 @@ package func requireFile(_ path: String) throws(CommandError) {
   if isFolder.boolValue { throw CommandError(.usage, "\(path): is a folder") }
 }
 
-/// Writes the file that an option names, whole or not at all.
+/// Atomically writes the file that an option names.
 package func writeOutput(_ data: Data, to path: String, of option: String) throws(CommandError) {
   do { try data.write(to: URL(fileURLWithPath: path), options: .atomic) } catch {
     throw CommandError(.internalError, "\(option) \(path): cannot be written: \(systemReason(error))")

@@ -1,12 +1,13 @@
 import DistCheckReporting
 import Foundation
 
-/// Where the parts of this distcheck are: below the prefix of an installed copy, or in the checkout that it was built of.
+/// Locates the parts of this distcheck: under the prefix of an installed copy, or in the checkout that it was built
+/// from.
 package enum Installation {
   /// The folder of the executable. An installed one is in `PREFIX/lib/distcheck`.
   static let folder = Bundle.main.executableURL?.resolvingSymlinksInPath().deletingLastPathComponent()
 
-  /// A build folder can lie anywhere, so only the path of this file leads to the checkout.
+  /// A build folder can be anywhere, so only the path of this file leads to the checkout.
   static let checkout = URL(fileURLWithPath: #filePath).appending(path: "../../../..").standardized
 
   /// A part of the checkout that is installed too: `Documentation`, `Specs` or `README.md`.
@@ -19,19 +20,19 @@ package enum Installation {
     return found
   }
 
-  /// The names in such a folder that end in a suffix, without it.
+  /// The names of the files in a shared folder that end in a suffix, with the suffix removed.
   package static func names(in name: String, suffix: String) throws(CommandError) -> [String] {
     let files = (try? FileManager.default.contentsOfDirectory(atPath: try shared(name).path)) ?? []
     return files.filter { $0.hasSuffix(suffix) }.map { String($0.dropLast(suffix.count)) }.sorted()
   }
 }
 
-/// Which distcheck this is.
+/// Identifies this version of distcheck.
 package enum Product {
-  /// That of the newest section of the changelog.
+  /// The version in the newest section of the changelog.
   package static let version = "0.4.1"
 
-  /// With the commit that `./install` has built, since every commit can be released.
+  /// The version with the commit that `./install` built, since any commit can be released.
   package static var description: String {
     installed("commit").map { "\(version) (\($0))" } ?? version
   }
@@ -43,16 +44,17 @@ package enum Product {
     }
   }
 
-  /// The same for all copies that were installed from the same sources, since each job of a matrix may build its own.
+  /// Identifies the build. It is the same for all copies installed from the same sources, since each job of a CI matrix
+  /// may build its own.
   package static var build: String? { installed("sources") ?? (try? digest) }
 
-  /// The first line of a file that `./install` has put beside the command.
+  /// The first line of a file that `./install` has put next to the command.
   private static func installed(_ name: String) -> String? {
     let text = Installation.folder.flatMap { try? String(contentsOf: $0.appending(path: name), encoding: .utf8) }
     return text?.split(whereSeparator: \.isNewline).first.map(String.init)
   }
 
-  /// Whether it was built to search, or only to be tried out and tested.
+  /// Whether this is a release build for real searches, rather than a debug build for tests.
   package static var isOptimized: Bool {
     #if DEBUG
       false

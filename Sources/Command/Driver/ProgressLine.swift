@@ -5,7 +5,7 @@ import Synchronization
 /// The line on a terminal that says what the command is doing. While a model is being checked, it also shows the time.
 package enum ProgressLine {
   private struct State {
-    /// `3/24`, and the name of the model.
+    /// The progress, such as `3/24`, and the name of the model.
     var model: (count: String, name: String)?
     var detail = ""
     var start = ContinuousClock.now
@@ -15,13 +15,14 @@ package enum ProgressLine {
 
   private static let state = Mutex(State())
 
-  /// From now on the line names a model, and goes on counting seconds.
+  /// Makes the line show a model's name. The clock keeps running from any earlier model.
   ///
-  /// - Parameter count: How many models are done, of how many.
+  /// - Parameter count: The number of finished models out of the total, such as `3/24`.
   package static func begin(_ name: String, count: String) {
     guard Terminal.showsProgress else { return }
     state.withLock { state in
-      (state.model, state.detail) = ((count, name), "")
+      state.model = (count, name)
+      state.detail = ""
       if state.clock == nil {
         state.start = .now
         state.clock = Task {
@@ -34,7 +35,7 @@ package enum ProgressLine {
     }
   }
 
-  /// No more models come.
+  /// Stops the clock and erases the line, after the last model.
   package static func end() {
     state.withLock { state in
       state.clock?.cancel()
@@ -43,7 +44,7 @@ package enum ProgressLine {
     }
   }
 
-  /// Replaces what the line says of the work in hand.
+  /// Replaces the description of the current work.
   package static func show(_ detail: String) {
     guard Terminal.showsProgress, !detail.isEmpty else { return }
     state.withLock { state in
@@ -52,7 +53,7 @@ package enum ProgressLine {
     }
   }
 
-  /// The work in hand is done.
+  /// Removes the description of the current work.
   package static func clear() {
     state.withLock { state in
       state.detail = ""
@@ -60,7 +61,7 @@ package enum ProgressLine {
     }
   }
 
-  /// Writes other text to the terminal, which the line must not run into.
+  /// Erases the line before other text is written to the terminal, so that the two do not run together.
   static func hidden<Result>(_ write: () -> Result) -> Result {
     state.withLock { state in
       erase(&state)

@@ -16,37 +16,37 @@ package enum Terminal {
   /// The first error message, which a muted rank passes to the others.
   nonisolated(unsafe) private(set) static var firstComplaint: String?
 
-  /// A line of text.
+  /// Prints a line of text.
   package static func print(_ line: String) { put(text: line.visible(keepsColors: outputStyle.isColored) + "\n") }
 
-  /// A line for a machine.
+  /// Prints a line of JSON.
   package static func print(_ json: JSON) { put(text: "\(json)\n", isJSON: true) }
 
   /// Prints a prompt, if standard input is a terminal.
   package static func prompt(_ text: String) { if isatty(0) == 1 { writeAll(text, to: 1) } }
 
-  /// Text for standard output as it is, one line or many.
+  /// Writes one or more lines to standard output, without adding a newline.
   package static func put(text: String, isJSON: Bool = false) {
     let failure = ProgressLine.hidden { writeAll(harmless(text, isJSON: isJSON), to: 1) ? nil : errno }
     guard let reason = failure else { return }
-    // Whoever stopped reading, such as `head`, has seen enough and knows it.
+    // A closed pipe needs no message: the reader, such as `head`, stopped on purpose.
     if reason != EPIPE { complain("standard output: \(String(cString: strerror(reason)))") }
     PrivateFolder.removeAll()
     exit(Status.internalError.exitCode)
   }
 
-  /// One line on standard error, with the name of the tool.
+  /// Prints a one-line error message on standard error, prefixed with the name of the tool.
   package static func complain(_ message: String) {
     firstComplaint = firstComplaint ?? message
     inform(message)
   }
 
-  /// The same for what is no error.
+  /// Like `complain`, for a message that is not an error.
   package static func inform(_ message: String) {
     _ = ProgressLine.hidden { writeAll(harmless("distcheck: \(message.visible())\n"), to: 2) }
   }
 
-  /// Text of another tool on standard error, as it is.
+  /// Forwards another tool's output to standard error.
   package static func passOn(_ text: String) {
     guard !text.isEmpty else { return }
     _ = ProgressLine.hidden { writeAll(harmless(text.hasSuffix("\n") ? text : text + "\n"), to: 2) }
@@ -56,7 +56,8 @@ package enum Terminal {
 
   package static let isInGitHubActions = ProcessInfo.processInfo.environment["GITHUB_ACTIONS"] == "true"
 
-  /// The only way to give the runner a command. It reads both outputs, and standard error is not for results.
+  /// The only way to send a workflow command to the runner. It goes to standard error, which the runner also reads, to
+  /// keep it out of the results.
   package static func tellGitHub(_ command: String) { writeAll(command + "\n", to: 2) }
 
   package static func harmless(_ text: String, isJSON: Bool = false) -> String {
@@ -65,7 +66,7 @@ package enum Terminal {
 
   // MARK: Writing
 
-  /// Columns that results may take; where they go to a file, as many as `COLUMNS` says, or 100.
+  /// The number of columns for results. If they are not written to a terminal, this is `COLUMNS`, or else 100.
   package static var columns: Int {
     width(of: 1) ?? ProcessInfo.processInfo.environment["COLUMNS"].flatMap { Int($0) }.map { max(20, $0) } ?? 100
   }
@@ -76,14 +77,15 @@ package enum Terminal {
     return Int(size.ws_col)
   }
 
-  /// - Returns: Whether all was written. For what cannot be said on standard error there is no other place.
+  /// - Returns: Whether everything was written. Callers can ignore this for standard error, since a failure there
+  ///   cannot be reported.
   @discardableResult
   static func writeAll(_ text: String, to descriptor: Int32) -> Bool {
     var text = text
     return isMuted || text.withUTF8 { writeAll(UnsafeRawBufferPointer($0), to: descriptor) }
   }
 
-  /// - Returns: Whether all was written.
+  /// - Returns: Whether everything was written.
   static func writeAll(_ bytes: UnsafeRawBufferPointer, to descriptor: Int32) -> Bool {
     var written = 0
     while written < bytes.count {

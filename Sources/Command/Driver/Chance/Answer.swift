@@ -1,21 +1,21 @@
 import DistCheckKernel
 import DistCheckProbability
 
-/// One quantity under the scheduler that makes it least, or greatest.
+/// The value of one quantity under the scheduler that minimises or maximises it.
 ///
-/// Nothing is known of what follows a state that the search has not explored. So the lower bound takes the worst for granted
-/// there, and the upper bound the best.
+/// Nothing is known about what follows an unexplored state. So the lower bound assumes the worst case there, and the
+/// upper bound the best case.
 struct Answer: Sendable {
-  /// For a distribution, one for each time. Empty where the question has no answer.
+  /// The value or, for a distribution, one value for each time. Empty if the question has no answer.
   var values: [Enclosure] = []
   var refusal: String?
-  /// Whether unexplored states have widened it.
+  /// Whether unexplored states have widened the interval.
   var isWidened = false
-  /// Whether it is wide because schedulers change the probability of its condition.
+  /// Whether the interval is wide because schedulers can change the probability of the condition.
   var isBoundedByCondition = false
-  /// Nil where the scheduler is not known.
+  /// Nil if the scheduler is not known.
   var solution: Solver.Solution?
-  /// Where a fair run can stay without reaching the goal.
+  /// The states in which a fair run can stay without reaching the goal.
   var traps: [Bool]?
 
   let loaded: LoadedModel
@@ -26,7 +26,10 @@ struct Answer: Sendable {
 
   init(_ question: Question, _ labels: LoadedModel.Labels, _ optimum: Optimum, in loaded: LoadedModel, _ effort: Effort)
   {
-    (self.question, self.labels, self.optimum, self.loaded) = (question, labels, optimum, loaded)
+    self.question = question
+    self.labels = labels
+    self.optimum = optimum
+    self.loaded = loaded
     solver = loaded.solver
     solver.effort = effort
     if loaded.hasExtremeWeight {
@@ -54,11 +57,12 @@ struct Answer: Sendable {
   }
 
   private var bound: Rational { question.bound.flatMap { Rational($0) } ?? 0 }
-  /// The bound, where it is a number of steps.
+  /// The bound, if it is a number of steps.
   private var steps: Int { question.bound.flatMap { Int($0) } ?? 0 }
   private var fairness: FairChoices? { loaded.hasChoices ? loaded.fairness : nil }
   /// Whether a sum is infinite only because a fair scheduler may wait as long as it likes.
   var isOnlyDelayed: Bool { question.kind == .sum && fairness.map { solver.isSure(goal, fairness: $0) } == true }
+  /// Whether the model has states whose future is unknown.
   var isCut: Bool { !loaded.allMarks.isDisjoint(with: LoadedModel.unknown) }
 
   /// The goal; for a sum without one, the states in which the system stops.
@@ -79,7 +83,7 @@ struct Answer: Sendable {
         isCut ? Enclosure(lower: 0, upper: 1) : try solver.probability(of: goal, given: labels.condition ?? [], optimum)
       ]
     case .probability, .almostSurely, .distribution:
-      // The scheduler that is kept is the one for the goal alone.
+      // The goal alone is solved last, so that its scheduler is the one that is kept.
       let upper = isCut ? try probabilities(of: goalOrUnknown) : nil
       values = try probabilities(of: goal)
       if let upper { values = zip(values, upper).map { between($0, $1) } }
@@ -108,17 +112,19 @@ struct Answer: Sendable {
       }
       return solution.map { [$0.value] } ?? []
     }
+
     if loaded.isContinuous {
       let wanted = question.kind == .distribution ? times.map { Rational($0.numerator, $0.denominator) } : [bound]
       return wanted.map(try solver.distribution(ofTimeTo: goal, optimum))
     }
+
     if question.kind != .distribution && labels.reward == nil {
       return [solver.probability(of: goal, withinSteps: steps, optimum)]
     }
     let found =
       labels.reward.map { solver.distribution(ofChoices: $0, to: goal, upTo: steps, optimum) ?? [] }
       ?? solver.distribution(ofStepsTo: goal, upTo: steps, optimum)
-    // Where the solver was stopped, more time can only add to the probability.
+    // If the solver was stopped, the last probability is a lower bound for all later steps.
     let rest = Enclosure(lower: found.last?.lower ?? 0, upper: 1)
     return (question.kind == .distribution ? 0...steps : steps...steps).map { $0 < found.count ? found[$0] : rest }
   }
@@ -158,7 +164,7 @@ struct Answer: Sendable {
     return value
   }
 
-  /// A sum within a time, and a value at a time or in a goal.
+  /// Solves a time-bounded sum, a value at a given time, or a value in a goal state.
   private mutating func bounded() throws(Solver.Refusal) -> Enclosure {
     let unknown = loaded.has(LoadedModel.unknown)
     guard var values = labels.values else {
@@ -167,6 +173,7 @@ struct Answer: Sendable {
         ? try solver.expected(reward, until: bound, optimum) : try solver.expected(reward, withinSteps: steps, optimum)
       return try mayLeave(unknown) ? atLeast(value, of: reward) : value
     }
+
     if question.bound == nil {
       let beforeGoal = zip(goal, unknown).map { !$0 && $1 }
       for state in beforeGoal.indices where beforeGoal[state] { values.indices[state] = NumberTable.zero }
@@ -175,6 +182,7 @@ struct Answer: Sendable {
       return isCut && solver.probability(of: goal, .least).value != Enclosure(1)
         ? atLeast(found.value, of: values) : found.value
     }
+
     for state in unknown.indices where unknown[state] { values.indices[state] = NumberTable.zero }
     let value =
       loaded.isContinuous
@@ -182,7 +190,7 @@ struct Answer: Sendable {
     return try mayLeave(unknown) ? atLeast(value, of: values) : value
   }
 
-  /// Whether a run can come to an unexplored state within the bound.
+  /// Whether a run can reach an unexplored state within the bound.
   private func mayLeave(_ unknown: [Bool]) throws(Solver.Refusal) -> Bool {
     guard isCut else { return false }
     if loaded.isContinuous { return try solver.probability(of: unknown, within: bound, .greatest) != Enclosure(0) }
@@ -196,6 +204,7 @@ struct Answer: Sendable {
       let rest = Rewards(of: zip(per.indices, reward.indices).map { $0 != $1 })
       return try value.refined { () throws(Solver.Refusal) in try solver.average(of: rest, per: per, optimum.opposite) }
     }
+
     guard isCut else { return value }
     guard question.isShare else { return atLeast(value, of: reward) }
     return between(

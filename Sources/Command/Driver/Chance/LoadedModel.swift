@@ -2,16 +2,16 @@ import DistCheckKernel
 import DistCheckProbability
 import DistCheckRuntime
 
-/// The Markov model of a specification, as its `MarkovFile` has it.
+/// The Markov model of a specification, loaded from its `MarkovFile`.
 struct LoadedModel: Sendable {
-  /// The goal, condition and rewards of one quantity; nil for those that it lacks.
+  /// The goal, condition and rewards of one quantity. Those that the quantity does not have are nil.
   struct Labels: Sendable {
     var goal: [Bool]?
     var condition: [Bool]?
     var values: Rewards?
     var reward: Rewards?
     var per: Rewards?
-    /// By branch.
+    /// The step rewards, indexed by branch.
     var steps: Rewards?
   }
 
@@ -19,7 +19,7 @@ struct LoadedModel: Sendable {
   let starts: [Int]
   let solver: Solver
   let isContinuous: Bool
-  /// Nil where no action is fair.
+  /// Nil if no action is fair.
   let fairness: FairChoices?
   private(set) var labels: [Labels] = []
   private let marks: [MarkovFile.Marks]
@@ -31,7 +31,8 @@ struct LoadedModel: Sendable {
 
   init(_ path: String, quantities: Int, isContinuous: Bool) throws(FileError) {
     let file = try ArrayFile(path, isNew: false)
-    var (numbers, indices): (NumberTable, [NumberTable.Index]) = (NumberTable(), [])
+    var numbers: NumberTable = NumberTable()
+    var indices: [NumberTable.Index] = []
     for number: MarkovFile.Number in try file.read() {
       let value =
         switch number.kind {
@@ -41,9 +42,11 @@ struct LoadedModel: Sendable {
         }
       indices.append(numbers.index(of: value))
     }
+
     starts = try file.read(Int32.self).map { Int($0) }
     marks = try file.read()
-    let (firstChoices, firstBranches) = (try file.read(UInt32.self), try file.read(UInt32.self))
+    let firstChoices = try file.read(UInt32.self)
+    let firstBranches = try file.read(UInt32.self)
     var branches = try file.read(MarkovModel.Branch.self)
     var isWeight = [Bool](repeating: false, count: indices.count)
     for index in branches.indices {
@@ -51,12 +54,15 @@ struct LoadedModel: Sendable {
       isWeight[Int(branches[index].weight)] = true
     }
     hasExtremeWeight = isWeight.indices.contains { isWeight[$0] && !NumberTable.isInRange(numbers.exact[$0]) }
+
     model = MarkovModel(numbers: numbers, firstChoices: firstChoices, firstBranches: firstBranches, branches: branches)
     solver = Solver(model, starts: starts)
     let choices = FairChoices(conditions: try file.read(), isStrong: try file.read())
     fairness = choices.conditions.isEmpty ? nil : choices
-    (self.isContinuous, allMarks) = (isContinuous, marks.reduce([]) { $0.union($1) })
+    self.isContinuous = isContinuous
+    allMarks = marks.reduce([]) { $0.union($1) }
     hasChoices = starts.count > 1 || model.choiceCount > model.stateCount
+
     func truths() throws(FileError) -> [Bool]? {
       let truths = try file.read(Bool.self)
       return truths.isEmpty ? nil : truths
@@ -65,6 +71,7 @@ struct LoadedModel: Sendable {
       let own = try file.read(UInt32.self)
       return own.isEmpty ? nil : Rewards(own.map { indices[Int($0)] }, among: numbers)
     }
+
     for _ in 0..<quantities {
       labels.append(
         Labels(
@@ -74,13 +81,13 @@ struct LoadedModel: Sendable {
     }
   }
 
-  /// By state, whether it has one of the marks.
+  /// For each state, whether it has any of the marks.
   func has(_ wanted: MarkovFile.Marks) -> [Bool] { marks.map { !$0.isDisjoint(with: wanted) } }
 
   /// The marks of the states whose future is not known.
   static let unknown: MarkovFile.Marks = [.outside, .unexplored]
 
-  /// A reward, with another one for the choices of marked states.
+  /// Returns the reward with the value `other` for all choices of marked states.
   func reward(_ reward: Rewards, butIn marked: MarkovFile.Marks, _ other: NumberTable.Index) -> Rewards {
     guard !allMarks.isDisjoint(with: marked) else { return reward }
     var reward = reward

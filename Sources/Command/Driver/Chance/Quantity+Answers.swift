@@ -3,28 +3,33 @@ import DistCheckProbability
 import DistCheckReporting
 
 extension Quantity {
-  /// Puts together the answers for its schedulers, and judges its claims.
+  /// Combines the answers for the quantity's schedulers, and judges its claims.
   ///
-  /// - Parameter limit: What has stopped the search or the solver, in words.
+  /// - Parameter limit: A description of the limit that stopped the search or the solver.
   init(_ question: Question, _ answers: [Answer], _ effort: Effort, limit: String?) {
     self.init(question)
-    let (least, greatest) = (answers[0], answers[answers.count - 1])
-    let (loaded, all) = (least.loaded, answers.flatMap(\.values))
+    let least = answers[0]
+    let greatest = answers[answers.count - 1]
+    let loaded = least.loaded
+    let all = answers.flatMap(\.values)
     hasChoices = loaded.hasChoices
     assumesFairness =
       hasChoices && loaded.fairness != nil && question.heedsFairness(hasCondition: least.labels.condition != nil)
     digits = max(7, min(16, Int(-_log10(effort.precision).rounded(.down)) + 1))
+
     verdict = .inconclusive
     if let refusal = least.refusal ?? greatest.refusal {
       notes = [loaded.allMarks.contains(.unexplored) ? limit ?? refusal : refusal]
       return
     }
+
     let ranges = zip(least.values, greatest.values).map { Range(least: Interval($0), greatest: Interval($1)) }
     if question.kind == .distribution {
       points = zip(least.times, ranges).map { Point(time: $0, probability: $1) }
     } else {
       value = ranges[0]
     }
+
     // Two bounds that meet halfway are each within the precision.
     let isNarrow = all.allSatisfy { $0.isNarrow(2 * effort.precision) }
     let isWidened = answers.contains(where: \.isWidened)
@@ -38,13 +43,15 @@ extension Quantity {
     if isWidened && loaded.allMarks.contains(.outside) {
       notes.append("runs can leave the state constraint, so the interval covers whatever follows there")
     }
-    // A scheduler that avoids the unexplored states might do better to seek them.
+
+    // A scheduler that avoids the unexplored states might do better by entering them.
     let assumesSign =
       question.mayBeNegative && (isWidened || least.isCut && hasChoices && question.bound == nil)
       && all.contains { $0.lower > -.infinity }
     if assumesSign {
       notes.append("the lower end assumes that nothing is negative in the states that were not explored")
     }
+
     if let limit, !isNarrow {
       notes.append("\(limit); this is the interval so far")
     } else if answers.contains(where: \.isBoundedByCondition) {
@@ -56,6 +63,7 @@ extension Quantity {
     } else if !isWidened && !isNarrow {
       notes.append("rounding leaves the interval wider than was wanted")
     }
+
     let certain = assumesSign ? all.map { Enclosure(lower: -.infinity, upper: $0.upper) } : all
     let judged = question.claims.flatMap { claim in certain.map { claim.isMet(by: $0) } }
     if judged.contains(false) {
@@ -68,46 +76,58 @@ extension Quantity {
   }
 
   private func reasonForInfinity(isForAll: Bool, isConditional: Bool) -> String {
-    let who =
-      hasChoices
-      ? isForAll && question.schedulers != [.greatest] ? " under every scheduler" : " under some scheduler" : ""
-    return question.kind == .quantile
-      ? "infinite, since the goal does not get that probability in any time\(who)"
-      : "infinite, since a run may never come to the goal\(who)"
-        + (isConditional
-          ? assumesFairness ? ", or may put that off as long as it likes" : "" : "; `given:` can leave such runs out")
+    var who = ""
+    if hasChoices {
+      who = isForAll && question.schedulers != [.greatest] ? " under every scheduler" : " under some scheduler"
+    }
+    if question.kind == .quantile { return "infinite, since the goal does not get that probability in any time\(who)" }
+
+    let ending =
+      switch (isConditional, assumesFairness) {
+      case (true, true): ", or may put that off as long as it likes"
+      case (true, false): ""
+      case (false, _): "; `given:` can leave such runs out"
+      }
+    return "infinite, since a run may never come to the goal\(who)" + ending
   }
 }
 
 extension Quantity.Interval {
   fileprivate init(_ value: Enclosure) {
-    self.init(
-      lower: value.lower, upper: value.upper,
-      exact: value.isInfinite ? value.lower > 0 ? "∞" : "-∞" : value.exact?.description)
+    var exact = value.exact?.description
+    if value.isInfinite { exact = value.lower > 0 ? "∞" : "-∞" }
+    self.init(lower: value.lower, upper: value.upper, exact: exact)
     if value.isNearOne { complement = value.complement.lower...value.complement.upper }
   }
 }
 
 extension Question.Claim {
-  /// Nil where the enclosure lies on both sides of a limit.
+  /// Whether the value meets the claim, or nil if the enclosure straddles one of its limits.
   func isMet(by value: Enclosure) -> Bool? {
     let sides = [keepsLower(value), keepsUpper(value)]
-    return sides.contains(false) ? false : sides.contains(nil) ? nil : true
+    if sides.contains(false) { return false }
+    return sides.contains(nil) ? nil : true
   }
 
+  /// Whether the value respects the claim's lower limit, or nil if the enclosure cannot decide that.
   func keepsLower(_ value: Enclosure) -> Bool? {
     guard let lower, lower != "-∞" else { return true }
     guard let limit = Rational(lower) else {
-      return value.lower == .infinity ? true : value.upper < .infinity ? false : nil
+      if value.lower == .infinity { return true }
+      return value.upper < .infinity ? false : nil
     }
-    return value.isAtLeast(limit) ? true : value.isBelow(limit) ? false : nil
+    if value.isAtLeast(limit) { return true }
+    return value.isBelow(limit) ? false : nil
   }
 
+  /// Whether the value respects the claim's upper limit, or nil if the enclosure cannot decide that.
   func keepsUpper(_ value: Enclosure) -> Bool? {
     guard let upper, upper != "∞" else { return true }
     guard let limit = Rational(upper) else {
-      return value.upper == -.infinity ? true : value.lower > -.infinity ? false : nil
+      if value.upper == -.infinity { return true }
+      return value.lower > -.infinity ? false : nil
     }
-    return value.isAtMost(limit) ? true : value.isAbove(limit) ? false : nil
+    if value.isAtMost(limit) { return true }
+    return value.isAbove(limit) ? false : nil
   }
 }

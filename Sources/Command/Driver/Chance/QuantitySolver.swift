@@ -7,26 +7,27 @@ import DistCheckSystem
 import Foundation
 import Synchronization
 
-/// Has a compiled specification check a model, and computes the quantities from the Markov model that it writes.
+/// Asks a compiled specification to check a model, and computes the quantities from the Markov model that it writes.
 package struct QuantitySolver: Sendable {
-  /// The widest interval that is wanted, as a share of its value. If it is given, fractions are sought only where a model
-  /// expects one.
+  /// The widest acceptable interval, as a fraction of its value. If it is set, exact fractions are only computed where
+  /// a model expects one.
   package var precision: Double?
-  /// Whether fractions are sought whatever that takes.
+  /// Whether exact fractions are computed however much work that takes.
   package var isExact = false
-  /// The quantities whose schedulers and paths are wanted. Those of violated claims come with them, unless this is nil.
+  /// The quantities whose schedulers and paths are shown. Those of violated claims are shown too, unless this is nil.
   package var shown: [String]? = []
-  /// Whether that is so for an expected violation too.
+  /// Whether schedulers and paths are also shown for an expected violation.
   package var showsExpected = false
 
   package init() {}
 
-  /// - Parameter ask: Has the program answer a request.
-  /// - Returns: Nil where the program has given no report.
+  /// - Parameter ask: Sends a request to the program, and returns its report.
+  /// - Returns: Nil if the program gave no report.
   package func report(on given: Request.Check, ask: (Request.Check) async throws -> Report?) async throws -> Report? {
     if !given.options.checksLiveness || given.fewestFaults != nil {
       return try await ask(given).map { withoutQuantities($0, on: given) }
     }
+
     let start = ContinuousClock.now
     let path = NSTemporaryDirectory() + "/distcheck-\(UUID().uuidString).markov"
     defer { unlink(path) }
@@ -34,35 +35,48 @@ package struct QuantitySolver: Sendable {
     request.markovFile = path
     guard var report = try await ask(request) else { return nil }
     guard var markov = report.markov else {
-      // Something has kept the program from exploring for them.
+      // The program stopped before it explored the Markov model.
       return Self.unsolved(report, because: "the search was stopped")
     }
+
     let peakBefore = MachineMemory.peak
-    let (solving, loaded) = (ContinuousClock.now, try load(path, report, markov))
+    let solving = ContinuousClock.now
+    let loaded = try load(path, report, markov)
     unlink(path)
-    // Starting and stopping take their time, which the solver is not to lose.
+
+    // Starting and stopping the program take time, so the solver always gets at least a third of the timeout.
     let deadline = given.timeoutMilliseconds.map { max(start + .milliseconds($0), solving + .milliseconds($0) / 3) }
     let isStopped: @Sendable () -> Bool = { Interrupts.count > 0 || deadline.map { .now > $0 } ?? false }
     let efforts = report.quantities.map {
       effort(for: $0.question, threads: given.options.threads, isStopped: isStopped)
     }
     let answers = solve(report.quantities.map(\.question), efforts, in: loaded, threads: given.options.threads)
-    let reason = markov.stopReason ?? (Interrupts.count > 0 ? .interrupt : isStopped() ? .timeout : nil)
+    var reason = markov.stopReason
+    if reason == nil && Interrupts.count > 0 {
+      reason = .interrupt
+    } else if reason == nil && isStopped() {
+      reason = .timeout
+    }
+
     var quantities = answers.indices.map {
       Quantity(report.quantities[$0].question, answers[$0], efforts[$0], limit: reason.map(Self.phrase))
     }
     for index in quantities.indices { quantities[index].notes += report.quantities[index].notes }
+
     markov.seconds = ((markov.seconds + (ContinuousClock.now - solving) / .seconds(1)) * 1e6).rounded() / 1e6
-    (markov.choices, markov.branches) = (loaded.model.choiceCount, loaded.model.branchCount)
+    markov.choices = loaded.model.choiceCount
+    markov.branches = loaded.model.branchCount
     report.markov = markov
-    // The peak of the command may be that of an earlier model.
+    // The command's peak memory may come from an earlier model.
     if MachineMemory.peak > peakBefore { report.peakMemory = max(report.peakMemory, MachineMemory.peak) }
+
     if Interrupts.count == 0 { try await addSchedules(to: &quantities, answers, report, given, ask) }
     report.settle(quantities, stopReason: reason)
     return report
   }
 
-  /// The report of a search on ranks or for the fewest faults, which computes no quantities. Only the user can leave them out.
+  /// The report of a distributed search or a search for the fewest faults, neither of which computes quantities. They
+  /// count as inconclusive unless the user has left them out.
   package func withoutQuantities(_ given: Report, on request: Request.Check) -> Report {
     guard request.options.checksLiveness else { return given }
     let option = request.fewestFaults == nil ? "--distributed" : "--fewest-faults"
@@ -101,7 +115,8 @@ package struct QuantitySolver: Sendable {
   private func effort(for question: Question, threads: Int?, isStopped: @escaping @Sendable () -> Bool) -> Effort {
     var effort = Effort()
     effort.threads = threads ?? Machine.processors
-    (effort.precision, effort.isStopped) = (precision ?? effort.precision, isStopped)
+    effort.precision = precision ?? effort.precision
+    effort.isStopped = isStopped
     if isExact {
       effort.exactWork = .max / 4
     } else if question.claims.contains(where: { $0.lower == $0.upper }) && question.kind != .almostSurely {
@@ -112,15 +127,17 @@ package struct QuantitySolver: Sendable {
     return effort
   }
 
-  /// - Returns: For each question, the answers for its schedulers; one where there is no choice.
+  /// - Returns: For each question, one answer for each of its schedulers, or a single answer if the model has no
+  ///   choices.
   private func solve(_ questions: [Question], _ efforts: [Effort], in loaded: LoadedModel, threads: Int?) -> [[Answer]]
   {
-    // The work for a bound on time grows with the bound, and is not to starve the rest.
+    // Time-bounded questions go last, because their work grows with the bound and could starve the others.
     let order =
       questions.indices.filter { questions[$0].bound == nil } + questions.indices.filter { questions[$0].bound != nil }
     let tasks = order.flatMap { index in
       questions[index].schedulers.prefix(loaded.hasChoices ? 2 : 1).map { (index: index, scheduler: $0) }
     }
+
     ProgressLine.show("solving \(grouped(loaded.model.stateCount)) states …")
     defer { ProgressLine.clear() }
     var answers = [Answer?](repeating: nil, count: tasks.count)
@@ -136,10 +153,11 @@ package struct QuantitySolver: Sendable {
         }
       }
     }
+
     return questions.indices.map { index in zip(tasks, answers).compactMap { $0.index == index ? $1 : nil } }
   }
 
-  /// Has the program tell the steps of the schedulers that were asked for, and of those that break a claim.
+  /// Asks the program to describe the steps of the requested schedulers, and of those that violate a claim.
   private func addSchedules(
     to quantities: inout [Quantity], _ answers: [[Answer]], _ report: Report, _ given: Request.Check,
     _ ask: (Request.Check) async throws -> Report?
@@ -156,6 +174,7 @@ package struct QuantitySolver: Sendable {
         let isTooHigh = bounds.contains { $0.keepsUpper(value) == false }
         let isWorst = answers[index].count == 1 || (scheduler == .least ? isTooLow : isTooHigh)
         guard isAsked || isShown && isWorst && (isTooLow || isTooHigh) else { continue }
+
         let isProbability = [.probability, .almostSurely].contains(quantity.question.kind)
         let reachesGoal = isProbability ? !isTooLow && value.upper > 0 : !value.isInfinite
         guard let (numbers, omitted) = answer.schedule(reachesGoal: reachesGoal) else {
@@ -164,6 +183,7 @@ package struct QuantitySolver: Sendable {
           }
           continue
         }
+
         var head = Quantity.Schedule(
           scheduler: quantity.hasChoices && answer.solution != nil ? scheduler : nil, reachesGoal: reachesGoal)
         head.omittedDecisions = omitted
@@ -172,16 +192,20 @@ package struct QuantitySolver: Sendable {
         }
       }
     }
+
     let states = wanted.flatMap { $0.numbers.paths + $0.numbers.decisions }.flatMap {
       [$0.start] + $0.steps.map(\.target)
     }
     guard let last = states.max() else { return }
     var request = given
-    (request.schedules, request.timeoutMilliseconds) = (.init(states: last + 1, schedules: wanted.map(\.numbers)), nil)
+    request.schedules = .init(states: last + 1, schedules: wanted.map(\.numbers))
+    request.timeoutMilliseconds = nil
     for (var own, told) in zip(wanted, try await ask(request)?.quantities.first?.schedules ?? []) {
-      (own.head.decisions, own.head.paths) = (told.decisions, told.paths)
+      own.head.decisions = told.decisions
+      own.head.paths = told.paths
       quantities[own.quantity].schedules.append(own.head)
     }
+
     for index in quantities.indices where quantities[index].schedules.contains(where: { !$0.paths.isEmpty }) {
       if report.reductions.contains("symmetry") {
         quantities[index].notes.append(

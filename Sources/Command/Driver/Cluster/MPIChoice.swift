@@ -11,7 +11,8 @@ package struct MPIChoice: Sendable {
 
   private static let standardName = Platform.standardMPILibrary
 
-  /// The MPI that `DISTCHECK_MPI` names. Otherwise a library with the standard ABI, or a shim that `mpicc` builds.
+  /// Finds the MPI that `DISTCHECK_MPI` names. Without it, finds a library with the standard ABI, or builds a shim with
+  /// `mpicc`.
   package static func find() async throws(CommandError) -> MPIChoice {
     if let named = ProcessInfo.processInfo.environment["DISTCHECK_MPI"], !named.isEmpty {
       if URL(fileURLWithPath: named).lastPathComponent.hasPrefix("lib") { return MPIChoice(library: named) }
@@ -21,12 +22,14 @@ package struct MPIChoice: Sendable {
       }
       return try await shim(compiler)
     }
-    // An environment of conda puts its launcher on PATH, but tells the loader nothing.
+
+    // A conda environment puts its launcher on PATH, but does not add its libraries to the loader's search path.
     let besideLauncher = Toolchain.find("mpiexec")?.resolvingSymlinksInPath().appending(
       path: "../../lib/\(standardName)")
     if let path = besideLauncher?.standardized.path, FileManager.default.fileExists(atPath: path) {
       return MPIChoice(library: path)
     }
+
     if (try? MPILibrary(path: standardName)) != nil { return MPIChoice(library: standardName) }
     guard let compiler = Toolchain.find("mpicc") else {
       throw CommandError(.internalError, "no MPI: there is neither \(standardName) nor mpicc; \(Platform.installMPI)")
@@ -37,10 +40,12 @@ package struct MPIChoice: Sendable {
   private static func shim(_ compiler: URL) async throws(CommandError) -> MPIChoice {
     let cache = try SpecificationCache.shared.get()
     let source = String(decoding: PackageResources.shim_c, as: UTF8.self)
-    // Several MPIs can share one wrapper, and a module system can change what it calls. Every wrapper knows this option.
+    // Several MPIs can share one wrapper, and a module system can change what it calls. So the cache key includes the
+    // output of `-show`, which every wrapper supports.
     let command = (try? await ChildProcess(compiler.path, ["-show"]).run().output) ?? ""
     let inputs = "shim\n\(compiler.path)\n\(command)\n\(source)"
     if let built = cache.program(for: inputs) { return MPIChoice(library: built.path, compiler: compiler.path) }
+
     let work = try cache.workFolder()
     let arguments = ["-shared", "-fPIC", "-O2", "-o", work.program.path, try work.write(source, to: "shim.c")]
     let result = try? await ChildProcess(compiler.path, arguments, role: .disposable).run()

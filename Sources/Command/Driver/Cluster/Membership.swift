@@ -5,31 +5,33 @@ import Synchronization
 
 /// The command as one of the processes that a launcher has started.
 ///
-/// Rank 0 speaks for all: it prints the report or the error, and has the exit code. The others say nothing and end with 0,
-/// since a launcher would kill rank 0 for any other code, perhaps before its report is written.
+/// Rank 0 speaks for all ranks: it prints the report or the error, and returns the exit code. The others print nothing
+/// and exit with code 0, because any other code would make the launcher kill rank 0, perhaps before its report is
+/// written.
 package enum Membership {
   package enum Stage {
     /// The other ranks wait for this one.
     case awaited
-    /// Rank 0 knows all that this rank could say.
+    /// Rank 0 knows everything that this rank could report.
     case represented
-    /// It cannot reach the others any more.
+    /// This rank can no longer reach the others.
     case cutOff
   }
 
   package static let stage = Mutex(Stage.awaited)
 
-  /// Whether this is rank 0, or no rank at all.
+  /// Whether this process is rank 0, or is not part of a cluster.
   nonisolated(unsafe) package static var isFirst = true { didSet { Terminal.isMuted = !isFirst } }
 
-  /// Before anything is printed.
+  /// Must be called before anything is printed.
   package static func begin() {
-    // Open MPI gives a rank a terminal, wherever the launcher's own output goes.
+    // Open MPI gives each rank a terminal, even if the launcher's own output is redirected.
     if Launch.current.size != nil { setenv("NO_COLOR", "1", 1) }
     isFirst = Launch.current.rank == 0
   }
 
-  /// If this rank has failed before it has met the others, it meets them now to say why. They would wait for it otherwise.
+  /// If this rank failed before joining the others, it joins them now to report why. Otherwise they would keep waiting
+  /// for it.
   ///
   /// - Returns: The exit code of this process.
   package static func end(with code: Int32) async -> Int32 {
@@ -48,15 +50,17 @@ package enum Membership {
         }
       }
     }
+
     guard code != 0, isFirst || stage.withLock({ $0 != .represented }) else { return 0 }
-    // Rank 0 may be about to say the same.
+    // Rank 0 may be about to report the same error.
     if !isFirst { try? await Task.sleep(for: .seconds(2)) }
     if Interrupts.count > 0 { keepOutputOpen() }
     return code
   }
 
-  /// After a signal, the launcher of MPICH 4.0 takes 0 for the exit code of a rank, unless it collects the code while some output
-  /// is still open. It looks for codes whenever an output closes. So a shell outlives this process, and closes them one by one.
+  /// After a signal, the MPICH 4.0 launcher reports exit code 0 for a rank unless it collects the code while some
+  /// output is still open. It checks for exit codes whenever an output closes. So this starts a shell that outlives
+  /// this process, and closes the outputs one by one.
   private static func keepOutputOpen() {
     guard let lifeline = try? Descriptor.makePipe() else { return }
     // This end is never closed, so the shell's input ends when this process does.

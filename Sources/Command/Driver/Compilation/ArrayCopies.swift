@@ -1,9 +1,9 @@
 /// Turns the loops that copy an `InlineArray` into single copies, which `CopyRemoval` can take out.
 ///
-/// Swift 6.3 writes such a loop if the elements have padding at their ends, as most records do. The array owns that padding, and
-/// the bytes mean nothing, so they may be copied too.
+/// Swift 6.3 emits such a loop if the elements have trailing padding, as most records do. The padding belongs to the
+/// array and has no meaning, so it can safely be copied too.
 enum ArrayCopies {
-  /// - Parameter function: In LLVM IR, as Swift writes it.
+  /// - Parameter function: A function in LLVM IR, as Swift emits it.
   static func join(in function: Substring) -> Substring {
     guard function.has("\neach_array_element") else { return function }
     var lines = LLVMIR.lines(of: function)
@@ -17,7 +17,7 @@ enum ArrayCopies {
     return lines.joined(separator: "\n")[...]
   }
 
-  /// The size of the array; nil unless the loop does nothing but copy its elements.
+  /// The size of the array in bytes, or nil unless the loop does nothing but copy its elements.
   private static func bytes(copiedBy body: [LLVMInstruction], label: String) -> Int? {
     let names = body.map { $0.result ?? "" }
     guard body.map(\.opcode) == ["phi", "phi", "phi", "call", "getelementptr", "getelementptr", "sub", "icmp", "br"],

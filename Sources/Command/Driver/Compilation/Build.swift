@@ -4,8 +4,8 @@ import Foundation
 
 /// When a specification is compiled with optimisation, which takes five to ten times as long.
 package enum Optimization: String, CaseIterable, Sendable {
-  /// Unless the unoptimised build finishes the models first. Only `distcheck check` and
-  /// `distcheck verify` try that.
+  /// Optimises unless the unoptimised build finishes the models first. Only `distcheck check` and `distcheck verify`
+  /// try the unoptimised build.
   case auto
   case always
   case never
@@ -25,11 +25,11 @@ package struct Build: Hashable, Sendable {
   package enum Kind: Sendable {
     case optimized
     case unoptimized
-    /// No program, but the LLVM IR of the optimised one, before LLVM optimises it.
+    /// The LLVM IR of the optimised program, before LLVM optimises it. No program is produced.
     case ir
     /// Optimised by Swift alone, which takes less time, for the large source that `distcheck mutate` writes.
     case mutated
-    /// No program, but a shared library with the type of `distcheck history --object`.
+    /// A shared library with the type for `distcheck history --object`. No program is produced.
     case object
   }
 
@@ -52,11 +52,13 @@ package struct Build: Hashable, Sendable {
     self.sizes = sizes
   }
 
-  /// Line tables, so that an evaluation error has a line; `-wmo`, so that guards and effects are inlined into their loops.
+  /// The compiler flags. Line tables give evaluation errors a line number, and `-wmo` lets guards and effects be
+  /// inlined into their loops.
   ///
-  /// The rest avoids bugs of Swift 6.3, and costs nothing that could be measured. Where a map is handed to a function
-  /// the optimiser takes it apart, and code generation dies of the bare array; so it is to leave arguments whole. An element
-  /// of an `InlineArray` is written, and two passes take loads and stores of the whole array to be independent of that.
+  /// The other flags avoid two bugs in Swift 6.3, at no measurable cost. First, the optimiser splits up a map that is
+  /// passed to a function, and code generation crashes on the bare array, so arguments are kept whole. Second, two
+  /// passes wrongly assume that loads and stores of a whole `InlineArray` are independent of a write to one of its
+  /// elements.
   func flags(mayOptimize: Bool) -> [String] {
     let level = mayOptimize && kind != .unoptimized ? ["-O", "-Xllvm", "-sil-fso-disable-arg-explosion"] : ["-Onone"]
     return level + ["-wmo", "-gline-tables-only", "-swift-version", "6", "-parse-as-library"]

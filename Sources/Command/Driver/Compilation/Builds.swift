@@ -6,24 +6,25 @@ package final class Builds: Sendable {
   /// The hashes of the first states of a model, by which two builds are compared.
   package typealias Blocks = (states: Int, hashes: [UInt64], endless: Int?)
 
-  /// Who asks for a build.
+  /// How a build is presented to the user.
   package enum Manner: Sendable {
-    /// The user waits for it, and sees progress and what the compiler says.
+    /// The user waits for the build, and sees its progress and the compiler's diagnostics.
     case shown
-    /// Nothing is printed. Whoever asks for it again to show it gets the diagnostics.
+    /// Nothing is printed. A later request with `shown` prints the diagnostics.
     case quiet
-    /// The same, with a low priority.
+    /// Like `quiet`, but with a low priority.
     case background
   }
 
   private struct State {
-    /// A task comes to nil if it is cancelled.
+    /// A task returns nil if it is cancelled.
     var tasks: [Build: Task<SpecificationCompiler.Outcome?, Never>] = [:]
     var printed: Set<String> = []
     var usesEarlierOperators = false
-    /// Of the latest optimised build, so that a sieve or a proof need not wait for Swift again.
+    /// The IR of the latest optimised build, so that a sieve or a proof need not wait for Swift again.
     var lastIR: (build: Build, text: String)?
-    /// By model, what the unoptimised build has found for a comparison before the optimised one was ready.
+    /// For each model, the hashes that the unoptimised build computed for a comparison before the optimised build was
+    /// ready.
     var earlyBlocks: [Int: Blocks] = [:]
   }
 
@@ -56,7 +57,7 @@ package final class Builds: Sendable {
     return try outcome.program.get()
   }
 
-  /// Has the compiler look at this file, or at another version of it, and write no program.
+  /// Runs the compiler on this file, or on another version of it, without producing a program.
   package func examine(
     _ version: SpecificationFile, _ arguments: [String], onlyFirst: Bool = false
   ) async throws -> ChildProcess.Result {
@@ -75,7 +76,7 @@ package final class Builds: Sendable {
       if let outcome = await withTaskCancellationHandler(operation: { await task.value }, onCancel: { task.cancel() }) {
         return outcome
       }
-      // If it was another caller that gave up, this one begins again.
+      // If another caller cancelled the task, this caller starts a new one.
       state.withLock { if $0.tasks[build] == task { $0.tasks[build] = nil } }
     }
   }

@@ -1,34 +1,37 @@
-/// Has LLVM inline guards and effects into the loops of their actions, and conditions into what evaluates them.
+/// Makes LLVM inline guards and effects into the loops of their actions, and conditions into their callers.
 ///
-/// Swift 6.3 does that itself for closures that capture nothing. A guard that reads a constant of its specification, say
-/// `quorumSize`, captures the specification, and was called for every instance, with the parameters and a copy of the state in
-/// memory. In Paxos that took a third of the time.
+/// Swift 6.3 does that itself for closures that capture nothing. But a guard that reads a constant such as `quorumSize`
+/// captures its specification. Without this pass it is called for every instance, with the parameters and a copy of the
+/// state in memory. In Paxos, those calls took a third of the time.
 ///
-/// A closure keeps its captures in a context. It is called by a forwarder, which unpacks the context, and
-/// belongs to a single place in the program: the one that makes this context. Where that place can be seen to put other functions
-/// into the context, the forwarder gets their names instead of looking them up. What is not recognised stays as it is.
+/// A closure keeps its captures in a context, and is called through a forwarder that unpacks the context. A forwarder
+/// belongs to the single place in the program that creates its context. If that place visibly stores other functions in
+/// the context, the forwarder is changed to name them directly instead of loading them. Unrecognised code is left
+/// unchanged.
 struct ClosureInlining {
-  /// The functions in the context of a forwarder, by their fields; empty where more than one place uses the forwarder.
+  /// The functions in the context of each forwarder, by field. The entry is empty if more than one place uses the
+  /// forwarder.
   private var captured: [Substring: [Substring: Substring]] = [:]
 
-  /// - Parameter text: As Swift writes it. What LLVM is not to optimise is marked `optnone`.
+  /// - Parameter text: The IR as Swift emits it, with `optnone` on the functions that LLVM should not optimise.
   static func apply(to text: String) -> String {
     var inlining = Self()
     LLVMIR.forEachFunction(in: text) { inlining.note($0) }
     var result = LLVMIR.replacingFunctions(in: text) { inlining.inlining(in: $0) }
-    // Swift does not want closures inlined into the thunks that convert their arguments.
+    // Swift marks the thunks that convert a closure's arguments as `noinline`.
     if let thunks = result[...].first(" = { noinline }\n") {
       result.replaceSubrange(thunks, with: " = { alwaysinline }\n")
     }
     return result
   }
 
-  /// Rules out most texts quickly. Where there are several forwarders of a name, they are numbered.
+  /// A quick test that rules out most texts. Forwarders that share a name have a number after it.
   private static func mayNameForwarder(_ text: Substring) -> Bool { text.has("TA\"") || text.has("TA.") }
 
-  /// Looks for places that put functions into a context, and hand it on beside its forwarder.
+  /// Finds the places that store functions in a context, and then pass the context together with its forwarder.
   private mutating func note(_ function: Substring) {
     guard Self.mayNameForwarder(function) else { return }
+
     var places = FunctionPlaces()
     var functions: [Substring: [Substring: Substring]] = [:]
     var contexts: [Substring: Substring] = [:]
@@ -42,13 +45,14 @@ struct ClosureInlining {
         let names = LLVMIR.names(in: line)
         contexts[names[0]] = names[1]
       }
+
       guard Self.mayNameForwarder(line) else { continue }
       for symbol in LLVMIR.symbols(in: line) where SwiftSymbol(symbol).isForwarder {
         let isKnown = captured[symbol] != nil
-        // Behind it, alone or as a number.
+        // The context follows the forwarder, either as a pointer or as an integer.
         let rest = line[symbol.endIndex...]
         let isBeside = rest.hasPrefix(", ptr %") || rest.hasPrefix(" to i64), i64 %")
-        let next = Self.context(storedBehind: number, in: lines) ?? (isBeside ? LLVMIR.names(in: rest).first : nil)
+        let next = Self.context(storedAfter: number, in: lines) ?? (isBeside ? LLVMIR.names(in: rest).first : nil)
         captured[symbol] = isKnown ? [:] : next.flatMap { functions[contexts[$0] ?? $0] } ?? [:]
       }
     }
@@ -57,7 +61,7 @@ struct ClosureInlining {
   /// The context of a closure that is itself stored in a context, as the guard of `On` is.
   ///
   /// - Parameter number: The line that stores the closure's function.
-  private static func context(storedBehind number: Int, in lines: [Substring]) -> Substring? {
+  private static func context(storedAfter number: Int, in lines: [Substring]) -> Substring? {
     guard number + 2 < lines.count, lines[number].hasPrefix("  store ptr @"),
       lines[number + 2].hasPrefix("  store ptr %")
     else { return nil }
@@ -76,7 +80,7 @@ struct ClosureInlining {
   private func inlining(in function: Substring) -> String {
     let head = LLVMIR.head(of: function)
     if head.hasSyntax(" optnone ") { return String(function) }
-    // The loop of an action is given guard and effect as arguments.
+    // The loop of an action receives the guard and the effect as arguments.
     if let name = LLVMIR.symbols(in: head).first, SwiftSymbol(name).isForwarder {
       return Self.inliningCalls(in: naming(captured[name] ?? [:], in: function)[...], of: " @")
     }
@@ -84,7 +88,7 @@ struct ClosureInlining {
     return symbol.isLoopOfAction || symbol.isPartOfOn ? Self.inliningCalls(in: function, of: " %") : String(function)
   }
 
-  /// A forwarder that names what it is known to find in its context.
+  /// Rewrites a forwarder to name the functions that its context is known to contain.
   private func naming(_ functions: [Substring: Substring], in forwarder: Substring) -> String {
     let context = LLVMIR.arguments(of: LLVMIR.head(of: forwarder)).last { $0.hasSyntax(" swiftself ") }
     guard !functions.isEmpty, let context = context.flatMap({ LLVMIR.names(in: $0).last }) else {
@@ -101,11 +105,13 @@ struct ClosureInlining {
     }.joined(separator: "\n")
   }
 
-  /// - Parameter called: How what is called begins, behind the type of the result.
+  /// Marks calls as `alwaysinline`.
+  ///
+  /// - Parameter called: The start of the callee, which follows the result type.
   static func inliningCalls(in function: Substring, of called: StaticString) -> String {
     guard function.has(" call swiftcc ") else { return String(function) }
     return LLVMIR.lines(of: function).map { line in
-      // A call with attributes of its own may be one that is not to be inlined.
+      // A call with its own attributes may be one that must not be inlined.
       guard let call = line.firstSyntax(" call swiftcc "), let arguments = line[call.upperBound...].firstSyntax("("),
         line[call.upperBound..<arguments.lowerBound].has(called), let end = line.lastIndex(of: ")"),
         !line[end...].hasSyntax(" #")

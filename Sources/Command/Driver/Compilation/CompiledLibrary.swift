@@ -4,12 +4,13 @@ import Foundation
 
 /// The library that specifications are compiled against: its modules, its C headers and its code.
 ///
-/// The code is the static library `DistCheckArchive`, a product that every build system has to make. But `swift run` does
-/// not make it, and leaves an old one as it is. So the objects of a build folder are preferred where their layout is known.
+/// The code is the static library `DistCheckArchive`, a product that every build system has to build. But `swift run`
+/// neither builds it nor updates an old one. So the object files of a build folder are preferred if their layout is
+/// known.
 package struct CompiledLibrary: Sendable {
   private let modules: URL
   private let headers: URL
-  /// Empty where the archive is used. Paths, since each URL of so many files would cost a look at the disk.
+  /// Empty if the archive is used. These are paths, because creating a URL for each file would access the disk.
   private let objects: [String]
   private let archive: String
 
@@ -21,15 +22,17 @@ package struct CompiledLibrary: Sendable {
       "Scenarios", "Search", "Simulation", "StateSpace", "Symbolic", "Symmetry", "System", "Tables", "Temporal",
     ].map { "DistCheck\($0)" } + ["CDistCheckEngine"]
 
-  /// In the folder that `DISTCHECK_LIBRARY` names, or else beside the executable.
+  /// Finds the library in the folder that `DISTCHECK_LIBRARY` names, or else next to the executable.
   package init() throws(CommandError) {
     let named = ProcessInfo.processInfo.environment["DISTCHECK_LIBRARY"].flatMap { $0.isEmpty ? nil : $0 }
     guard let folder = named.map({ URL(fileURLWithPath: $0).absoluteURL }) ?? Installation.folder else {
       throw CommandError(.internalError, "the folder of the executable is not known; set DISTCHECK_LIBRARY")
     }
+
     func first(of folders: [URL], with name: String) -> URL? { folders.first { Self.exists("\($0.path)/\(name)") } }
     let sources = Installation.checkout.appending(path: "Sources/Base/CEngine/include")
-    (objects, archive) = (Self.objects(in: folder.path), "\(folder.path)/libDistCheckArchive.a")
+    objects = Self.objects(in: folder.path)
+    archive = "\(folder.path)/libDistCheckArchive.a"
     guard let modules = first(of: [folder.appending(path: "Modules"), folder], with: "DistCheck.swiftmodule"),
       let headers = first(of: [folder.appending(path: "include"), sources], with: "module.modulemap"),
       !objects.isEmpty || Self.exists(archive)
@@ -39,19 +42,20 @@ package struct CompiledLibrary: Sendable {
         "\(folder.path): the library that specifications are compiled against is not here; "
           + "make it with swift build --product DistCheckArchive, or set DISTCHECK_LIBRARY to its folder")
     }
-    (self.modules, self.headers) = (modules, headers)
+    self.modules = modules
+    self.headers = headers
   }
 
-  /// The flags that let the compiler, or an editor, import it.
+  /// The flags that let the compiler, or an editor, import the library.
   package var compilerFlags: [String] { ["-I", modules.path, "-I", headers.path] + Platform.compilerFlags }
 
-  /// As inputs of the compiler, the objects would make a link take nearly twice as long.
+  /// The objects go directly to the linker. Passing them as compiler inputs would make linking nearly twice as slow.
   var linkerFlags: [String] { objects.isEmpty ? Platform.linkerFlags(wholeArchive: archive) : objects }
 
-  /// All that goes into a program.
+  /// All library files that a program depends on.
   var files: [String] { Self.targets.flatMap(moduleFiles) + (objects.isEmpty ? [archive] : objects) }
 
-  /// The compiler that has built it, as that names itself near the beginning of a module.
+  /// The version of the compiler that built the library, which is recorded near the start of a module.
   var compilerVersion: String? {
     let beginning = moduleFiles("DistCheck").first.flatMap {
       try? FileHandle(forReadingAtPath: $0)?.read(upToCount: 1 << 16)
@@ -66,12 +70,13 @@ package struct CompiledLibrary: Sendable {
     return names.filter { $0.hasSuffix(".swiftmodule") }.sorted().map { "\(path)/\($0)" }
   }
 
-  /// Those of Swift Build, or of the package manager's native build system. None in any other folder.
+  /// The object files of Swift Build, or of the package manager's native build system. Empty for any other folder.
   private static func objects(in folder: String) -> [String] {
     let whole = targets.map { "\(folder)/\($0).o" }
     if whole.allSatisfy(exists) { return whole }
-    // Only those that the executable was linked from, since objects stay when their sources are gone. Each with its
-    // folder, since a file keeps its name when it moves to another target.
+
+    // Use only the objects that the executable was linked from, because objects remain after their sources are deleted.
+    // Compare their folders too, because a file keeps its name when it moves to another target.
     let list = FileManager.default.contents(atPath: "\(folder)/distcheck.product/Objects.LinkFileList") ?? Data()
     let linked = Set(
       String(decoding: list, as: UTF8.self).utf8.split(separator: UInt8(ascii: "\n")).map { line in
@@ -79,6 +84,7 @@ package struct CompiledLibrary: Sendable {
         let path = line[(folder.lastIndex(of: UInt8(ascii: "/")) ?? line.startIndex)...]
         return String(Substring(path.last == UInt8(ascii: "'") ? path.dropLast() : path))
       })
+
     let objects = targets.map { target in
       let names = (try? FileManager.default.contentsOfDirectory(atPath: "\(folder)/\(target).build")) ?? []
       return names.filter { $0.hasSuffix(".o") && (linked.isEmpty || linked.contains("/\(target).build/\($0)")) }

@@ -1,11 +1,12 @@
-/// Advice for compiler errors that make sense only to those who know the library.
+/// Advice for compiler errors that are hard to understand without knowing the library.
 enum CompilerAdvice {
   private static let readOnly = "guards and properties only read; what changes the state stands behind then:"
 
-  /// Stands for the field that the mistake is about.
+  /// A placeholder for the name of the field that the error is about.
   private static let field: String = "FIELD"
 
-  /// Advice by a pattern in the compiler's message. This is computed, since regular expressions are not Sendable.
+  /// Maps patterns in compiler messages to advice. The property is computed, because regular expressions are not
+  /// Sendable.
   private static var rules: KeyValuePairs<Regex<Substring>, String> {
     [
       /missing argument for parameter 'then' in call|this guard has no effect behind it/:
@@ -90,11 +91,13 @@ enum CompilerAdvice {
     ]
   }
 
-  /// The advice for what the compiler says of a file, each once, with the line of the first mistake that it is for.
+  /// The advice for the compiler's diagnostics. Each piece of advice appears once, with the line of the first error
+  /// that it applies to.
   static func lines(for diagnostics: String) -> [String] {
     var given: Set<String> = []
     var lines: [String] = []
-    // If the compiler cannot resolve a member, it gives up the types of the closures, and calls every state a constant.
+    // If the compiler cannot resolve a member, it fails to infer the closures' types, and wrongly calls every state a
+    // constant.
     let rules = Self.rules.filter { $0.value != readOnly || !diagnostics.contains("has no member") }
     for line in diagnostics.split(separator: "\n") {
       guard let error = line.firstMatch(of: /^(\S.*?:(\d+)):(\d+): error: (.*)$/) else { continue }
@@ -106,7 +109,7 @@ enum CompilerAdvice {
     return lines
   }
 
-  /// The key path that begins at a place of an excerpt, or else the property that is declared there.
+  /// The key path that begins at a position in a source excerpt, or else the property that is declared there.
   private static func name(in excerpt: Substring, line: Substring, column: Int) -> Substring? {
     let rows = excerpt.split(separator: "\n").lazy.compactMap { $0.wholeMatch(of: /\s*(\d+) \| (.*)/)?.output }
     guard let source = rows.first(where: { $0.1 == line })?.2.utf8 else { return nil }

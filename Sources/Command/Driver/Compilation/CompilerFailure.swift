@@ -1,17 +1,17 @@
 import DistCheckSystem
 import Foundation
 
-/// A failure of the Swift compiler itself: it died, where it should have said what is wrong.
+/// A failure of the Swift compiler itself: it crashed instead of reporting an error.
 struct CompilerFailure {
   private var output: String
-  /// `signal 6`, `exit code 1`.
+  /// For example, `signal 6` or `exit code 1`.
   private var cause: String
 
-  /// Nil where the compiler ended well, or found an error at a source location.
+  /// Returns nil if the compiler succeeded, or reported an error at a source location.
   init?(_ output: String, _ status: SystemProcess.Termination) {
     guard status != .exited(0), !output.contains(/:\d+:\d+: error:/) else { return nil }
     self.output = output
-    // The driver outlives the frontend, and says what that died of.
+    // The driver outlives the frontend, and reports the signal that killed it.
     if let signal = output.firstMatch(of: /failed due to signal (\d+)/)?.output.1 {
       cause = "signal \(signal)"
       return
@@ -22,7 +22,7 @@ struct CompilerFailure {
     cause = status.text
   }
 
-  /// One line; what the compiler has said, pages of it, goes to a file.
+  /// Returns a one-line message, and saves the compiler's lengthy output to a file.
   func message(keptIn cache: SpecificationCache, for file: SpecificationFile) -> String {
     let name = "\(CacheFolder.logPrefix)\(Checksum.name(of: file.url.standardizedFileURL.path)).txt"
     let log = cache.folder.appending(path: name)

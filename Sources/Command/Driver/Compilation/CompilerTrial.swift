@@ -8,14 +8,18 @@ package enum CompilerStage: String, CaseIterable, Sendable {
   case optimization
   /// `ClosureInlining` and `CopyRemoval`.
   case inlining
-  /// The twins of `TracedModule`.
+  /// The instrumented copies of functions that `TracedModule` makes.
   case tracing
-  /// From LLVM IR to formulas.
+  /// The translation of LLVM IR to formulas.
   case translation
 
-  /// The stages that cannot run without this one, and this one.
+  /// This stage, and the stages that cannot run without it.
   fileprivate var withDependants: [Self] {
-    self == .optimization ? Self.allCases : self == .inlining ? [.inlining, .tracing] : [self]
+    switch self {
+    case .optimization: Self.allCases
+    case .inlining: [.inlining, .tracing]
+    case .tracing, .translation: [self]
+    }
   }
 
   package var loss: String {
@@ -28,17 +32,17 @@ package enum CompilerStage: String, CaseIterable, Sendable {
   }
 }
 
-/// Finds the stages that do not work with a compiler. It has the command check a small model whose result is known.
+/// Finds the stages that do not work with a compiler, by running the command on a small model with a known result.
 package struct CompilerTrial: Sendable {
   /// The compilers with which all tests have passed.
   package static let testedVersions: [String] = ["Swift version 6.3.1 (swift-6.3.1-RELEASE)"]
 
-  /// Names the stages to leave out, and so replaces the trial.
+  /// The environment variable that names the stages to leave out. Setting it replaces the trial.
   private static let variable: String = "DISTCHECK_WITHOUT_STAGES"
   static let given: Set<CompilerStage>? = ProcessInfo.processInfo.environment[variable].map(stages)
   private static let isRunning: Atomic<Bool> = Atomic(false)
   private static let known: Mutex<Set<CompilerStage>?> = Mutex(given)
-  private static let hasTold: Atomic<Bool> = Atomic(false)
+  private static let hasWarned: Atomic<Bool> = Atomic(false)
 
   private let toolchain: Toolchain
   private let command: String = Bundle.main.executablePath ?? CommandLine.arguments[0]
@@ -72,11 +76,13 @@ package struct CompilerTrial: Sendable {
     where Self.stages(String(name)).isEmpty {
       throw CommandError(.usage, "\(Self.variable): \"\(name)\" is none of \(Self.text(CompilerStage.allCases))")
     }
+
     // Several builds can begin at once, and each of them can be cancelled.
     while Self.isRunning.exchange(true, ordering: .acquiring) { try await Task.sleep(for: .milliseconds(20)) }
     defer { Self.isRunning.store(false, ordering: .releasing) }
     if omittedStages == nil { remember(await isTested ? [] : try await failingStages()) }
-    guard let omitted = omittedStages, !omitted.isEmpty, !Self.hasTold.exchange(true, ordering: .relaxed) else {
+
+    guard let omitted = omittedStages, !omitted.isEmpty, !Self.hasWarned.exchange(true, ordering: .relaxed) else {
       return
     }
     let cause = Self.given == nil ? "fails with this untested compiler" : "is off by \(Self.variable)"
@@ -96,8 +102,9 @@ package struct CompilerTrial: Sendable {
   /// - Throws: If the model fails even without any of the stages.
   package func failingStages() async throws -> Set<CompilerStage> {
     let file = try PrivateFolder.make().appending(path: "trial.swift")
-    // So the cache has no program that other tools have made.
+    // The key in the comment keeps the cache from returning a program that other tools built.
     try Data("// \(memo?.key ?? "")\n\(Self.model)".utf8).write(to: file)
+
     var failing: [CompilerStage] = []
     func report(_ options: String...) async throws -> JSON {
       let arguments = ["check", file.path, "--json", "--optimize", "always", "--no-self-check", "--timeout", "1m"]
@@ -110,12 +117,14 @@ package struct CompilerTrial: Sendable {
       }
       return result.isSuccess ? JSON(parsing: result.output) ?? .null : .null
     }
+
     if toolchain.optimizer != nil {
       let tables = try await report("--table-rows", "10000")["tables"]
       if tables["states"].integer ?? 0 == 0 || tables["givenUp"] != .null || tables["direct"] != .null {
         failing = [.tracing]
       }
     }
+
     var suspects: [CompilerStage] = toolchain.optimizer == nil ? [.optimization] : [.optimization, .inlining]
     while try await report("--tables", "never") == .null {
       guard let stage = suspects.popLast() else {
@@ -126,11 +135,12 @@ package struct CompilerTrial: Sendable {
       }
       failing += stage.withDependants
     }
+
     if try await report("--sieve", "always")["sievedStates"].integer ?? 0 == 0 { failing.append(.translation) }
     return Set(failing)
   }
 
-  /// Each node has five states, and one step in each. The write to `stamp` is one that Swift's optimiser is known to lose.
+  /// Each node has five states, with one step from each. Swift's optimiser is known to lose the write to `stamp`.
   private static let model: String = """
     import DistCheck
     struct Trial: Specification {

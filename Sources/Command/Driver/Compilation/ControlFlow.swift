@@ -15,7 +15,8 @@ struct ControlFlow {
     }
   }
 
-  /// The lines that can run between the last of some starts and one of some ends. Nil if an end can be reached without a start.
+  /// The lines that can run between the most recent start line and an end line. Nil if an end can be reached without
+  /// passing a start.
   func lines(from starts: [Int], to ends: [Int]) -> Set<Int>? {
     var found: Set<Int> = []
     var rest = ends.map { $0 - 1 }

@@ -2,37 +2,38 @@ import Foundation
 
 /// Takes copies out of a function in LLVM IR, so that a guard reads the state in place.
 ///
-/// Swift 6.3 copies an `InlineArray` before it reads an element whose index is not known, and LLVM takes such a copy out only
-/// where it is one of a whole argument (`InstCombine`, `isOnlyCopiedFromConstantMemory`), not of a part of one. In Raft that is
-/// nearly half of the time of a search.
+/// Swift 6.3 copies an `InlineArray` before reading an element at an unknown index. LLVM only removes such a copy if it
+/// copies a whole argument (`InstCombine`, `isOnlyCopiedFromConstantMemory`), not a part of one. In Raft, these copies
+/// take nearly half the time of a search.
 ///
-/// A local variable goes where nothing is ever written to it but a copy of one place, and nobody can write to that place
-/// before the variable is read. Then whoever reads the variable reads the place instead. What is not recognised stays as it is.
+/// A local variable is removed if it only ever holds a copy of one place, and that place cannot be written before the
+/// variable is read. Its readers then read the place instead. Unrecognised code is left unchanged.
 struct CopyRemoval {
-  /// From the head to the closing brace. Empty where a line was taken out.
+  /// The function's lines, from the head to the closing brace. A removed line is empty.
   private var lines: [Substring]
   /// The lines that define a value, and those that use it.
   private var definitions: [Substring: Int] = [:]
   private var uses: [Substring: [Int]] = [:]
-  /// Arguments that point to what is not written meanwhile.
+  /// The pointer arguments whose memory is not written while the function runs.
   private var constants: Set<Substring> = []
   /// The heads of all functions of the module, by name.
   private let heads: [Substring: Substring]
   private let patterns: Patterns
   private lazy var flow: ControlFlow = ControlFlow(lines)
-  /// Lines to put before a line, which compute the addresses that it reads.
+  /// For each line, the new lines to insert before it, which compute the addresses that it reads.
   private var addresses: [Int: String] = [:]
   private var addressCount = 0
-  /// Variables that have got readers of which `uses` does not know.
+  /// Variables that have gained readers which are not listed in `uses`.
   private var stale: Set<Substring> = []
   private let parameters: Set<Substring>
   private let takesStates: Bool
-  /// Functions that allocate are slow anyway. Most of them only set up actions, and are long.
-  private let isWorthMore: Bool
+  /// Whether the function is worth the more expensive analysis. Functions that allocate are not: they are slow anyway,
+  /// and most are long and only set up actions.
+  private let isWorthFullAnalysis: Bool
 
-  /// All functions of a module without their copies.
+  /// Removes the copies from all functions of a module.
   ///
-  /// - Parameter text: As LLVM writes it after it has optimised, with what it has found out of the arguments.
+  /// - Parameter text: The IR after LLVM has optimised it, including the attributes that LLVM inferred for arguments.
   static func apply(to text: String) -> String {
     var heads: [Substring: Substring] = [:]
     LLVMIR.forEachFunction(in: text) { function in
@@ -52,13 +53,15 @@ struct CopyRemoval {
     let arguments = LLVMIR.arguments(of: lines[0])
     parameters = Set(arguments.compactMap { LLVMIR.names(in: $0).last })
     takesStates = Self.takesStates(lines[0])
-    isWorthMore = !function.has("@swift_allocObject(") && !function.has("@swift_initStackObject(")
+    isWorthFullAnalysis = !function.has("@swift_allocObject(") && !function.has("@swift_initStackObject(")
+
     for argument in arguments where argument.hasPrefix("ptr ") && argument.hasSyntax(" readonly ") {
       if takesStates || argument.hasSyntax(" noalias "), let name = LLVMIR.names(in: argument).last {
         constants.insert(name)
       }
     }
-    if constants.isEmpty && !isWorthMore { return }
+
+    if constants.isEmpty && !isWorthFullAnalysis { return }
     for (number, line) in lines.enumerated().dropFirst() {
       var names = LLVMIR.names(in: line)[...]
       if line.hasPrefix("  %"), let name = names.popFirst() { definitions[name] = number }
@@ -66,8 +69,8 @@ struct CopyRemoval {
     }
   }
 
-  /// Whether it is one of the functions that the engine calls with pointers to states, which it leaves alone meanwhile: they
-  /// take raw pointers, of which Swift promises nothing.
+  /// Whether the engine calls this function with pointers to states, which it does not change during the call. The IR
+  /// does not say so, because Swift promises nothing about raw pointers.
   private static func takesStates(_ head: Substring) -> Bool {
     let symbol = SwiftSymbol(definedBy: head)
     return symbol.isLoopOfAction || symbol.isCondition
@@ -75,10 +78,11 @@ struct CopyRemoval {
 
   private func withoutCopies() -> String {
     var function = self
-    // The source of a copy can be another copy, which has to go first.
+    // The source of a copy can be another copy, which has to be removed first.
     let variables = uses.isEmpty ? [] : lines.indices.filter { lines[$0].hasSyntax(" = alloca ") }
     while function.removeCopies(among: variables, isAnywhere: false) {}
     _ = function.removeCopies(among: variables, isAnywhere: true)
+
     let text = function.lines.enumerated().map { (function.addresses[$0] ?? "") + $1 }.joined(separator: "\n")
     guard !function.addresses.isEmpty else { return text }
     var again = Self(text[...], heads, patterns)
@@ -86,7 +90,7 @@ struct CopyRemoval {
     return again.withoutCopies()
   }
 
-  /// - Parameter isAnywhere: Whether the source need not be a fixed part of a constant.
+  /// - Parameter isAnywhere: Whether any source is allowed, rather than only a fixed part of a constant.
   private mutating func removeCopies(among variables: [Int], isAnywhere: Bool) -> Bool {
     variables.count { lines[$0].hasSyntax(" = alloca ") && removeCopy(at: $0, isAnywhere: isAnywhere) } > 0
   }
@@ -95,12 +99,14 @@ struct CopyRemoval {
   private mutating func removeCopy(at number: Int, isAnywhere: Bool) -> Bool {
     let variable = LLVMIR.names(in: lines[number])[0]
     guard !stale.contains(variable) else { return false }
+
     var pointers = [variable]
     var copies: [Int] = []
     var marks: [Int] = []
     var readers: [Int] = []
-    var isHandedOn = false
+    var isPassedToCall = false
     var next = 0
+
     while next < pointers.count {
       let pointer = pointers[next]
       next += 1
@@ -123,17 +129,19 @@ struct CopyRemoval {
           pointers.append(LLVMIR.names(in: line)[0])
         } else if isOnlyRead(pointer, by: line) {
           readers.append(use)
-          isHandedOn = true
+          isPassedToCall = true
         } else {
           return false
         }
       }
     }
+
     guard let first = copies.first, let source = source(of: first), source.size == size(marks),
       copies.allSatisfy({ self.source(of: $0) == source }),
-      // Another function relies on what its type says.
-      !isHandedOn || source.alignment >= Self.alignment(lines[number])
+      // A called function relies on the alignment of the variable's type.
+      !isPassedToCall || source.alignment >= Self.alignment(lines[number])
     else { return false }
+
     if constants.contains(source.base) {
       lines[number] = "  \(variable) = getelementptr i8, ptr \(source.base), i64 \(source.offset)"
     } else {
@@ -142,15 +150,16 @@ struct CopyRemoval {
       for reader in Set(readers) { redirect(reader, from: pointers, to: source) }
       for pointer in pointers { lines[definitions[pointer]!] = "" }
     }
+
     for gone in copies + marks { lines[gone] = "" }
     for reader in readers { lines[reader] = reading(lines[reader], alignment: source.alignment) }
     return true
   }
 
-  /// Whether each reader runs after a copy, with neither the source's address nor its bytes changed since.
+  /// Whether every reader runs after a copy, with the source's address and bytes unchanged since that copy.
   private mutating func isUnchanged(_ source: Source, from copies: [Int], to readers: [Int]) -> Bool {
     let isConstant = constants.contains(source.root)
-    guard isConstant || isWorthMore, let between = flow.lines(from: copies, to: readers),
+    guard isConstant || isWorthFullAnalysis, let between = flow.lines(from: copies, to: readers),
       !(definitions[source.base].map(between.contains) ?? false)
     else { return false }
     return isConstant || between.union(readers).allSatisfy { !mayWrite(LLVMInstruction(lines[$0]), to: source.root) }
@@ -174,6 +183,7 @@ struct CopyRemoval {
     } else {
       return !SwiftSymbol(instruction.callee ?? "").looksForElement || instruction.text.hasSyntax(" sret(")
     }
+
     let other = path(from: target).root
     return other == root
       || !(isVariable(other) && (isVariable(root) || isOutside(root)) || isVariable(root) && isOutside(other))
@@ -183,7 +193,7 @@ struct CopyRemoval {
     definitions[name].map { lines[$0].hasSyntax(" = alloca ") } ?? false
   }
 
-  /// Whether a pointer was made before the function began: an argument, or the successor in the engine's buffer.
+  /// Whether a pointer existed before the function began: an argument, or the successor in the engine's buffer.
   private func isOutside(_ name: Substring) -> Bool {
     guard takesStates, let load = definitions[name].map({ LLVMInstruction(lines[$0]) }), load.opcode == "load" else {
       return parameters.contains(name)
@@ -205,7 +215,8 @@ struct CopyRemoval {
     return (steps, root)
   }
 
-  /// Makes a line read the source. Its addresses are computed anew, because LLVM moves those of a variable before the copy.
+  /// Makes a line read the source. Its addresses are computed again, because LLVM hoists a variable's addresses above
+  /// the copy.
   ///
   /// - Parameter pointers: The variable, and then the addresses within it.
   private mutating func redirect(_ reader: Int, from pointers: [Substring], to source: Source) {
@@ -227,12 +238,13 @@ struct CopyRemoval {
     lines[reader] = redirected(lines[reader])[...]
   }
 
-  /// Whether a line calls a function that does nothing with a pointer but read what is there.
+  /// Whether a line calls a function that only reads through the pointer, and does not capture it.
   private func isOnlyRead(_ pointer: Substring, by line: Substring) -> Bool {
     guard line.hasSyntax(" call "), let name = LLVMIR.symbols(in: line).first, line[name.endIndex...].hasPrefix("("),
       let head = heads[name]
     else { return false }
-    let (arguments, parameters) = (LLVMIR.arguments(of: line), LLVMIR.arguments(of: head))
+    let arguments = LLVMIR.arguments(of: line)
+    let parameters = LLVMIR.arguments(of: head)
     return arguments.count == parameters.count
       && zip(arguments, parameters).allSatisfy { argument, parameter in
         LLVMIR.names(in: argument).last != pointer
@@ -247,7 +259,7 @@ struct CopyRemoval {
   /// Bytes at an offset from a base.
   private struct Source: Equatable {
     var root: Substring
-    /// The root, or an address that is no constant distance away from it.
+    /// The root, or an address at a non-constant offset from the root.
     var base: Substring
     var offset: Int
     var size: Int
@@ -270,13 +282,14 @@ struct CopyRemoval {
     return source
   }
 
-  /// How large a variable is by what says where its life begins and ends; nil where nothing says it.
+  /// The size of a variable according to its lifetime markers, or nil if they give no single size.
   private func size(_ marks: [Int]) -> Int? {
     let sizes = Set(marks.map { LLVMIR.arguments(of: lines[$0])[0] })
     return sizes.count == 1 ? Int(sizes.first!.dropFirst(4)) : nil
   }
 
-  /// A line that reads the place instead, which may be less aligned, and for which what was said of the variable is not true.
+  /// Adapts a line that now reads the source. The source may be less aligned, and the variable's aliasing metadata does
+  /// not apply to it.
   private func reading(_ line: Substring, alignment: Int) -> Substring {
     let aligned = line.replacing(patterns.alignment) { match in
       match.1.map { " align \(min(Int($0) ?? 1, alignment))" } ?? String(match.0)
@@ -286,7 +299,7 @@ struct CopyRemoval {
   }
 }
 
-/// One for all functions, as each regular expression is compiled when it is first used.
+/// Shared by all functions, because each regular expression is compiled on its first use.
 private struct Patterns {
   let offset = /[a-z ]*i8, ptr (?:%"[^"]*"|%[\w.$-]+), i64 (-?\d+)/
   // These two also match quoted names, which then stay as they are.

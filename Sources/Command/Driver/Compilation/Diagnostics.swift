@@ -7,9 +7,9 @@ enum Diagnostics {
     text.contains(/:\d+: error: (?:expected |consecutive statements|unterminated |extraneous '\}')/)
   }
 
-  /// Leaves out what is about the generated file and what only follows from another error.
+  /// Removes diagnostics about the generated file, and errors that are only consequences of other errors.
   ///
-  /// A diagnostic begins with `path:line:column:` and goes on until the next one does.
+  /// A diagnostic begins with `path:line:column:`, and continues until the next one begins.
   ///
   /// - Parameter sources: Each file as the user named it, and as the compiler got it.
   static func filter(_ text: String, sources: [(path: String, compiled: String)], generated: String) -> String {
@@ -18,12 +18,14 @@ enum Diagnostics {
     let error = /^(\S.*?:\d+):\d+: error: (.*)/
     let errors = all.compactMap { $0.firstMatch(of: error)?.output }
     let hasCause = errors.contains { !isConsequence($0.2) && !$0.1.hasPrefix(generated) }
+
     var reported: Set<Substring> = []
-    /// Whether it is the first error of its line, and no mere consequence of another.
+    /// Whether a line is the first error of its source line, and not just a consequence of another error.
     func isWorthShowing(_ line: Substring) -> Bool {
       guard let (_, location, message) = line.firstMatch(of: error)?.output else { return true }
       return !(hasCause && isConsequence(message)) && reported.insert(location).inserted
     }
+
     var keeps = true
     var keepsNotes = true
     var lines: [Substring] = []
@@ -31,7 +33,7 @@ enum Diagnostics {
       let source = sources.first { line.hasPrefix("\($0.compiled):") }
       if let head = line.firstMatch(of: /^\S.*?:\d+:\d+: (error|warning|note|remark):/) {
         if head.output.1 != "note" { keepsNotes = !line.hasPrefix(generated) && isWorthShowing(line) }
-        // A note on a declaration of this library helps nobody who does not know its source.
+        // A note about a declaration in the library is no help to someone who does not know its source.
         keeps =
           keepsNotes && !line.hasPrefix(generated)
           && (source != nil || head.output.1 != "note" || !line.hasPrefix("/"))
@@ -39,11 +41,12 @@ enum Diagnostics {
       guard keeps else { continue }
       lines.append(source.map { $0.path + line.dropFirst($0.compiled.count) } ?? line)
     }
+
     while lines.last?.isEmpty == true { lines.removeLast() }
     return lines.joined(separator: "\n")
   }
 
-  /// Whether an error only says that a type is unknown, as the compiler says of everything around a mistake.
+  /// Whether an error only says that a type is unknown, which the compiler reports for everything around a mistake.
   private static func isConsequence(_ message: Substring) -> Bool {
     message.hasPrefix("cannot infer ") || message.hasSuffix(" could not be inferred")
       || message.contains(/'KeyPath<[^']*, Value>'/) || message.contains("type '[Action<State>]'")

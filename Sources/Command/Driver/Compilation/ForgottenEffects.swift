@@ -1,11 +1,11 @@
-/// Finds actions and lines whose only closure is a guard. An action needs no guard, so Swift takes that closure for the effect,
-/// and only warns that its result is unused. The action would then always be enabled, and do nothing.
+/// Finds actions and lines whose only closure is a guard. Since guards are optional, Swift treats that closure as the
+/// effect, and only warns that its result is unused. The action would then always be enabled, and do nothing.
 enum ForgottenEffects {
   static let message = "this guard has no effect behind it"
 
   /// The compiler's output, with each such warning as an error.
   ///
-  /// - Parameter sources: The texts of the files, by the paths that the compiler got.
+  /// - Parameter sources: The texts of the files, keyed by the paths that the compiler was given.
   static func promote(in output: String, sources: [String: String]) -> String {
     guard output[...].has(" unused") else { return output }
     let unused =
@@ -18,18 +18,25 @@ enum ForgottenEffects {
     }.joined(separator: "\n")
   }
 
-  /// Whether a position lies directly in the first trailing closure of a call that makes an action, and no `then:` follows.
+  /// Whether a position is directly inside the first trailing closure of a call that creates an action, with no `then:`
+  /// after it.
   private static func isOnlyClosure(in text: [UInt8], row: Int, column: Int) -> Bool {
     let starts = [0] + text.indices.filter { text[$0] == UInt8(ascii: "\n") }.map { $0 + 1 }
     guard starts.indices.contains(row - 1) else { return false }
-    /// The bracket before a position that is not closed before it.
+
+    /// The innermost opening bracket that is still unclosed at a position.
     func opening(_ open: Unicode.Scalar, _ close: Unicode.Scalar, before position: Int) -> Int? {
       var depth = 0
       return text[..<min(position, text.count)].lastIndex { byte in
-        depth += byte == UInt8(ascii: close) ? 1 : byte == UInt8(ascii: open) ? -1 : 0
+        if byte == UInt8(ascii: close) {
+          depth += 1
+        } else if byte == UInt8(ascii: open) {
+          depth -= 1
+        }
         return depth < 0
       }
     }
+
     guard let brace = opening("{", "}", before: starts[row - 1] + column - 1),
       let end = text[..<brace].lastIndex(where: { $0 > UInt8(ascii: " ") }), text[end] == UInt8(ascii: ")"),
       let start = opening("(", ")", before: end)

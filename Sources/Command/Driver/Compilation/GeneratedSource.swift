@@ -1,10 +1,10 @@
 import Foundation
 
-/// The Swift code that is compiled beside a specification.
+/// The Swift code that is compiled together with a specification.
 enum GeneratedSource {
   static let mainName = "distcheck-main.swift"
 
-  /// The entry points. Those of a program name the specifications and their sizes.
+  /// The entry points. For a program, they name the specifications and their sizes.
   static func main(for file: SpecificationFile, sizes: Build.Sizes?) -> String {
     let text = file.object.map { library(for: $0.name) } ?? program(for: file, sizes: sizes)
     func has(_ word: String) -> Bool { file.sources.contains { strstr($0.source, word) != nil } }
@@ -17,7 +17,8 @@ enum GeneratedSource {
     ("preconditionFailure", "precondition failure", false, "Never"), ("fatalError", "fatal error", false, "Never"),
   ]
 
-  /// The optimiser removes the standard library's assertions and messages, so a report would depend on the build.
+  /// Shadows an assertion function. The optimiser removes the standard library's assertions and messages, so reports
+  /// would otherwise depend on the build.
   private static func shadow(name: String, kind: String, hasCondition: Bool, result: String) -> String {
     """
     import CDistCheckEngine
@@ -54,6 +55,7 @@ enum GeneratedSource {
     func type(_ name: String, _ values: [Int]) -> String {
       values.isEmpty ? name : "\(name)<\(values.map(String.init).joined(separator: ", "))>"
     }
+
     let entries = file.specifications.map { specification in
       let any = type(specification.name, specification.sizeNames.map { _ in 1 })
       let names = specification.sizeNames.map { "\"\($0)\"" }.joined(separator: ", ")
@@ -63,6 +65,7 @@ enum GeneratedSource {
       }
       return "  \(entry), type: \(any).self),\n"
     }
+
     let others = (file.mapping == nil ? file.specificationsOfCompanions : []).map {
       "  .init(name: \"\($0.name)\", sizeNames: \($0.sizeNames), models: { [] }),\n"
     }
@@ -71,12 +74,20 @@ enum GeneratedSource {
       let names = mapping.sizeNames.map { "\"\($0)\"" }.joined(separator: ", ")
       return ", log: .init(\(type(mapping.name, values)).self, name: \"\(mapping.name)\", sizeNames: [\(names)])"
     }
+
     func has(_ words: StaticString...) -> Bool {
       file.sources.contains { file in words.contains { file.source[...].has($0) } }
     }
     let traits = "leavesLines: \(has(".exit()", ".break()", ".continue()")), disconnects: \(has("disconnect("))"
+
     let isResized = file.specifications.contains { $0.name == sizes?.type }
-    let models = file.mapping != nil ? noModels : isResized ? genericModels(of: file) : ""
+    var models = ""
+    if file.mapping != nil {
+      models = noModels
+    } else if isResized {
+      models = genericModels(of: file)
+    }
+
     return """
       import DistCheck
       @main enum CheckedSpecificationMain {
@@ -87,8 +98,8 @@ enum GeneratedSource {
       """ + (file.companions.contains { $0.source[...].has(".models") } ? "" : models)
   }
 
-  /// A log is verified against the instance that its mapping names. This shadows the library's initialiser, which would have
-  /// the specification compiled once more for the sizes of each model.
+  /// A log is verified against the instance that its mapping names, so it needs no models. This shadows the library's
+  /// initialiser, which would compile the specification again for the sizes of each model.
   private static let noModels = """
     extension Model {
       init<S: Specification>(_ name: String, _ specification: S, file: String = #fileID, line: Int = #line) {
@@ -98,8 +109,8 @@ enum GeneratedSource {
 
     """
 
-  /// A program for other sizes searches none of the models as they are written. Swift prefers this initialiser to the
-  /// library's, since it has fewer parameters, and does not specialise the specification for it.
+  /// A program for other sizes never searches the models as they are written. Swift prefers this initialiser to the
+  /// library's because it has fewer parameters, and does not specialise the specification for it.
   private static func genericModels(of file: SpecificationFile) -> String {
     // Without the parameter `file`, all models have to be in one file.
     let declaring = file.parts.filter { $0.source[...].has("Model(") }
@@ -115,8 +126,9 @@ enum GeneratedSource {
       """
   }
 
-  /// For files in which `bounded + 1` is a `Bounded`, as the first release had it. These shadow the library's operators,
-  /// which prefer `Int`. They are tried only on a file that does not compile without them, so no other file changes its meaning.
+  /// Operators for files in which `bounded + 1` is a `Bounded`, as it was in the first release. They shadow the
+  /// library's operators, which prefer `Int`. They are only tried on a file that does not compile without them, so no
+  /// other file changes its meaning.
   static let earlierOperators = """
     import DistCheck
     extension Bounded {

@@ -1,8 +1,9 @@
 /// A version of a source in which the compiler checks each statement of a program by itself.
 ///
-/// A role is one expression. After a slip in it, the compiler tries all combinations of the overloads in the role, and then
-/// often blames another line. But it checks a local function only after it has settled the types around it. So each statement
-/// is wrapped in a local function, on the same lines. No program is made of this version.
+/// A role is a single expression. If it contains a mistake, the compiler tries all combinations of the overloads in the
+/// role, and often blames the wrong line. But the compiler only checks a local function after it has settled the
+/// surrounding types. So each statement is wrapped in a local function, without changing line numbers. This version is
+/// only type-checked, and never built.
 struct IsolatedStatements {
   private static let opening = "distcheckIsolate { distcheckSlot in func distcheckCheck() { distcheckSlot.statement = "
   private static let closing = " } /*distcheck*/ }"
@@ -22,7 +23,8 @@ struct IsolatedStatements {
 
   let text: String
   private let statements: [StatementSyntax]
-  /// By line and column of the text, the offset in the source, and whether the byte belongs to an opening wrapper.
+  /// For each line and column of `text`, the offset in the original source, and whether the byte belongs to an opening
+  /// wrapper.
   private var origins: [[(offset: Int, isWrapper: Bool)]] = [[]]
 
   init(_ source: String, statements: [StatementSyntax]) {
@@ -50,14 +52,18 @@ struct IsolatedStatements {
       guard let head = block.dropFirst(path.count).prefixMatch(of: /:(\d+):(\d+): error: (.*)/), let row = Int(head.1),
         let origin = origin(row, Int(head.2) ?? 1)
       else { continue }
+
       let isVague = head.3.contains(/^failed to produce diagnostic|^type of expression is ambiguous/)
-      let message = !origin.isWrapper ? String(head.3) : isVague ? Self.vagueMessage : Self.strayMessage
+      var message = String(head.3)
+      if origin.isWrapper { message = isVague ? Self.vagueMessage : Self.strayMessage }
+
       let location = "\(path):\(row):\(origin.column)"
       let excerpt = restored(block[head.range.upperBound...].replacing(head.3, with: message))
       let note =
         message == Self.strayMessage
         ? nil : form(for: message, at: origin.offset).map { "\(location): note: write \($0)\n" }
-      // In a guard, = is more often a slip for == than an assignment.
+
+      // In a guard, `=` is more often a typo for `==` than an assignment.
       let rank = message.hasPrefix("cannot assign to") ? 1 : 0
       errors.append(((row, rank, origin.column, message), "\(location): error: \(message)\n\(excerpt)\(note ?? "")\n"))
     }

@@ -1,11 +1,11 @@
 import Foundation
 
-/// How LLVM writes a module down (LLVM Language Reference Manual).
+/// Helpers for the textual form of an LLVM module (LLVM Language Reference Manual).
 enum LLVMIR {
-  /// Encloses a name with unusual characters. Inside the name it is escaped.
+  /// The quote that encloses a name with unusual characters. A quote inside the name is escaped.
   fileprivate static let quote = UInt8(ascii: "\"")
 
-  /// The text with each function replaced, from behind the word `define` to the closing brace.
+  /// Replaces each function in the text, from just after the word `define` to the closing brace.
   static func replacingFunctions(in text: String, by replacement: (Substring) -> String) -> String {
     var result = ""
     result.reserveCapacity(text.utf8.count)
@@ -18,7 +18,7 @@ enum LLVMIR {
     return result + text[end...]
   }
 
-  /// - Parameter body: Is given each function, from behind the word `define` to the closing brace.
+  /// - Parameter body: Called with each function, from just after the word `define` to the closing brace.
   static func forEachFunction(in text: String, _ body: (Substring) -> Void) {
     var rest = text[...]
     while let start = rest.first("\ndefine "), let end = rest[start.upperBound...].first("\n}") {
@@ -27,7 +27,7 @@ enum LLVMIR {
     }
   }
 
-  /// Splits bytes, which is much faster than to split characters.
+  /// Splits a function into lines. Splitting bytes is much faster than splitting characters.
   static func lines(of function: Substring) -> [Substring] {
     function.utf8.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false).map(Substring.init)
   }
@@ -38,12 +38,12 @@ enum LLVMIR {
   }
 
   /// The functions and global variables that a line names, in order.
-  static func symbols(in line: Substring) -> [Substring] { names(in: line, behind: "@") }
+  static func symbols(in line: Substring) -> [Substring] { names(in: line, after: "@") }
 
   /// The values and types that a line names, in order.
-  static func names(in line: Substring) -> [Substring] { names(in: line, behind: "%") }
+  static func names(in line: Substring) -> [Substring] { names(in: line, after: "%") }
 
-  /// Whether a name that stands in a line is that of its callee.
+  /// Whether a name in a line is the function that the line calls.
   static func isCalled(_ name: Substring, in line: Substring) -> Bool {
     line.utf8[name.endIndex...].first == UInt8(ascii: "(")
   }
@@ -53,13 +53,15 @@ enum LLVMIR {
     line[..<((line.firstSyntax(", !") ?? line.firstSyntax(" ;"))?.lowerBound ?? line.endIndex)]
   }
 
-  private static func names(in line: Substring, behind sign: Unicode.Scalar) -> [Substring] {
+  private static func names(in line: Substring, after sign: Unicode.Scalar) -> [Substring] {
     let text = line.utf8
     var names: [Substring] = []
     var place = text.startIndex
+
     func end(ofQuoteAt start: Substring.Index) -> Substring.Index {
       text[text.index(after: start)...].firstIndex(of: quote).map { text.index(after: $0) } ?? text.endIndex
     }
+
     while let start = text[place...].firstIndex(where: { $0 == UInt8(ascii: sign) || $0 == quote }) {
       if text[start] == quote {
         place = end(ofQuoteAt: start)
@@ -92,10 +94,12 @@ enum LLVMIR {
     return operands(in: line[start.upperBound...])
   }
 
-  /// The pieces between the commas of a text, up to its end or to a bracket that was opened before it.
+  /// Splits a text at its top-level commas, up to its end or to the first unmatched closing bracket.
   static func operands(in text: Substring) -> [Substring] {
     var pieces: [Substring] = []
-    var (depth, isQuoted, start) = (0, false, text.startIndex)
+    var depth = 0
+    var isQuoted = false
+    var start = text.startIndex
     for index in text.utf8.indices {
       switch Unicode.Scalar(text.utf8[index]) {
       case "\"": isQuoted.toggle()
@@ -115,7 +119,7 @@ enum LLVMIR {
 }
 
 extension Substring {
-  /// Where a text occurs in it first. Takes a tenth of the time of `firstRange(of:)`.
+  /// The first occurrence of a text. This takes a tenth of the time of `firstRange(of:)`.
   func first(_ text: StaticString) -> Range<Index>? {
     let found = utf8.withContiguousStorageIfAvailable { bytes -> Int? in
       guard let start = bytes.baseAddress else { return nil }
@@ -128,6 +132,7 @@ extension Substring {
       }
       return nil
     }
+
     guard let found else { return firstRange(of: text.description) }
     return found.map { offset in
       let start = utf8.index(startIndex, offsetBy: offset)
@@ -137,7 +142,8 @@ extension Substring {
 
   func has(_ text: StaticString) -> Bool { first(text) != nil }
 
-  /// Where a text occurs first in a line of LLVM IR, outside quotes. Values are named after the user's fields.
+  /// The first occurrence of a text outside quotes in a line of LLVM IR. Quoted names are skipped because they contain
+  /// the user's field names.
   func firstSyntax(_ text: StaticString) -> Range<Index>? {
     var rest = self
     while let found = rest.first(text) {

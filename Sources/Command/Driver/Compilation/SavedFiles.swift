@@ -5,8 +5,9 @@ package struct SavedFiles: Equatable {
   private var times: [String: Date] = [:]
 
   /// - Parameters:
-  ///   - paths: Specifications, or folders of them. One that cannot be read now may be half saved: it counts as it is.
-  ///   - companions: What is compiled with each.
+  ///   - paths: Specifications, or folders of them. A file that cannot be read may be partly saved, so only its own
+  ///     time is recorded.
+  ///   - companions: The files that are compiled with each specification.
   package init(at paths: [String], with companions: [String]) {
     for path in paths {
       note(path)
@@ -16,7 +17,7 @@ package struct SavedFiles: Equatable {
     }
   }
 
-  /// The same text for the same times. A dictionary prints its entries in any order.
+  /// A text that is equal for equal times. The entries are sorted, because a dictionary's order is arbitrary.
   package var version: String {
     times.sorted { $0.key < $1.key }.map { "\($0.value.timeIntervalSince1970)" }.joined(separator: " ")
   }

@@ -1,9 +1,9 @@
 import DistCheckReporting
 import Foundation
 
-/// A Swift file that is compiled, with what is in it.
+/// A Swift file to compile, with its contents.
 package struct SourceFile: Sendable {
-  /// As the user named it.
+  /// The path as the user wrote it.
   package var path: String
   package private(set) var source: String
   /// The temporary file that is compiled instead, if the text was changed.
@@ -13,7 +13,7 @@ package struct SourceFile: Sendable {
   var original: URL { URL(fileURLWithPath: path) }
 
   var name: String { original.lastPathComponent }
-  /// Whether its meaning can depend on the folder that it lies in.
+  /// Whether the file's meaning can depend on the folder that it is in.
   var knowsItsPath: Bool { source[...].has("#filePath") }
 
   init(path: String) throws(CommandError) {
@@ -24,10 +24,12 @@ package struct SourceFile: Sendable {
     if URL(fileURLWithPath: path).path.contains(where: \.isNewline) {
       throw CommandError(.usage, "\(path): its path has a line break, which the compiler does not take")
     }
+
     var isFolder: ObjCBool = false
     guard FileManager.default.fileExists(atPath: path, isDirectory: &isFolder) else {
       throw CommandError(.usage, "\(path): no such file")
     }
+
     guard !isFolder.boolValue, let data = FileManager.default.contents(atPath: path) else {
       throw CommandError(.usage, "\(path): cannot be read")
     }
@@ -37,14 +39,15 @@ package struct SourceFile: Sendable {
     self.source = source
   }
 
-  /// The file with another text, which is written to a folder of our own.
+  /// Returns the file with a different text, which is written to a private temporary folder.
   func with(source: String) throws(CommandError) -> SourceFile {
     var changed = self
     let copy = try PrivateFolder.make().appending(path: name)
     guard FileManager.default.createFile(atPath: copy.path, contents: Data(source.utf8)) else {
       throw CommandError(.internalError, "\(copy.path): cannot be written")
     }
-    (changed.source, changed.copy) = (source, copy)
+    changed.source = source
+    changed.copy = copy
     return changed
   }
 }

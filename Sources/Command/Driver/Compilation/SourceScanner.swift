@@ -1,6 +1,7 @@
-/// The words and signs of a Swift source, without comments, and without strings and what is interpolated into them.
+/// Splits Swift source into words and punctuation, skipping comments, strings and string interpolations.
 ///
-/// Just enough to find declarations; the compiler has the last word. One pass, linear in the length of the source.
+/// The scanner does just enough to find declarations, and the compiler has the last word. It makes one pass in linear
+/// time.
 struct SourceScanner {
   enum Token: Equatable {
     case word(Range<Int>)
@@ -27,7 +28,7 @@ struct SourceScanner {
     return word.withUTF8Buffer { bytes[range].elementsEqual($0) }
   }
 
-  /// Nil at the end.
+  /// Returns the next token, or nil at the end.
   mutating func next() -> Token? {
     while offset < bytes.count {
       switch contexts[contexts.count - 1] {
@@ -71,7 +72,12 @@ struct SourceScanner {
     guard starts("/*") else { return false }
     var depth = 0
     repeat {
-      let change = starts("/*") ? 1 : starts("*/") ? -1 : 0
+      var change = 0
+      if starts("/*") {
+        change = 1
+      } else if starts("*/") {
+        change = -1
+      }
       depth += change
       offset += change == 0 ? 1 : 2
     } while depth > 0 && offset < bytes.count
@@ -82,7 +88,7 @@ struct SourceScanner {
     var quote = offset
     while quote < bytes.count, bytes[quote] == UInt8(ascii: "#") { quote += 1 }
     guard quote < bytes.count, bytes[quote] == UInt8(ascii: "\"") else {
-      // Signs, then, that are no string: looked at once.
+      // These hashes do not start a string. Skip ahead, so that they are only scanned once.
       if quote > offset + 1 { offset = quote - 1 }
       return false
     }
@@ -94,11 +100,12 @@ struct SourceScanner {
     return true
   }
 
-  /// Up to the end of the string, or to what is interpolated into it.
+  /// Skips to the end of the string, or to its next interpolation.
   private mutating func skipString(_ hashes: Int, _ isBlock: Bool) {
     func areHashes(at start: Int) -> Bool {
       start + hashes <= bytes.count && bytes[start..<start + hashes].allSatisfy { $0 == UInt8(ascii: "#") }
     }
+
     while offset < bytes.count {
       let byte = bytes[offset]
       if byte == UInt8(ascii: "\\"), areHashes(at: offset + 1) {
@@ -113,7 +120,7 @@ struct SourceScanner {
         offset += (isBlock ? 3 : 1) + hashes
         contexts.removeLast()
         return
-      } else if byte == 10, !isBlock {  // the compiler will say that it does not end
+      } else if byte == 10, !isBlock {  // The compiler will report the unterminated string.
         contexts.removeLast()
         return
       } else {

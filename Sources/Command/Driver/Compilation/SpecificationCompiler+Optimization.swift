@@ -1,13 +1,13 @@
 import Foundation
 
 extension SpecificationCompiler {
-  /// Makes a program of LLVM IR, in which guards and properties are inlined and read the state in place.
+  /// Compiles LLVM IR into a program in which guards and properties are inlined, and read the state in place.
   ///
-  /// `ClosureInlining` says what is to be inlined. LLVM does that, and finds out which arguments are only read; `CopyRemoval` takes
-  /// out the copies of them, and LLVM optimises what is left.
+  /// `ClosureInlining` marks the calls to inline. LLVM inlines them, and infers which arguments are only read.
+  /// `CopyRemoval` removes the copies of these arguments, and LLVM then optimises the rest.
   ///
-  /// - Parameter work: Its program is the IR, and then the program.
-  /// - Returns: Whether that was possible.
+  /// - Parameter work: The work folder. Its program file holds the IR on entry, and the program on success.
+  /// - Returns: Whether the program was built.
   func optimize(in work: WorkFolder, with optimizer: URL) async throws -> Bool {
     guard let ir = try? String(contentsOf: work.program, encoding: .utf8) else { return false }
     receiveIR(ir)
@@ -22,7 +22,7 @@ extension SpecificationCompiler {
     return try await link([object], in: work)
   }
 
-  /// For code that the first stage has optimised.
+  /// The clang options for code that the first stage has already optimised.
   private static let codeGeneration = ["-O1", "-c", "-Xclang", "-disable-llvm-passes", "-mllvm", "-fast-isel=false"]
 
   /// For a function that is marked `optnone`, LLVM 21 would use its fast instruction selector. That one folds a load of
@@ -30,7 +30,7 @@ extension SpecificationCompiler {
   /// but the first stage leaves one where it has inlined the call of a function with typed throws.
   private static let lastStage = ["-O2", "-c", "-mllvm", "-fast-isel=false"]
 
-  /// - Returns: The path of what clang has made of the IR; nil where it has failed.
+  /// - Returns: The path of clang's output, or nil if clang failed.
   private func translate(
     _ ir: String, named name: String = "program", by clang: URL, _ options: [String], in work: WorkFolder
   ) async throws -> String? {
@@ -44,8 +44,9 @@ extension SpecificationCompiler {
     return try await run(toolchain.compiler, arguments, in: work).isSuccess
   }
 
-  /// A function as one that nobody else can call: only of these LLVM trusts what it finds out. Half of the code is there to be
-  /// run once at most. It is left as it is, or left out if nobody calls it, which takes half the time.
+  /// Gives a function internal linkage, because LLVM only trusts what it infers about such functions. Half of the code
+  /// runs at most once. That code is not optimised, and is dropped if nothing calls it, which halves the compilation
+  /// time.
   private static func prepared(_ function: Substring) -> String {
     let first = LLVMIR.head(of: function)
     let isSeldomRun = first.hasSyntax(" swiftcc ") && isSeldomRun(first)
@@ -54,15 +55,15 @@ extension SpecificationCompiler {
       head.insert(contentsOf: "noinline optnone ", at: attributes)
     }
     // Proofs call the accessors of types by their names.
-    let mayGo = isSeldomRun && !SwiftSymbol(definedBy: first).isTypeAccessor
-    for linkage in ["linkonce_odr hidden "] + (mayGo ? ["hidden "] : []) where head.hasPrefix(linkage) {
+    let isRemovable = isSeldomRun && !SwiftSymbol(definedBy: first).isTypeAccessor
+    for linkage in ["linkonce_odr hidden "] + (isRemovable ? ["hidden "] : []) where head.hasPrefix(linkage) {
       head = "internal " + head.dropFirst(linkage.count)
     }
     return head + ArrayCopies.join(in: function[first.endIndex...])
   }
 
-  /// Whether it makes a model or the list of them, or is generic, and not specialised for the types of the specification: then
-  /// it has arguments for those, which are the only ones with names.
+  /// Whether a function creates a model or the list of models, or is generic and not specialised for the
+  /// specification's types. A generic function is recognised by its type arguments, which are the only named arguments.
   private static func isSeldomRun(_ head: Substring) -> Bool {
     SwiftSymbol(definedBy: head).makesModels
       || LLVMIR.arguments(of: head).contains { argument in

@@ -8,12 +8,13 @@ struct SpecificationCompiler: Sendable {
   var toolchain: Toolchain
   let cache: SpecificationCache
   var role = ChildProcess.Role.disposable
-  /// Is given the LLVM IR of an optimised build before LLVM works on it.
+  /// Called with the LLVM IR of an optimised build, before LLVM processes it.
   var receiveIR: @Sendable (String) -> Void = { _ in }
-  /// The IR that is asked for, if an optimised build has just had it.
+  /// The requested IR, if an optimised build has just produced it.
   var knownIR: String?
   private let identity: String
-  /// Whether the type checker gives up early in a file with programs, where it can take very long to explain a slip.
+  /// Whether the type checker should give up early in a file with programs, where diagnosing a mistake can take very
+  /// long.
   private var limitsTypeChecker = true
 
   struct Outcome: Sendable {
@@ -32,20 +33,20 @@ struct SpecificationCompiler: Sendable {
 
   var omittedStages: Set<CompilerStage> { CompilerTrial(toolchain).omittedStages ?? [] }
 
-  /// From the cache; nil where it has to be compiled.
+  /// Returns the build from the cache, or nil if it has to be compiled.
   func cached(_ build: Build) -> Outcome? {
     for earlier in [false, true] {
       guard let program = cache.program(for: inputs(build, main: main(build, earlierOperators: earlier))) else {
         continue
       }
-      // It is to load no other library than one that was just found intact.
+      // The program must only load a shared library that has just been verified as intact.
       if sharesLibrary(build) && cache.program(for: sharedLibraryInputs) == nil { return nil }
       return Outcome(program: .success(program), usesEarlierOperators: earlier)
     }
     return nil
   }
 
-  /// From the cache, or newly compiled.
+  /// Returns the build from the cache, or compiles it.
   func make(_ build: Build) async -> Outcome {
     do {
       if build.kind != .unoptimized { try await CompilerTrial(toolchain).settle() }
@@ -54,6 +55,7 @@ struct SpecificationCompiler: Sendable {
       }
     } catch { return Outcome(program: .failure(Interrupts.count > 0 ? interruption : CommandError(error))) }
     if let outcome = cached(build) { return outcome }
+
     let first = await make(build, earlierOperators: false)
     guard case .failure(let error) = first.program, error.status == .notASpecification,
       file.sources.contains(where: { $0.source[...].has("Bounded") })
@@ -75,23 +77,24 @@ struct SpecificationCompiler: Sendable {
         log(build, inputs)
         try await compile(build, main: main, in: work, &diagnostics)
       }
-      // Entries of the cache can be run, even if nobody will run this one.
+
+      // Cache entries must be executable, even though this one is never run.
       if build.kind == .ir { chmod(work.program.path, 0o700) }
       let program = try cache.add(work, inputs: inputs)
       return Outcome(program: .success(program), diagnostics: diagnostics, usesEarlierOperators: earlierOperators)
     } catch { return Outcome(program: .failure(CommandError(error)), diagnostics: diagnostics) }
   }
 
-  /// CI limits the number of compilations.
+  /// Logs a compilation, because CI limits their number.
   private func log(_ build: Build, _ inputs: String) {
     guard let path = getenv("DISTCHECK_COMPILATION_LOG"), let log = fopen(path, "a") else { return }
     fputs("\(build.kind) \(Checksum.name(of: cache.folder.path + inputs))\n", log)
     fclose(log)
   }
 
-  /// Has the compiler look at a version of the file and at its companions where they are, and write no program.
+  /// Runs the compiler on a version of the file and its companions, in place and without producing a program.
   ///
-  /// - Parameter onlyFirst: Whether companions are looked at only as far as the specification needs them.
+  /// - Parameter onlyFirst: Whether companions are only checked as far as the specification needs them.
   func examine(_ version: SpecificationFile, _ arguments: [String], onlyFirst: Bool, earlierOperators: Bool)
     async throws -> ChildProcess.Result
   {
@@ -110,8 +113,8 @@ struct SpecificationCompiler: Sendable {
     GeneratedSource.main(for: file, sizes: build.sizes) + (earlierOperators ? GeneratedSource.earlierOperators : "")
   }
 
-  /// All that goes into a build. The folder of a source does not, unless the source asks for it. The processor does: a
-  /// program that a cache brings to another machine might not run there.
+  /// Everything that a build depends on. The folder of a source is only included if the source uses its own path. The
+  /// processor is included, because a cached program might not run on another machine.
   private func inputs(_ build: Build, main: String) -> String {
     // A program names the shared library by its path.
     let kind = sharesLibrary(build) ? "\(build.kind) in \(cache.folder.path)" : "\(build.kind)"
@@ -143,19 +146,23 @@ struct SpecificationCompiler: Sendable {
 
   private func compile(_ build: Build, main: String, in work: WorkFolder, _ diagnostics: inout String) async throws {
     let generated = try work.write(main, to: GeneratedSource.mainName)
-    // Copies, so that the program is made of the text that the cache knows it by, even if a file is saved meanwhile.
+    // Compile copies, so that the program matches the text in its cache key even if a file is saved during the build.
     let sources = try file.sources.map {
       (path: $0.path, compiled: $0.knowsItsPath ? $0.url.path : try work.write($0.source, to: $0.name))
     }
+
     let optimizer = build.kind == .optimized && !omittedStages.contains(.inlining) ? toolchain.optimizer : nil
-    let product =
-      optimizer != nil || build.kind == .ir
-      ? ["-emit-irgen"]
-      : (build.kind == .object ? ["-emit-library"] : [])
-        + linkArguments(sharing: sharesLibrary(build) ? try await sharedLibrary() : nil)
+    let product: [String]
+    if optimizer != nil || build.kind == .ir {
+      product = ["-emit-irgen"]
+    } else {
+      let library = sharesLibrary(build) ? try await sharedLibrary() : nil
+      product = (build.kind == .object ? ["-emit-library"] : []) + linkArguments(sharing: library)
+    }
     let hasPrograms = file.sources.contains { $0.source[...].has("Role(") }
     // The programs in Examples need less than a tenth of this.
     let limit = hasPrograms && limitsTypeChecker ? ["-Xfrontend", "-solver-scope-threshold=10000"] : []
+
     let result = try await run(
       toolchain.compiler,
       build.flags(mayOptimize: !omittedStages.contains(.optimization)) + limit + moduleArguments + [generated]
@@ -163,34 +170,40 @@ struct SpecificationCompiler: Sendable {
         + product,
       in: work)
     let output = result.output + result.errors
-    // The compiler may end well although it could not write all. Lines that it quotes from the source are indented or numbered.
+
+    // The compiler can succeed even though it could not write everything. The pattern skips quoted source lines, which
+    // are indented or numbered.
     if !output.isEmpty, output.contains(/(?m)^[^\s\d].*No space left on device/) {
       throw CommandError(.internalError, "\(cache.folder.path): No space left on device")
     }
     if !result.isSuccess, let mismatch = await toolchain.mismatch { throw CommandError(.internalError, mismatch) }
+
     var plain = self
     if toolchain.usesLLD, !result.isSuccess, output.contains("link command failed") {
-      // A full disk, for one, makes lld crash. The default linker says what is wrong.
+      // lld crashes on a full disk, for example. The default linker explains what is wrong.
       plain.toolchain.usesLLD = false
       return try await plain.compile(build, main: main, in: work, &diagnostics)
     }
+
     if let failure = CompilerFailure(output, result.status) {
       throw CommandError(.internalError, "\(file.path): \(failure.message(keptIn: cache, for: file))")
     }
+
     let texts = Dictionary(zip(sources.map(\.compiled), file.sources.map(\.source))) { $1 }
     let checked = ForgottenEffects.promote(in: output, sources: texts)
     diagnostics = Diagnostics.filter(checked, sources: sources, generated: generated)
     if hasPrograms, !result.isSuccess, !Diagnostics.hasSyntaxError(output) {
       let errors = try await errorsOfIsolatedStatements(main: main)
       if errors.isEmpty, limitsTypeChecker, output.contains(Diagnostics.tooComplex) {
-        // The file can be correct, and only hard to check.
+        // The file may be correct, and merely hard to type-check.
         plain.limitsTypeChecker = false
         return try await plain.compile(build, main: main, in: work, &diagnostics)
       }
       if !errors.isEmpty { diagnostics = errors }
     }
+
     guard result.isSuccess, checked == output else {
-      // The compiler has said why, or it is not the specification that is wrong.
+      // Without an error at a source location, the specification is not to blame.
       guard checked.contains(/:\d+:\d+: error:/) else {
         throw CommandError(.internalError, "\(file.path): \(toolchain.compiler.path) failed (\(result.status))")
       }
@@ -199,15 +212,16 @@ struct SpecificationCompiler: Sendable {
         ? "" : "; a specification is a struct at the top level of its file, and not private"
       throw CommandError(.notASpecification, "\(file.path): does not compile\(reason)")
     }
+
     if let optimizer, try await !optimize(in: work, with: optimizer) {
-      // A trial has to see the failure.
+      // A compiler trial must see the failure, so it gets no fallback.
       if CompilerTrial.given != nil { throw CommandError(.internalError, "\(file.path): \(optimizer.path) failed") }
       plain.toolchain.optimizer = nil
       try await plain.compile(build, main: main, in: work, &diagnostics)
     }
   }
 
-  /// What the type checker finds in `IsolatedStatements`, prepared for the user.
+  /// The errors that the type checker finds in the `IsolatedStatements` version, prepared for the user.
   private func errorsOfIsolatedStatements(main: String) async throws -> String {
     let work = try cache.workFolder()
     let texts = file.sources.map(\.source)
@@ -226,7 +240,7 @@ struct SpecificationCompiler: Sendable {
     CommandError(.inconclusive, "\(file.path): interrupted while it was compiled")
   }
 
-  /// Runs the compiler, or what else turns a specification into a program.
+  /// Runs the compiler, or another tool of the build.
   func run(_ tool: URL, _ arguments: [String], in work: WorkFolder) async throws -> ChildProcess.Result {
     var process = ChildProcess(tool.path, arguments, role: role)
     // A compiler that is killed leaves its temporary files behind.
@@ -243,7 +257,7 @@ struct SpecificationCompiler: Sendable {
 
   /// The compiler's arguments for linking a specification with the library.
   ///
-  /// - Parameter library: What `sharedLibrary` has made; nil for a program with a copy of its own.
+  /// - Parameter library: The result of `sharedLibrary`, or nil to link a copy of the library into the program.
   func linkArguments(sharing library: URL? = nil) -> [String] {
     let linker = toolchain.usesLLD ? ["-use-ld=lld", "-Xlinker", "--build-id=none"] : []
     let flags = library.map { [$0.path] } ?? toolchain.library.linkerFlags + Platform.linkerFlagsForAllocations
@@ -253,15 +267,15 @@ struct SpecificationCompiler: Sendable {
   /// The loader would replace `$LIB` and the like in the library's path.
   private var canShareLibrary: Bool { toolchain.usesLLD && !cache.folder.path.contains("$") }
 
-  /// The library as a shared object, from the cache or newly linked; nil where there can be none.
+  /// The library as a shared object, from the cache or newly linked. Nil if it cannot be shared.
   ///
-  /// A program is linked with it in less than half the time. But calls into it are slower, and it cannot tell where a
-  /// specification allocates, so the optimised build has a copy of its own.
+  /// Linking against the shared object takes less than half the time. But calls into it are slower, and it cannot
+  /// detect where a specification allocates, so the optimised build links its own copy.
   private func sharedLibrary() async throws -> URL? {
     guard canShareLibrary else { return nil }
     if let library = cache.program(for: sharedLibraryInputs) { return library }
     let work = try cache.workFolder()
-    // The compiler wants an input of its own.
+    // The compiler needs at least one source file.
     let input = [try work.write("", to: "Empty.swift"), "-module-name", "Empty"]
     let arguments = ["-emit-library", "-Xlinker", "--strip-all", "-o", work.program.path] + input + linkArguments()
     guard try await run(toolchain.compiler, arguments, in: work).isSuccess else { return nil }

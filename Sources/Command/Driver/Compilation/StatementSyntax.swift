@@ -1,4 +1,4 @@
-/// A statement of a program in a source. Its ranges count bytes.
+/// A statement of a program, as it appears in a source file. Its ranges are byte offsets.
 struct StatementSyntax {
   let name: String
   /// From the name to the end of the last trailing closure.
@@ -6,7 +6,7 @@ struct StatementSyntax {
   /// The text between the braces of each closure.
   let closures: [Range<Int>]
 
-  /// Whether it gives the statements in it their types.
+  /// Whether this statement determines the types of the statements inside it.
   var isRoot: Bool { name == "Role" || name == "Steps" }
 
   /// How to write each of the library's statements that take closures. `Action` and `Serve` count only within a program.
@@ -46,7 +46,8 @@ struct StatementSyntax {
     "While": #"While({ me in condition }) { statements }, or While("name", { s, me in condition }) { statements }"#,
   ]
 
-  /// The statements of each source, outer ones first. A name that one of the sources declares is not the library's.
+  /// The statements of each source, outer ones first. Names that a source declares itself are not treated as library
+  /// statements.
   static func all(in sources: [String]) -> [[StatementSyntax]] {
     let files = sources.map(Tokens.init)
     let names = Set(forms.keys).subtracting(files.flatMap(\.declaredNames))
@@ -60,7 +61,7 @@ struct StatementSyntax {
   private struct Tokens {
     var texts: [String] = []
     var ends: [Int] = []
-    /// For the index of each opening bracket, that of the closing one.
+    /// Maps the index of each opening bracket to the index of its closing bracket.
     var closers: [Int: Int] = [:]
     var declaredNames: [String] = []
 

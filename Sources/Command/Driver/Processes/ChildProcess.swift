@@ -7,11 +7,11 @@ package struct ChildProcess: Sendable {
   package enum Role: Sendable {
     /// The first signal asks it to stop and report, and the second kills it. There is one such process at a time.
     case reporting
-    /// A signal kills it at once, with all that it has started.
+    /// A signal kills the process at once, together with all processes that it has started.
     case disposable
-    /// The same, with a low priority, so that it takes little from a search.
+    /// Like `disposable`, but with a low priority, so that it barely slows down a search.
     case background
-    /// It runs even after a signal, to complete a report.
+    /// The process runs even after a signal, so that a report can be completed.
     case plain
   }
 
@@ -22,7 +22,7 @@ package struct ChildProcess: Sendable {
     package var errors: String
 
     package var isSuccess: Bool { status == .exited(0) }
-    /// `signal 11`, `exit code 1`.
+    /// For example, `signal 11` or `exit code 1`.
     package var ending: String { status.text }
     package var output: String { String(decoding: bytes, as: UTF8.self) }
   }
@@ -30,7 +30,7 @@ package struct ChildProcess: Sendable {
   private let program: String
   private let arguments: [String]
   private let role: Role
-  /// Variables beside those of the command.
+  /// Environment variables in addition to those of the command.
   package var environment: [String: String] = [:]
 
   private static let niceness: Int32 = 10
@@ -42,20 +42,22 @@ package struct ChildProcess: Sendable {
     self.role = role
   }
 
-  /// Runs it to its end, and collects what it prints.
+  /// Runs the process to completion, and collects its output.
   package func run(input: [UInt8] = []) async throws -> Result {
     try await launch(input, showsErrors: false) { _ in }
   }
 
-  /// Starts it, and ignores its output and its exit code.
+  /// Starts the process, and ignores its output and its exit code.
   package func start() {
     let process = try? SystemProcess(program, arguments, input: .null, output: .null, errors: .null, isolation: .clean)
     SystemThread { _ = try? process?.reap() }.detach()
   }
 
-  /// Runs it, and lets `listen` read its output on a thread that may block. Its input is open until `listen` returns.
+  /// Runs the process, and lets `listen` read its output on a thread that may block. Its input stays open until
+  /// `listen` returns.
   ///
-  /// - Returns: Its standard error too, unless it is `reporting`: then that goes to the user at once.
+  /// - Returns: The result, including standard error. For the role `reporting`, standard error goes directly to the
+  ///   user instead.
   package func converse(input: [UInt8], _ listen: @escaping (PipedProcess) -> Void) async throws -> Result {
     try await launch(input, showsErrors: role == .reporting) { child in
       let pipe = child.input
@@ -71,21 +73,24 @@ package struct ChildProcess: Sendable {
     let child = try PipedProcess(
       program, arguments, environment: environment, input: input, showsErrors: showsErrors,
       isolation: hasGroup ? .ownGroup : .clean)
+
     let id = child.process.id
     if role == .background { setNiceness(Self.niceness, ofGroup: id) }
     if role == .reporting { Interrupts.forward(to: id) }
     if hasGroup { cc_add_group(id) }
+
     await withTaskCancellationHandler {
       await onOwnThread {
         listen(child)
         child.finish()
       }
     } onCancel: {
-      // The children of a compiler would go on without it.
+      // A compiler's child processes would otherwise keep running.
       if hasGroup { cc_kill_group(id) }
       kill(id, SIGKILL)
     }
-    // The signal handler has to forget the number before another process can get it.
+
+    // The signal handler has to forget the process ID before another process can reuse it.
     if role == .reporting { Interrupts.forward(to: 0) }
     if hasGroup { cc_remove_group(id) }
     let status = try child.process.reap()

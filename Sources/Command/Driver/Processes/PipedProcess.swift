@@ -1,7 +1,7 @@
 import DistCheckSystem
 
-/// A process with pipes for its standard streams. The methods block, and serve all pipes meanwhile, so that the process
-/// never waits at one pipe while this one waits at another.
+/// A process with pipes for its standard streams. The methods block, but serve all pipes while they do, so the two
+/// processes never deadlock by waiting on different pipes.
 package final class PipedProcess {
   struct Overflow: Error, CustomStringConvertible {
     let limit: Int
@@ -21,8 +21,8 @@ package final class PipedProcess {
   private var unsent: ArraySlice<UInt8>
   private var buffer: [UInt8] = Array(repeating: 0, count: 1 << 16)
 
-  private static let mostOutput: Int = 1 << 30
-  private static let mostErrors: Int = 16 << 20
+  private static let maxOutputBytes: Int = 1 << 30
+  private static let maxErrorBytes: Int = 16 << 20
 
   /// - Parameter showsErrors: Whether the process inherits standard error.
   package init(
@@ -43,7 +43,7 @@ package final class PipedProcess {
     errors = showsErrors ? nil : errorPipe.read
   }
 
-  /// Takes the next bytes of the output; nil at its end.
+  /// Returns the next bytes of the output, or nil at its end.
   package func nextOutput() -> [UInt8]? {
     while outputBytes.isEmpty && output != nil { exchange() }
     defer { outputBytes = [] }
@@ -71,13 +71,13 @@ package final class PipedProcess {
       errors = nil
     }
     if requests[0].revents != 0, let input { send(to: input) }
-    if requests[1].revents != 0 { receive(from: &output, into: &outputBytes, limit: Self.mostOutput) }
-    if requests[2].revents != 0 { receive(from: &errors, into: &errorBytes, limit: Self.mostErrors) }
+    if requests[1].revents != 0 { receive(from: &output, into: &outputBytes, limit: Self.maxOutputBytes) }
+    if requests[2].revents != 0 { receive(from: &errors, into: &errorBytes, limit: Self.maxErrorBytes) }
   }
 
   private func send(to pipe: Descriptor) {
     let count = unsent.withUnsafeBytes { write(pipe.number, $0.baseAddress, $0.count) }
-    // A process may end before it has read all. The command ignores SIGPIPE.
+    // A process may exit before it has read all its input. The command ignores SIGPIPE.
     let isBroken = count < 0 && errno != EINTR && errno != EAGAIN
     unsent = isBroken ? [] : unsent.dropFirst(max(0, count))
   }

@@ -2,13 +2,13 @@ import DistCheckReporting
 import DistCheckSystem
 import Foundation
 
-/// Standard input, read so that a signal ends the waiting.
+/// Reads standard input in a way that a signal can interrupt.
 package enum StandardInput {
-  /// The next bytes; empty at the end, and after a signal.
+  /// Returns the next bytes. The result is empty at the end of the input, and after a signal.
   static func read(from descriptor: Int32 = 0) -> Data {
     var bytes = [UInt8](repeating: 0, count: 1 << 16)
     while true {
-      // A signal does not end a read.
+      // A signal does not interrupt `read`, so poll first.
       let ready = waitForInput(descriptor, milliseconds: 100)
       if Interrupts.count > 0 { return Data() }
       if ready == 0 || ready < 0 && errno == EINTR { continue }
@@ -18,7 +18,7 @@ package enum StandardInput {
     }
   }
 
-  /// Its lines; nil at the end, and once there was a signal.
+  /// The lines of standard input. `next` returns nil at the end, and after a signal.
   package struct Lines {
     private var rest = Data()
 
@@ -40,9 +40,9 @@ package enum StandardInput {
   }
 }
 
-/// Standard input or a pipe, handed on to the process of a specification by a named pipe, as that has neither.
+/// Forwards standard input or a pipe through a named pipe, because the specification's process has access to neither.
 package final class ForwardedInput: Sendable {
-  /// The pipe.
+  /// The path of the named pipe.
   package let path: String
   /// Nil for standard input.
   private let source: String?
@@ -58,12 +58,13 @@ package final class ForwardedInput: Sendable {
     CommandError(status, "\(path): \(SystemError())")
   }
 
-  /// From now on what comes is handed on, until one of both ends closes.
+  /// Starts forwarding the input, until either end closes.
   package func begin() {
     Thread.detachNewThread { [self] in forward(to: open(path, O_WRONLY | O_CLOEXEC)) }
   }
 
-  /// The same for readers that follow each other. This process keeps the pipe open, so that no byte is lost between them.
+  /// Like `begin`, for several readers in succession. This process keeps the pipe open, so that no bytes are lost
+  /// between readers.
   package func beginForSeveralReaders() throws(CommandError) {
     guard open(path, O_RDONLY | O_NONBLOCK | O_CLOEXEC) >= 0 else { throw Self.failure(path) }
     let pipe = open(path, O_WRONLY | O_CLOEXEC)
@@ -78,7 +79,7 @@ package final class ForwardedInput: Sendable {
     while input >= 0, case let data = StandardInput.read(from: input), !data.isEmpty {
       guard data.withUnsafeBytes({ Terminal.writeAll($0, to: pipe) }) else { break }
     }
-    // After a signal the reader must not see an end, or it would take the log for complete.
+    // After a signal the reader must not see the end of the input, or it would treat the log as complete.
     if Interrupts.count == 0 { close(pipe) }
   }
 }

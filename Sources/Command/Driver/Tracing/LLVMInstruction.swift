@@ -1,6 +1,6 @@
-/// A line of a function in LLVM IR, taken apart as far as tracing needs it.
+/// A line of a function in LLVM IR, parsed as far as tracing requires.
 struct LLVMInstruction {
-  /// Without metadata.
+  /// The line without its metadata.
   let line: Substring
   let result: Substring?
   /// Empty for a label, a case of a `switch`, and the closing brace.
@@ -11,7 +11,9 @@ struct LLVMInstruction {
   init(_ whole: Substring) {
     line = LLVMIR.withoutMetadata(whole)
     guard line.hasPrefix("  ") else {
-      (result, opcode, text) = (nil, "", "")
+      result = nil
+      opcode = ""
+      text = ""
       return
     }
     var rest = line.dropFirst(2)
@@ -22,7 +24,7 @@ struct LLVMInstruction {
     text = rest[opcode.endIndex...].dropFirst().droppingWords("atomic ", "volatile ")
   }
 
-  /// The instructions that use no memory but as their opcodes say: `load`, `store` and `call`.
+  /// The instructions whose memory accesses are understood. Among them, only `load`, `store` and `call` access memory.
   private static let knownOpcodes: Set<Substring> = Set(
     """
     load store call alloca br switch ] ret unreachable phi select freeze getelementptr icmp fcmp add sub mul udiv sdiv urem \
@@ -30,7 +32,8 @@ struct LLVMInstruction {
     ptrtoint inttoptr bitcast extractvalue insertvalue extractelement insertelement shufflevector
     """.split(separator: " "))
 
-  /// Whoever edits a function has to give up on a line that is not known, since that line may read or write anything.
+  /// Whether the line is understood. Code that edits a function must give up on an unknown line, since it may read or
+  /// write anything.
   var isKnown: Bool {
     guard opcode.isEmpty else { return Self.knownOpcodes.contains(opcode) }
     if line.hasPrefix("    ") { return line.hasPrefix("    i") && line.has(", label %") || line.hasPrefix("    #dbg_") }
@@ -46,7 +49,7 @@ struct LLVMInstruction {
   /// The pointer of a load, a store or a `getelementptr`.
   var address: Substring {
     let pointer = LLVMIR.operands(in: text)[1].droppingWords("ptr ")
-    // An atomic access names its ordering behind the pointer.
+    // An atomic access has its ordering after the pointer.
     return pointer.hasPrefix("%") || pointer.hasPrefix("@") ? Self.firstWord(of: pointer) : Self.lastValue(of: pointer)
   }
 
@@ -65,12 +68,12 @@ struct LLVMInstruction {
 
   // MARK: Calls
 
-  /// Nil for inline assembly.
+  /// The called function, or nil for inline assembly.
   var callee: Substring? {
     (LLVMIR.symbols(in: text) + LLVMIR.names(in: text)).first { LLVMIR.isCalled($0, in: text) }
   }
 
-  /// Their values, without types and attributes.
+  /// The values of the call's arguments, without types and attributes.
   var arguments: [Substring] {
     callee.map { LLVMIR.operands(in: text[$0.endIndex...].dropFirst()).map(Self.lastValue) } ?? []
   }
@@ -83,7 +86,8 @@ struct LLVMInstruction {
 
   /// The positions of the spaces outside quotes and brackets.
   private static func spaces(in text: Substring) -> [Substring.Index] {
-    var (depth, isQuoted) = (0, false)
+    var depth = 0
+    var isQuoted = false
     return text.utf8.indices.filter { index in
       switch Unicode.Scalar(text.utf8[index]) {
       case "\"": isQuoted.toggle()
@@ -126,7 +130,8 @@ struct StackPointers {
       default: derived[result] = instruction.alternatives
       }
     }
-    // A loop derives a pointer from itself, so all count until one of their sources does not.
+    // A loop can derive a pointer from itself. So start with all pointers, and remove those with a source outside the
+    // set.
     pointers = Set(variables.keys).union(derived.keys)
     while case let others = derived.filter({ !$0.value.allSatisfy(pointers.contains) }).keys, !others.isEmpty {
       pointers.subtract(others)
@@ -136,10 +141,10 @@ struct StackPointers {
 
   func contains(_ pointer: Substring) -> Bool { pointers.contains(pointer) }
 
-  /// Whether the function says where the life of a variable begins.
+  /// Whether the function marks the start of the variable's lifetime.
   func hasLifetime(_ variable: Substring) -> Bool { withLifetime.contains(variable) }
 
-  /// The bytes of the variable that begins at a pointer, as a constant expression.
+  /// The size in bytes of the variable that begins at a pointer, as a constant expression.
   func size(at pointer: Substring) -> String? {
     guard let variable = variables[pointer] else { return nil }
     let count = LLVMIR.operands(in: variable.text).dropFirst().first { $0.hasPrefix("i") } ?? "i32 1"

@@ -1,9 +1,10 @@
 /// Writes the traced twin of one function. `tracing.h` describes the taints that the twin reads and writes.
 ///
-/// A byte that is only copied to the stack takes its taint along. Every other use of a byte *touches* it, and so does a write
-/// to the successor. That is dynamic taint analysis, with copies as the only propagation (Newsome and Song, "Dynamic Taint
-/// Analysis for Automatic Detection, Analysis, and Signature Generation of Exploits on Commodity Software", 2005). Swift copies
-/// a whole map before it reads one value, so loads alone would say that every step reads every server.
+/// A byte that is only copied to the stack carries its taint with it. Every other use of a byte *touches* it, and so
+/// does a write to the successor. This is dynamic taint analysis, with copies as the only propagation (Newsome and
+/// Song, "Dynamic Taint Analysis for Automatic Detection, Analysis, and Signature Generation of Exploits on Commodity
+/// Software", 2005). Swift copies a whole map before it reads one value, so counting loads alone would suggest that
+/// every step reads every server.
 ///
 /// An instruction or a callee that is not known to be harmless ends the trace.
 struct TracedFunction {
@@ -37,8 +38,9 @@ struct TracedFunction {
     declare ptr @ce_enter_twin(ptr)
     """
 
-  /// `CE_TRACED_BYTES`, and how many taints behind these are 0.
+  /// The value of `CE_TRACED_BYTES`.
   private static let window = 1 << 28
+  /// The number of zero taints that follow the window.
   private static let margin = 4096
 
   init(_ function: Substring, _ symbols: ModuleSymbols) {
@@ -47,12 +49,14 @@ struct TracedFunction {
     head = lines[0]
     instructions = lines.dropFirst().filter { !$0.isEmpty }.map(LLVMInstruction.init)
     stack = StackPointers(instructions)
+
     errors =
       LLVMIR.arguments(of: head).filter { $0.hasSyntax(" swifterror ") }.flatMap(LLVMIR.names)
       + instructions.filter { $0.text.hasPrefix("swifterror ") }.compactMap(\.result)
     for load in instructions where load.opcode == "load" && Self.size(of: load.type) != nil {
       if let result = load.result, !errors.contains(load.address) { copies[result] = load.address }
     }
+
     for instruction in instructions {
       let isCopy = instruction.opcode == "store" && !errors.contains(instruction.address)
       let used =
@@ -70,7 +74,7 @@ struct TracedFunction {
     ]
     let hasEntryName = instructions[0].opcode.isEmpty
     if !instructions.allSatisfy(\.isKnown) { endTrace() }
-    countRound()
+    countIteration()
     for index in instructions.indices.dropFirst(hasEntryName ? 1 : 0) { trace(index, &references) }
     let entryName = hasEntryName ? [String(instructions[0].line)] : []
     return ([twinHead] + entryName + prologue + body).joined(separator: "\n") + "\n"
@@ -107,13 +111,14 @@ struct TracedFunction {
       return
     case "br", "switch":
       let cases = instructions[(index + 1)...].prefix { $0.line.hasPrefix("    i") }
-      if symbols.hasScans && ([instruction] + cases).contains(where: jumpsBack) { countRound() }
+      if symbols.hasScans && ([instruction] + cases).contains(where: jumpsBack) { countIteration() }
       flush()
     case "ret", "unreachable": flush()
     case "" where symbols.hasScans:
       if let colon = instruction.line.lastIndex(of: ":") { passedBlocks.insert("%" + instruction.line[..<colon]) }
-    default: break  // the other known instructions compute a value from their operands
+    default: break  // The other known instructions compute a value from their operands.
     }
+
     body.append(String(instruction.line))
   }
 
@@ -121,13 +126,15 @@ struct TracedFunction {
     LLVMIR.names(in: jump.line).contains(where: passedBlocks.contains)
   }
 
-  /// A scan applies its predicate to elements that the list does not have, and for these the predicate need not end.
-  private mutating func countRound() { if symbols.hasScans { emit("ce_count_round()") } }
+  /// Counts a loop iteration. A scan applies its predicate to elements that are not in the list, and for these the
+  /// predicate might not terminate.
+  private mutating func countIteration() { if symbols.hasScans { emit("ce_count_round()") } }
 
-  /// A line whose variables and function addresses are those of the plain module. A callee stays as it is.
+  /// Rewrites a line to use the variables and function addresses of the plain module. A callee is left unchanged.
   private mutating func linking(_ line: Substring, _ references: inout TracedModule.References) -> Substring {
     guard line.has("@") else { return line }
-    var (result, end) = ("", line.startIndex)
+    var result = ""
+    var end = line.startIndex
     for name in LLVMIR.symbols(in: line) where !LLVMIR.isCalled(name, in: line) {
       result += line[end..<name.startIndex]
       end = name.endIndex
@@ -149,7 +156,7 @@ struct TracedFunction {
       return emit("ce_touch(ptr \(load.address), i64 \(load.typeSize))")
     }
     if let result = load.result, copies[result] != nil {
-      // The value can be stored in a block that stands earlier in the text.
+      // The value can be stored in a block that appears earlier in the text.
       body.append("  \(taintsOfCopy(result)) = load i\(8 * size), ptr \(taintAddress(load.address)), align 1")
     } else {
       touch(load.address, size)
@@ -163,18 +170,20 @@ struct TracedFunction {
       if !isOnStack { emit("ce_touch(ptr \(store.address), i64 \(store.typeSize))") }
       return
     }
+
     guard let source = copies[store.storedValue] else {
       // Any other value was touched when it was loaded.
       if !isOnStack { touch(store.address, size) }
       return
     }
+
     let taints = taintsOfCopy(store.storedValue)
     if isOnStack { return body.append("  store i\(8 * size) \(taints), ptr \(taintAddress(store.address)), align 1") }
     let from = source.hasPrefix("%") ? source : "null"
     emit("ce_trace_store(ptr \(store.address), ptr \(from), i64 \(size), i64 \(widened(taints, size)))")
   }
 
-  /// - Returns: The call as the twin makes it; nil if the twin leaves it out.
+  /// - Returns: The call as the twin makes it, or nil if the twin omits it.
   private mutating func call(
     _ call: LLVMInstruction, fails: Bool, _ references: inout TracedModule.References
   ) -> Substring? {
@@ -187,7 +196,9 @@ struct TracedFunction {
       endTrace()
       return call.callee.map { call.calling("null", for: $0) } ?? call.line
     }
+
     if callee.hasPrefix("@llvm.") { return intrinsic(call, callee, &references) }
+
     if fails || callee == "@ce_begin_failure" {
       endTrace(isFailure: true)
     } else if callee.hasPrefix("%") {
@@ -207,7 +218,7 @@ struct TracedFunction {
     return call.calling("null", for: callee)
   }
 
-  /// How many bytes a library can read behind a pointer.
+  /// The number of bytes that a library function can read through a pointer.
   private func size(ofArgument pointer: Substring, in call: LLVMInstruction) -> String? {
     if call.callee == "@memcmp" || call.callee == "@bcmp" { return String(call.arguments[2]) }
     if let size = stack.size(at: pointer) { return size }
@@ -225,35 +236,39 @@ struct TracedFunction {
     func isOne(of names: String...) -> Bool { names.contains { callee.hasPrefix("@llvm.\($0)") } }
     let arguments = call.arguments
     if isOne(of: "mem") && !stack.contains(arguments[0]) { noteWrite() }
+
     if isOne(of: "lifetime.start") {
-      // Taints that an earlier variable has left there would look like reads.
+      // Taints left behind by an earlier variable would look like reads.
       if let size = stack.size(at: arguments[arguments.count - 1]) { clear(arguments[arguments.count - 1], size) }
       return nil
     }
     if isOne(of: "lifetime.end", "assume", "experimental.noalias", "dbg.") { return nil }
+
     if isOne(of: "memcpy.p0.p0.i64", "memmove.p0.p0.i64") {
       let operands = "(ptr \(arguments[0]), ptr \(arguments[1]), i64 \(arguments[2]))"
       if !stack.contains(arguments[0]) {
         emit("ce_trace_copy" + operands)
       } else if Int(arguments[2]) ?? .max <= Self.margin {
-        let (target, source) = (taintAddress(arguments[0]), taintAddress(arguments[1]))
+        let target = taintAddress(arguments[0])
+        let source = taintAddress(arguments[1])
         emit("\(callee.dropFirst())(ptr \(target), ptr \(source), i64 \(arguments[2]), i1 false)")
       } else {
         emit("ce_trace_stack_copy" + operands)
       }
     } else if isOne(of: "memset.p0.i64") {
       if !stack.contains(arguments[0]) { emit("ce_touch(ptr \(arguments[0]), i64 \(arguments[2]))") }
-      return call.line  // the callee is among the declarations
+      return call.line  // The callee is in `declarations`.
     } else if !LibraryFunction.isHarmless(intrinsic: callee) {
       endTrace()
     }
+
     references.globals.insert(callee)
     return call.line
   }
 
   // MARK: Taints
 
-  /// The bytes of a type whose taints fit a register.
+  /// The size in bytes of a type whose taints fit in a register, or nil for other types.
   private static func size(of type: Substring) -> Int? {
     if type == "ptr" { return 8 }
     guard type.hasPrefix("i"), let bits = Int(type.dropFirst()), bits <= 64 else { return nil }
@@ -337,7 +352,7 @@ enum LibraryFunction {
     "ce_begin_scan", "ce_end_scan",
   ]
 
-  /// By the first word of their names, the intrinsics that neither read nor write a state.
+  /// The intrinsics that neither read nor write a state, identified by the first word of their names.
   private static let intrinsics: Set<Substring> = Set(
     """
     sadd uadd ssub usub smul umul smin smax umin umax scmp ucmp abs ctpop ctlz cttz bswap bitreverse fshl fshr expect trap \
@@ -349,7 +364,8 @@ enum LibraryFunction {
     return intrinsics.contains(name.prefix { $0 != "." }) || name.hasPrefix("vector.reduce.")
   }
 
-  /// The arguments that point to values which a function reads; nil if it might read anything else of a state.
+  /// The indices of the pointer arguments that a function reads through, or nil if it might read any other part of a
+  /// state.
   static func arguments(readBy function: Substring) -> [Int]? {
     if function == "@memcmp" || function == "@bcmp" { return [0, 1] }
     if function == "@ce_clear_blanks" { return [1] }

@@ -1,35 +1,40 @@
-/// The LLVM IR of a specification once more, with code that notes which bytes of a state it depends on.
+/// An instrumented copy of a specification's LLVM IR, which records the bytes of a state that each function depends on.
 ///
-/// Each closure that the engine may call gets a *traced twin* in a module of its own. The search runs the twins to fill its
-/// tables. The plain functions stay as they are, so they lose no speed.
+/// Each closure that the engine may call gets an instrumented copy, its *twin*, in a separate module. The search runs
+/// the twins to fill its tables. The plain functions are not changed, so they lose no speed.
 struct TracedModule {
   /// The specification's own module. It also lists what the twins refer to.
   let plain: String
   /// The module with the twins.
   let traced: String
 
-  /// - Parameter text: As LLVM writes it after it has inlined guards and effects.
+  /// - Parameter text: The IR after LLVM has inlined guards and effects.
   init(_ text: String, hasTwins: Bool = true) {
     guard hasTwins else {
       plain = text
       traced = ""
       return
     }
+
     let symbols = ModuleSymbols(text)
     let entries = symbols.closures.filter(symbols.isTraceable)
     var references = References(listed: entries)
-    var (queue, seen, twins) = (entries, Set(entries), "")
+    var queue = entries
+    var seen = Set(entries)
+    var twins = ""
     while let name = queue.popLast(), let function = symbols.functions[name] {
       var twin = TracedFunction(function, symbols)
       twins += twin.text(&references)
       queue += twin.callees.filter { seen.insert($0).inserted }
     }
+
     let defined = references.globals.filter { symbols.declarations[$0] == nil }.sorted()
     // The list also keeps the optimiser from removing a variable that only twins use.
     let list = references.listed + defined
     plain =
       Self.untraced(Self.exporting(defined, in: text, symbols))
       + "@ce_plain_functions = hidden constant \(Self.array(list))\n"
+
     let module =
       (symbols.preamble.map(String.init)
       + references.globals.sorted().map { name in
@@ -42,7 +47,7 @@ struct TracedModule {
     traced = Self.settingFlag(to: 1, in: module)
   }
 
-  /// A module without the branches that only twins take. The functions of lists that have these branches are inlined.
+  /// Disables the branches that only twins take, and inlines the list functions that contain these branches.
   private static func untraced(_ text: String) -> String {
     LLVMIR.replacingFunctions(in: settingFlag(to: 0, in: text)) { function in
       guard !LLVMIR.head(of: function).hasSyntax(" optnone ") else { return String(function) }
@@ -52,7 +57,7 @@ struct TracedModule {
     }
   }
 
-  /// Gives a module a `ce_is_traced` of its own.
+  /// Gives a module its own constant `ce_is_traced`.
   private static func settingFlag(to value: Int, in text: String) -> String {
     guard let name = text[...].first("\n@ce_is_traced = ") else { return text }
     let end = LLVMIR.head(of: text[name.upperBound...]).endIndex
@@ -73,7 +78,7 @@ struct TracedModule {
     }
   }
 
-  /// A variable that has a number for a name is exported under an alias.
+  /// The name under which a variable is exported. A variable whose name is a number gets an alias.
   static func exportedName(of global: Substring) -> Substring {
     global.utf8.dropFirst().allSatisfy { (48...57).contains($0) } ? "@ce_unnamed_\(global.dropFirst())" : global
   }
@@ -83,7 +88,9 @@ struct TracedModule {
   }
 
   private static func exporting(_ globals: [Substring], in text: String, _ symbols: ModuleSymbols) -> String {
-    var (result, end, aliases) = ("", text.startIndex, "")
+    var result = ""
+    var end = text.startIndex
+    var aliases = ""
     var linkages: [Range<String.Index>] = []
     for name in globals {
       if exportedName(of: name) != name {
@@ -92,6 +99,7 @@ struct TracedModule {
         linkages += [line.firstSyntax(" = internal ") ?? line.firstSyntax(" = private ")].compactMap { $0 }
       }
     }
+
     for linkage in linkages.sorted(by: { $0.lowerBound < $1.lowerBound }) {
       result += text[end..<linkage.lowerBound] + " = hidden "
       end = linkage.upperBound
@@ -102,10 +110,11 @@ struct TracedModule {
 
 /// The functions and variables of a module in LLVM IR.
 struct ModuleSymbols {
-  /// From behind the word `define` to the closing brace.
+  /// The text of each function, from just after the word `define` to the closing brace.
   private(set) var functions: [Substring: Substring] = [:]
-  /// The lines of the variables that it defines, and of all that it only declares.
+  /// The lines that define the module's variables.
   private(set) var variables: [Substring: Substring] = [:]
+  /// The lines of all symbols that the module only declares.
   private(set) var declarations: [Substring: Substring] = [:]
   /// The target, the types and the attributes.
   private(set) var preamble: [Substring] = []
@@ -115,7 +124,8 @@ struct ModuleSymbols {
   var hasScans: Bool { declarations["@ce_begin_scan"] != nil }
 
   init(_ text: String) {
-    var (end, addresses) = (text.startIndex, Set<Substring>())
+    var end = text.startIndex
+    var addresses = Set<Substring>()
     LLVMIR.forEachFunction(in: text) { function in
       note(text[end..<function.startIndex])
       end = function.endIndex
@@ -128,6 +138,7 @@ struct ModuleSymbols {
         rest = function[line.endIndex...]
       }
     }
+
     // Only metadata follows the attributes.
     note(text[end..<(text[end...].first("\n!")?.lowerBound ?? text.endIndex)])
     closures = addresses.filter { name in
@@ -149,7 +160,7 @@ struct ModuleSymbols {
         declarations[name] = words.hasPrefix("!dbg !") ? "declare" + words.dropFirst(6).drop(while: \.isNumber) : line
       case "%", "t": preamble.append(line)
       case "a":
-        // What a function was known not to write, its twin does write.
+        // Drop the `memory` attribute, because a twin writes memory that the plain function does not.
         guard let start = line.first(" memory("), let end = line[start.upperBound...].first(")") else {
           preamble.append(line)
           continue
@@ -160,7 +171,8 @@ struct ModuleSymbols {
     }
   }
 
-  /// Whether a function can have a twin. Generic code gets none: it leaves the state to functions of Swift's runtime.
+  /// Whether a function can have a twin. Generic code cannot, because it accesses the state through Swift's runtime
+  /// functions.
   func isTraceable(_ name: Substring) -> Bool {
     guard let function = functions[name] else { return false }
     // A twin loads the addresses of functions, which it cannot do within a constant.
