@@ -7,17 +7,18 @@ package struct Reduction {
   package var deadValues = DeadValues()
   /// A sentence for the report on each part of the analysis that was given up.
   package var shortfalls: [String]
-  /// Whether Z3 was there to be asked.
+  /// Whether Z3 was available.
   package var hasSolver: Bool
 
   /// - Parameters:
-  ///   - system: Without a budget for faults.
-  ///   - mayStopAnywhere: Whether the model has replaced `mayStop` by code of the library, which reads nothing.
+  ///   - system: A system without a fault budget.
+  ///   - mayStopAnywhere: Whether the model has replaced `mayStop` with library code that reads nothing.
   package init(
     of system: TransitionSystem, _ program: ProgramCode, mayStopAnywhere: Bool, isStopped: @escaping () -> Bool
   ) throws(StepAnalysis.Obstacle) {
     var analysis = StepAnalysis(system, program, isStopped)
-    var (dead, obstacles) = (DeadValues(), [String]())
+    var dead = DeadValues()
+    var obstacles = [String]()
     relation = try analysis.findRelation { translation throws(StepAnalysis.Obstacle) in
       if let obstacle = Self.obstacleToDeadValues(in: translation, mayStopAnywhere: mayStopAnywhere) {
         obstacles = [obstacle]
@@ -25,16 +26,19 @@ package struct Reduction {
       }
       let found = try DeadValueAnalysis(translation, isStopped: isStopped)
       if isStopped() { throw .stopped }
-      (dead, obstacles) = (found.values, found.shortfalls)
+      dead = found.values
+      obstacles = found.shortfalls
       return Set(dead.fields.flatMap(\.bytes))
     }
-    (deadValues, shortfalls) = (dead, analysis.shortfalls + obstacles)
+    deadValues = dead
+    shortfalls = analysis.shortfalls + obstacles
     hasSolver = analysis.translation.formulas.solver.isAvailable
   }
 
   private static func obstacleToDeadValues(in translation: TranslatedSystem, mayStopAnywhere: Bool) -> String? {
     let system = translation.system
-    // Roles reset their own locals. Counters and views change a state after each step, which no formula says.
+    // Roles reset their own locals. Counters and views change a state after each step, which the formulas do not
+    // describe.
     guard !system.layout.has({ $0.isCounter || $0 == .processes || $0 == .service }), system.abstractView == nil else {
       return "nothing is taken for dead in a specification with roles, services, counters or a view"
     }

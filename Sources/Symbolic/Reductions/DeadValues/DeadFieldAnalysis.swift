@@ -3,17 +3,17 @@ import DistCheckKernel
 
 /// Finds out in which states a field is dead: nothing reads it before it is overwritten.
 ///
-/// A field is *read* where another value of it could change a guard, a failure, a property or another field. The fields
-/// that decide whether that is so are its *control*. A field is live where it is read, and where a step that does not
-/// overwrite it leads to such a state. That is a least fixed point over the values of the control; all else can have
-/// any value.
+/// A field is *read* in a state if a different value could change a guard, a failure, a property or another field. The
+/// fields that decide whether it is read are its *control*. A field is live in the states where it is read, and in the
+/// states from which a step leads to a live state without overwriting the field. This is a least fixed point over the
+/// values of the control, while all other fields can have any value.
 ///
 /// Two states that differ only in a dead field take the same steps, to states that again differ only in a dead field.
 /// So they are bisimilar. (Yorav and Grumberg, "Static Analysis for State-Space Reductions Preserving Temporal Logics",
 /// 2004; van de Pol and Timmer, "State Space Reduction of Linear Processes Using Control Flow Reconstruction", 2009.)
 ///
-/// A field that records history is read by a property for ever. Once no step reads or changes it any more, it is
-/// replaced by the least value of which all properties say the same.
+/// A field that records history is read by a property forever. Once no step reads or changes it any more, it is
+/// replaced by the least value for which all properties give the same results.
 struct DeadFieldAnalysis {
   private typealias Diagram = DecisionDiagrams.Diagram
   private typealias Influence = GateBounds.Influence
@@ -22,13 +22,13 @@ struct DeadFieldAnalysis {
   private var bounds: GateBounds
   private let isStopped: () -> Bool
   private var diagrams: DecisionDiagrams { bounds.diagrams }
-  /// The count of steps at which the field in work is given up.
+  /// The step count at which the analysis of the current field is abandoned.
   private var limit = 0
   private var isExhausted: Bool { diagrams.steps > limit || diagrams.isFull || isStopped() }
 
   private static let stepsForField = 10_000_000
 
-  /// - Returns: With the fields, the names of those that were given up.
+  /// - Returns: The dead fields, and the names of the fields whose analysis was abandoned.
   static func fields(
     of formulas: SystemFormulas, _ system: SystemCircuit, _ bounds: GateBounds, isStopped: @escaping () -> Bool
   ) -> (dead: [DeadField], givenUp: [String]) {
@@ -36,7 +36,9 @@ struct DeadFieldAnalysis {
     let initial = formulas.system.initialStates[0].withUnsafeBytes { Array($0) }
     let layout = formulas.system.layout
     let kept = SystemCircuit.ghostBytes(of: layout).union(layout.networks.flatMap(\.bytes))
-    var (dead, givenUp) = ([DeadField](), [String]())
+
+    var dead = [DeadField]()
+    var givenUp = [String]()
     for part in StateParts(formulas).parts {
       guard let first = part.bytes.first, part.bytes.last == first + part.bytes.count - 1,
         kept.isDisjoint(with: part.bytes)
@@ -47,6 +49,7 @@ struct DeadFieldAnalysis {
         valueCount: part.isNumber && part.bytes.count == 1 && formulas.terms.facts(of: term).high < 64
           ? Int(formulas.terms.facts(of: term).high) + 1 : nil)
       let shortName = String(name.dropFirst("s.".count).prefix { !".[ ".contains($0) })
+
       analysis.bounds = analysis.bounds.withRoom
       analysis.limit = analysis.diagrams.steps + stepsForField
       for (change, live) in analysis.resets(of: field, to: Array(initial[field.bytes])) {
@@ -61,7 +64,7 @@ struct DeadFieldAnalysis {
   private struct Field {
     var bytes: Range<Int>
     var inputs: [Int32]
-    /// Of a small number.
+    /// The number of values if the field is a small number, and otherwise nil.
     var valueCount: Int?
   }
 
@@ -75,26 +78,29 @@ struct DeadFieldAnalysis {
     guard observed != DecisionDiagrams.always || alike != nil, let uses = uses(of: field, &influence, visible) else {
       return []
     }
-    var found = [(DeadField.Change.reset(initial), live(from: either(observed, uses.read), uses.handsOn))]
+
+    var found = [(DeadField.Change.reset(initial), live(from: either(observed, uses.read), uses.survives))]
     if let alike {
-      // A step that makes something of the value may tell apart what the properties do not.
+      // A step that computes a new value from the old one may distinguish values that the properties do not.
       var read = uses.read
-      for (step, handsOn) in zip(system.steps, uses.handsOn) {
+      for (step, survives) in zip(system.steps, uses.survives) {
         for (old, new) in zip(system.source[field.bytes.lowerBound], step.successor[field.bytes.lowerBound] ?? []) {
           let changes = bounds.truth(of: system.circuit.xor(old, new))
-          read = either(read, bounds.projection(of: both(handsOn, changes), onto: visible))
+          read = either(read, bounds.projection(of: both(survives, changes), onto: visible))
         }
       }
-      found.append((.replace(alike), live(from: read, uses.handsOn)))
+      found.append((.replace(alike), live(from: read, uses.survives)))
     }
     return found.filter { $1 != DecisionDiagrams.always && diagrams.parts(of: $1).count <= SystemCircuit.mostTests }
   }
 
-  /// The states in which a field is read, and by step those in which it survives. Nil if it is always read.
+  /// The states in which a field is read and, for each step, the states in which its value survives. Nil if the field
+  /// is always read, or if the analysis is abandoned.
   private func uses(
     of field: Field, _ influence: inout Influence, _ visible: DecisionDiagrams.Variables
-  ) -> (read: Diagram, handsOn: [Diagram])? {
-    var (read, handsOn) = (DecisionDiagrams.never, [Diagram]())
+  ) -> (read: Diagram, survives: [Diagram])? {
+    var read = DecisionDiagrams.never
+    var survives = [Diagram]()
     for step in system.steps {
       let isTaken = bounds.truth(of: step.isEnabled)
       func note(_ change: Diagram) -> Bool {
@@ -104,20 +110,23 @@ struct DeadFieldAnalysis {
       guard note(influence.change(of: step.isEnabled)), note(both(isTaken, influence.change(of: step.fails))) else {
         return nil
       }
+
       let atMost = bounds.projection(of: isTaken, onto: visible)
       for offset in step.successor.keys.sorted() where !field.bytes.contains(offset) {
         for bit in step.successor[offset] ?? [] where influence.reaches(bit.node) && either(read, atMost) != read {
           guard note(both(isTaken, influence.change(of: bit))) else { return nil }
         }
       }
+
       let bits = field.bytes.flatMap { step.successor[$0] ?? system.source[$0] }
       let keeps = bits.reduce(DecisionDiagrams.never) { either($0, influence.change(of: $1)) }
-      handsOn.append(both(isTaken, keeps))
+      survives.append(both(isTaken, keeps))
     }
-    return (read, handsOn)
+    return (read, survives)
   }
 
-  /// By value of a small number, the least one for which all observations are the same gates. Nil if no two are alike.
+  /// Maps each value of a small number to the least value for which all observations are the same gates. Nil if no two
+  /// values are alike.
   private func representatives(of field: Field, _ influence: Influence) -> [UInt8]? {
     guard let count = field.valueCount else { return nil }
     let circuit = system.circuit
@@ -125,6 +134,7 @@ struct DeadFieldAnalysis {
     var inputs = (0..<circuit.inputCount).map(circuit.input)
     var least: [[Circuit.Literal]: UInt8] = [:]
     var table = Array(0...UInt8.max)
+
     for value in 0..<count {
       for input in field.inputs {
         guard let place = system.places[input] else { return nil }
@@ -137,8 +147,8 @@ struct DeadFieldAnalysis {
     return least.count < count ? table : nil
   }
 
-  private func live(from read: Diagram, _ handsOn: [Diagram]) -> Diagram {
-    system.closure(of: read, by: handsOn, bounds) { isExhausted }
+  private func live(from read: Diagram, _ survives: [Diagram]) -> Diagram {
+    system.closure(of: read, by: survives, bounds) { isExhausted }
   }
 
   private func both(_ first: Diagram, _ second: Diagram) -> Diagram { bounds.both(first, second, effort: .result) }

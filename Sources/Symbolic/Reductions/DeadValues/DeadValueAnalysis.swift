@@ -8,7 +8,7 @@ struct DeadValueAnalysis {
   private(set) var shortfalls: [String] = []
   private static let stepsForNetwork: Int = 50_000_000
 
-  /// - Parameter translation: One that was validated, and has all that reads a state.
+  /// - Parameter translation: A validated translation that covers everything that reads a state.
   init(_ translation: TranslatedSystem, isStopped: @escaping () -> Bool) throws(StepAnalysis.Obstacle) {
     do { try find(translation, isStopped) } catch { shortfalls.append("nothing is taken for dead: \(error.reason)") }
     guard !values.isEmpty else { return }
@@ -22,6 +22,7 @@ struct DeadValueAnalysis {
     let networks = translation.system.layout.networks.compactMap { formulas(of: $0, translation) }
     let system = try SystemCircuit(translation, networks, isStopped: isStopped)
     let bounds = GateBounds(system.circuit, preferring: Set(system.places.keys))
+
     var givenUp: [String] = []
     for (network, isIdle) in zip(networks.map(\.network), system.idleMessages) {
       guard let live = Self.liveMessages(isIdle, system, bounds, isStopped: isStopped) else {
@@ -33,6 +34,7 @@ struct DeadValueAnalysis {
           name: network.name, offset: network.bytes.lowerBound, isLive: system.condition(live, bounds.diagrams),
           firstBitOfMessage: 8 * system.source.count))
     }
+
     let fields = DeadFieldAnalysis.fields(of: translation.formulas, system, bounds, isStopped: isStopped)
     values.fields = fields.dead
     givenUp = (givenUp + fields.givenUp).withoutRepetitions
@@ -54,14 +56,15 @@ struct DeadValueAnalysis {
     return nil
   }
 
-  /// Finds out which messages are dead in which states: they can be received, that changes nothing, and no steps lead
-  /// to a state where it is otherwise. Stale terms and answered requests are such messages.
+  /// Finds out which messages are dead in which states. A message is dead if it can be received, receiving it changes
+  /// nothing, and no steps lead to a state in which that is no longer true. Messages with stale terms and answered
+  /// requests are examples.
   ///
   /// The state without the message is a successor of the one with it, and can take all of its other steps. So a search
   /// misses nothing if it receives the message at once. (Confluent silent steps: Groote and van de Pol, "State Space
   /// Reduction Using Partial τ-Confluence", 2000.)
   ///
-  /// - Returns: Nil if it is given up.
+  /// - Returns: Nil if the analysis is abandoned.
   private static func liveMessages(
     _ isIdle: Circuit.Literal, _ system: SystemCircuit, _ bounds: GateBounds, isStopped: () -> Bool
   ) -> DecisionDiagrams.Diagram? {

@@ -1,18 +1,20 @@
 import DistCheckFormulas
 import DistCheckKernel
 
-/// Tries dead values on states that a search comes to: whether they occur, and whether the compiled code agrees.
+/// Tests dead values on reachable states: whether they occur, and whether the compiled code agrees that they are dead.
 struct DeadValueTrial {
   private let system: TransitionSystem
   private let code: NativeCode
   private var sample: [[UInt64]] = []
 
-  /// Values die late, so the sample reaches deep: it has some states of each level, evenly spread.
+  /// Values tend to die late, so the sample goes deep. It takes some evenly spread states from each level.
   init(_ system: TransitionSystem, isStopped: () -> Bool) {
-    (self.system, code) = (system, NativeCode(system))
-    var (level, seen) = (system.initialStates, Set(system.initialStates))
-    while !level.isEmpty && sample.count < Self.mostStates && !isStopped() {
-      let chosen = stride(from: 0, to: level.count, by: 1 + level.count / Self.statesOfLevel).map { level[$0] }
+    self.system = system
+    code = NativeCode(system)
+    var level = system.initialStates
+    var seen = Set(system.initialStates)
+    while !level.isEmpty && sample.count < Self.maxStates && !isStopped() {
+      let chosen = stride(from: 0, to: level.count, by: 1 + level.count / Self.statesPerLevel).map { level[$0] }
       sample += chosen
       level = chosen.flatMap(code.successors).map(\.state).filter {
         seen.insert($0).inserted && (try? code.holds(system.isWithinConstraint, in: $0)) == true
@@ -20,10 +22,10 @@ struct DeadValueTrial {
     }
   }
 
-  private static let statesOfLevel = 300
-  private static let mostStates = 20_000
+  private static let statesPerLevel = 300
+  private static let maxStates = 20_000
 
-  /// Those that change some state of the sample. The others would only cost time.
+  /// The dead values that change some state of the sample. The others would only cost time.
   func occurring(_ values: DeadValues) -> DeadValues {
     func changes(_ values: DeadValues) -> Bool { values.images(of: sample, in: system) != sample }
     return DeadValues(
@@ -31,7 +33,8 @@ struct DeadValueTrial {
       messages: values.messages.filter { changes(DeadValues(messages: [$0])) })
   }
 
-  /// A difference in behaviour between a state and the one stored for it, if any. The search tests that, too.
+  /// Describes a difference in behaviour between a state and the state that is stored for it, if there is one. The
+  /// search tests this too.
   func flaw(of values: DeadValues) -> String? {
     let check = DeadValueCheck(values, in: system)
     let changed = zip(sample, values.images(of: sample, in: system)).filter { $0 != $1 }.map(\.0)

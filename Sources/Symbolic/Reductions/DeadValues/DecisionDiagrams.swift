@@ -1,8 +1,8 @@
-/// Reduced ordered binary decision diagrams, each kept once. Variables with lower numbers come first.
+/// Reduced ordered binary decision diagrams, each stored only once. Variables with lower numbers come first.
 ///
-/// A diagram can be exponentially large, so each operation is given a number of steps, and has no result if it needs
-/// more. (Bryant, "Graph-Based Algorithms for Boolean Function Manipulation", 1986; Brace, Rudell and Bryant,
-/// "Efficient Implementation of a BDD Package", 1990.)
+/// A diagram can be exponentially large, so each operation has a step limit, and returns nil if it needs more steps.
+/// (Bryant, "Graph-Based Algorithms for Boolean Function Manipulation", 1986; Brace, Rudell and Bryant, "Efficient
+/// Implementation of a BDD Package", 1990.)
 final class DecisionDiagrams {
   typealias Diagram = Int32
 
@@ -12,7 +12,7 @@ final class DecisionDiagrams {
     var high: Diagram
   }
 
-  /// Some variables. Results are remembered by its number.
+  /// A set of variables. Results are cached under its number.
   struct Variables {
     fileprivate let number: Int32
     fileprivate let members: Set<Int32>
@@ -21,19 +21,19 @@ final class DecisionDiagrams {
   static var never: Diagram { 0 }
   static var always: Diagram { 1 }
   private static var unknown: Diagram { -1 }
-  private static var mostNodes: Int { 1 << 22 }
-  private static var memorySize: Int { 1 << 19 }
+  private static var maxNodes: Int { 1 << 22 }
+  private static var cacheSize: Int { 1 << 19 }
 
   private struct Result {
     var operands: (Int32, Int32, Int32) = (0, 0, 0)
     var diagram = Diagram(0)
   }
 
-  private let nodes = UnsafeMutablePointer<Node>.allocate(capacity: mostNodes)
+  private let nodes = UnsafeMutablePointer<Node>.allocate(capacity: maxNodes)
   @exclusivity(unchecked) private var count = 2
-  /// An open hash table of the nodes; 0 where there is none.
-  private let table = UnsafeMutablePointer<Diagram>.allocate(capacity: 2 * mostNodes)
-  private let memory = UnsafeMutablePointer<Result>.allocate(capacity: memorySize)
+  /// An open-addressing hash table of the nodes, with 0 for an empty slot.
+  private let table = UnsafeMutablePointer<Diagram>.allocate(capacity: 2 * maxNodes)
+  private let cache = UnsafeMutablePointer<Result>.allocate(capacity: cacheSize)
   @exclusivity(unchecked) private var allowance = 0
   /// The steps of all operations so far.
   private(set) var steps = 0
@@ -41,29 +41,33 @@ final class DecisionDiagrams {
 
   init() {
     for constant in 0...1 { nodes[constant] = Node(variable: .max, low: Diagram(constant), high: Diagram(constant)) }
-    table.initialize(repeating: 0, count: 2 * Self.mostNodes)
-    memory.initialize(repeating: Result(), count: Self.memorySize)
+    table.initialize(repeating: 0, count: 2 * Self.maxNodes)
+    cache.initialize(repeating: Result(), count: Self.cacheSize)
   }
 
   deinit {
     nodes.deallocate()
     table.deallocate()
-    memory.deallocate()
+    cache.deallocate()
   }
 
-  var isHalfFull: Bool { count > Self.mostNodes / 2 }
-  var isFull: Bool { count == Self.mostNodes }
+  var isHalfFull: Bool { count > Self.maxNodes / 2 }
+  var isFull: Bool { count == Self.maxNodes }
 
-  subscript(diagram: Diagram) -> Node { nodes[Int(diagram)] }
+  subscript(diagram: Diagram) -> Node {
+    assert(diagram >= 0 && Int(diagram) < count)
+    return nodes[Int(diagram)]
+  }
 
   func variables(_ members: Set<Int32>) -> Variables {
     setCount += 1
     return Variables(number: setCount, members: members)
   }
 
-  /// The nodes of a diagram but the constants, each after those that it leads to.
+  /// The non-constant nodes of a diagram, each after the nodes that it leads to.
   func parts(of root: Diagram) -> [Diagram] {
-    var (seen, stack) = (Set<Diagram>(), [root])
+    var seen = Set<Diagram>()
+    var stack = [root]
     while let next = stack.popLast() {
       if next > Self.always, seen.insert(next).inserted { stack += [self[next].low, self[next].high] }
     }
@@ -86,7 +90,7 @@ final class DecisionDiagrams {
     attempt(steps) { choose(min(first, second), Self.always, max(first, second)) }
   }
 
-  /// True where some values of all other variables make a diagram true.
+  /// Existentially quantifies all variables of a diagram except the kept ones.
   func projection(of diagram: Diagram, onto kept: Variables, within steps: Int) -> Diagram? {
     attempt(steps) { project(diagram, kept) }
   }
@@ -99,14 +103,16 @@ final class DecisionDiagrams {
   }
 
   private func choose(_ test: Diagram, _ yes: Diagram, _ no: Diagram) -> Diagram {
-    let (yes, no) = (yes == test ? Self.always : yes, no == test ? Self.never : no)
+    let yes = yes == test ? Self.always : yes
+    let no = no == test ? Self.never : no
     if test == Self.always || yes == no { return yes }
     if test == Self.never { return no }
     if yes == Self.always && no == Self.never { return test }
-    return remembering(test, yes, no) {
+    return cached(test, yes, no) {
       let first = min(self[test].variable, self[yes].variable, self[no].variable)
       func part(_ diagram: Diagram, _ isHigh: Bool) -> Diagram {
-        self[diagram].variable != first ? diagram : isHigh ? self[diagram].high : self[diagram].low
+        guard self[diagram].variable == first else { return diagram }
+        return isHigh ? self[diagram].high : self[diagram].low
       }
       let low = choose(part(test, false), part(yes, false), part(no, false))
       if low == Self.unknown { return low }
@@ -116,9 +122,10 @@ final class DecisionDiagrams {
 
   private func project(_ diagram: Diagram, _ kept: Variables) -> Diagram {
     if diagram <= Self.always { return diagram }
-    return remembering(diagram, -1, kept.number) {
+    return cached(diagram, -1, kept.number) {
       let top = self[diagram]
-      let (low, isKept) = (project(top.low, kept), kept.members.contains(top.variable))
+      let low = project(top.low, kept)
+      let isKept = kept.members.contains(top.variable)
       if low == Self.unknown || low == Self.always && !isKept { return low }
       let high = project(top.high, kept)
       if high == Self.unknown { return high }
@@ -127,8 +134,8 @@ final class DecisionDiagrams {
   }
 
   @inline(__always)
-  private func remembering(_ a: Int32, _ b: Int32, _ c: Int32, _ body: () -> Diagram) -> Diagram {
-    let entry = memory + Self.hash(a, b, c) & (Self.memorySize - 1)
+  private func cached(_ a: Int32, _ b: Int32, _ c: Int32, _ body: () -> Diagram) -> Diagram {
+    let entry = cache + Self.hash(a, b, c) & (Self.cacheSize - 1)
     if entry.pointee.operands == (a, b, c) { return entry.pointee.diagram }
     guard allowance > 0 else { return Self.unknown }
     allowance -= 1
@@ -140,13 +147,14 @@ final class DecisionDiagrams {
   private func node(_ variable: Int32, _ low: Diagram, _ high: Diagram) -> Diagram {
     if low == high || high == Self.unknown { return high }
     let wanted = Node(variable: variable, low: low, high: high)
-    var slot = Self.hash(variable, low, high) & (2 * Self.mostNodes - 1)
+    var slot = Self.hash(variable, low, high) & (2 * Self.maxNodes - 1)
     while table[slot] != 0 {
       if self[table[slot]] == wanted { return table[slot] }
-      slot = (slot + 1) & (2 * Self.mostNodes - 1)
+      slot = (slot + 1) & (2 * Self.maxNodes - 1)
     }
     if isFull { return Self.unknown }
-    (nodes[count], table[slot]) = (wanted, Diagram(count))
+    nodes[count] = wanted
+    table[slot] = Diagram(count)
     count += 1
     return table[slot]
   }

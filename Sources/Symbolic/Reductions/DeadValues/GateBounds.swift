@@ -1,14 +1,14 @@
-/// Says where the gates of a circuit can be true, and where they can change with some inputs, as decision diagrams over
-/// the inputs. Each diagram is true wherever that is so, and in more places where the exact one would be too large.
+/// Computes decision diagrams for the inputs under which a gate can be true, or can be affected by certain inputs. Each
+/// diagram is an over-approximation, and is less precise where the exact diagram would be too large.
 final class GateBounds {
   typealias Diagram = DecisionDiagrams.Diagram
 
   let diagrams = DecisionDiagrams()
   private let circuit: Circuit
   private let preferredInputs: Set<Int32>
-  /// The inputs that a diagram still speaks of when it gets too large for all.
+  /// The inputs that a diagram keeps when it gets too large to mention all inputs.
   private let preferred: DecisionDiagrams.Variables
-  /// By node, where it can be true and where it can be false.
+  /// For each node, the inputs under which it can be true, and those under which it can be false.
   private var bounds: [(Diagram, Diagram)?] = [(DecisionDiagrams.never, DecisionDiagrams.always)]
 
   /// How many steps an operation may take.
@@ -18,7 +18,8 @@ final class GateBounds {
   }
 
   init(_ circuit: Circuit, preferring inputs: Set<Int32>) {
-    (self.circuit, preferredInputs) = (circuit, inputs)
+    self.circuit = circuit
+    preferredInputs = inputs
     preferred = diagrams.variables(inputs)
     for input in 0..<Int32(circuit.inputCount) {
       let any = DecisionDiagrams.always
@@ -26,7 +27,7 @@ final class GateBounds {
     }
   }
 
-  /// Diagrams are never freed, so the next question begins with new ones if half of the room is used.
+  /// These bounds, or fresh ones if half of the nodes are used up. Diagrams are never freed.
   var withRoom: GateBounds { diagrams.isHalfFull ? GateBounds(circuit, preferring: preferredInputs) : self }
 
   func both(_ first: Diagram, _ second: Diagram, effort: Effort = .gate) -> Diagram {
@@ -47,7 +48,7 @@ final class GateBounds {
     diagrams.projection(of: diagram, onto: kept, within: Effort.result.rawValue) ?? DecisionDiagrams.always
   }
 
-  /// Where a literal can be true.
+  /// The inputs under which a literal can be true.
   func truth(of literal: Circuit.Literal) -> Diagram {
     bounds += repeatElement(nil, count: circuit.gates.count - bounds.count)
     if bounds[literal.node] == nil {
@@ -72,11 +73,11 @@ final class GateBounds {
       both(truth(of: test), yes, effort: effort), both(truth(of: !test), no, effort: effort), effort: effort)
   }
 
-  /// Where gates can change if some inputs get other values. (Tiwari and others, "Complete Information Flow Tracking
-  /// from the Gates Up", 2009.)
+  /// The inputs under which gates can change when some chosen inputs get other values. (Tiwari and others, "Complete
+  /// Information Flow Tracking from the Gates Up", 2009.)
   struct Influence {
     private let bounds: GateBounds
-    /// By node; nil where it depends on the inputs, and nothing more is known yet.
+    /// The result for each node, or nil if the node depends on the chosen inputs and has not been computed yet.
     private var changes: [Diagram?]
     private let isDependent: [Bool]
 
@@ -87,19 +88,22 @@ final class GateBounds {
       for (node, gate) in circuit.gates.enumerated().dropFirst(circuit.inputCount + 1) {
         isDependent[node] = isDependent[gate.test.node] || isDependent[gate.yes.node] || isDependent[gate.no.node]
       }
-      (self.bounds, self.isDependent) = (bounds, isDependent)
+      self.bounds = bounds
+      self.isDependent = isDependent
       changes = isDependent.map { $0 ? nil : DecisionDiagrams.never }
       for input in inputs { changes[Int(input) + 1] = DecisionDiagrams.always }
     }
 
     func reaches(_ node: Int) -> Bool { isDependent[node] }
 
-    /// - Parameter literal: One that the circuit had when this was made.
+    /// - Parameter literal: A literal that already existed when this value was created.
     mutating func change(of literal: Circuit.Literal) -> Diagram {
       if let known = changes[literal.node] { return known }
       for node in bounds.circuit.cone(of: [literal], without: { changes[$0] != nil }) {
         let gate = bounds.circuit.gates[node]
-        let (test, yes, no) = (change(of: gate.test), change(of: gate.yes), change(of: gate.no))
+        let test = change(of: gate.test)
+        let yes = change(of: gate.yes)
+        let no = change(of: gate.no)
         var result = bounds.select(gate.test, yes, no)
         if test != DecisionDiagrams.never {
           let differs = bounds.select(gate.yes, bounds.truth(of: !gate.no), bounds.truth(of: gate.no))

@@ -8,17 +8,20 @@ struct NetworkFormulas {
   let network: Layout.NetworkSite
   /// The variables for the bytes of the message.
   let variables: [Int]
-  /// Whether the message can be received, and each step that has to do with it changes nothing else.
+  /// Whether the message can be received, and every step that involves it changes nothing else.
   let isIdle: Term
 
-  /// - Parameter translation: One without gaps.
+  /// - Parameter translation: A translation without gaps.
   /// - Throws: The reason why the network keeps its messages.
   init(_ network: Layout.NetworkSite, _ translation: TranslatedSystem) throws(Untranslatable) {
-    let (formulas, terms, list) = (translation.formulas, translation.terms, network.list)
+    let formulas = translation.formulas
+    let terms = translation.terms
+    let list = network.list
     self.network = network
     let first = terms.variables.count
     let slot = network.bytes.lowerBound + list.elementsOffset
     let masks = StateWires.masks(translation.system.layout)
+
     var empty = formulas.state.bytes
     for offset in network.bytes { empty[offset] = terms.constant(0, 8) }
     var single = empty
@@ -28,27 +31,32 @@ struct NetworkFormulas {
       let variable = terms.variable("message \(slot) \(offset)", width: 8, 0...high)
       single[offset] = terms.and(variable, terms.constant(UInt64(masks[offset]), 8))
     }
+
     variables = Array(first..<terms.variables.count)
     if let reader = try Self.reader(of: network, translation) { throw Untranslatable("\(reader) looks into it") }
     isIdle = try Self.isIdle(single, without: empty, network, translation)
   }
 
-  /// A part of the specification that looks into the network. That fails if the transport is sealed, so only a part
-  /// that does not has the same formulas either way.
+  /// The name of a part of the specification that inspects the network, if there is one. Inspecting fails when the
+  /// transport is sealed, so a part that does not inspect it has the same formulas with and without the seal.
   ///
-  /// `mayStop` is free to look, as nobody asks it while a message can be received.
+  /// `mayStop` may inspect the network, because it is never evaluated while a message can be received.
   private static func reader(of network: Layout.NetworkSite, _ translation: TranslatedSystem) throws(Untranslatable)
     -> String?
   {
-    let (formulas, terms, system) = (translation.formulas, translation.terms, translation.system)
+    let formulas = translation.formulas
+    let terms = translation.terms
+    let system = translation.system
     func sealing(_ bytes: [Term]) -> [Term] {
       var bytes = bytes
       bytes[network.transport] = terms.or(bytes[network.transport], terms.constant(UInt64(Layout.NetworkSite.seal), 8))
       return bytes
     }
-    let (executor, open) = (formulas.executor, formulas.state.bytes)
+
+    let executor = formulas.executor
+    let open = formulas.state.bytes
     let next = formulas.newState(named: "next \(network.transport)")
-    /// - Parameter translate: Gets the state, and another one.
+    /// - Parameter translate: Receives the state, and a next state.
     func looks(_ translate: ([Term], [Term]) throws(Untranslatable) -> [Term]) throws(Untranslatable) -> Bool {
       let (first, second) = try executor.comparing(open, sealing(open)) { state throws(Untranslatable) in
         try translate(state, state == open ? next.bytes : sealing(next.bytes))
@@ -56,10 +64,12 @@ struct NetworkFormulas {
       }
       return first != second
     }
+
     for predicate in translation.predicates where predicate.part != .mayStop {
       let isReader = try looks { state, _ throws(Untranslatable) in [try formulas.holds(predicate.holds, in: state)] }
       if isReader { return translation.name(of: predicate.part) }
     }
+
     for (index, property) in system.properties.enumerated() {
       guard case .step(let holds) = property.predicate else { continue }
       let isReader = try looks { state, next throws(Untranslatable) in
@@ -67,6 +77,7 @@ struct NetworkFormulas {
       }
       if isReader { return translation.name(of: .property(index)) }
     }
+
     for instance in translation.instances {
       let isReader = try looks { state, _ throws(Untranslatable) in
         var step = try formulas.step(system.actions[instance.action], instance.ordinal, from: state)
@@ -81,34 +92,43 @@ struct NetworkFormulas {
   private static func isIdle(
     _ single: [Term], without empty: [Term], _ network: Layout.NetworkSite, _ translation: TranslatedSystem
   ) throws(Untranslatable) -> Term {
-    let (formulas, terms, system) = (translation.formulas, translation.terms, translation.system)
+    let formulas = translation.formulas
+    let terms = translation.terms
+    let system = translation.system
     let masks = StateWires.masks(system.layout).map { terms.constant(UInt64($0), 8) }
     func areSame(_ first: [Term], _ second: [Term]) -> Term {
       terms.not(terms.any(masks.indices.map { terms.difference(of: first[$0], to: second[$0], under: masks[$0]) }))
     }
+
     let seal = terms.constant(UInt64(Layout.NetworkSite.seal), 8)
     var sealed = single
     sealed[network.transport] = terms.or(single[network.transport], seal)
-    var (conditions, receipts) = ([Term](), [Term]())
+    var conditions = [Term]()
+    var receipts = [Term]()
     for instance in translation.instances {
-      let (action, ordinal) = (system.actions[instance.action], instance.ordinal)
+      let action = system.actions[instance.action]
+      let ordinal = instance.ordinal
       // An instance that can be enabled with an empty network does not receive the message.
       let alone = try formulas.step(action, ordinal, from: empty)
       guard terms.any([alone.isEnabled] + (alone.failures + alone.strays).map(\.condition)) == terms.isFalse else {
         continue
       }
+
       let step = try formulas.step(action, ordinal, from: single)
       let successor = step.successorIfEnabled(terms)
       let takes = areSame(successor, empty)
       conditions.append(terms.not(terms.any((step.failures + step.strays).map(\.condition))))
       conditions.append(terms.any([terms.not(step.isEnabled), takes, areSame(successor, single)]))
-      // A step that replaces the network drops the other messages, which are not here. It drops the seal with them.
+
+      // A step that replaces the network would drop the other messages, which are not modelled here. Such a step is
+      // detected because it also drops the seal.
       let marked = try formulas.step(action, ordinal, from: sealed)
       let replaces = terms.difference(
         of: marked.successor[network.transport], to: sealed[network.transport], under: seal)
       conditions.append(terms.not(terms.and(marked.isEnabled, replaces)))
       if action.takesMessage != nil && !action.isAlwaysFault { receipts.append(terms.and(step.isEnabled, takes)) }
     }
+
     for case .step(let holds) in system.properties.map(\.predicate) {
       conditions.append(try formulas.holds(holds, from: single, to: empty))
     }
@@ -117,8 +137,8 @@ struct NetworkFormulas {
 }
 
 extension Terms {
-  /// Whether a byte differs from an old one in some bits. It says so for each way through the code, so that a way which
-  /// leaves the byte alone needs no comparison.
+  /// Whether a byte differs from an old byte in the masked bits. The comparison is made for each path through the code,
+  /// so that a path which leaves the byte unchanged needs none.
   func difference(of new: Term, to old: Term, under mask: Term) -> Term {
     var known: [Term: Term] = [old: isFalse]
     func difference(_ term: Term, depth: Int) -> Term {

@@ -10,7 +10,7 @@ struct SystemCircuit {
     /// Whether the guard is true, or fails.
     var isEnabled: Literal
     var fails: Literal
-    /// By offset, the bytes that it can change.
+    /// The new value of each byte that the step can change, keyed by offset.
     var successor: [Int: BitBlaster.Bits]
   }
 
@@ -18,25 +18,27 @@ struct SystemCircuit {
   /// The bytes of the state.
   private(set) var source: [BitBlaster.Bits] = []
   private(set) var steps: [Step] = []
-  /// Whatever a property, the state constraint or `mayStop` says of a state, and whether it fails.
+  /// The values of all properties, the state constraint and `mayStop` in a state, and whether each of them fails.
   private(set) var observations: [Literal] = []
-  /// By network, what `NetworkFormulas.isIdle` says.
+  /// For each network, the value of `NetworkFormulas.isIdle`.
   private(set) var idleMessages: [Literal] = []
-  /// By number of a variable.
+  /// The inputs of each variable, keyed by its number.
   private(set) var inputs: [Int: [Int32]] = [:]
-  /// The inputs that a search can read from a state, each with the number of its bit there. Those of a
-  /// message come behind the state.
+  /// Maps the inputs that a search can read from a state to their bit positions. The bits of a message come after those
+  /// of the state.
   private(set) var places: [Int32: Int] = [:]
-  /// By input, whether its variable has one of its values.
+  /// For each input, whether its variable is in range.
   private var isInRange: [Int32: Literal] = [:]
 
   private static let mostGates = 3_000_000
-  /// Of a condition that a search goes through for each successor.
+  /// The maximum size of a condition that a search evaluates for each successor.
   static let mostTests = 5_000
 
-  /// - Parameter translation: One without gaps.
+  /// - Parameter translation: A translation without gaps.
   init(_ translation: TranslatedSystem, _ networks: [NetworkFormulas], isStopped: () -> Bool) throws(Untranslatable) {
-    let (formulas, terms, system) = (translation.formulas, translation.terms, translation.system)
+    let formulas = translation.formulas
+    let terms = translation.terms
+    let system = translation.system
     var observed = translation.predicates.flatMap { [$0.term, terms.any($0.failures.map(\.condition))] }
     // A step property reads a state as the one before a step, and as the one after it.
     let other = formulas.newState(named: "other")
@@ -46,6 +48,7 @@ struct SystemCircuit {
         observed.append(terms.any(formulas.lastErrors.map(\.condition)))
       }
     }
+
     let variables = networks.flatMap(\.variables) + formulas.state.variables + other.variables
     circuit = Circuit(inputCount: variables.reduce(0) { $0 + Self.bits(of: $1, terms).count })
     var blaster = BitBlaster(terms, circuit)
@@ -60,9 +63,11 @@ struct SystemCircuit {
     func literal(_ term: Term) throws(Untranslatable) -> Literal {
       try blaster.bits(of: term, mostGates: Self.mostGates)[0]
     }
+
     for (offset, term) in formulas.state.bytes.enumerated() { source.append(try byte(term, at: offset)) }
     observations = try observed.map(literal)
     idleMessages = try networks.map(\.isIdle).map(literal)
+
     for instance in translation.instances {
       let step = instance.step
       if isStopped() { throw Untranslatable(Reason.tooLarge, kind: .limit) }
@@ -73,7 +78,7 @@ struct SystemCircuit {
         if bits != source[offset] { successor[offset] = bits }
       }
       let fails = terms.any((step.failures + step.strays).map(\.condition))
-      // The guard alone is much smaller than the condition on which the effect comes to its end.
+      // The guard alone is much smaller than the condition under which the effect completes.
       let isDisabled = try formulas.isDisabled(
         system.actions[instance.action], instance.ordinal, in: formulas.state.bytes)
       steps.append(Step(isEnabled: try !literal(isDisabled), fails: try literal(fails), successor: successor))
@@ -91,14 +96,16 @@ struct SystemCircuit {
     return (0..<64).reversed().filter { possible >> UInt64($0) & 1 == 1 }
   }
 
-  /// The variable of two values that a byte is, or is the negation of. So an optional tells whether it is nil.
+  /// The Boolean variable that a byte equals or negates, if there is one. An optional records whether it is nil in this
+  /// way.
   private static func flag(in byte: Term, _ terms: Terms) -> (variable: Int, isNegated: Bool)? {
     var uses = BitUses(terms)
     uses.add(byte)
     guard let variable = uses.variables.keys.first, uses.variables.count == 1,
       terms.facts(of: terms.variables[variable].term).high == 1
     else { return nil }
-    var (evaluation, values) = (Evaluation(of: [byte], terms), [UInt64](repeating: 0, count: terms.variables.count))
+    var evaluation = Evaluation(of: [byte], terms)
+    var values = [UInt64](repeating: 0, count: terms.variables.count)
     let images = [0, 1].map { (value: UInt64) in
       values[variable] = value
       evaluation.run(values)
@@ -107,16 +114,18 @@ struct SystemCircuit {
     return images.sorted() == [0, 1] ? (variable, images[0] == 1) : nil
   }
 
-  /// Numbers the inputs. Messages and other values with cases come first: they choose what else is read.
+  /// Numbers the inputs. Messages and other enum values come first, because they decide what else is read.
   private mutating func define(
     _ variables: [Int], _ formulas: SystemFormulas, _ networks: [NetworkFormulas], _ blaster: inout BitBlaster
   ) {
     let terms = formulas.terms
-    var (offsets, negated) = ([Int: [Int: Int]](), Set<Int>())
+    var offsets = [Int: [Int: Int]]()
+    var negated = Set<Int>()
     let ghosts = SystemCircuit.ghostBytes(of: formulas.system.layout)
     for (offset, byte) in formulas.state.bytes.enumerated() where !ghosts.contains(offset) {
       let node = terms.node(byte)
-      let (whole, first) = node.operation == .extract ? (terms.node(node.a), Int(node.value)) : (node, 0)
+      let whole = node.operation == .extract ? terms.node(node.a) : node
+      let first = node.operation == .extract ? Int(node.value) : 0
       if whole.operation == .variable { offsets[Int(whole.value), default: [:]][first / 8] = offset }
       if let (variable, isNegated) = Self.flag(in: byte, terms), whole.operation != .variable, offsets[variable] == nil
       {
@@ -124,10 +133,12 @@ struct SystemCircuit {
         if isNegated { negated.insert(variable) }
       }
     }
+
     let order = variables.filter { offsets[$0] == nil } + variables.filter { offsets[$0] != nil }
     for (byte, variable) in networks.flatMap({ $0.variables.enumerated() }) {
       offsets[variable] = [0: formulas.state.bytes.count + byte]
     }
+
     var next: Int32 = 0
     for variable in order {
       let term = terms.variables[variable].term
@@ -138,19 +149,19 @@ struct SystemCircuit {
         places[next] = offsets[variable]?[bit / 8].map { 8 * $0 + bit % 8 }
         next += 1
       }
-      // The terms say nothing of other values, so these stand for 0.
+      // The terms say nothing about values that are out of range, so those are treated as 0.
       let isOutOfRange = blaster.less(BitBlaster.constant(terms.facts(of: term).high, bits.count), bits)
       for input in inputs[variable] ?? [] { isInRange[input] = !isOutOfRange }
       blaster.define(term, as: bits.map { circuit.and($0, !isOutOfRange) })
     }
   }
 
-  /// The states from which steps can lead to some others. Only the inputs that decide on those are looked at.
+  /// The states from which steps can lead to the goal. Only the inputs that the goal depends on are considered.
   ///
   /// - Parameters:
-  ///   - goal: Of inputs with a place, and of inputs that no step changes.
-  ///   - isTaken: By step, where it counts.
-  /// - Returns: All states if it is given up.
+  ///   - goal: A diagram over inputs that are in `places`, and inputs that no step changes.
+  ///   - isTaken: For each step, the states in which it counts.
+  /// - Returns: All states if the computation is abandoned.
   func closure(of goal: Diagram, by isTaken: [Diagram], _ bounds: GateBounds, givesUp: () -> Bool) -> Diagram {
     let diagrams = bounds.diagrams
     let ranges = Set(diagrams.support(of: goal).compactMap { isInRange[$0] }).sorted()
@@ -158,7 +169,9 @@ struct SystemCircuit {
     let isState = ranges.reduce(DecisionDiagrams.always) { bounds.both($0, bounds.truth(of: $1), effort: .result) }
     let support = diagrams.support(of: goal).union(diagrams.support(of: isState)).filter { places[$0] != nil }
     let control = diagrams.variables(support)
-    var (reached, before) = (goal, DecisionDiagrams.never)
+
+    var reached = goal
+    var before = DecisionDiagrams.never
     while reached != before {
       before = reached
       for (step, isTaken) in zip(steps, isTaken) where isTaken != DecisionDiagrams.never {
@@ -180,7 +193,7 @@ struct SystemCircuit {
     return reached
   }
 
-  /// A diagram of inputs with a place, for a search.
+  /// Converts a diagram over the inputs in `places` into a condition that a search can evaluate.
   func condition(_ root: Diagram, _ diagrams: DecisionDiagrams) -> BitCondition {
     var numbers: [Diagram: Int32] = [DecisionDiagrams.never: 0, DecisionDiagrams.always: 1]
     var tests: [BitCondition.Test] = []

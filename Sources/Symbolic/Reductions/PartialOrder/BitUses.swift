@@ -2,13 +2,13 @@ import DistCheckFormulas
 
 /// Which bits of which variables decide the value of some terms.
 ///
-/// Goes from a term to what it consists of, with the bits that are asked for. (Demanded bits, as compilers know them:
-/// Warren, "Hacker's Delight", 2002.)
+/// The analysis goes from a term to its operands, tracking which bits are needed. Compilers call this demanded bits
+/// (Warren, "Hacker's Delight", 2002).
 struct BitUses {
   private let terms: Terms
-  /// By term, the bits that were asked for already.
+  /// For each term, the bits that have already been demanded.
   private var seen: [Term: UInt64] = [:]
-  /// By number of a variable.
+  /// The demanded bits of each variable, keyed by its number.
   private(set) var variables: [Int: UInt64] = [:]
 
   init(_ terms: Terms) { self.terms = terms }
@@ -30,7 +30,7 @@ struct BitUses {
 
   private func parts(of node: Terms.Node, _ bits: UInt64) -> [(Term, UInt64)] {
     let all = UInt64.max
-    /// From the lowest bit to the highest that is asked for.
+    // All bits from the lowest up to the highest demanded bit.
     let below = all >> UInt64(bits.leadingZeroBitCount)
     switch node.operation {
     case .constant, .variable: return []
@@ -85,13 +85,15 @@ struct BitOrigins {
   private mutating func copied(_ node: Terms.Node, _ bit: Int, _ depth: Int) -> Origin {
     switch node.operation {
     case .and, .or, .xor:
-      let (first, second) = (origin(of: node.a, bit, depth: depth), origin(of: node.b, bit, depth: depth))
+      let first = origin(of: node.a, bit, depth: depth)
+      let second = origin(of: node.b, bit, depth: depth)
       let neutral = Origin.constant(node.operation == .and)
       if first == neutral { return second }
       if second == neutral { return first }
       if node.operation == .xor { return .unknown }
       let absorbing = Origin.constant(node.operation == .or)
-      return first == absorbing || second == absorbing ? absorbing : first == second ? first : .unknown
+      if first == absorbing || second == absorbing { return absorbing }
+      return first == second ? first : .unknown
     case .choose:
       let first = origin(of: node.b, bit, depth: depth)
       return first != .unknown && first == origin(of: node.c, bit, depth: depth) ? first : .unknown

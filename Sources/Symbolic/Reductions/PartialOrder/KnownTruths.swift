@@ -1,9 +1,9 @@
 import DistCheckFormulas
 
-/// Terms that are true in the states that are looked at, and what follows from them for others.
+/// Simplifies terms, assuming that some other terms are true.
 ///
-/// The paths of a function meet at its end, so the successor under a step says also what is there where the step is
-/// disabled. That is of no interest where it is enabled.
+/// The paths of a function merge at its end, so the formula for a successor also covers the case that the step is
+/// disabled. That case is irrelevant once the step is known to be enabled.
 struct KnownTruths {
   private let terms: Terms
   private let truths: Set<Term>
@@ -15,7 +15,7 @@ struct KnownTruths {
     self.truths = Set(truths)
   }
 
-  /// The value of a condition; nil where it depends.
+  /// The value of a condition, or nil if the known truths do not decide it.
   mutating func value(of term: Term, depth: Int = 0) -> Bool? {
     if let value = terms.value(term) { return value == 1 }
     if truths.contains(term) { return true }
@@ -23,12 +23,14 @@ struct KnownTruths {
     if let known = decided[term] { return known }
     let node = terms.node(term)
     if node.width != 1 || depth > 200 { return nil }
+
     var found: Bool?
     switch node.operation {
     case .not: found = value(of: node.a, depth: depth + 1).map { !$0 }
     case .and, .or:
       let deciding = node.operation == .or
-      let (first, second) = (value(of: node.a, depth: depth + 1), value(of: node.b, depth: depth + 1))
+      let first = value(of: node.a, depth: depth + 1)
+      let second = value(of: node.b, depth: depth + 1)
       if first == deciding || second == deciding {
         found = deciding
       } else if first != nil, second != nil {
@@ -44,11 +46,12 @@ struct KnownTruths {
     return found
   }
 
-  /// A term that has the same value there, without choices that are decided.
+  /// An equivalent term under the known truths, without the choices that they decide.
   mutating func simplify(_ term: Term, depth: Int = 0) -> Term {
     if let known = simplified[term] { return known }
     let node = terms.node(term)
     if depth > 200 { return term }
+
     var result = term
     switch node.operation {
     case .choose:
@@ -73,7 +76,7 @@ struct KnownTruths {
 }
 
 extension SystemFormulas.Step {
-  /// Its successor, without what only says that there is none where it is not enabled.
+  /// The successor, simplified assuming that the guard holds.
   func successorIfEnabled(_ terms: Terms) -> [Term] {
     var truths = KnownTruths(terms.conjuncts(of: isEnabled), terms)
     return successor.map { truths.simplify($0) }
@@ -81,7 +84,7 @@ extension SystemFormulas.Step {
 }
 
 extension Terms {
-  /// Terms that are all true where a term is true.
+  /// Terms that are all true whenever the given term is true.
   func conjuncts(of term: Term) -> [Term] {
     var found: [Term] = []
     var stack = [term]
@@ -96,11 +99,13 @@ extension Terms {
         found.append(next)
       }
     }
-    // Of a choice, what the others exclude is left out.
+
+    // If the other conjuncts exclude all but one alternative of a disjunction, keep only that alternative.
     for (index, term) in found.enumerated() {
       let rest = disjuncts(of: term).filter { part in !found.contains(not(part)) }
       if rest.count == 1 && rest[0] != term { found[index] = rest[0] }
     }
+
     let simple = found.filter { disjuncts(of: $0).count == 1 }
     var truths = KnownTruths(simple, self)
     return Set(simple).sorted() + found.filter { !simple.contains($0) && truths.value(of: $0) == nil }

@@ -1,16 +1,16 @@
 import DistCheckFormulas
 import DistCheckKernel
 
-/// The state as parts that have nothing to do with each other: whatever one of them is, the others can be anything.
+/// Divides the state into independent parts: whatever value one part has, the others can have any of theirs.
 ///
-/// Most parts are a number, of which single bits can be read and written. A value with cases, or a list with its count,
-/// is a part as a whole.
+/// Most parts are numbers, whose bits can be read and written separately. An enum with payloads, or a list with its
+/// count, forms a single indivisible part.
 struct StateParts {
   struct Part {
     var variables: [Int] = []
     /// The offsets of its bytes in the state.
     var bytes: [Int] = []
-    /// Whether it is one variable, whose bits are those of its bytes.
+    /// Whether the part is a single variable whose bits are exactly the bits of its bytes.
     var isNumber = false
   }
 
@@ -21,14 +21,16 @@ struct StateParts {
   }
 
   private(set) var parts: [Part] = []
-  /// By number of a variable, counted from the first of the state.
+  /// The part of each variable, indexed from the state's first variable.
   private(set) var partOfVariable: [Int]
   private let formulas: SystemFormulas
 
   init(_ formulas: SystemFormulas) {
     self.formulas = formulas
-    let (terms, state) = (formulas.terms, formulas.state)
+    let terms = formulas.terms
+    let state = formulas.state
     let first = state.variables.lowerBound
+
     var leaders = Array(0..<state.variables.count)
     func leader(of variable: Int) -> Int {
       var variable = variable
@@ -43,6 +45,7 @@ struct StateParts {
     for together in variables {
       for other in together.dropFirst() { leaders[leader(of: other)] = leader(of: together[0]) }
     }
+
     partOfVariable = Array(repeating: -1, count: leaders.count)
     for variable in leaders.indices {
       let leader = leader(of: variable)
@@ -56,7 +59,8 @@ struct StateParts {
     for (offset, together) in variables.enumerated() {
       if let variable = together.first { parts[partOfVariable[variable]].bytes.append(offset) }
     }
-    // Padding between the bytes of a list or of a value with cases, and behind them, is not told from them.
+
+    // Padding between or after the bytes of a list or an enum counts as belonging to that part.
     for index in parts.indices where parts[index].variables.count > 1 {
       guard let first = parts[index].bytes.first, let last = parts[index].bytes.last else { continue }
       let end = variables[(last + 1)...].firstIndex { !$0.isEmpty } ?? variables.count
@@ -64,10 +68,11 @@ struct StateParts {
         variables[$0].isEmpty || partOfVariable[variables[$0][0]] == index
       }
     }
+
     for index in parts.indices where parts[index].variables.count == 1 {
       let variable = terms.variables[parts[index].variables[0]].term
       let width = 8 * parts[index].bytes.count
-      // Bytes of a small set that are always zero are nobody's.
+      // The bytes of a small set that are always zero belong to no part.
       parts[index].isNumber =
         width > 0 && width <= terms.width(variable)
         && (width == 64 || terms.facts(of: variable).bits >> UInt64(width) == 0)
@@ -85,11 +90,12 @@ struct StateParts {
   /// The bits of a part that can be set.
   func bits(of part: Int) -> UInt64 { parts[part].isNumber ? facts(of: part).bits : .max }
 
-  /// All that a part can be as far as some of its bits go; the others are 0. Nil where that is too much.
+  /// All values of a part, restricted to the given bits with the others set to 0. Nil if there are too many values.
   func images(of index: Int, _ bits: UInt64, atMost limit: Int) -> [Image]? {
     let part = parts[index]
     let terms = formulas.terms
     func highest(_ variable: Int) -> UInt64 { terms.facts(of: terms.variables[variable].term).high }
+
     if part.isNumber {
       let bits = bits & facts(of: index).bits
       if bits.nonzeroBitCount > 20 { return nil }
@@ -105,12 +111,14 @@ struct StateParts {
       } while value != 0
       return images
     }
+
     var product: UInt64 = 1
     for variable in part.variables {
       let (next, isTooLarge) = product.multipliedReportingOverflow(by: highest(variable) &+ 1)
       if isTooLarge || next == 0 || next > 1 << 16 { return nil }
       product = next
     }
+
     var evaluation = Evaluation(of: part.bytes.map { formulas.state.bytes[$0] }, terms)
     var assignment = [UInt64](repeating: 0, count: terms.variables.count)
     var known: Set<[UInt8]> = []
@@ -131,7 +139,7 @@ struct StateParts {
   }
 }
 
-/// Some bits of the parts of a state, by part.
+/// A set of bits of a state, with one mask for each part.
 struct PartBits {
   var bits: [UInt64]
 
@@ -145,9 +153,9 @@ struct PartBits {
     return result
   }
 
-  /// Adds what some terms depend on.
+  /// Adds the bits that some terms depend on.
   ///
-  /// - Parameter first: The first variable of the state that they speak of.
+  /// - Parameter first: The first variable of the state that the terms refer to.
   mutating func add(_ uses: BitUses, _ parts: StateParts, first: Int) {
     for (variable, used) in uses.variables {
       guard parts.partOfVariable.indices.contains(variable - first) else { continue }

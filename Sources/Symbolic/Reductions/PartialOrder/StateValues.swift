@@ -1,18 +1,18 @@
 import DistCheckFormulas
 
-/// Which values can be in a state together, two at a time: more than there are, never fewer.
+/// An over-approximation of which pairs of values can occur together in a state.
 ///
-/// Many steps conflict only in states that never occur. What is known here excludes most of them, and no solver is
-/// needed: the values of two small parts are a table. (Relations between pairs of variables as an abstract domain:
-/// Cousot and Cousot, "Abstract Interpretation", 1977; Miné, "Weakly Relational Numerical Abstract Domains", 2004.)
+/// Many steps conflict only in states that never occur. This analysis excludes most of those states without a solver,
+/// by keeping a table for each pair of small parts. (Relations between pairs of variables as an abstract domain: Cousot
+/// and Cousot, "Abstract Interpretation", 1977; Miné, "Weakly Relational Numerical Abstract Domains", 2004.)
 struct StateValues {
   /// Some bits of a part that are looked at together.
   struct Atom {
     var part: Int
     var bits: UInt64
-    /// By value, the bytes of the part, with all other bits zero. A tracked atom has at most 64.
+    /// For each value, the bytes of the part with all other bits zero. A tracked atom has at most 64 values.
     var images: [[UInt8]]
-    /// By byte of the part, the bits that belong to the atom.
+    /// For each byte of the part, the bits that belong to the atom.
     var masks: [UInt8]
     var isTracked: Bool
     /// All values as a set.
@@ -22,10 +22,10 @@ struct StateValues {
   let parts: StateParts
   private(set) var atoms: [Atom] = []
   private var numbers: [[[UInt8]: Int]] = []
-  /// For each value of a tracked atom and each atom the values of that which occur with it.
+  /// For each value of a tracked atom and each other atom, the set of that atom's values that occur with it.
   private var rows: [UInt64] = []
   private var offsets: [Int] = []
-  /// By atom, how often anything was added that concerns it.
+  /// For each atom, the number of times that pairs involving it were added.
   private(set) var changes: [Int] = []
 
   static let mostValues = 64
@@ -72,7 +72,7 @@ struct StateValues {
     return rows[offsets[other] + value * atoms.count + atom]
   }
 
-  /// Notes that some values of an atom occur with a value of another one. True if that is new.
+  /// Records that some values of an atom occur with a value of another atom. Returns true if any pair is new.
   mutating func add(_ values: UInt64, of atom: Int, with other: Int, _ value: Int) -> Bool {
     guard atoms[other].isTracked, atoms[atom].isTracked else { return false }
     let row = offsets[other] + value * atoms.count + atom
@@ -90,7 +90,7 @@ struct StateValues {
     return true
   }
 
-  /// Nothing is known of an atom any more.
+  /// Assumes from now on that every value of an atom can occur with anything.
   mutating func forget(_ atom: Int) {
     for value in atoms[atom].images.indices {
       for other in atoms.indices {
@@ -101,9 +101,10 @@ struct StateValues {
 
   // MARK: States
 
-  /// The number of the value that an atom has in a state; nil for one that no well-formed state has.
+  /// The number of an atom's value in a state, or nil for a value that no well-formed state has.
   func value(of atom: Int, in state: UnsafeRawPointer) -> Int? {
-    let (byteOffsets, masks) = (parts.parts[atoms[atom].part].bytes, atoms[atom].masks)
+    let byteOffsets = parts.parts[atoms[atom].part].bytes
+    let masks = atoms[atom].masks
     return numbers[atom][
       byteOffsets.indices.map { state.load(fromByteOffset: byteOffsets[$0], as: UInt8.self) & masks[$0] }]
   }
@@ -122,12 +123,12 @@ struct StateValues {
     }
   }
 
-  /// The atoms that some bits are of.
+  /// The atoms that contain any of the given bits.
   func atoms(of bits: PartBits) -> [Int] {
     atoms.indices.filter { bits.bits[atoms[$0].part] & atoms[$0].bits != 0 }
   }
 
-  /// Calls a body with each choice of values in which all pairs can occur together, until it returns false.
+  /// Calls the body with each combination of values whose pairs can all occur together, until it returns false.
   func forEachChoice(of chosen: [Int], _ body: ([Int]) -> Bool) {
     var values = Array(repeating: 0, count: chosen.count)
     func choose(_ position: Int) -> Bool {

@@ -1,16 +1,17 @@
 import DistCheckFormulas
 import DistCheckKernel
 
-/// Finds out what the steps of a specification have to do with each other, for a reduced search.
+/// Finds the dependencies between the steps of a specification, for partial-order reduction.
 ///
-/// Formulas say what each instance of an action reads and writes, down to single bits. Steps that write nothing that
-/// the other reads or writes are independent. For others the compiled code is asked in all states that differ in those
-/// bits. Where there are too many of them, a solver is asked, if there is one. Without an answer, the steps are taken
-/// to depend on each other.
+/// Formulas say what each instance of an action reads and writes, down to single bits. Two steps are independent if
+/// neither writes anything that the other reads or writes. For other pairs, the compiled code is run in all states that
+/// differ in those bits. If there are too many such states, an SMT solver is asked, if one is available. Without an
+/// answer, the steps are assumed to be dependent.
 ///
-/// Complexity: quadratic in the number of instances, up to a fixed number of states that are tried, and of SMT queries.
+/// Complexity: quadratic in the number of instances, with fixed limits on the number of states tried and of SMT
+/// queries.
 public struct StepAnalysis {
-  /// Why nothing can be left out.
+  /// The reason why the search cannot be reduced.
   public enum Obstacle: Error {
     case untranslatable(part: String, reason: String, line: Int?)
     /// The compiled code contradicts the analysis in some state.
@@ -25,20 +26,20 @@ public struct StepAnalysis {
   private var finder: UseFinder
   private var probe: StepProbe
   private var steps: [StepUses] = []
-  /// Some of the states that a search begins with.
+  /// A sample of the first states that a search reaches.
   private var sample: [[UInt64]] = []
-  /// Only where the search can erase something.
+  /// Nil unless the search can erase part of a state.
   private var accesses: StateAccesses?
   private var relation = StepRelation(actions: [], count: 0)
   private lazy var queries = StepQueries(formulas, isStopped: isStopped)
-  /// By the term of a condition, its number; nil for those that are no table.
+  /// Maps the term of a condition to its number, or to nil if it has no lookup table.
   private var known: [Term: Int?] = [:]
   /// How often there were too many states to try, and no solver could be asked.
   private var undecided = 0
 
   /// - Parameters:
-  ///   - system: Without a budget for faults.
-  ///   - isStopped: Asked now and then.
+  ///   - system: A system without a fault budget.
+  ///   - isStopped: Called periodically to ask whether to give up.
   public static func relation(
     of system: TransitionSystem, _ program: ProgramCode, isStopped: @escaping () -> Bool
   ) throws(Obstacle) -> StepRelation {
@@ -46,10 +47,10 @@ public struct StepAnalysis {
     return try analysis.findRelation { _ in [] }
   }
 
-  /// A search chooses its steps in the states that it stores, and no execution need have these. So the relation has to
-  /// hold for any values of what the search resets or replaces.
+  /// Finds the relation. A search chooses its steps in the states that it stores, which need not occur in any
+  /// execution. So the relation has to hold for all values of the fields that the search resets or replaces.
   ///
-  /// - Parameter deadBytes: Those of the dead fields, given a translation that was validated.
+  /// - Parameter deadBytes: Returns the bytes of the dead fields, given a validated translation.
   mutating func findRelation(deadBytes: (TranslatedSystem) throws(Obstacle) -> Set<Int>) throws(Obstacle)
     -> StepRelation
   {
@@ -57,14 +58,17 @@ public struct StepAnalysis {
     let replaced = system.abstractView == nil ? system.erasure?.resettableBytes ?? [] : Set(0..<system.layout.size)
     try findUses(unknown: replaced.union(try deadBytes(translation)))
     relation.unvalidatedParts = unvalidated
+
     let count = min(5_000, 500 + 200_000 / max(1, steps.count))
     let reached = NativeCode(system).reachedStates(atMost: count, isStopped: isStopped)
     sample = stride(from: 0, to: reached.count, by: max(1, reached.count / 500)).map { reached[$0] }
+
     try compare()
     for (number, property) in system.properties.enumerated() { add(property, number) }
     addConstraint()
     for predicate in translation.predicates { observe(bits(of: predicate.part)) }
     relation.accesses = accesses
+
     let instances = steps.indices.map { steps[$0].isGroup ? nil : step($0) }
     let flaw = probe.flaw(of: relation, instances, in: sample, isStopped: isStopped)
     if isStopped() { throw .stopped }
@@ -90,11 +94,12 @@ public struct StepAnalysis {
     }
   }
 
-  /// How many steps there can be.
+  /// The maximum number of steps that can be analysed.
   static let mostSteps = 2_000
 
   init(_ system: TransitionSystem, _ program: ProgramCode, _ isStopped: @escaping () -> Bool) {
-    (self.system, self.isStopped) = (system, isStopped)
+    self.system = system
+    self.isStopped = isStopped
     translation = TranslatedSystem(system, program, mostInstances: Self.mostSteps, patience: 30, isStopped: isStopped)
     finder = UseFinder(translation.formulas)
     probe = StepProbe(system, finder.parts, [])
@@ -135,7 +140,7 @@ public struct StepAnalysis {
           if accesses != nil { note(uses) }
         }
         if case .bytes = action.identity, steps.count > first {
-          // Which instance is which depends on the state.
+          // The identity of an instance depends on the state, so all instances count as one step.
           let all = steps[first...].dropFirst().reduce(steps[first]) { $0.union($1) }
           steps.removeSubrange(first...)
           steps.append(all.union(all))
@@ -143,9 +148,11 @@ public struct StepAnalysis {
         }
       } catch { throw obstacle(translation.gap(.action(number), error)) }
     }
+
     relation = StepRelation(actions: actions, count: steps.count)
     relation.groups = stepSet
     for step in steps.indices where steps[step].isGroup { relation.groups.insert(step) }
+
     probe = StepProbe(system, finder.parts, steps.flatMap { [$0.reads, $0.writes] })
     probe.findValues(steps, unknown: unknown, isStopped: isStopped)
     if isStopped() { throw .stopped }
@@ -181,7 +188,8 @@ public struct StepAnalysis {
   }
 
   private mutating func compare(_ first: Int, _ second: Int) {
-    let (one, other) = (steps[first], steps[second])
+    let one = steps[first]
+    let other = steps[second]
     let isTried = !one.isGroup && !other.isGroup
     var found = isTried ? probe.relation(step(first), step(second), one.reads.union(other.reads)) : nil
     if isTried && found == nil {
@@ -190,6 +198,7 @@ public struct StepAnalysis {
         known: probe.relation(step(first), step(second), in: sample))
     }
     if isTried && found == nil { undecided += 1 }
+
     if found?.conflicts ?? true {
       relation.conflicts[first].insert(second)
       relation.conflicts[second].insert(first)
@@ -206,9 +215,9 @@ public struct StepAnalysis {
 
   private func step(_ number: Int) -> StepProbe.Step { (steps[number].action, steps[number].ordinal) }
 
-  /// The ways in which a step can change a predicate that some bits decide.
+  /// The ways in which a step can change a predicate that depends only on the given bits.
   ///
-  /// - Parameter predicate: Its number, if it is compiled code; the solver can be asked then.
+  /// - Parameter predicate: The predicate's number if it is compiled code, which allows the solver to be asked.
   private mutating func effect(
     _ number: Int, on holds: @escaping (UnsafeRawPointer) -> Bool, _ bits: PartBits, predicate: Int? = nil
   ) -> StepProbe.Effect {
@@ -223,7 +232,7 @@ public struct StepAnalysis {
 
   // MARK: Conditions
 
-  /// The number of a condition, if it is one that can be looked up.
+  /// The number of a condition, or nil if it cannot be turned into a lookup table.
   private mutating func number(of term: Term) -> Int? {
     if let number = known[term] { return number }
     known[term] = .some(nil)
@@ -243,7 +252,8 @@ public struct StepAnalysis {
   private func table(of term: Term, _ bits: PartBits) -> StepRelation.Condition? {
     var runs: [StepRelation.Condition.Bits] = []
     var choices: [(part: Int, images: [StateParts.Image])] = []
-    var (width, count) = (0, 1)
+    var width = 0
+    var count = 1
     for (part, bits) in bits.bits.enumerated() where bits != 0 {
       guard let images = probe.images(of: part, bits) else { return nil }
       choices.append((part, images))
@@ -253,7 +263,8 @@ public struct StepAnalysis {
         let varying = images.reduce(UInt8(0)) { $0 | $1.bytes[index] ^ images[0].bytes[index] }
         for bit in 0..<8 where varying >> UInt8(bit) & 1 == 1 {
           width += 1
-          let (word, first) = (offset / 8, offset % 8 * 8 + bit)
+          let word = offset / 8
+          let first = offset % 8 * 8 + bit
           if let last = runs.last, last.word == word, last.first + last.count == first {
             runs[runs.count - 1].count += 1
           } else {
@@ -263,16 +274,19 @@ public struct StepAnalysis {
       }
       if width > 12 || count > 1 << 14 { return nil }
     }
+
     // Other values do not occur.
     var condition = StepRelation.Condition(
       bits: runs, values: Array(repeating: true, count: 1 << width), enablers: stepSet)
     var evaluation = Evaluation(of: [term], formulas.terms)
     var assignment = [UInt64](repeating: 0, count: formulas.terms.variables.count)
     var state = [UInt64](repeating: 0, count: system.layout.words)
+
     for number in 0..<count {
       var rest = number
       for (part, images) in choices {
-        let (content, image) = (finder.parts.parts[part], images[rest % images.count])
+        let content = finder.parts.parts[part]
+        let image = images[rest % images.count]
         rest /= images.count
         for (variable, value) in zip(content.variables, image.values) { assignment[variable] = value }
         for (offset, byte) in zip(content.bytes, image.bytes) {
@@ -293,8 +307,8 @@ public struct StepAnalysis {
     translation.predicate(part).map { finder.bits(of: [$0.term]) } ?? PartBits(finder.parts, all: true)
   }
 
-  /// A formula is false where its predicate fails, but a search has to report that. So the steps that decide whether it
-  /// fails keep their order.
+  /// Keeps the order of the steps that decide whether a predicate fails. The formula is simply false in that case, but
+  /// a search has to report the evaluation error.
   private mutating func keepFailures(of part: TranslatedSystem.Part) {
     var bits = PartBits(finder.parts, all: true)
     if let predicate = translation.predicate(part) {
@@ -326,26 +340,28 @@ public struct StepAnalysis {
       add(holds, number, isSought: true)
       keepFailures(of: .property(number))
     case .step(let holds): add(holds)
-    // These are not checked in a reduced search, or on a graph of their own.
+    // These properties are either not checked in a reduced search, or checked on a separate graph.
     case .possible, .temporal: break
     }
   }
 
   /// Steps that can make a violated property hold are explored together with all that can violate it.
   ///
-  /// - Parameter isSought: Whether a state that satisfies it is looked for, and not one that violates it.
+  /// - Parameter isSought: Whether the search looks for a state that satisfies the predicate, rather than one that
+  ///   violates it.
   private mutating func add(_ holds: @escaping (UnsafeRawPointer) -> Bool, _ predicate: Int, isSought: Bool) {
     let bits = bits(of: .property(predicate))
-    var (breaking, mending) = (stepSet, [Int]())
+    var breaking = stepSet
+    var repairing = [Int]()
     for (number, step) in steps.enumerated() where step.writes.intersects(bits) {
       let effect = effect(number, on: holds, bits, predicate: predicate)
       if isSought ? effect.makesTrue : effect.makesFalse { breaking.insert(number) }
-      if isSought ? effect.makesFalse : effect.makesTrue { mending.append(number) }
+      if isSought ? effect.makesFalse : effect.makesTrue { repairing.append(number) }
     }
-    for step in mending { relation.conflicts[step].formUnion(breaking) }
+    for step in repairing { relation.conflicts[step].formUnion(breaking) }
   }
 
-  /// Steps that can violate what is said of all steps, and steps that change what it speaks of, keep their order.
+  /// Keeps the order between steps that can violate a step property and steps that change what the property reads.
   private mutating func add(_ holds: @escaping (UnsafeRawPointer, UnsafeRawPointer) -> Bool) {
     let next = formulas.newState(named: "next")
     var bits = PartBits(finder.parts, all: true)
@@ -353,12 +369,15 @@ public struct StepAnalysis {
       bits = finder.bits(of: [term]).union(finder.bits(of: [term], first: next.variables.lowerBound))
     }
     observe(bits)
-    var (violating, changing) = (stepSet, stepSet)
+
+    var violating = stepSet
+    var changing = stepSet
     for (number, step) in steps.enumerated() {
       if step.writes.intersects(bits) { changing.insert(number) }
       let isViolating = step.isGroup ? nil : probe.violates(self.step(number), holds, step.reads.union(bits))
       if isViolating ?? true { violating.insert(number) }
     }
+
     for step in steps.indices {
       if violating.contains(step) { relation.conflicts[step].formUnion(changing) }
       if changing.contains(step) { relation.conflicts[step].formUnion(violating) }

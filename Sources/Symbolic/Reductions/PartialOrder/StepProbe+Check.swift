@@ -1,13 +1,13 @@
 import DistCheckKernel
 
-/// A relation is tried on states that a search comes to before it is relied on: if a formula were wrong, a reduced
-/// search would miss something without a word.
+/// A relation is tested on reachable states before it is used, because a wrong formula would make a reduced search
+/// silently miss states.
 extension StepProbe {
   /// Describes how one of some reached states contradicts a relation; nil if none does.
   ///
-  /// - Parameter steps: The steps of the relation; nil for those that are several instances.
+  /// - Parameter steps: The steps of the relation, with nil for each group of instances.
   func flaw(of relation: StepRelation, _ steps: [Step?], in states: [[UInt64]], isStopped: () -> Bool) -> String? {
-    // Two states for each pair of steps would take too long where there are many.
+    // Limit the effort, because trying every pair of steps in every state would take too long if there are many steps.
     var effort = 1 << 20
     for state in states where effort > 0 && !isStopped() {
       let outcomes = steps.map { step in
@@ -17,6 +17,7 @@ extension StepProbe {
         }
       }
       effort -= steps.count
+
       let isTrue = relation.conditions.map { $0.isTrue(of: state) }
       for first in steps.indices where outcomes[first] == .taken {
         for second in steps.indices where second != first && outcomes[second] != nil {

@@ -1,22 +1,22 @@
 import DistCheckKernel
 
-/// Tries steps in all states that differ in what the steps read.
+/// Runs steps in all states that differ in the bits that the steps read.
 ///
-/// Formulas tell which bits a step reads and writes. The rest of the state does not matter, so the compiled
-/// code can be asked: few bits have few values.
+/// Formulas tell which bits a step reads and writes, and the rest of the state does not matter. A few bits have few
+/// values, so the compiled code can be run on all of them.
 final class StepProbe {
   private let system: TransitionSystem
   private let parts: StateParts
   private var values: StateValues
   private let words: Int
-  /// The state that is tried, and four that steps lead to.
+  /// Five states: the one that is being tried, and four that steps lead to.
   private let states: UnsafeMutablePointer<UInt64>
   private let ordinal: UnsafeMutablePointer<UInt32> = .allocate(capacity: 4)
   private let flags: UnsafeMutablePointer<Bool> = .allocate(capacity: 4)
   private var images: [ImageKey: [StateParts.Image]?] = [:]
   /// How many states may still be tried.
   private var budget: Int = 1 << 21
-  /// Whether nothing is known of which values occur together.
+  /// Whether the analysis of which values occur together was abandoned.
   private(set) var hasGivenUpValues = false
 
   private struct ImageKey: Hashable {
@@ -27,7 +27,7 @@ final class StepProbe {
   /// An instance of an action.
   typealias Step = (action: Int, ordinal: Int)
 
-  /// The most states that are tried for one query.
+  /// The maximum number of states to try for one query.
   static let mostStates = 1 << 15
 
   /// - Parameter uses: The sets of bits that are read or written together.
@@ -46,17 +46,20 @@ final class StepProbe {
     flags.deallocate()
   }
 
-  func state(_ number: Int) -> UnsafeMutablePointer<UInt64> { states + number * (words + 2) }
+  func state(_ number: Int) -> UnsafeMutablePointer<UInt64> {
+    assert(number >= 0 && number < 5)
+    return states + number * (words + 2)
+  }
 
   // MARK: States
 
-  /// Makes a state the one that is tried.
+  /// Sets the state that is being tried.
   func put(_ state: [UInt64]) { states.update(from: state, count: state.count) }
 
-  /// Tries each state that differs in some bits from an initial one, until the body returns false. States with values
-  /// that never occur together are left out.
+  /// Tries each state that differs from an initial state only in the given bits, until the body returns false. States
+  /// with values that never occur together are skipped.
   ///
-  /// - Returns: False where there are too many.
+  /// - Returns: False if there are too many states.
   func forEachState(_ bits: PartBits, _ body: () -> Bool) -> Bool {
     put(system.initialStates[0])
     let atoms = values.atoms(of: bits)
@@ -67,9 +70,11 @@ final class StepProbe {
       guard let images = images(of: part, bits.bits[part] & values.atoms[atom].bits) else { return false }
       choices.append((atom, images))
     }
+
     let tracked = atoms.filter { values.atoms[$0].isTracked }
     let limit = min(Self.mostStates, budget)
-    var (count, isDone) = (0, false)
+    var count = 0
+    var isDone = false
     values.forEachChoice(of: tracked) { chosen in
       for (atom, value) in zip(tracked, chosen) { values.write(value, of: atom, to: states) }
       return forEachImage(choices[...]) {
@@ -79,6 +84,7 @@ final class StepProbe {
         return !isDone
       }
     }
+
     budget -= min(count, budget)
     return isDone || count <= limit
   }
@@ -105,7 +111,7 @@ final class StepProbe {
 
   enum Outcome { case disabled, taken, fails }
 
-  /// Takes a step, if it is enabled. Can fail.
+  /// Takes a step if it is enabled. This can raise an evaluation error.
   private func take(_ step: Step, from source: Int, to target: Int) -> Bool {
     let successor = state(target)
     for word in 0..<words { successor[word] = 0 }
@@ -116,7 +122,7 @@ final class StepProbe {
     return true
   }
 
-  /// The same where it may fail. A step for which a container lacks room has to wait.
+  /// Like `take`, but catches evaluation errors. A step that finds a container full counts as disabled.
   func outcome(of step: Step, from source: Int, to target: Int) -> Outcome {
     let flags = flags
     do {
@@ -131,7 +137,7 @@ final class StepProbe {
 
   // MARK: States that can be reached
 
-  /// Finds out which values occur together, from the initial states on, until no step adds any.
+  /// Finds out which values occur together, starting from the initial states, until no step adds a new pair.
   ///
   /// - Parameter unknown: Bytes that the search changes between steps. They can have any value.
   func findValues(_ steps: [StepUses], unknown: Set<Int>, isStopped: () -> Bool) {
@@ -139,6 +145,7 @@ final class StepProbe {
     where atom.isTracked && !unknown.isDisjoint(with: values.parts.parts[atom.part].bytes) {
       values.forget(number)
     }
+
     for initial in system.initialStates {
       let found = initial.withUnsafeBytes { state in
         values.atoms.indices.map { values.atoms[$0].isTracked ? values.value(of: $0, in: state.baseAddress!) : nil }
@@ -153,13 +160,14 @@ final class StepProbe {
         }
       }
     }
+
     var transfers = steps.map { ValueTransfer($0, values) }
     var effort = 0
     var isChanging = true
     while isChanging && !isStopped() {
       isChanging = false
       for index in transfers.indices where add(&transfers[index], &effort) { isChanging = true }
-      if effort > Self.mostEffort {
+      if effort > Self.maxEffort {
         for atom in values.atoms.indices where values.atoms[atom].isTracked { values.forget(atom) }
         hasGivenUpValues = true
         return
@@ -167,18 +175,19 @@ final class StepProbe {
     }
   }
 
-  /// How many pairs may be looked at before they are given up.
-  private static let mostEffort = 200_000_000
+  /// The maximum number of pairs to examine before giving up.
+  private static let maxEffort = 200_000_000
 
   /// A step as a function from the values that it reads to those that it writes.
   private struct ValueTransfer {
     var step: Step
-    /// The atoms that it depends on, and those that it writes.
+    /// The atoms that the step depends on.
     var read: [Int]
+    /// The atoms that the step writes.
     var written: [Int]
-    /// By the values that it reads, those that it writes: nil where it is not taken.
+    /// Maps the values that the step reads to those that it writes, or to nil if it is not taken.
     var known: [[Int]: [Int]?] = [:]
-    /// Whether it can write anything, as far as is known.
+    /// Whether the step must be assumed to write any value.
     var isUnknown = false
     /// The number of changes to the atoms in `read` when the step was last tried.
     var seen = -1
@@ -186,39 +195,42 @@ final class StepProbe {
     init(_ uses: StepUses, _ values: StateValues) {
       step = (uses.action, uses.ordinal)
       written = values.atoms(of: uses.writes).filter { values.atoms[$0].isTracked }
-      // Of an atom that is written in part, the rest stays.
-      let whole = written.filter { atom in
+      // If an atom is only partly written, its other bits are kept, so it counts as read.
+      let partlyWritten = written.filter { atom in
         let part = values.atoms[atom].part
         return values.atoms[atom].bits & values.parts.bits(of: part) & ~uses.writes.bits[part] != 0
       }
       let all = values.atoms(of: uses.reads)
-      read = Set(all + whole).sorted().filter { values.atoms[$0].isTracked }
+      read = Set(all + partlyWritten).sorted().filter { values.atoms[$0].isTracked }
       isUnknown = uses.isGroup || all.contains { !values.atoms[$0].isTracked }
     }
   }
 
-  /// The most choices of values that are tried for one step.
-  private static let mostChoices = 1 << 13
+  /// The maximum number of value combinations to try for one step.
+  private static let maxChoices = 1 << 13
 
-  /// Adds the values that a step leads to. True if there were new ones.
+  /// Adds the values that a step leads to. Returns true if any were new.
   private func add(_ transfer: inout ValueTransfer, _ effort: inout Int) -> Bool {
     let seen = transfer.read.reduce(0) { $0 + values.changes[$1] }
     if transfer.written.isEmpty || seen == transfer.seen { return false }
     transfer.seen = seen
+
     var choices: [[Int]] = []
     if !transfer.isUnknown {
       values.forEachChoice(of: transfer.read) {
         choices.append($0)
-        return choices.count <= Self.mostChoices
+        return choices.count <= Self.maxChoices
       }
-      transfer.isUnknown = choices.count > Self.mostChoices
+      transfer.isUnknown = choices.count > Self.maxChoices
     }
+
     func forget() -> Bool {
       for atom in transfer.written { values.forget(atom) }
       transfer.written = []
       return true
     }
     if transfer.isUnknown { return forget() }
+
     effort += choices.count * values.atoms.count * (transfer.read.count + transfer.written.count + 1)
     var isNew = false
     for choice in choices {
@@ -231,6 +243,7 @@ final class StepProbe {
       }
       guard let after else { continue }
       if after.contains(-1) { return forget() }
+
       for other in values.atoms.indices where values.atoms[other].isTracked {
         var found = values.atoms[other].all
         if let position = transfer.written.firstIndex(of: other) {
@@ -256,7 +269,7 @@ final class StepProbe {
   // MARK: Two steps
 
   struct Relation {
-    /// Whether it matters which comes first, or one excludes the other.
+    /// Whether the order of the steps matters, or one step disables the other.
     var conflicts = false
     var firstEnablesSecond = false
     var secondEnablesFirst = false
@@ -265,7 +278,7 @@ final class StepProbe {
     var isFull: Bool { conflicts && firstEnablesSecond && secondEnablesFirst }
   }
 
-  /// Nil where there are too many states to try.
+  /// The dependencies between two steps, or nil if there are too many states to try.
   func relation(_ first: Step, _ second: Step, _ bits: PartBits) -> Relation? {
     var relation = Relation()
     let isDone = forEachState(bits) {
@@ -275,7 +288,7 @@ final class StepProbe {
     return isDone ? relation : nil
   }
 
-  /// The dependencies that show in a sample of states. There may be more.
+  /// The dependencies that are visible in a sample of states. There may be more.
   func relation(_ first: Step, _ second: Step, in states: [[UInt64]]) -> Relation {
     var relation = Relation()
     for state in states where !relation.isFull {
@@ -290,12 +303,14 @@ final class StepProbe {
     let flags = flags
     do {
       try catchingTraps(wantsFrames: false) { [self] in
-        let (isFirst, isSecond) = (take(first, from: 0, to: 1), take(second, from: 0, to: 2))
+        let isFirst = take(first, from: 0, to: 1)
+        let isSecond = take(second, from: 0, to: 2)
         flags[1] = isFirst && take(second, from: 1, to: 3)
         flags[2] = isSecond && take(first, from: 2, to: 4)
         flags[3] = isFirst && isSecond
       }
     } catch { return noteFailing(first, second, &relation) }
+
     if flags[3] {
       if !flags[1] || !flags[2] || !areEqual(3, 4) { relation.conflicts = true }
     } else {
@@ -305,7 +320,8 @@ final class StepProbe {
   }
 
   private func noteFailing(_ first: Step, _ second: Step, _ relation: inout Relation) {
-    let (one, other) = (outcome(of: first, from: 0, to: 1), outcome(of: second, from: 0, to: 2))
+    let one = outcome(of: first, from: 0, to: 1)
+    let other = outcome(of: second, from: 0, to: 2)
     let otherAfter = one == .taken ? outcome(of: second, from: 1, to: 3) : .disabled
     let oneAfter = other == .taken ? outcome(of: first, from: 2, to: 4) : .disabled
     switch (one, other) {
@@ -335,14 +351,21 @@ final class StepProbe {
       do {
         try catchingTraps(wantsFrames: false) { [self] in
           flags[3] = take(step, from: 0, to: 1)
-          if flags[3] { (flags[1], flags[2]) = (predicate(state(0)), predicate(state(1))) }
+          if flags[3] {
+            flags[1] = predicate(state(0))
+            flags[2] = predicate(state(1))
+          }
         }
       } catch {
-        // Where the predicate itself fails, nothing is known of it.
+        // If the predicate itself fails, assume that the step can change it either way.
         flags[3] = outcome(of: step, from: 0, to: 1) == .taken
-        if flags[3] { (effect.makesTrue, effect.makesFalse) = (true, true) }
+        if flags[3] {
+          effect.makesTrue = true
+          effect.makesFalse = true
+        }
         return !flags[3]
       }
+
       if !flags[3] { return true }
       if flags[1] && !flags[2] { effect.makesFalse = true }
       if !flags[1] && flags[2] { effect.makesTrue = true }
@@ -351,7 +374,7 @@ final class StepProbe {
     return isDone ? effect : nil
   }
 
-  /// Whether a step can violate what is said of all steps; nil where there are too many states to try.
+  /// Whether a step can violate a step property, or nil if there are too many states to try.
   func violates(
     _ step: Step, _ predicate: @escaping (UnsafeRawPointer, UnsafeRawPointer) -> Bool, _ bits: PartBits
   ) -> Bool? {
@@ -359,7 +382,8 @@ final class StepProbe {
     let flags = flags
     let isDone = forEachState(bits) {
       if outcome(of: step, from: 0, to: 1) != .taken { return true }
-      let (before, after) = (state(0), state(1))
+      let before = state(0)
+      let after = state(1)
       do {
         try catchingTraps(wantsFrames: false) { flags[0] = predicate(before, after) }
         isViolated = !flags[0]

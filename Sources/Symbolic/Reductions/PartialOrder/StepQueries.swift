@@ -1,27 +1,29 @@
 import DistCheckFormulas
 
-/// Asks a solver what two steps have to do with each other, where there are too many states to try.
+/// Asks an SMT solver whether two steps depend on each other, when there are too many states to try.
 ///
-/// Both orders of the two are formulas over a state, the states after one step, and the state after both.
+/// Both orders of the two steps are formulas over a state, the states after one step, and the state after both.
 final class StepQueries {
   private let formulas: SystemFormulas
   private let isStopped: () -> Bool
-  /// After the first step, after the second one, and after both.
+  /// The states after the first step, after the second step, and after both.
   private let afterFirst: StateVariables
   private let afterSecond: StateVariables
   private let afterBoth: StateVariables
   private var steps: [StepKey: Step?] = [:]
   private var claims: [Int: (Term, Term)?] = [:]
   private var answers: [TermShape: Bool] = [:]
-  /// How many queries may still be asked, and how many may still remain without an answer.
+  /// The number of queries that may still be asked.
   private var budget: Int
-  private var patience = 3
-  private var isExhausted: Bool { budget < 0 || patience <= 0 || isStopped() }
-  /// How many were taken to be possible for lack of an answer, and the first reason.
+  /// The number of queries that may still go unanswered.
+  private var remainingFailures = 3
+  private var isExhausted: Bool { budget < 0 || remainingFailures <= 0 || isStopped() }
+  /// The number of queries that were assumed to be satisfiable because they had no answer.
   private(set) var unanswered = 0
+  /// The reason for the first unanswered query.
   private(set) var obstacle: String?
   private let mostQueries: Int
-  /// The size of a query that a solver has answered in its time, many times over.
+  /// The largest query to ask. This is many times the size of the queries that a solver has answered in time.
   private static let largestShape = 1 << 17
 
   private struct StepKey: Hashable {
@@ -31,19 +33,20 @@ final class StepQueries {
     var origin: Range<Int>
   }
 
-  /// A step from one of the states, with what makes it fail.
+  /// A step from one of the states, with the condition under which it fails.
   private struct Step {
     var isTaken: Term
     var fails: Term
     var successor: [Term]
   }
 
-  /// Nil where there is no solver.
+  /// Returns nil if no solver is available.
   init?(_ formulas: SystemFormulas, isStopped: @escaping () -> Bool) {
     guard formulas.solver.isAvailable else { return nil }
     self.formulas = formulas
     self.isStopped = isStopped
-    // All receipts from a network depend on each other, so more answers would seldom let a step wait.
+    // All steps that receive from a network depend on each other, so more answers would seldom allow a step to be
+    // postponed.
     mostQueries = formulas.system.layout.networks.isEmpty ? 1_000 : 50
     budget = mostQueries
     afterFirst = formulas.newState(named: "first")
@@ -51,7 +54,7 @@ final class StepQueries {
     afterBoth = formulas.newState(named: "both")
   }
 
-  /// Nil where there is no answer.
+  /// The dependencies between two steps, or nil if there is no answer.
   ///
   /// - Parameters:
   ///   - offsets: The bytes that one of the steps reads or writes.
@@ -63,20 +66,25 @@ final class StepQueries {
     guard let one = step(first, from: formulas.state), let other = step(second, from: formulas.state),
       let otherAfter = step(second, from: afterFirst), let oneAfter = step(first, from: afterSecond)
     else { return nil }
+
     let terms = formulas.terms
     func all(_ parts: Term...) -> Term { terms.all(parts) }
     func any(_ parts: Term...) -> Term { terms.any(parts) }
     func leads(_ step: Step, to state: StateVariables) -> Term {
       terms.and(step.isTaken, state.isMeant(by: step.successor, at: offsets, terms))
     }
-    let (toFirst, toSecond) = (leads(one, to: afterFirst), leads(other, to: afterSecond))
-    let (throughFirst, throughSecond) = (leads(otherAfter, to: afterBoth), leads(oneAfter, to: afterBoth))
+
+    let toFirst = leads(one, to: afterFirst)
+    let toSecond = leads(other, to: afterSecond)
+    let throughFirst = leads(otherAfter, to: afterBoth)
+    let throughSecond = leads(oneAfter, to: afterBoth)
     let bothFail = all(otherAfter.fails, oneAfter.fails)
     let differs = all(
       toFirst, toSecond,
       any(all(throughFirst, terms.not(throughSecond)), all(terms.not(otherAfter.isTaken), terms.not(bothFail))))
     let saves = any(
       all(one.fails, toSecond, terms.not(oneAfter.fails)), all(other.fails, toFirst, terms.not(otherAfter.fails)))
+
     func enables(_ leads: Term, _ before: Step, _ after: Step) -> Bool {
       canBe(all(leads, terms.not(any(before.isTaken, before.fails)), any(after.isTaken, after.fails)))
     }
@@ -93,7 +101,7 @@ final class StepQueries {
   /// The ways in which a step can change a predicate; nil if there is no answer.
   ///
   /// - Parameters:
-  ///   - predicate: With a number of its own, by which its formulas are kept.
+  ///   - predicate: The predicate, with a unique number under which its formulas are cached.
   ///   - offsets: The bytes that the step reads or writes, and those that decide the predicate.
   func effect(
     _ number: StepProbe.Step, on predicate: Predicate, _ offsets: Set<Int>
@@ -120,18 +128,18 @@ final class StepQueries {
     return found
   }
 
-  /// True also where there is no answer.
+  /// Whether a term is satisfiable. Also returns true if there is no answer.
   private func canBe(_ term: Term) -> Bool {
     if let value = formulas.terms.value(term) { return value == 1 }
     guard let shape = TermShape(term, formulas.terms, atMost: Self.largestShape) else {
-      patience -= 1
+      remainingFailures -= 1
       return giveUp("their formulas are too large")
     }
     if let known = answers[shape] { return known }
     budget -= 1
     if isExhausted { return giveUp("Z3 is asked \(mostQueries) times at most") }
     guard let answer = formulas.solver.check(term).isPossible else {
-      patience -= 1
+      remainingFailures -= 1
       return giveUp("Z3 has not answered in time")
     }
     answers[shape] = answer

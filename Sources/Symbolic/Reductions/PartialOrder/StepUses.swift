@@ -5,23 +5,24 @@ import DistCheckKernel
 struct StepUses {
   var action: Int
   var ordinal: Int
-  /// Whether it is all instances: those of an action that ranges over what is in the state.
+  /// Whether this covers all instances of an action that ranges over values in the state.
   var isGroup = false
-  /// The bits that decide whether it is enabled, or fails.
+  /// The bits that decide whether the step is enabled or fails.
   var guardBits: PartBits
-  /// The same, and what decides the values that it writes.
+  /// The guard bits, and the bits that decide which values the step writes.
   var reads: PartBits
   var writes: PartBits
-  /// Terms that are true wherever it is enabled or fails.
+  /// Terms that are true whenever the step is enabled or fails.
   var conditions: [Term]
 
-  /// Both together.
+  /// The group that combines both steps.
   func union(_ other: StepUses) -> StepUses {
     var result = self
     result.guardBits = guardBits.union(other.guardBits)
     result.reads = reads.union(other.reads)
     result.writes = writes.union(other.writes)
-    (result.conditions, result.isGroup) = ([], true)
+    result.conditions = []
+    result.isGroup = true
     return result
   }
 
@@ -35,7 +36,7 @@ struct UseFinder {
   let formulas: SystemFormulas
   let parts: StateParts
   private var origins: BitOrigins
-  /// By offset of a byte, the part that it belongs to, and where in the part; nil for bytes that are always the same.
+  /// For each byte offset, the byte's part and its index in that part. Nil for bytes that never change.
   private var owners: [(part: Int, index: Int)?]
 
   private var terms: Terms { formulas.terms }
@@ -59,14 +60,16 @@ struct UseFinder {
     return bits
   }
 
-  /// - Throws: Where the step changes something that is a constant.
+  /// - Throws: If the step changes a byte that is assumed to be constant.
   mutating func uses(
     of step: SystemFormulas.Step, _ action: Int, _ ordinal: Int
   ) throws(Untranslatable) -> StepUses {
     let failures = step.failures.filter { !$0.isForLackOfRoom }.map(\.condition).filter { $0 != terms.isFalse }
     let guardBits = bits(of: [step.isEnabled] + failures)
     let needed = terms.conjuncts(of: step.isEnabled)
-    var (reads, writes) = (BitUses(terms), PartBits(parts))
+
+    var reads = BitUses(terms)
+    var writes = PartBits(parts)
     for (offset, byte) in step.successorIfEnabled(terms).enumerated() where byte != formulas.state.bytes[offset] {
       guard let (part, index) = owners[offset] else {
         if isMeaningful(offset) { throw Untranslatable(Reason.transport) }
@@ -78,6 +81,7 @@ struct UseFinder {
         reads.add(formulas.state.bytes[offset])
         continue
       }
+
       var written: UInt64 = 0
       for bit in 0..<8 {
         let old = origins.origin(of: formulas.state.bytes[offset], bit)
@@ -86,6 +90,7 @@ struct UseFinder {
       writes.bits[part] |= written << UInt64(8 * index)
       reads.add(byte, written)
     }
+
     var all = guardBits
     all.add(reads, parts, first: first)
     let common = failures.map { Set(terms.conjuncts(of: $0)) }
@@ -95,7 +100,7 @@ struct UseFinder {
       conditions: conditions + conditions.flatMap { singleBits(of: $0) })
   }
 
-  /// Where a set has to be some other set, it has to be that in each element.
+  /// Splits a condition that a set equals a constant into one condition for each element.
   private func singleBits(of condition: Term) -> [Term] {
     let node = terms.node(condition)
     guard node.operation == .equal else { return [] }
@@ -110,7 +115,7 @@ struct UseFinder {
     return []
   }
 
-  /// Whether a byte that is the same in all states means something; padding does not.
+  /// Whether a byte that is the same in all states has a meaning, unlike padding.
   private func isMeaningful(_ offset: Int) -> Bool {
     var state = formulas.system.initialStates[0]
     let change = UInt64(0xFF) << UInt64(offset % 8 * 8)

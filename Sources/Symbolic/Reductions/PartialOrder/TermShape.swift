@@ -1,13 +1,15 @@
 import DistCheckFormulas
 
-/// A term but for which variables it speaks of: what is said of two participants is often the same.
+/// The structure of a term, ignoring which variables it uses. Terms about different participants often have the same
+/// shape.
 ///
-/// Two terms of one shape differ in the names of variables with the same ranges, so both can be true or neither.
+/// Two terms with the same shape differ only by renaming variables with equal ranges, so either both are satisfiable or
+/// neither is.
 struct TermShape: Hashable {
   /// For each term, the operation and the indices of its operands, which come first.
   private var nodes: [UInt64] = []
 
-  /// Nil where the term is larger than that, in numbers that describe it.
+  /// Returns nil if describing the term takes more than `limit` numbers.
   init?(_ root: Term, _ terms: Terms, atMost limit: Int) {
     var indices: [Term: UInt64] = [:]
     var variables: UInt64 = 0
@@ -17,6 +19,7 @@ struct TermShape: Hashable {
         stack.removeLast()
         continue
       }
+
       let node = terms.node(next)
       let parts = [node.a, node.b, node.c].filter { $0.number >= 0 }
       let missing = parts.filter { indices[$0] == nil }
@@ -24,6 +27,7 @@ struct TermShape: Hashable {
         stack += missing.reversed()
         continue
       }
+
       stack.removeLast()
       indices[next] = UInt64(indices.count)
       nodes.append(UInt64(node.operation.rawValue) << 8 | UInt64(node.width))

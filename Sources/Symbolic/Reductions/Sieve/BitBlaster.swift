@@ -1,6 +1,6 @@
 import DistCheckFormulas
 
-/// Turns terms into gates, bit by bit. Operations mean what `Terms.result` says.
+/// Turns terms into gates, bit by bit. `Terms.result` defines the meaning of each operation.
 ///
 /// (Kroening and Strichman, "Decision Procedures", 2008, chapter 6.)
 struct BitBlaster {
@@ -11,7 +11,10 @@ struct BitBlaster {
   private let circuit: Circuit
   private var known: [Term: Bits] = [:]
 
-  init(_ terms: Terms, _ circuit: Circuit) { (self.terms, self.circuit) = (terms, circuit) }
+  init(_ terms: Terms, _ circuit: Circuit) {
+    self.terms = terms
+    self.circuit = circuit
+  }
 
   mutating func define(_ variable: Term, as bits: Bits) { known[variable] = bits }
 
@@ -23,9 +26,12 @@ struct BitBlaster {
         stack.removeLast()
         continue
       }
-      let (node, count) = (terms.node(term), stack.count)
+
+      let node = terms.node(term)
+      let count = stack.count
       node.forEachPart { if known[$0] == nil { stack.append($0) } }
       guard stack.count == count else { continue }
+
       guard node.operation != .variable, circuit.gates.count <= mostGates else {
         throw Untranslatable(Reason.tooLarge, kind: .limit)
       }
@@ -36,7 +42,9 @@ struct BitBlaster {
   }
 
   private func result(of node: Terms.Node) -> Bits {
-    let (a, b, width) = (known[node.a] ?? [], known[node.b] ?? [], Int(node.width))
+    let a = known[node.a] ?? []
+    let b = known[node.b] ?? []
+    let width = Int(node.width)
     switch node.operation {
     case .constant, .variable: return Self.constant(node.value, width)
     case .not: return a.map(!)
@@ -48,7 +56,8 @@ struct BitBlaster {
     case .unsignedDivide: return divide(a, b).quotient
     case .unsignedRemainder: return divide(a, b).remainder
     case .signedDivide, .signedRemainder:
-      let (first, second) = (a[width - 1], b[width - 1])
+      let first = a[width - 1]
+      let second = b[width - 1]
       let (quotient, remainder) = divide(negate(a, if: first), negate(b, if: second))
       return node.operation == .signedDivide
         ? choose(circuit.any(b), negate(quotient, if: circuit.xor(first, second)), negate(a, if: .on))
@@ -111,10 +120,12 @@ struct BitBlaster {
     }
   }
 
-  /// Long division. By zero, the quotient is 0 and the remainder is the dividend.
+  /// Long division. Dividing by zero gives the quotient 0, and the dividend as the remainder.
   private func divide(_ a: Bits, _ b: Bits) -> (quotient: Bits, remainder: Bits) {
-    let (divisor, isDefined) = (b + [.off], circuit.any(b))
-    var (quotient, remainder) = (Self.constant(0, a.count), Self.constant(0, a.count))
+    let divisor = b + [.off]
+    let isDefined = circuit.any(b)
+    var quotient = Self.constant(0, a.count)
+    var remainder = Self.constant(0, a.count)
     let length = (a.lastIndex { $0 != .off } ?? -1) + 1
     for place in (0..<length).reversed() {
       let part = [a[place]] + remainder

@@ -1,4 +1,4 @@
-/// A Boolean circuit of multiplexers, each kept once and simplified as it is made.
+/// A Boolean circuit of multiplexers. Each gate is simplified when it is created, and stored only once.
 ///
 /// (Structural hashing with two-level rules: Brummayer and Biere, "Local Two-Level And-Inverter Graph Minimization
 /// without Blowup", 2006.)
@@ -27,7 +27,7 @@ final class Circuit {
   }
 
   let inputCount: Int
-  /// By node. Those of the constant and of the inputs mean nothing.
+  /// The gate of each node. The entries for the constant and for the inputs are unused.
   private(set) var gates: [Gate]
   private var known: [Gate: Literal] = [:]
 
@@ -43,10 +43,12 @@ final class Circuit {
   // MARK: Making gates
 
   func and(_ first: Literal, _ second: Literal) -> Literal {
-    let (low, high) = (min(first, second), max(first, second))
+    let low = min(first, second)
+    let high = max(first, second)
     if low == .off || low == !high { return .off }
     if low == .on || low == high { return high }
-    // A gate is made after its inputs, so only the later one can consist of the other.
+
+    // A gate is created after its inputs, so only the later literal can contain the other.
     let gate = gates[high.node]
     if isGate(high.node), gate.no == .off {
       for (one, other) in [(gate.test, gate.yes), (gate.yes, gate.test)] {
@@ -56,6 +58,7 @@ final class Circuit {
     } else if isGate(high.node), gate.test.node == low.node {
       return and(low, cofactor(of: high, where: low))
     }
+
     return keep(Gate(test: low, yes: high, no: .off))
   }
 
@@ -69,14 +72,15 @@ final class Circuit {
   func choose(_ test: Literal, _ yes: Literal, _ no: Literal) -> Literal {
     if test.isNegated { return choose(!test, no, yes) }
     if test == .off || yes == no { return no }
-    let (yes, no) = (cofactor(of: yes, where: test), cofactor(of: no, where: !test))
+    let yes = cofactor(of: yes, where: test)
+    let no = cofactor(of: no, where: !test)
     if yes == no { return no }
     if no.node == 0 { return no == .off ? and(test, yes) : or(!test, yes) }
     if yes.node == 0 { return yes == .off ? and(!test, no) : or(test, no) }
     return no.isNegated ? !keep(Gate(test: test, yes: !yes, no: !no)) : keep(Gate(test: test, yes: yes, no: no))
   }
 
-  /// A literal, simplified by its own gate on the assumption that another one is true.
+  /// Simplifies a literal by looking at its own gate, assuming that the literal `truth` is true.
   private func cofactor(of literal: Literal, where truth: Literal) -> Literal {
     if literal.node == truth.node { return literal == truth ? .on : .off }
     guard isGate(literal.node) else { return literal }
@@ -104,33 +108,41 @@ final class Circuit {
 
   /// The gates that some literals depend on, each after its inputs and near the gates that use it.
   ///
-  /// - Parameter isKnown: Marks gates that are not wanted, nor what only they depend on.
+  /// - Parameter isKnown: Selects gates to leave out, together with the gates that only they depend on.
   func cone(of roots: [Literal], without isKnown: (Int) -> Bool = { _ in false }) -> [Int] {
-    var (order, seen) = ([Int](), Set<Int>())
+    var order = [Int]()
+    var seen = Set<Int>()
     var stack = roots.reversed().map { (node: $0.node, isDone: false) }
     while let (node, isDone) = stack.popLast() {
       if isDone {
         order.append(node)
       } else if isGate(node), !isKnown(node), seen.insert(node).inserted {
         stack.append((node, true))
-        // Long chains grow at their later input. Taking that first keeps few values waiting.
+        // Long chains grow at their later input. Visiting that input first keeps few values live at a time.
         for input in gates[node].inputs.sorted() { stack.append((input.node, false)) }
       }
     }
     return order
   }
 
-  /// Some literals as functions of other inputs.
+  /// Returns the roots with the circuit's inputs replaced by other literals.
   ///
   /// - Parameter cone: The cone of the roots.
   func substituting(_ inputs: [Literal], in roots: [Literal], cone: [Int]) -> [Literal] {
     var images: [Int: Literal] = [:]
     func image(_ literal: Literal) -> Literal {
       let plain = literal.isNegated ? !literal : literal
-      let found =
-        literal.node == 0 ? .off : isGate(literal.node) ? images[literal.node] ?? plain : inputs[literal.node - 1]
+      let found: Literal =
+        if literal.node == 0 {
+          .off
+        } else if isGate(literal.node) {
+          images[literal.node] ?? plain
+        } else {
+          inputs[literal.node - 1]
+        }
       return literal.isNegated ? !found : found
     }
+
     for node in cone {
       let old = gates[node]
       let new = Gate(test: image(old.test), yes: image(old.yes), no: image(old.no))

@@ -1,15 +1,16 @@
 import DistCheckFormulas
 import DistCheckKernel
 
-/// Makes the sieve of a system from the formulas of its compiled code.
+/// Builds the sieve of a system from the formulas of its compiled code.
 ///
-/// Whatever has no translation, or needs more gates than it saves time, is left to the compiled code.
+/// Anything that cannot be translated, or whose gates would cost more time than they save, is left to the compiled
+/// code.
 package struct SieveBuilder {
   private typealias Literal = Circuit.Literal
 
-  /// How many gates take as long for one state as the compiled code takes to try a guard, and to make and check a
-  /// successor.
+  /// The number of gates that take as long for one state as the compiled code takes to try a guard.
   private static let gatesForGuard = 1_500.0
+  /// The number of gates that take as long for one state as the compiled code takes to generate and check a successor.
   private static let gatesForSuccessor = 30_000.0
   private static let mostInstances = 8_192
   private static let mostGates = 4_000_000
@@ -26,11 +27,12 @@ package struct SieveBuilder {
   private var system: TransitionSystem { formulas.system }
   private var terms: Terms { formulas.terms }
 
-  /// - Parameter system: Without a budget for faults.
+  /// - Parameter system: A system without a fault budget.
   package static func sieve(of system: TransitionSystem, _ program: ProgramCode) -> Sieve {
     var sieve = Sieve(inputWords: system.packing.width)
     let plan = SearchPlan(SearchWishes(SearchOptions(), system))
     guard plan.isOn(.sieve), 64 * sieve.inputWords < Sieve.mostWires / 2 else { return sieve }
+
     var builder = SieveBuilder(system, program)
     let firstOutput = 1 + 64 * sieve.inputWords
     var outputs = [!builder.source.isCovered]
@@ -38,6 +40,7 @@ package struct SieveBuilder {
       defer { outputs += literals }
       return firstOutput + outputs.count
     }
+
     for index in system.actions.indices {
       var action = Sieve.Action()
       defer { sieve.actions.append(action) }
@@ -49,15 +52,19 @@ package struct SieveBuilder {
         runs[ordinal] = builder.circuit.and(runs[ordinal], !skip)
         skipsAny = builder.circuit.or(skipsAny, skip)
       }
+
       action.instanceCount = runs.count
       action.runs = wire(for: runs + repeatElement(.off, count: 64 * action.groupCount - runs.count))
       action.runsAny = wire(for: [builder.circuit.any(runs)])
       action.skipsAny = wire(for: [skipsAny])
     }
+
     guard outputs.count > 1,
       let assignment = WireAssignment(builder.circuit, outputs: outputs, firstOutput: firstOutput)
     else { return Sieve(inputWords: sieve.inputWords) }
-    (sieve.gates, sieve.wireCount, sieve.isForeign) = (assignment.gates, assignment.wireCount, firstOutput)
+    sieve.gates = assignment.gates
+    sieve.wireCount = assignment.wireCount
+    sieve.isForeign = firstOutput
     return sieve
   }
 
@@ -79,7 +86,7 @@ package struct SieveBuilder {
     try blaster.bits(of: term, mostGates: Self.mostGates)[0]
   }
 
-  /// Counts the gates of some outputs as used, unless they need more new ones than they are worth.
+  /// Marks the gates of some outputs as used. Throws if that takes more new gates than the outputs are worth.
   private mutating func afford(_ outputs: [Literal], gates: Double) throws(Untranslatable) {
     let new = circuit.cone(of: outputs, without: used.contains)
     guard Double(new.count) <= gates else { throw Untranslatable(Reason.tooLarge, kind: .limit) }
@@ -88,7 +95,7 @@ package struct SieveBuilder {
 
   // MARK: Guards
 
-  /// By instance, whether it is enabled or its guard fails.
+  /// For each instance, whether it is enabled or its guard fails.
   private mutating func guards(of index: Int, atMost limit: Int) throws(Untranslatable) -> [Literal] {
     let action = system.actions[index]
     let count = try formulas.instanceLimit(of: action)
@@ -128,12 +135,13 @@ package struct SieveBuilder {
   /// The conditions on a source and its successor under which the successor is skipped.
   private struct Exclusion {
     var conditions: [Literal] = []
-    /// For each condition, what it is if the step writes nothing that it reads, where it is then known to be true.
+    /// For each condition, the literal that it reduces to if the step writes nothing that it reads. In that case the
+    /// condition is known to be true.
     var inSource: [Literal] = []
     var cone: [Int] = []
   }
 
-  /// Nil where some property has no translation.
+  /// Returns nil if some property cannot be translated.
   private mutating func makeExclusion() -> Exclusion? {
     let successor = StateWires(formulas, first: system.packing.bits, circuit, &blaster)
     var exclusion = Exclusion()
@@ -141,6 +149,7 @@ package struct SieveBuilder {
       exclusion.conditions.append(condition)
       exclusion.inSource.append(inSource)
     }
+
     do throws(Untranslatable) {
       let asSource = try (0..<system.packing.bits).map(circuit.input) + packed(source.bytes)
       func inSource(_ condition: Literal) -> Literal {
@@ -148,7 +157,8 @@ package struct SieveBuilder {
       }
       add(successor.isCovered, inSource: inSource(successor.isCovered))
       add(try literal(formulas.isFalse(system.isWithinConstraint, in: successor.bytes)))
-      // A source has been checked: it satisfies the invariants, and a goal that it reaches is not looked for any more.
+      // A source state has already been checked: it satisfies the invariants, and any goal that it reaches is no longer
+      // sought.
       for property in system.properties {
         switch property.predicate {
         case .always(let holds):
@@ -162,6 +172,7 @@ package struct SieveBuilder {
         }
       }
     } catch { return nil }
+
     exclusion.cone = circuit.cone(of: exclusion.conditions)
     return exclusion
   }

@@ -3,8 +3,9 @@ import DistCheckKernel
 /// Counts instances on some random walks. The counts estimate the gain of a sieve, and never affect its answers.
 final class SieveSample {
   private var stateCount = 0
-  /// By action: how many instances had to be tried, and by ordinal how often the constraint excluded the successor.
+  /// For each action, the number of instances that had to be tried.
   private var tried: [Int]
+  /// For each action and ordinal, how often the constraint excluded the successor.
   private var excluded: [[Int: Int]]
 
   init(_ system: TransitionSystem) {
@@ -34,7 +35,7 @@ final class SieveSample {
   /// How many instances of an action are tried in a state, on average.
   func instances(of action: Int) -> Double { Double(tried[action]) / Double(max(1, stateCount)) }
 
-  /// The share of states in which an instance leads out of the constraint.
+  /// The fraction of states in which an instance leads out of the constraint.
   func exclusions(of action: Int, _ ordinal: Int) -> Double {
     Double(excluded[action][ordinal] ?? 0) / Double(max(1, stateCount))
   }

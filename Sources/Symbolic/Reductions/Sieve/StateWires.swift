@@ -3,16 +3,16 @@ import DistCheckKernel
 
 /// A state whose bytes are variables, and the inputs of a circuit that carry their significant bits in packed order.
 ///
-/// `StateVariables` has a variable for each field, as a solver needs it. A circuit is given real states, so it can read
-/// their bytes as they are.
+/// `StateVariables` has a variable for each field, which is what a solver needs. A circuit receives real states, so it
+/// can read their bytes directly.
 struct StateWires {
   let bytes: [Term]
-  /// Whether the inputs have values that the terms allow for. The terms say nothing of other states.
+  /// Whether the inputs are within the ranges that the terms assume. The terms say nothing about other states.
   let isCovered: Circuit.Literal
 
   /// - Parameters:
   ///   - first: The input of the lowest bit.
-  ///   - constraint: Where the state is known to satisfy it. Values that it rules out then need no gates.
+  ///   - constraint: A condition that the state is known to satisfy. Values that it rules out need no gates.
   init(
     _ formulas: SystemFormulas, first: Int, constraint: Circuit.Literal? = nil, _ circuit: Circuit,
     _ blaster: inout BitBlaster
@@ -25,8 +25,12 @@ struct StateWires {
       for (input, bit) in zip(byte, BitBlaster.constant(value, 8)) where input != .off { inputs[input.node - 1] = bit }
       return circuit.substituting(inputs, in: [constraint], cone: cone) == [.off]
     }
-    let (terms, masks) = (formulas.terms, Self.masks(formulas.system.layout))
-    var (bytes, conditions, next) = ([Term](), [Circuit.Literal](), first)
+
+    let terms = formulas.terms
+    let masks = Self.masks(formulas.system.layout)
+    var bytes = [Term]()
+    var conditions = [Circuit.Literal]()
+    var next = first
     for (example, mask) in zip(formulas.state.bytes, masks) {
       let inputs: BitBlaster.Bits = (0..<8).map { bit in
         guard mask >> bit & 1 == 1 else { return .off }
@@ -38,6 +42,7 @@ struct StateWires {
         conditions += zip(inputs, BitBlaster.constant(value, 8)).map { !circuit.xor($0, $1) }
         continue
       }
+
       var high = min(terms.facts(of: example).high, UInt64(mask))
       while high > 0 && isExcluded(high, of: inputs) { high -= 1 }
       let variable = terms.variable("byte \(first) \(bytes.count)", width: 8, 0...high)
@@ -45,11 +50,12 @@ struct StateWires {
       bytes.append(terms.and(variable, terms.constant(UInt64(mask), 8)))
       conditions.append(!blaster.less(BitBlaster.constant(high, 8), inputs))
     }
+
     self.bytes = bytes
     isCovered = circuit.all(conditions)
   }
 
-  /// By byte of a state, its significant bits.
+  /// The significant bits of each byte of a state.
   static func masks(_ layout: Layout) -> [UInt8] {
     Packing.significantBits(layout).withUnsafeBytes { Array($0.prefix(layout.size)) }
   }

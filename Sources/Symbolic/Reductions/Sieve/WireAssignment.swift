@@ -7,13 +7,13 @@ struct WireAssignment {
   private(set) var gates: [ce_gate] = []
   private(set) var wireCount: Int
 
-  /// Gates are reordered within runs of this length, so that the processor need not wait for the one just before.
+  /// Gates are reordered within windows of this length, so that the processor need not wait for the previous gate.
   private static let window = 96
 
   /// - Parameters:
-  ///   - outputs: They get the wires from `firstOutput` on.
-  ///   - firstOutput: Lies behind the inputs that are used, which have the numbers of their nodes.
-  /// - Returns: Nil where there are too few wires.
+  ///   - outputs: The literals that get the wires from `firstOutput` on.
+  ///   - firstOutput: A wire after all used inputs, whose wires are the numbers of their nodes.
+  /// - Returns: Nil if there are not enough wires.
   init?(_ circuit: Circuit, outputs: [Circuit.Literal], firstOutput: Int) {
     wireCount = firstOutput + outputs.count
     let order = Self.interleaved(circuit.cone(of: outputs), circuit)
@@ -22,6 +22,7 @@ struct WireAssignment {
     let outputsOfNodes = Dictionary(grouping: outputs.indices) { outputs[$0].node }
     var wires = Array(circuit.gates.indices)
     var free: [Int] = []
+
     func operand(_ literal: Circuit.Literal) -> UInt16 {
       UInt16(truncatingIfNeeded: 2 * wires[literal.node] + (literal.isNegated ? 1 : 0))
     }
@@ -36,6 +37,7 @@ struct WireAssignment {
         emit(Circuit.Gate(test: .off, yes: .off, no: outputs[index]), to: firstOutput + index)
       }
     }
+
     for node in 0...circuit.inputCount { emitOutputs(of: node) }
     for node in order {
       for input in circuit.gates[node].inputs where circuit.isGate(input.node) {
@@ -48,6 +50,7 @@ struct WireAssignment {
       emitOutputs(of: node)
       if uses[node] == 0 { free.append(wires[node]) }
     }
+
     guard wireCount <= Sieve.mostWires else { return nil }
   }
 
