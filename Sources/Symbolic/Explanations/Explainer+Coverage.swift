@@ -2,7 +2,8 @@ import DistCheckFormulas
 import DistCheckKernel
 
 extension Explainer {
-  /// A condition with one outcome in all states that were looked at, and another in states that no run needs to reach.
+  /// A condition that has the same outcome in all sampled reachable states, but another outcome in some state that may
+  /// be unreachable.
   public struct Constant {
     public enum Outcome {
       case alwaysTrue, alwaysFalse
@@ -10,7 +11,7 @@ extension Explainer {
       case neverEvaluated
     }
     public var line: Int
-    /// As the specification writes it.
+    /// The condition as it is written in the specification.
     public var condition: String
     public var outcome: Outcome
     /// The action or the property that it belongs to.
@@ -18,26 +19,27 @@ extension Explainer {
   }
 
   public struct ConditionCoverage {
-    /// In how many states each condition was looked at, at least.
+    /// The minimum number of states in which each reported condition was examined.
     public var states: Int
     public var constants: [Constant] = []
   }
 
-  /// Conditions of guards and invariants that the reached states do not put to the test.
+  /// Finds the conditions of guards and invariants that the reachable states do not exercise.
   ///
-  /// A condition that has one outcome in any state whatever, because a constant of the model decides it, is none. So
-  /// each is evaluated in states that need not be reachable, too. What has had both outcomes is not looked at any
-  /// longer.
+  /// A condition is not reported if a constant of the model decides it, so that it has the same outcome in every
+  /// possible state. To detect that, each condition is also evaluated in states that need not be reachable. A condition
+  /// that has had both outcomes is not examined further.
   ///
   /// - Parameter timeout: The time for all conditions together.
   public func conditionCoverage(timeout: Duration, isStopped: () -> Bool) -> ConditionCoverage {
     let end = ContinuousClock.now + timeout
     let reached = reachedStates(atMost: 10_000, isStopped: isStopped)
-    // Spread over all of them: the first ones are much alike.
+    // Spread the sample over all reached states, because the first ones are very similar.
     let distance = max(1, reached.count / 100)
     let sample = (0..<distance).flatMap { first in
       stride(from: first, to: reached.count, by: distance).map { reached[$0] }
     }
+
     var random = RandomStates(SystemFormulas(system, program, isStopped: { false }))
     let others = (0..<200).map { _ in random.next(from: reached) }
     var result = ConditionCoverage(states: reached.count)
@@ -50,16 +52,19 @@ extension Explainer {
       let share = (end - now) / max(1, parts)
       var anywhere = empty
       for (number, words) in others.enumerated() where ContinuousClock.now < now + share / 4 && !isStopped() {
-        // Where a state is impossible, the code may do what it never does.
+        // In an impossible state, the code may fail in ways that it otherwise never does.
         try? add(&anywhere, words, number)
       }
-      var (here, states) = (anywhere.cleared, 0)
+
+      var here = anywhere.cleared
+      var states = 0
       for (number, words) in sample.enumerated() where ContinuousClock.now < now + share && !isStopped() {
         do { try add(&here, words, number) } catch { return }
         states = number + 1
         if states % 16 == 0, here.constants(unlike: anywhere, of: part).isEmpty { return }
       }
-      // Of a few states nothing can be said.
+
+      // Too few states allow no conclusion.
       guard states >= min(100, reached.count) else { return }
       let constants = here.constants(unlike: anywhere, of: part).filter(Tally.isWorthSaying)
       if !constants.isEmpty { result.states = min(result.states, states) }
@@ -69,7 +74,7 @@ extension Explainer {
     for action in system.actions where !action.isImplicit {
       measure(action.name, GuardTally()) { tally, words, number in
         let count = words.withUnsafeBytes { action.instanceCount($0.baseAddress!) }
-        // Some of many instances, others in each state.
+        // If there are many instances, try only some, and different ones in each state.
         let distance = max(1, count / 32)
         for ordinal in stride(from: number % distance, to: count, by: distance) {
           let (isEnabled, conditions) = try self.conditions(of: action, ordinal, in: words)
@@ -78,6 +83,7 @@ extension Explainer {
       }
       parts -= 1
     }
+
     for property in system.properties {
       if case .always(let holds) = property.predicate, property.refinement == nil {
         measure("\"\(property.name)\"", AlternativeTally(source: source)) { tally, words, _ in

@@ -2,15 +2,15 @@ import DistCheckFormulas
 import DistCheckKernel
 import DistCheckRuntime
 
-/// Says why an action is not enabled, or a property is false, by the conditions of the source.
+/// Explains why an action is not enabled, or a property is false, in terms of the conditions in the source.
 public final class Explainer {
   /// A condition that was false.
   public struct Reason {
     public var line: Int
     public var column: Int
-    /// As the specification writes it.
+    /// The condition as it is written in the specification.
     public var condition: String
-    /// The parts of the state that it read: `phase[0]: working`.
+    /// The parts of the state that the condition read, such as `phase[0]: working`.
     public var values: [String]
 
     public init(line: Int, column: Int, condition: String = "", values: [String] = []) {
@@ -26,8 +26,9 @@ public final class Explainer {
     public var reason: Reason
     /// The instance that the values are from.
     public var example: String
-    /// In how many cases it was evaluated, and how often it was false.
+    /// How often the condition was evaluated.
     public var evaluated = 0
+    /// How often the condition was false.
     public var failed = 0
   }
 
@@ -35,9 +36,9 @@ public final class Explainer {
     public var states = 0
     public var instances = 0
     public var enabled = 0
-    /// Of an action that is never enabled: conditions that are never true together, as few as there can be.
+    /// For an action that is never enabled, a minimal set of conditions that are never true together.
     public var conflict: [String] = []
-    /// In the order of the source.
+    /// The conditions, in source order.
     public var conditions: [Tally] = []
   }
 
@@ -46,16 +47,17 @@ public final class Explainer {
   let source: SpecificationSource
   let interpreter: Interpreter
   private let memory: StepMemory
-  /// Whether the action that was executed last has failed, which is not to be disabled.
+  /// Whether the last executed action had an evaluation error, which is different from being disabled.
   private(set) var hasFailed = false
-  /// By the line of an action.
+  /// The first condition of each action's guard, keyed by the action's line.
   private var firstConditions: [Int: Conjunct?] = [:]
   private var conditions: [SourcePosition: Conjunct?] = [:]
 
   /// - Parameter specification: The specification's file.
   public init?(_ system: TransitionSystem, _ program: ProgramCode, specification: String) {
     guard let text = WholeFile.read(specification) else { return nil }
-    (self.system, self.program) = (system, program)
+    self.system = system
+    self.program = program
     interpreter = Interpreter(program)
     source = SpecificationSource(text)
     memory = StepMemory(system)
@@ -65,12 +67,12 @@ public final class Explainer {
 
   // MARK: One state
 
-  /// Why an instance of an action is not enabled; nil where it is, and where it fails.
+  /// Why an instance of an action is not enabled, or nil if it is enabled or fails.
   public func reason(_ action: ActionTable, _ ordinal: Int, isDisabledIn words: [UInt64]) throws(ExplanationError)
     -> Reason?
   {
     if try isEnabled(action, ordinal, in: words) { return nil }
-    // A guard that only reads a truth value computes none.
+    // A guard that only reads a Boolean computes none, so the interpreter records no condition for it.
     let condition = lastCondition ?? source.guardCondition(after: action.location.line)
     guard let condition else {
       return Reason(line: action.location.line, column: 1, condition: "what the library asks for")
@@ -78,7 +80,7 @@ public final class Explainer {
     return reason(of: condition, arguments: arguments(of: action, ordinal, words))
   }
 
-  /// Why a predicate is false; nil where it is true.
+  /// Why a predicate is false, or nil if it is true.
   public func reason(
     _ predicate: @escaping (UnsafeRawPointer) -> Bool, isFalseIn words: [UInt64]
   ) throws(ExplanationError) -> Reason? {
@@ -104,7 +106,7 @@ public final class Explainer {
     }
   }
 
-  /// The last condition that was evaluated decided it.
+  /// The last condition that was evaluated, which is the one that decided the result.
   private var lastCondition: Conjunct? {
     interpreter.truths.last.flatMap { condition(at: $0) }
   }
@@ -113,21 +115,23 @@ public final class Explainer {
     words.withUnsafeBytes { action.arguments($0.baseAddress!, ordinal) }.map(\.description)
   }
 
-  /// - Parameter arguments: Of the instance: in a map, the parts with these keys matter.
+  /// - Parameter arguments: The arguments of the instance, which select the relevant entries of maps.
   private func reason(of condition: Conjunct, arguments: [String]) -> Reason {
-    // The compiler reads early and copies whole maps. What the condition names matters.
+    // The compiler reads early and copies whole maps, so keep only the parts that the condition names.
     let names = Set(condition.text.split { !$0.isLetter && !$0.isNumber && $0 != "_" }.map(String.init))
-    let isOne = !condition.text.contains("{")
+    let hasNoClosure = !condition.text.contains("{")
     var values: [String] = []
     for offset in interpreter.reads {
       let text = describe(byte: offset, of: system.layout, at: memory.source)
       let part = String(text.prefix { $0 != "[" && $0 != ":" })
       guard names.contains(part.split(separator: ".").last.map(String.init) ?? part) else { continue }
       let key = text.drop { $0 != "[" && $0 != ":" }.dropFirst().prefix { $0 != "]" }
-      if isOne && text.hasPrefix("\(part)[") && !arguments.isEmpty && !arguments.contains(String(key)) { continue }
+      if hasNoClosure && text.hasPrefix("\(part)[") && !arguments.isEmpty && !arguments.contains(String(key)) {
+        continue
+      }
       if !values.contains(text) { values.append(text) }
     }
-    if values.isEmpty { values = namedParts(names, keys: isOne ? arguments : nil) }
+    if values.isEmpty { values = namedParts(names, keys: hasNoClosure ? arguments : nil) }
     return Reason(line: condition.line, column: condition.column, condition: condition.text, values: values)
   }
 
@@ -165,7 +169,7 @@ public final class Explainer {
     return parts.filter { known.isSuperset(of: $0.keys) }.prefix(8).map(\.line)
   }
 
-  /// As traces write it: `Enter(0)`.
+  /// The name of an instance as traces write it, such as `Enter(0)`.
   public func name(of action: ActionTable, _ ordinal: Int, in words: [UInt64]) -> String {
     let arguments = arguments(of: action, ordinal, words)
     return arguments.isEmpty ? action.name : "\(action.name)(\(arguments.joined(separator: ", ")))"
@@ -173,7 +177,7 @@ public final class Explainer {
 
   // MARK: Many states
 
-  /// The first states that a search comes to.
+  /// The first states that a search reaches.
   public func reachedStates(atMost limit: Int, isStopped: () -> Bool) -> [[UInt64]] {
     NativeCode(system).reachedStates(atMost: limit, isStopped: isStopped)
   }
@@ -185,8 +189,8 @@ public final class Explainer {
     return condition
   }
 
-  /// Whether an instance is enabled, and the conditions that were evaluated to find that out, in the order in which
-  /// they were for the last time. Where it is not, the last one was false.
+  /// Whether an instance is enabled, and the conditions that were evaluated to decide that, ordered by their last
+  /// evaluation. If the instance is disabled, the last condition was false.
   func conditions(
     of action: ActionTable, _ ordinal: Int, in words: [UInt64]
   ) throws(ExplanationError) -> (isEnabled: Bool, [Conjunct]) {
@@ -198,7 +202,7 @@ public final class Explainer {
       evaluated.removeAll { $0 == condition }
       evaluated.append(condition)
     }
-    // A guard that only reads a truth value computes none.
+    // A guard that only reads a Boolean computes none, so the interpreter records no condition for it.
     if isEnabled || evaluated.isEmpty, let first = firstCondition(of: action), !evaluated.contains(first) {
       evaluated.insert(first, at: 0)
     }
@@ -219,8 +223,9 @@ public final class Explainer {
   ) throws(ExplanationError) -> Summary {
     var summary = Summary()
     var found: [Range<Int>: Tally] = [:]
-    // Of enabled instances, where conditions of the effect are among them.
+    // Enabled instances are counted separately, because their conditions include those of the effect.
     var passed: [Range<Int>: Int] = [:]
+
     for words in states where !isStopped() {
       summary.states += 1
       for ordinal in 0..<words.withUnsafeBytes({ action.instanceCount($0.baseAddress!) }) {
@@ -245,16 +250,17 @@ public final class Explainer {
         }
       }
     }
+
     for (range, count) in passed { found[range]?.evaluated += count }
     summary.conditions = found.sorted { $0.key.lowerBound < $1.key.lowerBound }.map(\.value)
     if summary.enabled == 0 { summary.conflict = conflict(of: action, in: states, isStopped: isStopped) }
     return summary
   }
 
-  /// Conditions of a guard that are never true together; none where that cannot be told.
+  /// Conditions of a guard that are never true together. The result is empty if they cannot be determined.
   ///
-  /// Each one that decides against an instance is turned over, until the guard is true: so all that are false are
-  /// known. Every instance has to have one of those that are named here. None of these can be left out.
+  /// Each condition that disables an instance is flipped in turn until the guard is true, which reveals all false
+  /// conditions. The result contains a false condition of every instance, and is minimal with that property.
   private func conflict(of action: ActionTable, in states: [[UInt64]], isStopped: () -> Bool) -> [String] {
     var falseTogether: Set<Set<Conjunct>> = []
     defer { interpreter.turned = [] }
@@ -273,6 +279,7 @@ public final class Explainer {
         falseTogether.insert(found)
       }
     }
+
     let all = falseTogether.reduce(into: Set()) { $0.formUnion($1) }
     var conflict = all.sorted { $0.range.lowerBound < $1.range.lowerBound }
     for condition in conflict {
@@ -284,9 +291,9 @@ public final class Explainer {
 
   // MARK: Conditions left out
 
-  /// Whether all properties hold without one condition of a guard; nil if a search within the bounds cannot tell.
+  /// Whether all properties hold without one condition of a guard, or nil if a search within the bounds cannot tell.
   ///
-  /// Such a condition is not needed, or nothing is said of what it is there for. (Vacuity by mutation: Kupferman and
+  /// Such a condition is either unnecessary, or no property states its purpose. (Vacuity by mutation: Kupferman and
   /// Vardi, "Vacuity Detection in Temporal Model Checking", 2003.)
   package func holds(without reason: Reason, of action: Int, bounds: Bounds, search: SearchFunction) -> Bool? {
     var changed = system
@@ -296,14 +303,14 @@ public final class Explainer {
     }
     let result = search(changed, bounds, 1)
     if result.verdict == .violated || result.fault != nil || outcome.hasFailed { return false }
-    // Some guards only read a truth value, which cannot be turned over.
+    // Some guards only read a Boolean, which cannot be flipped.
     return result.isComplete && outcome.isLeftOut && !outcome.isUnknown ? true : nil
   }
 
   /// The findings of a search that leaves out a condition.
   private struct Omission {
     var isLeftOut = false
-    /// Whether the effect fails in a state from which the condition kept it.
+    /// Whether the effect fails in a state that the condition used to exclude.
     var hasFailed = false
     /// Whether the effect has parts that cannot be executed here.
     var isUnknown = false
@@ -317,7 +324,7 @@ public final class Explainer {
     for ordinal in first..<min(limit, action.instanceCount(source)) {
       interpreter.turned = []
       defer { interpreter.turned = [] }
-      // Whenever the condition decides against the instance, it is turned over.
+      // Flip the condition whenever it disables the instance.
       while interpreter.turned.count < 64 {
         guard let isEnabled = try? isEnabled(action, ordinal, in: words) else {
           outcome.isUnknown = true
@@ -332,6 +339,7 @@ public final class Explainer {
         interpreter.turned.insert(interpreter.truths.count - 1)
         outcome.isLeftOut = true
       }
+
       if !memory.isTaken { continue }
       if target.pointee.room == 0 { return ordinal }
       target.pointee.next.copyMemory(from: memory.successor, byteCount: memory.size)

@@ -1,17 +1,18 @@
 import DistCheckFormulas
 
-/// How often the conditions of one part of a specification had which outcome.
+/// Counts the outcomes of the conditions in one part of a specification.
 protocol OutcomeTally {
   /// The same conditions, as if they had not been evaluated.
   var cleared: Self { get }
 
-  /// Those that had one outcome here, and another one in other states.
+  /// The conditions that always had the same outcome in this tally, but had another outcome in `other`.
   func constants(unlike other: Self, of part: String) -> [Explainer.Constant]
 
   static func isWorthSaying(_ constant: Explainer.Constant) -> Bool
 }
 
-/// Conditions of a guard: what stands between two `&&`. Where the guard is false, the last one that was evaluated was.
+/// Counts the conditions of a guard, which are the operands of `&&`. If the guard is false, the last evaluated
+/// condition was false.
 struct GuardTally: OutcomeTally {
   var counts: [Conjunct: (evaluated: Int, failed: Int)] = [:]
 
@@ -19,7 +20,7 @@ struct GuardTally: OutcomeTally {
 
   mutating func add(_ conditions: [Conjunct], isEnabled: Bool) {
     for condition in conditions {
-      // Conditions of the effect are no part of the guard.
+      // Conditions in the effect are not part of the guard.
       if isEnabled && counts[condition] == nil { continue }
       counts[condition, default: (0, 0)].evaluated += 1
     }
@@ -28,7 +29,8 @@ struct GuardTally: OutcomeTally {
 
   func constants(unlike other: GuardTally, of part: String) -> [Explainer.Constant] {
     other.counts.keys.sorted { $0.range.lowerBound < $1.range.lowerBound }.compactMap { condition in
-      let (there, here) = (other.counts[condition]!, counts[condition] ?? (0, 0))
+      let there = other.counts[condition]!
+      let here = counts[condition] ?? (0, 0)
       let outcome: Explainer.Constant.Outcome
       if here.evaluated == 0 {
         outcome = .neverEvaluated
@@ -47,11 +49,11 @@ struct GuardTally: OutcomeTally {
   static func isWorthSaying(_ constant: Explainer.Constant) -> Bool { constant.outcome != .neverEvaluated }
 }
 
-/// Alternatives of an invariant: what stands between two `||`. That the invariant as a whole is true is what it claims.
-/// Where an alternative is evaluated right after another, that was false.
+/// Counts the alternatives of an invariant, which are the operands of `||`. The invariant as a whole is expected to be
+/// true, so it is not counted. If an alternative is evaluated right after the previous one, the previous one was false.
 struct AlternativeTally: OutcomeTally {
   private struct Count {
-    /// By the source positions of its truth values.
+    /// How often each of the alternative's Boolean values was evaluated, keyed by source position.
     var evaluated: [SourcePosition: Int] = [:]
     var passedOn = 0
   }
@@ -81,7 +83,7 @@ struct AlternativeTally: OutcomeTally {
     return alternative
   }
 
-  /// Whether it was false each time.
+  /// Whether an alternative was false every time it was evaluated.
   private func isFalse(_ alternative: SpecificationSource.Alternative) -> Bool {
     guard let count = counts[alternative] else { return false }
     return count.passedOn > 0 && count.evaluated.values.allSatisfy { $0 == count.passedOn }

@@ -4,18 +4,20 @@ extension SpecificationSource {
   /// The text between two `||`. If it is true, later alternatives are not evaluated.
   struct Alternative: Hashable {
     var range: Range<Int>
-    /// How the next one begins; nil for the last.
+    /// The offset at which the next alternative begins, or nil for the last one.
     var next: Int?
     var line: Int
     var text: String
   }
 
-  /// The alternative that a source position belongs to, within its statement; nil where there is only one.
+  /// The alternative that a source position belongs to within its statement, or nil if the statement has only one.
   func alternative(at position: SourcePosition) -> Alternative? {
     guard var offset = offset(of: position) else { return nil }
     while let group = group(around: offset) {
-      // One alternative begins where the last `||`, statement or argument before the offset ends.
-      var (start, isOne, depth) = (group.start, true, 0)
+      // An alternative begins after the last `||`, statement or argument before the offset.
+      var start = group.start
+      var isOnlyAlternative = true
+      var depth = 0
       var index = start
       while index < group.end {
         let byte = text[index]
@@ -28,12 +30,13 @@ extension SpecificationSource {
             break
           }
           start = isOr ? index + 2 : index + 1
-          isOne = !isOr
+          isOnlyAlternative = !isOr
           if isOr { index += 1 }
         }
         index += 1
       }
-      if !isOne { return alternative(start..<min(index, group.end), next: nil) }
+
+      if !isOnlyAlternative { return alternative(start..<min(index, group.end), next: nil) }
       if group.isBody { return nil }
       offset = group.start - 1
     }

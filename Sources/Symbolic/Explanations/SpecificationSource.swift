@@ -8,7 +8,7 @@ struct Conjunct: Hashable {
   var text: String
 }
 
-/// The text of a specification, where a condition is to be shown as it is written.
+/// The text of a specification, used to show conditions as they are written.
 struct SpecificationSource {
   let text: [UInt8]
   private let lineStarts: [Int]
@@ -27,7 +27,7 @@ struct SpecificationSource {
     var end = start
     var depth = 0
     var isHead = beginsHead(start)
-    // Parts end at `&&` and where a new statement begins; the one around the offset is wanted.
+    // Conditions end at `&&` or at the start of a new statement. Find the one that contains the offset.
     while end < text.count {
       let byte = text[end]
       if depth == 0 && byte == UInt8(ascii: "}") { break }
@@ -47,12 +47,14 @@ struct SpecificationSource {
       }
       end += 1
     }
+
     while start < end, text[start] == 32 || text[start] == 10 { start += 1 }
     // `case .granted: return …`
     if begins(start, with: ["case ", "default:"]), let colon = text[start..<end].firstIndex(of: UInt8(ascii: ":")) {
       start = min(end, skippingSpace(colon + 1))
     }
     for word in ["return ", "guard ", "if "] where text[start...].starts(with: word.utf8) { start += word.utf8.count }
+
     let line = line(of: start)
     let words = words(in: start..<max(start, end))
     return Conjunct(
@@ -60,7 +62,7 @@ struct SpecificationSource {
       text: isHead && isRefused(after: end) ? "!(\(words))" : words)
   }
 
-  /// Whether what follows is `{ return false }`: then it is the opposite of the condition that the guard asks for.
+  /// Whether `{ return false }` follows, in which case the guard requires the opposite of the condition.
   private func isRefused(after end: Int) -> Bool {
     let rest = text[min(end, text.count)...].prefix(200)
     return rest.first == UInt8(ascii: "{") && words(in: rest.indices).hasPrefix("{ return false }")
@@ -74,24 +76,25 @@ struct SpecificationSource {
   /// Lines count from 1.
   func line(of position: Int) -> Int { lineStarts.lastIndex { $0 <= position }! + 1 }
 
-  /// A part of the text in one line.
+  /// A part of the text, joined into one line.
   func words(in range: Range<Int>) -> String {
     String(decoding: text[range], as: UTF8.self).split { $0 == " " || $0 == "\n" }.joined(separator: " ")
   }
 
-  /// The first condition of the guard of an action that begins in a line; nil where it has no guard of its own.
+  /// The first condition in the guard of the action that begins on a line, or nil if the action has no guard of its
+  /// own.
   func guardCondition(after line: Int) -> Conjunct? {
     guard lineStarts.indices.contains(line - 1),
       let open = text[lineStarts[line - 1]...].firstIndex(of: UInt8(ascii: "{"))
     else { return nil }
-    // A brace that ends, or another action, comes after this one.
+    // If a closing brace or another action comes first, the closure does not belong to this action.
     let head = String(decoding: text[lineStarts[line - 1]..<open], as: UTF8.self)
     if head.contains("}") || head.split(separator: "Action(", omittingEmptySubsequences: false).count > 2 { return nil }
     let start = text[bodyStart(after: open)...].firstIndex { $0 != 32 && $0 != 10 } ?? open
     return condition(around: start)
   }
 
-  /// The nearest of some brackets in one direction that has no partner on the way.
+  /// The nearest unmatched bracket of the given kinds, in one direction.
   func unmatched(_ brackets: String, _ partners: String, from start: Int, by direction: Int) -> Int? {
     var depth = 0
     for index in stride(from: start, to: direction < 0 ? -1 : text.count, by: direction) {
@@ -104,7 +107,7 @@ struct SpecificationSource {
 
   func skippingSpace(_ start: Int) -> Int { text[start...].firstIndex { $0 != 32 && $0 != 10 } ?? text.count }
 
-  /// Behind the parameters of a closure.
+  /// The offset at which a closure's body starts, after its parameters.
   func bodyStart(after open: Int) -> Int {
     var end = open + 1
     while end < text.count, !"{}".utf8.contains(text[end]) {
@@ -121,7 +124,7 @@ struct SpecificationSource {
     begins(start, with: ["return ", "guard ", "if ", "let ", "var ", "for ", "switch ", "case ", "default:", "else "])
   }
 
-  /// Whether conditions follow that end with a brace.
+  /// Whether a statement starts here whose conditions end at an opening brace.
   private func beginsHead(_ start: Int) -> Bool { begins(start, with: ["guard ", "if ", "switch "]) }
 
   private func begins(_ start: Int, with words: [String]) -> Bool {
