@@ -2,14 +2,16 @@ internal import CDistCheckEngine
 import DistCheckKernel
 import DistCheckRuntime
 
-/// Three bits of each state in an array of a fixed size: bitstate hashing (Holzmann: "An Improved Protocol Reachability
-/// Analysis Technique", 1988; "An Analysis of Bitstate Hashing", 1998, where more than one hash function pays).
+/// A store that keeps three bits for each state in a fixed-size array. This is bitstate hashing (Holzmann: "An Improved
+/// Protocol Reachability Analysis Technique", 1988; "An Analysis of Bitstate Hashing", 1998, which shows that several
+/// hash functions pay off).
 ///
-/// A state all of whose bits are set already is taken for known: it is lost, and what only it leads to. The array never
-/// grows, and no number of states fills it; it only gets worse.
+/// A new state whose bits are all set already is mistaken for a visited one. The search then misses that state, and
+/// every state that is only reachable through it. The array never grows and never refuses a state; omissions just
+/// become more likely.
 ///
-/// Lookups and insertions are without locks but for one thing: of two workers that insert the same state at the same
-/// time each could find one of its bits unset. So insertions of states with the same hash wait for each other.
+/// Lookups and insertions are lock-free, with one exception. If two workers inserted the same state at the same time,
+/// each could find one of its bits unset. So insertions of states with the same hash wait for each other.
 struct BitStore: LossyStore {
   let records: LossRecords
   private let array: PagedMemory
@@ -18,7 +20,7 @@ struct BitStore: LossyStore {
 
   fileprivate static let lockCount = 1 << 12
 
-  /// - Parameter bytes: Of the array.
+  /// - Parameter bytes: The size of the bit array.
   init(width: Int, bytes: Int, seed: UInt64, workers: Int) throws(OutOfMemory) {
     guard let array = PagedMemory(byteCount: max(1, bytes / 8) * 8) else { throw OutOfMemory() }
     self.array = array
@@ -49,7 +51,7 @@ struct BitStore: LossyStore {
 
   func claim(_ states: Int) -> Bool { true }
 
-  /// Workers tell each other how many bits they have set; a block later than it happened is soon enough.
+  /// Adds the bits that this worker has set to the shared total. The estimate can tolerate a delay of one block.
   func settle(_ claimed: Int, inserted: Int, worker: Int) {
     let tally = records.tally(worker)
     let added = tally.pointee.setBits
@@ -73,7 +75,7 @@ struct BitProbe: LossyProbe {
     bitCount = array.byteCount &* 8
   }
 
-  /// The number of a state's bit, by each of three hash functions. Three is Spin's default.
+  /// The indices of a state's bits, one for each of three hash functions. Three is Spin's default.
   @inline(__always)
   private func bitIndices(_ key: UInt64) -> (Int, Int, Int) {
     (
@@ -115,7 +117,7 @@ struct BitProbe: LossyProbe {
     return 0
   }
 
-  /// Sets a bit. 1 when it was not set, else 0.
+  /// Sets a bit. Returns 1 if the bit was clear before, and otherwise 0.
   @inline(__always)
   private func set(_ index: Int) -> Int {
     let bit: UInt64 = 1 &<< UInt64(index & 63)
@@ -128,7 +130,7 @@ struct BitProbe: LossyProbe {
   private var odds: Double {
     let fill = Double(entries.tally.pointee.knownBits &+ entries.tally.pointee.setBits) / Double(bitCount)
     let omitted = fill * fill * fill
-    // Beyond one bit left there is no state that could be found new.
+    // The divisor assumes at least one clear bit: in a full array, no state could be found to be new.
     return omitted / max(1 - omitted, 1 / Double(bitCount))
   }
 }

@@ -1,9 +1,9 @@
 internal import CDistCheckEngine
 
-/// How many entries of a table are taken, or are about to be: workers claim room for what they will insert, all at the
-/// same time, and give back what they have not used of it.
+/// Counts the table entries that are in use or reserved. Workers concurrently claim room for the states that they may
+/// insert, and afterwards give back the unused part.
 ///
-/// Relies on lying in memory that does not move while workers are at work.
+/// The value must not move in memory while workers are running.
 struct Claims {
   private var claimed: UInt64
 
@@ -11,7 +11,7 @@ struct Claims {
 
   var count: Int { mutating get { Int(ce_load(&claimed)) } }
 
-  /// Claims room for so many more. False when there would be more than the limit then.
+  /// Claims room for `more` entries. Returns false if that would exceed the limit.
   mutating func claim(_ more: Int, limit: Int) -> Bool {
     let before = Int(ce_add(&claimed, UInt64(more)))
     if before + more <= limit { return true }

@@ -1,7 +1,7 @@
 internal import CDistCheckEngine
 import DistCheckTables
 
-/// Looks up and inserts the 56 bits of states, and makes them, for one worker.
+/// One worker's access to a `CompactStore`: computes the 56-bit keys of states, looks them up and inserts them.
 struct CompactProbe: NumberedProbe {
   static var hasExactKeys: Bool { true }
   /// The key of a state with a node that has no number yet. It has more than 56 bits, so no entry matches it.
@@ -62,7 +62,7 @@ struct CompactProbe: NumberedProbe {
   }
 
   func completeKeys(of newCount: Int, in block: SuccessorBlock, _ encoding: EncodingBlock) {
-    // For a small tree, `makeKey` is faster than to find what has changed.
+    // For a small tree, `makeKey` is faster than finding the nodes that have changed.
     guard let trees, shape.leafCount > 4 else { return }
     block.hasFinalKey.update(repeating: true, count: encoding.count)
     for index in 0..<newCount where !block.isOutside[index] {
@@ -73,13 +73,13 @@ struct CompactProbe: NumberedProbe {
     trees.encode(rest, into: block.keys, adds: true)
   }
 
-  /// The key of a state that has nodes which are not numbered yet: numbers them.
+  /// Returns the key of a state, and gives numbers to those of its nodes that have none yet.
   @inline(never)
   func makeKey(_ packed: UnsafePointer<UInt64>) -> UInt64 {
     trees?.makeKey(packed) ?? partKeys?.key(of: packed, adds: true) ?? packed[0]
   }
 
-  /// Does the same for the states in `block.packed`. Trees are coded as changes of the first.
+  /// Calls `makeKey` for the states in `block.packed`. Trees are encoded as differences from the first state.
   func makeKeys(_ block: SuccessorBlock, count: Int) {
     for k in 0..<min(count, trees == nil ? count : 1) { block.keys[k] = makeKey(block.packed + k * shape.width) }
     guard let trees, count > 1 else { return }
@@ -160,7 +160,8 @@ struct CompactProbe: NumberedProbe {
     load(&key, into: packed, memo: memo)
   }
 
-  /// Marks the states of a table that are among entries on disk, and that seemed to be new. Returns their number.
+  /// Marks the states in the table that have `label`, and so seemed new, but are among the given entries from disk.
+  /// Returns the number of marked states.
   func markDuplicates(_ entries: UnsafeBufferPointer<UInt64>, label: UInt64) -> Int {
     let distance = 16
     var marked = 0

@@ -26,6 +26,7 @@ extension CompactStore: SavedStore {
       throw reader.damaged("the cuts of trees are \(splitPoints)")
     }
     do throws(OutOfMemory) { try adopt(splitPoints: splitPoints) } catch { throw noMemory(reader) }
+
     let nodeCount = try reader.readCount("the number of nodes", words: 2)
     guard nodes != nil || nodeCount == 0 else { throw reader.damaged("the number of nodes is \(nodeCount)") }
     var check: TreeCheck?
@@ -46,11 +47,13 @@ extension CompactStore: SavedStore {
         shape: shared.pointee.shape, nodes: nodes.probe(worker: 0), numbers: seen, memo: memory.allocate(memoWidth),
         packed: memory.allocate(width))
     }
+
     let count = try reader.readCount("the number of states in memory")
     do throws(OutOfMemory) { try reserve(count) } catch { throw noMemory(reader) }
     for _ in 0..<count {
       let entry = try reader.read()
-      let (label, key) = (entry >> 56, entry & (1 << 56 &- 1))
+      let label = entry >> 56
+      let key = entry & (1 << 56 &- 1)
       guard label != 0, check?.isState(key) ?? (key >> UInt64(bits) == 0) else {
         throw reader.damaged("a state is \(entry)")
       }
@@ -63,7 +66,7 @@ extension CompactStore: SavedStore {
   }
 }
 
-/// Whether keys can be restored: their trees have all nodes, and no bits that a state does not have.
+/// Validates the keys in a checkpoint: all nodes of a key's tree must exist, and have no bits that a state lacks.
 private struct TreeCheck {
   let shape: TreeShape
   let nodes: NodeTable.Probe
@@ -97,7 +100,7 @@ private struct TreeCheck {
 }
 
 extension TreeShape {
-  /// Whether states can be split at these points, see `splitPoints`.
+  /// Whether these are valid `splitPoints` for states of this size.
   fileprivate static func isShape(_ splitPoints: [Int], width: Int, bits: Int) -> Bool {
     var rest = splitPoints[...]
     var ranges = [0..<bits]

@@ -2,13 +2,13 @@ import DistCheckKernel
 import DistCheckRuntime
 import DistCheckTables
 
-/// When the split points of trees are chosen anew, and what that has cost.
+/// Records when the split points of the trees are next chosen, and how much time those choices have taken.
 struct TreeChoice {
-  /// How many states there are when they are chosen next.
+  /// The number of states at which the split points are next chosen.
   private(set) var next: Int
   private let factor: Int
   var spent = Duration.zero
-  /// The time that the last conversion took for each state.
+  /// The time per state that the last conversion took.
   var timePerState = Duration.zero
 
   init(_ thresholds: StorageThresholds) {
@@ -18,7 +18,7 @@ struct TreeChoice {
 
   mutating func skip(to states: Int) { while next <= states { next *= factor } }
 
-  /// There was no time: with twice as many states the run will have lasted longer.
+  /// Retries at twice as many states. By then the search will have run longer, and can afford more time.
   mutating func postpone(at states: Int) { next = 2 * states }
 }
 
@@ -26,10 +26,10 @@ extension CompactStore: AdaptableStore {
   var wantsRebuild: Bool { hasTrees && shared.pointee.claims.count >= shared.pointee.choice.next }
   var hasTrees: Bool { shared.pointee.nodes != nil && shared.pointee.tables == nil }
 
-  /// Chooses the tree's split points by the states that there are, and gives every state its new key, by all workers.
+  /// Chooses new split points from a sample of the stored states, and converts all keys, using all workers.
   ///
-  /// For that time the old and the new table are both in memory. Nothing is changed before everything has its new key,
-  /// so that it can be given up at any time.
+  /// The old and the new table are both in memory during the conversion. The store does not change until every key has
+  /// been converted, so the conversion can be abandoned at any time.
   func rebuild(frontierRuns: [FrontierRun], _ work: StoreWork) {
     guard let nodes = shared.pointee.nodes, wantsRebuild else { return }
     let states = shared.pointee.claims.count
@@ -46,11 +46,10 @@ extension CompactStore: AdaptableStore {
     let shape = TreeShape(width: width, bits: bits, sample: sample, work.pool)
     let nodesBefore = sample.nodeCount(bits: bits, splitPoints: shapeSplitPoints)
     let nodesAfter = sample.nodeCount(bits: bits, splitPoints: shape.splitPoints)
-    // Nodes that are few by now are not worth the time that it takes.
+    // If there are few nodes already, a conversion is not worth its time.
     let expected = Int(Double(nodes.count) * Double(nodesAfter) / Double(max(1, nodesBefore)))
-    let (bytes, expectedBytes) = (
-      TreeCost.bytes(states: states, nodes: nodes.count), TreeCost.bytes(states: states, nodes: expected)
-    )
+    let bytes = TreeCost.bytes(states: states, nodes: nodes.count)
+    let expectedBytes = TreeCost.bytes(states: states, nodes: expected)
     guard shape.splitPoints != shapeSplitPoints, Double(expectedBytes) < thresholds.reshapeGain * Double(bytes),
       let conversion = try? KeyConversion(self, to: shape, frontierRuns, expectedNodes: expected, work)
     else { return shape.deallocate() }
@@ -66,9 +65,10 @@ extension CompactStore: AdaptableStore {
     adopt(conversion)
   }
 
-  /// Gives every state the key that some tables make of it, or without tables its own key again. No worker is at work.
+  /// Converts every state to the key that `tables` gives it, or back to the store's own key if `tables` is nil. No
+  /// worker may be running.
   ///
-  /// - Returns: False where there is no memory for both forms at once, or the search is to end. Nothing has changed then.
+  /// - Returns: False, with nothing changed, if both forms do not fit in memory at once or the search has to stop.
   func changeKeys(to tables: TransitionTables?, frontierRuns: [FrontierRun], _ work: StoreWork) -> Bool {
     guard let conversion = convertKeys(to: tables, frontierRuns: frontierRuns, work) else { return false }
     if tables == nil { shared.pointee.choice.skip(to: shared.pointee.claims.count) }
@@ -76,16 +76,19 @@ extension CompactStore: AdaptableStore {
     return true
   }
 
-  /// Computes these keys, and leaves the store as it is.
+  /// Computes the keys for `changeKeys`, without changing the store.
   func convertKeys(to tables: TransitionTables?, frontierRuns: [FrontierRun], _ work: StoreWork) -> KeyConversion? {
     guard byteCount + table.byteCount < work.mostBytes else { return nil }
     let needsSample = tables == nil && shared.pointee.claims.count >= shared.pointee.choice.next
     let shape =
-      bits <= Self.directBits
-      ? TreeShape(directWidth: width)
-      : needsSample
-        ? TreeShape(width: width, bits: bits, sample: sample(work.pool), work.pool)
-        : TreeShape(width: width, bits: bits, splitPoints: shapeSplitPoints)
+      if bits <= Self.directBits {
+        TreeShape(directWidth: width)
+      } else if needsSample {
+        TreeShape(width: width, bits: bits, sample: sample(work.pool), work.pool)
+      } else {
+        TreeShape(width: width, bits: bits, splitPoints: shapeSplitPoints)
+      }
+
     let conversion = try? KeyConversion(self, to: shape, tables: tables, frontierRuns, expectedNodes: 0, work)
     guard let conversion, conversion.run(until: nil) else {
       if let conversion { conversion.release() } else { shape.deallocate() }
@@ -100,12 +103,12 @@ extension CompactStore: AdaptableStore {
     shared.pointee.review?.begin(states: shared.pointee.claims.count, nodes: nodes?.count ?? 0)
   }
 
-  /// States from all over the table.
+  /// Samples states from all over the table.
   private func sample(_ pool: WorkerPool) -> TreeSample {
     let count = max(1, thresholds.sampleBits / bits)
     let states = max(1, shared.pointee.claims.count)
     let slotCount = table.count
-    // Runs of slots, as far from each other as there are states too many.
+    // The sample consists of runs of slots. The more states there are to leave out, the further apart the runs are.
     let runSlots = 64
     let stride = max(runSlots, slotCount / states * runSlots, runSlots * (states / count))
     let samples = pool.map { worker in

@@ -1,19 +1,19 @@
 import DistCheckKernel
 
-/// The memory of states as trees and uncompressed, averaged over the time between two growths of a table.
+/// Estimates the memory that states take as trees and uncompressed, averaged over one growth cycle of the table.
 enum TreeCost {
-  /// Entries of eight bytes in a table that is between three and four fifths full, and nodes.
+  /// The bytes for the nodes, and for eight-byte entries in a table that is between three and four fifths full.
   static func bytes(states: Int, nodes: Int) -> Int { states * 12 + nodes * 20 }
-  /// Entries in a table that is between half and three quarters full, and the states.
+  /// The bytes for the states, and for the entries of a table that is between half and three quarters full.
   static func uncompressedBytes(states: Int, width: Int) -> Int { states * (13 + 8 * width) }
 }
 
 /// Compares trees with uncompressed states while the store grows.
 ///
-/// It compares both the total memory and its growth since the last review: trees cost most at the beginning, where
-/// every part of a state is new.
+/// The review compares both the total memory and its growth since the last review, because trees cost most at the start
+/// of a search, when every part of a state is new.
 struct TreeReview {
-  /// How many states there are when they are compared next.
+  /// The number of states at which the next comparison is due.
   private var next: Int
   private var lastStates = 0
   private var lastBytes = 0
@@ -26,7 +26,7 @@ struct TreeReview {
     ratioOfNew = thresholds.reviewRatioOfNew
   }
 
-  /// The trees have another shape from here on.
+  /// Restarts the measurement after the trees have changed shape.
   mutating func begin(states: Int, nodes: Int) {
     lastStates = states
     lastBytes = TreeCost.bytes(states: states, nodes: nodes)
@@ -38,7 +38,8 @@ struct TreeReview {
     guard states >= next else { return false }
     let bytes = TreeCost.bytes(states: states, nodes: nodes) + frontierBytes
     defer {
-      (lastStates, lastBytes) = (states, bytes)
+      lastStates = states
+      lastBytes = bytes
       next = states + states / 4 + 1
     }
     let uncompressedBytes = TreeCost.uncompressedBytes(states: states, width: width)
@@ -57,6 +58,6 @@ extension CompactStore {
 
   var mayNeedMigration: Bool { hasTrees && shared.pointee.review != nil }
 
-  /// From now on this store stays what it is, whatever that costs: there is no memory for uncompressed states beside it.
+  /// Keeps this store for the rest of the search, because there is no memory for uncompressed states alongside it.
   func endReview() { shared.pointee.review = nil }
 }

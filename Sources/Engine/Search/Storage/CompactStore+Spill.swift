@@ -1,9 +1,9 @@
 import DistCheckRuntime
 
 extension CompactStore: SpillableStore {
-  /// Marks every state of the table that was first met at a depth, or so it seemed, but is on disk from an earlier one.
+  /// Marks the states in the table that seemed new at the depth `label`, but are on disk from an earlier depth.
   ///
-  /// - Returns: How many there are.
+  /// - Returns: The number of marked states.
   func markDuplicates(_ spill: Spill, label: UInt64, _ work: StoreWork) throws(FileError) -> Int {
     let results = work.pool.map { worker -> (count: Int, failure: FileError?) in
       let probe = probe(worker: worker)
@@ -33,7 +33,7 @@ extension CompactStore: SpillableStore {
     return run
   }
 
-  /// Is not given up: states would be in the table and on disk.
+  /// Always runs to completion, because stopping halfway would leave states both in the table and on disk.
   func moveStates(to spill: Spill, _ work: StoreWork) throws(FileError) {
     let stripe = thresholds.stripeSlots
     for first in stride(from: 0, to: table.count, by: stripe) {

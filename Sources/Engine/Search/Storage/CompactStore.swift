@@ -2,24 +2,24 @@ import DistCheckKernel
 import DistCheckRuntime
 import DistCheckTables
 
-/// 56 bits of each state, from which it can be restored, and its depth: four or eight bytes in a `KeyTable`, and
-/// nothing else.
+/// A store that keeps only a 56-bit key and the depth of each state, in four or eight bytes of a `KeyTable`. The state
+/// can be restored from its key.
 ///
-/// A packed state of at most 56 bits is stored as it is. A larger one becomes a tree: parts of it are numbered by a
-/// `NodeTable`, pairs of numbers are values again and are numbered in turn, and so on until two numbers are left, which
-/// are stored (Laarman, van de Pol, Weber: "Parallel Recursive State Compression for Free", 2011). States share most of
-/// their nodes, so the nodes are few. A successor differs from its source in a few leaves; only the nodes above those
-/// are looked up again. Where the tree splits a state is chosen anew as the store grows, see `rebuild`.
+/// A packed state of at most 56 bits is its own key. A larger state becomes a tree: a `NodeTable` numbers its parts,
+/// then numbers pairs of those numbers, and so on until two numbers are left, which form the key (Laarman, van de Pol,
+/// Weber: "Parallel Recursive State Compression for Free", 2011). States share most of their nodes, so there are few
+/// nodes. A successor differs from its source in a few leaves, and only the nodes above those are looked up again.
+/// `rebuild` chooses new split points as the store grows.
 ///
 /// While a search has `TransitionTables`, the numbers of a state's parts take the place of its tree, see `PartKeys`.
 ///
-/// The table grows by a third when it is four fifths full. As a state's slot grows with its hash, the larger table is
-/// filled in the order of the smaller one, whose pages are given back on the way: both together never take much more
-/// memory than the larger one alone.
+/// The table grows by a third when it is four fifths full. Slots are ordered by hash, so the larger table is filled in
+/// the order of the smaller one, whose pages are released along the way. Both together never take much more memory than
+/// the larger one alone.
 ///
-/// Insertion and membership take O(1) expected time; 5 to 6.7 or 10 to 13.4 bytes a state, and 16 to 24 a node.
+/// Insertion and lookup take O(1) expected time. A state takes 5 to 6.7 or 10 to 13.4 bytes, and a node 16 to 24.
 struct CompactStore: NumberedStore, RestorableStore {
-  /// Bits of a state that is stored as it is.
+  /// The size in bits of the largest state that is its own key.
   static let directBits: Int = SearchOptions.Storage.compactKeyBits
 
   let width: Int
@@ -36,7 +36,7 @@ struct CompactStore: NumberedStore, RestorableStore {
     var shape: TreeShape
     var nodes: NodeTable?
     var choice: TreeChoice
-    /// Nil where the store stays what it is, whatever that costs.
+    /// Nil if the store is never replaced by one with uncompressed states.
     var review: TreeReview?
     /// Tables that give states their keys in place of `shape`. `nodes` then belongs to `PartKeys`.
     var tables: TransitionTables?
@@ -45,8 +45,8 @@ struct CompactStore: NumberedStore, RestorableStore {
   }
 
   /// - Parameters:
-  ///   - width: Words of a packed state.
-  ///   - bits: Significant bits of it.
+  ///   - width: The number of words in a packed state.
+  ///   - bits: The number of significant bits in a packed state.
   ///   - isReviewed: Whether to find out if uncompressed states would take less memory than trees.
   init(
     width: Int, bits: Int, workers: Int, isReviewed: Bool = false,
@@ -107,7 +107,7 @@ struct CompactStore: NumberedStore, RestorableStore {
   // MARK: Growth
 
   func claim(_ states: Int) -> Bool {
-    // Some of the states may have no key then.
+    // If the transition tables are exhausted, some of the states may have no key.
     if shared.pointee.tables?.isExhausted ?? false { return false }
     guard shared.pointee.claims.claim(states, limit: table.size.capacity) else { return false }
     if shared.pointee.nodes?.claim(states * nodesPerState) ?? true { return true }
@@ -122,19 +122,29 @@ struct CompactStore: NumberedStore, RestorableStore {
 
   func grow(frontierRuns: [FrontierRun], _ work: StoreWork) throws(OutOfMemory) {
     guard !(shared.pointee.tables?.isExhausted ?? false) else { throw OutOfMemory() }
-    let (stripe, mostBytes) = (thresholds.stripeSlots, work.mostBytes - tableBytes)
+    let stripe = thresholds.stripeSlots
+    let mostBytes = work.mostBytes - tableBytes
     try shared.pointee.nodes?.grow(
       claim: shared.pointee.largestClaim * nodesPerState, mostBytes: mostBytes - table.byteCount, stripe: stripe, work)
+
     let wanted = shared.pointee.claims.count + workers * shared.pointee.largestClaim
     let old = table
     guard wanted > old.size.capacity else { return }
     // With tables, moving the entries takes a good part of the time. So the table grows faster while memory is plentiful.
     let isAmple = shared.pointee.tables != nil && old.byteCount < mostBytes / 16
-    let room = !isAmple ? 0 : old.byteCount < 8 << 20 ? wanted : wanted / 2
-    // The last step takes what is left.
+    let room =
+      if !isAmple {
+        0
+      } else if old.byteCount < 8 << 20 {
+        wanted
+      } else {
+        wanted / 2
+      }
+    // The last growth uses whatever memory is left.
     let size = old.size.holding(wanted + room).limited(
       toBytes: mostBytes - (nodes?.byteCount ?? 0), slots: thresholds.mostTableSlots)
     guard size.capacity >= wanted else { throw OutOfMemory() }
+
     let larger = try KeyTable(size, thresholds)
     shared.pointee.table = larger
     // Moved entries are cleared, so that no state is in both tables if the growth is given up.
@@ -181,7 +191,7 @@ struct CompactStore: NumberedStore, RestorableStore {
   var table: KeyTable { shared.pointee.table }
   var entryCount: Int { table.reduce(0) { $0 + ($1 != 0 ? 1 : 0) } }
 
-  /// Takes the split points of another store over. This one is empty.
+  /// Adopts the split points of another store. This store must be empty.
   func adopt(splitPoints: [Int]) throws(OutOfMemory) {
     if splitPoints == shapeSplitPoints { return }
     let shape = TreeShape(width: width, bits: bits, splitPoints: splitPoints)
@@ -192,7 +202,7 @@ struct CompactStore: NumberedStore, RestorableStore {
     shared.pointee.shape = shape
   }
 
-  /// Makes room for so many states, which are about to be entered. This store is empty.
+  /// Makes room for the given number of states, which are about to be inserted. The store must be empty.
   func reserve(_ states: Int) throws(OutOfMemory) {
     let larger = try KeyTable(table.size.holding(states + workers * SuccessorBlock.capacity), thresholds)
     table.release()

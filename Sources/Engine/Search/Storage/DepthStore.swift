@@ -1,19 +1,19 @@
 import DistCheckRuntime
 
-/// Every state as it is packed, with the least depth at which it was met so far: what a depth-first search remembers.
+/// The store of a depth-first search: every packed state, with the smallest depth at which it has been reached.
 ///
-/// For one worker. A state that is met at a smaller depth than before counts as not there, so that it is explored
-/// again. States are numbered in the order in which they are met, and a frontier entry is that number. An entry of the
-/// table is 24 bits of the hash and 40 bits of number, counted from 1; the table grows by half when it is three
-/// quarters full, and is then filled again from the states.
+/// The store supports only one worker. A state that is reached at a smaller depth than before counts as new, so that it
+/// is explored again. States are numbered in order of discovery, and a frontier entry is that number. A table entry has
+/// 24 bits of the hash and a 40-bit number, counted from 1. The table grows by half when it is three quarters full, and
+/// is then refilled from the states.
 ///
-/// Insertion and membership take O(1) expected time; `8 × width + 4` bytes a state plus 11 to 16 bytes for the table.
+/// Insertion and lookup take O(1) expected time. A state takes `8 × width + 4` bytes, plus 11 to 16 in the table.
 struct DepthStore: StateStore {
-  /// Depths that can be told apart; paths are not longer.
+  /// The greatest depth that the store can record, and so the limit on the length of a path.
   static let greatestDepth = Int(DepthStore.depthMask)
-  /// The result of `find` for a state that need not be explored. It is no `DepthLabel`, so it never counts as new.
+  /// The result of `find` for a state that need not be explored. It is not a `DepthLabel`, so it never counts as new.
   fileprivate static let known: UInt64 = 1 << 8
-  /// A depth takes 31 bits; the last one says whether the state was ever expanded.
+  /// A depth takes 31 bits. The top bit says whether the state has ever been expanded.
   fileprivate static let depthMask = UInt32.max >> 1
 
   private let width: Int
@@ -25,13 +25,13 @@ struct DepthStore: StateStore {
     let states: PagedMemory
     let depths: PagedMemory
     var count = 0
-    /// The most states that are stored, and whether one more was to be.
+    /// The maximum number of states. `isFull` is set when a state is refused because of this limit.
     var limit: Int
     var isFull = false
     var expandedCount = 0
-    /// The depth at which states are met now.
+    /// The depth of the states that are currently being looked up and inserted.
     var currentDepth: UInt32 = 1
-    /// The bound on the depth, and how many states have it for their depth.
+    /// The depth bound, and the number of states at that depth.
     var bound: UInt32 = 1
     var countAtBound = 0
     /// The largest depth at which a state was ever stored.
@@ -40,8 +40,8 @@ struct DepthStore: StateStore {
   }
 
   /// - Parameters:
-  ///   - width: Words of a packed state.
-  ///   - limit: The most states to store; nil for as many as there is room for.
+  ///   - width: The number of words in a packed state.
+  ///   - limit: The maximum number of states to store, or nil for as many as fit.
   init(width: Int, limit: Int?) throws(OutOfMemory) {
     self.width = width
     guard let table = PagedMemory(byteCount: 8 << 12) else { throw OutOfMemory() }
@@ -73,7 +73,7 @@ struct DepthStore: StateStore {
 
   // MARK: Growth
 
-  /// States that the reserved address space holds.
+  /// The number of states that fit in the reserved address space.
   private var capacity: Int {
     min(shared.pointee.states.byteCount / (width * 8), shared.pointee.depths.byteCount / 4, 1 << 40 - 1)
   }
@@ -96,11 +96,11 @@ struct DepthStore: StateStore {
 
   // MARK: Passes
 
-  /// Forgets all states, and begins anew.
+  /// Forgets all states, and starts a new pass.
   ///
   /// - Parameters:
   ///   - bound: The depth at which states are stored but not explored.
-  ///   - reexplores: Whether a state that is met at a smaller depth counts as not there.
+  ///   - reexplores: Whether a state that is reached at a smaller depth than before counts as new.
   func begin(bound: Int, reexplores: Bool) {
     let table = shared.pointee.table
     if shared.pointee.count > 0 { table.base.initializeMemory(as: UInt8.self, repeating: 0, count: table.byteCount) }
@@ -114,24 +114,24 @@ struct DepthStore: StateStore {
   /// Sets the depth of the states that are looked up and inserted from now on.
   func setCurrentDepth(_ depth: UInt32) { shared.pointee.currentDepth = depth }
 
-  /// Distinct states.
+  /// The number of distinct states.
   var count: Int { shared.pointee.count }
-  /// States that were expanded at least once.
+  /// The number of states that have been expanded at least once.
   var expandedCount: Int { shared.pointee.expandedCount }
-  /// States that no path shorter than the bound has reached. Their successors are unknown.
+  /// The number of states that no path shorter than the bound has reached. Their successors are unknown.
   var cutOffCount: Int { shared.pointee.countAtBound }
-  /// Whether a state was not stored because there are as many as there may be.
+  /// Whether a state was refused because the store had reached its limit.
   var isFull: Bool { shared.pointee.isFull }
   /// The largest depth at which a state was stored, also before the last `begin`.
   var deepest: Int { Int(shared.pointee.deepest) }
 
-  /// The largest of the depths that states have now: after a pass to the end, that of the longest shortest path.
+  /// The greatest depth currently recorded. After a complete pass, that is the length of the longest shortest path.
   var greatestDepthNow: Int { (0..<count).reduce(0) { max($0, Int(depth(of: UInt64($1)))) } }
 
-  /// The least depth at which a state was met.
+  /// The smallest depth at which a state has been reached.
   func depth(of number: UInt64) -> UInt32 { depthWord(number).pointee & Self.depthMask }
 
-  /// Takes note that a state is expanded.
+  /// Records that a state has been expanded.
   func noteExpanded(_ number: UInt64) {
     if depthWord(number).pointee > Self.depthMask { return }
     depthWord(number).pointee |= ~Self.depthMask
@@ -148,7 +148,7 @@ struct DepthStore: StateStore {
   }
 }
 
-/// Relies on there being one worker: nothing is written atomically.
+/// Access to a `DepthStore`. There must be only one worker, because nothing is written atomically.
 struct DepthProbe: StateProbe {
   private let width: Int
   private let shared: UnsafeMutablePointer<DepthStore.Shared>
@@ -181,7 +181,7 @@ struct DepthProbe: StateProbe {
 
   func prefetch(key: UInt64) { slots.prefetch(key) }
 
-  /// The entry of a state, and its slot; 0 and the free slot that it goes to when it is not there.
+  /// The entry and slot of a state. If the state is absent, the result is 0 and the free slot where it belongs.
   private func lookUp(_ key: UInt64, _ packed: UnsafePointer<UInt64>) -> (entry: UInt64, slot: Int) {
     slots.find(key) { entry in
       (entry ^ key &<< 40) &>> 40 == 0
@@ -189,7 +189,7 @@ struct DepthProbe: StateProbe {
     }
   }
 
-  /// Whether a state that is there need not be explored at the depth at which it is met.
+  /// Whether a stored state need not be explored again at the current depth.
   private func isSettled(_ number: Int) -> Bool {
     !shared.pointee.reexplores || depths[number] & DepthStore.depthMask <= shared.pointee.currentDepth
   }
@@ -206,6 +206,7 @@ struct DepthProbe: StateProbe {
     let (entry, slot) = lookUp(key, packed)
     let depth = shared.pointee.currentDepth
     var number = Int(entry & Self.numberMask) &- 1
+
     if number >= 0 {
       if isSettled(number) { return DepthStore.known }
       if depths[number] & DepthStore.depthMask == shared.pointee.bound { shared.pointee.countAtBound &-= 1 }
@@ -223,11 +224,12 @@ struct DepthProbe: StateProbe {
       if depth == shared.pointee.bound { shared.pointee.countAtBound &+= 1 }
       if depth > shared.pointee.deepest { shared.pointee.deepest = depth }
     }
+
     frontierEntry[0] = UInt64(number)
     return 0
   }
 
-  /// Enters the first states into an empty table. False when that was given up.
+  /// Inserts the first `count` states into an empty table. Returns false if interrupted.
   fileprivate func enterAll(count: Int, unless isToStop: () -> Bool) -> Bool {
     for number in 0..<count {
       if number & 0xFFFF == 0 && isToStop() { return false }

@@ -1,20 +1,21 @@
 /// The states of a level.
 struct Frontier {
-  /// Those that are being explored, those that are in memory as well, and those on disk.
+  /// The states that are being explored. `runs` has the other states in memory, and `spilled` those on disk.
   var segment: [FrontierRun] = []
   var runs: [FrontierRun] = []
   var spilled: [SpilledRun] = []
 
   var isEmpty: Bool { segment.isEmpty && runs.isEmpty && spilled.isEmpty }
-  /// All its states, if they lie side by side and none is being explored.
+  /// The single run that holds all the states, if they are contiguous in memory and none is being explored.
   var onlyRun: FrontierRun? { runs.count == 1 && segment.isEmpty && spilled.isEmpty ? runs[0] : nil }
-  /// The same on disk.
+  /// The single run that holds all the states, if they are contiguous on disk.
   var onlySpilledRun: SpilledRun? { spilled.count == 1 && segment.isEmpty && runs.isEmpty ? spilled[0] : nil }
 
-  /// At most so many of the states in `runs`, evenly spread.
+  /// An evenly spaced sample of at most `most` of the states in `runs`.
   func sample(_ most: Int, entryWords: Int) -> Frontier {
     let distance = 1 + max(0, runs.reduce(0) { $0 + $1.count } - 1) / most
-    var (sample, index) = (Frontier(), 0)
+    var sample = Frontier()
+    var index = 0
     for run in runs {
       while index < run.count {
         sample.runs.append(FrontierRun(entries: run.entries + index * entryWords, count: 1, depth: run.depth))
@@ -26,7 +27,7 @@ struct Frontier {
   }
 }
 
-/// A part of a level cut into blocks: numbers for the workers to take.
+/// Part of a level, divided into numbered blocks for the workers to take.
 struct FrontierBlocks {
   let count: Int
   let states: Int
@@ -34,8 +35,8 @@ struct FrontierBlocks {
   private let runs: [(first: Int, run: FrontierRun)]
 
   /// - Parameters:
-  ///   - workers: In a small level blocks are small, so that there are about eight for each of them.
-  ///   - most: The most entries in a block.
+  ///   - workers: The number of workers. In a small level, blocks shrink so that each worker gets about eight.
+  ///   - most: The maximum number of entries in a block.
   init(_ segment: [FrontierRun], workers: Int, most: Int) {
     states = segment.reduce(0) { $0 + $1.count }
     size = min(most, max(8, states / (workers * 8)))
@@ -49,7 +50,7 @@ struct FrontierBlocks {
     self.count = count
   }
 
-  /// The entries of a block; nil behind the last one.
+  /// The entries of a block, or nil if `number` is past the last block.
   subscript(number: Int, entryWords: Int) -> (entries: UnsafeMutablePointer<UInt64>, count: Int)? {
     guard number < count else { return nil }
     let low = runs.lastIndex(ofPrefix: { $0.first <= number })

@@ -5,7 +5,7 @@ import Synchronization
 /// The memory for frontier entries: chunks of one large reservation of address space, each filled by one worker.
 ///
 /// The reservation is larger than the machine's memory; pages are used as they are touched, so entries never move.
-/// Chunks of a level that is explored can be given back, to be filled again.
+/// The chunks of a level that has been explored can be recycled.
 final class FrontierArena {
   let entryWords: Int
   let entriesPerChunk: Int
@@ -33,19 +33,19 @@ final class FrontierArena {
 
   var base: UnsafeMutablePointer<UInt64> { memory.base.assumingMemoryBound(to: UInt64.self) }
 
-  /// Bytes of the chunks that are handed out.
+  /// The total size of the chunks that are in use.
   var byteCount: Int { chunks.withLock { ($0.used - $0.free.count) * chunkBytes } }
 
   /// How many entries fit in the chunks that were ever handed out.
   var entryLimit: Int { chunks.withLock { $0.used * entriesPerChunk } }
 
-  /// A chunk for a worker; nil when the reservation is used up.
+  /// Returns a chunk for a worker, or nil if the reservation is used up.
   func takeChunk() -> UnsafeMutablePointer<UInt64>? {
     guard let number = chunks.withLock({ $0.free.popLast() }) else { return takeChunks(entries: entriesPerChunk) }
     return base + number * entriesPerChunk * entryWords
   }
 
-  /// Adjacent chunks for that many entries; nil when the reservation is used up.
+  /// Returns adjacent chunks with room for the given number of entries, or nil if the reservation is used up.
   func takeChunks(entries: Int) -> UnsafeMutablePointer<UInt64>? {
     let count = (entries + entriesPerChunk - 1) / entriesPerChunk
     let first = chunks.withLock { chunks -> Int? in
@@ -71,7 +71,7 @@ final class FrontierArena {
   /// Whether a run is the first in its chunk.
   func beginsChunk(_ run: FrontierRun) -> Bool { (run.entries - base).isMultiple(of: entriesPerChunk * entryWords) }
 
-  /// No chunk is free twice, and the runs lie apart, in chunks that are handed out.
+  /// Asserts that no chunk is free twice, and that the runs are disjoint and inside chunks that are in use.
   func checkInvariants(inUse runs: [FrontierRun]) {
     let chunks = chunks.withLock { $0 }
     let free = Set(chunks.free)
@@ -85,7 +85,7 @@ final class FrontierArena {
     assert((end - base) * 8 <= chunks.used * chunkBytes, "a run lies behind the last chunk")
   }
 
-  /// Takes chunks back whose entries are not needed any more.
+  /// Frees the chunks of runs whose entries are no longer needed.
   func recycle(_ runs: [FrontierRun]) {
     var numbers = runs.map { ($0.entries - base) / (entriesPerChunk * entryWords) }
     numbers.sort()
@@ -105,7 +105,7 @@ struct FrontierRun {
   var depth: Int
 }
 
-/// Where a worker's next frontier entry goes.
+/// The position at which a worker writes its next frontier entry.
 struct FrontierCursor {
   private(set) var address: UnsafeMutablePointer<UInt64>
   private(set) var room = 0
@@ -125,18 +125,19 @@ struct FrontierCursor {
     self.depth = depth
   }
 
-  /// Goes on with the next level; with the rest of its chunk, unless the levels are to have chunks of their own.
+  /// Creates a cursor for the next level. It continues in the current chunk, unless each level needs its own chunks.
   init(after cursor: FrontierCursor, depth: Int, sharesChunks: Bool) {
     address = cursor.address
     first = cursor.address
     entryWords = cursor.entryWords
     entriesPerChunk = cursor.entriesPerChunk
-    // A chunk stays empty where another worker was faster with its first state. It is in no run, so nobody would give it back.
+    // A chunk stays empty if another worker inserted its first state sooner. Such a chunk belongs to no run and would
+    // never be recycled, so the cursor keeps it.
     room = sharesChunks || cursor.room == entriesPerChunk ? cursor.room : 0
     self.depth = depth
   }
 
-  /// Makes sure that there is room for an entry. False when there is no memory for it.
+  /// Makes sure that there is room for an entry. Returns false if memory has run out.
   @inline(__always)
   mutating func ensureRoom(_ arena: FrontierArena) -> Bool { room > 0 || takeChunk(arena) }
 
@@ -160,11 +161,11 @@ struct FrontierCursor {
     count &+= entries
   }
 
-  /// All that was written since the level began, if that is one run.
+  /// The entries written since the level began, if they form a single run.
   var onlyRun: FrontierRun? {
     count > 0 && closed.isEmpty ? FrontierRun(entries: first, count: count, depth: depth) : nil
   }
 
-  /// All that was written since the level began.
+  /// All entries written since the level began.
   var runs: [FrontierRun] { count > 0 ? closed + [FrontierRun(entries: first, count: count, depth: depth)] : closed }
 }

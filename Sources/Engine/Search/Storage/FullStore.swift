@@ -2,14 +2,14 @@ internal import CDistCheckEngine
 import DistCheckKernel
 import DistCheckRuntime
 
-/// Every state as it is packed, beside an open-addressing table.
+/// A store that keeps every packed state uncompressed, indexed by an open-addressing table.
 ///
 /// The frontier entries are the states themselves, `width` words each. An entry of the table is 64 bits: 16 bits of the
 /// hash, to reject nearly every other state without looking at it, 8 bits of depth, and 40 bits of index. The table
 /// grows by half when it is three quarters full, and is then rebuilt from the states in one sequential pass, so the old
 /// and the new table are never in memory together.
 ///
-/// Insertion and membership take O(1) expected time; `8 × width` bytes a state plus 11 to 16 bytes for the table.
+/// Insertion and lookup take O(1) expected time. A state takes `8 × width` bytes, plus 11 to 16 in the table.
 struct FullStore: NumberedStore {
   let width: Int
   private let arena: FrontierArena
@@ -82,22 +82,22 @@ struct FullStore: NumberedStore {
     let bytes = TableGrowth.bytes(from: old, entries: shared.pointee.claims.count + workers * SuccessorBlock.capacity)
     guard bytes > old else { return }
     guard bytes <= work.mostBytes else { throw OutOfMemory() }
-    // The new table is filled from the states, not from the old table, which can go first.
+    // The new table is filled from the states, so the old table can be released first.
     let isLarger = shared.pointee.table.replace(byteCount: bytes)
     let isFilled = fill(frontierRuns, work)
     if !isLarger || !isFilled { throw OutOfMemory() }
   }
 
-  /// Bytes of a table that has room for half as many states again.
+  /// The size of a table with room for 50% more than the given number of states.
   static func tableBytes(states: Int) -> Int { states * 2 * 8 }
 
-  /// Makes room for so many states, which are about to be entered. The store is empty.
+  /// Makes room for the given number of states, which are about to be inserted. The store must be empty.
   func reserve(_ states: Int) throws(OutOfMemory) {
     try shared.pointee.table.enlarge(byteCount: Self.tableBytes(states: states))
     shared.pointee.claims = Claims(states)
   }
 
-  /// Enters all states into an empty table. False when that was given up.
+  /// Inserts all states into an empty table. Returns false if interrupted.
   private func fill(_ frontierRuns: [FrontierRun], _ work: StoreWork) -> Bool {
     work.pool.forEachRange(of: frontierRuns.count, by: 1) { worker, range in
       let probe = probe(worker: worker)
@@ -158,13 +158,13 @@ struct FullProbe: NumberedProbe {
     if entry != 0 { ce_prefetch(state(entry)) }
   }
 
-  /// The state that an entry names: its index is counted from 1, so that an entry is never 0.
+  /// The state that an entry refers to. Indices start at 1, so that an entry is never 0.
   @inline(__always)
   private func state(_ entry: UInt64) -> UnsafeMutablePointer<UInt64> {
     states + (Int(truncatingIfNeeded: entry & Self.indexMask) &- 1) &* width
   }
 
-  /// The tag is the lower bits of the hash, whose upper bits choose the slot.
+  /// Builds a table entry. Its tag is the low bits of the hash, because the high bits choose the slot.
   @inline(__always)
   private func entry(key: UInt64, label: UInt64, frontierEntry: UnsafeMutablePointer<UInt64>) -> UInt64 {
     key &<< 48 | label &<< 40 | UInt64(truncatingIfNeeded: (frontierEntry - states) / width &+ 1)
@@ -173,7 +173,7 @@ struct FullProbe: NumberedProbe {
   @inline(__always)
   private static func label(_ entry: UInt64) -> UInt64 { entry &>> 40 & 0xFF }
 
-  /// The entry of a state; 0 when it is not there.
+  /// The entry of a state, or 0 if the state is absent.
   @inline(__always)
   private func entry(of key: UInt64, _ packed: UnsafePointer<UInt64>) -> UInt64 {
     slots.find(key) { isEntry($0, of: key, packed) }.entry
@@ -196,7 +196,7 @@ struct FullProbe: NumberedProbe {
     return Self.label(slots.insert(new, key) { isEntry($0, of: key, packed) })
   }
 
-  /// An entry counts from 1, so that what is not there has the number -1.
+  /// Indices in entries start at 1, so an absent state gets the number -1.
   @inline(__always)
   func number(key: UInt64, _ packed: UnsafePointer<UInt64>) -> Int {
     Int(truncatingIfNeeded: entry(of: key, packed) & Self.indexMask) &- 1
@@ -207,7 +207,7 @@ struct FullProbe: NumberedProbe {
     load(states + number &* width, into: packed, memo: memo)
   }
 
-  /// Enters a state that is not in the table.
+  /// Inserts a state that is known to be absent from the table.
   @inline(__always)
   func enter(key: UInt64, label: UInt64, frontierEntry: UnsafeMutablePointer<UInt64>) {
     slots.enter(entry(key: key, label: label, frontierEntry: frontierEntry), key)

@@ -2,19 +2,21 @@ internal import CDistCheckEngine
 import DistCheckKernel
 import DistCheckRuntime
 
-/// A signature of 8 to 32 bits of each state: hash compaction (Wolper, Leroy: "Reliable Hashing without Collision
-/// Detection", 1993; Stern, Dill: "Improved Probabilistic Verification by Hash Compaction", 1995).
+/// A store that keeps a signature of 8 to 32 bits for each state. This is hash compaction (Wolper, Leroy: "Reliable
+/// Hashing without Collision Detection", 1993; Stern, Dill: "Improved Probabilistic Verification by Hash Compaction",
+/// 1995).
 ///
-/// A table is an array of words, each with as many signatures as fit. The upper bits of the hash choose the word where
-/// a signature is looked for first, the lower 32 the signature; so the two are independent in tables of up to 2 to the
-/// 32 words. A state that has the signature of one that it is compared with is taken for known: it is lost, and what
-/// only it leads to.
+/// A table is an array of words, each with as many signatures as fit. The high bits of the hash choose the first word
+/// to probe, and the low 32 bits give the signature, so the two are independent in tables of up to 2³² words. A new
+/// state that meets its own signature while probing is mistaken for a visited one. The search then misses that state,
+/// and every state that is only reachable through it.
 ///
-/// Nothing is left of a state from which its slot in a larger table could be computed. So when the table is three
-/// quarters full, another as large as all before is added (three times as large while they are small), and insertions
-/// go there; lookups go through all of them.
+/// A signature is not enough to compute a state's slot in a larger table. So when the table is three quarters full, the
+/// store adds another that is as large as all earlier ones together (three times as large while they are small).
+/// Insertions go to the newest table, and lookups probe all tables.
 ///
-/// `bits / 8` bytes a state, times 1.3 right before a table is added and 2.7 right after, rounded up to so many to a word.
+/// A state takes `bits / 8` bytes, rounded up so that signatures divide a word evenly. Free slots multiply that by 1.3
+/// just before a table is added, and by 2.7 just after.
 struct HashStore: LossyStore {
   let records: LossRecords
   private let bits: Int
@@ -22,20 +24,20 @@ struct HashStore: LossyStore {
   private let shared: UnsafeMutablePointer<Shared> = .filled(with: Shared())
   private let tables: UnsafeMutablePointer<PagedMemory>
 
-  /// More than there are, as each doubles the memory.
+  /// An upper bound on the number of tables. It is ample, because each table doubles the memory.
   private static let tableLimit = 64
 
   private struct Shared {
     var tableCount = 1
-    /// States in the last table, or to be put there.
+    /// The number of states that are in the last table, or have room reserved there.
     var claims = Claims()
     var inEarlierTables = 0
   }
 
   /// - Parameters:
-  ///   - bits: Of a signature, 8 to 32.
+  ///   - bits: The size of a signature, from 8 to 32.
   ///   - seed: Chooses among hash functions.
-  ///   - mostBytes: The first table takes no more than a quarter of it.
+  ///   - mostBytes: The memory limit. The first table takes at most a quarter of it.
   init(width: Int, bits: Int, seed: UInt64, workers: Int, mostBytes: Int) throws(OutOfMemory) {
     precondition((8...32).contains(bits))
     self.bits = bits
@@ -99,9 +101,10 @@ struct HashProbe: LossyProbe {
   private let tableCount: Int
   private let bits: UInt64
   private let signaturesInWord: Int
-  /// The largest signature; they are counted from 1, as 0 is an empty slot.
+  /// The largest signature. Signatures start at 1, because 0 marks an empty slot.
   private let largest: UInt64
-  /// Each comparison with the signature of another state multiplies 1 / s by this factor.
+  /// Each comparison with another state's signature multiplies 1 / s by this factor, where s is the probability that no
+  /// signature has matched by accident.
   private let factor: Double
 
   fileprivate init(entries: LossyEntries, tables: UnsafeMutablePointer<PagedMemory>, tableCount: Int, bits: Int) {
@@ -114,7 +117,7 @@ struct HashProbe: LossyProbe {
     factor = 1 / (1 - 1 / Double(largest))
   }
 
-  /// 1 to `largest`, from the lower half of the hash.
+  /// The signature of a key: a number from 1 to `largest`, taken from the low half of the hash.
   @inline(__always)
   private func signature(_ key: UInt64) -> UInt64 { ((key & 0xFFFF_FFFF) &* largest) &>> 32 &+ 1 }
 
@@ -167,9 +170,10 @@ struct HashProbe: LossyProbe {
     if inverse > 0 { entries.tally.pointee.expectedOmissions += inverse - 1 }
   }
 
-  /// Compares a state with all that it could be taken for, and puts its signature into the first free slot.
+  /// Compares a state with every signature that it could be mistaken for. If `inserting`, also puts the state's
+  /// signature into the first free slot.
   ///
-  /// - Returns: 1 / s, where s is the probability that it is none of them; 0 when it is one.
+  /// - Returns: 0 if a signature matches. Otherwise 1 / s, where s is the probability that none matches by accident.
   private func enter(_ key: UInt64, inserting: Bool) -> Double {
     let signature = signature(key)
     var inverse = 1.0

@@ -3,10 +3,10 @@ import DistCheckKernel
 import DistCheckRuntime
 import DistCheckTables
 
-/// Gives all states of a store, and all frontier entries that are still needed, their keys under another shape of
-/// trees, or under tables.
+/// Computes new keys for all states of a store, and for all frontier entries that are still needed. The new keys come
+/// from a different tree shape or from transition tables.
 ///
-/// The table, its nodes and the frontier entries stay as they are until it is done.
+/// The store's table, its nodes and the frontier entries do not change until `exchange` is called.
 final class KeyConversion {
   private var table: KeyTable
   /// Nil for states that are their own keys.
@@ -30,18 +30,21 @@ final class KeyConversion {
     expectedNodes: Int, _ work: StoreWork
   ) throws(OutOfMemory) {
     old = store
-    (self.shape, self.tables) = (shape, tables)
+    self.shape = shape
+    self.tables = tables
     nodesPerState = tables == nil ? shape.nodeCount : PartKeys.nodeCount
     self.frontierRuns = frontierRuns
     self.work = work
     block = store.thresholds.conversionBlock
     slotCount = store.table.count
+
     var first = 0
     firstKeys = frontierRuns.map { run in
       defer { first += run.count }
       return first
     }
     frontierEntryCount = first
+
     let table = try KeyTable(store.table.size, store.thresholds)
     guard let keys = PagedMemory(byteCount: max(1, frontierEntryCount) * 8) else {
       table.release()
@@ -49,6 +52,7 @@ final class KeyConversion {
     }
     self.table = table
     self.keys = keys
+
     do {
       var thresholds = store.thresholds
       if tables != nil { thresholds.nodeLimit = min(thresholds.nodeLimit, 1 << PartKeys.nodeBits) }
@@ -66,17 +70,18 @@ final class KeyConversion {
 
   private enum Signal { static let room: UInt64 = 1, giveUp: UInt64 = 2 }
 
-  /// False when it was given up: for lack of time or memory, or because the search is to end.
+  /// Runs the conversion. Returns false if it ran out of time or memory, or if the search has to stop.
   func run(until deadline: ContinuousClock.Instant?) -> Bool {
     let memory = ScratchMemory()
     let signal: UnsafeMutablePointer<UInt64> = memory.zeros(2)
     let nextBlock = signal + 1
-    // By worker, the block for whose nodes there was no room. The worker resumes it after the growth.
+    // For each worker, the block whose nodes did not fit. The worker resumes that block once the node table has grown.
     let pending = memory.copy(of: [Range<Int>](repeating: 0..<0, count: work.pool.count))
     defer {
       convertedStates = Int(nextBlock.pointee) * block
       memory.deallocate()
     }
+
     let total = slotCount + frontierEntryCount
     while true {
       signal.pointee = 0
@@ -102,6 +107,7 @@ final class KeyConversion {
           if worker == 0, work.isToStop() || deadline.map({ .now > $0 }) ?? false { ce_store(signal, Signal.giveUp) }
         }
       }
+
       if signal.pointee == Signal.giveUp || tables?.isExhausted ?? false { return false }
       if signal.pointee == 0 { return true }
       let most = work.mostBytes - old.byteCount - table.byteCount
@@ -112,7 +118,7 @@ final class KeyConversion {
     }
   }
 
-  /// Slots of the table come first, then the frontier entries.
+  /// Converts a range of indices. The slots of the table are numbered first, followed by the frontier entries.
   private func convert(_ range: Range<Int>, from old: CompactProbe, to new: CompactProbe, _ group: SuccessorBlock) {
     let width = shape.width
     let table = table
@@ -132,10 +138,11 @@ final class KeyConversion {
         table.enter(UInt64(group.labels[k]) << 56 | group.keys[k])
       }
     }
+
     guard range.upperBound > slotCount else { return }
     let wanted = max(0, range.lowerBound - slotCount)..<(range.upperBound - slotCount)
     let keys = keys.base.assumingMemoryBound(to: UInt64.self)
-    // The last run that begins at or before the first of them.
+    // The last run that begins at or before the first wanted entry.
     var low = firstKeys.lastIndex(ofPrefix: { $0 <= wanted.lowerBound })
     var next = wanted.lowerBound
     while next < wanted.upperBound {
@@ -164,7 +171,7 @@ final class KeyConversion {
     }
   }
 
-  /// Releases the keys that the store does not have.
+  /// Releases the set of keys that the store is not using: the old set after an exchange, and otherwise the new one.
   func release() {
     table.release()
     nodes?.deallocate()

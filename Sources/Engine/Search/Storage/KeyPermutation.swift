@@ -1,6 +1,6 @@
 internal import CDistCheckEngine
 
-/// A hash of keys that can be inverted: it permutes the numbers of so many bits.
+/// An invertible hash function for keys: a permutation of the integers that have `bits` bits.
 ///
 /// Twice, it folds the upper half into the lower one and multiplies by an odd number. Folding is its own inverse, and
 /// odd numbers have inverses modulo a power of two. The factors are those of MurmurHash3's finalizer (Appleby, 2011).

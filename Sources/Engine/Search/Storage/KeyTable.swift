@@ -2,7 +2,7 @@ internal import CDistCheckEngine
 import DistCheckKernel
 import DistCheckRuntime
 
-/// The table of a `CompactStore`: keys of up to 56 bits, each with a label of 8 bits that is not 0.
+/// The table of a `CompactStore`. It holds keys of up to 56 bits, each with a nonzero 8-bit label.
 ///
 /// An *entry* is a word with the label above the key. A slot holds that word, or half a word if the table is large
 /// enough for keys of that length (`QuotientSlots`). In both forms, larger hashes have higher slots.
@@ -16,12 +16,12 @@ struct KeyTable {
   private let permutation: KeyPermutation
   private let quotients: QuotientSlots?
 
-  /// How many slots a table has, and what follows from that.
+  /// The number of slots in a table, and the quantities derived from it.
   struct Size {
     let keyBits: Int
     let slots: Int
 
-    /// Rounds down to whole lines where slots are half words.
+    /// Rounds down to whole cache lines if the slots are half words.
     init(keyBits: Int, slots: Int) {
       self.keyBits = Swift.max(1, keyBits)
       self.slots = slots < QuotientSlots.leastSlots(hashBits: keyBits) ? slots : slots - slots % QuotientSlots.lineSlots
@@ -31,10 +31,10 @@ struct KeyTable {
     var isHalved: Bool { slots >= leastHalved }
     var slotBytes: Int { isHalved ? 4 : 8 }
     var byteCount: Int { slots * slotBytes }
-    /// Entries that the table may hold.
+    /// The maximum number of entries.
     var capacity: Int { slots / 5 * 4 }
 
-    /// Grown by a third, as often as it takes to hold so many entries.
+    /// This size, repeatedly grown by a third until it holds the given number of entries.
     func holding(_ entries: Int) -> Size {
       var size = self
       while size.capacity < entries {
@@ -73,7 +73,7 @@ struct KeyTable {
 
   // MARK: By key
 
-  /// The slots, where they are whole words.
+  /// The slots of a table whose slots are whole words.
   private var words: Slots { Slots(memory, areLines: true) }
 
   @inline(__always)
@@ -85,7 +85,7 @@ struct KeyTable {
     quotients.prefetch(quotients.home(permutation.hash(key)))
   }
 
-  /// The label of a key, and its slot. The label is 0 when the key is not there, or has too many bits.
+  /// The label and slot of a key. The label is 0 if the key is absent or has too many bits.
   @inline(__always)
   func find(_ key: UInt64) -> (label: UInt64, slot: Int) {
     if key > permutation.mask { return (0, 0) }
@@ -94,21 +94,25 @@ struct KeyTable {
     return (found.entry &>> 56, found.slot)
   }
 
-  /// See `StateProbe.findUnknown`. All lines are fetched before the first one is looked at.
+  /// Implements `StateProbe.findUnknown`. All cache lines are prefetched before the first is read.
   func findUnknown(_ block: SuccessorBlock, count: Int) {
-    let (keys, unknown) = (block.keys, block.unknown)
+    let keys = block.keys
+    let unknown = block.unknown
     guard let quotients else {
       for index in 0..<count { block.unknownKeys[index] = keys[unknown[index]] }
       return ce_label_keys(wordTable, block.unknownKeys, count, block.foundLabels)
     }
+
     for index in 0..<count {
       block.quotientHomes[index] = quotients.home(permutation.hash(keys[unknown[index]]))
       quotients.prefetch(block.quotientHomes[index])
     }
+
     @inline(__always)
     func note(_ index: Int, _ label: UInt64) {
       block.foundLabels[index] = UInt8(truncatingIfNeeded: ce_choose(keys[unknown[index]] > permutation.mask, 0, label))
     }
+
     var postponedCount = 0
     for index in 0..<count {
       if let label = quotients.labelAtOnce(block.quotientHomes[index]) {
@@ -123,14 +127,14 @@ struct KeyTable {
     }
   }
 
-  /// - Returns: 0, or the label that the key has if it is there already.
+  /// - Returns: 0 if the key was inserted, or its label if it was already present.
   @inline(__always)
   func insert(_ key: UInt64, label: UInt64) -> UInt64 {
     if let quotients { return quotients.insert(permutation.hash(key), label: label) }
     return words.insert(label &<< 56 | key, wordHash(key)) { $0 & Self.keyMask == key } &>> 56
   }
 
-  /// Enters what cannot be in the table.
+  /// Inserts an entry that is known to be absent.
   @inline(__always)
   func enter(_ entry: UInt64) { _ = insert(entry & Self.keyMask, label: entry &>> 56) }
 
@@ -138,22 +142,24 @@ struct KeyTable {
 
   private var wordTable: ce_key_table { ce_key_table(slots: words.base, count: words.count, keyBits: size.keyBits) }
 
-  /// Gives each key its label. None has too many bits.
+  /// Looks up the label of each key. No key may have too many bits.
   func find(_ keys: UnsafePointer<UInt64>, count: Int, labels: UnsafeMutablePointer<UInt8>) {
     guard quotients != nil else { return ce_label_keys(wordTable, keys, count, labels) }
     for k in 0..<count { prefetch(keys[k]) }
     for k in 0..<count { labels[k] = UInt8(truncatingIfNeeded: find(keys[k]).label) }
   }
 
-  /// The same, and inserts those that are not there. It copies these, and says how many they are.
+  /// Looks up the label of each key, and inserts the absent keys. Copies those to `new`, and returns their number.
   ///
-  /// - Parameter new: Has room for all keys.
+  /// - Parameter new: A buffer with room for all keys.
   func insert(
     _ keys: UnsafePointer<UInt64>, count: Int, labels: UnsafeMutablePointer<UInt8>, label: UInt64,
     new: UnsafeMutablePointer<UInt64>
   ) -> Int {
     guard let quotients else { return ce_insert_keys(wordTable, keys, count, labels, label, new) }
-    let (group, permutation) = (256, permutation)
+
+    let group = 256
+    let permutation = permutation
     var newCount = 0
     withUnsafeTemporaryAllocation(of: (home: QuotientSlots.LinePosition, index: Int).self, capacity: group) { open in
       for first in stride(from: 0, to: count, by: group) {
@@ -162,16 +168,20 @@ struct KeyTable {
           open[k] = (quotients.home(permutation.hash(keys[first &+ k])), first &+ k)
           quotients.prefetch(open[k].home)
         }
-        // Whether a key is new cannot be foretold, so that decides no branch.
+
+        // The processor cannot predict whether a key is new, so this loop does not branch on it.
         var openCount = 0
         for k in 0..<size {
           let known = quotients.labelInFirstLine(open[k].home)
-          (labels[first &+ k], open[openCount]) = (UInt8(truncatingIfNeeded: known), open[k])
+          labels[first &+ k] = UInt8(truncatingIfNeeded: known)
+          open[openCount] = open[k]
           openCount &+= ce_one_if(known == 0)
         }
+
         for k in 0..<openCount {
           let known = quotients.insert(at: open[k].home, label: label)
-          (labels[open[k].index], new[newCount]) = (UInt8(truncatingIfNeeded: known), keys[open[k].index])
+          labels[open[k].index] = UInt8(truncatingIfNeeded: known)
+          new[newCount] = keys[open[k].index]
           newCount &+= ce_one_if(known == 0)
         }
       }
@@ -179,7 +189,7 @@ struct KeyTable {
     return newCount
   }
 
-  /// The keys in some slots that have a label.
+  /// The keys in a range of slots that have the given label.
   func keys(in slots: Range<Int>, label: UInt64) -> [UInt64] {
     guard quotients == nil else { return self[slots].filter { $0 >> 56 == label }.map { $0 & Self.keyMask } }
     return Array(unsafeUninitializedCapacity: slots.count) { keys, count in
@@ -189,7 +199,7 @@ struct KeyTable {
 
   // MARK: By slot
 
-  /// Enters what some slots of another table hold, whose keys are as long.
+  /// Inserts the entries from a range of slots of another table with the same key length.
   func enter(_ slots: Range<Int>, of other: KeyTable) {
     if let quotients, let others = other.quotients { return quotients.enter(slots, of: others) }
     if quotients == nil && other.quotients == nil {
@@ -206,7 +216,7 @@ struct KeyTable {
     words.base[slot] = label << 56 | words[slot] & Self.keyMask
   }
 
-  /// Frees slots, and gives their pages back. Unless these are all, keys cannot be found afterwards.
+  /// Frees slots and releases their pages. Unless the range covers all slots, lookups no longer work afterwards.
   func clear(_ slots: Range<Int>) {
     let own = slots.clamped(to: 0..<size.slots)
     memory.clear(own.lowerBound * size.slotBytes..<own.upperBound * size.slotBytes)
@@ -214,7 +224,7 @@ struct KeyTable {
   }
 }
 
-/// The entries by slot; 0 where a slot is free. There can be more slots after an insertion.
+/// The table's entries, indexed by slot, with 0 for a free slot. An insertion can increase the number of slots.
 extension KeyTable: RandomAccessCollection {
   var startIndex: Int { 0 }
   var endIndex: Int { quotients?.count ?? size.slots }

@@ -1,8 +1,8 @@
 import DistCheckKernel
 import DistCheckRuntime
 
-/// A store that takes states for others. Neither states nor their depths can be restored from it; a log says how each
-/// was reached.
+/// A store that can mistake one state for another. It cannot restore states or their depths, so a log records how each
+/// state was reached.
 protocol LossyStore: StateStore where Probe: LossyProbe {
   var records: LossRecords { get }
   /// An estimate of the states that were missed.
@@ -18,16 +18,16 @@ extension LossyStore {
   var keepsFrontiers: Bool { false }
 }
 
-/// The records beside a lossy store: how each state was reached, and each worker's expected omissions.
+/// The bookkeeping of a lossy store: how each state was reached, and each worker's expected omissions.
 struct LossRecords {
-  /// Words of a packed state.
+  /// The number of words in a packed state.
   let width: Int
   let log: TransitionLog
   private let seed: UInt64
   private let workers: Int
   private let tallies: UnsafeMutablePointer<LossTally>
 
-  /// A cache line is shared by no two workers' tallies.
+  /// Spaces the tallies so that no two workers share a cache line.
   private static let tallyStride = 8
 
   /// - Parameter seed: Chooses among hash functions.
@@ -64,9 +64,9 @@ struct LossTally {
 /// The frontier entries of the lossy stores. Each holds the packed state, which the store does not keep, and then the
 /// number of the log entry that tells how the state was reached.
 struct LossyEntries {
-  /// The result of `find` for a known state. It is no `DepthLabel`, because depths are not stored.
+  /// The result of `find` for a known state. It is not a `DepthLabel`, because depths are not stored.
   static let known: UInt64 = 256
-  /// Numbers for a memo: the two halves of the entry in the log.
+  /// A memo has two numbers: the halves of the number of the state's log entry.
   static let memoWidth = 2
 
   let width: Int
@@ -97,10 +97,11 @@ extension LossyProbe {
     memo[1] = UInt32(truncatingIfNeeded: frontierEntry[width] &>> 32)
   }
 
-  /// The key is a hash, another one for every seed.
+  /// The key is a hash that depends on the seed.
   @inline(__always)
   func encode(_ block: EncodingBlock, into keys: UnsafeMutablePointer<UInt64>) {
-    let (width, seed) = (entries.width, entries.seed)
+    let width = entries.width
+    let seed = entries.seed
     for k in 0..<block.count { keys[k] = mix(hash(block.packed + k &* width, width: width), seed) }
   }
 

@@ -2,11 +2,11 @@ internal import CDistCheckEngine
 import DistCheckKernel
 import DistCheckRuntime
 
-/// Numbers for 64-bit values: the nodes of the trees that states are compressed to. A value is kept once, however many
-/// states share it.
+/// Assigns numbers to 64-bit values, which are the nodes of compressed state trees. Each value is stored once, however
+/// many states share it.
 ///
-/// Values lie in the order of their numbers, at most 2 to the 28; beside them is an index of 32-bit slots, 28 bits of
-/// number and 4 of hash, never more than half full. Takes 16 to 24 bytes a value.
+/// Up to 2²⁸ values are stored in the order of their numbers. The index has 32-bit slots, with a 28-bit number and 4
+/// bits of hash, and is never more than half full. A value takes 16 to 24 bytes.
 struct NodeTable {
   static var idBits: Int { StorageThresholds.nodeBits }
   private static let idMask: UInt32 = (1 << 28) - 1
@@ -22,8 +22,8 @@ struct NodeTable {
     var nextChunk: UInt64 = 0
   }
 
-  /// Numbers that a worker takes at a time, and the most values that there can be: workers leave a part of their last
-  /// chunk unused.
+  /// The count of numbers that a worker reserves at a time. `limit`, the maximum number of values, allows for each
+  /// worker leaving part of its last chunk unused.
   private let chunk: Int
   private let limit: Int
 
@@ -31,13 +31,13 @@ struct NodeTable {
   struct Cursor {
     var next = 0
     var end = 0
-    /// Values numbered since the last claim was settled.
+    /// The number of values added since the last claim was settled.
     var made = 0
     /// Keeps the cursors of two workers apart.
     private let gap = CacheLineGap()
   }
 
-  /// A value that a worker has found lately. The index would take two misses of the processor's cache to say the same.
+  /// A value that a worker has found recently. Looking it up in the index again would cost two cache misses.
   fileprivate struct Recent {
     var value: UInt64
     var id: UInt32
@@ -71,7 +71,7 @@ struct NodeTable {
     recent.deallocate()
   }
 
-  /// Numbers given out, or about to be.
+  /// The count of numbers that have been assigned or claimed.
   var count: Int { shared.pointee.claims.count }
   var byteCount: Int { Int(ce_load(nextChunk)) * chunk * 8 + shared.pointee.index.byteCount }
 
@@ -94,19 +94,20 @@ struct NodeTable {
     shared.pointee.claims.claim(values, limit: min(shared.pointee.index.byteCount / 8, limit))
   }
 
-  /// Gives back what a worker has claimed, less what it has used of it.
+  /// Gives back the unused part of a worker's claim.
   func settle(_ claimed: Int, worker: Int) {
     shared.pointee.claims.giveBack(claimed - cursors[worker].made)
     cursors[worker].made = 0
   }
 
-  /// Makes room for every worker to claim again. No worker is at work.
+  /// Makes room for another claim by every worker. No worker may be running.
   ///
   /// - Parameters:
   ///   - claim: How many values a worker claims at a time.
-  ///   - mostBytes: What the table may take.
+  ///   - mostBytes: The memory limit of the table.
   ///   - stripe: How many slots a worker goes through at a time.
-  /// - Throws: `OutOfMemory` when there are no numbers left, or no memory, or it was given up; the table is then as it was.
+  /// - Throws: `OutOfMemory` if numbers or memory have run out, or the growth was interrupted. The table is then
+  ///   unchanged.
   func grow(claim: Int, mostBytes: Int, stripe: Int, _ work: StoreWork) throws(OutOfMemory) {
     let wanted = count + workers * claim
     guard wanted <= limit else { throw OutOfMemory() }
@@ -114,6 +115,7 @@ struct NodeTable {
     while bytes / 8 < wanted { bytes *= 2 }
     guard bytes > shared.pointee.index.byteCount else { return }
     guard byteCount + bytes <= mostBytes, let larger = PagedMemory(byteCount: bytes) else { throw OutOfMemory() }
+
     let old = shared.pointee.index
     shared.pointee.index = larger
     let slots = old.base.assumingMemoryBound(to: UInt32.self)
@@ -122,6 +124,7 @@ struct NodeTable {
       for slot in range where slots[slot] != 0 { probe.enter(Int(slots[slot] & Self.idMask) - 1) }
       return worker > 0 || !work.isToStop()
     }
+
     if isDone {
       old.release()
     } else {
@@ -150,7 +153,7 @@ struct NodeTable {
     }
   }
 
-  /// Makes room for so many values, which are about to be restored. The table is empty.
+  /// Makes room for `count` values, which are about to be restored. The table must be empty.
   func reserve(_ count: Int) throws(OutOfMemory) {
     var bytes = shared.pointee.index.byteCount
     while bytes / 8 < count { bytes *= 2 }
@@ -158,7 +161,7 @@ struct NodeTable {
     shared.pointee.claims = Claims(count)
   }
 
-  /// Gives a value the number that it had.
+  /// Restores a value under its saved number.
   func restore(_ id: Int, _ value: UInt64) {
     shared.pointee.values.base.assumingMemoryBound(to: UInt64.self)[id] = value
     shared.pointee.nextChunk = max(shared.pointee.nextChunk, UInt64(id / chunk + 1))
@@ -167,7 +170,7 @@ struct NodeTable {
     probe(worker: 0).enter(id)
   }
 
-  /// Finds and gives out numbers, for one worker; good until the table grows.
+  /// One worker's access to the table, for finding and assigning numbers. It is valid until the table grows.
   struct Probe {
     fileprivate let values: UnsafeMutablePointer<UInt64>
     fileprivate let slots: UnsafeMutablePointer<UInt32>
@@ -177,7 +180,7 @@ struct NodeTable {
     fileprivate let cursor: UnsafeMutablePointer<Cursor>
     fileprivate let recent: UnsafeMutablePointer<Recent>
 
-    /// The value with a number.
+    /// The value that has the given number.
     @inline(__always)
     func value(_ id: UInt32) -> UInt64 { values[Int(id)] }
 
@@ -186,11 +189,11 @@ struct NodeTable {
 
     static var none: UInt32 { UInt32.max }
 
-    /// The number of a value; `none` when it has none.
+    /// The number of a value, or `none` if the value is absent.
     @inline(__always)
     func find(_ value: UInt64) -> UInt32 { number(value) { _, _ in Self.none } }
 
-    /// The same if this worker has found it lately.
+    /// The number of a value if this worker has found it recently, and otherwise `none`.
     @inline(__always)
     func recentID(_ value: UInt64) -> UInt32 {
       let slot = recent + ce_recent_slot(value)
@@ -214,18 +217,19 @@ struct NodeTable {
     @inline(__always)
     func prefetchSlot(_ value: UInt64) { ce_prefetch(slots + slot(hash: hash(value), of: slotCount)) }
 
-    /// Fetches the value whose number is in the first slot where this one is looked for.
+    /// Prefetches the first candidate that a lookup of this value would compare it with.
     @inline(__always)
     func prefetchCandidate(_ value: UInt64) {
       let entry = ce_load32(slots + slot(hash: hash(value), of: slotCount))
       ce_prefetch(values + (Int(entry & NodeTable.idMask) &- 1))
     }
 
-    /// The number of a value; a new one when it has none. Room has been claimed.
+    /// Returns the number of a value, and assigns one if necessary. The caller must have claimed room.
     @inline(__always)
     func id(_ value: UInt64) -> UInt32 { number(value) { insert(value, tag: $0, at: $1) } }
 
-    /// The number of a value; when it has none, what is made of its tag and the free slot where it was looked for last.
+    /// Returns the number of a value. If the value is absent, calls `otherwise` with its tag and the free slot at which
+    /// the probe ended.
     @inline(__always)
     private func number(_ value: UInt64, otherwise: (_ tag: UInt32, _ index: Int) -> UInt32) -> UInt32 {
       let hash = hash(value)
@@ -253,6 +257,7 @@ struct NodeTable {
       }
       let new = cursor.pointee.next
       values[new] = value
+
       var index = index
       while true {
         var entry = ce_load32(slots + index)

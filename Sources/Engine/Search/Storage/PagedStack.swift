@@ -2,7 +2,7 @@ import DistCheckRuntime
 
 /// A stack that grows in place: address space is reserved, and pages are used as they are touched.
 ///
-/// The counts lie behind a pointer, so that Swift does not check exclusivity for a stack that belongs to an object.
+/// The counts are stored behind a pointer, which avoids Swift's exclusivity checks when an object owns the stack.
 struct PagedStack<Element: BitwiseCopyable> {
   private let memory: PagedMemory
   private let base: UnsafeMutablePointer<Element>
@@ -24,7 +24,7 @@ struct PagedStack<Element: BitwiseCopyable> {
   @inline(__always)
   var count: Int { counts.pointee.now }
 
-  /// The most bytes that it had in use.
+  /// The peak number of bytes in use.
   var byteCount: Int { max(counts.pointee.most, count) * MemoryLayout<Element>.stride }
 
   @inline(__always)
@@ -38,6 +38,7 @@ struct PagedStack<Element: BitwiseCopyable> {
   @inline(__always)
   func pop() -> Element {
     let count = counts.pointee.now
+    assert(count > 0)
     if count > counts.pointee.most { counts.pointee.most = count }
     counts.pointee.now = count &- 1
     return base[count &- 1]

@@ -1,7 +1,8 @@
 internal import CDistCheckEngine
 import DistCheckRuntime
 
-/// A table that keeps a hash and a label in 32 bits, without loss: the position of an entry tells the rest of its hash.
+/// A table that stores a hash and a label in 32 bits without loss, because an entry's position implies the rest of its
+/// hash.
 ///
 /// The table consists of cache lines of 16 slots. A hash is divided by the number of hashes for each line. The quotient
 /// names its line, and only the remainder is stored (Cleary, "Compact Hash Tables Using Bidirectional Linear Probing",
@@ -9,7 +10,7 @@ import DistCheckRuntime
 /// entries never move, and an insertion is one compare-and-exchange. A few hashes in a million find all their lines
 /// full. They go to a list, whose slots are numbered after those of the table.
 ///
-/// A slot has 8 bits of label, 3 of attempt, and 21 of remainder. Relies on the table being where it is.
+/// A slot has 8 bits of label, 3 of attempt, and 21 of remainder. The table's memory must not move.
 struct QuotientSlots {
   static var lineSlots: Int { 16 }
   private static var remainderBits: UInt32 { 21 }
@@ -18,20 +19,21 @@ struct QuotientSlots {
 
   private let base: UnsafeMutablePointer<UInt32>
   private let lineCount: Int
-  /// Hashes for each line, and 2 to the 64 divided by that.
+  /// The number of hashes per line. `reciprocal` is 2⁶⁴ divided by that number.
   private let divisor: UInt64
   private let reciprocal: UInt64
-  /// Tags from here on have used up their attempts.
+  /// Tags at or above this limit have used up their attempts.
   private let tagLimit: UInt32
   private let list: UnsafeMutablePointer<List>
 
-  /// Words with a label and a whole hash. There is address space for all entries, so the list is never full.
+  /// The overflow list. Each word has a label and a whole hash. Address space is reserved for all entries, so the list
+  /// is never full.
   private struct List {
     let memory: PagedMemory
     var count: UInt64 = 0
   }
 
-  /// Where a hash is looked for: a line, and the attempt and remainder that it has there.
+  /// A probe position: a line, and the tag (attempt and remainder) that a hash would have there.
   struct LinePosition {
     fileprivate var line: Int
     fileprivate var tag: UInt32
@@ -40,11 +42,11 @@ struct QuotientSlots {
   /// The smallest table whose remainders are short enough.
   static func leastSlots(hashBits: Int) -> Int { lineSlots << max(0, hashBits - Int(remainderBits)) }
 
-  /// Nil when the operating system refuses memory.
+  /// Returns nil if the operating system refuses memory.
   ///
   /// - Parameters:
-  ///   - table: Whole lines, and at least `leastSlots`.
-  ///   - attempts: Lines that are tried for a hash, 1 to 8.
+  ///   - table: Memory for a whole number of lines, with at least `leastSlots` slots.
+  ///   - attempts: The number of lines to try for a hash, from 1 to 8.
   init?(_ table: PagedMemory, hashBits: Int, attempts: Int) {
     guard let memory = PagedMemory(byteCount: 2 * table.byteCount, sparse: true, largePages: false) else { return nil }
     base = table.base.assumingMemoryBound(to: UInt32.self)
@@ -62,7 +64,7 @@ struct QuotientSlots {
     list.deallocate()
   }
 
-  /// Slots of the table and of the list.
+  /// The number of slots in the table and the overflow list together.
   var count: Int { tableSlots + Int(list.pointee.count) }
   private var tableSlots: Int { lineCount &* Self.lineSlots }
 
@@ -78,8 +80,8 @@ struct QuotientSlots {
       line: Int(truncatingIfNeeded: line &+ missing), tag: UInt32(truncatingIfNeeded: remainder &- missing &* divisor))
   }
 
-  /// Lines between two attempts. They differ by hash, lest full lines form clusters, and are few, so that the table
-  /// stays in the order of its hashes.
+  /// The distance in lines between two attempts. It depends on the hash, so that full lines do not form clusters. It is
+  /// small, so that the table stays roughly ordered by hash.
   @inline(__always)
   private func step(_ tag: UInt32) -> Int { 1 &+ Int(tag & 63) }
 
@@ -93,7 +95,8 @@ struct QuotientSlots {
   @inline(__always)
   func prefetch(_ position: LinePosition) { ce_prefetch(base + position.line &* Self.lineSlots) }
 
-  /// The first slot from a position on that is free or has its hash; nil if all its lines are full of others.
+  /// The first slot at or after a position that is free or holds the hash. Returns nil if all candidate lines are full
+  /// of other hashes.
   @inline(__always)
   private func seek(_ position: inout LinePosition) -> Int? {
     repeat {
@@ -110,7 +113,7 @@ struct QuotientSlots {
     return offset < Self.lineSlots ? first &+ offset : nil
   }
 
-  /// The hash that is looked for at a position.
+  /// The hash that a probe position stands for.
   @inline(__always)
   private func hash(at position: LinePosition) -> UInt64 {
     var line = position.line &- Int(position.tag &>> Self.remainderBits) &* step(position.tag)
@@ -120,7 +123,7 @@ struct QuotientSlots {
 
   // MARK: Entries
 
-  /// The label of the hash with this home, and its slot; the label is 0 when it is not there.
+  /// The label and slot of the hash with this home position. The label is 0 if the hash is absent.
   @inline(__always)
   func find(_ home: LinePosition) -> (label: UInt64, slot: Int) {
     var position = home
@@ -128,7 +131,8 @@ struct QuotientSlots {
     return (label(in: slot, ifAt: position), slot)
   }
 
-  /// The same label, if the first line tells it. Otherwise the second line is fetched.
+  /// The label that `find` would return, if the first line settles it. Otherwise prefetches the second line and returns
+  /// nil.
   @inline(__always)
   func labelAtOnce(_ home: LinePosition) -> UInt64? {
     if let slot = seek(inLineOf: home) { return label(in: slot, ifAt: home) }
@@ -136,21 +140,21 @@ struct QuotientSlots {
     return nil
   }
 
-  /// The same label if the hash is in its first line, and otherwise 0.
+  /// The label of the hash if it is in its first line, and otherwise 0.
   @inline(__always)
   func labelInFirstLine(_ home: LinePosition) -> UInt64 {
     let first = home.line &* Self.lineSlots
     return label(in: first &+ ce_seek_in_line(base + first, home.tag, Self.tagMask) & (Self.lineSlots - 1), ifAt: home)
   }
 
-  /// If the slot was free, another worker may have filled it by now.
+  /// The label in a slot, or 0 if the tag differs. Another worker may have filled a slot that was free a moment ago.
   @inline(__always)
   private func label(in slot: Int, ifAt position: LinePosition) -> UInt64 {
     let entry = ce_load32(base + slot)
     return ce_choose(entry & Self.tagMask == position.tag, UInt64(entry &>> 24), 0)
   }
 
-  /// - Returns: 0, or the label that the hash has if it is there already.
+  /// - Returns: 0 if the hash was inserted, or its label if it was already present.
   @inline(__always)
   func insert(_ hash: UInt64, label: UInt64) -> UInt64 { insert(at: home(hash), label: label) }
 
@@ -177,17 +181,21 @@ struct QuotientSlots {
     return (UInt64(base[slot] &>> 24), hash(at: LinePosition(line: slot &>> 4, tag: base[slot] & Self.tagMask)))
   }
 
-  /// Enters what some slots of another table hold.
+  /// Inserts the entries from a range of slots of another table.
   func enter(_ slots: Range<Int>, of other: QuotientSlots) {
-    // Across 64 lines at a time, first slots first. Neighbours would go to the same line, and wait for each other.
+    // Takes 64 lines at a time, and moves the first slot of each line, then the second, and so on. Neighbouring slots
+    // would go to the same line, and each insertion would wait for the previous one.
     let span = 64 * Self.lineSlots
     for begin in stride(from: slots.lowerBound, to: slots.upperBound, by: span) {
       let end = min(begin + span, slots.upperBound)
       for first in begin..<begin + Self.lineSlots {
-        var (taken, slot, line): (UInt64, Int, UInt64) = (0, first, 0)
+        var taken: UInt64 = 0
+        var slot: Int = first
+        var line: UInt64 = 0
         while slot < end {
           taken |= UInt64(truncatingIfNeeded: ce_one_if(!other.isFree(slot))) &<< line
-          (slot, line) = (slot &+ Self.lineSlots, line &+ 1)
+          slot &+= Self.lineSlots
+          line &+= 1
         }
         while taken != 0 {
           let (label, hash) = other[first &+ taken.trailingZeroBitCount &* Self.lineSlots]
@@ -211,7 +219,7 @@ struct QuotientSlots {
 
   // MARK: The list
 
-  /// A list is a table in which every search begins at the first slot.
+  /// The overflow list, viewed as a table in which every probe starts at the first slot.
   private var listed: Slots { Slots(list.pointee.memory) }
 
   @inline(__always)
@@ -227,7 +235,7 @@ struct QuotientSlots {
     return found >> 56
   }
 
-  /// Frees those of some slots that are in the list.
+  /// Frees the slots of the range that belong to the overflow list.
   func clearList(_ slots: Range<Int>) {
     for slot in slots.clamped(to: tableSlots..<count) { listed.base[slot - tableSlots] = 0 }
     if slots == 0..<count { list.pointee.count = 0 }

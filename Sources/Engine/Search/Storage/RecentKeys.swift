@@ -1,10 +1,10 @@
 internal import CDistCheckEngine
 import DistCheckRuntime
 
-/// States that one worker has met lately, by their keys, with their labels.
+/// A cache of the keys that one worker has seen recently, with their labels.
 ///
-/// Many steps can be taken in either order, so that most successors are found again a moment later. What is remembered
-/// here is in the processor's cache, where a slot of the table is not. Good as long as keys mean the same states.
+/// Many steps commute, so most successors are found again a moment later. These entries are in the processor's cache,
+/// whereas a slot of the table is not. They are valid until the keys of states change.
 struct RecentKeys {
   private let entries: UnsafeMutablePointer<UInt64> = .filled(with: 0, count: Int(CE_RECENT_KEYS))
   private let positions: UnsafeMutablePointer<UInt16> = .filled(with: 0, count: Int(CE_RECENT_KEYS))
@@ -16,17 +16,18 @@ struct RecentKeys {
 
   func clear() { entries.initialize(repeating: 0, count: Int(CE_RECENT_KEYS)) }
 
-  /// A label of 0 says that nothing is known of the key.
+  /// Does nothing if the label is 0, which means that the key is unknown.
   @inline(__always)
   func remember(_ key: UInt64, label: UInt64) {
     let entry = entries + ce_recent_slot(key)
     entry.pointee = ce_choose(label == 0, entry.pointee, label &<< 56 | key)
   }
 
-  /// Notes the labels of the successors of a block that it remembers, and lists the others: those that are there twice,
-  /// and those that are to be looked for.
+  /// Fills in the labels of the block's successors that are in the cache. Lists each other successor either as a repeat
+  /// of an earlier one, or as unknown and to be looked up in the store.
   func sort(_ block: SuccessorBlock, count: Int) -> (unknownCount: Int, repeatCount: Int) {
-    var (unknownCount, repeatCount) = (0, 0)
+    var unknownCount = 0
+    var repeatCount = 0
     ce_sort_keys(
       block.keys, count, entries, positions, block.labels, block.unknown, &unknownCount, block.repeats, &repeatCount)
     return (unknownCount, repeatCount)

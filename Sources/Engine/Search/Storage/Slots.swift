@@ -1,20 +1,19 @@
 internal import CDistCheckEngine
 import DistCheckRuntime
 
-/// The words of an open-addressing table with linear probing, which all workers look into and fill at the same time. A
-/// word is an entry; 0 is a free slot. What an entry means, and by which hash it is found, is up to the store.
+/// The words of an open-addressing table with linear probing, which all workers read and fill concurrently. Each word
+/// is an entry, or 0 for a free slot. The store decides what an entry means and how it is hashed.
 ///
-/// Relies on the table being where it is: good until the store grows. Everything is inlined, and what is passed in,
-/// too, so that every store has a loop of its own.
-///
+/// The value points into the table, so it is valid only until the store grows. All methods and their closures are
+/// inlined, so that every store gets its own specialised loop.
 struct Slots {
   let base: UnsafeMutablePointer<UInt64>
   let count: Int
   /// Rounds the first slot of a search down to a cache line, or keeps all bits.
   private let homeMask: Int
 
-  /// - Parameter areLines: Whether a search begins with the first slot of a line of the processor's cache, so that it seldom
-  ///   needs a second line. That pays where all eight are compared at once.
+  /// - Parameter areLines: Whether a probe starts at the first slot of a cache line, so that it seldom needs a second
+  ///   line. That pays off when all eight slots are compared at once.
   @inline(__always)
   init(_ table: PagedMemory, areLines: Bool = false) {
     base = table.base.assumingMemoryBound(to: UInt64.self)
@@ -35,7 +34,7 @@ struct Slots {
   @inline(__always)
   subscript(slot: Int) -> UInt64 { ce_load(base + slot) }
 
-  /// The entry that is sought, and its slot; 0 and a free slot when it is not there.
+  /// The matching entry and its slot, or 0 and a free slot if there is no match.
   @inline(__always)
   func find(_ hash: UInt64, where isSought: (UInt64) -> Bool) -> (entry: UInt64, slot: Int) {
     var slot = home(hash)
@@ -46,9 +45,9 @@ struct Slots {
     }
   }
 
-  /// Enters what was not found.
+  /// Inserts an entry that `find` did not find.
   ///
-  /// - Returns: 0, or the entry that is sought when that has been entered in the meantime.
+  /// - Returns: 0, or the matching entry if one has been inserted in the meantime.
   @inline(__always)
   func insert(_ new: UInt64, _ hash: UInt64, unless isSought: (UInt64) -> Bool) -> UInt64 {
     var slot = home(hash)
@@ -63,7 +62,7 @@ struct Slots {
     }
   }
 
-  /// Enters what cannot be in the table.
+  /// Inserts an entry that is known to be absent.
   @inline(__always)
   func enter(_ entry: UInt64, _ hash: UInt64) {
     var slot = home(hash)

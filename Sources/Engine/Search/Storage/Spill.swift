@@ -4,10 +4,10 @@ import DistCheckSystem
 
 /// The files for states and frontier entries that do not fit in memory.
 ///
-/// States that are moved out of the store's table are appended to one file, frontier entries to another. Neither is
-/// ever changed, only read in sequential passes: the states at least once for each level, to tell which of its states
-/// are new (Stern, Dill: "Using Magnetic Disk Instead of Main Memory in the Murφ Verifier", 1998), the frontier entries
-/// when their level is explored. 8 bytes a state, and 8 for each frontier entry that did not fit.
+/// States that leave the store's table are appended to one file, and frontier entries to another. Written data never
+/// changes, and is read in sequential passes. The states are read at least once per level, to tell which states of that
+/// level are new (Stern, Dill: "Using Magnetic Disk Instead of Main Memory in the Murφ Verifier", 1998). Frontier
+/// entries are read when their level is explored. Each state and each spilled frontier entry takes 8 bytes.
 final class Spill {
   let folder: String
   /// Entries of the table, each with its key and its depth.
@@ -20,7 +20,7 @@ final class Spill {
   let header: WordFile.Header
   private let lock: FolderLock
 
-  /// - Parameter isNameless: The files are gone with the process; otherwise they can be opened again.
+  /// - Parameter isNameless: Whether the files disappear when the process ends. Otherwise they can be reopened.
   init(folder: String, isNameless: Bool) throws(FileError) {
     self.folder = folder
     try Folder.make(folder)
@@ -33,7 +33,7 @@ final class Spill {
       frontier = try WordFile(
         creating: "\(folder)/items\(suffix)", header: isNameless ? nil : header, isNameless: isNameless)
     } catch {
-      states.unlinkName()  // just made, and empty
+      states.unlinkName()  // it was just created, and is empty
       throw error
     }
   }
@@ -54,7 +54,7 @@ final class Spill {
       frontier: (frontier.count, frontier.checksum))
   }
 
-  /// From now on a checkpoint knows of the files, and no other search removes them.
+  /// Marks the files as belonging to a checkpoint, so that no other search removes them.
   func claim() throws(FileError) {
     for file in [states, frontier] {
       try file.claim()
@@ -62,7 +62,7 @@ final class Spill {
     }
   }
 
-  /// Opens what a checkpoint knows of, reads all of it to see whether it is as it was, and only then forgets what was
+  /// Reopens the files of a checkpoint and verifies their checksums. Only then does it discard the data that was
   /// written after the checkpoint.
   init(reopening note: Note) throws(FileError) {
     folder = note.folder
@@ -90,7 +90,7 @@ final class Spill {
     return Frontier(spilled: written.count == 0 ? level.spilled : level.spilled + [written])
   }
 
-  /// Takes the files out of the folder; what is open can still be read.
+  /// Unlinks the files. They remain readable while they are open.
   func remove() {
     states.unlinkName()
     frontier.unlinkName()

@@ -2,10 +2,10 @@ internal import CDistCheckEngine
 import DistCheckKernel
 import DistCheckRuntime
 
-/// Moves the states of a compact store to a store of uncompressed states, where those of one level lie side by side.
+/// Copies the states of a compact store to a store of uncompressed states, in which each level is contiguous.
 ///
-/// The table of a compact store knows the depths up to `DepthLabel.exact`; deeper levels are in the frontier entries
-/// that the search keeps. Nothing of the compact store is changed.
+/// The table of a compact store records depths up to `DepthLabel.exact`. Deeper levels come from the frontier entries
+/// that the search keeps. The compact store is not changed.
 struct StateMove {
   /// The new runs of the levels, of the states still to be explored, and of those found for the next level.
   struct Moved {
@@ -18,22 +18,23 @@ struct StateMove {
   /// The level that is being explored.
   private let depth: Int
   private let rest: [FrontierRun]
-  /// By depth: the frontier entries, if the search keeps them.
+  /// The frontier entries at each depth, if the search keeps them.
   private let keptRuns: [[FrontierRun]]
-  /// By depth: how many states there are.
+  /// The number of states at each depth.
   private let counts: [Int]
 
   /// - Parameters:
-  ///   - depth: Of the level that is being explored.
+  ///   - depth: The depth of the level that is being explored.
   ///   - rest: The frontier entries of that level that no worker has taken yet.
   ///   - next: The frontier entries found for the next level.
-  ///   - kept: By depth, from 0 on: the frontier entries, if the search keeps them.
+  ///   - kept: The frontier entries at each depth, starting at 0, if the search keeps them.
   init(_ source: CompactStore, depth: Int, rest: [FrontierRun], next: [FrontierRun], kept: [[FrontierRun]]) {
     self.source = source
     self.depth = depth
     self.rest = rest
     keptRuns = (0...depth + 1).map { level in
-      level <= DepthLabel.exact ? [] : level <= depth ? kept[level] : next
+      if level <= DepthLabel.exact { return [] }
+      return level <= depth ? kept[level] : next
     }
     var counts = keptRuns.map { $0.reduce(0) { $0 + $1.count } }
     for entry in source.table where entry != 0 && entry &>> 56 <= DepthLabel.exact { counts[Int(entry &>> 56)] += 1 }
@@ -42,12 +43,13 @@ struct StateMove {
 
   private var stateCount: Int { counts.reduce(0, +) }
 
-  /// Bytes that the states will take, and their table.
+  /// The memory that the uncompressed states and their table will take.
   var bytes: Int { stateCount * source.width * 8 + FullStore.tableBytes(states: stateCount) }
 
-  /// - Returns: Nil when it was given up; what was moved so far means nothing then.
+  /// - Returns: Nil if the move was abandoned. The target's contents are then meaningless.
   func run(to target: FullStore, _ arena: FrontierArena, _ work: StoreWork) -> Moved? {
     guard (try? target.reserve(stateCount)) != nil, let base = arena.takeChunks(entries: stateCount) else { return nil }
+
     // Where the next state of each level goes.
     let nextIndices = UnsafeMutablePointer<UInt64>.allocate(capacity: counts.count)
     defer { nextIndices.deallocate() }
@@ -56,14 +58,16 @@ struct StateMove {
       first.append(level == 0 ? 0 : first[level - 1] + counts[level - 1])
       nextIndices[level] = UInt64(first[level])
     }
+
     let restCount = rest.reduce(0) { $0 + $1.count }
     let copy = StateCopy(source: source, target: target, base: base, nextIndices: nextIndices, work: work)
-    // The others of the level are told by not being there.
+    // The unexplored states go first. The rest of their level is then recognised by being absent from the target.
     guard copy.frontierEntries(rest, depth: depth, areThere: false) else { return nil }
     guard copy.table(labels: 1..<min(counts.count, DepthLabel.exact + 1), checking: depth) else { return nil }
     for level in keptRuns.indices where !keptRuns[level].isEmpty {
       guard copy.frontierEntries(keptRuns[level], depth: level, areThere: level == depth) else { return nil }
     }
+
     func runs(_ level: Int, from offset: Int, count: Int) -> [FrontierRun] {
       stride(from: 0, to: count, by: arena.entriesPerChunk).map { done in
         FrontierRun(
@@ -72,6 +76,7 @@ struct StateMove {
           depth: level)
       }
     }
+
     let restRuns = runs(depth, from: 0, count: restCount)
     var levels = (0...depth).map { $0 == depth ? [] : runs($0, from: 0, count: counts[$0]) }
     levels[depth] = restRuns + runs(depth, from: restCount, count: counts[depth] - restCount)
@@ -89,7 +94,7 @@ private struct StateCopy {
 
   /// Copies the states of a level's frontier entries.
   ///
-  /// - Parameter areThere: Some of them were copied before.
+  /// - Parameter areThere: Whether some of these states have been copied already.
   func frontierEntries(_ runs: [FrontierRun], depth: Int, areThere: Bool) -> Bool {
     let blocks = runs.flatMap { run in
       stride(from: 0, to: run.count, by: source.thresholds.conversionBlock).map { first in
@@ -98,7 +103,8 @@ private struct StateCopy {
       }
     }
     return work.pool.forEachRange(of: blocks.count, by: 1) { worker, range in
-      let (probe, targetProbe) = (source.probe(worker: worker), target.probe(worker: worker))
+      let probe = source.probe(worker: worker)
+      let targetProbe = target.probe(worker: worker)
       let block = blocks[range.lowerBound]
       probe.forEachFrontierEntry(block.entries, count: block.count) { _, packed in
         put(packed, depth: depth, checking: areThere, targetProbe)
@@ -109,10 +115,11 @@ private struct StateCopy {
 
   /// Copies the states whose depths are in the table.
   ///
-  /// - Parameter level: Some of that depth were copied before.
+  /// - Parameter level: The depth at which some states have been copied already.
   func table(labels: Range<Int>, checking level: Int) -> Bool {
     work.pool.forEachRange(of: source.table.count, by: source.thresholds.conversionBlock) { worker, range in
-      let (probe, targetProbe) = (source.probe(worker: worker), target.probe(worker: worker))
+      let probe = source.probe(worker: worker)
+      let targetProbe = target.probe(worker: worker)
       probe.forEachState(slots: range) { entry, packed in
         let depth = Int(entry &>> 56)
         if labels.contains(depth) { put(packed(), depth: depth, checking: depth == level, targetProbe) }

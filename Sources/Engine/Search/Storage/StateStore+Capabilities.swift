@@ -1,8 +1,8 @@
 import DistCheckRuntime
 
-/// A store whose states have numbers, by which the liveness check knows them.
+/// A store that numbers its states. The liveness check refers to states by these numbers.
 protocol NumberedStore: StateStore where Probe: NumberedProbe {
-  /// Every state in the store has a number less than this; good until the store grows.
+  /// An exclusive upper bound on the numbers of states. It is valid until the store grows.
   var numberLimit: Int { get }
   /// Calls the body with the number of every state in one of `slices` slices of the store, until it returns false.
   ///
@@ -19,9 +19,9 @@ extension NumberedStore {
 }
 
 protocol NumberedProbe: StateProbe {
-  /// The number of a state; -1 when it is not there.
+  /// The number of a state, or -1 if the state is absent.
   func number(key: UInt64, _ packed: UnsafePointer<UInt64>) -> Int
-  /// Fetches what `restore` will read first.
+  /// Prefetches the memory that `restore` reads first.
   func prefetch(number: Int)
   /// Restores the packed form of a state by its number.
   func restore(_ number: Int, into packed: UnsafeMutablePointer<UInt64>, memo: UnsafeMutablePointer<UInt32>)
@@ -34,50 +34,50 @@ extension NumberedProbe {
 
 /// A store from which states can be restored, so that the frontier entries of a level need not be kept.
 protocol RestorableStore: StateStore {
-  /// Restores the packed form of every state in memory that was first met at a depth, in no particular order.
+  /// Restores the packed form of every state in memory that was first reached at a depth, in no particular order.
   ///
-  /// - Parameter part: Which of so many parts of the table to go through; by the worker with that number.
+  /// - Parameter part: Which of the `parts` parts of the table to visit. It is also the number of the calling worker.
   func forEachState(label: UInt64, part: Int, of parts: Int, _ body: (UnsafePointer<UInt64>) -> Void)
 }
 
-/// A store that changes how it keeps states with the states that there are.
+/// A store that adapts its representation to the states that it holds.
 protocol AdaptableStore: StateStore {
   /// Whether it is time for `rebuild`.
   var wantsRebuild: Bool { get }
-  /// Adapts how states are kept to the states that there are. No worker is at work, and none has a block.
+  /// Adapts the representation to the stored states. No worker may be running or holding a block.
   ///
-  /// Is left undone where it would take too much memory or time, or where the system refuses memory; everything is
-  /// then as it was.
+  /// The store stays unchanged if rebuilding would take too much memory or time, or if the system refuses memory.
   ///
   /// - Parameter frontierRuns: All frontier entries that are still needed; they may be rewritten. None is on disk.
   func rebuild(frontierRuns: [FrontierRun], _ work: StoreWork)
-  /// Whether a store of uncompressed states would take less memory than this one, and is to replace it.
+  /// Whether a store of uncompressed states would take less memory than this one, and should replace it.
   ///
-  /// - Parameter frontierBytes: The memory that frontier entries take beside the store.
+  /// - Parameter frontierBytes: The memory that frontier entries take in addition to the store.
   func needsMigration(frontierBytes: Int) -> Bool
   /// Whether `needsMigration` can ever be true.
   var mayNeedMigration: Bool { get }
 }
 
-/// A store that goes on when memory is full, with its states on disk.
+/// A store that moves its states to disk when memory is full.
 protocol SpillableStore: RestorableStore {
-  /// Marks the states of the table that seemed to be new at a depth, but are on disk, and says how many there are.
+  /// Marks the states in the table that seemed new at a depth but are on disk, and returns their number.
   func markDuplicates(_ spill: Spill, label: UInt64, _ work: StoreWork) throws(FileError) -> Int
   /// Drops the frontier entries of a run whose states are marked.
   func withoutDuplicates(_ run: FrontierRun) -> FrontierRun
-  /// Moves every state to disk that is not there yet; the table is empty then.
+  /// Writes every state to disk that is not there yet, and empties the table.
   func moveStates(to spill: Spill, _ work: StoreWork) throws(FileError)
-  /// The same as without a spill, of the states on disk.
+  /// Like `forEachState(label:part:of:_:)`, but for the states on disk.
   func forEachState(
     label: UInt64, part: Int, of parts: Int, in spill: Spill, _ body: (UnsafePointer<UInt64>) -> Void
   ) throws(FileError)
 }
 
-/// A store that a checkpoint holds. A frontier entry is a word, the key of its state, whose upper eight bits are 0.
+/// A store that can be saved in a checkpoint. Each frontier entry is one word: the state's key, whose top eight bits
+/// are 0.
 protocol SavedStore: StateStore {
   func save(to writer: inout CheckpointWriter) throws(FileError)
-  /// Takes up what was saved. The store is empty.
+  /// Loads a saved store. This store must be empty.
   func restore(from reader: inout CheckpointReader) throws(FileError)
-  /// States in memory that are not on disk as well.
+  /// The number of states that are in memory and not also on disk.
   var newEntryCount: Int { get }
 }

@@ -1,40 +1,40 @@
 import DistCheckRuntime
 
-/// The set of states that a search has met, each with the depth at which it was met first.
+/// The set of visited states, each with the depth at which it was first reached.
 ///
-/// Shared by all workers. The table has no locks: an insertion is one compare-and-exchange, and whoever comes second
-/// finds what the first has put there. It grows only while no worker is at work, so a worker first claims the room for
-/// a block of states, and asks for a rendezvous when there is none.
+/// All workers share the store. The table is lock-free: an insertion is one compare-and-exchange, and the loser of a
+/// race finds the winner's entry. The table can grow only while no worker is running. So a worker first claims room for
+/// a block of states, and requests a rendezvous if there is none.
 ///
-/// `FullStore` keeps states as they are packed; `CompactStore` keeps 56 bits of each, from which it can be restored.
-/// `HashStore` and `BitStore` keep so little that states can be taken for others; the search is then lossy. What not
-/// every store can do is in protocols of its own, see `StateStore+Capabilities.swift`. Expanders are specialised for
-/// each, so the protocol costs nothing where states are explored.
+/// `FullStore` keeps whole packed states. `CompactStore` keeps a 56-bit key from which the state can be restored.
+/// `HashStore` and `BitStore` keep so little that they can mistake one state for another, which makes the search lossy.
+/// Optional capabilities have their own protocols, in `StateStore+Capabilities.swift`. Expanders are specialised for
+/// each store, so the protocol costs nothing in the inner loop.
 protocol StateStore {
   associatedtype Probe: StateProbe
 
-  /// Whether a state can be taken for another: whether it is a `LossyStore`, known where states are explored.
+  /// Whether this is a `LossyStore`. As a static requirement, it is a constant in the specialised inner loop.
   static var isLossy: Bool { get }
 
-  /// The words of a *frontier entry*, which is what a frontier holds for each state that is to be explored.
+  /// The number of words in a *frontier entry*, which is what a frontier holds for each unexplored state.
   var frontierEntryWords: Int { get }
-  /// How many 32-bit numbers a probe notes of each source state, to encode its successors faster.
+  /// The number of 32-bit values that a probe records for each source state, to encode its successors faster.
   var memoWidth: Int { get }
 
   /// A worker's access for lookups and insertions. It is valid until the store grows.
   func probe(worker: Int) -> Probe
 
-  /// Claims room for states. False when the store has to grow first.
+  /// Claims room for states. Returns false if the store has to grow first.
   func claim(_ states: Int) -> Bool
-  /// Gives back what a worker has claimed, less what it has used of it.
+  /// Gives back the unused part of a worker's claim.
   func settle(_ claimed: Int, inserted: Int, worker: Int)
 
-  /// Makes room for all workers to claim a block each. No worker is at work.
+  /// Makes room for all workers to claim a block each. No worker may be running.
   ///
   /// - Parameter frontierRuns: The frontier entries of all states that were inserted, if the store `keepsFrontiers`.
-  /// - Throws: `OutOfMemory` when what the store may take is not enough, or the operating system gives no more; the store
-  ///   is then as it was. Or when it was given up because the search is to end: states can be restored then, but not be
-  ///   looked up any more.
+  /// - Throws: `OutOfMemory` if the store has reached its memory limit or the operating system refuses memory. The
+  ///   store is then unchanged. Growth that is abandoned because the search has to stop also throws. In that case
+  ///   states can still be restored, but no longer looked up.
   func grow(frontierRuns: [FrontierRun], _ work: StoreWork) throws(OutOfMemory)
 
   /// Bytes in use.
@@ -42,7 +42,8 @@ protocol StateStore {
   /// Whether the frontier entries of all levels are kept, because the states themselves are in them.
   var keepsFrontiers: Bool { get }
 
-  /// Asserts that it holds so many states, and those of a frontier at their depth. No worker is at work.
+  /// Asserts that the store holds exactly `states` states, and has the frontier's states at the right depth. No worker
+  /// may be running.
   func checkInvariants(states: Int, frontier: [FrontierRun])
 
   func deallocate()
@@ -55,9 +56,9 @@ extension StateStore {
 
 /// Looks up and inserts states, for one worker.
 protocol StateProbe {
-  /// Whether a key is that of one state only, as long as the probe is good, so that `findUnknown` can be asked.
+  /// Whether each key identifies a single state for as long as the probe is valid. `findUnknown` requires this.
   static var hasExactKeys: Bool { get }
-  /// Looks for those keys of a block that are listed as unknown, and writes `foundLabels`.
+  /// Looks up the keys that a block lists as unknown, and writes the results to its `foundLabels`.
   func findUnknown(_ block: SuccessorBlock, count: Int)
 
   /// Nil unless the keys are made of the numbers that tables have given to the parts of a state.
@@ -74,40 +75,41 @@ protocol StateProbe {
   /// Computes the keys of packed states, by which they are looked up.
   func encode(_ block: EncodingBlock, into keys: UnsafeMutablePointer<UInt64>)
 
-  /// May give keys to the new states that `encode` had none for, to save `insert` the work. Room has been claimed.
+  /// Optionally computes the keys that `encode` could not give to new states, to save `insert` the work. The caller
+  /// must have claimed room.
   func completeKeys(of newCount: Int, in block: SuccessorBlock, _ encoding: EncodingBlock)
 
   /// Fetches the slot where a key will be looked for. Called for a whole block before it is probed, so that the
   /// latencies of memory overlap.
   func prefetch(key: UInt64)
-  /// Fetches the state that a key's first entry points to, where there is such a thing.
+  /// Prefetches the state that a key's first entry points to, if this store has such pointers.
   func prefetchState(key: UInt64)
 
-  /// The label of a state, its `DepthLabel`; 0 when it is not there.
+  /// The `DepthLabel` of a state, or 0 if the state is absent.
   func find(key: UInt64, _ packed: UnsafePointer<UInt64>) -> UInt64
 
-  /// Inserts a state that `find` did not find, and writes its frontier entry. Room has been claimed.
+  /// Inserts a state that `find` did not find, and writes its frontier entry. The caller must have claimed room.
   ///
-  /// - Returns: 0, or the label that it has when it has been inserted in the meantime; the frontier entry then means
-  ///   nothing.
+  /// - Returns: 0, or the state's label if it has been inserted in the meantime. In that case the frontier entry is
+  ///   meaningless.
   func insert(
     key: UInt64, _ packed: UnsafePointer<UInt64>, label: UInt64, frontierEntry: UnsafeMutablePointer<UInt64>
   ) -> UInt64
 
   // These are called for each new state, but only a lossy store does anything in them.
 
-  /// Counts the risk that a state which was new, and is not inserted, had been taken for known.
+  /// Accounts for the risk that a new state, which is not being inserted, might have been mistaken for a visited one.
   func weigh(key: UInt64)
-  /// Whether the log has room for another entry; false when it cannot be written.
+  /// Makes room for another log entry. Returns false if the log cannot be written.
   func ensureLogRoom() -> Bool
   /// Logs how the state that was inserted last was reached, and links its frontier entry to the log.
   func record(_ entry: LogEntry, in frontierEntry: UnsafeMutablePointer<UInt64>)
 }
 
-/// An exact store risks nothing, and has no log.
+/// Defaults for exact stores, which have no risk of omissions and no log.
 ///
-/// These are no protocol of their own: they are called from the innermost loop, where only a requirement is bound to
-/// the store without being looked up.
+/// These methods do not have a protocol of their own because the innermost loop calls them. Only a requirement of
+/// `StateProbe` is dispatched statically there.
 extension StateProbe {
   static var hasExactKeys: Bool { false }
   var partKeys: PartKeys? { nil }
@@ -127,36 +129,36 @@ extension StateProbe {
   func record(_ entry: LogEntry, in frontierEntry: UnsafeMutablePointer<UInt64>) {}
 }
 
-/// Packed states and the states that they are successors of, most of whose words they share.
+/// Packed successors and their source states, with which they share most of their words.
 struct EncodingBlock {
   var count: Int
   var packed: UnsafePointer<UInt64>
   var sources: UnsafePointer<UInt64>
   var memos: UnsafePointer<UInt32>
   var runs: UnsafePointer<SuccessorRun>
-  /// Marks states whose keys nobody asks for; nil where there are none.
+  /// Marks the states whose keys are not needed. Nil if all keys are needed.
   var excluded: UnsafePointer<Bool>?
   var scratch: TreeScratch
-  /// False where the sources have got other keys since their memos were written.
+  /// False if the keys of the sources have changed since their memos were written.
   var hasMemos = true
 
-  /// The keys of stores that know states by their hashes.
+  /// Computes the keys for stores whose keys are hashes.
   @inline(__always)
   func hashStates(width: Int, into keys: UnsafeMutablePointer<UInt64>) {
     for k in 0..<count { keys[k] = hash(packed + k &* width, width: width) }
   }
 }
 
-/// Adjacent successors in a block of one source under one action; -1 for the initial states, which have neither.
+/// Adjacent successors in a block that share a source and an action. Both are -1 for initial states.
 struct SuccessorRun {
   var end: Int
   var source: Int
   var action: Int
-  /// How many of them are states of the next level.
+  /// The number of these successors that belong to the next level.
   var deeper = 0
 }
 
-/// A depth in eight bits, none of them 0: exact up to 127; beyond that it repeats every 127 levels.
+/// A depth as a nonzero 8-bit label. Labels are exact up to depth 127, and then repeat every 127 levels.
 enum DepthLabel {
   static let exact = 127
   /// The label of a state that is both in the table and on disk.
@@ -172,8 +174,8 @@ struct StoreWork {
   let pool: WorkerPool
   /// The limit on the store's memory.
   let mostBytes: Int
-  /// How long the search has been at work.
+  /// How long the search has been running.
   let elapsed: Duration
-  /// Is called by the first worker at short intervals. True when the work is to be given up.
+  /// Returns true if the operation should be abandoned. The first worker calls it at short intervals.
   let isToStop: () -> Bool
 }

@@ -2,18 +2,18 @@ internal import CDistCheckEngine
 import DistCheckKernel
 import DistCheckRuntime
 
-/// Sources and their successors, side by side: what an expander works on at a time.
+/// The unit of work of an expander: a batch of source states and their successors, in parallel arrays.
 ///
 /// A random probe of a table that does not fit the cache costs a memory latency. So successors are gathered into a
 /// block first; then all are packed and hashed and their slots prefetched; then they are probed.
 struct SuccessorBlock {
-  /// Successors in a block, and states that they may come from, at most.
+  /// The maximum numbers of successors and of source states in a block.
   static var capacity: Int { SearchThresholds.mostSuccessors }
   static var sourceLimit: Int { SearchThresholds.mostSources }
   let capacity: Int
   private let memory: ScratchMemory = ScratchMemory()
 
-  /// The sources: unpacked, packed, and what the store noted of them.
+  /// The source states, unpacked and packed, and the store's memo for each.
   let sources: UnsafeMutablePointer<UInt64>
   let packedSources: UnsafeMutablePointer<UInt64>
   let memos: UnsafeMutablePointer<UInt32>
@@ -25,9 +25,9 @@ struct SuccessorBlock {
   let successors: UnsafeMutablePointer<UInt64>
   let ordinals: UnsafeMutablePointer<UInt32>
   let packed: UnsafeMutablePointer<UInt64>
-  /// Whether the constraint excludes them, where it was asked before the store.
+  /// Whether the state constraint excludes each successor, if the constraint is evaluated before the lookup.
   let isExcluded: UnsafeMutablePointer<Bool>
-  /// In a distributed search: whether another rank owns them. Those count as excluded, too.
+  /// In a distributed search, whether another rank owns each successor. Remote successors also count as excluded.
   let isRemote: UnsafeMutablePointer<Bool>
   let keys: UnsafeMutablePointer<UInt64>
   let hasFinalKey: UnsafeMutablePointer<Bool>
@@ -35,16 +35,16 @@ struct SuccessorBlock {
   let runs: UnsafeMutablePointer<SuccessorRun>
   /// For each successor, the number of its run.
   let runOf: UnsafeMutablePointer<UInt16>
-  /// Where keys tell states apart: the labels of successors that were met lately, or 0.
+  /// With exact keys, the label of each successor that was seen recently, and otherwise 0.
   let labels: UnsafeMutablePointer<UInt8>
-  /// The successors that are looked for in the store, their keys or first lines there, and the labels that are found.
+  /// The successors to look up in the store, their keys or home lines, and the labels that the lookup finds.
   let unknown: UnsafeMutablePointer<Int>
   let unknownKeys: UnsafeMutablePointer<UInt64>
   let quotientHomes: UnsafeMutablePointer<QuotientSlots.LinePosition>
   let foundLabels: UnsafeMutablePointer<UInt8>
-  /// Those of them that are not decided by their first line.
+  /// The lookups that the first cache line did not settle.
   let postponed: UnsafeMutablePointer<Int>
-  /// For each that is looked for, its number among the new states, if it is one.
+  /// For each successor that is looked up and turns out to be new, its index among the new states.
   let numbers: UnsafeMutablePointer<Int32>
   /// Successors that are the same as an earlier one.
   let repeats: UnsafeMutablePointer<ce_repeat>
@@ -52,7 +52,7 @@ struct SuccessorBlock {
   let newStates: UnsafeMutablePointer<Int>
   let isOutside: UnsafeMutablePointer<Bool>
 
-  /// Keys beyond the block are read and prefetched for nothing; that is cheaper than to ask.
+  /// The prefetch distance. Keys past the end of the block are prefetched too, which is cheaper than a bounds check.
   static let slotDistance = 32
 
   init(stateWords: Int, width: Int, memoWidth: Int, capacity: Int = Self.capacity) {
@@ -64,6 +64,7 @@ struct SuccessorBlock {
     successorCounts = memory.allocate(Self.sourceLimit)
     isSettled = memory.allocate(Self.sourceLimit)
     reachesNextLevel = memory.allocate(Self.sourceLimit)
+
     // A successor's last word may hold bytes that the specification never writes.
     successors = memory.zeros(capacity * stateWords)
     ordinals = memory.allocate(capacity)
@@ -74,6 +75,7 @@ struct SuccessorBlock {
     hasFinalKey = memory.allocate(capacity)
     treeScratch = TreeScratch(memoWidth: memoWidth, in: memory)
     runs = memory.allocate(capacity)
+
     runOf = memory.allocate(capacity + 1)
     labels = memory.allocate(capacity)
     unknown = memory.allocate(capacity + 1)
@@ -89,7 +91,8 @@ struct SuccessorBlock {
 
   /// Whether the runs are not empty, and cover the successors exactly.
   func hasRuns(_ runCount: Int, successors count: Int) -> Bool {
-    var (run, end) = (0, 0)
+    var run = 0
+    var end = 0
     while run < runCount && runs[run].end > end {
       end = runs[run].end
       run += 1
@@ -97,7 +100,7 @@ struct SuccessorBlock {
     return run == runCount && end == count && count <= capacity
   }
 
-  /// Fills `runOf`. Runs are short, so the end of a loop over each of them would mostly be foretold wrongly.
+  /// Fills `runOf`. Runs are short, so a loop over each run would mostly end in a mispredicted branch.
   @inline(__always)
   func noteRuns(_ runCount: Int, successors count: Int) {
     runOf.update(repeating: 0, count: count)

@@ -1,9 +1,9 @@
 /// A table of words grows by half when it is three quarters full.
 enum TableGrowth {
-  /// Entries that a table of so many bytes may hold.
+  /// The maximum number of entries in a table of the given size.
   static func threshold(bytes: Int) -> Int { bytes / 8 / 4 * 3 }
 
-  /// Bytes of a table that may hold so many entries, grown from one of so many bytes.
+  /// The size to which a table of `bytes` bytes must grow to hold the given number of entries.
   static func bytes(from bytes: Int, entries: Int) -> Int {
     var bytes = bytes
     while threshold(bytes: bytes) < entries { bytes = (bytes + bytes / 2) / 8 * 8 }

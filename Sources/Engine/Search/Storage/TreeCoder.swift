@@ -3,8 +3,8 @@ import DistCheckRuntime
 
 /// Turns packed states into the keys of their trees and back, for one worker.
 ///
-/// A group of states is coded node by node, so that the lookups of one node wait for memory together. Only the nodes that differ
-/// from those of a similar state are visited.
+/// A group of states is encoded node by node, so that the memory latencies of one node's lookups overlap. Only the
+/// nodes that differ from those of a similar state are visited.
 struct TreeCoder {
   private static var idMask: UInt64 { 1 << 28 - 1 }
   private static var none: UInt32 { NodeTable.Probe.none }
@@ -15,7 +15,7 @@ struct TreeCoder {
 
   // MARK: From keys
 
-  /// - Parameter memo: Gets the number of each node.
+  /// - Parameter memo: Receives the number of each node.
   @inline(__always)
   func load(_ key: UInt64, into packed: UnsafeMutablePointer<UInt64>, memo: UnsafeMutablePointer<UInt32>) {
     split(key, shape.root.left, shape.root.right, into: memo)
@@ -24,7 +24,7 @@ struct TreeCoder {
     for leaf in 0..<shape.leafCount { shape.put(value(of: leaf, memo), leaf, into: packed) }
   }
 
-  /// Loads up to `TreeScratch.capacity` states, as changes of the first.
+  /// Loads up to `TreeScratch.capacity` states, as differences from the first.
   func load(
     _ keys: UnsafePointer<UInt64>, count: Int, into packed: UnsafeMutablePointer<UInt64>,
     memos: UnsafeMutablePointer<UInt32>, _ scratch: TreeScratch
@@ -35,6 +35,7 @@ struct TreeCoder {
       (packed + k &* shape.width).update(from: packed, count: shape.width)
       (memos + k &* memoWidth).update(from: memos, count: shape.nodeCount)
     }
+
     @inline(__always)
     func descend(to left: Int, _ right: Int, in states: UInt64, _ value: (Int) -> UInt64) {
       var changedLeft: UInt64 = 0
@@ -50,12 +51,14 @@ struct TreeCoder {
       scratch.changedNodes[left] = changedLeft
       scratch.changedNodes[right] = changedRight
     }
+
     descend(to: shape.root.left, shape.root.right, in: UInt64.max >> (64 - count)) { keys[$0] }
     for pair in shape.pairs.reversed() {
       descend(to: pair.left, pair.right, in: scratch.changedNodes[pair.node]) {
         nodes.value(memos[$0 &* memoWidth &+ pair.node])
       }
     }
+
     for leaf in 0..<shape.leafCount {
       let first = value(of: leaf, memos)
       for k in scratch.changedNodes[leaf].bits {
@@ -88,7 +91,7 @@ struct TreeCoder {
 
   // MARK: To keys
 
-  /// The key of a single state. New nodes get numbers, for which room has been claimed.
+  /// Returns the key of a single state, and numbers its new nodes. The caller must have claimed room for them.
   func makeKey(_ packed: UnsafePointer<UInt64>) -> UInt64 {
     withUnsafeTemporaryAllocation(of: UInt32.self, capacity: shape.nodeCount) { ids in
       for leaf in 0..<shape.leafCount {
@@ -102,7 +105,8 @@ struct TreeCoder {
 
   /// Writes the keys of the states that are not excluded.
   ///
-  /// - Parameter adds: Whether new nodes get numbers, for which room has been claimed. If not, their states get `noKey`.
+  /// - Parameter adds: Whether to number new nodes, for which the caller must have claimed room. Otherwise a state with
+  ///   a new node gets `noKey`.
   func encode(_ block: EncodingBlock, into keys: UnsafeMutablePointer<UInt64>, adds: Bool) {
     var run = block.runs
     var count = 0
@@ -128,6 +132,7 @@ struct TreeCoder {
   /// - Parameter orphans: The states without a source, all of whose nodes count as changed.
   private func encode(_ count: Int, orphans: UInt64, _ scratch: TreeScratch, adds: Bool) {
     let states = scratch.states
+
     @inline(__always)
     func pair(_ left: Int, _ right: Int, in state: Int) -> (bits: UInt64, isValue: Bool) {
       @inline(__always)
@@ -138,7 +143,9 @@ struct TreeCoder {
       }
       return (id(left) | id(right) &<< 28, id(left) | id(right) != Self.none)
     }
-    /// - Parameter value: Of the node in a state. It has none if a part has no number.
+
+    /// - Parameter value: The node's value in a given state. The node has no value if one of its children has no
+    ///   number.
     @inline(__always)
     func number(_ node: Int, _ value: (Int) -> (bits: UInt64, isValue: Bool)) {
       let ids = scratch.ids(of: node)
@@ -157,6 +164,7 @@ struct TreeCoder {
         ids[lookup.index] = adds ? nodes.addAndRemember(lookup.value) : nodes.findAndRemember(lookup.value)
       }
     }
+
     findChangedWords(count, orphans: orphans, scratch)
     for leaf in 0..<shape.leafCount {
       let field = shape.field(of: leaf)
@@ -170,10 +178,12 @@ struct TreeCoder {
       scratch.changedNodes[leaf] = changed
       if !field.isDirect && changed != 0 { number(leaf) { (field.value(in: states[$0].packed), true) } }
     }
+
     for node in shape.pairs {
       scratch.changedNodes[node.node] = scratch.changedNodes[node.left] | scratch.changedNodes[node.right]
       if scratch.changedNodes[node.node] != 0 { number(node.node) { pair(node.left, node.right, in: $0) } }
     }
+
     for state in 0..<count {
       let root = pair(shape.root.left, shape.root.right, in: state)
       states[state].key.pointee = ce_choose(root.isValue, root.bits, CompactProbe.noKey)

@@ -1,26 +1,27 @@
 import DistCheckRuntime
 
-/// The memory in which one worker goes through the trees of a group of states, node by node. A set of these states is a word.
+/// One worker's scratch memory for processing the trees of a group of states, node by node. A set of these states is a
+/// bit mask in one word.
 struct TreeScratch {
   static var capacity: Int { 64 }
 
   struct State {
     var packed: UnsafePointer<UInt64>
-    /// The state from which it differs in few nodes, and the numbers of that one's nodes.
+    /// A state that differs from this one in few nodes. `memo` has the node numbers of that state.
     var source: UnsafePointer<UInt64>
     var memo: UnsafePointer<UInt32>
     var key: UnsafeMutablePointer<UInt64>
   }
 
   let states: UnsafeMutablePointer<State>
-  /// By word and by node, the states that differ there from their sources.
+  /// For each word and each node, the set of states that differ from their sources there.
   let changedWords: UnsafeMutablePointer<UInt64>
   let changedNodes: UnsafeMutablePointer<UInt64>
-  /// The states for which the node at hand has to be looked up, with its value.
+  /// The states for which the current node has to be looked up, each with the node's value.
   let missed: UnsafeMutablePointer<(index: Int, value: UInt64)>
   private let ids: UnsafeMutablePointer<UInt32>
 
-  /// - Parameter memoWidth: No less than the number of nodes.
+  /// - Parameter memoWidth: At least the number of nodes.
   init(memoWidth: Int, in memory: ScratchMemory) {
     states = memory.allocate(Self.capacity)
     changedWords = memory.allocate(memoWidth)
@@ -29,7 +30,7 @@ struct TreeScratch {
     ids = memory.allocate(Self.capacity * memoWidth)
   }
 
-  /// By state, the number of a node that has changed.
+  /// The numbers of a changed node, indexed by state.
   @inline(__always)
   func ids(of node: Int) -> UnsafeMutablePointer<UInt32> { ids + node &* Self.capacity }
 }

@@ -2,12 +2,13 @@ import DistCheckRuntime
 import Synchronization
 
 extension TreeShape {
-  /// Split where a sample of states has the fewest different values on both sides together.
+  /// Chooses the split points at which the two sides of a sample of states have the fewest distinct values in total.
   ///
   /// A side of more than 64 bits is split again, and each of its values can need a node for each of its parts. So a
-  /// value counts as often as its side will have nodes; as nothing, where the side is its own number.
+  /// value is weighted by the number of nodes that its side will have. The weight is zero if the side is short enough
+  /// to be its own number.
   ///
-  /// Takes time in proportion to the bits of the sample and to the logarithm of the bits of a state: about 50 ms for
+  /// The time is proportional to the size of the sample and to the logarithm of the size of a state: about 50 ms for
   /// 14,000 states of 300 bits.
   init(width: Int, bits: Int, sample: TreeSample, _ pool: WorkerPool) {
     var splitPoints: [Range<Int>: Int] = [:]
@@ -32,21 +33,21 @@ extension TreeShape {
   }
 }
 
-/// States by which a shape is chosen, and how many different values ranges of their bits have.
+/// A sample of states for choosing a tree shape. It counts the distinct values that ranges of their bits take.
 final class TreeSample {
   fileprivate struct Split {
     var range: Range<Int>
     var point: Int
     var nodes: Int = .max
     var sides: [Range<Int>] { [range.lowerBound..<point, point..<range.upperBound] }
-    /// Of equally good splits, the one nearest to the middle comes first.
+    /// Orders splits by their nodes. Among equally good splits, the one nearest to the middle comes first.
     var rank: (Int, Int, Int) { (nodes, abs(point - (range.lowerBound + range.upperBound) / 2), point) }
   }
 
   let count: Int
   private let width: Int
   private let states: [UInt64]
-  /// By word, the bits in which some states differ.
+  /// For each word, the bits that are not the same in all states.
   private let varying: [UInt64]
   private let known: Mutex<[Range<Int>: Int]> = Mutex([:])
 
@@ -63,7 +64,7 @@ final class TreeSample {
   fileprivate func bestSplit(of range: Range<Int>, inLowerHalf: Bool) -> Split {
     let middle = (range.lowerBound + range.upperBound) / 2
     var best = Split(range: range, point: middle)
-    // Every eighth bit, or 64 candidates.
+    // The candidates are every eighth bit, or about 64 evenly spaced points in a long range.
     let step = max(8, range.count / 64 / 8 * 8)
     let points = stride(from: range.lowerBound + step, through: range.upperBound - step, by: step)
     for point in inLowerHalf ? points.reversed().filter({ $0 < middle }) : points.filter({ $0 >= middle }) {
@@ -76,7 +77,7 @@ final class TreeSample {
     return best
   }
 
-  /// The most nodes that the values of a range can need.
+  /// The maximum number of nodes that the values of a range can need.
   private func mostNodes(_ range: Range<Int>) -> Int {
     if range.count <= NodeTable.idBits { return 0 }
     let leaves = (range.count + 63) / 64
@@ -102,7 +103,9 @@ final class TreeSample {
     guard let lowest = whole.first(where: varies), let highest = whole.last(where: varies) else { return 1 }
     let range = lowest..<highest + 1
     if let count = known.withLock({ $0[range] }) { return count }
-    let (first, last) = (range.lowerBound / 64, (range.upperBound - 1) / 64)
+
+    let first = range.lowerBound / 64
+    let last = (range.upperBound - 1) / 64
     let low = UInt64.max << UInt64(range.lowerBound % 64)
     let high = UInt64.max >> UInt64(63 - (range.upperBound - 1) % 64)
     var table = [UInt64](repeating: 0, count: 2 << (Int.bitWidth - self.count.leadingZeroBitCount))
@@ -130,6 +133,7 @@ final class TreeSample {
         }
       }
     }
+
     known.withLock { [count] in $0[range] = count }
     return count
   }

@@ -1,10 +1,10 @@
 import DistCheckRuntime
 
-/// How the bits of a packed state become 56: split into leaves, which are numbered, and whose numbers are paired and
-/// numbered again until two are left.
+/// Describes how a packed state is compressed to 56 bits. Its bits are split into leaves, the leaves are numbered, and
+/// the numbers are paired and numbered again until two are left.
 ///
-/// How many nodes there are depends on where the bits are split: where the two halves vary independently of each other,
-/// there are few of each. So the split points are chosen by a sample of the states, see `init(sample:)`.
+/// The number of nodes depends on the split points: two halves that vary independently have few distinct values each.
+/// So the split points are chosen from a sample of the states; see `init(width:bits:sample:_:)`.
 struct TreeShape {
   /// A leaf: at most 64 adjacent bits. A leaf of at most 28 bits is its own number.
   struct BitField {
@@ -30,7 +30,7 @@ struct TreeShape {
     }
   }
 
-  /// A node and the two that it is made of.
+  /// An inner node and its two children.
   struct Pair {
     var node: Int
     var left: Int
@@ -43,24 +43,25 @@ struct TreeShape {
   private let leafMemory: UnsafeMutablePointer<BitField>
   let pairs: UnsafeBufferPointer<Pair>
   let root: (left: Int, right: Int)
-  /// Where ranges of bits are split, the outermost range first, then what is left of its split point, then what is right.
+  /// The split points in preorder: that of the whole range first, then those of its left side, then those of its right.
   var splitPoints: [Int] { Array(splitPointMemory) }
-  /// No array: all workers copy the shape for every block, and would count references to it.
+  /// A buffer instead of an array, because all workers copy the shape for every block, and an array would be
+  /// reference-counted.
   private let splitPointMemory: UnsafeMutableBufferPointer<Int>
   private let memory: ScratchMemory
 
-  /// No shape of states of that width has more nodes.
+  /// An upper bound on the number of nodes in any shape for states of this width.
   static func nodeLimit(width: Int) -> Int { 16 * width }
 
-  /// No tree: the state is its own key.
+  /// Creates a shape without a tree, for states that are their own keys.
   init(directWidth: Int) {
     self.init(width: directWidth, leaves: [], pairs: [], root: (0, 0), splitPoints: [])
   }
 
-  /// Split in the middle, again and again.
+  /// Creates a shape that splits each range in the middle.
   init(width: Int, bits: Int) { self.init(width: width, bits: bits) { ($0.lowerBound + $0.upperBound) / 2 } }
 
-  /// Split at given points, in the order in which `splitPoints` names them.
+  /// Creates a shape from split points, given in the order of `splitPoints`.
   init(width: Int, bits: Int, splitPoints: [Int]) {
     var rest = splitPoints[...]
     self.init(width: width, bits: bits) { _ in rest.popFirst()! }
@@ -84,6 +85,7 @@ struct TreeShape {
         tree(range.lowerBound..<splitPoint, isRoot: false), tree(splitPoint..<range.upperBound, isRoot: false))
     }
     guard case .pair(let left, let right) = tree(0..<bits, isRoot: true) else { preconditionFailure() }
+
     var pairs: [Pair] = []
     func number(_ tree: Tree) -> Int {
       switch tree {
@@ -116,7 +118,7 @@ struct TreeShape {
   @inline(__always)
   func isDirect(_ leaf: Int) -> Bool { leafMemory[leaf].isDirect }
 
-  /// Whether a leaf or a pair has its number from the table of nodes.
+  /// Whether a leaf or a pair gets its number from the node table.
   @inline(__always)
   func isNumbered(_ node: Int) -> Bool { node >= leafCount || !isDirect(node) }
 
